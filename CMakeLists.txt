@@ -91,7 +91,8 @@ add_subdirectory(harness/inspect)
 atrest_end_union()
 atrest_begin_union(harness_running)
 foreach(folder IN ITEMS generate cluster sim driver oracle keys forecast diagnosis export rehearse
-                        rescue move suite judge runner compare shrink capture campaign prove report)
+                        rescue reseal move suite judge runner compare shrink capture campaign prove
+                        report)
   add_subdirectory(harness/${folder})
 endforeach()
 atrest_end_union()

@@ -23,7 +23,7 @@ HARNESS = {f"harness/{name}" for name in (
     "json", "verdict", "scenario", "stores", "tamper", "driver", "oracle", "judge", "inspect",
     "disktruth", "cluster", "sim", "suite", "runner", "generate", "shrink", "capture", "campaign",
     "prove", "compare", "report", "load", "options", "cli", "keys", "forecast", "diagnosis",
-    "export", "rehearse", "rescue", "rescue/jetstream", "rescue/stan", "move")}
+    "export", "rehearse", "rescue", "rescue/jetstream", "rescue/stan", "reseal", "move")}
 
 
 def reference(names):
@@ -74,6 +74,9 @@ LAYERS = {
     "harness/rescue": reference("base env") | harness("json diagnosis") | STORES,
     "harness/rescue/jetstream": reference("base env") | harness("json rescue") | STORES,
     "harness/rescue/stan": reference("base env") | harness("inspect rescue") | STORES,
+    # The reference's database writes Raft logs; harness/stores reads them back.
+    "harness/reseal": reference("base env raftlog") | harness(
+        "json inspect diagnosis rescue rescue/jetstream rescue/stan") | STORES,
     "harness/move": reference("base env") | harness("json inspect keys export") | STORES,
     # Configurations are read by the parser that the reference has: it judges none of them.
     "harness/rehearse": reference("base env options") | harness(

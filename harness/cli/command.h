@@ -46,6 +46,7 @@ void AddSmokeCommand(options::Verb program, RunVerb& chosen);
 void AddInspectCommand(options::Verb program, RunVerb& chosen);
 void AddExportCommand(options::Verb program, RunVerb& chosen);
 void AddRescueCommand(options::Verb program, RunVerb& chosen);
+void AddResealCommand(options::Verb program, RunVerb& chosen);
 void AddMoveCommand(options::Verb program, RunVerb& chosen);
 void AddRehearseCommand(options::Verb program, RunVerb& chosen);
 void AddReplayCommand(options::Verb program, RunVerb& chosen);

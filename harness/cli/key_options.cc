@@ -28,6 +28,10 @@ stores::Secret KeyFromFile(const std::string& path) {
 
 }  // namespace
 
+keys::GivenKey KeyToSealWith(const std::string& file) {
+  return {KeyFromFile(file), "--seal-with " + file};
+}
+
 void AddKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& keys) {
   // Keys are numbered in the order given across the three options, so each is taken as it is
   // parsed.

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/keys/given_key.h"
+#include <string>
 #include "harness/options/verb.h"
 
 namespace atrest::cli {
@@ -15,5 +16,8 @@ namespace atrest::cli {
 // Keys come into KEYS in the order given, whichever way, each with the option that it came by. KEYS
 // must live until VERB is parsed.
 void AddKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& keys);
+
+// Of the option --seal-with.
+keys::GivenKey KeyToSealWith(const std::string& file);
 
 }  // namespace atrest::cli

@@ -75,6 +75,7 @@ std::unique_ptr<CLI::App> MakeParser(RunVerb& chosen) {
   AddExportCommand(program, chosen);
   AddRescueCommand(program, chosen);
   AddRehearseCommand(program, chosen);
+  AddResealCommand(program, chosen);
   AddMoveCommand(program, chosen);
   AddReplayCommand(program, chosen);
   AddJudgeCommand(program, chosen);

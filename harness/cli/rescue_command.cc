@@ -13,6 +13,7 @@
 #include "harness/rescue/report.h"
 #include "harness/rescue/stan/stan_rescue.h"
 #include "harness/stores/formats/store_formats.h"
+#include "harness/cli/new_store.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -21,7 +22,6 @@ namespace {
 using verdict::ExitCode;
 
 constexpr uint64_t kConfigurationMax = 16u << 20;
-constexpr uint64_t kKeyFileMax = 1u << 20;
 
 constexpr char kRescueFooter[] =
     "Examples:\n"
@@ -46,69 +46,6 @@ struct RescueArguments {
   uint32_t crc_polynomial = stores::Checksum::kIeee;
   bool json = false;
 };
-
-// The folder of JetStream's that FOLDER is a part of, such as an account or a stream; else FOLDER.
-std::filesystem::path WholeStoreOf(const std::filesystem::path& folder) {
-  std::error_code error;
-  for (auto account = folder; account.has_relative_path(); account = account.parent_path()) {
-    const auto above = account.parent_path();
-    if (above.filename() == "jetstream" && std::filesystem::exists(account / "streams", error))
-      return above;
-  }
-  return folder;
-}
-
-// A server would take a folder in a store for a part of it.
-void RefuseOutWithin(const std::string& out, const std::string& store) {
-  std::error_code error;
-  const auto given = std::filesystem::canonical(store, error);
-  if (error) return;  // there is none
-  const auto folder = WholeStoreOf(given);
-  // What does not exist stays relative unless it is made absolute first.
-  const auto path = std::filesystem::weakly_canonical(std::filesystem::absolute(out), error);
-  if (!error && std::ranges::mismatch(folder, path).in1 != folder.end()) return;
-  throw CommandError{ExitCode::kUsage, out + " would be in " +
-                                           (folder == given ? store : folder.string()) +
-                                           ", which is only read: name a folder outside"};
-}
-
-// What OUT is a link to: a folder cannot get the name of a link.
-std::string WithoutLink(std::string out) {
-  while (out.size() > 1 && out.ends_with('/')) out.pop_back();
-  std::error_code error;
-  if (!std::filesystem::is_symlink(out, error)) return out;
-  const auto target = std::filesystem::canonical(out, error);
-  if (!error) return target.string();
-  throw CommandError{ExitCode::kUsage, out + " is a link to what does not exist"};
-}
-
-// The last key is what the new store is sealed with.
-void RefuseBlankKey(const std::vector<keys::GivenKey>& keys) {
-  if (keys.empty()) return;
-  const bool is_blank =
-      std::ranges::all_of(keys.back().key.view(), [](uint8_t byte) { return byte <= ' '; });
-  if (!is_blank) return;
-  throw CommandError{ExitCode::kUsage, keys.back().source +
-                                           " has no key in it, and the new store would be sealed "
-                                           "with it; leave it out if the store is not encrypted"};
-}
-
-// Links in a JetStream store are not followed, and what is behind them would lack without a word.
-void RefuseLinks(const std::string& directory) {
-  stores::PosixTree tree(directory);
-  for (const stores::TreeEntry& entry : ValueOr(tree.List())) {
-    if (entry.kind != stores::TreeEntry::Kind::kOther) continue;
-    std::error_code error;
-    const auto path = std::filesystem::path(directory) / entry.path;
-    const auto target = std::filesystem::status(path, error);
-    const bool has_files =
-        std::filesystem::is_directory(target) || std::filesystem::is_regular_file(target);
-    if (!std::filesystem::is_symlink(path, error) || !has_files) continue;
-    throw CommandError{ExitCode::kUsage, path.string() +
-                                             " is a link, and links are not followed: copy the "
-                                             "store with `cp -rL`, and give the copy"};
-  }
-}
 
 // Whether they are JetStream's; else they are NATS Streaming's.
 bool AreOfJetstream(env::FileSystem& files, const RescueArguments& arguments) {
@@ -170,11 +107,8 @@ ExitCode Finish(const RescueArguments& arguments, const rescue::Report& report,
 
 Result<rescue::Report> RescueJetstream(env::FileSystem& files, RescueArguments& arguments,
                                        rescue::OutFolder& out) {
-  if (!arguments.standing.empty()) {
-    const Bytes key = ValueOr(env::ReadWhole(files, arguments.standing, kKeyFileMax));
-    arguments.keys.push_back({stores::Secret(key), "--seal-with " + arguments.standing});
-  }
-  RefuseBlankKey(arguments.keys);
+  if (!arguments.standing.empty()) arguments.keys.push_back(KeyToSealWith(arguments.standing));
+  if (!arguments.keys.empty()) RefuseBlankKey(arguments.keys.back());
   const auto opened = OpenStores(arguments);
   rescue::JetstreamRequest request;
   request.names = arguments.directories;
@@ -209,12 +143,7 @@ ExitCode RescueStores(RescueArguments& arguments) {
   const auto out = ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out)));
   const auto report =
       is_jetstream ? RescueJetstream(files, arguments, *out) : RescueStan(files, arguments, *out);
-  if (!report.ok()) {
-    throw CommandError{ExitCode::kHarnessFailed,
-                       "the new store could not be written, and nothing "
-                       "of it is left: " +
-                           report.status().message()};
-  }
+  MustBeWritten(report.status());
   return Finish(arguments, report.value(), *out);
 }
 

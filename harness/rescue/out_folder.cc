@@ -24,7 +24,7 @@ Result<std::unique_ptr<OutFolder>> OutFolder::Make(env::FileSystem& files,
     const auto inside = files.List(wanted);
     if (!inside.ok()) return inside.status();
     if (!inside.value().empty()) {
-      return Status(Code::kInvalid, wanted + " is not empty: a rescue writes into a new folder");
+      return Status(Code::kInvalid, wanted + " is not empty: name a new folder");
     }
     // The new folder takes its place at the end, which a disk's or a container's own refuses.
     if (!files.Remove(wanted).ok()) {

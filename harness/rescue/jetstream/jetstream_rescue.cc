@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/rescue/jetstream/stream_rescue.h"
+#include "harness/rescue/new_key.h"
 #include "harness/stores/jetstream/keyring.h"
 
 namespace atrest::rescue {
@@ -108,19 +109,9 @@ bool JetstreamRescue::HasOpened(const NamedKey& key) const {
 // alone: no server's configuration has a byte order mark or a line end in it.
 void JetstreamRescue::ChooseStanding() {
   if (request_.standing.empty()) return;
-  standing_ = &request_.standing.front();
   const auto used =
       std::ranges::find_if(request_.standing, [&](const NamedKey& key) { return HasOpened(key); });
-  if (used != request_.standing.end()) {
-    standing_ = &*used;
-  } else {
-    for (const NamedKey& key : request_.standing) {
-      const bool is_text = key.name.ends_with("read as UTF-16") ||
-                           key.name.ends_with("without its byte order mark") ||
-                           key.name.ends_with("without its line end");
-      if (is_text) standing_ = &key;  // each takes off more than the one before
-    }
-  }
+  standing_ = used != request_.standing.end() ? &*used : &AsTyped(request_.standing);
   sealer_.emplace(standing_->key, entropy_);
 }
 

@@ -22,6 +22,7 @@ class ChannelWriter {
   Status Add(uint64_t sequence, int64_t timestamp_ns, ByteView record);
   // An empty message, as servers put in the place of one that they skipped.
   Status AddEmpty(uint64_t sequence, int64_t timestamp_ns);
+  // Ends the slice; what is added later begins the next.
   Status Finish() { return EndSlice(); }
 
  private:
