@@ -5,10 +5,10 @@
 // Threads: one.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "harness/keys/given_key.h"
-#include <string>
 #include "harness/options/verb.h"
 
 namespace atrest::cli {

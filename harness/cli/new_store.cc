@@ -73,9 +73,10 @@ void RefuseLinks(const std::string& directory) {
 
 void MustBeWritten(const Status& written) {
   if (written.ok()) return;
-  throw CommandError{ExitCode::kHarnessFailed,
-                     "the new store could not be written, and nothing of it is left: " + written.message() +
-                         ". What was given is unchanged: make room or name another --out, and run this again"};
+  throw CommandError{
+      ExitCode::kHarnessFailed,
+      "the new store could not be written, and nothing of it is left: " + written.message() +
+          ". What was given is unchanged: make room or name another --out, and run this again"};
 }
 
 }  // namespace atrest::cli

@@ -7,6 +7,7 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
+#include "harness/cli/place.h"
 #include "harness/cli/server_words.h"
 #include "harness/diagnosis/folder.h"
 #include "harness/export/opener.h"
@@ -25,6 +26,7 @@ constexpr char kRehearseFooter[] =
     "Examples:\n"
     "  atrest rehearse /data/nats --server ./nats-server-new --config new.conf\n"
     "  atrest rehearse /data/nats --server nats-server --config new.conf --key-file old.key\n"
+    "  atrest rehearse n1 n2 n3 --server nats-server --config new.conf\n"
     "  atrest rehearse /data/stan --server ./stan-server -- -encrypt -sc new.conf\n"
     "\n"
     "The store is only read, and the server runs on a copy in TMPDIR. It listens on\n"
@@ -45,7 +47,9 @@ struct RehearseArguments {
   std::vector<std::string> directories;
   std::vector<std::string> options;
   std::string server;
-  std::string config;
+  std::vector<std::string> configs;
+  std::vector<std::string> nodes;
+  std::vector<std::string> raft_logs;
   std::vector<keys::GivenKey> keys;
   bool json = false;
 };
@@ -102,16 +106,52 @@ bool AreStoresOfJetstream(const std::vector<std::string>& directories) {
   throw CommandError{ExitCode::kUsage, "the stores are of different kinds of servers"};
 }
 
-std::unique_ptr<rehearse::Plan> PlanOf(const RehearseArguments& arguments, bool is_jetstream) {
-  const stores::NamedKeys keys = exporting::AllReadings(arguments.keys);
-  if (is_jetstream) {
-    const std::string config =
-        arguments.config.empty() ? ConfigIn(arguments.options) : arguments.config;
-    return ValueOr(rehearse::JetstreamPlan::Make({arguments.server, config, keys, NewPassword()}));
+void CheckCounts(const RehearseArguments& arguments, bool is_jetstream) {
+  const size_t stores = arguments.directories.size();
+  const auto refuse = [](const char* why) { throw CommandError{ExitCode::kUsage, why}; };
+  if (arguments.configs.size() > 1 && arguments.configs.size() != stores)
+    refuse("give one --config for all stores, or one for each");
+  if (!arguments.nodes.empty() && arguments.nodes.size() != stores)
+    refuse("give one --node for each store");
+  if (is_jetstream && !arguments.raft_logs.empty()) refuse("--raft-log is for NATS Streaming");
+  if (!is_jetstream && !arguments.nodes.empty()) refuse("--node is for JetStream");
+}
+
+// "" for none.
+std::string ConfigOfNode(const RehearseArguments& arguments, size_t node) {
+  const auto& configs = arguments.configs;
+  return configs.empty() ? "" : configs[std::min(node, configs.size() - 1)];
+}
+
+std::unique_ptr<rehearse::Plan> JetstreamPlanOf(const RehearseArguments& arguments) {
+  std::vector<rehearse::JetstreamPlan::Node> nodes(arguments.directories.size());
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    nodes[i].config_file =
+        arguments.configs.empty() ? ConfigIn(arguments.options) : ConfigOfNode(arguments, i);
+    if (!arguments.nodes.empty()) {
+      nodes[i].name = arguments.nodes[i];
+    } else if (arguments.configs.size() < nodes.size()) {
+      nodes[i].name = std::filesystem::path(PlaceOf(arguments.directories[i])).filename();
+    }
   }
-  std::vector<std::string> options = arguments.options;
-  if (!arguments.config.empty()) options.insert(options.end(), {"-sc", arguments.config});
-  return ValueOr(rehearse::StanPlan::Make({arguments.server, options, keys}));
+  return ValueOr(rehearse::JetstreamPlan::Make(
+      {arguments.server, nodes, exporting::AllReadings(arguments.keys), NewPassword()}));
+}
+
+std::unique_ptr<rehearse::Plan> StanPlanOf(const RehearseArguments& arguments) {
+  std::vector nodes(arguments.directories.size(), arguments.options);
+  for (size_t i = 0; i < nodes.size() && !arguments.configs.empty(); ++i)
+    nodes[i].insert(nodes[i].end(), {"-sc", ConfigOfNode(arguments, i)});
+  return ValueOr(
+      rehearse::StanPlan::Make({arguments.server, nodes, exporting::AllReadings(arguments.keys)}));
+}
+
+rehearse::StoreCopies::Wanted RaftLogIn(const std::string& given) {
+  env::PosixFileSystem files;
+  const auto folder = ValueOr(diagnosis::Recognise(files, given));
+  if (folder.kind != diagnosis::FolderKind::kRaftLog)
+    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(given, folder)};
+  return {PlaceOf(given), rehearse::kCopiedLog};
 }
 
 ExitCode RehearseStart(RehearseArguments& arguments) {
@@ -122,10 +162,12 @@ ExitCode RehearseStart(RehearseArguments& arguments) {
   std::vector<rehearse::StoreCopies::Wanted> stores;
   for (const std::string& directory : arguments.directories) {
     stores.push_back(is_jetstream ? JetstreamStore(directory)
-                                  : rehearse::StoreCopies::Wanted{directory, ""});
+                                  : rehearse::StoreCopies::Wanted{PlaceOf(directory), ""});
   }
+  CheckCounts(arguments, is_jetstream);
+  for (const std::string& log : arguments.raft_logs) stores.push_back(RaftLogIn(log));
   rehearse::StoreCopies copies(std::move(stores));
-  const auto plan = PlanOf(arguments, is_jetstream);
+  const auto plan = is_jetstream ? JetstreamPlanOf(arguments) : StanPlanOf(arguments);
   const auto done = rehearse::Rehearse(copies, *plan);
   const bool is_usage = done.status().code() == Code::kInvalid;
   Must(done.status(), is_usage ? ExitCode::kUsage : ExitCode::kHarnessFailed);
@@ -145,14 +187,28 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
       "lost, delivered wrongly or stored in clear");
   auto arguments = std::make_shared<RehearseArguments>();
   verb.Take("directory", arguments->words,
-            "The store, as the server's store_dir, or -dir, names it")
+            "The store, as the server's store_dir, or -dir, names it; of a cluster, that of each "
+            "node")
       .Required();
   // The parser gives every word to the first list. It reads on behind "--" only because of the
   // second, which is never filled.
   verb.Take("server-options", arguments->unfilled,
             "Behind --: the options that are planned for the server");
   verb.Take("--server", arguments->server, "The server program that is planned").Required();
-  verb.Take("--config", arguments->config, "The configuration file that is planned for it");
+  verb.Take("--config", arguments->configs,
+            "The configuration file that is planned for it; of a cluster one for all, or one for "
+            "each store")
+      .Called("FILE")
+      .OneEach();
+  verb.Take("--node", arguments->nodes,
+            "Of a JetStream cluster, for each store: its server_name, where neither its own "
+            "configuration nor the name of its folder says it")
+      .Called("NAME")
+      .OneEach();
+  verb.Take("--raft-log", arguments->raft_logs,
+            "Of a NATS Streaming cluster, for each store: the folder with its raft.log")
+      .Called("DIR")
+      .OneEach();
   AddKeyOptions(verb, arguments->keys);
   verb.Flag("--json", arguments->json, "Print JSON");
   verb.Footer(kRehearseFooter);

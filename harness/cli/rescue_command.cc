@@ -6,6 +6,7 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
+#include "harness/cli/new_store.h"
 #include "harness/cli/place.h"
 #include "harness/diagnosis/folder.h"
 #include "harness/export/opener.h"
@@ -13,7 +14,6 @@
 #include "harness/rescue/report.h"
 #include "harness/rescue/stan/stan_rescue.h"
 #include "harness/stores/formats/store_formats.h"
-#include "harness/cli/new_store.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {

@@ -122,7 +122,8 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault();
   verb.Flag("--json", arguments->json, "Print JSON");
   verb.Footer(kResealFooter);
-  verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return ResealStore(*arguments); }; });
+  verb.WhenChosen(
+      [arguments, &chosen] { chosen = [arguments] { return ResealStore(*arguments); }; });
 }
 
 }  // namespace atrest::cli

@@ -7,7 +7,7 @@ atrest_library(harness_driver
           raw_nats.cc registry.cc server_log.cc server_nodes.cc server_process.cc stan_bytes.cc
           stan_client.cc stdio_adapter.cc stdio_base64.cc stdio_driver.cc stdio_idle.cc
           stdio_messages.cc syscall_refusal.cc syscall_tracer.cc target_file.cc
-          temporary_folder.cc wire_clients.cc
+          temporary_folder.cc timeout_now.cc wire_clients.cc
   TESTS attach_server_test.cc child_process_test.cc inproc_driver_test.cc
         jetstream_cluster_driver_test.cc jetstream_driver_test.cc platform_test.cc
         raw_nats_test.cc server_program_test.cc stan_bytes_test.cc stan_client_test.cc

@@ -9,6 +9,7 @@
 #include "harness/driver/fill_in.h"
 #include "harness/driver/process_driver.h"
 #include "harness/driver/raw_nats.h"
+#include "harness/driver/timeout_now.h"
 
 namespace atrest::driver {
 namespace {
@@ -194,32 +195,8 @@ std::string ProcessClusterDriver::Progress() {
   return progress;
 }
 
-// What nodes understand of each other (TimeoutNow): the node begins an election, which the others
-// grant although they have a leader.
 bool ProcessClusterDriver::AskToLead(size_t node) {
-  constexpr std::string_view kInbox = "\"inbox\":\"";
-  constexpr std::string_view kTimeoutNow =
-      "\x03\x83\xa4"
-      "Addr\xa7harness\xa2"
-      "ID\xa7harness\xaf"
-      "ProtocolVersion\x03";
-  auto nats = RawNats::Open(nats_port_);
-  if (!nats.ok()) return false;
-  const std::string address =
-      std::string(kClusterOfNodes) + "." + NameOf(node) + "." + kClusterOfNodes;
-  const auto answer = nats.value()->Request(
-      "raft." + address + ".accept", "{\"id\":\"harness\",\"inbox\":\"raft.harness.request\"}",
-      kNatsMax * patience_);
-  if (!answer.ok() || !answer.value()) return false;
-  const size_t begin = answer.value()->find(kInbox);
-  if (begin == std::string::npos) return false;
-  const size_t name = begin + kInbox.size();
-  const std::string stream = answer.value()->substr(name, answer.value()->find('"', name) - name);
-  const std::string asked = "PUB " + stream + " " + std::to_string(kTimeoutNow.size()) + "\r\n" +
-                            std::string(kTimeoutNow) + "\r\n";
-  const std::string ended = "PUB " + stream + " 0\r\n\r\nPING\r\n";
-  return nats.value()->Send(asked + ended).ok() &&
-         !nats.value()->ReadUntil("PONG\r\n", kNatsMax * patience_).timed_out;
+  return SendTimeoutNow(nats_port_, kClusterOfNodes, NameOf(node), kNatsMax * patience_);
 }
 
 Status ProcessClusterDriver::Begin(const Numbers& nodes, const scenario::Settings& settings,

@@ -67,17 +67,30 @@ void TakeAccounts(const ConfigValue& section, JetstreamConfig& config) {
   }
 }
 
+void TakeCluster(const ConfigValue& section, JetstreamConfig& config) {
+  config.left_out.emplace_back("the cluster's own routes");
+  const auto* members = std::get_if<ConfigMap>(&section.data);
+  if (members == nullptr) return;
+  for (const ConfigMember& member : *members) {
+    if (Is(member, {"name"}) && TextIn(member) != nullptr) config.cluster_name = *TextIn(member);
+  }
+}
+
 void Take(const ConfigMember& member, JetstreamConfig& config) {
   // What only says where a server is reached, and what it logs, is nothing that anybody misses.
-  const Words silent = {"port",        "host",     "listen",    "net",     "debug",    "trace",
-                        "server_name", "log_file", "logfile",   "logtime", "pid_file", "pidfile",
-                        "logtime_utc", "syslog",   "store_dir", "storedir"};
+  const Words silent = {"port",    "host",        "listen",  "net",       "debug",
+                        "trace",   "log_file",    "logfile", "logtime",   "pid_file",
+                        "pidfile", "logtime_utc", "syslog",  "store_dir", "storedir"};
   if (Is(member, {"jetstream"})) {
     TakeJetstream(member.value, config);
   } else if (Is(member, {"accounts"})) {
     TakeAccounts(member.value, config);
   } else if (Is(member, {"system_account", "system"}) && TextIn(member) != nullptr) {
     config.system_account = *TextIn(member);
+  } else if (Is(member, {"server_name"}) && TextIn(member) != nullptr) {
+    config.server_name = *TextIn(member);
+  } else if (Is(member, {"cluster"})) {
+    TakeCluster(member.value, config);
   } else if (!Is(member, silent)) {
     config.has_operator = config.has_operator || Is(member, {"operator", "operators"});
     config.left_out.push_back(member.key);
@@ -95,6 +108,9 @@ Result<JetstreamConfig> ReadJetstreamConfig(const std::string& file) {
   ATREST_ASSIGN(const ConfigMap members, ReadConfigFile(file));
   JetstreamConfig config;
   for (const ConfigMember& member : members) Take(member, config);
+  // The Raft logs of a cluster lie under that account's name.
+  if (config.has_operator && !config.system_account.empty())
+    config.accounts.try_emplace(config.system_account);
   return config;
 }
 

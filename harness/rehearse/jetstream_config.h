@@ -30,6 +30,8 @@ struct JetstreamConfig {
   server::ConfigMap jetstream;                        // the other members of that section
   std::map<std::string, server::ConfigMap> accounts;  // what each says of its JetStream
   std::string system_account;
+  std::string server_name;
+  std::string cluster_name = "rehearsal";
   bool has_accounts = false;          // else there is the one that servers have by themselves
   bool has_operator = false;          // which says elsewhere what accounts there are
   bool is_on = false;                 // it has a section "jetstream"

@@ -129,6 +129,7 @@ class StoreTaker {
       surveyed.files = ReadStreamFiles(store_.tree, folder, keys_);
       surveyed.folder = std::move(folder);
       CountKeys(surveyed.files, surveyed.folder.is_raft);
+      if (surveyed.folder.is_raft && surveyed.folder.name == "_meta_") TakePeers(surveyed.folder);
       if (!surveyed.folder.is_raft) ATREST_TRY(TakeStream(surveyed.folder, surveyed.files));
     }
     if (stored_.writer.empty()) stored_.writer = stores::jetstream::WriterOf(all).name;
@@ -136,6 +137,11 @@ class StoreTaker {
   }
 
  private:
+  void TakePeers(const StreamFolder& folder) {
+    if (const auto peers = stores::jetstream::ReadRaftGroup(store_.tree, folder).peers)
+      stored_.peers.insert(peers->ids.begin(), peers->ids.end());
+  }
+
   Status TakeStream(const StreamFolder& folder, const StreamFiles& files) {
     const std::string name = StreamName(folder.account, folder.stream);
     stored_.accounts.insert(folder.account.empty() ? "$G" : folder.account);

@@ -19,11 +19,11 @@ namespace atrest::rehearse {
 struct JetstreamStored {
   Contents contents;
   std::set<std::string> accounts;
+  std::set<std::string> peers;             // ids of the nodes of its cluster
   std::string writer;                      // "nats-server 2.10"; "" where nothing tells
   uint64_t key_files = 0;                  // 0: it is not encrypted
   std::map<std::string, uint64_t> opened;  // key files, by the name of the key
   std::set<std::string> ciphers;           // "aes", "chacha": of streams
-  bool is_compressed = false;              // a stream has S2 blocks
   std::set<std::string> clear_streams;
   // What is in clear in encrypted streams, and where: "the subjects of its messages" by file.
   std::map<std::string, std::string> in_clear;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/driver/child_process.h"
+#include "harness/rehearse/jetstream_cluster.h"
 #include "harness/rehearse/jetstream_reader.h"
 #include "harness/rehearse/jetstream_use.h"
 #include "harness/rehearse/last_words.h"
@@ -17,6 +18,8 @@ namespace {
 
 constexpr std::chrono::milliseconds kCheckMax(30'000);
 constexpr std::chrono::milliseconds kEndMax(2'000);
+constexpr std::chrono::milliseconds kPlacementMax(5'000);
+constexpr int kPortAttempts = 5;
 constexpr char kPlannedKey[] = "the planned key";
 
 driver::TargetFile TargetOf(const std::string& program) {
@@ -62,6 +65,23 @@ std::string CipherIn(const Sealing& sealing) {
 
 bool HasKey(const Sealing& sealing) { return sealing.key && !sealing.key->empty(); }
 
+// Without a key where none of KEYS opens STORED.
+Sealing SealingOf(const JetstreamStored& stored, const stores::NamedKeys& keys) {
+  Sealing sealing;
+  const auto main = std::ranges::find(keys, stored.MainKey(), &stores::NamedKey::name);
+  if (main != keys.end()) sealing.key = std::string(AsText(main->key.view()));
+  if (stored.ciphers.size() == 1) sealing.cipher = *stored.ciphers.begin();
+  return sealing;
+}
+
+// PLANNED, with the key or the cipher of the PRESENT store.
+Sealing TakenBack(Sealing planned, const Sealing& present, bool key, bool cipher) {
+  if (key && present.key) planned = {present.key, std::nullopt, planned.cipher};
+  if (cipher && present.cipher && present.cipher != CipherIn(planned))
+    planned.cipher = present.cipher;
+  return planned;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Plan>> JetstreamPlan::Make(Planned planned) {
@@ -74,75 +94,92 @@ Result<std::unique_ptr<Plan>> JetstreamPlan::Make(Planned planned) {
     return Status(Code::kInvalid, its.program + " is no nats-server: it says \"" + plan->server_ +
                                       "\" when it is asked for its version");
   }
-  if (its.config_file.empty()) {
-    plan->config_.is_on = true;
-  } else {
-    ATREST_ASSIGN(plan->refused_config_, RefusalOf(its.program, its.config_file));
-    if (plan->refused_config_.empty()) {
-      ATREST_ASSIGN(plan->config_, ReadJetstreamConfig(its.config_file));
-    }
-  }
-  const Sealing& sealing = plan->config_.sealing;
-  if (HasKey(sealing))
-    plan->keys_.push_back({kPlannedKey, stores::Secret(AsBytes(*sealing.key)), true});
-  if (sealing.previous_key) {
-    plan->keys_.push_back(
-        {"the planned prev_key", stores::Secret(AsBytes(*sealing.previous_key)), true});
-  }
+  for (const Node& node : its.nodes) ATREST_TRY(plan->Configure(node));
+  if (plan->is_cluster()) plan->target_.ready_line = "Listening for route connections";
   plan->keys_.insert(plan->keys_.end(), its.keys.begin(), its.keys.end());
   return std::unique_ptr<Plan>(std::move(plan));
 }
 
+Status JetstreamPlan::Configure(const Node& node) {
+  JetstreamConfig& config = configs_.emplace_back();
+  config.is_on = true;
+  if (!node.config_file.empty() && refused_config_.empty()) {
+    ATREST_ASSIGN(refused_config_, RefusalOf(planned_.program, node.config_file));
+    if (!refused_config_.empty()) return {};
+    ATREST_ASSIGN(config, ReadJetstreamConfig(node.config_file));
+  }
+  if (!node.name.empty()) config.server_name = node.name;
+  const std::string whose = configs_.size() == 1 ? "" : " of " + config.server_name;
+  const auto add = [&](const std::string& name, const std::optional<std::string>& text) {
+    if (!text || text->empty()) return;
+    const stores::Secret key(AsBytes(*text));
+    if (std::ranges::find(keys_, key, &stores::NamedKey::key) == keys_.end())
+      keys_.push_back({name + whose, key, true});
+  };
+  add(kPlannedKey, config.sealing.key);
+  add("the planned prev_key", config.sealing.previous_key);
+  return {};
+}
+
+bool JetstreamPlan::HasAnyKey() const {
+  return std::ranges::any_of(configs_, HasKey, &JetstreamConfig::sealing);
+}
+
 Result<Contents> JetstreamPlan::Read(const Folders& copies) {
   ATREST_ASSIGN(stored_, ReadJetstream(copies, keys_));
-  logins_ =
-      LoginsOf(config_, {stored_.accounts.begin(), stored_.accounts.end()}, planned_.password);
+  std::vector<std::string> names;
+  for (const JetstreamConfig& config : configs_) names.push_back(config.server_name);
+  if (refused_config_.empty()) ATREST_TRY(CheckNodeNames(names, stored_.peers));
+  if (!is_cluster()) present_ = {SealingOf(stored_, keys_)};
+  for (size_t i = present_.size(); i < copies.size(); ++i) {
+    ATREST_ASSIGN(const JetstreamStored own, ReadJetstream({copies[i]}, keys_));
+    present_.push_back(SealingOf(own, keys_));
+  }
+  logins_ = LoginsOf(configs_.front(), {stored_.accounts.begin(), stored_.accounts.end()},
+                     planned_.password);
   patience_ = PatienceFor(copies);
   FindTrials();
   return stored_.contents;
 }
 
 void JetstreamPlan::FindTrials() {
-  const Sealing& planned = config_.sealing;
-  const auto add = [&](const std::string& setting, const std::string& instead, Sealing sealing) {
-    trials_.push_back({setting, instead});
-    tried_.push_back(std::move(sealing));
+  const auto with = [&](bool key, bool cipher) {
+    std::vector<Sealing> sealings;
+    for (size_t i = 0; i < configs_.size(); ++i)
+      sealings.push_back(TakenBack(configs_[i].sealing, present_[i], key, cipher));
+    return sealings;
   };
+  const auto add = [&](Trial trial, std::vector<Sealing> sealings) {
+    if (sealings == with(false, false) || std::ranges::find(tried_, sealings) != tried_.end())
+      return;
+    trials_.push_back(std::move(trial));
+    tried_.push_back(std::move(sealings));
+  };
+  const std::string the_key = "with the key that the store has now, " + stored_.MainKey();
+  const std::string the_cipher = "with the cipher that the store has now";
   if (stored_.key_files == 0) {
-    if (HasKey(planned)) add("the key, which encrypts a store in clear", "without a key", {});
-    return;
+    add({"the key, which encrypts a store in clear", "without a key"},
+        std::vector<Sealing>(configs_.size()));
+  } else if (!std::ranges::all_of(configs_, HasKey, &JetstreamConfig::sealing)) {
+    if (!stored_.opened.empty()) add({"the missing key", the_key}, with(true, true));
+  } else {
+    add({"the cipher", the_cipher}, with(false, true));
+    add({"the key", the_key}, with(true, false));
+    add({"the key and the cipher", the_key + ", and " + the_cipher}, with(true, true));
   }
-  const std::string main = stored_.MainKey();
-  const auto known = std::ranges::find(keys_, main, &stores::NamedKey::name);
-  std::optional<std::string> key;
-  if (known != keys_.end()) key = std::string(AsText(known->key.view()));
-  const std::string cipher =
-      stored_.ciphers.size() == 1 ? *stored_.ciphers.begin() : CipherIn(planned);
-  const bool is_other_cipher = cipher != CipherIn(planned);
-  const std::string the_key = "with the key that the store has now, " + main;
-  const std::string the_cipher = "with `cipher: " + cipher + "`, which the store has now";
-  if (!HasKey(planned)) {
-    if (key) add("the missing key", the_key, {key, std::nullopt, cipher});
-    return;
-  }
-  const bool is_other_key = key && (*key != *planned.key || planned.previous_key);
-  if (is_other_cipher) add("the cipher", the_cipher, {planned.key, planned.previous_key, cipher});
-  if (is_other_key) add("the key", the_key, {key, std::nullopt, planned.cipher});
-  if (is_other_key && is_other_cipher)
-    add("the key and the cipher", the_key + ", and " + the_cipher, {key, std::nullopt, cipher});
 }
 
 std::vector<Trial> JetstreamPlan::Trials() const { return trials_; }
 
 Evidence JetstreamPlan::Look() const {
-  const auto opened = stored_.opened.find(kPlannedKey);
-  const uint64_t count = opened == stored_.opened.end() ? 0 : opened->second;
+  uint64_t count = 0;
+  for (const auto& [key, opened] : stored_.opened)
+    count += key.starts_with(kPlannedKey) ? opened : 0;
   if (count < stored_.key_files) {
-    const std::string text = HasKey(config_.sealing)
-                                 ? "The planned key opens " +
-                                       (count == 0 ? "none" : std::to_string(count)) + " of " +
-                                       std::to_string(stored_.key_files) + " key files."
-                                 : "The store is encrypted, and no key is planned.";
+    const std::string text =
+        HasAnyKey() ? "The planned key opens " + (count == 0 ? "none" : std::to_string(count)) +
+                          " of " + std::to_string(stored_.key_files) + " key files."
+                    : "The store is encrypted, and no key is planned.";
     return {text + (stored_.opened.empty() ? kGiveKey : ""), true};
   }
   if (stored_.writer.empty()) return {};
@@ -151,58 +188,105 @@ Evidence JetstreamPlan::Look() const {
 
 std::vector<std::string> JetstreamPlan::Notes() const {
   std::vector<std::string> notes;
-  if (!config_.left_out.empty()) {
+  if (!configs_.front().left_out.empty()) {
     std::string names;
-    for (const std::string& name : config_.left_out) names += (names.empty() ? "" : ", ") + name;
+    for (const std::string& name : configs_.front().left_out)
+      names += (names.empty() ? "" : ", ") + name;
     notes.push_back(
         "The copy's server was reached by nobody and reached nobody. Left out of its "
         "configuration: " +
         names + ".");
   }
+  for (size_t i = 0; is_cluster() && i < configs_.size(); ++i) {
+    const Sealing& planned = configs_[i].sealing;
+    const auto& key = present_[i].key;
+    if (!key || key == planned.key || key == planned.previous_key) continue;
+    notes.push_back(
+        "Node " + configs_[i].server_name +
+        " cannot read its own store as planned: at best it gets all anew from the others.");
+  }
   return notes;
 }
 
-Result<std::unique_ptr<driver::Server>> JetstreamPlan::StartServer(const Folders& copies,
-                                                                   const Sealing& sealing) {
-  driver::Place place{copies.front(), scratch_.path()};
-  place.patience = patience_;
-  scenario::Settings settings;
-  settings.config = TextOf(config_, sealing, place.store, logins_);
-  return driver::ServerProcess::Start(target_, place, settings, {});
+Result<NodeGroup> JetstreamPlan::StartNodes(const Folders& copies, std::optional<size_t> trial) {
+  for (int attempt = 1;; ++attempt) {
+    const Routes routes{configs_.front().cluster_name, planned_.password, FreePorts(copies.size())};
+    NodeGroup nodes;
+    for (size_t i = 0; i < copies.size(); ++i) {
+      const JetstreamConfig& config = configs_[i];
+      driver::Place place{copies[i], scratch_.path()};
+      place.patience = patience_;
+      scenario::Settings settings;
+      settings.config =
+          TextOf(config, trial ? tried_[*trial][i] : config.sealing, place.store, logins_);
+      if (is_cluster()) *settings.config += RoutesText(routes, i, config.server_name);
+      ATREST_ASSIGN(auto server, driver::ServerProcess::Start(target_, place, settings, {}));
+      nodes.Add(is_cluster() ? config.server_name : "", std::move(server));
+    }
+    if (!nodes.Refusal().ends_with("address already in use")) return nodes;
+    if (attempt == kPortAttempts) return Status(Code::kIo, nodes.Refusal());
+  }
+}
+
+std::set<std::string> JetstreamPlan::Settle(NodeGroup& nodes) const {
+  if (!is_cluster() || !nodes.Refusal().empty()) return {};
+  return AwaitLeaders(nodes, logins_, stored_.contents, patience_);
 }
 
 Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> trial) {
   Seen seen;
   seen.refusal = refused_config_;
   if (!seen.refusal.empty()) return seen;
-  ATREST_ASSIGN(const auto server, StartServer(copies, trial ? tried_[*trial] : config_.sealing));
-  if (server->refusal()) {
-    seen.refusal = LastWordsOf(*server);
-    return seen;
-  }
-  auto contents = ReadServer(server->port(), logins_, stored_.contents, patience_);
-  seen.now_ns = env::SystemClock().NowNs();
-  if (!contents.ok() && server->End(kEndMax)) {
-    seen.refusal = "it crashed while clients read: " + LastWordsOf(*server);
+  ATREST_ASSIGN(NodeGroup nodes, StartNodes(copies, trial));
+  const std::set<std::string> leaderless = Settle(nodes);
+  seen.refusal = nodes.Refusal();
+  if (!seen.refusal.empty()) return seen;
+  auto contents = ReadServer(nodes.port(), logins_, stored_.contents, leaderless, patience_);
+  if (!nodes.Refusal(contents.ok() ? NodeGroup::Duration(0) : kEndMax).empty()) {
+    seen.refusal = "it crashed while clients read: " + nodes.Refusal();
     return seen;
   }
   ATREST_TRY(contents.status());
-  seen.contents = std::move(contents).value();
-  server->Stop();
-  ATREST_ASSIGN(seen.log, WarningsOf(*server));
+  ATREST_ASSIGN(seen.log, nodes.Stop());
+  seen.now_ns = env::SystemClock().NowNs();
+  if (is_cluster()) ATREST_TRY(AddReplicas(copies, contents.value(), seen));
+  seen.views.push_back(std::move(contents).value());
   return seen;
+}
+
+Status JetstreamPlan::AddReplicas(const Folders& copies, const Contents& served, Seen& seen) const {
+  for (const std::string& copy : copies) {
+    ATREST_ASSIGN(JetstreamStored own, ReadJetstream({copy}, keys_));
+    for (auto& [name, stream] : seen.views.emplace_back(served)) {
+      const auto replica = own.contents.find(name);
+      if (replica != own.contents.end()) stream.messages = std::move(replica->second.messages);
+    }
+  }
+  return {};
 }
 
 Result<Use> JetstreamPlan::TryUse(const Folders& copies, const std::vector<std::string>& absent) {
   Use use;
-  ATREST_ASSIGN(const auto server, StartServer(copies, config_.sealing));
-  if (server->refusal()) return use;
-  JetstreamUse clients(server->port(), copies.front(), logins_, patience_);
-  ATREST_TRY(clients.Publish());
-  ATREST_TRY(clients.Create(absent));
-  server->Stop();
+  ATREST_ASSIGN(NodeGroup nodes, StartNodes(copies, std::nullopt));
+  Settle(nodes);
+  if (!nodes.Refusal().empty())
+    return Status(Code::kIo, "the server did not start a fourth time: " + nodes.Refusal());
+  JetstreamUse clients(nodes.port(), copies, logins_, patience_);
+  Status used;
+  // A new leader places no stream before it has heard of all nodes.
+  nodes.Await(kPlacementMax * patience_, [&] {
+    used = clients.Publish();
+    return !is_cluster() || clients.has_published();
+  });
+  if (used.ok()) used = clients.Create(absent);
+  // A cluster that has lost streams may leave requests unanswered.
+  if (absent.empty() || !is_cluster()) ATREST_TRY(used);
+  ATREST_TRY(nodes.Stop().status());
+  if (!clients.has_published())
+    use.notes.emplace_back(
+        "The server took no new stream, so new messages were not looked for on the disk.");
   use.destroyed = clients.Destroyed();
-  if (clients.IsInClear() && (HasKey(config_.sealing) || stored_.key_files > 0)) {
+  if (clients.IsInClear() && (HasAnyKey() || stored_.key_files > 0)) {
     use.in_clear.push_back("every message that is published from then on");
   } else if (clients.IsInClear()) {
     use.notes.push_back("The store is not encrypted, and stays so.");
@@ -213,7 +297,7 @@ Result<Use> JetstreamPlan::TryUse(const Folders& copies, const std::vector<std::
 
 Status JetstreamPlan::SeeClear(const Folders& copies, const std::vector<std::string>& absent,
                                Use& use) const {
-  if (!HasKey(config_.sealing)) return Status();
+  if (!HasAnyKey()) return Status();
   ATREST_ASSIGN(const JetstreamStored now, ReadJetstream(copies, keys_));
   for (const auto& [where, what] : now.in_clear) {
     if (where.find(kOwnStream) != std::string::npos) continue;

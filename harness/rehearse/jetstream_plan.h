@@ -1,11 +1,12 @@
-// A planned nats-server with JetStream, on its own: the program, and its configuration as far as
-// that decides what becomes of the store (jetstream_config.h). It listens on this machine alone,
-// with a password, and reaches nobody.
+// A planned nats-server with JetStream, or a cluster of them: the program, and each node's
+// configuration as far as that decides what becomes of the store (jetstream_config.h). They listen
+// on this machine alone, with a password, and reach nobody but each other.
 // Errors and threads: as plan.h.
 #pragma once
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,15 +15,20 @@
 #include "harness/driver/temporary_folder.h"
 #include "harness/rehearse/jetstream_config.h"
 #include "harness/rehearse/jetstream_contents.h"
+#include "harness/rehearse/node_group.h"
 #include "harness/rehearse/plan.h"
 
 namespace atrest::rehearse {
 
 class JetstreamPlan : public Plan {
  public:
+  struct Node {
+    std::string config_file;  // "" for a server without one
+    std::string name;         // in a cluster; "" for the one in its configuration
+  };
   struct Planned {
     std::string program;
-    std::string config_file;  // "" for a server without one
+    std::vector<Node> nodes;  // beside the stores
     stores::NamedKeys keys;   // by which the store may be sealed now
     std::string password;     // of the clients of the rehearsal
   };
@@ -38,9 +44,15 @@ class JetstreamPlan : public Plan {
 
  private:
   explicit JetstreamPlan(Planned planned) : planned_(std::move(planned)) {}
+  bool is_cluster() const { return configs_.size() > 1; }
+  bool HasAnyKey() const;
+  Status Configure(const Node& node);
   void FindTrials();
-  Result<std::unique_ptr<driver::Server>> StartServer(const Folders& copies,
-                                                      const Sealing& sealing);
+  Result<NodeGroup> StartNodes(const Folders& copies, std::optional<size_t> trial);
+  // Of the streams that got no leader.
+  std::set<std::string> Settle(NodeGroup& nodes) const;
+  // What clients would get if each node led: SERVED, with the messages that its files have.
+  Status AddReplicas(const Folders& copies, const Contents& served, Seen& seen) const;
   // What is in clear in COPIES that was not before, or ought not to be.
   Status SeeClear(const Folders& copies, const std::vector<std::string>& absent, Use& use) const;
 
@@ -49,13 +61,14 @@ class JetstreamPlan : public Plan {
   std::string refused_config_;  // why the program refuses its configuration; "" if it does not
   driver::TargetFile target_;
   driver::TemporaryFolder scratch_;
-  JetstreamConfig config_;
-  stores::NamedKeys keys_;  // the planned ones, and those given
+  std::vector<JetstreamConfig> configs_;  // of each node
+  stores::NamedKeys keys_;                // the planned ones, and those given
   JetstreamStored stored_;
+  std::vector<Sealing> present_;  // of each node's store, as far as the keys tell
   Logins logins_;
   int patience_ = 1;
   std::vector<Trial> trials_;
-  std::vector<Sealing> tried_;  // beside them
+  std::vector<std::vector<Sealing>> tried_;  // beside them, for each node
 };
 
 }  // namespace atrest::rehearse

@@ -170,7 +170,7 @@ class AccountReader {
 };
 
 Status ReadAccount(JetstreamConnection& connection, const std::string& account,
-                   const Contents& stored, Contents& seen) {
+                   const Contents& stored, const std::set<std::string>& silent, Contents& seen) {
   AccountReader reader(connection);
   const auto names = reader.List("STREAM.NAMES", "streams");
   // An account without JetStream, or a server without it.
@@ -184,7 +184,7 @@ Status ReadAccount(JetstreamConnection& connection, const std::string& account,
     const std::string called = StreamName(account, name);
     const auto known = stored.find(called);
     if (known == stored.end()) continue;  // such as one that a server makes for itself
-    ATREST_TRY(reader.Read(name, known->second, seen[called]));
+    if (!silent.contains(called)) ATREST_TRY(reader.Read(name, known->second, seen[called]));
   }
   return Status();
 }
@@ -192,12 +192,13 @@ Status ReadAccount(JetstreamConnection& connection, const std::string& account,
 }  // namespace
 
 Result<Contents> ReadServer(uint16_t port, const Logins& logins, const Contents& stored,
-                            int patience) {
+                            const std::set<std::string>& silent, int patience) {
   Contents seen;
+  if (silent.size() == stored.size()) return seen;
   for (const auto& [account, login] : logins) {
     ATREST_ASSIGN(const auto connection,
                   JetstreamConnection::Open(port, kAnswerMax * patience, login));
-    ATREST_TRY(ReadAccount(*connection, account, stored, seen));
+    ATREST_TRY(ReadAccount(*connection, account, stored, silent, seen));
   }
   return seen;
 }

@@ -6,6 +6,8 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
+#include <string>
 
 #include "harness/rehearse/jetstream_config.h"
 #include "harness/rehearse/store_contents.h"
@@ -14,8 +16,8 @@
 namespace atrest::rehearse {
 
 // PORT: of a server on this machine. STORED: what should be there. PATIENCE: a factor on how long
-// its answers are waited for.
+// its answers are waited for. SILENT: streams about which no answer would come.
 Result<Contents> ReadServer(uint16_t port, const Logins& logins, const Contents& stored,
-                            int patience);
+                            const std::set<std::string>& silent, int patience);
 
 }  // namespace atrest::rehearse

@@ -10,8 +10,8 @@
 #include "harness/driver/jetstream_connection.h"
 #include "harness/json/parse_json.h"
 #include "harness/json/print_json.h"
+#include "harness/rehearse/canary.h"
 #include "reference/base/assign.h"
-#include "reference/env/posix_env.h"
 
 namespace atrest::rehearse {
 namespace {
@@ -20,15 +20,14 @@ namespace fs = std::filesystem;
 using driver::JetstreamConnection;
 
 constexpr std::chrono::milliseconds kUseMax(10'000);
-constexpr char kMark[] = "a message that atrest published in a rehearsal";
-constexpr uint64_t kBlockMax = 64u << 20;
 
-Result<bool> MakeStream(JetstreamConnection& connection, const std::string& stream) {
+Result<bool> MakeStream(JetstreamConnection& connection, const std::string& stream, size_t nodes) {
+  constexpr size_t kReplicasMax = 5;
   const nlohmann::json config = {{"name", stream},
                                  {"subjects", {kOwnStream + ("." + stream)}},
                                  {"storage", "file"},
                                  {"retention", "limits"},
-                                 {"num_replicas", 1}};
+                                 {"num_replicas", std::min(nodes, kReplicasMax)}};
   const auto answer = connection.Ask("$JS.API.STREAM.CREATE." + stream, JsonText(config));
   if (answer.status().code() == Code::kNotFound) return false;  // no JetStream here
   ATREST_TRY(answer.status());
@@ -46,11 +45,11 @@ Status JetstreamUse::Publish() {
   for (const auto& [account, login] : logins_) {
     ATREST_ASSIGN(const auto connection,
                   JetstreamConnection::Open(port_, kUseMax * patience_, login));
-    ATREST_ASSIGN(const bool is_made, MakeStream(*connection, kOwnStream));
+    ATREST_ASSIGN(const bool is_made, MakeStream(*connection, kOwnStream, stores_.size()));
     if (!is_made) continue;
-    const auto acked = connection->Ask(std::string(kOwnStream) + "." + kOwnStream, kMark);
+    const auto acked = connection->Ask(std::string(kOwnStream) + "." + kOwnStream, kCanary);
     ATREST_TRY(acked.status());
-    marked_ = directory_ + FolderOf(account, kOwnStream);
+    marked_ = FolderOf(account, kOwnStream);
     return Status();
   }
   return Status();
@@ -65,7 +64,7 @@ Status JetstreamUse::Create(const std::vector<std::string>& streams) {
     ATREST_ASSIGN(const auto connection,
                   JetstreamConnection::Open(port_, kUseMax * patience_, login->second));
     // Whether it is refused makes no difference to what may be destroyed.
-    ATREST_TRY(MakeStream(*connection, stream.substr(slash + 1)).status());
+    ATREST_TRY(MakeStream(*connection, stream.substr(slash + 1), stores_.size()).status());
   }
   return Status();
 }
@@ -73,24 +72,21 @@ Status JetstreamUse::Create(const std::vector<std::string>& streams) {
 uint64_t JetstreamUse::BytesOf(const std::string& stream) const {
   const size_t slash = stream.find('/');
   uint64_t bytes = 0;
-  std::error_code error;
-  fs::directory_iterator entry(
-      directory_ + FolderOf(stream.substr(0, slash), stream.substr(slash + 1)), error);
-  for (const fs::directory_iterator end; !error && entry != end; entry.increment(error)) {
-    if (entry->path().extension() == ".blk") bytes += entry->file_size(error);
+  for (const std::string& store : stores_) {
+    std::error_code error;
+    fs::directory_iterator entry(
+        store + FolderOf(stream.substr(0, slash), stream.substr(slash + 1)), error);
+    for (const fs::directory_iterator end; !error && entry != end; entry.increment(error)) {
+      if (entry->path().extension() == ".blk") bytes += entry->file_size(error);
+    }
   }
   return bytes;
 }
 
 bool JetstreamUse::IsInClear() const {
-  if (marked_.empty()) return false;
-  env::PosixFileSystem files;
-  const auto names = files.List(marked_);
-  if (!names.ok()) return false;
-  return std::ranges::any_of(names.value(), [&](const env::DirectoryEntry& entry) {
-    const auto bytes = env::ReadWhole(files, marked_ + "/" + entry.name, kBlockMax);
-    return bytes.ok() && AsText(bytes.value()).find(kMark) != std::string_view::npos;
-  });
+  return has_published() && std::ranges::any_of(stores_, [&](const std::string& store) {
+           return HasCanary(store + marked_);
+         });
 }
 
 std::vector<std::string> JetstreamUse::Destroyed() const {

@@ -19,12 +19,13 @@ inline constexpr char kOwnStream[] = "atrest-rehearsal";
 
 class JetstreamUse {
  public:
-  // Of a server with its store in DIRECTORY.
-  JetstreamUse(uint16_t port, std::string directory, const Logins& logins, int patience)
-      : port_(port), directory_(std::move(directory)), logins_(logins), patience_(patience) {}
+  // Of a server, or the nodes of a cluster, with these STORES.
+  JetstreamUse(uint16_t port, std::vector<std::string> stores, const Logins& logins, int patience)
+      : port_(port), stores_(std::move(stores)), logins_(logins), patience_(patience) {}
 
   // A message to a stream of its own, in the first account that has JetStream.
   Status Publish();
+  bool has_published() const { return !marked_.empty(); }
   // STREAMS: by the names that people use.
   Status Create(const std::vector<std::string>& streams);
 
@@ -36,7 +37,7 @@ class JetstreamUse {
   uint64_t BytesOf(const std::string& stream) const;
 
   const uint16_t port_;
-  const std::string directory_;
+  const std::vector<std::string> stores_;
   const Logins& logins_;
   const int patience_;
   std::string marked_;                   // the folder of the stream with our message; "" for none

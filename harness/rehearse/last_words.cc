@@ -8,6 +8,10 @@
 namespace atrest::rehearse {
 namespace {
 
+// Warnings that come of how a rehearsal starts servers.
+constexpr const char* kOfRehearsal[] = {"Plaintext passwords detected",
+                                        "Error trying to connect to route", "Waiting for routing",
+                                        "JetStream has not established contact"};
 constexpr int kPatienceMin = 4;
 constexpr uint64_t kBytesOfPatience = 100u << 20;
 
@@ -21,18 +25,19 @@ std::string LastWordsOf(driver::Server& server) {
   return text.empty() ? "it ended without a word" : text;
 }
 
-Result<std::vector<std::string>> WarningsOf(driver::Server& server) {
+Result<std::vector<std::string>> WarningsIn(const std::vector<verdict::LogLine>& log) {
   std::vector<std::string> warnings;
-  for (verdict::LogLine& line : server.TakeLog()) {
+  for (const verdict::LogLine& line : log) {
     if (line.text.find("no space left on device") != std::string::npos) {
       return Status(Code::kIo,
                     "the disk with the copy is full, so that this was no rehearsal: set "
                     "TMPDIR to a folder with more room");
     }
-    if (line.text.starts_with("Plaintext passwords detected")) continue;  // that is ours
+    const auto begins = [&](const char* words) { return line.text.starts_with(words); };
+    if (std::ranges::any_of(kOfRehearsal, begins)) continue;
     const bool is_warning = line.level == "WRN" || line.level == "ERR" || line.level == "FTL";
     if (is_warning && std::ranges::find(warnings, line.text) == warnings.end())
-      warnings.push_back(std::move(line.text));
+      warnings.push_back(line.text);
   }
   return warnings;
 }

@@ -18,9 +18,9 @@ inline constexpr char kGiveKey[] =
 // Why a server that has ended did so, in its words.
 std::string LastWordsOf(driver::Server& server);
 
-// The warnings and errors since the last call, each once. kIo where they say that the disk is full:
+// The warnings and errors of a log, each once. kIo where they say that the disk is full:
 // what came of that is no fault of the plan's.
-Result<std::vector<std::string>> WarningsOf(driver::Server& server);
+Result<std::vector<std::string>> WarningsIn(const std::vector<verdict::LogLine>& log);
 
 // How long a server with so many files is waited for, as a factor. FOLDERS: with its stores.
 int PatienceFor(const std::vector<std::string>& folders);

@@ -20,7 +20,8 @@ using Folders = std::vector<std::string>;
 // One start, and what clients got.
 struct Seen {
   std::string refusal;  // why it did not start, or how it ended while it was read; else ""
-  Contents contents;
+  // Of a cluster, one for each node that clients may be served by.
+  std::vector<Contents> views;
   std::vector<std::string> log;  // warnings and errors, each once, the first ones
   int64_t now_ns = 0;            // when it was read
 };

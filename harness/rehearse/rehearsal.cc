@@ -37,7 +37,7 @@ Result<Outcome> Open(Plan& plan, const Folders& copies, const Contents& stored,
       outcome.refused_at = start;
       break;
     }
-    Add(Compare(stored, seen.contents, seen.now_ns), start, outcome);
+    for (const Contents& view : seen.views) Add(Compare(stored, view, seen.now_ns), start, outcome);
   }
   return outcome;
 }

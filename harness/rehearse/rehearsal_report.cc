@@ -118,8 +118,8 @@ void AddCause(const Rehearsal& rehearsal, Paragraphs& text) {
              "It is " + cause.setting + ": tried " + cause.instead + ", " +
                  (cause.is_whole ? "nothing of this happens." : "less is lost, but not nothing."));
   } else if (!cause.evidence.blames_key) {
-    text.Add("Cause", "It is the server: " + rehearsal.server +
-                          " does this with the store, whatever its key and cipher.");
+    text.Add("Cause", "It is neither key nor cipher, but " + rehearsal.server +
+                          " itself, or another of its settings.");
   }
   if (!cause.evidence.text.empty()) text.Add("Cause", cause.evidence.text);
   Lines lines(text, "Log");
@@ -147,7 +147,10 @@ std::string ResultOf(const Rehearsal& rehearsal) {
   }
   if (!rehearsal.use.in_clear.empty())
     return "All " + all + " come back, but see what is IN CLEAR.";
-  return "All " + all + " come back, and all consumers are where they were.";
+  const bool has_consumers = std::ranges::any_of(
+      rehearsal.stored, [](const auto& stream) { return !stream.second.consumers.empty(); });
+  return "All " + all + " come back" +
+         (has_consumers ? ", and all consumers are where they were." : ".");
 }
 
 nlohmann::ordered_json Json(const Difference& difference, size_t since) {

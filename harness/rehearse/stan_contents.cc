@@ -12,6 +12,19 @@
 namespace atrest::rehearse {
 namespace {
 
+void TakeDurable(const stores::Subscription& subscription, Stream& stream) {
+  const stores::SubscriptionState& state = subscription.state;
+  if (!state.is_durable) return;
+  const std::string name =
+      state.queue_group.empty() ? state.client_id + "/" + state.durable_name : state.queue_group;
+  Consumer& consumer = stream.consumers[name];
+  consumer.is_known = true;
+  consumer.delivered = std::max(consumer.delivered, state.last_sent);
+  consumer.pending += subscription.pending.size();
+  consumer.acknowledged =
+      subscription.pending.empty() ? state.last_sent : *subscription.pending.begin() - 1;
+}
+
 class ChannelTaker {
  public:
   ChannelTaker(env::FileSystem& files, const std::string& store, const stores::NamedKeys& keys,
@@ -27,7 +40,7 @@ class ChannelTaker {
     for (const inspect::Slice& slice : channel.slices) stream.unread += slice.lost.size();
     if (stream.unread > 0) stream.unread_why = "The index knows them, and the data file does not";
     for (const stores::Subscription& subscription : channel.subscriptions)
-      Take(subscription, stream);
+      TakeDurable(subscription, stream);
     channel.messages = {};
   }
 
@@ -57,19 +70,6 @@ class ChannelTaker {
     return stores::DataOf(*source_, message);
   }
 
-  static void Take(const stores::Subscription& subscription, Stream& stream) {
-    const stores::SubscriptionState& state = subscription.state;
-    if (!state.is_durable) return;
-    const std::string name =
-        state.queue_group.empty() ? state.client_id + "/" + state.durable_name : state.queue_group;
-    Consumer& consumer = stream.consumers[name];
-    consumer.is_known = true;
-    consumer.delivered = std::max(consumer.delivered, state.last_sent);
-    consumer.pending += subscription.pending.size();
-    consumer.acknowledged =
-        subscription.pending.empty() ? state.last_sent : *subscription.pending.begin() - 1;
-  }
-
   env::FileSystem& files_;
   const std::string& store_;
   const stores::NamedKeys& keys_;
@@ -78,17 +78,8 @@ class ChannelTaker {
   uint64_t slice_ = 0;
 };
 
-}  // namespace
-
-std::string StanStored::MainKey() const {
-  const auto most =
-      std::ranges::max_element(opened, {}, [](const auto& key) { return key.second; });
-  return most == opened.end() ? "" : most->first;
-}
-
-Result<StanStored> ReadStan(const std::string& store, const stores::NamedKeys& keys) {
+Status AddStore(const std::string& store, const stores::NamedKeys& keys, StanStored& stored) {
   env::PosixFileSystem files;
-  StanStored stored;
   ChannelTaker taker(files, store, keys, stored);
   std::vector<stores::Secret> secrets;
   for (const stores::NamedKey& key : keys) secrets.push_back(key.key);
@@ -103,7 +94,38 @@ Result<StanStored> ReadStan(const std::string& store, const stores::NamedKeys& k
     ++stream->second.unread;
     stream->second.unread_why = damage.file + ": " + damage.why;
   }
+  stored.nodes.push_back(found.server ? found.server->node_id : "");
+  return {};
+}
+
+}  // namespace
+
+std::string StanStored::MainKey() const {
+  const auto most =
+      std::ranges::max_element(opened, {}, [](const auto& key) { return key.second; });
+  return most == opened.end() ? "" : most->first;
+}
+
+Result<StanStored> ReadStan(const std::vector<std::string>& stores, const stores::NamedKeys& keys) {
+  StanStored stored;
+  std::map<std::string, uint64_t> opened;
+  for (const std::string& store : stores) {
+    ATREST_TRY(AddStore(store, keys, stored));
+    stored.main_keys.push_back(stored.MainKey());
+    for (const auto& [key, count] : std::exchange(stored.opened, {})) opened[key] += count;
+  }
+  stored.opened = std::move(opened);
   return stored;
+}
+
+void AddDurables(const std::string& store, Contents& seen) {
+  env::PosixFileSystem files;
+  for (auto& [channel, stream] : seen) {
+    inspect::FileSource file(files, store + "/" + channel + "/" + stores::kSubscriptionsFile);
+    stores::DamageList damage;
+    for (const auto& subscription : stores::ReadSubscriptions(file, stores::Checksum(), damage))
+      TakeDurable(subscription, stream);
+  }
 }
 
 }  // namespace atrest::rehearse

@@ -17,6 +17,8 @@ namespace atrest::rehearse {
 
 struct StanStored {
   Contents contents;
+  std::vector<std::string> nodes;          // of each store the id of its node; "" where it is none
+  std::vector<std::string> main_keys;      // of each store the key that opens most; "" for none
   uint64_t sealed = 0;                     // messages, as they look
   uint64_t in_clear = 0;                   // messages that have something to seal
   std::map<std::string, uint64_t> opened;  // by the name of the key
@@ -24,6 +26,10 @@ struct StanStored {
   std::string MainKey() const;  // the one that opens most; "" for none
 };
 
-Result<StanStored> ReadStan(const std::string& store, const stores::NamedKeys& keys);
+// Of several nodes, what any of them has.
+Result<StanStored> ReadStan(const std::vector<std::string>& stores, const stores::NamedKeys& keys);
+// Gives each channel of SEEN the durable subscriptions that STORE has now. A client that asked the
+// server for one would move it on.
+void AddDurables(const std::string& store, Contents& seen);
 
 }  // namespace atrest::rehearse

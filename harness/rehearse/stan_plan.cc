@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "harness/driver/wire_clients.h"
+#include "harness/rehearse/canary.h"
 #include "harness/rehearse/last_words.h"
 #include "harness/rehearse/stan_reader.h"
 #include "reference/base/assign.h"
@@ -15,8 +16,6 @@ namespace {
 constexpr std::chrono::milliseconds kEndMax(2'000);
 constexpr char kOwnKey[] = "the planned key";
 constexpr char kOwnChannel[] = "atrest.rehearsal";
-constexpr char kOwnMessage[] = "a message that atrest published in a rehearsal";
-constexpr uint64_t kSliceMax = 64u << 20;
 
 driver::TargetFile StanTarget(const std::string& program) {
   driver::TargetFile target;
@@ -25,6 +24,7 @@ driver::TargetFile StanTarget(const std::string& program) {
   target.version = {"-version"};
   target.arguments = {"-a", "127.0.0.1", "-p", "{port}"};
   target.file_store = {"-store", "file", "-dir", "{store}"};
+  target.memory_store = {"-store", "memory"};
   target.config = {"-sc", "{config}"};
   target.ready_line = "Streaming Server is ready";
   target.refusal_prefix = "Failed to start: ";
@@ -39,63 +39,81 @@ std::string NameIn(std::string version) {
   return version;
 }
 
-bool HasInClear(const std::string& folder) {
-  env::PosixFileSystem files;
-  const auto names = files.List(folder);
-  if (!names.ok()) return false;
-  return std::ranges::any_of(names.value(), [&](const env::DirectoryEntry& entry) {
-    const auto bytes = env::ReadWhole(files, folder + "/" + entry.name, kSliceMax);
-    return bytes.ok() && AsText(bytes.value()).find(kOwnMessage) != std::string_view::npos;
-  });
-}
-
 }  // namespace
 
 Result<std::unique_ptr<Plan>> StanPlan::Make(Planned planned) {
   std::unique_ptr<StanPlan> plan(new StanPlan(std::move(planned)));
-  plan->target_ = StanTarget(plan->planned_.program);
+  plan->nats_target_ = plan->target_ = StanTarget(plan->planned_.program);
   ATREST_ASSIGN(plan->scratch_, driver::TemporaryFolder::Make());
   plan->server_ = NameIn(driver::VersionOf(plan->target_));
-  ATREST_ASSIGN(plan->config_, ReadStanConfig(plan->planned_.arguments));
-  if (plan->config_.key)
-    plan->keys_.push_back({kOwnKey, stores::Secret(AsBytes(*plan->config_.key)), true});
+  for (const auto& arguments : plan->planned_.arguments) {
+    ATREST_ASSIGN(const StanConfig config, ReadStanConfig(arguments));
+    const size_t node = plan->configs_.size();
+    const std::string whose = node == 0 ? "" : " of node " + std::to_string(node + 1);
+    if (config.key)
+      plan->keys_.push_back({kOwnKey + whose, stores::Secret(AsBytes(*config.key)), true});
+    plan->configs_.push_back(config);
+  }
   plan->keys_.insert(plan->keys_.end(), plan->planned_.keys.begin(), plan->planned_.keys.end());
   return std::unique_ptr<Plan>(std::move(plan));
 }
 
 Result<Contents> StanPlan::Read(const Folders& copies) {
-  ATREST_ASSIGN(stored_, ReadStan(copies.front(), keys_));
+  const auto logs = copies.begin() + std::ssize(configs_);
+  ATREST_ASSIGN(stored_, ReadStan({copies.begin(), logs}, keys_));
+  ATREST_TRY(CheckStanNodes(stored_.nodes, copies.size() - configs_.size()));
+  if (logs != copies.end()) {
+    cluster_ = StanCluster{configs_.front().cluster_id, stored_.nodes};
+    target_.ready_line = "Store location";  // a node may need the others to get any further
+  }
   patience_ = PatienceFor(copies);
   FindTrials();
   return stored_.contents;
 }
 
+bool StanPlan::HasAnyKey() const {
+  return std::ranges::any_of(configs_,
+                             [](const StanConfig& config) { return config.key.has_value(); });
+}
+
+StanPlan::Variants StanPlan::AsPlanned() const {
+  Variants variants;
+  for (const StanConfig& config : configs_) variants.push_back({config, std::nullopt});
+  return variants;
+}
+
 void StanPlan::FindTrials() {
-  const std::string main = stored_.MainKey();
-  const auto known = std::ranges::find(keys_, main, &stores::NamedKey::name);
-  if (known != keys_.end()) {
-    const std::string key(AsText(known->key.view()));
-    if (config_.key != key) {
-      trials_.push_back({config_.key ? "the key" : "the missing key",
-                         "with the key that most messages are sealed with, " + main});
-      variants_.push_back({config_.WithoutEncryption(), key});
-    }
+  Variants with_key = AsPlanned();
+  Variants in_clear;
+  Variants unlimited;
+  std::optional<Trial> of_key;
+  for (size_t i = 0; i < configs_.size(); ++i) {
+    const StanConfig& config = configs_[i];
+    in_clear.push_back({config.WithoutEncryption(), std::nullopt, true});
+    unlimited.push_back({config.WithoutLimits(), std::nullopt});
+    const auto main = std::ranges::find(keys_, stored_.main_keys[i], &stores::NamedKey::name);
+    if (main == keys_.end() || config.key == AsText(main->key.view())) continue;
+    with_key[i] = {config.WithoutEncryption(), std::string(AsText(main->key.view()))};
+    of_key = {config.key ? "the key" : "the missing key",
+              "with the key that most messages are sealed with, " + main->name};
   }
-  if (config_.key && stored_.in_clear > 0) {
-    trials_.push_back({"the key, over messages in clear", "without a key"});
-    variants_.push_back({config_.WithoutEncryption(), std::nullopt, true});
-  }
-  trials_.push_back({"a limit", "without limits of messages, bytes and age"});
-  variants_.push_back({config_.WithoutLimits(), std::nullopt});
+  const auto add = [&](const Trial& trial, const Variants& variants) {
+    trials_.push_back(trial);
+    variants_.push_back(variants);
+  };
+  if (of_key) add(*of_key, with_key);
+  if (HasAnyKey() && stored_.in_clear > 0)
+    add({"the key, over messages in clear", "without a key"}, in_clear);
+  add({"a limit", "without limits of messages, bytes and age"}, unlimited);
 }
 
 Evidence StanPlan::Look() const {
   if (stored_.sealed == 0) return {};
   const std::string all = std::to_string(stored_.sealed) + " messages look encrypted, and ";
   const std::string hint = stored_.opened.empty() ? kGiveKey : "";
-  if (!config_.key) return {all + "no key is planned." + hint, true};
-  const auto opened = stored_.opened.find(kOwnKey);
-  const uint64_t count = opened == stored_.opened.end() ? 0 : opened->second;
+  if (!HasAnyKey()) return {all + "no key is planned." + hint, true};
+  uint64_t count = 0;
+  for (const auto& [key, opened] : stored_.opened) count += key.starts_with(kOwnKey) ? opened : 0;
   return {all + "the planned key opens " + (count == 0 ? "none" : std::to_string(count)) +
               " of them." + hint,
           count < stored_.sealed};
@@ -103,25 +121,55 @@ Evidence StanPlan::Look() const {
 
 std::vector<std::string> StanPlan::Notes() const {
   std::vector<std::string> notes;
-  if (!config_.left_out.empty()) {
+  if (!configs_.front().left_out.empty()) {
     std::string names;
-    for (const std::string& name : config_.left_out) names += (names.empty() ? "" : ", ") + name;
+    for (const std::string& name : configs_.front().left_out)
+      names += (names.empty() ? "" : ", ") + name;
     notes.push_back(
         "The copy's server was reached by nobody and reached nobody. Left out of its "
         "options: " +
         names + ".");
   }
+  if (cluster_) {
+    notes.emplace_back(
+        "Each node served the messages in turn. The durable subscriptions of a cluster were not "
+        "compared.");
+  }
   return notes;
 }
 
-Result<std::unique_ptr<driver::Server>> StanPlan::StartServer(const Folders& copies,
-                                                              const Variant& variant) {
-  driver::Place place{copies.front(), scratch_.path()};
+Result<StanPlan::Running> StanPlan::StartNodes(const Folders& copies, const Variants& variants) {
+  Running running;
+  if (cluster_) {
+    scenario::Settings settings;
+    settings.store = "memory";
+    settings.arguments = {"-cluster_id", "between-the-nodes"};
+    ATREST_ASSIGN(running.nats,
+                  driver::ServerProcess::Start(nats_target_, {"", scratch_.path()}, settings, {}));
+    if (running.nats->refusal()) return Status(Code::kIo, LastWordsOf(*running.nats));
+  }
+  for (size_t i = 0; i < variants.size(); ++i) {
+    std::vector<std::string> arguments;
+    if (cluster_) {
+      ATREST_ASSIGN(arguments,
+                    cluster_->ArgumentsOf(i, copies[variants.size() + i], running.port()));
+    }
+    ATREST_ASSIGN(auto server, StartServer(copies[i], variants[i], std::move(arguments)));
+    running.nodes.Add(stored_.nodes[i], std::move(server));
+  }
+  return running;
+}
+
+Result<std::unique_ptr<driver::Server>> StanPlan::StartServer(const std::string& store,
+                                                              const Variant& variant,
+                                                              std::vector<std::string> arguments) {
+  driver::Place place{store, scratch_.path()};
   place.patience = patience_;
   driver::TargetFile& target = target_;
   target.key_variable = variant.key || variant.is_clear ? kStanKeyVariable : "";
   scenario::Settings settings;
-  settings.arguments = variant.config.arguments;
+  settings.arguments = std::move(arguments);
+  std::ranges::copy(variant.config.arguments, std::back_inserter(settings.arguments));
   std::map<std::string, std::string> keys;
   if (variant.key) {
     settings.arguments.emplace_back("-encrypt");
@@ -133,45 +181,64 @@ Result<std::unique_ptr<driver::Server>> StanPlan::StartServer(const Folders& cop
   return driver::ServerProcess::Start(target, place, settings, keys);
 }
 
-Result<Seen> StanPlan::Start(const Folders& copies, std::optional<size_t> trial) {
-  Seen seen;
-  const Variant variant = trial ? variants_[*trial] : Variant{config_, std::nullopt};
-  ATREST_ASSIGN(const auto server, StartServer(copies, variant));
-  if (server->refusal()) {
-    seen.refusal = LastWordsOf(*server);
-    return seen;
-  }
+Result<Contents> StanPlan::ReadNode(Running& running, size_t node) const {
+  if (cluster_) ATREST_TRY(cluster_->Elect(running.nodes, node, running.port(), patience_));
   driver::WireClients clients(patience_);
-  clients.Meet({server->port(), config_.cluster_id}, nullptr);
-  auto contents = ReadStanServer(clients, stored_.contents);
-  seen.now_ns = env::SystemClock().NowNs();
-  if (!contents.ok() && server->End(kEndMax)) {
-    seen.refusal = "it ended while clients read: " + LastWordsOf(*server);
-    return seen;
-  }
-  ATREST_TRY(contents.status());
-  seen.contents = std::move(contents).value();
+  clients.Meet({running.port(), configs_.front().cluster_id}, nullptr);
+  ATREST_ASSIGN(Contents served, ReadStanServer(clients, stored_.contents));
   clients.DisconnectOwn();
   clients.Forget();
-  server->Stop();
-  ATREST_ASSIGN(seen.log, WarningsOf(*server));
+  if (!cluster_) return served;
+  // A Raft log may have messages that had not reached any store yet.
+  for (auto& [channel, stream] : served) {
+    const auto& stored = stored_.contents.at(channel).messages;
+    std::erase_if(stream.messages, [&](const Message& message) {
+      return stored.empty() || message.sequence > stored.back().sequence;
+    });
+  }
+  return served;
+}
+
+Result<Seen> StanPlan::Start(const Folders& copies, std::optional<size_t> trial) {
+  Seen seen;
+  ATREST_ASSIGN(Running running, StartNodes(copies, trial ? variants_[*trial] : AsPlanned()));
+  for (size_t i = 0; i < configs_.size() && running.nodes.Refusal().empty(); ++i) {
+    auto served = ReadNode(running, i);
+    if (served.ok()) {
+      seen.views.push_back(std::move(served).value());
+    } else if (running.nodes.Refusal(kEndMax).empty()) {
+      return served.status();
+    }
+  }
+  seen.refusal = running.nodes.Refusal();
+  if (!seen.refusal.empty()) return seen;
+  seen.now_ns = env::SystemClock().NowNs();
+  ATREST_ASSIGN(seen.log, running.nodes.Stop());
+  for (size_t i = 0; i < configs_.size(); ++i) AddDurables(copies[i], seen.views[i]);
   return seen;
 }
 
 Result<Use> StanPlan::TryUse(const Folders& copies, const std::vector<std::string>&) {
   Use use;
-  ATREST_ASSIGN(const auto server, StartServer(copies, {config_, std::nullopt}));
-  if (server->refusal()) return use;
+  ATREST_ASSIGN(Running running, StartNodes(copies, AsPlanned()));
+  if (!running.nodes.Refusal().empty())
+    return Status(Code::kIo, "the server did not start a fourth time: " + running.nodes.Refusal());
+  // The leader has stored a message before it is acked: so let one lead that has no key.
+  const auto keyless =
+      std::ranges::find_if(configs_, [](const StanConfig& config) { return !config.key; });
+  const size_t leader =
+      keyless == configs_.end() ? 0 : static_cast<size_t>(keyless - configs_.begin());
+  if (cluster_) ATREST_TRY(cluster_->Elect(running.nodes, leader, running.port(), patience_));
   driver::WireClients clients(patience_);
-  clients.Meet({server->port(), config_.cluster_id}, nullptr);
+  clients.Meet({running.port(), configs_.front().cluster_id}, nullptr);
   scenario::Publish publish;
   publish.channel = kOwnChannel;
-  publish.payloads = {kOwnMessage};
+  publish.payloads = {kCanary};
   ATREST_TRY(clients.Publish(publish).trouble);
   clients.DisconnectOwn();
   clients.Forget();
-  server->Stop();
-  const bool is_clear = HasInClear(copies.front() + "/" + kOwnChannel);
+  ATREST_TRY(running.nodes.Stop().status());
+  const bool is_clear = HasCanary(copies[leader] + "/" + kOwnChannel);
   if (is_clear && stored_.sealed > 0) {
     use.in_clear.push_back("every message that is published from then on");
   } else if (is_clear) {

@@ -1,5 +1,6 @@
-// A planned NATS Streaming server on its own, or any program that takes its options
-// (stan_config.h). It listens on this machine alone.
+// A planned NATS Streaming server, or any program that takes its options (stan_config.h), alone or
+// as a cluster (stan_cluster.h). It listens on this machine alone.
+// The copies of a cluster are the stores of all nodes, then their Raft logs.
 // Errors and threads: as plan.h.
 #pragma once
 
@@ -13,6 +14,7 @@
 #include "harness/driver/target_file.h"
 #include "harness/driver/temporary_folder.h"
 #include "harness/rehearse/plan.h"
+#include "harness/rehearse/stan_cluster.h"
 #include "harness/rehearse/stan_config.h"
 #include "harness/rehearse/stan_contents.h"
 
@@ -22,8 +24,8 @@ class StanPlan : public Plan {
  public:
   struct Planned {
     std::string program;
-    std::vector<std::string> arguments;
-    stores::NamedKeys keys;  // by which messages may be sealed now
+    std::vector<std::vector<std::string>> arguments;  // of each node
+    stores::NamedKeys keys;                           // by which messages may be sealed now
   };
   static Result<std::unique_ptr<Plan>> Make(Planned planned);
 
@@ -44,20 +46,35 @@ class StanPlan : public Plan {
   };
 
   explicit StanPlan(Planned planned) : planned_(std::move(planned)) {}
+  using Variants = std::vector<Variant>;  // for each node
+  struct Running {
+    std::unique_ptr<driver::Server> nats;  // between the nodes of a cluster
+    NodeGroup nodes;
+    uint16_t port() const { return nats ? nats->port() : nodes.port(); }
+  };
+
+  bool HasAnyKey() const;
+  Variants AsPlanned() const;
   void FindTrials();
-  Result<std::unique_ptr<driver::Server>> StartServer(const Folders& copies,
-                                                      const Variant& variant);
+  Result<Running> StartNodes(const Folders& copies, const Variants& variants);
+  Result<std::unique_ptr<driver::Server>> StartServer(const std::string& store,
+                                                      const Variant& variant,
+                                                      std::vector<std::string> arguments);
+  // What clients get where this node serves them.
+  Result<Contents> ReadNode(Running& running, size_t node) const;
 
   const Planned planned_;
   std::string server_;
   driver::TemporaryFolder scratch_;
-  StanConfig config_;
+  std::vector<StanConfig> configs_;  // of each node
+  std::optional<StanCluster> cluster_;
+  driver::TargetFile nats_target_;
   driver::TargetFile target_;
   stores::NamedKeys keys_;  // the planned one, and those given
   StanStored stored_;
   int patience_ = 1;
   std::vector<Trial> trials_;
-  std::vector<Variant> variants_;  // beside them
+  std::vector<Variants> variants_;  // beside them
 };
 
 }  // namespace atrest::rehearse

@@ -80,7 +80,6 @@ Result<Contents> ReadStanServer(driver::WireClients& clients, const Contents& st
     Stream& its = seen[channel];
     ATREST_TRY(ChannelReader(clients, channel, stream, its).Read());
     Sort(its.messages);
-    its.consumers = stream.consumers;
   }
   return seen;
 }

@@ -45,7 +45,8 @@ Part PartAt(const std::string& path) {
   }
   if (folder != "msgs/" || !(name.ends_with(".blk") || name.ends_with(".idx"))) return {kClear};
   const std::string block = name.substr(0, name.find('.'));
-  return {name.ends_with(".blk") ? kBlock : kBlockIndex, folder, folder + block + ".key", "", block};
+  return {name.ends_with(".blk") ? kBlock : kBlockIndex, folder, folder + block + ".key", "",
+          block};
 }
 
 // By their paths in the store.

@@ -36,9 +36,10 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
   if (summary.to_check.size() > kChecksMax)
     text.Add("CHECK", std::to_string(summary.to_check.size() - kChecksMax) + " more: see --json.");
   for (const std::string& note : summary.notes) text.Add("Note", note);
-  text.Add("Next", "Put the copy in the store's place, owned by the server's user. Start the server " +
-                       summary.start + (request.key ? ", under the new key." : ".") +
-                       " The old store is unchanged: delete it when all works.");
+  text.Add("Next",
+           "Put the copy in the store's place, owned by the server's user. Start the server " +
+               summary.start + (request.key ? ", under the new key." : ".") +
+               " The old store is unchanged: delete it when all works.");
   return text.text();
 }
 

@@ -130,7 +130,8 @@ class ChannelReseal {
     ++count_;
     ATREST_ASSIGN(const Bytes plain, envelopes_.Open(last_, message.data.value_or(ByteView())));
     digest_.Add(WithData(record, {}), plain);
-    return writer_.Add(last_, message.timestamp_ns, WithData(record, envelopes_.Seal(last_, plain)));
+    return writer_.Add(last_, message.timestamp_ns,
+                       WithData(record, envelopes_.Seal(last_, plain)));
   }
 
   Work& work_;
@@ -205,7 +206,8 @@ class StanReseal {
     Summary& summary = work_.summary;
     const Request& request = work_.request;
     summary.start = request.key ? "with -encrypt" : "without -encrypt";
-    if (request.cipher) summary.start += std::string(" -encryption_cipher ") + NameOf(*request.cipher);
+    if (request.cipher)
+      summary.start += std::string(" -encryption_cipher ") + NameOf(*request.cipher);
     if (!has_store_ || (is_node_ && summary.log_entries.empty())) {
       summary.notes.push_back(std::string("This is half of a cluster's node: reseal its ") +
                               (has_store_ ? "Raft log (-cluster_log_path)" : "store (-dir)") +
@@ -214,8 +216,10 @@ class StanReseal {
     const bool is_same_size = request.key.has_value() != summary.opened_by.empty();
     if (is_same_size || !has_store_) return;
     summary.notes.emplace_back(
-        "A sealed message counts 29 bytes more towards max_bytes than one in clear. In a channel at "
-        "that limit, encrypting pushes the oldest out, and decrypting can bring removed ones back.");
+        "A sealed message counts 29 bytes more towards max_bytes than one in clear. In a channel "
+        "at "
+        "that limit, encrypting pushes the oldest out, and decrypting can bring removed ones "
+        "back.");
   }
 
   Work& work_;
