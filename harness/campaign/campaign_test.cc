@@ -143,7 +143,8 @@ TEST_F(CampaignTest, WhateverSuiteAFailureIsOfItsScenarioCanBeLoaded) {
   const env::TemporaryDirectory directory;
   for (size_t i = 0; i < found.tally.failure_count(); ++i) {
     const Failure& failure = found.tally.failure(i);
-    const auto reduced = Reduce(failure, cases, {directory.path(), 60'000, 60}, files_, clock_);
+    const auto reduced =
+        ReduceAll({failure}, cases, {directory.path(), 60'000, 60}, files_, clock_).front();
     ASSERT_TRUE(reduced.ok()) << reduced.status().message();
     EXPECT_TRUE(reduced.value().reproduced) << shrink::Show(failure.fingerprint());
     const auto json = env::ReadWhole(files_, reduced.value().file, 1u << 20);
@@ -220,8 +221,9 @@ TEST_F(CampaignTest, ASignalThatEndsTheReductionIsTold) {
   const JobsOutcome found = Jobs(On(make, {"property/crypto/round_trip"}), Of(1));
   ASSERT_EQ(found.tally.failure_count(), 1u);
   const env::TemporaryDirectory directory;
-  const auto reduced = Reduce(found.tally.failure(0), Cases(suite_, files_, options_),
-                              {directory.path(), 60'000, 60}, files_, clock_);
+  const auto reduced = ReduceAll({found.tally.failure(0)}, Cases(suite_, files_, options_),
+                                 {directory.path(), 60'000, 60}, files_, clock_)
+                           .front();
   EXPECT_EQ(reduced.value().trouble, "the process that reduced ended by signal 9");
 }
 
@@ -249,7 +251,8 @@ TEST_F(CampaignTest, AFailureBecomesOneSmallScenario) {
     const Failure& failure = found.tally.failure(i);
     if (failure.requirement.str() != "H-swap") continue;
     ++swaps;
-    const auto reduced = Reduce(failure, cases, {directory.path(), 60'000, 150}, files_, clock_);
+    const auto reduced =
+        ReduceAll({failure}, cases, {directory.path(), 60'000, 150}, files_, clock_).front();
     ASSERT_TRUE(reduced.ok()) << reduced.status().message();
     EXPECT_TRUE(reduced.value().reproduced);
     // Start, publish, stop, tamper, start, read.

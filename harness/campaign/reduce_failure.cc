@@ -12,7 +12,7 @@
 namespace atrest::campaign {
 namespace {
 
-constexpr int64_t kGraceMs = 60'000;  // for the last execution, which may hang
+constexpr int64_t kNsInMs = 1'000'000;
 
 // Whether all of IDS are requirements of SUITE.
 bool AreOf(verdict::Suite suite, const std::vector<std::string>& ids,
@@ -112,30 +112,40 @@ scenario::Scenario Citing(const Failure& failure, scenario::Scenario scenario,
   return scenario;
 }
 
-Result<Reduced> Reduce(const Failure& failure, const Cases& cases, const ReduceOptions& options,
-                       env::FileSystem& files, env::Clock& clock) {
-  Reduced reduced;
-  reduced.file = options.directory + "/" + NameOf(failure) + ".json";
-  Status heard;
-  runner::Jobs job;
-  job.pieces = 1;
-  job.piece_ms = options.time_ms + kGraceMs;
-  job.work = [&](size_t) {
-    const Status done = ReduceHere(failure, cases, options, files, clock, reduced);
+std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, const Cases& cases,
+                                       const ReduceOptions& options, env::FileSystem& files,
+                                       env::Clock& clock) {
+  const int64_t until_ms = clock.NowNs() / kNsInMs + options.time_ms;
+  const auto left_ms = [&] { return until_ms - clock.NowNs() / kNsInMs; };
+  const auto unreduced = [&](size_t piece) {
+    Reduced reduced;
+    reduced.file = options.directory + "/" + NameOf(failures[piece]) + ".json";
+    return reduced;
+  };
+  std::vector<Result<Reduced>> all(failures.size(), Reduced());
+  runner::Jobs jobs;
+  jobs.jobs = options.jobs;
+  jobs.pieces = failures.size();
+  jobs.piece_ms = options.time_ms + options.grace_ms;
+  jobs.work = [&](size_t piece) {
+    const uint64_t rounds = (failures.size() - piece + options.jobs - 1) / options.jobs;
+    ReduceOptions own = options;
+    own.time_ms = left_ms() / static_cast<int64_t>(rounds);
+    Reduced reduced = unreduced(piece);
+    const Status done = ReduceHere(failures[piece], cases, own, files, clock, reduced);
     return Said(reduced, done);
   };
-  job.done = [&](size_t, const std::optional<std::string>& answer, const std::string& how) {
-    if (answer) {
-      heard = Hear(*answer, reduced);
-    } else {
-      reduced.trouble = "the process that reduced ended by " + how;
-    }
+  jobs.done = [&](size_t piece, const std::optional<std::string>& answer, const std::string& how) {
+    Reduced reduced = unreduced(piece);
+    if (!answer) reduced.trouble = "the process that reduced ended by " + how;
+    const Status heard = answer ? Hear(*answer, reduced) : Status();
+    all[piece] = heard.ok() ? Result<Reduced>(std::move(reduced)) : Result<Reduced>(heard);
   };
-  job.is_stopped = [] { return runner::Interruption::Signal() != 0; };
-  job.is_urgent = [] { return true; };
-  ATREST_TRY(runner::DoInJobs(job));
-  if (!heard.ok()) return heard;
-  return reduced;
+  jobs.is_stopped = [] { return runner::Interruption::Signal() != 0; };
+  jobs.is_urgent = [] { return true; };
+  jobs.is_over = [&] { return left_ms() <= 0; };
+  if (const Status ran = runner::DoInJobs(jobs); !ran.ok()) all.assign(all.size(), ran);
+  return all;
 }
 
 }  // namespace atrest::campaign

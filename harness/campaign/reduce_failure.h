@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "harness/campaign/cases.h"
 #include "reference/base/status.h"
@@ -27,13 +28,18 @@ struct ReduceOptions {
   std::string directory;  // gets a file and a snapshot for each failure
   int64_t time_ms = 60'000;
   uint64_t executions_max = 150;
+  uint64_t jobs = 1;
+  int64_t grace_ms = 60'000;  // for the last execution, which may hang
 };
 
 // The name of FAILURE's file: "hardening-H-swap-ideal".
 std::string NameOf(const Failure& failure);
 
-Result<Reduced> Reduce(const Failure& failure, const Cases& cases, const ReduceOptions& options,
-                       env::FileSystem& files, env::Clock& clock);
+// One for each failure, which has its share of the time that is left when it is taken up. Those for
+// which none is left have no file.
+std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, const Cases& cases,
+                                       const ReduceOptions& options, env::FileSystem& files,
+                                       env::Clock& clock);
 
 // The scenario as it is to be saved: it cites what FAILURE broke, in its suite, and is judged for
 // that when it is run again.

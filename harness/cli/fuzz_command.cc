@@ -17,6 +17,7 @@ namespace {
 using verdict::ExitCode;
 
 constexpr int64_t kMsPerSecond = 1000;
+constexpr int64_t kJetstreamCaseFactor = 10;
 constexpr char kReference[] = "inproc";
 
 struct FuzzArguments {
@@ -31,6 +32,7 @@ struct FuzzArguments {
   int64_t time_s = 0;
   int64_t shrink_s = 60;
   uint64_t driver_seed = 1;
+  bool has_case_time = false;
   bool list = false;
   bool no_oracles = false;
   bool strict = false;
@@ -56,7 +58,7 @@ void SayTarget(const FuzzArguments& arguments, campaign::Report& report) {
     report.fuzz_arguments = " --driver-seed " + seed;
     report.replay_arguments = " --seed " + seed;
   }
-  if (arguments.jobs.case_ms != campaign::JobOptions().case_ms)
+  if (arguments.has_case_time)
     report.fuzz_arguments += " --case-time " + std::to_string(arguments.jobs.case_ms);
 }
 
@@ -79,29 +81,26 @@ std::vector<std::pair<std::string, std::string>> OptionsOf(const FuzzArguments& 
           {"driver seed", std::to_string(arguments.driver_seed)}};
 }
 
-// One failure after the other, each with its share of what is left of the time.
-void ReduceAll(const FuzzArguments& arguments, const campaign::Cases& cases,
-               campaign::JobsOutcome& outcome, campaign::Report& report) {
+void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases,
+                    campaign::JobsOutcome& outcome, campaign::Report& report) {
   if (arguments.keep.empty() || arguments.shrink_s <= 0 || outcome.interrupted) return;
   env::PosixFileSystem files;
   env::SystemClock clock;
   const campaign::Tally& tally = outcome.tally;
   const auto order = campaign::InOrder(tally);
-  constexpr int64_t kNsPerMs = 1'000'000;
-  const int64_t until = clock.NowNs() / kNsPerMs + arguments.shrink_s * kMsPerSecond;
-  for (size_t i = 0; i < order.size(); ++i) {
-    const int64_t left = until - clock.NowNs() / kNsPerMs;
-    if (left <= 0 || runner::Interruption::Signal() != 0) return;
-    campaign::ReduceOptions options;
-    options.directory = arguments.keep;
-    options.time_ms = left / static_cast<int64_t>(order.size() - i);
-    auto reduced = campaign::Reduce(tally.failure(order[i]), cases, options, files, clock);
+  std::vector<campaign::Failure> failures;
+  for (const size_t index : order) failures.push_back(tally.failure(index));
+  campaign::ReduceOptions options;
+  options.directory = arguments.keep;
+  options.time_ms = arguments.shrink_s * kMsPerSecond;
+  options.jobs = arguments.jobs.jobs;
+  options.grace_ms = std::max(options.grace_ms, arguments.jobs.case_ms);
+  auto all = campaign::ReduceAll(failures, cases, options, files, clock);
+  for (size_t i = 0; i < all.size(); ++i) {
     // What was found is reported all the same.
-    if (reduced.ok()) {
-      report.reduced[order[i]] = std::move(reduced).value();
-    } else if (outcome.failed.ok()) {
-      outcome.failed = reduced.status();
-    }
+    if (outcome.failed.ok()) outcome.failed = all[i].status();
+    if (all[i].ok() && !all[i].value().file.empty())
+      report.reduced[order[i]] = std::move(all[i]).value();
   }
 }
 
@@ -139,6 +138,9 @@ ExitCode Fuzz(FuzzArguments arguments) {
   options.generate.steps = arguments.steps;
   options.generate.capabilities = {info.capabilities.begin(), info.capabilities.end()};
   options.properties = campaign::PropertiesFor(arguments.patterns, options.generate.capabilities);
+  // Each step on a cluster that has lost a stream waits for a leader that never comes.
+  if (options.generate.capabilities.contains("jetstream") && !arguments.has_case_time)
+    arguments.jobs.case_ms *= kJetstreamCaseFactor;
   if (!info.is_reference && options.oracles) {
     TargetArguments reference;
     reference.name = kReference;
@@ -163,7 +165,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   const campaign::Cases cases(suite, files, options);
   const auto outcome = RunJobs(cases, arguments.jobs, clock);
   report.outcome = outcome.get();
-  ReduceAll(arguments, cases, *outcome, report);
+  ReduceFailures(arguments, cases, *outcome, report);
   campaign::PrintReport(report, std::cout);
   if (arguments.keep.empty() && arguments.shrink_s > 0 && report.outcome->tally.failure_count() > 0)
     std::cout << "with --keep DIR each failure is made a small scenario there\n";
@@ -214,7 +216,8 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
       .Called(kSeconds)
       .ShowDefault()
       .Within(0, 1'000'000);
-  verb.Take("--case-time", arguments->jobs.case_ms, "What a case may take")
+  verb.Take("--case-time", arguments->jobs.case_ms,
+            "What a case may take; of JetStream ten times the default")
       .Called(kMilliseconds)
       .ShowDefault()
       .Within(1, 10'000'000);
@@ -225,7 +228,10 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--no-oracles", arguments->no_oracles,
             "Only do the steps: what the oracles cost is the difference");
   verb.Flag("--list", arguments->list, "Print the table of properties");
-  verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return RunFuzz(*arguments); }; });
+  verb.WhenChosen([verb, arguments, &chosen] {
+    arguments->has_case_time = verb.Of("--case-time").IsGiven();
+    chosen = [arguments] { return RunFuzz(*arguments); };
+  });
 }
 
 }  // namespace atrest::cli

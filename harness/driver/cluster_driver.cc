@@ -206,7 +206,9 @@ Result<verdict::Observation> ClusterDriver::Start(const scenario::Settings& sett
   for (const size_t node : nodes) {
     const verdict::Outcome one = StartOf(node);
     const auto* const started = std::get_if<verdict::Started>(&one);
-    if (!refused && (started == nullptr || !started->ok)) refused = one;
+    // A node that refuses must not hide another that crashed.
+    const bool has_worse = refused && !std::holds_alternative<verdict::Started>(*refused);
+    if (started == nullptr ? !has_worse : !refused && !started->ok) refused = one;
   }
   if (!refused) return Seen(verdict::Started{true, "", {}});
   for (const size_t node : Which(/*are_up=*/true)) ATREST_TRY(End(node, nullptr));

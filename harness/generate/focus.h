@@ -95,5 +95,12 @@ void Pairs(Story& story);
 
 // JetStream.
 void JetstreamLife(Story& story);
+void JetstreamRestarts(Story& story);
+void JetstreamChanges(Story& story);
+void JetstreamMistakes(Story& story);
+void JetstreamDamage(Story& story);
+void JetstreamClusterChanges(Story& story);
+void JetstreamClusterMistakes(Story& story);
+void JetstreamClusterDamage(Story& story);
 
 }  // namespace atrest::generate::focus

@@ -90,18 +90,19 @@ TEST(GenerateScenariosTest, JetstreamIsAskedForWhatItHasAndNoOtherServerIs) {
                                               "program", "nodes", "older_server"};
   size_t made_count = 0;
   for (const Property& property : Properties()) {
-    const bool is_of_jetstream = std::string(property.id) == "property/jetstream";
+    const bool is_of_jetstream = std::string(property.id).starts_with("property/jetstream");
     EXPECT_EQ(IsFor(property, capabilities), is_of_jetstream) << property.id;
     EXPECT_FALSE(is_of_jetstream && IsFor(property, kAll));
-    for (uint64_t seed = 0; is_of_jetstream && seed < 300; ++seed) {
+    for (uint64_t seed = 0; is_of_jetstream && seed < 50; ++seed) {
       const scenario::Scenario made = Generate(property, seed, {20, capabilities});
       const std::string json = scenario::PrintScenario(made);
       const auto loaded = scenario::LoadScenario("generated", made.id, json, known);
       ASSERT_TRUE(loaded.ok()) << seed << ": " << loaded.status().message() << '\n' << json;
+      EXPECT_EQ(made.cluster.has_value(), made.id.find("/cluster/") != std::string::npos);
       ++made_count;
     }
   }
-  EXPECT_EQ(made_count, 300u);
+  EXPECT_EQ(made_count, 400u);
 }
 
 TEST(GenerateScenariosTest, ATargetIsAskedForNothingThatItLacks) {

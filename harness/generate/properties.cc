@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/scenario/needs.h"
+
 namespace atrest::generate {
 namespace {
 
@@ -33,15 +35,15 @@ constexpr uint64_t kSpreadPercent = 5;
 // What such a server can do alone, and not as a node.
 constexpr const char* kAlone[] = {"memory", "clock", "interrupt"};
 
-// That is of one store, and each node has its own.
-bool LooksAtFiles(const Property& property) {
-  return std::ranges::find(property.needs, kFormat) != property.needs.end();
+bool Needs(const Property& property, const char* capability) {
+  return std::ranges::find(property.needs, capability) != property.needs.end();
 }
 
+// That is of one store, and each node has its own.
+bool LooksAtFiles(const Property& property) { return Needs(property, kFormat); }
+
 bool StandsAlone(const Property& property) {
-  return std::ranges::any_of(kAlone, [&](const char* name) {
-    return std::ranges::find(property.needs, name) != property.needs.end();
-  });
+  return std::ranges::any_of(kAlone, [&](const char* name) { return Needs(property, name); });
 }
 
 // The same done to a cluster, whose nodes come to lead in turn: its clients see one server.
@@ -49,6 +51,8 @@ void Spread(scenario::Scenario& scenario, Random& random) {
   scenario.cluster = scenario::Cluster{kNodes, {}, {}};
   std::erase(scenario.needs, kFile);  // each node has one
   scenario.needs.emplace_back(kNodesNeed);
+  // Each stream of JetStream has a leader of its own, whoever leads the cluster.
+  const bool elects = !scenario::IsOfJetstream(scenario);
   std::vector<scenario::Step> steps;
   for (scenario::Step& step : scenario.steps) {
     const bool publishes = std::holds_alternative<scenario::Publish>(step.action);
@@ -56,7 +60,7 @@ void Spread(scenario::Scenario& scenario, Random& random) {
       if (auto* made = std::get_if<scenario::MakeStream>(of_stream)) made->replicas = kNodes;
     }
     steps.push_back(std::move(step));
-    if (!publishes || random.Below(100) >= kElectsPercent) continue;
+    if (!publishes || !elects || random.Below(100) >= kElectsPercent) continue;
     const auto node = static_cast<char>('a' + random.Below(kNodes));
     steps.push_back({"", scenario::Elect{}, std::string(1, node)});
   }
@@ -73,7 +77,7 @@ std::string Join(const std::vector<std::string>& items) {
 
 bool IsFor(const Property& property, const std::set<std::string>& capabilities) {
   const bool may_spread = capabilities.contains(kNodesNeed) && !LooksAtFiles(property);
-  const bool is_jetstream = std::ranges::find(property.needs, kJetstream) != property.needs.end();
+  const bool is_jetstream = Needs(property, kJetstream);
   if (capabilities.contains(kJetstream) != is_jetstream) return false;
   return (capabilities.contains(kFile) || may_spread) &&
          std::ranges::all_of(property.needs,
@@ -110,8 +114,10 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
   std::set<std::string> capabilities = options.capabilities;
   const bool is_either = capabilities.contains(kFile);
   const bool is_spread =
-      capabilities.contains(kNodesNeed) && !LooksAtFiles(property) &&
-      (!is_either || (!StandsAlone(property) && random.Below(100) < kSpreadPercent));
+      Needs(property, kJetstream)
+          ? Needs(property, kNodesNeed)
+          : capabilities.contains(kNodesNeed) && !LooksAtFiles(property) &&
+                (!is_either || (!StandsAlone(property) && random.Below(100) < kSpreadPercent));
   if (is_spread) {
     if (is_either) {
       for (const char* name : kAlone) capabilities.erase(name);

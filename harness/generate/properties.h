@@ -52,8 +52,8 @@ struct GenerateOptions {
 };
 
 // The scenario of SEED: valid (scenario/loader.h), of the property's suite, judged by its oracle.
-// On a target that can be several nodes it is, every other time, and always on one that can be
-// nothing else.
+// On a target that can be several nodes it is now and then, and always on one that can be nothing
+// else; a JetStream server is where the property needs "nodes".
 // REQUIRES: IsFor(property, options.capabilities).
 scenario::Scenario Generate(const Property& property, uint64_t seed,
                             const GenerateOptions& options);

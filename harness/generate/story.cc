@@ -72,9 +72,9 @@ Story::Story(Random& random, const std::set<std::string>& capabilities, size_t s
   steps_.reserve(steps + 4);
 }
 
-void Story::Push(scenario::Action action) {
+void Story::Push(scenario::Action action, const std::string& node) {
   for (std::string& need : scenario::NeedsOf(action)) needs_.insert(std::move(need));
-  steps_.push_back({"", std::move(action)});
+  steps_.push_back({"", std::move(action), node});
   order_.Take(steps_.back());
 }
 
@@ -171,9 +171,9 @@ void Story::Forget(const std::string& file) {
   }
 }
 
-void Story::Tamper(std::vector<scenario::TamperOperation> operations) {
-  if (order_.is_running() || !has_store_ || !Can("format:stan-file-1") || operations.empty())
-    return;
+void Story::Tamper(std::vector<scenario::TamperOperation> operations, const std::string& node) {
+  const bool has_files = Can("format:stan-file-1") || Can(kJetstream);
+  if (order_.is_running() || !has_store_ || !has_files || operations.empty()) return;
   for (const scenario::TamperOperation& operation : operations) {
     if (const auto* save = std::get_if<scenario::SaveCopy>(&operation)) {
       copies_.insert(save->name);
@@ -190,7 +190,7 @@ void Story::Tamper(std::vector<scenario::TamperOperation> operations) {
     if (of_records) continue;
     std::visit([&](const auto& op) { Forget(op.file); }, operation);
   }
-  Push(scenario::Tamper{std::move(operations)});
+  Push(scenario::Tamper{std::move(operations)}, node);
 }
 
 void Story::Inspect() {

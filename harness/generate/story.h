@@ -75,7 +75,7 @@ class Story {
   void ReadAll(const std::string& channel) { Read({channel}); }
   void Wait(int64_t ms);  // only where time passes at no cost
   void Interrupt(scenario::Interrupt interrupt);
-  void Tamper(std::vector<scenario::TamperOperation> operations);
+  void Tamper(std::vector<scenario::TamperOperation> operations, const std::string& node = "");
   void Inspect();
   void Act(scenario::ClientStep step);
   void Act(scenario::JetstreamStep step);
@@ -92,7 +92,7 @@ class Story {
   void MoveInto(scenario::Scenario& scenario);
 
  private:
-  void Push(scenario::Action action);
+  void Push(scenario::Action action, const std::string& node = "");
   void Remember(const std::string& channel, const std::vector<std::string>& payloads);
   void Forget(const std::string& file);
   void NoteKeys(const scenario::Settings& settings);

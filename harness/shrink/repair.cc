@@ -68,6 +68,10 @@ void NeedOnlyWhatIsUsed(Scenario& scenario) {
   for (const char* whole : {"clock", "cluster"}) {
     if (std::ranges::find(scenario.needs, whole) != scenario.needs.end()) needed.insert(whole);
   }
+  if (scenario::IsOfJetstream(scenario)) {
+    needed.insert("jetstream");
+    needed.erase("format:stan-file-1");
+  }
   const auto& cluster = scenario.cluster;
   if (cluster) {
     needed.insert("nodes");

@@ -37,6 +37,21 @@ class StreamReader {
     return Status();
   }
 
+  // An empty block looks right by itself. REQUIRES: Read has found the tombstones.
+  Status SayEmptied() {
+    for (const uint64_t number : folder_.blocks) {
+      const TreeEntry& entry = *folder_.Find("msgs/" + std::to_string(number) + ".blk");
+      const auto own = files_.block_indexes.find(number);
+      const BlockIndex* index = files_.index ? files_.index->Find(number) : nullptr;
+      if (own != files_.block_indexes.end()) index = &own->second;
+      const bool has_messages =
+          index != nullptr && index->bytes > 0 && !deleted_.contains(index->last.sequence);
+      if (entry.size == 0 && has_messages)
+        ATREST_TRY(Say(entry, 0, "the file is empty, and the index has messages in it"));
+    }
+    return Status();
+  }
+
  private:
   Status Say(const TreeEntry& entry, uint64_t at, const std::string& why, bool is_locked = false) {
     return visitor_.See(
@@ -150,7 +165,9 @@ Status ReadStore(const StoreToRead& store, MessageVisitor& visitor) {
                                      return other.second == own->second;
                                    }) > 1;
     const StreamFiles files = ReadStreamFiles(store.tree, folder, keys);
-    ATREST_TRY(StreamReader(store, folder, files, visitor, is_replica ? folder.called : "").Read());
+    StreamReader reader(store, folder, files, visitor, is_replica ? folder.called : "");
+    ATREST_TRY(reader.Read());
+    ATREST_TRY(reader.SayEmptied());
   }
   return Status();
 }
