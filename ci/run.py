@@ -307,6 +307,21 @@ def job_jetstream(run):
         raise Failed("a version departs from its list of known failures")
 
 
+def job_jetstream_defects(run):
+    """Generated sequences find the known defects of Debian's nats-servers, from a fresh seed."""
+    run.install()
+    run.build("release", "atrest")
+    run.step(sys.executable, "ci/jetstream_defects.py", "build/release/bin/atrest")
+
+
+def job_rehearsals(run):
+    """`atrest rehearse` foretells what real servers did with the golden stores; STAN: --server."""
+    run.install()
+    run.build("release", "atrest", "atrest-server")
+    run.step(sys.executable, "ci/rehearsals.py", "build/release/bin/atrest",
+             run.options.server or "build/release/bin/atrest-server")
+
+
 def job_mutate(run):
     """Small defects put into the model, the reference's store and the readers of stores: which do
     the unit tests let live? Ten minutes for each part."""
@@ -525,7 +540,7 @@ def main(arguments):
     options = parse(arguments)
     if options.list:
         for name, function in JOBS.items():
-            say(f"{name:14}{function.__doc__.splitlines()[0]}")
+            say(f"{name:19}{function.__doc__.splitlines()[0]}")
         return 0
     os.environ.setdefault("RC_PARAMS", RAPIDCHECK_PARAMS)
     for name in options.jobs:

@@ -135,7 +135,7 @@ class LibraryTest(TidyTest):
 
     def test_libnats(self):
         self.check("nats/nats.h", "harness/driver/wire_driver.cc", "harness/cli/main.cc",
-                   "libnats stays in harness/driver")
+                   "libnats stays in harness/driver and harness/move/connection.cc")
 
     def test_rapidcheck(self):
         self.check("rapidcheck.h", "harness/generate/steps.cc", "harness/runner/runner.cc",

@@ -6,12 +6,22 @@ import shutil
 import signal
 import socket
 import subprocess
+import unittest
 from typing import Any
 
 import program
 
 # Debian's is among the packages that ci/install.sh installs, and not in every user's PATH.
 SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/usr/sbin")
+
+
+def golden_stores() -> pathlib.Path:
+    """The folder with those that SERVER's version wrote; the test is skipped without one."""
+    said = subprocess.run([str(SERVER), "-v"], capture_output=True, text=True, check=True).stdout
+    folder = program.ROOT / "fixtures/jetstream" / said.split(" v")[-1].strip()
+    if not folder.exists():
+        raise unittest.SkipTest(f"there are no golden stores of {said}")
+    return folder
 
 
 def free_port() -> int:

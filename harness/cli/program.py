@@ -31,6 +31,11 @@ def wait_until(condition: Callable[[], object], why: str) -> None:
         time.sleep(0.001)
 
 
+def contents(folder: pathlib.Path) -> dict[pathlib.Path, bytes]:
+    return {path.relative_to(folder): path.read_bytes()
+            for path in sorted(folder.rglob("*")) if path.is_file()}
+
+
 def is_alive(pid: int | str) -> bool:
     try:
         state = pathlib.Path("/proc", str(pid), "stat").read_text().rpartition(")")[2].split()[0]

@@ -25,7 +25,7 @@ using verdict::ExitCode;
 constexpr char kRehearseFooter[] =
     "Examples:\n"
     "  atrest rehearse /data/nats --server ./nats-server-new --config new.conf\n"
-    "  atrest rehearse /data/nats --server nats-server --config new.conf --key-file old.key\n"
+    "  atrest rehearse /data/nats --server nats-server --config new --key-file old\n"
     "  atrest rehearse n1 n2 n3 --server nats-server --config new.conf\n"
     "  atrest rehearse /data/stan --server ./stan-server -- -encrypt -sc new.conf\n"
     "\n"
@@ -186,7 +186,7 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
       "Start a planned server, key or configuration on a copy of a store, and say what would be "
       "lost, delivered wrongly or stored in clear");
   auto arguments = std::make_shared<RehearseArguments>();
-  verb.Take("directory", arguments->words,
+  verb.Take("store", arguments->words,
             "The store, as the server's store_dir, or -dir, names it; of a cluster, that of each "
             "node")
       .Required();

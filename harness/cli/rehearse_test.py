@@ -11,18 +11,13 @@ import sys
 import unittest
 
 import program
-from program import ROOT
+from jetstream_client import SERVER as NATS_SERVER, golden_stores
+from program import ROOT, contents
 
 JETSTREAM = ROOT / "fixtures/jetstream"
 STAN = ROOT / "fixtures/stores"
 KEY = "golden-key-1"
-NATS_SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/usr/sbin")
 STAN_SERVER = os.path.abspath(sys.argv.pop()) if len(sys.argv) > 1 else ""
-
-
-def contents(folder):
-    return {path.relative_to(folder): path.read_bytes()
-            for path in sorted(folder.rglob("*")) if path.is_file()}
 
 
 class RehearsalTest(program.ProgramTest):
@@ -50,20 +45,25 @@ class JetstreamTest(RehearsalTest):
 
     def planned(self, code, store, section, *arguments):
         config = self.configured("jetstream { store_dir: /elsewhere, " + section + " }")
-        return self.rehearsed(code, JETSTREAM / store / "store", NATS_SERVER, "--config", config,
-                              *arguments)
+        return self.rehearsed(code, golden_stores() / store / "store", NATS_SERVER, "--config",
+                              config, *arguments)
+
+    def only_on(self, version):
+        if golden_stores().name != version:
+            self.skipTest(f"a defect of {version}")
 
     def key_file(self):
         return "--key-file", self.write("old.key", KEY + "\n")
 
     def test_the_same_settings(self):
-        report = self.planned(0, "2.9.10/aes", f"key: {KEY}, cipher: aes")
+        report = self.planned(0, "aes", f"key: {KEY}, cipher: aes")
         self.assertTrue(report["safe"])
         self.assertEqual(13, report["messages"])
         self.assertIn("http", report["notes"][0])
 
     def test_another_cipher_brings_deleted_messages_back(self):
-        report = self.planned(1, "2.9.10/aes", f"key: {KEY}, cipher: chacha")
+        self.only_on("2.9.10")
+        report = self.planned(1, "aes", f"key: {KEY}, cipher: chacha")
         orders, work = report["streams"]
         self.assertEqual("4, 7", orders["returned"]["sequences"])
         self.assertEqual("1-2", work["returned"]["sequences"])
@@ -71,29 +71,31 @@ class JetstreamTest(RehearsalTest):
         self.assertTrue(report["cause"]["explains_all"])
 
     def test_another_key(self):
-        report = self.planned(1, "2.9.10/aes", "key: other, cipher: aes", *self.key_file())
+        report = self.planned(1, "aes", "key: other, cipher: aes", *self.key_file())
         self.assertEqual([10, 3], [stream["lost"]["count"] for stream in report["streams"]])
         self.assertEqual("the key", report["cause"]["setting"])
         self.assertIn("without its line end", report["cause"]["instead"])
 
     def test_another_key_where_nobody_has_the_old_one(self):
-        report = self.planned(1, "2.9.10/aes", "key: other, cipher: aes")
+        report = self.planned(1, "aes", "key: other, cipher: aes")
         self.assertFalse(any(stream["shown"] for stream in report["streams"]))
         self.assertIn("opens none of 8 key files", report["cause"]["evidence"])
 
     def test_no_key(self):
-        report = self.planned(1, "2.9.10/aes", "max_file: 1G", *self.key_file())
+        report = self.planned(1, "aes", "max_file: 1G", *self.key_file())
         self.assertEqual("the missing key", report["cause"]["setting"])
-        self.assertEqual(["$G/ORDERS", "$G/WORK"], report["destroyed_when_created"])
+        destroyed = [] if golden_stores().name == "2.10.27" else ["$G/ORDERS", "$G/WORK"]
+        self.assertEqual(destroyed, report["destroyed_when_created"])
         self.assertTrue(report["in_clear"])
 
     def test_an_older_server(self):
-        report = self.planned(1, "2.10.27/aes", f"key: {KEY}, cipher: aes")
+        self.only_on("2.9.10")
+        report = self.planned(1, "../2.10.27/aes", f"key: {KEY}, cipher: aes")
         self.assertEqual([2, 2], [stream["invented"] for stream in report["streams"]])
         self.assertEqual("", report["cause"]["setting"])
 
     def test_a_configuration_that_the_server_refuses(self):
-        report = self.planned(2, "2.9.10/plain", "key: k, cipher: rot13")
+        report = self.planned(2, "plain", "key: k, cipher: rot13")
         self.assertIn('Unknown cipher type: "rot13"', report["refusal"])
 
     def test_accounts_that_the_store_does_not_have(self):
@@ -101,6 +103,16 @@ class JetstreamTest(RehearsalTest):
         report = self.rehearsed(1, JETSTREAM / "2.9.10/plain/store", NATS_SERVER, "--config",
                                 config)
         self.assertFalse(any(stream["shown"] for stream in report["streams"]))
+
+    def test_a_cluster(self):
+        first, *others = sorted((golden_stores() / "cluster-aes/store").iterdir())
+        config = ("--config", self.configured(f"jetstream {{ key: {KEY}, cipher: aes }}\n"
+                                              "cluster { name: GOLD }"))
+        self.assertEqual(10, self.rehearsed(0, first, NATS_SERVER, *others, *config)["messages"])
+        one = ("rehearse", "--server", NATS_SERVER, *config, first)
+        self.assertIn("the cluster has 3 nodes", self.ended(64, *one).stderr)
+        self.assertIn('no node "n4"',
+                      self.ended(64, *one, *others, "--node=n1", "--node=n2", "--node=n4").stderr)
 
 
 class StanTest(RehearsalTest):
@@ -126,6 +138,27 @@ class StanTest(RehearsalTest):
                              key="mixkey")
         self.assertEqual("3-7", report["streams"][0]["lost"]["sequences"])
         self.assertEqual("the key", report["cause"]["setting"])
+
+    def test_a_server_that_forgets_durable_subscriptions(self):
+        forgetful = self.write("server", '#!/bin/sh\nrm -f "$TMPDIR"/*/store1/*/subs.dat '
+                               f'"$TMPDIR"/*/*/store1/*/subs.dat\nexec {STAN_SERVER} "$@"\n', True)
+        store = STAN / "subscriptions/store"
+        for server, forgets in ((STAN_SERVER, False), (forgetful, True)):
+            streams = self.rehearsed(1, store, server)["streams"]
+            self.assertEqual(forgets, any(stream["lost_consumers"] for stream in streams))
+
+    def test_a_node_with_another_key(self):
+        nodes = ROOT / "fixtures/cluster/three-nodes-own-keys"
+        rest = [nodes / "b/store", nodes / "c/store"]
+        for node, key in zip("abc", ("first", "wrong", "third")):
+            config = self.write(node, f"id: gold, encrypt: true, encryption_key: {key}")
+            rest += ["--raft-log", nodes / node / "raft/gold", "--config", config]
+        report = self.rehearsed(2, nodes / "a/store", STAN_SERVER, *rest, "--key", "second")
+        self.assertRegex(report["refusal"], "^node b: .*authentication failed")
+        self.assertEqual("the key", report["cause"]["setting"])
+        self.assertTrue(report["cause"]["explains_all"])
+        self.assertIn("--raft-log",
+                      self.ended(64, "rehearse", nodes / "a/store", "--server", STAN_SERVER).stderr)
 
 
 class RefusedTest(RehearsalTest):

@@ -12,16 +12,11 @@ import subprocess
 import unittest
 
 import program
-from program import ROOT
+from program import ROOT, contents
 
 STORES = ROOT / "fixtures/jetstream"
 OLD_KEY = "golden-key-1"
 SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/usr/sbin")
-
-
-def contents(folder):
-    return {path.relative_to(folder): path.read_bytes()
-            for path in sorted(folder.rglob("*")) if path.is_file()}
 
 
 class OperatorTest(program.ProgramTest):

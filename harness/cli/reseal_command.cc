@@ -70,11 +70,12 @@ ExitCode ResealStore(const ResealArguments& arguments) {
   const std::string& directory = arguments.directory;
   const auto folder = ValueOr(diagnosis::Recognise(files, directory));
   stores::PosixTree tree(directory);
-  reseal::Request request{{tree, {}, PlaceOf(directory), exporting::AllReadings(arguments.keys)},
-                          NewKeyOf(arguments),
-                          CipherCalled(arguments.cipher),
-                          arguments.as_stored,
-                          arguments.crc_polynomial};
+  // Member by member: g++ 12 destroys a nested aggregate twice where a later initialiser throws.
+  reseal::Request request{{tree, {}, PlaceOf(directory), exporting::AllReadings(arguments.keys)}};
+  request.key = NewKeyOf(arguments);
+  request.cipher = CipherCalled(arguments.cipher);
+  request.as_stored = arguments.as_stored;
+  request.crc_polynomial = arguments.crc_polynomial;
   if (folder.kind != diagnosis::FolderKind::kFile) request.store.files = ValueOr(tree.List());
   if (!reseal::HasStore(request.store.files))
     throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
