@@ -30,7 +30,7 @@ esac
 
 programs=(g++ cmake ninja-build pkg-config ccache mold python3 "${boost[@]}" "$botan"
           librapidcheck-dev nlohmann-json3-dev libcli11-dev libhighwayhash-dev libnats-dev
-          libpugixml-dev libssl-dev zlib1g-dev)
+          libdeflate-dev libisal-dev libpugixml-dev libssl-dev zlib1g-dev)
 list=
 if [ "${1:-}" = --list ]; then
   list=1

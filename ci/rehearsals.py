@@ -60,6 +60,8 @@ def stan_cases(server: pathlib.Path) -> Iterator[Case]:
 def stan_differences(seen: Json, report: Json) -> Iterator[str]:
     streams = {stream["name"]: stream for stream in report["streams"]}
     for channel, read in seen["read"].items():
+        if not read:  # the server refused to make it
+            continue
         lost = sum(payload is None for payload in read.values())
         sealed = 0 if seen["encrypt"] else sum(
             payload[:2] in ("01", "02") and len(payload) >= 58 for payload in read.values()

@@ -23,7 +23,7 @@ HARNESS = {f"harness/{name}" for name in (
     "json", "verdict", "scenario", "stores", "tamper", "driver", "oracle", "judge", "inspect",
     "disktruth", "cluster", "sim", "suite", "runner", "generate", "shrink", "capture", "campaign",
     "prove", "compare", "report", "load", "options", "cli", "keys", "forecast", "diagnosis",
-    "export", "rehearse", "rescue", "rescue/jetstream", "rescue/stan", "reseal", "move")}
+    "export", "rehearse", "rescue", "rescue/jetstream", "rescue/stan", "reseal", "move", "bench")}
 
 
 def reference(names):
@@ -105,6 +105,7 @@ LAYERS = {
     "harness/report": reference("base") | harness("json verdict"),
     "harness/options": reference("base"),
     "harness/load": reference("base wire"),  # a client of any server, so nothing of ours
+    "harness/bench": reference("base") | harness("json driver inspect load report stores"),
     "harness/cli": reference("base crypto env") | HARNESS - harness("load") | STORES,
 }
 # Files that may include more than their folder: of the drivers only the one whose target runs in
@@ -149,6 +150,8 @@ LIBRARIES = [
      "OpenSSL is the cipher of harness/stores, and of nothing that is judged"),
     (r"highwayhash/", r"harness/stores/jetstream/.*",
      "HighwayHash stays in harness/stores/jetstream"),
+    (r"libdeflate", r"reference/base/crc32\.cc", "libdeflate is the checksum of the reference"),
+    (r"isa-l", r"harness/stores/checksum\.cc", "ISA-L is the checksum of harness/stores"),
     (r"zlib", r"harness/disktruth/.*", "zlib stays in harness/disktruth"),
     (r"boost/process", r"harness/driver/child_process.*",
      "Boost.Process stays in harness/driver/child_process"),

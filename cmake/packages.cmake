@@ -4,7 +4,16 @@
 message(STATUS "Packages that are missing on Debian are installed by ci/install.sh programs")
 find_package(PkgConfig REQUIRED)
 pkg_search_module(BOTAN REQUIRED IMPORTED_TARGET GLOBAL botan-3 botan-2)
+# Tests start atrest-server by the thousand. Loading the shared Botan, and the seven libraries that
+# it needs, takes most of such a start; its archive gives the two ciphers alone.
+find_library(ATREST_BOTAN_ARCHIVE lib${BOTAN_MODULE_NAME}.a HINTS ${BOTAN_LIBRARY_DIRS})
+if(ATREST_BOTAN_ARCHIVE)
+  set_target_properties(PkgConfig::BOTAN PROPERTIES
+    INTERFACE_LINK_LIBRARIES ${ATREST_BOTAN_ARCHIVE})
+endif()
 add_library(atrest::botan ALIAS PkgConfig::BOTAN)
+pkg_check_modules(DEFLATE REQUIRED IMPORTED_TARGET GLOBAL libdeflate)
+pkg_check_modules(ISAL REQUIRED IMPORTED_TARGET GLOBAL libisal)
 pkg_check_modules(NATS REQUIRED IMPORTED_TARGET GLOBAL libnats>=3.4)
 # Its header declares the streaming client only where this is defined.
 target_compile_definitions(PkgConfig::NATS INTERFACE NATS_HAS_STREAMING)

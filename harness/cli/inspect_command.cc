@@ -8,6 +8,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/place.h"
+#include "harness/cli/progress_line.h"
 #include "harness/cli/server_words.h"
 #include "harness/diagnosis/diagnosis.h"
 #include "harness/diagnosis/diagnosis_text.h"
@@ -25,6 +26,7 @@
 #include "harness/keys/key_readings.h"
 #include "harness/stores/formats/store_formats.h"
 #include "reference/env/posix_env.h"
+#include "reference/env/posix_threads.h"
 
 namespace atrest::cli {
 namespace {
@@ -148,6 +150,10 @@ diagnosis::Diagnosis Diagnose(env::FileSystem& files, const InspectArguments& ar
   request.directory = arguments.directories[0];
   request.keys = arguments.keys;
   request.options = arguments.options;
+  ProgressLine progress;
+  request.options.on_progress = [&](size_t done, size_t all, uint64_t bytes) {
+    progress.Show(done, all, "slices", bytes);
+  };
   request.keep_messages = arguments.messages;
   request.server = StartedHere(arguments.server);
   request.now_ns = env::SystemClock().NowNs();
@@ -229,6 +235,7 @@ ExitCode InspectDirectory(InspectArguments& arguments) {
   ServerWords words = SplitWords(arguments.words);
   arguments.directories = std::move(words.folders);
   arguments.server = std::move(words.server);
+  arguments.options.threads = env::Processors();
   arguments.messages |= arguments.options.keep_payloads;
   env::PosixFileSystem files;
   if (inspect::IsRaftDirectory(files, arguments.directories[0])) {

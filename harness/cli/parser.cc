@@ -81,6 +81,7 @@ std::unique_ptr<CLI::App> MakeParser(RunVerb& chosen) {
   AddJudgeCommand(program, chosen);
   AddFuzzCommand(program, chosen);
   AddCompareCommand(program, chosen);
+  AddBenchCommand(program, chosen);
   AddMinimiseCommand(program, chosen);
   AddRecordCommand(program, chosen);
   AddCaptureCommand(program, chosen);

@@ -8,10 +8,12 @@
 #include "harness/cli/output_file.h"
 #include "harness/cli/run_lists.h"
 #include "harness/cli/run_reporters.h"
+#include "harness/driver/registry.h"
 #include "harness/report/comparison.h"
 #include "harness/report/html_reporter.h"
 #include "harness/report/printable.h"
 #include "harness/runner/interruption.h"
+#include "harness/runner/jobs.h"
 #include "harness/runner/run.h"
 #include "harness/runner/summary.h"
 #include "harness/suite/choose.h"
@@ -25,6 +27,8 @@ using verdict::ExitCode;
 using Scenarios = std::vector<scenario::Scenario>;
 
 struct RunArguments {
+  uint64_t jobs = 0;  // 0: by the target
+  bool profile = false;
   std::vector<std::string> patterns;
   std::vector<std::string> suites;
   bool quick = false;
@@ -51,6 +55,7 @@ runner::RunOptions OptionsFor(const RunArguments& arguments, const std::string& 
   options.answer_ms = target.answer_ms;
   options.make_driver = FactoryFor(target, root);
   options.make_reference = ReferenceFactory(root);
+  options.jobs = arguments.jobs != 0 ? arguments.jobs : driver::DefaultJobs(name);
   options.apart = true;
   return options;
 }
@@ -182,6 +187,11 @@ ExitCode RunScenarios(const RunArguments& given) {
   // A wrong target among several is told before any is judged.
   for (const std::string& target : arguments.targets) (void)OptionsFor(arguments, target, root);
   std::optional<Result<std::vector<std::string>>> changes;
+  runner::Shared<runner::Profile> profile;
+  const auto profiled = [&](ExitCode code) {
+    if (arguments.profile && profile.get() != nullptr) std::cerr << profile.get()->Text();
+    return code;
+  };
   const auto run = [&](const std::string& target, const runner::RunEvents& events) {
     runner::RunOptions options = OptionsFor(arguments, target, root);
     const auto version = [&] {
@@ -189,6 +199,7 @@ ExitCode RunScenarios(const RunArguments& given) {
     };
     RunLists lists(suite, target, version, arguments.known, arguments.update);
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
+    if (arguments.profile) options.profile = profile.get();
     auto summary =
         ValueOr(runner::Run(suite, scenarios, options, events, files, clock), ExitCode::kUsage);
     if (arguments.update) changes = lists.Update(summary);
@@ -196,13 +207,13 @@ ExitCode RunScenarios(const RunArguments& given) {
     return summary;
   };
   const runner::Interruption interruption;
-  if (arguments.targets.size() > 1) return Compare(arguments, run);
+  if (arguments.targets.size() > 1) return profiled(Compare(arguments, run));
   RunReporters reporters(arguments.reports);
   const auto summary = run(arguments.targets.front(), reporters.Events());
   reporters.Finish(summary);
   EndAsAsked(summary);
   if (changes) TellOfUpdate(*changes, arguments.reports.quiet);
-  return verdict::ExitCodeOf(summary);
+  return profiled(verdict::ExitCodeOf(summary));
 }
 
 }  // namespace
@@ -218,7 +229,11 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--quick", arguments->quick,
             "Few scenarios, which touch every requirement that the chosen ones touch");
   verb.Take("--shuffle", arguments->shuffle, "Run in an order that this seed decides");
-  AddJobsOption(verb, arguments->options.jobs, "Processes that share the scenarios");
+  verb.Take("--jobs", arguments->jobs,
+            "Processes that share the scenarios. Without it: for reference, nats-streaming-server "
+            "and jetstream three a processor, 12 at most; else 1")
+      .Within(1, runner::kJobsMax);
+  verb.Flag("--profile", arguments->profile, "Print where the time went, on stderr");
   AddTargetOptions(verb, arguments->target, arguments->targets);
   AddReportOptions(verb, arguments->reports);
   verb.Take("--suite-version", arguments->version, "Judge by this frozen suite (scenarios/suites)");

@@ -25,6 +25,16 @@ std::vector<std::string> ArgumentsFor(const Request& request, const StoreSummary
   return arguments;
 }
 
+std::map<std::string, forecast::Alike> AlikeChannels(const StoreSummary& summary) {
+  std::map<std::string, forecast::Alike> alike;
+  for (const ChannelSummary& channel : summary.channels) {
+    if (channel.is_uniform) alike[channel.name] = {channel.last, channel.has_one_key};
+  }
+  for (const inspect::Damage& damage : summary.found.damage)
+    alike.erase(damage.file.substr(0, damage.file.find('/')));
+  return alike;
+}
+
 // The keys that were given, or the one in the options of the server.
 std::vector<keys::GivenKey> KeysOf(const Request& request) {
   if (!request.keys.empty() || request.server.arguments.empty()) return request.keys;
@@ -70,6 +80,7 @@ Result<Diagnosis> Diagnose(env::FileSystem& files, const Request& request) {
                                           request.options));
 
   forecast::Question question{request.directory, request.server, {}, true, request.now_ns};
+  question.alike = AlikeChannels(diagnosis.summary);
   diagnosis.has_arguments = !request.server.arguments.empty();
   diagnosis.arguments = ArgumentsFor(request, diagnosis.summary);
   question.settings.arguments = diagnosis.arguments;

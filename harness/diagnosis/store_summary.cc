@@ -1,7 +1,6 @@
 #include "harness/diagnosis/store_summary.h"
 
 #include <algorithm>
-#include <set>
 
 #include "harness/inspect/layout.h"
 #include "reference/base/assign.h"
@@ -11,70 +10,49 @@ namespace {
 
 constexpr size_t kGapsMax = 20;
 
-void CountMessages(const inspect::Channel& channel, ChannelSummary& summary,
-                   std::vector<uint64_t>& opened_by) {
-  for (const inspect::StoredMessage& message : channel.messages) {
-    if (message.cipher) {
-      ++summary.sealed;
-      if (!message.opened_by.empty()) ++summary.opened;
-      for (const inspect::KeyNumber key : message.opened_by) ++opened_by[key - 1];
-    } else if (message.data_size.value_or(0) > 0) {
-      ++summary.in_clear;
-    }
-    if (!message.crc_ok) continue;  // its time may be what is damaged
-    if (summary.first_ns == 0 || message.timestamp_ns < summary.first_ns) {
-      summary.first_ns = message.timestamp_ns;
-    }
-    summary.last_ns = std::max(summary.last_ns, message.timestamp_ns);
-  }
+void CountMessages(const inspect::Channel& channel, const inspect::Tally& all,
+                   ChannelSummary& summary) {
+  summary.sealed = all.sealed;
+  summary.opened = all.opened;
+  summary.in_clear = all.in_clear;
+  summary.first_ns = all.first_ns;
+  summary.last_ns = all.last_ns;
+  const auto is_indexed = [](const inspect::Slice& slice) {
+    return slice.records == slice.index_records;
+  };
+  summary.is_uniform = all.sequences.size() == 1 && all.unindexed == 0 &&
+                       (all.sealed == 0 || all.sealed == all.messages) &&
+                       std::ranges::all_of(channel.slices, is_indexed);
+  summary.has_one_key = std::ranges::count(all.opened_by, all.messages) > 0;
 }
 
-void CountSequences(const inspect::Channel& channel, ChannelSummary& summary) {
-  std::vector<uint64_t> sequences;
-  sequences.reserve(channel.messages.size());
-  for (const inspect::StoredMessage& message : channel.messages) {
-    sequences.push_back(message.place.sequence);
-  }
-  std::ranges::sort(sequences);
-  const size_t read = sequences.size();
-  std::vector<uint64_t> lost;
+void CountSequences(const inspect::Channel& channel, inspect::NumberRuns runs,
+                    ChannelSummary& summary) {
+  const uint64_t read = inspect::CountOf(inspect::UnionOf(runs));
   for (const inspect::Slice& slice : channel.slices) {
-    for (const uint64_t sequence : slice.lost) {
-      const auto end = sequences.begin() + static_cast<ptrdiff_t>(read);
-      if (!std::binary_search(sequences.begin(), end, sequence)) lost.push_back(sequence);
-    }
+    for (const uint64_t sequence : slice.lost) inspect::AppendRun(runs, {0, sequence, sequence});
   }
-  std::ranges::sort(lost);
-  lost.erase(std::unique(lost.begin(), lost.end()), lost.end());
-  summary.lost = lost.size();
-  sequences.insert(sequences.end(), lost.begin(), lost.end());
-  std::ranges::sort(sequences);
-  sequences.erase(std::unique(sequences.begin(), sequences.end()), sequences.end());
-  summary.stored = sequences.size();
-  if (sequences.empty()) return;
-  summary.first = sequences.front();
-  summary.last = sequences.back();
-  for (size_t i = 1; i < sequences.size() && summary.gaps.size() < kGapsMax; ++i) {
-    if (sequences[i] == sequences[i - 1] + 1) continue;
-    summary.gaps.push_back({sequences[i - 1] + 1, sequences[i] - 1});
-  }
+  runs = inspect::UnionOf(std::move(runs));
+  summary.stored = inspect::CountOf(runs);
+  summary.lost = summary.stored - read;
+  if (runs.empty()) return;
+  summary.first = runs.front().first;
+  summary.last = runs.back().last;
+  for (size_t i = 1; i < runs.size() && summary.gaps.size() < kGapsMax; ++i)
+    summary.gaps.push_back({runs[i - 1].last + 1, runs[i].first - 1});
 }
 
 void CheckSlices(const inspect::Channel& channel, ChannelSummary& summary) {
-  std::set<uint64_t> read;       // slices with messages
-  std::set<uint64_t> unindexed;  // and with some that their index does not have
-  for (const inspect::StoredMessage& message : channel.messages) {
-    read.insert(message.place.slice);
-    if (message.index != inspect::IndexState::kAgrees) unindexed.insert(message.place.slice);
-  }
-  for (const inspect::Slice& slice : channel.slices) {
+  for (size_t i = 0; i < channel.slices.size(); ++i) {
+    const inspect::Slice& slice = channel.slices[i];
+    const inspect::Tally& tally = channel.tallies[i];
     const std::string name = stores::SliceName(channel.name, slice.number, stores::kIndexSuffix);
     if (!slice.index_size) {
       summary.missing_indexes.push_back(name);
-    } else if (unindexed.contains(slice.number) || !slice.lost.empty()) {
+    } else if (tally.unindexed > 0 || !slice.lost.empty()) {
       summary.short_indexes.push_back(name);
     }
-    if (read.contains(slice.number) || slice.data_size <= stores::kFirstOffset) continue;
+    if (tally.messages > 0 || slice.data_size <= stores::kFirstOffset) continue;
     summary.unread_slices.push_back(
         stores::SliceName(channel.name, slice.number, stores::kDataSuffix));
     if (slice.index_size) summary.unread_slices.push_back(name);
@@ -114,14 +92,17 @@ Result<StoreSummary> Summarise(env::FileSystem& files, const std::string& direct
   StoreSummary summary;
   summary.opened_by.resize(keys.size());
   inspect::InspectOptions counting = options;
+  counting.keep_messages = keep_messages;
   counting.on_channel = [&](inspect::Channel& channel) {
     ChannelSummary& added = summary.channels.emplace_back();
     added.name = channel.name;
     added.subscriptions = channel.subscriptions.size();
-    CountMessages(channel, added, summary.opened_by);
-    CountSequences(channel, added);
+    inspect::Tally all(keys.size());
+    for (const inspect::Tally& tally : channel.tallies) all.Add(tally);
+    for (size_t i = 0; i < keys.size(); ++i) summary.opened_by[i] += all.opened_by[i];
+    CountMessages(channel, all, added);
+    CountSequences(channel, all.sequences, added);
     CheckSlices(channel, added);
-    if (!keep_messages) std::vector<inspect::StoredMessage>().swap(channel.messages);
   };
   ATREST_ASSIGN(summary.found, inspect::Inspect(files, directory, keys, counting));
   summary.missing_data = MissingData(summary.found.other_files);

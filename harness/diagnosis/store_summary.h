@@ -1,6 +1,6 @@
 // An inspection added up for people: how many messages a store holds, how they are sealed, which
-// key opens how many, what is missing. A channel's messages are let go once they are counted, so
-// that a large store needs the memory of its largest channel.
+// key opens how many, what is missing. It goes by tallies, so the memory that it needs does not
+// grow with the store.
 // Not for what a server would do with it (harness/forecast).
 // Errors: those of inspect::Inspect. Threads: none shared.
 #pragma once
@@ -32,7 +32,10 @@ struct ChannelSummary {
   uint64_t opened = 0;    // of them: by some given key
   uint64_t in_clear = 0;  // records with a payload that does not look sealed
   uint64_t subscriptions = 0;
-  std::vector<Range> gaps;  // sequences of which nothing is known, the first ones
+  // Its sequences follow each other, each with its one index record, and all or none are sealed.
+  bool is_uniform = false;
+  bool has_one_key = false;  // a given one opens every message
+  std::vector<Range> gaps;   // sequences of which nothing is known, the first ones
   // Indexes that a server would not get all messages by, and those that are missing, relative to
   // the store.
   std::vector<std::string> short_indexes;

@@ -3,10 +3,10 @@ atrest_library(harness_driver
           driver.cc fill_in.cc inproc_canary.cc inproc_cluster_driver.cc inproc_driver.cc
           inproc_node_files.cc inproc_settings.cc jetstream_clients.cc jetstream_cluster_driver.cc
           jetstream_connection.cc jetstream_driver.cc jetstream_start.cc node.cc platform.cc
-          process_cluster_driver.cc process_driver.cc process_guardian.cc raft_progress.cc
-          raw_nats.cc registry.cc server_log.cc server_nodes.cc server_process.cc stan_bytes.cc
-          stan_client.cc stdio_adapter.cc stdio_base64.cc stdio_driver.cc stdio_idle.cc
-          stdio_messages.cc syscall_refusal.cc syscall_tracer.cc target_file.cc
+          process_cluster_driver.cc process_driver.cc process_guardian.cc process_usage.cc
+          raft_progress.cc raw_nats.cc registry.cc server_log.cc server_nodes.cc server_process.cc
+          stan_bytes.cc stan_client.cc stdio_adapter.cc stdio_base64.cc stdio_driver.cc
+          stdio_idle.cc stdio_messages.cc syscall_refusal.cc syscall_tracer.cc target_file.cc
           temporary_folder.cc timeout_now.cc wire_clients.cc
   TESTS attach_server_test.cc child_process_test.cc inproc_driver_test.cc
         jetstream_cluster_driver_test.cc jetstream_driver_test.cc platform_test.cc

@@ -31,6 +31,13 @@ constexpr size_t kPipeMax = 1u << 20;  // what a pipe of ours can hold
 // How often a child is looked at where the kernel cannot tell of its end.
 constexpr int kLookMs = 10;
 
+// The thread sanitizer keeps signal handlers in memory of its own, which a child would reset.
+#ifdef __SANITIZE_THREAD__
+constexpr bool kMayShareMemory = false;
+#else
+constexpr bool kMayShareMemory = true;
+#endif
+
 // What children get back of the limit that we have set for ourselves.
 std::optional<rlimit> addresses_before;
 
@@ -117,6 +124,24 @@ void ForgetSignals() {
   const int error = errno;
   [[maybe_unused]] const ssize_t told = ::write(launch.failure, &error, sizeof error);
   ::_exit(127);
+}
+
+// A child that waits at no gate borrows our memory until it has become the program, so no page of
+// ours is copied. Signals stay blocked until it has forgotten our handlers.
+pid_t Spawn(const Launch& launch) {
+  if (launch.gate >= 0 || !kMayShareMemory) {
+    const pid_t pid = ::fork();
+    if (pid == 0) BecomeTheProgram(launch);
+    return pid;
+  }
+  sigset_t all;
+  sigset_t before;
+  ::sigfillset(&all);
+  ::pthread_sigmask(SIG_SETMASK, &all, &before);
+  const pid_t pid = ::vfork();             // NOLINT: posix_spawn has no PR_SET_PDEATHSIG
+  if (pid == 0) BecomeTheProgram(launch);  // NOLINT: system calls alone
+  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  return pid;
 }
 
 // A SIGCHLD that is ignored, which a program inherits from who started it, would make the kernel
@@ -423,9 +448,8 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::Start(const Command& command
                          report.value().write.get(),
                          command.interrupt ? gate.value().read.get() : -1,
                          ::getpid()};
-  const pid_t pid = ::fork();
+  const pid_t pid = Spawn(launch);
   if (pid < 0) return OsError("fork");
-  if (pid == 0) BecomeTheProgram(launch);
   ::setpgid(pid, pid);  // whoever is first
   in.value().read.Close();
   if (!command.has_input) in.value().write.Close();

@@ -23,6 +23,7 @@
 #include "reference/base/nearest.h"
 #include "reference/env/mem_file_system.h"
 #include "reference/env/posix_env.h"
+#include "reference/env/posix_threads.h"
 
 namespace atrest::driver {
 namespace {
@@ -293,6 +294,23 @@ Result<std::unique_ptr<Driver>> MakeDriver(const std::string& target,
   if (const SchemeRow* const scheme = SchemeOf(target))
     return scheme->make(target.substr(std::string_view(scheme->prefix).size()), options);
   return file.empty() ? NoSuchTarget(target) : MakeFromFile(file, options);
+}
+
+Result<TargetFile> ProgramOf(const std::string& target, const DriverOptions& options) {
+  const std::string path = TargetFileOf(target, options);
+  if (path.empty()) return Status(Code::kInvalid, "the target " + target + " is no server program");
+  return ReadTargetFile(path, options);
+}
+
+// Scenarios on a server mostly wait for it. What users describe themselves may have a port or a
+// folder that cannot be shared, and targets in this process are done in a moment.
+uint64_t DefaultJobs(const std::string& target) {
+  constexpr uint64_t kJobsAProcessor = 3;
+  constexpr uint64_t kDefaultJobsMax = 12;
+  const auto is_it = [&](const TargetRow& row) { return target == row.name; };
+  return std::ranges::any_of(kPrograms, is_it)
+             ? std::min(kJobsAProcessor * env::Processors(), kDefaultJobsMax)
+             : 1;
 }
 
 Status CheckTarget(const std::string& target, const DriverOptions& options) {

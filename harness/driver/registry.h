@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "harness/driver/driver.h"
+#include "harness/driver/target_file.h"
 
 namespace atrest::driver {
 
@@ -30,6 +31,12 @@ bool IsTargetFile(const std::string& target);
 // Whether MakeDriver would know the target and find its program; nothing is started. kNotFound if
 // there is no such target, kInvalid for a malformed target file, kIo if its program cannot be run.
 Status CheckTarget(const std::string& target, const DriverOptions& options);
+
+// How the server program of TARGET is started. kInvalid for a target that has none.
+Result<TargetFile> ProgramOf(const std::string& target, const DriverOptions& options);
+
+// How many scenarios TARGET is given at a time where nobody says it.
+uint64_t DefaultJobs(const std::string& target);
 
 // A fresh target with an empty store. TARGET is a name of Targets(), or the path of a target file.
 // kNotFound if there is no such target.

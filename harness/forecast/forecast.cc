@@ -23,6 +23,7 @@ constexpr uint64_t kGapMax = 100'000;
 constexpr uint64_t kFailuresBeyondCount = 10'000;
 // What is looked up stays in the store's cache until a tick that comes later than a second.
 constexpr uint64_t kStretchBytes = 16u << 20;
+constexpr uint64_t kSampleBytes = 1u << 20;  // of a channel whose messages are alike
 constexpr int64_t kTickNs = 1'500'000'000;
 // What a server reads ahead at most. It only decides how much is read again behind each damage.
 constexpr int64_t kReadAheadBytes = 1 << 14;
@@ -137,6 +138,10 @@ void Forecaster::ReadChannel(store::MessageStore& messages, ChannelForecast& cha
   channel.last = messages.LastSequence();
   uint64_t gap = 0;
   uint64_t failed = 0;
+  uint64_t sampled = 0;
+  const auto alike = question_.alike.find(channel.name);
+  const bool is_alike = alike != question_.alike.end() && alike->second.last == channel.last &&
+                        (!opens_ || alike->second.has_one_key);
   for (uint64_t next = std::max<uint64_t>(channel.first, 1); next <= channel.last; ++next) {
     const auto found = messages.Lookup(next);
     if (found.ok() && found.value() == nullptr) {
@@ -152,7 +157,14 @@ void Forecaster::ReadChannel(store::MessageStore& messages, ChannelForecast& cha
     Answer answer{next, nullptr, found.status().message()};
     if (found.ok()) answer.message = found.value().get();
     Take(answer, channel);
-    Forget(found.ok() ? found.value()->payload().size() + sizeof(wire::Message) : 0);
+    const uint64_t bytes = found.ok() ? found.value()->payload().size() + sizeof(wire::Message) : 0;
+    Forget(bytes);
+    sampled += bytes;
+    if (is_alike && failed == 0 && sampled >= kSampleBytes) {
+      channel.given += channel.last - next;
+      if (channel.given_sealed > 0) channel.given_sealed = channel.given;
+      return;
+    }
     if (next == channel.last) return;  // which may be the largest number
   }
 }

@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -62,6 +63,13 @@ struct Forecast {
 // Called for each sequence from a channel's first to its last, gaps left out.
 using AnswerSink = std::function<void(const std::string& channel, const Answer& answer)>;
 
+// Of a channel that somebody has read: it has no damage and no gap, and all of its messages are
+// sealed, or none. Where a server gives the first megabyte of it, it gives the rest.
+struct Alike {
+  uint64_t last = 0;
+  bool has_one_key = false;  // else that holds only of a server that opens nothing
+};
+
 struct Question {
   std::string directory;
   Settings settings;
@@ -70,7 +78,8 @@ struct Question {
   std::vector<std::string> removed;
   // False: the forecast ends with the start, and CHANNELS is empty.
   bool reads = true;
-  int64_t now_ns = 0;  // for messages that are too old
+  int64_t now_ns = 0;                       // for messages that are too old
+  std::map<std::string, Alike> alike = {};  // by channel; no sink hears of their rest
 };
 
 Result<Forecast> Foretell(env::FileSystem& files, const Question& question,

@@ -21,12 +21,12 @@ class FileSource : public stores::PieceSource {
   }
 
  private:
-  Result<Bytes> Read(uint64_t offset, uint64_t size) override {
-    Bytes piece(static_cast<size_t>(size));
+  Status Read(uint64_t offset, uint64_t size, Bytes& piece) override {
+    piece.resize(static_cast<size_t>(size));
     const auto read = file_->ReadAt(offset, piece);
     if (!read.ok()) return read.status();
     piece.resize(read.value());
-    return piece;
+    return {};
   }
 
   std::unique_ptr<env::File> file_;

@@ -1,6 +1,8 @@
 #include "harness/inspect/inspect.h"
 
 #include <algorithm>
+#include <deque>
+#include <mutex>
 #include <tuple>
 #include <utility>
 
@@ -8,9 +10,25 @@
 #include "harness/inspect/layout.h"
 #include "harness/inspect/nonce_reuse.h"
 #include "reference/base/assign.h"
+#include "reference/env/posix_threads.h"
 
 namespace atrest::inspect {
 namespace {
+
+// A slice, and what reading it came to.
+struct SliceJob {
+  std::string channel;
+  uint64_t number = 0;
+  bool has_index = false;
+  Status status = {};
+  Slice slice = {};
+  Tally tally = Tally();
+  std::vector<StoredMessage> messages = {};
+  stores::DamageList data_damage = {};
+  stores::DamageList index_damage = {};
+
+  std::string File(const char* suffix) const { return stores::SliceName(channel, number, suffix); }
+};
 
 class Inspector {
  public:
@@ -31,6 +49,15 @@ class Inspector {
       ATREST_TRY(Read(stores::kClientsFile, stores::ReadClients, found_.clients));
     }
     for (const auto& [name, files] : layout.channels) {
+      for (const auto& [number, has_index] : files.slices)
+        jobs_.push_back({name, number, has_index});
+    }
+    slices_ = jobs_.size();
+    if (options_.on_progress) options_.on_progress(0, slices_, 0);
+    // Tallies are small, so the threads can go on from one channel to the next.
+    if (!options_.keep_messages) ReadSlices(jobs_.size());
+    for (const auto& [name, files] : layout.channels) {
+      if (options_.keep_messages) ReadSlices(files.slices.size());
       ATREST_TRY(ReadChannel(name, files));
     }
     std::ranges::stable_sort(found_.damage, {}, [](const Damage& damage) {
@@ -56,36 +83,78 @@ class Inspector {
   Status ReadChannel(const std::string& name, const ChannelFiles& files) {
     Channel channel;
     channel.name = name;
-    stores::ChannelKeys keys(keys_, name);
-    for (const auto& [number, has_index] : files.slices) {
-      ATREST_TRY(AddSlice(number, has_index, keys, channel));
-    }
+    for (size_t i = 0; i < files.slices.size(); ++i, jobs_.pop_front())
+      ATREST_TRY(AddSlice(jobs_.front(), channel));
     if (files.subscriptions) {
       const std::string path = name + "/" + stores::kSubscriptionsFile;
       ATREST_TRY(Read(path, stores::ReadSubscriptions, channel.subscriptions));
     }
-    ATREST_ASSIGN(auto reuse, FindNonceReuse(files_, directory_, channel));
+    ATREST_ASSIGN(auto reuse, NonceReuseIn(channel));
     std::ranges::move(reuse, std::back_inserter(found_.nonce_reuse));
     if (options_.on_channel) options_.on_channel(channel);
     found_.channels.push_back(std::move(channel));
     return Status();
   }
 
-  Status AddSlice(uint64_t number, bool has_index, stores::ChannelKeys& keys, Channel& channel) {
-    const std::string data_name = stores::SliceName(channel.name, number, stores::kDataSuffix);
-    const std::string index_name = stores::SliceName(channel.name, number, stores::kIndexSuffix);
-    FileSource data(files_, directory_ + "/" + data_name);
+  // The first COUNT of those that no channel has taken yet.
+  void ReadSlices(size_t count) {
+    std::mutex progress;
+    env::ParallelFor(count, options_.threads, [&](size_t i) {
+      SliceJob& job = jobs_[i];
+      job.tally = Tally(keys_.size());
+      job.status = ReadSlice(job, [&](const StoredMessage& message) {
+        job.tally.Add(message);
+        return options_.keep_messages;
+      });
+      const std::lock_guard lock(progress);
+      bytes_read_ += job.slice.data_size;
+      if (options_.on_progress) options_.on_progress(++slices_read_, slices_, bytes_read_);
+    });
+  }
+
+  Status ReadSlice(SliceJob& job, std::function<bool(const StoredMessage&)> keeps) const {
+    FileSource data(files_, directory_ + "/" + job.File(stores::kDataSuffix));
     ATREST_TRY(data.status());
     std::optional<FileSource> index;
-    if (has_index) ATREST_TRY(index.emplace(files_, directory_ + "/" + index_name).status());
-
-    stores::SliceFindings findings{channel.slices, channel.messages};
-    stores::ReadSlice({number, data, index ? &*index : nullptr}, checksum_, keys,
+    if (job.has_index)
+      ATREST_TRY(index.emplace(files_, directory_ + "/" + job.File(stores::kIndexSuffix)).status());
+    stores::ChannelKeys keys(keys_, job.channel);
+    std::vector<Slice> slices;
+    stores::SliceFindings findings{slices, job.messages, {}, {}, std::move(keeps)};
+    stores::ReadSlice({job.number, data, index ? &*index : nullptr}, checksum_, keys,
                       options_.keep_payloads, findings);
-    AddDamage(data_name, std::move(findings.data_damage));
-    AddDamage(index_name, std::move(findings.index_damage));
+    job.slice = std::move(slices.front());
+    job.data_damage = std::move(findings.data_damage);
+    job.index_damage = std::move(findings.index_damage);
     if (index) ATREST_TRY(index->status());
     return data.status();
+  }
+
+  Status AddSlice(SliceJob& job, Channel& channel) {
+    channel.slices.push_back(std::move(job.slice));
+    channel.tallies.push_back(std::move(job.tally));
+    std::ranges::move(job.messages, std::back_inserter(channel.messages));
+    AddDamage(job.File(stores::kDataSuffix), std::move(job.data_damage));
+    AddDamage(job.File(stores::kIndexSuffix), std::move(job.index_damage));
+    return job.status;
+  }
+
+  // Messages that were not kept are read again, but only where the tallies have a nonce twice.
+  Result<std::vector<NonceReuse>> NonceReuseIn(const Channel& channel) const {
+    Tally all(keys_.size());
+    for (const Tally& tally : channel.tallies) all.Add(tally);
+    const NumberRuns twice = OverlapsOf(std::move(all.nonces));
+    if (twice.empty()) return std::vector<NonceReuse>();
+    if (options_.keep_messages) return FindNonceReuse(files_, directory_, channel);
+    Channel suspects;
+    suspects.name = channel.name;
+    for (const Slice& slice : channel.slices) {
+      SliceJob job{channel.name, slice.number, slice.index_size.has_value()};
+      ATREST_TRY(
+          ReadSlice(job, [&](const StoredMessage& message) { return HasNonceOf(twice, message); }));
+      std::ranges::move(job.messages, std::back_inserter(suspects.messages));
+    }
+    return FindNonceReuse(files_, directory_, suspects);
   }
 
   void AddDamage(const std::string& file, stores::DamageList damage) {
@@ -99,6 +168,10 @@ class Inspector {
   const std::vector<stores::Secret>& keys_;
   const InspectOptions& options_;
   const stores::Checksum checksum_;
+  std::deque<SliceJob> jobs_;
+  size_t slices_ = 0;
+  size_t slices_read_ = 0;
+  uint64_t bytes_read_ = 0;
   Inspection found_;
 };
 

@@ -27,6 +27,11 @@ struct InspectOptions {
   // Called with each channel once it has been read. What it takes out, such as the messages of a
   // large one, is not in the inspection.
   std::function<void(Channel&)> on_channel = {};
+  bool keep_messages = true;  // else a channel has only their tallies
+  // Slices that are read at a time. REQUIRES of more than 1: a file system that threads may share.
+  size_t threads = 1;
+  // Told how many slices are read, of how many, and their bytes; by one thread at a time.
+  std::function<void(size_t, size_t, uint64_t)> on_progress = {};
 };
 
 // DIRECTORY is a store as the server's -dir names it. KEYS are as configured, each tried on every

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/inspect/slice_tally.h"
 #include "harness/stores/stan/contents.h"
 #include "harness/stores/stan/slice_messages.h"
 
@@ -36,6 +37,7 @@ struct Channel {
   std::vector<Slice> slices;
   std::vector<StoredMessage> messages;
   std::vector<stores::Subscription> subscriptions;
+  std::vector<Tally> tallies;  // beside the slices
 };
 
 struct NonceReuse {

@@ -23,6 +23,7 @@ namespace {
 constexpr size_t kReadBytes = 256 * 1024;
 // So that one busy connection does not keep the others waiting.
 constexpr int kReadsARound = 4;
+constexpr size_t kKeptShare = 4;
 constexpr int kEventsARound = 256;
 
 Status SystemError(const std::string& what) {
@@ -172,8 +173,9 @@ void Connection::Write() {
     if (put < 0) return Break(std::strerror(errno));
     written_ += static_cast<size_t>(put);
   }
-  if (unwritten() == 0) {
-    output_.clear();
+  // A publisher may never get all of it out.
+  if (unwritten() <= written_ / kKeptShare) {
+    output_.erase(output_.begin(), output_.begin() + static_cast<ptrdiff_t>(written_));
     written_ = 0;
   }
   Watch(unwritten() > 0);

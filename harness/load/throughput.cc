@@ -41,12 +41,16 @@ class Phase : private StanClientHandler {
     return static_cast<double>(options_.messages) / elapsed * static_cast<double>(kSecondNs);
   }
 
+  const Latency& acks() const { return acks_; }
+
  private:
   void OnReady(StanClient&) override { ++news_, ++ready_; }
   void OnSubscribed(StanClient&) override { ++news_, subscribed_ = true; }
   void OnLeft(StanClient&) override { ++news_, ++left_; }
 
   void OnAck(StanClient& client, std::string_view, std::string_view error) override {
+    // Those of one channel come in order.
+    acks_.Add(MonotonicNs() - sent_ns_[acked_ % sent_ns_.size()]);
     ++news_, ++acked_;
     if (!error.empty()) OnTrouble(client, "refused: " + std::string(error));
   }
@@ -68,7 +72,7 @@ class Phase : private StanClientHandler {
 
   void PublishSome() {
     while (published_ < options_.messages && published_ - acked_ < options_.window) {
-      ++published_;
+      sent_ns_[published_++ % sent_ns_.size()] = MonotonicNs();
       publisher_.Publish(channel_, std::to_string(published_), maker_.Make({0, published_, 0}));
     }
   }
@@ -98,6 +102,8 @@ class Phase : private StanClientHandler {
   uint64_t published_ = 0;
   uint64_t acked_ = 0;
   uint64_t delivered_ = 0;
+  std::vector<int64_t> sent_ns_ = std::vector<int64_t>(options_.window + size_t{1});
+  Latency acks_;
   std::string trouble_;
 };
 
@@ -105,13 +111,14 @@ class Phase : private StanClientHandler {
 
 Result<Throughput> MeasureThroughput(const ThroughputOptions& options) {
   const std::string written = options.run + ".written";
-  const auto pub = Phase(options, "pub", written).Run(true, false);
+  Phase publishing(options, "pub", written);
+  const auto pub = publishing.Run(true, false);
   if (!pub.ok()) return pub.status().WithPrefix("pub: ");
   const auto sub = Phase(options, "sub", written).Run(false, true);
   if (!sub.ok()) return sub.status().WithPrefix("sub: ");
   const auto both = Phase(options, "pubsub", options.run + ".both").Run(true, true);
   if (!both.ok()) return both.status().WithPrefix("pubsub: ");
-  return Throughput{pub.value(), sub.value(), both.value()};
+  return Throughput{pub.value(), sub.value(), both.value(), publishing.acks()};
 }
 
 }  // namespace atrest::load

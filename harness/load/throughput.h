@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <string>
 
+#include "harness/load/latency.h"
 #include "harness/load/load_client.h"
 
 namespace atrest::load {
@@ -25,6 +26,7 @@ struct Throughput {  // messages a second
   double pub = 0;
   double sub = 0;
   double pubsub = 0;
+  Latency acks;  // from each publish of pub to its ack
 };
 
 Result<Throughput> MeasureThroughput(const ThroughputOptions& options);

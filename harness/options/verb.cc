@@ -76,6 +76,7 @@ void Verb::Footer(const std::string& text) const { app_->footer(text); }
 void Verb::WhenChosen(std::function<void()> call) const { app_->callback(std::move(call)); }
 
 #define TAKES(type) template Option Verb::Take(const std::string&, type&, const std::string&) const
+TAKES(std::vector<uint32_t>);
 TAKES(std::string);
 TAKES(std::vector<std::string>);
 TAKES(std::optional<std::string>);

@@ -59,7 +59,7 @@ struct Context {
 // nobody.
 class EndsEarly : public StepObserver {
  public:
-  explicit EndsEarly(std::array<StepObserver*, 2> below) : below_(below) {}
+  explicit EndsEarly(std::array<StepObserver*, 3> below) : below_(below) {}
   Status Before(size_t index, driver::Driver& driver) override {
     if (Interruption::Signal() != 0) return Status(Code::kInvalid, "the run was ended early");
     for (StepObserver* observer : below_) {
@@ -76,7 +76,7 @@ class EndsEarly : public StepObserver {
   }
 
  private:
-  std::array<StepObserver*, 2> below_;
+  std::array<StepObserver*, 3> below_;
 };
 
 // Adds to VERDICT what ANOTHER judge has against a scenario that would pass.
@@ -109,7 +109,8 @@ std::string FolderFor(const Scenario& scenario, const Context& context) {
   return context.options.keep + "/" + scenario.id;
 }
 
-Verdict JudgeOn(driver::Driver& driver, const Scenario& scenario, const Context& context) {
+Verdict JudgeOn(driver::Driver& driver, const Scenario& scenario, const Context& context,
+                Stopwatch* stopwatch = nullptr) {
   const RunOptions& options = context.options;
   ExecuteOptions execute;
   execute.requirements = options.requirements;
@@ -119,9 +120,10 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& scenario, const Context&
   std::optional<KeepObserver> keeper;
   if (!options.keep.empty()) keeper.emplace(context.files, FolderFor(scenario, context));
   const auto another = options.also ? options.also(scenario) : nullptr;
-  EndsEarly observer({keeper ? &*keeper : nullptr, another.get()});
+  EndsEarly observer({stopwatch, keeper ? &*keeper : nullptr, another.get()});
   execute.observer = &observer;
   Verdict verdict = ExecuteWith(scenario, driver, context.suite, context.files, execute).verdict;
+  if (stopwatch != nullptr) stopwatch->Book(Profile::kJudging);
   if (another) Ask(*another, scenario, verdict);
   if (keeper) {
     const Status kept = keeper->End(TextOf(scenario, context.suite), verdict, driver);
@@ -131,6 +133,9 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& scenario, const Context&
 }
 
 Verdict TryOne(const Scenario& scenario, const Context& context, int patience) {
+  std::optional<Stopwatch> stopwatch;
+  if (context.options.profile != nullptr)
+    stopwatch.emplace(*context.options.profile, context.clock);
   driver::DriverOptions made = DriverOptionsFor(scenario, context.options);
   made.patience = patience;
   // A directory kept by an earlier run would be opened as a store.
@@ -139,7 +144,7 @@ Verdict TryOne(const Scenario& scenario, const Context& context, int patience) {
   if (!cleared.ok()) return HarnessError(scenario, cleared.message());
   auto driver = context.options.make_driver(made);
   if (!driver.ok()) return HarnessError(scenario, driver.status().message());
-  return JudgeOn(*driver.value(), scenario, context);
+  return JudgeOn(*driver.value(), scenario, context, stopwatch ? &*stopwatch : nullptr);
 }
 
 // A timeout is confirmed with more patience before the target is blamed for it: the machine may

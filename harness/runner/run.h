@@ -12,6 +12,7 @@
 
 #include "harness/driver/driver.h"
 #include "harness/runner/execute.h"
+#include "harness/runner/profile.h"
 #include "harness/suite/suite.h"
 #include "harness/verdict/progress.h"
 #include "harness/verdict/verdict.h"
@@ -43,6 +44,7 @@ struct RunOptions {
   bool apart = false;
   // The least time for an answer that make_driver gives the target.
   int64_t answer_ms = driver::DriverOptions().answer_ms;
+  Profile* profile = nullptr;  // where times are added up, shared with the jobs; null for none
   bool strict = false;
   std::string keep;  // directory that keeps the run, to be judged again; "": nothing is kept
   // Fresh references, for what is judged by comparison; none: such scenarios are undecided.

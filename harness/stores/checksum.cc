@@ -1,5 +1,7 @@
 #include "harness/stores/checksum.h"
 
+#include <isa-l/crc.h>
+
 namespace atrest::stores {
 
 // Eight tables, so that eight bytes are taken at a time: table N holds the effect of a byte that
@@ -20,15 +22,11 @@ Checksum::Tables Checksum::Make(uint32_t polynomial) {
   return tables;
 }
 
-const std::shared_ptr<const Checksum::Tables>& Checksum::Ieee() {
-  static const auto kTables = std::make_shared<const Tables>(Make(kIeee));
-  return kTables;
-}
-
 Checksum::Checksum(uint32_t polynomial)
-    : tables_(polynomial == kIeee ? Ieee() : std::make_shared<const Tables>(Make(polynomial))) {}
+    : tables_(polynomial == kIeee ? nullptr : std::make_shared<const Tables>(Make(polynomial))) {}
 
 uint32_t Checksum::operator()(ByteView bytes) const {
+  if (!tables_) return crc32_gzip_refl(0, bytes.data(), bytes.size());
   const Tables& tables = *tables_;
   uint32_t value = 0xFFFFFFFF;
   const uint8_t* at = bytes.data();

@@ -20,9 +20,8 @@ class Checksum {
  private:
   using Tables = std::array<std::array<uint32_t, 256>, 8>;
   static Tables Make(uint32_t polynomial);
-  static const std::shared_ptr<const Tables>& Ieee();
 
-  std::shared_ptr<const Tables> tables_;
+  std::shared_ptr<const Tables> tables_;  // null for kIeee, which a library does
 };
 
 }  // namespace atrest::stores

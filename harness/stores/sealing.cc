@@ -119,6 +119,12 @@ Opener::Opener(Opener&&) noexcept = default;
 Opener& Opener::operator=(Opener&&) noexcept = default;
 
 std::optional<Bytes> Opener::Open(ByteView data) {
+  Bytes plain;
+  if (!OpenInto(data, plain)) return std::nullopt;
+  return plain;
+}
+
+bool Opener::OpenInto(ByteView data, Bytes& plain) {
   ATREST_CHECK(LooksSealed(data));
   CipherContext& kept = contexts_->by_code.at(data[0] - 1U);
   if (!kept) {
@@ -130,18 +136,18 @@ std::optional<Bytes> Opener::Open(ByteView data) {
   MustWork(EVP_DecryptInit_ex(context, nullptr, nullptr, nullptr, data.data() + 1));
   const ByteView sealed = data.subspan(1 + kNonceBytes);
   const size_t size = sealed.size() - kTagBytes;
-  if (size > INT32_MAX) return std::nullopt;
-  Bytes plain(size);
+  if (size > INT32_MAX) return false;
+  plain.resize(size);
   int written = 0;
   if (size > 0) {
     MustWork(
         EVP_DecryptUpdate(context, plain.data(), &written, sealed.data(), static_cast<int>(size)));
   }
-  Bytes tag(sealed.begin() + static_cast<std::ptrdiff_t>(size), sealed.end());
+  std::array<uint8_t, kTagBytes> tag;
+  std::ranges::copy(sealed.last(kTagBytes), tag.begin());
   MustWork(EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_SET_TAG, kTagBytes, tag.data()));
   uint8_t rest[kTagBytes];
-  if (EVP_DecryptFinal_ex(context, rest, &written) != 1) return std::nullopt;
-  return plain;
+  return EVP_DecryptFinal_ex(context, rest, &written) == 1;
 }
 
 }  // namespace atrest::stores

@@ -79,6 +79,8 @@ class Opener {
 
   // REQUIRES: LooksSealed(DATA).
   std::optional<Bytes> Open(ByteView data);
+  // The same into memory that the caller keeps; PLAIN means nothing where it does not open.
+  bool OpenInto(ByteView data, Bytes& plain);
 
  private:
   struct Contexts;

@@ -12,14 +12,17 @@ void PieceSource::Open(const Result<uint64_t>& size) {
 
 ByteView PieceSource::At(uint64_t offset, size_t size) {
   constexpr uint64_t kPieceMin = 1 << 16;
+  constexpr uint64_t kAheadMax = 1 << 18;
+  constexpr uint64_t kRecordsAhead = 16;
   if (offset < piece_at_ || offset + size > piece_at_ + piece_.size()) {
-    const uint64_t wanted = std::min(size_ - offset, std::max<uint64_t>(size, kPieceMin));
-    auto read = status_.ok() ? Read(offset, wanted) : Result<Bytes>(status_);
-    if (read.ok() && read.value().size() < wanted) {
-      read = Status(Code::kIo, "a file became shorter while it was read");
+    // The record that a piece ends in is read twice, so pieces grow with the records.
+    const uint64_t ahead = std::clamp<uint64_t>(kRecordsAhead * size, kPieceMin, kAheadMax);
+    const uint64_t wanted = std::min(size_ - offset, std::max<uint64_t>(size, ahead));
+    if (status_.ok()) status_ = Read(offset, wanted, piece_);
+    if (status_.ok() && piece_.size() < wanted) {
+      status_ = Status(Code::kIo, "a file became shorter while it was read");
     }
-    status_ = read.status();
-    piece_ = read.ok() ? std::move(read).value() : Bytes(static_cast<size_t>(wanted));
+    if (!status_.ok()) piece_.assign(static_cast<size_t>(wanted), 0);
     piece_at_ = offset;
   }
   return ByteView(piece_).subspan(static_cast<size_t>(offset - piece_at_), size);

@@ -42,8 +42,9 @@ class PieceSource : public Source {
 
  protected:
   void Open(const Result<uint64_t>& size);
-  // SIZE bytes from OFFSET on, all within the size that the file had.
-  virtual Result<Bytes> Read(uint64_t offset, uint64_t size) = 0;
+  // Has PIECE, which holds the last one, hold SIZE bytes from OFFSET on: all within the size that
+  // the file had.
+  virtual Status Read(uint64_t offset, uint64_t size, Bytes& piece) = 0;
 
  private:
   uint64_t size_ = 0;

@@ -7,6 +7,7 @@
 
 #include "harness/stores/file_tree.h"
 #include "harness/stores/source.h"
+#include "reference/base/assign.h"
 
 namespace atrest::stores {
 
@@ -18,10 +19,11 @@ class TreeSource : public PieceSource {
   }
 
  private:
-  Result<Bytes> Read(uint64_t offset, uint64_t size) override {
+  Status Read(uint64_t offset, uint64_t size, Bytes& piece) override {
     TreeEntry part = entry_;
     part.size = offset + size;
-    return tree_.Read(part, offset);
+    ATREST_ASSIGN(piece, tree_.Read(part, offset));
+    return {};
   }
 
   Tree& tree_;

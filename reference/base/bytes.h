@@ -38,12 +38,14 @@ namespace internal {
 template <typename T>
 inline T LoadLe(const uint8_t* from) {
   T value = 0;
+#pragma GCC unroll 8
   for (size_t i = 0; i < sizeof(T); ++i) value |= static_cast<T>(from[i]) << (8 * i);
   return value;
 }
 
 template <typename T>
 inline void StoreLe(uint8_t* to, T value) {
+#pragma GCC unroll 8
   for (size_t i = 0; i < sizeof(T); ++i) to[i] = static_cast<uint8_t>(value >> (8 * i));
 }
 

@@ -1,8 +1,10 @@
 #include "reference/base/crc32.h"
 
+#include <libdeflate.h>
+
 namespace atrest {
 
-Crc32::Crc32(uint32_t reversed_polynomial) {
+Crc32::Crc32(uint32_t reversed_polynomial) : is_ieee_(reversed_polynomial == kIeee) {
   for (uint32_t byte = 0; byte < 256; ++byte) {
     uint32_t value = byte;
     for (int bit = 0; bit < 8; ++bit) value = value >> 1 ^ (value & 1 ? reversed_polynomial : 0);
@@ -17,6 +19,9 @@ Crc32::Crc32(uint32_t reversed_polynomial) {
 }
 
 uint32_t Crc32::Of(ByteView bytes) const {
+  constexpr size_t kLibraryMin = 64;  // bytes; on fewer the tables are quicker
+  if (is_ieee_ && bytes.size() >= kLibraryMin)
+    return libdeflate_crc32(0, bytes.data(), bytes.size());
   uint32_t crc = 0xFFFFFFFF;
   size_t at = 0;
   for (; at + 8 <= bytes.size(); at += 8) {

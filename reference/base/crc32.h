@@ -21,6 +21,7 @@ class Crc32 {
   uint32_t Of(ByteView bytes) const;
 
  private:
+  bool is_ieee_;  // which a library does by carry-less multiplication
   // Slicing-by-8: table k advances a byte by k further bytes.
   std::array<std::array<uint32_t, 256>, 8> tables_;
 };

@@ -6,7 +6,7 @@ namespace atrest::broker {
 namespace {
 
 // What is kept of a buffer for the next messages.
-constexpr size_t kKeptBytesMax = 4 << 20;
+constexpr size_t kKeptBytesMax = 16 << 20;
 
 }  // namespace
 

@@ -222,14 +222,19 @@ void TcpHost::WaitRead(const ConnectionPtr& connection) {
 
 // An error of the wait shows in the read as well.
 void TcpHost::Read(const ConnectionPtr& connection) {
-  if (connection->dead || connection->closing) return;
-  Error error;
-  const size_t size = connection->socket.read_some(asio::buffer(buffer_), error);
-  if (error && error != asio::error::would_block && error != asio::error::interrupted) {
-    return CloseLater(connection);
-  }
   to_read_.push_back(connection);
-  if (size > 0) events_.OnReceived(connection->id, ByteView(buffer_).first(size));
+  for (bool is_first = true; !connection->dead && !connection->closing; is_first = false) {
+    Error error;
+    const size_t size = connection->socket.read_some(asio::buffer(buffer_), error);
+    // An end behind bytes is met again in the next Poll, when they have been answered.
+    if (is_first && error && error != asio::error::would_block &&
+        error != asio::error::interrupted) {
+      return CloseLater(connection);
+    }
+    if (size > 0) events_.OnReceived(connection->id, ByteView(buffer_).first(size));
+    if (size < buffer_.size() || burst_left_ < size) return;
+    burst_left_ -= size;
+  }
 }
 
 void TcpHost::Write(ConnectionId id, Bytes bytes) {
@@ -331,6 +336,7 @@ bool TcpHost::Announce() {
 
 void TcpHost::Poll(int64_t max_wait_ns) {
   accepts_ = 0;
+  burst_left_ = limits_.burst_bytes_max;
   if (std::exchange(accept_later_, false)) Accept();
   for (const ConnectionPtr& connection : std::exchange(to_read_, {})) WaitRead(connection);
   const bool closed_some = Announce();

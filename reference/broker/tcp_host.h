@@ -2,7 +2,8 @@
 // loop over them. It knows no protocol; what happens is told to TcpEvents. The only place with
 // sockets; more may be added to its io_context (signals, a control socket).
 // Ownership: the events outlive the host. Ids ascend from 1 and are never used twice.
-// Fairness: in one Poll a connection is read once, at most read_bytes_max.
+// Fairness: in one Poll a connection is read once, at most read_bytes_max, and more only while
+// the burst lasts that all connections share.
 // Errors: a Status with Go's text for what is called; what goes wrong with one connection is its
 // OnClosed. Threads: one; io_context().post is the way in from others, and wakes Poll.
 #pragma once
@@ -28,6 +29,7 @@ namespace atrest::broker {
 
 struct TcpLimits {
   size_t read_bytes_max = 65'536;  // of one connection in one Poll
+  size_t burst_bytes_max = 0;      // beyond that, of all together
   size_t handlers_max = 4096;      // in one Poll
   size_t accepts_max = 256;        // in one Poll
   int64_t dial_timeout_ns = 2'000'000'000;
@@ -127,7 +129,8 @@ class TcpHost {
   Tcp::socket incoming_;
   Tcp::endpoint incoming_endpoint_;
   int64_t accept_retry_ns_ = 0;
-  size_t accepts_ = 0;  // in this Poll
+  size_t burst_left_ = 0;  // bytes, in this Poll
+  size_t accepts_ = 0;     // in this Poll
   bool accept_later_ = false;
   ConnectionId next_id_ = 1;
   std::map<ConnectionId, ConnectionPtr> connections_;

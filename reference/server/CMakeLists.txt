@@ -26,3 +26,6 @@ atrest_library(reference_server
     server_clock_test.cc
   TEST_DEPS nlohmann_json::nlohmann_json)
 atrest_executable(atrest-server SOURCES server_main.cc DEPS reference_server)
+if(ATREST_BOTAN_ARCHIVE AND NOT ATREST_SANITIZE)
+  target_link_options(atrest-server PRIVATE -static-libstdc++ -static-libgcc)
+endif()

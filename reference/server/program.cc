@@ -1,5 +1,6 @@
 #include "reference/server/program.h"
 
+#include <malloc.h>
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -50,6 +51,26 @@ void RaiseDescriptorLimit() {
   ::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
+// What is read in one round is synced once. It must not make a slow consumer of a subscriber.
+broker::TcpLimits LimitsFor(const Options& options) {
+  constexpr int64_t kBurstBytes = 4 << 20;
+  constexpr int64_t kShareOfPending = 16;
+  broker::TcpLimits limits;
+  limits.burst_bytes_max = static_cast<size_t>(
+      std::clamp<int64_t>(options.max_pending_bytes / kShareOfPending, 0, kBurstBytes));
+  return limits;
+}
+
+// Payloads come and go by the megabyte. Memory that went back to the system would have to be
+// cleared, page by page, for the next ones.
+void KeepFreedMemory() {
+#ifdef __GLIBC__
+  ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
+  ::mallopt(M_TRIM_THRESHOLD, 32 << 20);
+  ::mallopt(M_TOP_PAD, 4 << 20);
+#endif
+}
+
 class Server : private broker::TcpEvents {
  public:
   Server(const Options& options, const std::string& environment_key,
@@ -57,7 +78,7 @@ class Server : private broker::TcpEvents {
       : options_(options),
         environment_key_(environment_key),
         program_name_(program_name),
-        host_(*this),
+        host_(*this, LimitsFor(options)),
         signals_(host_.io_context()) {}
 
   int Run();
@@ -112,7 +133,7 @@ class Server : private broker::TcpEvents {
   bool RoundIsDue();
   void Round();
   void FlushRecord();
-  void Write(const std::vector<Output>& outputs);
+  void Write(std::vector<Output> outputs);
   void WatchSignals();
   void AwaitSignal();
   void OnSignal(int signal);
@@ -162,6 +183,7 @@ int Server::Run() {
 Status Server::Prepare() {
   std::signal(SIGPIPE, SIG_IGN);
   RaiseDescriptorLimit();
+  KeepFreedMemory();
   auto clock = ServerClock::Parse(options_.clock);
   if (!clock.ok()) return clock.status();
   clock_.emplace(std::move(clock).value());
@@ -375,14 +397,14 @@ void Server::FlushRecord() {
   log_->streaming().Log(LogLevel::kError, "Recording ends: " + flushed.message());
 }
 
-void Server::Write(const std::vector<Output>& outputs) {
-  for (const Output& output : outputs) {
+void Server::Write(std::vector<Output> outputs) {
+  for (Output& output : outputs) {
     if (!output.bytes.empty()) {
       if (recorder_) {
         recorder_->Write(
             {.kind = Kind::kOutput, .connection = output.connection, .bytes = output.bytes});
       }
-      host_.Write(output.connection, output.bytes);
+      host_.Write(output.connection, std::move(output.bytes));
     }
     if (output.close) {
       if (recorder_) {

@@ -173,11 +173,9 @@ Status MessageLog::Write(const MessagePtr& message, uint32_t size) {
     ATREST_TRY(writer_.Grow(required));
     ATREST_TRY(WriteUnflushedIndex());
   }
-  Bytes payload;
-  payload.reserve(size);
-  EncodeStored(*message, payload);
-  scratch_.clear();
-  AppendRecord(payload, context_.crc, scratch_);
+  scratch_.resize(kRecordHeaderSize);
+  EncodeStored(*message, scratch_);
+  FinishRecord(context_.crc, scratch_);
   ATREST_TRY(writer_.Write(scratch_));
   const IndexEntry entry{message->sequence, write_offset_, message->timestamp_ns, size};
   if (writer_.buffered() >= required) {

@@ -12,11 +12,14 @@ namespace {
 
 constexpr uint64_t kWindowSize = 256 * 1024;
 
+void StoreHeader(uint32_t first_word, ByteView payload, const Crc32& crc, uint8_t* to) {
+  StoreLe32(to, first_word);
+  StoreLe32(to + 4, fault::On(Fault::kChecksumLeftOut) ? 0 : crc.Of(payload));
+}
+
 void AppendFrame(uint32_t first_word, ByteView payload, const Crc32& crc, Bytes& to) {
   std::array<uint8_t, kRecordHeaderSize> header;
-  StoreLe32(header.data(), first_word);
-  const bool left_out = fault::On(Fault::kChecksumLeftOut);
-  StoreLe32(header.data() + 4, left_out ? 0 : crc.Of(payload));
+  StoreHeader(first_word, payload, crc, header.data());
   Append(to, header);
   Append(to, payload);
 }
@@ -36,6 +39,11 @@ RecordHeader ParseHeader(Framing framing, const uint8_t* from) {
 
 void AppendRecord(ByteView payload, const Crc32& crc, Bytes& to) {
   AppendFrame(static_cast<uint32_t>(payload.size()), payload, crc, to);
+}
+
+void FinishRecord(const Crc32& crc, Bytes& record) {
+  const ByteView payload = ByteView(record).subspan(kRecordHeaderSize);
+  StoreHeader(static_cast<uint32_t>(payload.size()), payload, crc, record.data());
 }
 
 Status AppendTypedRecord(uint8_t type, ByteView payload, const Crc32& crc, Bytes& to) {

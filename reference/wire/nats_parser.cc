@@ -235,6 +235,9 @@ void NatsParser::EndUnsubscribe() {
 
 void NatsParser::TakePayload(ByteView* input) {
   const size_t missing = payload_size_ - publish_.body.size();
+  // A size is believed once a sixteenth of it has come.
+  if (publish_.body.size() + input->size() >= payload_size_ / 16)
+    publish_.body.reserve(payload_size_);
   Append(publish_.body, TakeFront(std::min(missing, input->size()), input));
   if (publish_.body.size() == payload_size_) state_ = State::kPayloadCr;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/stores/jetstream/cursor.h"
+#include "reference/base/assign.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -21,14 +22,12 @@ class BlockSource : public PieceSource {
   }
 
  private:
-  Result<Bytes> Read(uint64_t offset, uint64_t size) override {
+  Status Read(uint64_t offset, uint64_t size, Bytes& piece) override {
     TreeEntry part = entry_;
     part.size = offset + size;
-    auto read = tree_.Read(part, offset);
-    if (!read.ok() || seed_ == nullptr) return read;
-    Bytes bytes = std::move(read).value();
-    Decrypt(*seed_, offset, bytes);
-    return bytes;
+    ATREST_ASSIGN(piece, tree_.Read(part, offset));
+    if (seed_ != nullptr) Decrypt(*seed_, offset, piece);
+    return {};
   }
 
   Tree& tree_;

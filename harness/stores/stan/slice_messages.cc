@@ -11,22 +11,26 @@ namespace {
 // The records of an index by the offset they name; of several for one offset, the last.
 class IndexByOffset {
  public:
-  explicit IndexByOffset(std::vector<IndexEntry> entries) : entries_(std::move(entries)) {
-    std::ranges::stable_sort(entries_, {}, &IndexEntry::offset);
+  // ENTRIES are borrowed. Those of an undamaged index are in order as they are.
+  explicit IndexByOffset(const std::vector<IndexEntry>& entries) : entries_(entries) {
+    if (std::ranges::is_sorted(entries, {}, &IndexEntry::offset)) return;
+    sorted_ = entries;
+    std::ranges::stable_sort(sorted_, {}, &IndexEntry::offset);
+    entries_ = sorted_;
   }
 
   std::vector<uint64_t> Offsets() const {
     std::vector<uint64_t> offsets;
+    offsets.reserve(entries_.size());
     for (const IndexEntry& entry : entries_) offsets.push_back(entry.offset);
     return offsets;
   }
 
-  IndexState Compare(const Frame& record, const Message& message) const {
-    const auto behind = std::ranges::upper_bound(entries_, record.offset, {}, &IndexEntry::offset);
-    if (behind == entries_.begin() || std::prev(behind)->offset != record.offset) {
-      return IndexState::kMissing;
-    }
-    const IndexEntry& entry = *std::prev(behind);
+  // REQUIRES: RECORD lies behind the one before.
+  IndexState Compare(const Frame& record, const Message& message) {
+    while (passed_ < entries_.size() && entries_[passed_].offset <= record.offset) ++passed_;
+    if (passed_ == 0 || entries_[passed_ - 1].offset != record.offset) return IndexState::kMissing;
+    const IndexEntry& entry = entries_[passed_ - 1];
     const bool agrees = entry.sequence == message.sequence &&
                         entry.timestamp == message.timestamp_ns &&
                         entry.size == record.payload.size();
@@ -34,7 +38,9 @@ class IndexByOffset {
   }
 
  private:
-  std::vector<IndexEntry> entries_;
+  std::vector<IndexEntry> sorted_;
+  std::span<const IndexEntry> entries_;
+  size_t passed_ = 0;
 };
 
 // What of an index is damage and what is padding, as docs/inspect-json.md has it.
@@ -61,6 +67,7 @@ void Account(Source& file, const Checksum& checksum, const Strays& strays, Slice
 // at which there was one, ascending.
 void AddAstray(const std::vector<IndexEntry>& entries, const std::vector<uint64_t>& read,
                Slice& slice, DamageList& damage) {
+  if (std::ranges::equal(entries, read, {}, &IndexEntry::offset)) return;
   for (const IndexEntry& entry : entries) {
     if (std::ranges::binary_search(read, entry.offset)) continue;
     slice.lost.push_back(entry.sequence);
@@ -87,12 +94,11 @@ void ChannelKeys::Look(std::optional<ByteView> data, bool keep_payload, StoredMe
   }
   message.nonce = NonceOf(stored);
   for (size_t i = 0; i < openers_.size(); ++i) {
-    auto opened = openers_[i].Open(stored);
-    if (!opened) continue;
+    if (!openers_[i].OpenInto(stored, plain_)) continue;
     message.opened_by.push_back(i + 1);
     if (message.plaintext_size) continue;
-    message.plaintext_size = opened->size();
-    if (keep_payload) message.payload = std::move(opened);
+    message.plaintext_size = plain_.size();
+    if (keep_payload) message.payload = plain_;
   }
 }
 
@@ -121,8 +127,9 @@ void ReadSlice(const SliceFiles& files, const Checksum& checksum, ChannelKeys& k
   }
   slice.index_records = index.entries.size();
 
-  const IndexByOffset by_offset(index.entries);
+  IndexByOffset by_offset(index.entries);
   std::vector<uint64_t> read;
+  read.reserve(index.entries.size());
   RecordWalk walk(files.data, Framing::kUntyped, checksum, findings.data_damage,
                   by_offset.Offsets());
   while (const auto record = walk.Next()) {
@@ -145,6 +152,7 @@ void ReadSlice(const SliceFiles& files, const Checksum& checksum, ChannelKeys& k
     keys.Look(message.data, keep_payloads, stored);
     stored.subject = std::move(message.subject);
     stored.reply = std::move(message.reply);
+    if (findings.keeps && !findings.keeps(stored)) findings.messages.pop_back();
   }
   slice.records = read.size();
   slice.data_padding = walk.padding();

@@ -1,10 +1,11 @@
 // The messages of one slice: what its records say, whether the index agrees, which keys open them.
 // docs/inspect-json.md; specification, standalone.md 1.6 and 2.
-// Memory: one record, and some 250 bytes for each message.
+// Memory: one record, 56 bytes for each message, and some 250 more for each that is kept.
 // Threads: none shared; a ChannelKeys keeps keyed cipher objects.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -70,6 +71,7 @@ class ChannelKeys {
  private:
   std::vector<Opener> openers_;
   size_t last_ = 0;
+  Bytes plain_;  // kept for its memory
 };
 
 struct SliceFiles {
@@ -84,6 +86,8 @@ struct SliceFindings {
   std::vector<StoredMessage>& messages;
   DamageList data_damage = {};
   DamageList index_damage = {};
+  // Is shown each message, and says whether MESSAGES is to have it. Empty: it has all.
+  std::function<bool(const StoredMessage&)> keeps = {};
 };
 
 void ReadSlice(const SliceFiles& files, const Checksum& checksum, ChannelKeys& keys,

@@ -1,0 +1,5 @@
+atrest_library(harness_bench
+  SOURCES bench_html.cc bench_report.cc figures.cc measurement.cc rounds.cc
+  TESTS figures_test.cc
+  DEPS harness_driver harness_inspect harness_json harness_load harness_report harness_stores
+       reference_base nlohmann_json::nlohmann_json)
