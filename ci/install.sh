@@ -2,7 +2,7 @@
 # Installs the Debian packages that the jobs of ci/run.py need and that are missing; nothing else.
 #
 #   ci/install.sh [GROUP...]     build (the default), programs (what these need, without their
-#                                tests), clang, tidy, root, arm64, flake
+#                                tests), checks, clang, tidy, root, arm64, flake
 #
 #   ci/install.sh --list GROUP...     names the packages, one a line, and installs nothing
 #
@@ -45,12 +45,15 @@ for group in "${@:-build}"; do
                  "python3-clang-$clang") ;;
     programs) packages+=("${programs[@]}") ;;
     clang) packages+=(clang "libclang-rt-$clang-dev") ;;
+    checks)
+      packages+=(flake8 mypy valgrind)
+      [ "$clang" != 14 ] || packages+=(clang-format-14) ;;
     tidy) packages+=(clang-format clang-tidy) ;;
     root) packages+=(mmdebstrap debootstrap) ;;
     arm64) packages+=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap) ;;
     flake) packages+=(stress-ng) ;;
     *) fail "no package group is called '$group'; there are build, programs, clang, tidy, root," \
-            "arm64 and flake" ;;
+            "arm64, checks and flake" ;;
   esac
 done
 

@@ -127,7 +127,10 @@ def jetstream_differences(seen: Json, report: Json) -> Iterator[str]:
     for account, lost in losses.items():
         yield from (f"not foretold: {loss}" for loss in lost
                     if not is_foretold(account, loss, streams))
-    at_once = [stream for stream in streams.values() if stream["since_start"] == 1]
+    # "All" of a store with a rotation behind it is without the consumers that the log complains of.
+    is_rotated = any("(10104)" in line for line in seen["log"])
+    at_once = [stream for stream in streams.values() if stream["since_start"] == 1
+               and not (is_rotated and stream["lost_consumers"] and stream["lost"]["count"] == 0)]
     if at_once and not losses and (not is_cluster or seen["as"] == "same"):
         yield f"the server gave all, foretold: {at_once}"
 

@@ -131,10 +131,12 @@ def sources(*suffixes, since=None):
 
 def job_test(run):
     """What ./ci/test does: codecs are tested under asan and ubsan, all else in a release build."""
-    run.install()
+    run.install("checks")
     install_node_client(run)
+    run.step(sys.executable, "ci/lint.py")
     run.build("release", "tests_plain")
     run.test("release", without=("long", "codec"))
+    run.step(sys.executable, "-B", "ci/instructions.py", "build/release/bin")
     run.build("asan", "tests_codec")
     run.test("asan", "codec")
 
@@ -358,10 +360,16 @@ def job_soak(run):
 
 
 def job_bench(run):
-    """Start, stop and throughput of --server (ours), beside --against if given: figures only."""
-    load, server = server_and_load(run)
-    against = ["--against", run.options.against] if run.options.against else []
-    run.step(sys.executable, "ci/bench/bench.py", "--load", load, "--server", server, *against)
+    """`atrest bench` of --server (ours), beside --against if given: figures only."""
+    run.install()
+    run.build("release", "atrest", "atrest-server")
+    REPORTS.mkdir(parents=True, exist_ok=True)
+    server, against = run.options.server, run.options.against
+    run.step("build/release/bin/atrest", "bench", "--target",
+             *(["nats-streaming-server", "--server", server] if server else ["reference"]),
+             *(["--against=nats-streaming-server", "--against-server", against] if against else []),
+             *(f"--size={size}" for size in (128, 1024, 16384, 262144)),
+             "--json", REPORTS / "bench.json", "--html", REPORTS / "bench.html")
 
 
 def server_and_load(run):

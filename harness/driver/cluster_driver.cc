@@ -53,7 +53,9 @@ void ClusterDriver::AwaitRest(Duration bound) {
     if (!Leader()) return false;
     const std::string before = Progress();
     const auto moves = [&] { return are_at_rest() || !Leader() || Progress() != before; };
-    return !Await(std::min(stuck_, bound), moves) || are_at_rest();
+    if (Await(std::min(StuckAfter(), bound), moves)) return are_at_rest();
+    NoteStuck();
+    return true;
   });
 }
 

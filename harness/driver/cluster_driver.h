@@ -72,6 +72,10 @@ class ClusterDriver : public Driver {
   virtual bool HasAllOf(size_t leader, size_t node) = 0;
   // What changes as long as nodes come nearer to rest.
   virtual std::string Progress() { return ""; }
+  // How long nothing has to move, as things are now, until the nodes count as stuck.
+  virtual Duration StuckAfter() { return stuck_; }
+  // Told when they do.
+  virtual void NoteStuck() {}
   // Lets time pass until DONE, but no more than BOUND; whether it is.
   virtual bool Await(Duration bound, const std::function<bool()>& done) = 0;
 

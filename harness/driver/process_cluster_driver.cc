@@ -18,6 +18,8 @@ constexpr std::chrono::milliseconds kLookEvery(10);
 constexpr std::chrono::milliseconds kAlone(1'000);
 // A leader tries a node that did not answer more and more seldom, at last every ten seconds.
 constexpr std::chrono::milliseconds kStuck(12'000);
+// A node that has the entries asks for the messages that it lacks every three seconds.
+constexpr std::chrono::milliseconds kApplying(4'000);
 constexpr std::chrono::milliseconds kNatsMax(10'000);
 constexpr int kPortTries = 5;
 constexpr uint64_t kSeedStep = 7'919;
@@ -195,12 +197,30 @@ std::string ProcessClusterDriver::Progress() {
   return progress;
 }
 
+std::string ProcessClusterDriver::LogsBehind() {
+  const auto leader = Leader();
+  std::string behind;
+  for (size_t node = 0; leader && node < size(); ++node) {
+    const uint64_t last = ProgressOf(node).last;
+    if (IsUp(node) && last != ProgressOf(*leader).last)
+      behind += NameOf(*leader) + NameOf(node) + std::to_string(last);
+  }
+  return behind;
+}
+
+// The leader's longest pause has to be waited out only for a log, and only once.
+ClusterDriver::Duration ProcessClusterDriver::StuckAfter() {
+  const std::string behind = LogsBehind();
+  return behind.empty() || behind == given_up_ ? kApplying : kStuck;
+}
+
 bool ProcessClusterDriver::AskToLead(size_t node) {
   return SendTimeoutNow(nats_port_, kClusterOfNodes, NameOf(node), kNatsMax * patience_);
 }
 
 Status ProcessClusterDriver::Begin(const Numbers& nodes, const scenario::Settings& settings,
                                    const std::map<std::string, std::string>& keys) {
+  given_up_.clear();
   for (const size_t node : nodes) {
     Member& member = *members_[node];
     const ClusterFile& cluster = *member.target.cluster;

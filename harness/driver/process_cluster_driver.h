@@ -45,12 +45,16 @@ class ProcessClusterDriver : public ServerNodes {
   Status Make(const scenario::Cluster& cluster) override;
   bool HasAllOf(size_t leader, size_t node) override;
   std::string Progress() override;
+  Duration StuckAfter() override;
+  void NoteStuck() override { given_up_ = LogsBehind(); }
   bool AskToLead(size_t node) override;
   Status Begin(const Numbers& nodes, const scenario::Settings& settings,
                const std::map<std::string, std::string>& keys) override;
   void Learn(Member& member, verdict::LogLine& line) override;
   verdict::Outcome Told(const Member& member, verdict::Outcome outcome) override;
 
+  // Who leads, and how far each log is that is not as far as the leader's; "" where there is none.
+  std::string LogsBehind();
   Status StartNats();
   std::unique_ptr<Member> MakeNode(size_t node, const scenario::Cluster& cluster);
   // What a client's step came to, when the cluster is at rest again.
@@ -60,6 +64,7 @@ class ProcessClusterDriver : public ServerNodes {
   const TemporaryFolder scratch_;
   const uint64_t seed_;
   WireClients clients_;
+  std::string given_up_;  // the LogsBehind that were waited for in vain since the last start
   uint16_t nats_port_ = 0;
   std::unique_ptr<ChildProcess> nats_;
 };

@@ -85,8 +85,13 @@ Status PosixFile::WriteAt(uint64_t offset, ByteView bytes) {
 
 Status PosixFile::Append(ByteView bytes) {
   ATREST_TRY(SetAppending(true));
-  return WriteAll(
-      bytes, [&](ByteView rest, size_t) { return ::write(descriptor_, rest.data(), rest.size()); });
+  ATREST_TRY(WriteAll(bytes, [&](ByteView rest, size_t) {
+    return ::write(descriptor_, rest.data(), rest.size());
+  }));
+  // The disk begins while the next bytes are made, and the sync behind them has less to wait for.
+  constexpr size_t kWriteBackMin = 1 << 20;
+  if (bytes.size() >= kWriteBackMin) ::sync_file_range(descriptor_, 0, 0, SYNC_FILE_RANGE_WRITE);
+  return Status();
 }
 
 Status PosixFile::Truncate(uint64_t size) {

@@ -15,7 +15,8 @@ void MessageCache::PushBack(Entries& from, Entries::iterator entry, int64_t sinc
 }
 
 void MessageCache::Add(uint64_t sequence, MessagePtr message, int64_t since_ns) {
-  const auto found = by_sequence_.find(sequence);
+  const bool is_newest = by_sequence_.empty() || by_sequence_.rbegin()->first < sequence;
+  const auto found = is_newest ? by_sequence_.end() : by_sequence_.find(sequence);
   if (found != by_sequence_.end()) {
     found->second->message = std::move(message);
     PushBack(by_expiry_, found->second, since_ns);
@@ -25,7 +26,7 @@ void MessageCache::Add(uint64_t sequence, MessagePtr message, int64_t since_ns) 
   one.push_back({sequence, std::move(message), 0});
   const Entries::iterator entry = one.begin();
   PushBack(one, entry, since_ns);
-  by_sequence_.emplace(sequence, entry);
+  by_sequence_.emplace_hint(by_sequence_.end(), sequence, entry);
 }
 
 MessagePtr MessageCache::Get(uint64_t sequence, int64_t now_ns) {

@@ -19,13 +19,15 @@ char UpperCase(uint8_t byte) {
 }
 
 std::vector<std::string_view> SplitAtBlanks(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t";
+  constexpr size_t kUsualWords = 4;
+  const auto is_blank = [](char c) { return IsBlank(static_cast<uint8_t>(c)); };
   std::vector<std::string_view> words;
-  size_t at = text.find_first_not_of(kBlanks);
-  while (at != std::string_view::npos) {
-    const size_t end = std::min(text.find_first_of(kBlanks, at), text.size());
-    words.push_back(text.substr(at, end - at));
-    at = text.find_first_not_of(kBlanks, end);
+  words.reserve(kUsualWords);
+  // find_first_of would call memchr for each byte.
+  for (auto at = std::ranges::find_if_not(text, is_blank); at != text.end();) {
+    const auto end = std::find_if(at, text.end(), is_blank);
+    words.emplace_back(at, end);
+    at = std::find_if_not(end, text.end(), is_blank);
   }
   return words;
 }

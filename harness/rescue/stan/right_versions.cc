@@ -1,9 +1,11 @@
 #include "harness/rescue/stan/right_versions.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
 #include "harness/stores/stan/frames.h"
+#include "reference/base/assign.h"
 
 namespace atrest::rescue {
 namespace {
@@ -36,7 +38,7 @@ class VersionedFile : public env::File {
 }  // namespace
 
 Result<std::unique_ptr<env::File>> RightVersions::Open(const std::string& path, Mode mode) {
-  auto opened = below_.Open(path, mode);
+  auto opened = below_.Open(renamed_.contains(path) ? renamed_.at(path) : path, mode);
   const bool has_version =
       path.ends_with(stores::kDataSuffix) || path.ends_with(stores::kIndexSuffix);
   if (!opened.ok() || mode != Mode::kRead || !has_version) return opened;
@@ -45,6 +47,27 @@ Result<std::unique_ptr<env::File>> RightVersions::Open(const std::string& path, 
   if (!read.ok() || read.value() != version.size() || version == kVersion) return opened;
   wrong_.insert(path);
   return std::unique_ptr<env::File>(std::make_unique<VersionedFile>(std::move(opened).value()));
+}
+
+Result<std::vector<env::DirectoryEntry>> RightVersions::List(const std::string& directory) {
+  ATREST_ASSIGN(auto entries, below_.List(directory));
+  std::vector<env::DirectoryEntry*> misnamed;
+  std::vector<std::string> missing;
+  for (env::DirectoryEntry& entry : entries) {
+    if (!entry.is_regular) continue;
+    if (const auto slice = stores::SliceFileOf(entry.name)) {
+      const std::string data = stores::SliceName(directory, slice->number, stores::kDataSuffix);
+      if (!below_.Exists(data)) missing.push_back(data);
+    } else if (entry.name.starts_with(stores::kSlicePrefix) &&
+               entry.name.ends_with(stores::kDataSuffix)) {
+      misnamed.push_back(&entry);
+    }
+  }
+  if (misnamed.size() != 1 || missing.size() != 1) return entries;
+  renamed_[missing[0]] = directory + "/" + misnamed[0]->name;
+  misnamed[0]->name = missing[0].substr(directory.size() + 1);
+  std::ranges::sort(entries, {}, &env::DirectoryEntry::name);
+  return entries;
 }
 
 }  // namespace atrest::rescue

@@ -1,8 +1,10 @@
 // A file system in which the files of file stores begin with the one version that there is,
-// whatever they begin with: a wrong version hides all records behind it.
+// whatever they begin with: a wrong version hides all records behind it. Where a folder has one
+// index without a slice, and one slice without a number, that slice has the number of the index.
 // Ownership: the file system below is borrowed. Threads: one.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -18,6 +20,8 @@ class RightVersions : public env::FileSystem {
 
   // Files that had another version and were opened.
   const std::set<std::string>& wrong() const { return wrong_; }
+  // The true paths of slices that were listed under another, by that.
+  const std::map<std::string, std::string>& renamed() const { return renamed_; }
 
   Result<std::unique_ptr<env::File>> Open(const std::string& path, Mode mode) override;
   Result<std::unique_ptr<env::File>> CreateTemporary(const std::string& directory,
@@ -25,9 +29,7 @@ class RightVersions : public env::FileSystem {
                                                      std::string* path) override {
     return below_.CreateTemporary(directory, prefix, path);
   }
-  Result<std::vector<env::DirectoryEntry>> List(const std::string& directory) override {
-    return below_.List(directory);
-  }
+  Result<std::vector<env::DirectoryEntry>> List(const std::string& directory) override;
   bool Exists(const std::string& path) override { return below_.Exists(path); }
   Status MakeDirectories(const std::string& path) override { return below_.MakeDirectories(path); }
   Status Remove(const std::string& path) override { return below_.Remove(path); }
@@ -40,6 +42,7 @@ class RightVersions : public env::FileSystem {
  private:
   env::FileSystem& below_;
   std::set<std::string> wrong_;
+  std::map<std::string, std::string> renamed_;
 };
 
 }  // namespace atrest::rescue

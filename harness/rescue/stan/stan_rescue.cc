@@ -230,6 +230,10 @@ void StanRescue::SayDamage(const std::string& name, Rescued& outcome) const {
       if (file.starts_with(copy.directory + "/" + folder))
         outcome.mended.push_back(file + " began with a version that there is not");
     }
+    for (const auto& [taken_for, file] : given_.renamed()) {
+      if (file.starts_with(copy.directory + "/" + folder))
+        outcome.mended.push_back(file + " was taken for " + taken_for);
+    }
     for (const std::string& other : copy.found.other_files) {
       if (other.starts_with(folder + stores::kSlicePrefix)) {
         outcome.lost.push_back(other +

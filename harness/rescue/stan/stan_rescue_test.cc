@@ -88,7 +88,7 @@ TEST(StanRescue, GivesWhatNoServerOpensAnyMore) {
       {"last record bit flip", 8}, {"first record bit flip, index removed", 8},
       {"data file version 2", 7},  {"index version 2", 7},
       {"subs version 2", 7},       {"server file bit flip", 7},
-      {"subs file bit flip", 4}};
+      {"subs file bit flip", 4},   {"slice with an invalid name", 7}};
   size_t seen = 0;
   tamper::ForEachDamage([&](const Json& test, const std::string& name, env::FileSystem& files) {
     const auto wanted = left.find(name);

@@ -1,0 +1,54 @@
+#!/usr/bin/env python3
+"""`atrest bench` and `atrest run --profile`: bench_test.py PATH-TO-ATREST. No time is asserted."""
+import json
+import unittest
+
+from program import ROOT, ProgramTest
+
+SMALL = ("--size", 200, "--messages", 300, "--rounds", 2)
+
+
+class BenchTest(ProgramTest):
+    def target(self, name, *arguments):
+        target = json.loads((ROOT / "harness/targets/reference.json").read_text())
+        target["name"] = name
+        target["arguments"] += arguments
+        return self.write("target.json", json.dumps(target))
+
+    def test_two_servers_are_measured_with_each_cipher(self):
+        report, page = self.folder / "bench.json", self.folder / "bench.html"
+        done = self.ended(0, "bench", "--target", "reference", "--against", self.target("<b>&"),
+                          *SMALL, "--json", report, "--html", page)
+        self.assertIn("200 bytes, reference / <b>&", done.stdout)
+        self.assertIn("200 bytes, reference / &lt;b>&amp;", page.read_text())
+        figures = json.loads(report.read_text())
+        self.assertEqual([6, 4, 3], [len(figures[part])
+                                     for part in ("values", "ratios_to_off", "ratios_to_other")])
+        # What is not messages, the journals, is the same with each cipher.
+        off, aes, chacha = (row["disk_bytes_per_message"]["median"]
+                            for row in figures["values"][:3])
+        self.assertAlmostEqual(29, aes - off, delta=1)
+        self.assertAlmostEqual(aes, chacha, delta=1)
+        for name, spread in list(figures["values"][0].items())[3:]:
+            self.assertTrue(0 < spread["low"] <= spread["median"] <= spread["high"], name)
+
+    def test_a_server_that_refuses_messages_gets_no_figures(self):
+        done = self.ended(1, "bench", "--target", self.target("mine", "-mc", "1"), *SMALL)
+        self.assertIn("too many channels", done.stderr)
+        self.assertEqual("", done.stdout)
+
+    def test_what_cannot_be_measured(self):
+        self.assertIn("no server program", self.ended(64, "bench", "--target", "inproc").stderr)
+        self.assertIn("does not start",
+                      self.ended(64, "bench", "--target", "reference", "--server", "false").stderr)
+        self.ended(64, "bench", "--target", "reference", "--size", 1)
+
+    def test_a_profile_has_the_phases_that_the_jobs_went_through(self):
+        done = self.ended(0, "run", "crypto/round_trip/*", "--target", "reference", "--quiet",
+                          "--profile")
+        self.assertRegex(done.stderr, r"\nstarts +[1-9]")
+        self.assertRegex(done.stderr, r"\nwaits and elections +0 ")
+
+
+if __name__ == "__main__":
+    unittest.main()
