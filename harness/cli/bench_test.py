@@ -47,7 +47,7 @@ class BenchTest(ProgramTest):
         done = self.ended(0, "run", "crypto/round_trip/*", "--target", "reference", "--quiet",
                           "--profile")
         self.assertRegex(done.stderr, r"\nstarts +[1-9]")
-        self.assertRegex(done.stderr, r"\nwaits and elections +0 ")
+        self.assertRegex(done.stderr, r"\njudging +[1-9]")
 
 
 if __name__ == "__main__":

@@ -31,7 +31,8 @@ class LargeStoreTest(ProgramTest):
 
     def test_all_is_given_but_what_limits_remove_or_no_key_opens(self):
         self.assertIn("all 24000 messages", self.said(0, "--key", "one"))
-        self.assertIn("20000 of 24000", self.said(1, "--key", "one", "--", "-encrypt", "-mm=20000"))
+        self.assertIn("20000 of 24000", self.said(1, "--key", "one", "--", "-encrypt", "-mm=20000",
+                                                  "-cid=cluster"))
         self.said(1)
 
     def test_a_changed_byte_near_the_end(self):

@@ -135,6 +135,13 @@ TEST_F(InspectTest, NoncesThatAreReused) {
   EXPECT_EQ(reuse[1].key, std::nullopt);
   EXPECT_TRUE(reuse[1].same_bytes);
   EXPECT_EQ(reuse[1].at[0].sequence, 3u);
+
+  options_.keep_messages = false;
+  const Inspection tallied = Look();
+  EXPECT_TRUE(tallied.channels[0].messages.empty());
+  ASSERT_EQ(tallied.nonce_reuse.size(), 2u);
+  EXPECT_EQ(tallied.nonce_reuse[0].at[1].sequence, 6u);
+  EXPECT_TRUE(tallied.nonce_reuse[1].same_bytes);
 }
 
 TEST_F(InspectTest, AnotherPolynomial) {

@@ -13,6 +13,7 @@
 #include "reference/env/mem_file_system.h"
 #include "reference/raftlog/raft_log.h"
 #include "reference/store/record.h"
+#include "reference/store/record_format.h"
 #include "reference/wire/msg_proto.h"
 
 namespace atrest {
