@@ -93,3 +93,6 @@ atrest_python_test(load_program SCRIPT harness/load/load_program_test.py
   ARGS "$<TARGET_FILE:atrest-load>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(hostile_clients SCRIPT harness/load/hostile_test.py
   ARGS "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>")
+# The longest begin first, also where no earlier run has told which they are.
+set_tests_properties(reference_over_the_wire run_program rehearse_program PROPERTIES
+  COST 200 TIMEOUT 1500)

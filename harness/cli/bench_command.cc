@@ -11,6 +11,7 @@
 #include "harness/driver/server_process.h"
 #include "harness/runner/interruption.h"
 #include "harness/runner/run.h"
+#include "harness/runner/summary.h"
 #include "reference/env/posix_threads.h"
 
 namespace atrest::cli {
@@ -64,6 +65,21 @@ bench::Samples Measure(const bench::Plan& plan) {
                  is_of_server ? ExitCode::kConformanceFailed : ExitCode::kUsage);
 }
 
+std::string CommandOf(const BenchArguments& arguments, const bench::Plan& plan) {
+  std::string command = "atrest bench";
+  const auto add = [&](const char* option, const std::string& value) {
+    if (!value.empty()) command += std::string(" ") + option + " " + runner::Quoted(value);
+  };
+  add("--target", arguments.target.name);
+  add("--server", arguments.target.server);
+  add("--against", arguments.against.name);
+  add("--against-server", arguments.against.server);
+  for (const uint32_t size : plan.sizes) add("--size", std::to_string(size));
+  add("--rounds", std::to_string(plan.rounds));
+  add("--messages", std::to_string(plan.messages));
+  return command;
+}
+
 ExitCode RunBench(const BenchArguments& arguments) {
   const std::string root = FindRoot(arguments.root);
   bench::Plan plan = arguments.plan;
@@ -80,7 +96,7 @@ ExitCode RunBench(const BenchArguments& arguments) {
   bench::Report report;
   report.about = {{"date", runner::Rfc3339(env::SystemClock().NowNs() / 1'000'000'000)},
                   {"machine", std::to_string(env::Processors()) + " x " + driver::ProcessorName()},
-                  {"rounds", std::to_string(plan.rounds)}};
+                  {"again", CommandOf(arguments, plan)}};
   std::vector<std::string> names;
   for (const driver::TargetFile& target : plan.targets) {
     names.push_back(target.name);

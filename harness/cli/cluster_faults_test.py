@@ -37,6 +37,14 @@ class ClusterFaultsTest(ProgramTest):
                 self.assertEqual(verdict["requirement"], requirement, verdict["message"])
                 self.assertIn(text, verdict["message"])
 
+    def test_such_a_failure_is_made_small(self):
+        faulty = ("--target", "reference", "--fault", "raftlog/only-own-entries-sealed")
+        small = self.folder / "small.json"
+        done = self.ended(0, "minimise", f"scenarios/{CATCHES_UP}.json", *faulty, "--out", small)
+        self.assertIn("conformance: fail D-01 (disk)", done.stdout)
+        self.ended(1, "replay", small, *faulty)
+        self.ended(0, "replay", small, "--target", "reference")
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -29,7 +29,7 @@ constexpr char kMoveFooter[] =
     "Examples:\n"
     "  atrest move /var/lib/stan --to nats://localhost:4222 --key-file stan.key\n"
     "  atrest move /var/lib/stan --to nats://localhost -- -sc /etc/stan.conf\n"
-    "  atrest move node-a/store --raft-log node-a/raft/my-cluster --to nats://localhost\n"
+    "  atrest move a/store --raft-log a/raft/my-cluster --to nats://localhost\n"
     "\n"
     "The store is only read, and its server may still be at work. Run it once before\n"
     "the switch, and again when the server has ended: that brings what is new, and\n"

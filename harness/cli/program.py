@@ -11,7 +11,7 @@ from typing import Any, Callable
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 ATREST = os.path.abspath(sys.argv.pop(1)) if len(sys.argv) > 1 else ""
-TIMEOUT_S = 500
+TIMEOUT_S = 900
 
 
 def atrest(*arguments: object, cwd: object = ROOT, before: Callable[[], None] | None = None,

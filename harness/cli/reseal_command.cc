@@ -77,8 +77,10 @@ ExitCode ResealStore(const ResealArguments& arguments) {
   request.as_stored = arguments.as_stored;
   request.crc_polynomial = arguments.crc_polynomial;
   if (folder.kind != diagnosis::FolderKind::kFile) request.store.files = ValueOr(tree.List());
-  if (!reseal::HasStore(request.store.files))
-    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
+  const bool has_store = reseal::HasStore(request.store.files);
+  if (!has_store && folder.kind == diagnosis::FolderKind::kStore)
+    Must(reseal::Damaged(directory, "server.dat is missing"));
+  if (!has_store) throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
   RefuseOutWithin(arguments.out, directory);
   RefuseLinks(directory);
   const auto out = ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out)));

@@ -40,6 +40,8 @@ class Oracles {
   std::vector<std::string> Canaries() const { return model_.Canaries(); }
   // Whether a start that was refused just now may have been so for what it found in its files.
   bool FoundReasonToRefuse() const {
+    // Its model has not heard what was done to the files of single nodes.
+    if (jetstream_ && is_lost_ && tampered_) return true;
     return jetstream_ ? jetstream_->FoundReasonToRefuse() : model_.FoundReasonToRefuse();
   }
   // Whether clients did something that they were silent about.

@@ -6,6 +6,7 @@
 #include "harness/shrink/canonical.h"
 #include "harness/shrink/reduce.h"
 #include "harness/shrink/search.h"
+#include "harness/verdict/weight.h"
 
 namespace atrest::shrink {
 namespace {
@@ -20,7 +21,10 @@ void TryEach(Search& search, const std::vector<Change>& changes) {
 void NameAfter(Scenario& scenario, const Fingerprint& failure) {
   scenario.title = "Minimal: " + Show(failure);
   scenario.suite = failure.suite;
-  if (!failure.requirement.empty()) scenario.requirements = {failure.requirement};
+  // A scenario cites requirements of its own suite alone.
+  const bool is_foreign =
+      failure.oracle == "disk" && verdict::SuiteOf(failure.requirement) != failure.suite;
+  if (!failure.requirement.empty() && !is_foreign) scenario.requirements = {failure.requirement};
   for (scenario::Expectation& expectation : scenario.expectations)
     expectation.requirement = scenario.requirements.front();
 }

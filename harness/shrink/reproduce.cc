@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/scenario/print.h"
+#include "harness/verdict/weight.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
 
@@ -47,6 +48,7 @@ bool IsSame(const Found& found, const Fingerprint& failure, const Scenario& scen
   Fingerprint seen = FingerprintOf(found.suite, found.finding);
   if (seen.requirement.empty() && failure.requirement == scenario.requirements.front())
     seen.requirement = failure.requirement;
+  if (seen.oracle == "disk") seen.suite = failure.suite;  // it speaks in all of them
   return seen == failure;
 }
 
@@ -122,7 +124,13 @@ Result<Executed> ExecuteOn(const Bench& bench, const Scenario& scenario, bool al
 
 Result<std::optional<Fingerprint>> FailureOf(const Bench& bench, const Scenario& scenario) {
   ATREST_ASSIGN(const auto executed, ExecuteOn(bench, scenario, false));
-  return FingerprintOf(executed.verdict);
+  auto failure = FingerprintOf(executed.verdict);
+  // What the documentation says of the disk fails scenarios of every suite.
+  const bool is_documented = failure && failure->oracle == "disk" &&
+                             !verdict::IsOfAnyStore(failure->requirement) &&
+                             verdict::SuiteOf(failure->requirement) == verdict::Suite::kConformance;
+  if (is_documented) failure->suite = verdict::Suite::kConformance;
+  return failure;
 }
 
 Run RunFor(const Bench& bench, const Fingerprint& failure, const Scenario& original) {

@@ -179,9 +179,26 @@ class Operator {
 
   template <typename Change>
   Status Edit(const std::string& file, Change change) const {
-    ATREST_ASSIGN(auto bytes, env::ReadWhole(files_, Path(file), kFileMax));
-    ATREST_TRY(change(bytes));
-    return env::WriteWhole(files_, Path(file), bytes);
+    ATREST_ASSIGN(const auto paths, PathsOf(file));
+    for (const std::string& path : paths) {
+      ATREST_ASSIGN(auto bytes, env::ReadWhole(files_, path, kFileMax));
+      ATREST_TRY(change(bytes));
+      ATREST_TRY(env::WriteWhole(files_, path, bytes));
+    }
+    return Status();
+  }
+
+  // A name "*" is each file of its directory: snapshots have names that no scenario can know.
+  Result<std::vector<std::string>> PathsOf(const std::string& file) const {
+    if (!file.ends_with("/*") || files_.Exists(Path(file))) return std::vector{Path(file)};
+    const std::string directory = Path(file.substr(0, file.size() - 2));
+    ATREST_ASSIGN(const auto entries, files_.List(directory));
+    std::vector<std::string> paths;
+    for (const env::DirectoryEntry& entry : entries) {
+      if (entry.is_regular) paths.push_back(directory + "/" + entry.name);
+    }
+    if (paths.empty()) return Refuse(file, "no such file");
+    return paths;
   }
 
   // Record B gets the data of A, and with SWAP A that of B.

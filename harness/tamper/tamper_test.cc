@@ -52,6 +52,14 @@ class TamperTest : public testing::Test {
   Bytes before_;
 };
 
+TEST_F(TamperTest, AStarIsEachFileOfADirectory) {
+  ASSERT_TRUE(env::WriteWhole(files_, "/d/foo/n", before_).ok());
+  ASSERT_TRUE(files_.MakeDirectories("/d/foo/empty").ok());
+  EXPECT_TRUE(Do(R"([{"op": "truncate", "file": "foo/*", "size": 1}])").ok());
+  EXPECT_EQ(File().size() + File("/d/foo/n").size(), 2u);
+  EXPECT_FALSE(Do(R"([{"op": "truncate", "file": "foo/empty/*", "size": 1}])").ok());
+}
+
 TEST_F(TamperTest, BytesOfAFile) {
   ASSERT_TRUE(Do(R"([{"op": "flip", "file": "foo/m", "at": -1, "xor": 3}])").ok());
   EXPECT_EQ(File().back(), before_.back() ^ 3);
