@@ -6,6 +6,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/place.h"
+#include "harness/cli/progress_line.h"
 #include "harness/diagnosis/folder.h"
 #include "harness/export/export.h"
 #include "harness/export/found_export.h"
@@ -75,10 +76,9 @@ std::unique_ptr<exporting::Sink> MakeSink(env::FileSystem& files, const ExportAr
                                           const std::vector<std::string>& channels) {
   if (!arguments.folder.empty())
     return ValueOr(exporting::MakePayloadFiles(files, arguments.folder, channels));
-  if (arguments.out.empty()) {
-    return exporting::MakeJsonLines(exporting::MakeStreamOutput(stdout));
-  }
-  return exporting::MakeJsonLines(ValueOr(exporting::MakeFileOutput(files, arguments.out)));
+  auto output = arguments.out.empty() ? exporting::MakeStreamOutput(stdout)
+                                      : ValueOr(exporting::MakeFileOutput(files, arguments.out));
+  return exporting::MakeJsonLines(std::move(output), arguments.options.workers);
 }
 
 // On stderr: the messages may be on stdout.
@@ -124,8 +124,11 @@ Result<exporting::ExportSummary> ExportOther(env::FileSystem& files,
   const stores::Format* format = stores::FormatOf(listed);
   if (format == nullptr) throw CommandError{ExitCode::kUsage, "the store has changed since"};
   const stores::StoreToRead store{tree, listed, PlaceOf(arguments.directory),
-                                  exporting::AllReadings(arguments.keys)};
-  const auto streams = ValueOr(exporting::StreamsOf(*format, store));
+                                  exporting::AllReadings(arguments.keys),
+                                  arguments.options.workers};
+  std::vector<std::string> streams;  // to find them, the whole store is read once more
+  if (!arguments.folder.empty() || !arguments.options.channels.empty())
+    streams = ValueOr(exporting::StreamsOf(*format, store));
   MustHaveWanted(arguments, streams);
   const auto sink = MakeSink(files, arguments, streams);
   return exporting::ExportFound(*format, store, arguments.options, *sink);
@@ -139,7 +142,9 @@ Result<exporting::ExportSummary> ExportStan(env::FileSystem& files,
   return exporting::Export(files, arguments.directory, arguments.keys, arguments.options, *sink);
 }
 
-ExitCode ExportStore(const ExportArguments& arguments) {
+ExitCode ExportStore(ExportArguments arguments) {
+  ProgressLine progress;
+  arguments.options.workers = AllProcessors(progress, (arguments.out + arguments.folder).empty());
   env::PosixFileSystem files;
   const auto folder = ValueOr(diagnosis::Recognise(files, arguments.directory));
   const bool is_other = folder.kind == diagnosis::FolderKind::kOtherFormat;

@@ -26,7 +26,6 @@
 #include "harness/keys/key_readings.h"
 #include "harness/stores/formats/store_formats.h"
 #include "reference/env/posix_env.h"
-#include "reference/env/posix_threads.h"
 
 namespace atrest::cli {
 namespace {
@@ -150,10 +149,6 @@ diagnosis::Diagnosis Diagnose(env::FileSystem& files, const InspectArguments& ar
   request.directory = arguments.directories[0];
   request.keys = arguments.keys;
   request.options = arguments.options;
-  ProgressLine progress;
-  request.options.on_progress = [&](size_t done, size_t all, uint64_t bytes) {
-    progress.Show(done, all, "slices", bytes);
-  };
   request.keep_messages = arguments.messages;
   request.server = StartedHere(arguments.server);
   request.now_ns = env::SystemClock().NowNs();
@@ -193,7 +188,8 @@ std::optional<ExitCode> InspectOther(const InspectArguments& arguments) {
   const stores::Format* format = stores::FormatOf(files);
   if (format == nullptr) return std::nullopt;
   const stores::StoreToRead store{tree, files, PlaceOf(directory),
-                                  exporting::AllReadings(arguments.keys)};
+                                  exporting::AllReadings(arguments.keys),
+                                  arguments.options.workers};
   const auto survey = ValueOr(format->survey(store));
   if (!arguments.json) std::cout << diagnosis::PrintSurvey(*format, directory, survey) << "\n";
   const auto found = ValueOr(inspect::PrintFound(
@@ -235,7 +231,8 @@ ExitCode InspectDirectory(InspectArguments& arguments) {
   ServerWords words = SplitWords(arguments.words);
   arguments.directories = std::move(words.folders);
   arguments.server = std::move(words.server);
-  arguments.options.threads = env::Processors();
+  ProgressLine progress;
+  arguments.options.workers = AllProcessors(progress, arguments.json);
   arguments.messages |= arguments.options.keep_payloads;
   env::PosixFileSystem files;
   if (inspect::IsRaftDirectory(files, arguments.directories[0])) {

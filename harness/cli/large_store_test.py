@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """`atrest inspect` on channels of which its forecast reads only the beginning, unless something in
 them is different: large_store_test.py PATH-TO-ATREST."""
+import json
 import shutil
 import unittest
 
@@ -44,6 +45,11 @@ class LargeStoreTest(ProgramTest):
     def test_another_key_near_the_end(self):
         shutil.copy(self.sealed("two") / "foo" / self.last.name, self.last)
         self.assertRegex(self.said(1, "--key", "one", "--key", "two"), "Server .*16000 of 24000")
+
+    def test_an_export_on_all_processors_keeps_the_order(self):
+        lines = self.ended(0, "export", self.store, "--key", "one").stdout.splitlines()
+        self.assertEqual([json.loads(line)["payload"].encode() for line in lines],
+                         [stan_store.payload_of(i + 1) for i in range(SLICES * EACH)])
 
     def test_a_missing_slice(self):
         for path in self.store.glob("foo/msgs.2.*"):

@@ -1,5 +1,5 @@
 // How far long work has come, and how long the rest will take: one line on stderr where that is a
-// terminal, from the first second on. It is wiped with this object.
+// terminal, from the first second on. It is wiped at the end.
 // Threads: one at a time.
 #pragma once
 
@@ -8,8 +8,11 @@
 #include <cstdint>
 #include <cstdio>
 #include <string>
+#include <utility>
 
+#include "harness/stores/workers.h"
 #include "reference/env/posix_env.h"
+#include "reference/env/posix_threads.h"
 
 namespace atrest::cli {
 
@@ -18,12 +21,11 @@ class ProgressLine {
   ProgressLine() = default;
   ProgressLine(const ProgressLine&) = delete;
   ProgressLine& operator=(const ProgressLine&) = delete;
-  ~ProgressLine() {
-    if (is_shown_) std::fputs("\r\x1b[K", stderr);
-  }
+  ~ProgressLine() { Wipe(); }
 
   // With nothing DONE the work begins anew. BYTES: read so far; 0 for no rate.
   void Show(size_t done, size_t all, const char* what, uint64_t bytes = 0) {
+    if (done == all) return Wipe();
     if (done == 0) began_ns_ = clock_.NowNs();
     const auto ms = static_cast<uint64_t>(clock_.NowNs() - began_ns_) / 1'000'000;
     if (done == 0 || ms < 1'000 || ::isatty(STDERR_FILENO) != 1) return;
@@ -35,9 +37,24 @@ class ProgressLine {
   }
 
  private:
+  void Wipe() {
+    if (std::exchange(is_shown_, false)) std::fputs("\r\x1b[K", stderr);
+  }
+
   env::SystemClock clock_;
   int64_t began_ns_ = 0;
   bool is_shown_ = false;
 };
+
+// A thread for each processor. IS_STREAMED: results go to stdout as they come; on a terminal they
+// then take the place of LINE, which is borrowed.
+inline stores::Workers AllProcessors(ProgressLine& line, bool is_streamed = false) {
+  stores::Workers workers{env::Processors(), env::ParallelFor};
+  if (is_streamed && ::isatty(STDOUT_FILENO) == 1) return workers;
+  workers.on_progress = [&line](size_t done, size_t all, uint64_t bytes) {
+    line.Show(done, all, "files", bytes);
+  };
+  return workers;
+}
 
 }  // namespace atrest::cli

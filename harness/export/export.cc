@@ -35,7 +35,7 @@ class Exporter {
   }
   Status AddSlice(const std::string& channel, uint64_t number, bool has_index,
                   stores::ChannelKeys& opener);
-  Status AddMessage(const std::string& channel, const StoredMessage& message, FileSource& file,
+  Status AddMessage(const std::string& channel, const StoredMessage& message, Bytes payload,
                     stores::ChannelKeys& opener);
   Status Fail(const Unreadable& unreadable, uint64_t ExportSummary::*count);
   Status FailFile(const std::string& channel, const std::string& file, const Status& why) {
@@ -56,6 +56,7 @@ class Exporter {
   const stores::Checksum checksum_;
   Sink& sink_;
   ExportSummary summary_;
+  uint64_t bytes_read_ = 0;
 };
 
 Result<ExportSummary> Exporter::Run() {
@@ -63,12 +64,18 @@ Result<ExportSummary> Exporter::Run() {
   if (!layout.ok()) return layout.status();
   std::vector<stores::Secret> secrets;
   for (const NamedKey& named : keys_) secrets.push_back(named.key);
+  size_t slices = 0;
+  for (const auto& [name, channel] : layout.value().channels)
+    slices += IsWanted(name) ? channel.slices.size() : 0;
+  size_t done = 0;
+  options_.workers.on_progress(done, slices, 0);
   for (const auto& [name, channel] : layout.value().channels) {
     if (!IsWanted(name)) continue;
     ++summary_.channels;
     stores::ChannelKeys opener(secrets, name);
     for (const auto& [number, has_index] : channel.slices) {
       ATREST_TRY(AddSlice(name, number, has_index, opener));
+      options_.workers.on_progress(++done, slices, bytes_read_);
     }
   }
   ATREST_TRY(AddIndexesWithoutData(layout.value().other_files));
@@ -122,15 +129,17 @@ Status Exporter::AddSlice(const std::string& channel, uint64_t number, bool has_
   const std::vector<const StoredMessage*> newest = Newest(messages);
   summary_.replaced += messages.size() - newest.size();
   for (const StoredMessage* message : newest) {
-    ATREST_TRY(AddMessage(channel, *message, data, opener));
+    Bytes payload = stores::DataOf(data, *message);
+    if (!data.status().ok()) return FailFile(channel, data_name, data.status());
+    ATREST_TRY(AddMessage(channel, *message, std::move(payload), opener));
   }
+  bytes_read_ += data.size();
   ATREST_TRY(AddLost(channel, data_name, slices.at(0), messages));
   return AddDamage(channel, data_name, findings.data_damage, messages);
 }
 
-Status Exporter::AddMessage(const std::string& channel, const StoredMessage& message,
-                            FileSource& file, stores::ChannelKeys& opener) {
-  Bytes payload = stores::DataOf(file, message);
+Status Exporter::AddMessage(const std::string& channel, const StoredMessage& message, Bytes payload,
+                            stores::ChannelKeys& opener) {
   std::string doubt;
   bool is_sealed = false;
   if (!message.crc_ok) doubt = "the record's checksum is wrong";

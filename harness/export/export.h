@@ -16,6 +16,7 @@
 
 #include "harness/inspect/inspection.h"
 #include "harness/keys/given_key.h"
+#include "harness/stores/workers.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
 
@@ -54,6 +55,7 @@ struct ExportOptions {
   std::vector<std::string> channels;  // only these, as far as they are there; empty: all
   bool as_stored = false;             // payloads that no key opens, sealed as they are
   uint32_t crc_polynomial = stores::Checksum::kIeee;
+  stores::Workers workers = {};
 };
 
 struct ExportSummary {

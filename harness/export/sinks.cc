@@ -62,21 +62,72 @@ std::string LineOf(const Unreadable& unreadable) {
   return Line(line);
 }
 
+std::string LineOf(const ExportedMessage& message) {
+  std::string line = JsonText(HeadOf(message));
+  line.back() = ',';
+  // Base64 has nothing to escape, and the printer would take most of the time to find that out.
+  const std::string_view payload = AsText(message.payload);
+  line += IsText(payload) ? "\"payload\":" + JsonText(Json(payload))
+                          : "\"payload_base64\":\"" + stores::ToBase64(message.payload) + '"';
+  if (!message.doubt.empty()) line += ",\"doubt\":" + JsonText(Json(message.doubt));
+  line += "}\n";
+  return line;
+}
+
+// Printing takes longer than reading and decrypting, so the workers share it, a batch at a time.
 class JsonLines : public Sink {
  public:
-  explicit JsonLines(std::unique_ptr<Output> output) : output_(std::move(output)) {}
+  JsonLines(std::unique_ptr<Output> output, stores::Workers workers)
+      : output_(std::move(output)), workers_(std::move(workers)) {}
 
   Status Write(const ExportedMessage& message) override {
-    Json line = HeadOf(message);
-    AddBytes("payload", AsText(message.payload), line);
-    if (!message.doubt.empty()) line["doubt"] = message.doubt;
-    return output_->Write(Line(line));
+    batch_.push_back({message.channel, message.stored, ToBytes(AsText(message.payload)),
+                      message.is_sealed, message.doubt, ToBytes(AsText(message.header))});
+    batch_bytes_ += sizeof(Copy) + message.payload.size() + message.header.size();
+    return batch_bytes_ < kBatchBytes ? Status() : Flush();
   }
-  Status Write(const Unreadable& unreadable) override { return output_->Write(LineOf(unreadable)); }
-  Status Finish() override { return output_->Finish(); }
+  Status Write(const Unreadable& unreadable) override {
+    ATREST_TRY(Flush());
+    return output_->Write(LineOf(unreadable));
+  }
+  Status Finish() override {
+    ATREST_TRY(Flush());
+    return output_->Finish();
+  }
 
  private:
+  static constexpr size_t kBatchBytes = 2 << 20;
+  static constexpr size_t kPartBytes = 64 << 10;  // what a worker takes at a time
+
+  struct Copy {
+    std::string channel;
+    inspect::StoredMessage stored;
+    Bytes payload;
+    bool is_sealed;
+    std::string doubt;
+    Bytes header;
+
+    ExportedMessage View() const { return {channel, stored, payload, is_sealed, doubt, header}; }
+  };
+
+  Status Flush() {
+    parts_.resize(std::exchange(batch_bytes_, 0) / kPartBytes + 1);
+    workers_.ForEach(parts_.size(), [this](size_t part) {
+      parts_[part].clear();
+      const size_t end = batch_.size() * (part + 1) / parts_.size();
+      for (size_t i = batch_.size() * part / parts_.size(); i < end; ++i)
+        parts_[part] += LineOf(batch_[i].View());
+    });
+    batch_.clear();
+    for (const std::string& part : parts_) ATREST_TRY(output_->Write(part));
+    return Status();
+  }
+
   std::unique_ptr<Output> output_;
+  const stores::Workers workers_;
+  std::vector<Copy> batch_;
+  size_t batch_bytes_ = 0;
+  std::vector<std::string> parts_;  // kept for their memory
 };
 
 class PayloadFiles : public Sink {
@@ -134,8 +185,8 @@ class PayloadFiles : public Sink {
 
 }  // namespace
 
-std::unique_ptr<Sink> MakeJsonLines(std::unique_ptr<Output> output) {
-  return std::make_unique<JsonLines>(std::move(output));
+std::unique_ptr<Sink> MakeJsonLines(std::unique_ptr<Output> output, stores::Workers workers) {
+  return std::make_unique<JsonLines>(std::move(output), std::move(workers));
 }
 
 Result<std::unique_ptr<Sink>> MakePayloadFiles(env::FileSystem& files, const std::string& folder,

@@ -18,7 +18,7 @@
 
 namespace atrest::exporting {
 
-std::unique_ptr<Sink> MakeJsonLines(std::unique_ptr<Output> output);
+std::unique_ptr<Sink> MakeJsonLines(std::unique_ptr<Output> output, stores::Workers workers = {});
 
 // CHANNELS: all that may come. FOLDER is made, under its name only when everything is in it.
 Result<std::unique_ptr<Sink>> MakePayloadFiles(env::FileSystem& files, const std::string& folder,

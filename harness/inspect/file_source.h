@@ -20,6 +20,9 @@ class FileSource : public stores::PieceSource {
     Open(file.ok() ? file_->Size() : Result<uint64_t>(file.status()));
   }
 
+  // REQUIRES: it could be opened.
+  const env::File& file() const { return *file_; }
+
  private:
   Status Read(uint64_t offset, uint64_t size, Bytes& piece) override {
     piece.resize(static_cast<size_t>(size));

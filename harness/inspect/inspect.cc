@@ -8,9 +8,9 @@
 
 #include "harness/inspect/file_source.h"
 #include "harness/inspect/layout.h"
+#include "harness/inspect/mapped_source.h"
 #include "harness/inspect/nonce_reuse.h"
 #include "reference/base/assign.h"
-#include "reference/env/posix_threads.h"
 
 namespace atrest::inspect {
 namespace {
@@ -53,7 +53,7 @@ class Inspector {
         jobs_.push_back({name, number, has_index});
     }
     slices_ = jobs_.size();
-    if (options_.on_progress) options_.on_progress(0, slices_, 0);
+    options_.workers.on_progress(0, slices_, 0);
     // Tallies are small, so the threads can go on from one channel to the next.
     if (!options_.keep_messages) ReadSlices(jobs_.size());
     for (const auto& [name, files] : layout.channels) {
@@ -99,7 +99,7 @@ class Inspector {
   // The first COUNT of those that no channel has taken yet.
   void ReadSlices(size_t count) {
     std::mutex progress;
-    env::ParallelFor(count, options_.threads, [&](size_t i) {
+    options_.workers.ForEach(count, [&](size_t i) {
       SliceJob& job = jobs_[i];
       job.tally = Tally(keys_.size());
       job.status = ReadSlice(job, [&](const StoredMessage& message) {
@@ -108,14 +108,14 @@ class Inspector {
       });
       const std::lock_guard lock(progress);
       bytes_read_ += job.slice.data_size;
-      if (options_.on_progress) options_.on_progress(++slices_read_, slices_, bytes_read_);
+      options_.workers.on_progress(++slices_read_, slices_, bytes_read_);
     });
   }
 
   Status ReadSlice(SliceJob& job, std::function<bool(const StoredMessage&)> keeps) const {
-    FileSource data(files_, directory_ + "/" + job.File(stores::kDataSuffix));
+    MappedSource data(files_, directory_ + "/" + job.File(stores::kDataSuffix));
     ATREST_TRY(data.status());
-    std::optional<FileSource> index;
+    std::optional<MappedSource> index;
     if (job.has_index)
       ATREST_TRY(index.emplace(files_, directory_ + "/" + job.File(stores::kIndexSuffix)).status());
     stores::ChannelKeys keys(keys_, job.channel);

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "harness/inspect/inspection.h"
+#include "harness/stores/workers.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
 
@@ -28,10 +29,7 @@ struct InspectOptions {
   // large one, is not in the inspection.
   std::function<void(Channel&)> on_channel = {};
   bool keep_messages = true;  // else a channel has only their tallies
-  // Slices that are read at a time. REQUIRES of more than 1: a file system that threads may share.
-  size_t threads = 1;
-  // Told how many slices are read, of how many, and their bytes; by one thread at a time.
-  std::function<void(size_t, size_t, uint64_t)> on_progress = {};
+  stores::Workers workers = {};
 };
 
 // DIRECTORY is a store as the server's -dir names it. KEYS are as configured, each tried on every

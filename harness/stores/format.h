@@ -12,6 +12,7 @@
 
 #include "harness/stores/file_tree.h"
 #include "harness/stores/sealing.h"
+#include "harness/stores/workers.h"
 #include "reference/base/bytes.h"
 #include "reference/base/status.h"
 
@@ -30,6 +31,7 @@ struct StoreToRead {
   std::vector<TreeEntry> files;  // what TREE lists
   std::string place = {};  // the path of the folder, whose parts may be names; "" if it has none
   NamedKeys keys = {};     // tried in their order
+  Workers workers = {};
 };
 
 enum class FoundKind {

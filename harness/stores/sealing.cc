@@ -125,12 +125,12 @@ std::optional<Bytes> Opener::Open(ByteView data) {
 }
 
 bool Opener::OpenInto(ByteView data, Bytes& plain) {
-  ATREST_CHECK(LooksSealed(data));
-  CipherContext& kept = contexts_->by_code.at(data[0] - 1U);
+  const std::optional<Cipher> cipher = SealedWith(data);
+  if (!cipher) return false;
+  CipherContext& kept = contexts_->by_code[*cipher == Cipher::kAes ? 0 : 1];
   if (!kept) {
     kept.reset(EVP_CIPHER_CTX_new());
-    const EVP_CIPHER* cipher = CipherFor(static_cast<Cipher>(data[0]));
-    MustWork(EVP_DecryptInit_ex(kept.get(), cipher, nullptr, key_.data(), nullptr));
+    MustWork(EVP_DecryptInit_ex(kept.get(), CipherFor(*cipher), nullptr, key_.data(), nullptr));
   }
   EVP_CIPHER_CTX* context = kept.get();
   MustWork(EVP_DecryptInit_ex(context, nullptr, nullptr, nullptr, data.data() + 1));

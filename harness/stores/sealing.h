@@ -77,7 +77,7 @@ class Opener {
   Opener(Opener&&) noexcept;
   Opener& operator=(Opener&&) noexcept;
 
-  // REQUIRES: LooksSealed(DATA).
+  // nullopt where DATA is not sealed with this key.
   std::optional<Bytes> Open(ByteView data);
   // The same into memory that the caller keeps; PLAIN means nothing where it does not open.
   bool OpenInto(ByteView data, Bytes& plain);

@@ -20,7 +20,7 @@ ByteView PieceSource::At(uint64_t offset, size_t size) {
     const uint64_t wanted = std::min(size_ - offset, std::max<uint64_t>(size, ahead));
     if (status_.ok()) status_ = Read(offset, wanted, piece_);
     if (status_.ok() && piece_.size() < wanted) {
-      status_ = Status(Code::kIo, "a file became shorter while it was read");
+      status_ = Status(Code::kIo, kBecameShorter);
     }
     if (!status_.ok()) piece_.assign(static_cast<size_t>(wanted), 0);
     piece_at_ = offset;

@@ -12,6 +12,8 @@
 
 namespace atrest::stores {
 
+inline constexpr char kBecameShorter[] = "a file became shorter while it was read";
+
 class Source {
  public:
   virtual ~Source() = default;

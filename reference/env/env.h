@@ -19,12 +19,23 @@
 
 namespace atrest::env {
 
+// A part of a file in memory, without a copy. What the file loses meanwhile reads as zeros.
+class Mapping {
+ public:
+  virtual ~Mapping() = default;
+  virtual ByteView bytes() const = 0;
+  // Whether a page could not be read: the file became shorter, or the disk failed.
+  virtual bool has_failed() const = 0;
+};
+
 // An open file, closed by its destructor.
 class File {
  public:
   virtual ~File() = default;
   // Reads up to INTO.size() bytes at OFFSET; fewer only at the end of the file, 0 at or behind it.
   virtual Result<size_t> ReadAt(uint64_t offset, std::span<uint8_t> into) const = 0;
+  // Null where the file cannot be mapped: ReadAt does then. REQUIRES: the bytes are in the file.
+  virtual std::unique_ptr<Mapping> Map(uint64_t /*offset*/, size_t /*size*/) const { return {}; }
   // Writes all of BYTES at OFFSET, growing the file (with zeros in between) where needed.
   virtual Status WriteAt(uint64_t offset, ByteView bytes) = 0;
   // Writes all of BYTES at the physical end of the file. On failure a part may have been written.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "reference/env/os_error.h"
+#include "reference/env/posix_mapping.h"
 
 namespace atrest::env {
 namespace {
@@ -21,6 +22,9 @@ class PosixFile : public File {
   ~PosixFile() override { ::close(descriptor_); }
 
   Result<size_t> ReadAt(uint64_t offset, std::span<uint8_t> into) const override;
+  std::unique_ptr<Mapping> Map(uint64_t offset, size_t size) const override {
+    return MapPosixFile(descriptor_, offset, size);
+  }
   Status WriteAt(uint64_t offset, ByteView bytes) override;
   Status Append(ByteView bytes) override;
   Status Truncate(uint64_t size) override;

@@ -71,6 +71,12 @@ Source& BlockFile::records() {
   return records_ ? static_cast<Source&>(*records_) : static_cast<Source&>(*file_);
 }
 
+bool BlockFile::ReadAhead() {
+  constexpr uint64_t kUsualMax = 8 << 20;
+  if (file_->size() <= kUsualMax) file_->At(0, static_cast<size_t>(file_->size()));
+  return status().ok();
+}
+
 void BlockFile::Decompress() {
   const uint64_t size = file_->size();
   const auto compressed = ReadHead(HeadOf(*file_));

@@ -25,6 +25,8 @@ class BlockFile {
 
   // The records; offsets are those of the decompressed block.
   Source& records();
+  // Reads a block of the usual size at once. False where that fails.
+  bool ReadAhead();
   const Status& status() const { return file_->status(); }
   // The first place that could not be decompressed: "" if there is none.
   const S2Stream& trouble() const { return s2_; }

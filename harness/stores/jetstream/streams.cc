@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <mutex>
 #include <set>
 
 #include "harness/json/parse_json.h"
@@ -19,15 +20,14 @@ class StreamReader {
         folder_(folder),
         files_(files),
         visitor_(visitor),
-        replica_of_(std::move(replica_of)) {}
+        replica_of_(std::move(replica_of)),
+        blocks_(folder.blocks.begin(), folder.blocks.end()) {}
 
   // Tombstones come behind what they are for, so they are looked for first.
   Status Read() {
-    for (const bool is_first : {true, false}) {
-      for (const uint64_t number : folder_.blocks) {
-        ATREST_TRY(ReadBlock(number, is_first));
-      }
-    }
+    store_.workers.on_progress(0, kPasses * blocks_.size(), 0);
+    FindTombstones();
+    ATREST_TRY(GiveBlocks());
     for (const uint64_t number : files_.missing_blocks) {
       const std::string file = folder_.path + "msgs/" + std::to_string(number) + ".blk";
       ATREST_TRY(visitor_.See(Unread{folder_.shown, file, 0, 0,
@@ -40,7 +40,7 @@ class StreamReader {
   // An empty block looks right by itself. REQUIRES: Read has found the tombstones.
   Status SayEmptied() {
     for (const uint64_t number : folder_.blocks) {
-      const TreeEntry& entry = *folder_.Find("msgs/" + std::to_string(number) + ".blk");
+      const TreeEntry& entry = EntryOf(number);
       const auto own = files_.block_indexes.find(number);
       const BlockIndex* index = files_.index ? files_.index->Find(number) : nullptr;
       if (own != files_.block_indexes.end()) index = &own->second;
@@ -53,6 +53,8 @@ class StreamReader {
   }
 
  private:
+  static constexpr size_t kPasses = 2;
+
   Status Say(const TreeEntry& entry, uint64_t at, const std::string& why, bool is_locked = false) {
     return visitor_.See(
         Unread{folder_.shown, entry.path, at, entry.size - at, why, is_locked, replica_of_});
@@ -66,30 +68,85 @@ class StreamReader {
                                : "the block is encrypted, and no given key opens " + file;
   }
 
-  Status ReadBlock(uint64_t number, bool is_first) {
-    const TreeEntry& entry = *folder_.Find("msgs/" + std::to_string(number) + ".blk");
+  const TreeEntry& EntryOf(uint64_t number) const {
+    return *folder_.Find("msgs/" + std::to_string(number) + ".blk");
+  }
+
+  // Null for a block in clear.
+  const KeyFile* KeyOf(uint64_t number) const {
     const auto key = files_.block_keys.find(number);
-    const bool is_sealed = key != files_.block_keys.end();
-    if (is_sealed && !key->second.opened) {
-      return is_first ? Status()
-                      : Say(entry, 0, WhyLocked(key->second), key->second.cipher.has_value());
+    return key == files_.block_keys.end() ? nullptr : &key->second;
+  }
+
+  // Null for a block that no key opens.
+  std::unique_ptr<BlockFile> Open(uint64_t number) const {
+    const KeyFile* key = KeyOf(number);
+    if (key != nullptr && !key->opened) return nullptr;
+    return std::make_unique<BlockFile>(store_.tree, EntryOf(number),
+                                       key != nullptr ? &key->opened->seed : nullptr);
+  }
+
+  void NoteRead(uint64_t number) {
+    bytes_read_ += EntryOf(number).size;
+    store_.workers.on_progress(++blocks_read_, kPasses * blocks_.size(), bytes_read_);
+  }
+
+  std::set<uint64_t> TombstonesIn(uint64_t number) const {
+    std::set<uint64_t> sequences;
+    const auto file = Open(number);
+    if (file == nullptr) return sequences;
+    BlockWalk walk(file->records(), folder_.stream, number);
+    std::optional<FoundMessage> message;
+    std::optional<Unread> unread;
+    while (walk.Next(message, unread) && file->status().ok()) {
+      if (message && message->kind == FoundKind::kTombstone && message->is_right)
+        sequences.insert(message->sequence);
     }
-    BlockFile file(store_.tree, entry, is_sealed ? &key->second.opened->seed : nullptr);
-    const S2Stream& trouble = file.trouble();
-    if (!is_first && !trouble.why.empty()) ATREST_TRY(Say(entry, trouble.at, trouble.why));
-    BlockWalk walk(file.records(), folder_.stream, number);
+    return sequences;
+  }
+
+  void FindTombstones() {
+    std::mutex mutex;
+    store_.workers.ForEach(blocks_.size(), [&](size_t i) {
+      std::set<uint64_t> sequences = TombstonesIn(blocks_[i]);
+      const std::lock_guard lock(mutex);
+      deleted_.merge(sequences);
+      NoteRead(blocks_[i]);
+    });
+  }
+
+  // Each thread decrypts and decompresses a block; then the visitor gets them in their order.
+  Status GiveBlocks() {
+    const size_t threads = store_.workers.threads;
+    for (size_t first = 0; first < blocks_.size(); first += threads) {
+      std::vector<std::unique_ptr<BlockFile>> files(std::min(threads, blocks_.size() - first));
+      store_.workers.ForEach(files.size(), [&](size_t i) {
+        files[i] = Open(blocks_[first + i]);
+        if (files[i] == nullptr || files.size() == 1 || files[i]->ReadAhead()) return;
+        files[i] = Open(blocks_[first + i]);  // piece by piece, up to what cannot be read
+      });
+      for (size_t i = 0; i < files.size(); ++i) {
+        ATREST_TRY(GiveBlock(blocks_[first + i], files[i].get()));
+        NoteRead(blocks_[first + i]);
+      }
+    }
+    return Status();
+  }
+
+  Status GiveBlock(uint64_t number, BlockFile* file) {
+    const TreeEntry& entry = EntryOf(number);
+    const KeyFile* key = KeyOf(number);
+    if (file == nullptr) return Say(entry, 0, WhyLocked(*key), key->cipher.has_value());
+    const S2Stream& trouble = file->trouble();
+    if (!trouble.why.empty()) ATREST_TRY(Say(entry, trouble.at, trouble.why));
+    BlockWalk walk(file->records(), folder_.stream, number);
     std::optional<FoundMessage> message;
     std::optional<Unread> unread;
     for (uint64_t at = 0; walk.Next(message, unread); at = walk.at()) {
-      if (!file.status().ok()) {
-        return is_first ? Status()
-                        : Say(entry, at, "the file cannot be read: " + file.status().message());
-      }
-      if (is_first) {
-        const bool is_tombstone = message && message->kind == FoundKind::kTombstone;
-        if (is_tombstone && message->is_right) deleted_.insert(message->sequence);
-      } else if (message) {
-        message->opened_by = is_sealed ? key->second.opened->by : nullptr;
+      if (!file->status().ok())
+        return Say(entry, at, "the file cannot be read: " + file->status().message());
+      if (message) {
+        message->opened_by = key != nullptr ? key->opened->by : nullptr;
         ATREST_TRY(Give(entry, number, *message));
       } else {
         unread->stream = folder_.shown;
@@ -116,7 +173,10 @@ class StreamReader {
   const StreamFiles& files_;
   MessageVisitor& visitor_;
   const std::string replica_of_;
+  const std::vector<uint64_t> blocks_;
   std::set<uint64_t> deleted_;
+  size_t blocks_read_ = 0;
+  uint64_t bytes_read_ = 0;
 };
 
 // What the replicas of one stream have alike, and no other stream has; "" for a stream that is not
