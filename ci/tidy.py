@@ -124,6 +124,7 @@ MORE_EDGES = [
     (r"harness/capture/\w+_test\.cc", reference("store")),
     (r"harness/rescue/stan/\w+_test\.cc", harness("tamper")),
     (r"harness/prove/sim_\w+\.(h|cc)", harness("cluster sim")),
+    (r"harness/bench/parts_main\.cc", reference("env crypto wire store") | STORES),
     (r"harness/load/load_main\.cc", harness("options")),
     (r"harness/load/start_stop\.cc", harness("driver")),
     (r"harness/shrink/\w+_test\.cc", harness("generate")),

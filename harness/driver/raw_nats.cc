@@ -16,6 +16,8 @@
 #include <string_view>
 #include <utility>
 
+#include "reference/base/assign.h"
+
 namespace atrest::driver {
 namespace {
 
@@ -63,7 +65,7 @@ void CloseWithoutTrace(int fd) {
 
 }  // namespace
 
-Result<std::unique_ptr<RawNats>> RawNats::Open(uint16_t port, const std::string& host) {
+Result<std::unique_ptr<RawNats>> RawNats::Dial(uint16_t port, const std::string& host) {
   const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   if (fd < 0) return Status(Code::kIo, "no socket");
   std::unique_ptr<RawNats> nats(new RawNats(fd));
@@ -84,10 +86,27 @@ Result<std::unique_ptr<RawNats>> RawNats::Open(uint16_t port, const std::string&
     return Status(Code::kNotFound,
                   std::string("cannot connect to the server: ") + std::strerror(ECONNREFUSED));
   }
+  return nats;
+}
+
+Result<std::unique_ptr<RawNats>> RawNats::Open(uint16_t port, const std::string& host) {
+  ATREST_ASSIGN(auto nats, Dial(port, host));
   const Received info = nats->ReadUntil(kLineEnd, kInfoMax);
   if (!info.bytes.starts_with("INFO ") || !info.bytes.ends_with(kLineEnd))
     return Status(Code::kIo, "the server sent no INFO");
   return nats;
+}
+
+// In HTTP 1.0 a body comes as it is, and ends with the connection.
+Result<std::string> RawNats::Monitored(uint16_t port, const std::string& path, Duration limit) {
+  ATREST_ASSIGN(const auto http, Dial(port, "127.0.0.1"));
+  ATREST_TRY(http->Send("GET " + path + " HTTP/1.0\r\n\r\n"));
+  const std::string status = http->ReadUntil(kLineEnd, limit).bytes;
+  http->ReadUntil("\r\n\r\n", limit);
+  Received body = http->ReadUntil(std::string(1, '\0'), limit);  // no page has this byte
+  if (status.find(" 200 ") == std::string::npos || !body.closed)
+    return Status(Code::kIo, "the server's monitoring does not answer " + path);
+  return std::move(body.bytes);
 }
 
 RawNats::~RawNats() { ::close(fd_); }

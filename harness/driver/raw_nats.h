@@ -22,6 +22,8 @@ class RawNats {
   // nobody listens there.
   static Result<std::unique_ptr<RawNats>> Open(uint16_t port,
                                                const std::string& host = "127.0.0.1");
+  // The body of the page at PATH of a server's monitoring, on PORT of this machine.
+  static Result<std::string> Monitored(uint16_t port, const std::string& path, Duration limit);
   ~RawNats();
   RawNats(const RawNats&) = delete;
   RawNats& operator=(const RawNats&) = delete;
@@ -45,6 +47,7 @@ class RawNats {
   enum class Come { kMore, kLate, kEnd };
 
   explicit RawNats(int fd) : fd_(fd) {}
+  static Result<std::unique_ptr<RawNats>> Dial(uint16_t port, const std::string& host);
   // Appends what comes next to BYTES.
   Come ReadMore(Clock::time_point until, std::string& bytes);
   // What comes behind LINE, which announces a reply.

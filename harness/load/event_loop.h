@@ -40,10 +40,11 @@ class EventLoop {
 
   // Writes what connections have to say, waits at most TIMEOUT_MS for news and passes them on.
   Status Round(int timeout_ms);
+  // Only the writing.
+  void Flush();
 
  private:
   friend class Connection;
-  void Flush();
 
   int epoll_;
   std::vector<Connection*> dirty_;

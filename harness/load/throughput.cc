@@ -10,6 +10,7 @@ namespace atrest::load {
 namespace {
 
 constexpr int kRoundMs = 1;
+constexpr uint64_t kBufferBytes = 32 << 10;
 constexpr int64_t kSecondNs = 1'000'000'000;
 
 // One phase: a publisher, a subscriber, or both, on one channel.
@@ -70,8 +71,11 @@ class Phase : private StanClientHandler {
     if (trouble_.empty()) trouble_ = why;
   }
 
+  // As libraries do, it writes when a buffer is full: the server begins meanwhile.
   void PublishSome() {
+    const uint64_t per_buffer = kBufferBytes / options_.size + 1;
     while (published_ < options_.messages && published_ - acked_ < options_.window) {
+      if (published_ % per_buffer == 0) loop_.Flush();
       sent_ns_[published_++ % sent_ns_.size()] = MonotonicNs();
       publisher_.Publish(channel_, std::to_string(published_), maker_.Make({0, published_, 0}));
     }

@@ -8,16 +8,13 @@
 #include "harness/export/opener.h"
 #include "harness/inspect/file_source.h"
 #include "harness/inspect/layout.h"
-#include "harness/stores/raftlog/node_subscriptions.h"
+#include "harness/inspect/node_durables.h"
 #include "harness/stores/stan/served_messages.h"
 #include "harness/stores/stan/slice_messages.h"
 #include "reference/base/assign.h"
 
 namespace atrest::moving {
 namespace {
-
-constexpr uint64_t kLogSizeMax = uint64_t{1} << 34;
-constexpr int kLogReadsMax = 20;
 
 using inspect::FileSource;
 
@@ -207,41 +204,11 @@ Result<std::map<std::string, std::vector<Durable>>> StanStore::Durables() const 
   return durables;
 }
 
-// A running node changes pages while they are read: it is read again until all fit together.
 Result<std::map<std::string, std::vector<Durable>>> StanStore::DurablesOfNode() const {
-  std::vector<stores::Opener> openers;
-  for (const stores::Secret& secret : secrets_) {
-    openers.emplace_back(stores::Derive(stores::Derivation::kPlain, AsText(secret.view()), ""));
-  }
-  stores::NodeSubscriptions found;
-  for (int reads = 0; reads < kLogReadsMax; ++reads) {
-    std::vector<stores::SnapshotFiles> snapshots;
-    const std::string folder = store_.raft_log + "/snapshots";
-    const auto listed = files_->List(folder);
-    for (const env::DirectoryEntry& entry :
-         listed.ok() ? listed.value() : std::vector<env::DirectoryEntry>()) {
-      if (!entry.is_directory || entry.name.ends_with(".tmp")) continue;
-      const std::string path = folder + "/" + entry.name;
-      auto meta = env::ReadWhole(*files_, path + "/meta.json", kLogSizeMax);
-      auto state = env::ReadWhole(*files_, path + "/state.bin", kLogSizeMax);
-      if (meta.ok() && state.ok())
-        snapshots.push_back({entry.name, std::move(meta).value(), std::move(state).value()});
-    }
-    ATREST_ASSIGN(const Bytes log,
-                  env::ReadWhole(*files_, store_.raft_log + "/raft.log", kLogSizeMax));
-    found = stores::ReadNodeSubscriptions(log, snapshots, openers);
-    if (found.damage.empty()) break;
-  }
-  if (!found.damage.empty()) {
-    return Status(Code::kCorrupt, store_.raft_log + ": " + found.damage.front());
-  }
-  if (found.locked > 0) {
-    return Status(Code::kInvalid, store_.raft_log + ": no given key opens " +
-                                      std::to_string(found.locked) +
-                                      " entries of raft.log, which has the durable subscriptions");
-  }
+  const auto found = inspect::ReadNodeDurables(*files_, store_.raft_log, secrets_);
+  ATREST_TRY(found.status().WithPrefix(store_.raft_log + ": "));
   std::map<std::string, std::vector<Durable>> durables;
-  for (const auto& [channel, subscriptions] : found.durables) {
+  for (const auto& [channel, subscriptions] : found.value()) {
     durables[channel] = DurablesOf(subscriptions);
   }
   return durables;

@@ -6,6 +6,7 @@
 
 #include "harness/inspect/file_source.h"
 #include "harness/inspect/inspect.h"
+#include "harness/rehearse/stan_durables.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -15,8 +16,7 @@ namespace {
 void TakeDurable(const stores::Subscription& subscription, Stream& stream) {
   const stores::SubscriptionState& state = subscription.state;
   if (!state.is_durable) return;
-  const std::string name =
-      state.queue_group.empty() ? state.client_id + "/" + state.durable_name : state.queue_group;
+  const std::string name = DurableName(state.client_id, state.durable_name, state.queue_group);
   Consumer& consumer = stream.consumers[name];
   consumer.is_known = true;
   consumer.delivered = std::max(consumer.delivered, state.last_sent);

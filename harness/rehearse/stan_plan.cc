@@ -6,6 +6,7 @@
 #include "harness/driver/wire_clients.h"
 #include "harness/rehearse/canary.h"
 #include "harness/rehearse/last_words.h"
+#include "harness/rehearse/stan_durables.h"
 #include "harness/rehearse/stan_reader.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
@@ -64,6 +65,7 @@ Result<Contents> StanPlan::Read(const Folders& copies) {
   ATREST_TRY(CheckStanNodes(stored_.nodes, copies.size() - configs_.size()));
   if (logs != copies.end()) {
     cluster_ = StanCluster{configs_.front().cluster_id, stored_.nodes};
+    durables_read_ = AddLoggedDurables({logs, copies.end()}, keys_, stored_.contents);
     target_.ready_line = "Store location";  // a node may need the others to get any further
   }
   patience_ = PatienceFor(copies);
@@ -131,9 +133,9 @@ std::vector<std::string> StanPlan::Notes() const {
         names + ".");
   }
   if (cluster_) {
-    notes.emplace_back(
-        "Each node served the messages in turn. The durable subscriptions of a cluster were not "
-        "compared.");
+    notes.push_back("Each node served the messages in turn. Durable subscriptions " +
+                    (durables_read_.ok() ? "were compared by name, not by how far they are."
+                                         : "were not compared: " + durables_read_.message() + "."));
   }
   return notes;
 }
@@ -153,6 +155,8 @@ Result<StanPlan::Running> StanPlan::StartNodes(const Folders& copies, const Vari
     if (cluster_) {
       ATREST_ASSIGN(arguments,
                     cluster_->ArgumentsOf(i, copies[variants.size() + i], running.port()));
+      running.monitoring.push_back(driver::FreePort());
+      arguments.push_back("-m=" + std::to_string(running.monitoring.back()));
     }
     ATREST_ASSIGN(auto server, StartServer(copies[i], variants[i], std::move(arguments)));
     running.nodes.Add(stored_.nodes[i], std::move(server));
@@ -189,6 +193,7 @@ Result<Contents> StanPlan::ReadNode(Running& running, size_t node) const {
   clients.DisconnectOwn();
   clients.Forget();
   if (!cluster_) return served;
+  ATREST_TRY(AddMonitoredDurables(running.monitoring[node], patience_, served));
   // A Raft log may have messages that had not reached any store yet.
   for (auto& [channel, stream] : served) {
     const auto& stored = stored_.contents.at(channel).messages;

@@ -50,6 +50,8 @@ class StanPlan : public Plan {
   struct Running {
     std::unique_ptr<driver::Server> nats;  // between the nodes of a cluster
     NodeGroup nodes;
+    std::vector<uint16_t> monitoring;  // ports, of the nodes of a cluster
+
     uint16_t port() const { return nats ? nats->port() : nodes.port(); }
   };
 
@@ -72,6 +74,7 @@ class StanPlan : public Plan {
   driver::TargetFile target_;
   stores::NamedKeys keys_;  // the planned one, and those given
   StanStored stored_;
+  Status durables_read_;  // of a cluster
   int patience_ = 1;
   std::vector<Trial> trials_;
   std::vector<Variants> variants_;  // beside them

@@ -24,7 +24,10 @@ std::string_view AsText(ByteView bytes) {
   return std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size());
 }
 
-Bytes ToBytes(std::string_view text) { return Bytes(text.begin(), text.end()); }
+Bytes ToBytes(std::string_view text) {
+  const ByteView bytes = AsBytes(text);  // chars would be converted one by one
+  return Bytes(bytes.begin(), bytes.end());
+}
 
 bool Equal(ByteView a, ByteView b) { return std::ranges::equal(a, b); }
 

@@ -100,9 +100,13 @@ void BrokerImpl::Received(int64_t now, ConnectionId id, ByteView bytes) {
   if (client == nullptr || client->closed) return;
   client->active = false;
   while (!client->closed) {
-    const auto command = client->parser.Next(&bytes);
-    if (!command) break;
-    std::visit([this, client](const auto& known) { Handle(*client, known); }, *command);
+    if (const auto publish = client->parser.NextWholePublish(&bytes)) {
+      Handle(*client, *publish);
+    } else if (const auto command = client->parser.Next(&bytes)) {
+      std::visit([this, client](const auto& known) { Handle(*client, known); }, *command);
+    } else {
+      break;
+    }
     retired_.clear();
   }
   if (!client->closed && client->parser.error()) OnParserError(*client, *client->parser.error());
@@ -238,6 +242,7 @@ Bytes BrokerImpl::TakeOutput(ConnectionId id) {
     clients_.erase(id);
     return output;
   }
+  client->last_taken = output.size();
   if (client->unwritten == 0) client->last_progress_ns = now_;
   client->unwritten += output.size();
   if (client->unwritten > 0 && !client->timers[Client::kWrite] && options_.write_deadline_ns > 0) {

@@ -181,21 +181,21 @@ void BrokerImpl::TracePayload(const Client& client, ByteView payload) {
 }
 
 bool BrokerImpl::MayPublish(Client& client, std::string_view subject, std::string_view reply) {
-  const std::string who = "Publish Violation - " + UserText(client.options);
+  const auto who = [&] { return "Publish Violation - " + UserText(client.options); };
   if (IsBehind(kRoutedPrefix, subject)) {
     SendErr(client, "Permissions Violation for Publish to " + GoQuote(subject));
-    Log(LogLevel::kError, client, who + ", Subject " + GoQuote(subject));
+    Log(LogLevel::kError, client, who() + ", Subject " + GoQuote(subject));
     return false;
   }
   if (IsReservedReply(reply)) {
     SendErr(client, "Permissions Violation for Publish with Reply of " + GoQuote(reply));
-    Log(LogLevel::kError, client, who + ", Reply " + GoQuote(reply));
+    Log(LogLevel::kError, client, who() + ", Reply " + GoQuote(reply));
     return false;
   }
   return true;
 }
 
-void BrokerImpl::Handle(Client& client, const wire::NatsPublish& publish) {
+void BrokerImpl::Handle(Client& client, const wire::NatsMessageView& publish) {
   if (options_.trace) {
     TraceIn(client, publish.has_header ? "HPUB" : "PUB",
             Join({publish.subject, publish.reply, publish.header_size_text, publish.size_text}));
@@ -207,7 +207,7 @@ void BrokerImpl::Handle(Client& client, const wire::NatsPublish& publish) {
   std::string storage;
   const std::string_view subject = Mapped(publish.subject, storage);
   if (options_.trace && subject != publish.subject) {
-    TraceIn(client, "MAPPING", publish.subject + " -> " + storage);
+    TraceIn(client, "MAPPING", std::string(publish.subject) + " -> " + storage);
   }
   if (options_.trace) TracePayload(client, publish.body);
   ++counters_.in_messages;
@@ -215,7 +215,7 @@ void BrokerImpl::Handle(Client& client, const wire::NatsPublish& publish) {
   const bool may_be_reserved = subject.starts_with('_') || !publish.reply.empty();
   if (may_be_reserved && !MayPublish(client, subject, publish.reply)) return;
   SendOk(client);
-  wire::NatsMessageView message = publish.View();
+  wire::NatsMessageView message = publish;
   message.subject = subject;
   // An empty header is none.
   message.has_header = message.header_size > 0;

@@ -38,8 +38,9 @@ struct Client {
   bool closed = false;   // nothing is read any more
   std::map<std::string, std::unique_ptr<Subscription>, std::less<>> subscriptions;  // by sid
 
-  Bytes output;          // not taken yet
-  size_t unwritten = 0;  // taken, and not known to be written
+  size_t last_taken = 0;  // bytes of output: room for as many is made at once
+  Bytes output;           // not taken yet
+  size_t unwritten = 0;   // taken, and not known to be written
   bool dirty = false;
 
   std::array<std::optional<int64_t>, 3> timers;  // by Timer
@@ -102,7 +103,8 @@ class BrokerImpl : public Broker, public Link, private RouteUser {
 
   // broker_commands.cc
   void Handle(Client& client, const wire::NatsConnect& connect);
-  void Handle(Client& client, const wire::NatsPublish& publish);
+  void Handle(Client& client, const wire::NatsPublish& publish) { Handle(client, publish.View()); }
+  void Handle(Client& client, const wire::NatsMessageView& publish);
   void Handle(Client& client, const wire::NatsSubscribe& subscribe);
   void Handle(Client& client, const wire::NatsUnsubscribe& unsubscribe);
   void Handle(Client& client, const wire::NatsPing&);

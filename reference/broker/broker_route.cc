@@ -183,6 +183,7 @@ void BrokerImpl::DeliverToClient(const Subscription& subscription,
                                  const wire::NatsMessageView& message) {
   Client& client = *subscription.client;
   const size_t begin = client.output.size();
+  if (begin == 0) client.output.reserve(client.last_taken + client.last_taken / 8);
   wire::WriteMessage(message, subscription.sid, client.headers, client.output);
   ++counters_.out_messages;
   counters_.out_bytes +=

@@ -7,6 +7,7 @@
 // Threads: one. Errors: Status with the text that the real server's client library has.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -26,7 +27,8 @@ struct LinkMessage {
 
 // False of a subject that would break the line it is sent in: inboxes come from foreign messages.
 inline bool FitsInALine(std::string_view subject) {
-  return subject.find_first_of(" \t\r\n") == std::string_view::npos;
+  return std::ranges::none_of(
+      subject, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
 }
 
 class LinkHandler {

@@ -118,6 +118,7 @@ void SubjectIndex::Grow() {
 }
 
 void SubjectIndex::Insert(Subscription* subscription) {
+  recent_ = {};
   ++size_;
   if (wire::IsLiteralSubject(subscription->subject)) {
     const uint64_t hash = Hash(subscription->subject);
@@ -142,6 +143,7 @@ void SubjectIndex::Insert(Subscription* subscription) {
 }
 
 void SubjectIndex::Remove(Subscription* subscription) {
+  recent_ = {};
   --size_;
   if (!wire::IsLiteralSubject(subscription->subject)) {
     return RemoveFrom(root_, subscription->subject, subscription);
@@ -176,10 +178,18 @@ void SubjectIndex::RemoveFrom(Node& node, std::string_view rest, Subscription* s
 }
 
 void SubjectIndex::Match(std::string_view subject, Matches& matches) const {
+  for (const auto& [known, matched] : recent_) {
+    if (known != subject) continue;
+    matches = matched;
+    return;
+  }
   matches.Clear();
   if (HasEmptyToken(subject)) return;
   if (const Literal* literal = Find(subject)) literal->entry.AddTo(matches);
   if (!root_.empty()) MatchFrom(root_, subject, matches);
+  recent_[oldest_].first = subject;
+  recent_[oldest_].second = matches;
+  oldest_ = (oldest_ + 1) % recent_.size();
 }
 
 // Each node is reached on one way only, so that a match visits no more nodes than there are.

@@ -7,6 +7,7 @@
 // Threads: one. Nothing can fail.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -93,6 +94,10 @@ class SubjectIndex {
   std::vector<std::unique_ptr<Literal>> buckets_;  // a power of two
   size_t literals_ = 0;
   Node root_;
+  // Messages come in runs to one subject, or answer such a run: the last two matches are kept until
+  // subscriptions change. The empty subject has none.
+  mutable std::array<std::pair<std::string, Matches>, 2> recent_;
+  mutable size_t oldest_ = 0;
 };
 
 }  // namespace atrest::broker

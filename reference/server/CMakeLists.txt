@@ -4,6 +4,7 @@ atrest_library(reference_server
     control_socket.cc
     event_log.cc
     fault_tolerance.cc
+    heap.cc
     machine.cc
     monitoring.cc
     part_options.cc

@@ -1,6 +1,5 @@
 #include "reference/server/program.h"
 
-#include <malloc.h>
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -19,6 +18,7 @@
 #include "reference/env/posix_env.h"
 #include "reference/options/go_values.h"
 #include "reference/server/control_socket.h"
+#include "reference/server/heap.h"
 #include "reference/server/machine.h"
 #include "reference/server/monitoring.h"
 #include "reference/server/process_files.h"
@@ -59,16 +59,6 @@ broker::TcpLimits LimitsFor(const Options& options) {
   limits.burst_bytes_max = static_cast<size_t>(
       std::clamp<int64_t>(options.max_pending_bytes / kShareOfPending, 0, kBurstBytes));
   return limits;
-}
-
-// Payloads come and go by the megabyte. Memory that went back to the system would have to be
-// cleared, page by page, for the next ones.
-void KeepFreedMemory() {
-#ifdef __GLIBC__
-  ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
-  ::mallopt(M_TRIM_THRESHOLD, 32 << 20);
-  ::mallopt(M_TOP_PAD, 4 << 20);
-#endif
 }
 
 class Server : private broker::TcpEvents {
@@ -146,6 +136,7 @@ class Server : private broker::TcpEvents {
   const Options& options_;
   const std::string environment_key_;
   const std::string program_name_;
+  Heap heap_;
   env::PosixFileSystem files_;
   std::optional<ServerClock> clock_;
   std::unique_ptr<env::Entropy> source_;
@@ -183,7 +174,6 @@ int Server::Run() {
 Status Server::Prepare() {
   std::signal(SIGPIPE, SIG_IGN);
   RaiseDescriptorLimit();
-  KeepFreedMemory();
   auto clock = ServerClock::Parse(options_.clock);
   if (!clock.ok()) return clock.status();
   clock_.emplace(std::move(clock).value());
@@ -382,6 +372,7 @@ bool Server::RoundIsDue() {
 }
 
 void Server::Round() {
+  heap_.AdviseHugePages();
   Happen({.kind = Kind::kRound});
   happened_ = false;
   Write(machine_->TakeOutputs());

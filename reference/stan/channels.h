@@ -34,8 +34,8 @@ struct Channel {
   SubscriptionList plain;  // active ones, durables among them
   std::map<std::string, std::shared_ptr<QueueGroup>> groups;
   std::map<std::string, SubscriptionPtr> durables;  // by DurableKey; offline ones too
-  std::map<std::string, SubscriptionPtr> by_ack_inbox;
-  std::map<std::string, SubscriptionPtr> by_inbox;
+  std::map<std::string, SubscriptionPtr, std::less<>> by_ack_inbox;
+  std::map<std::string, SubscriptionPtr, std::less<>> by_inbox;
 
   int64_t max_inactivity_ns = 0;  // 0: never deleted
   int64_t last_activity_ns = 0;
@@ -111,7 +111,7 @@ class Channels {
   const std::function<void(const Channel&)> deleted_;
   std::map<std::string, std::unique_ptr<Channel>> channels_;
   std::map<std::string, std::string> by_lower_case_;  // two may not differ in case alone
-  uint64_t deletions_ = 0;  // that were proposed
+  uint64_t deletions_ = 0;                            // that were proposed
   bool is_busy_ = false;
   std::set<std::string> postponed_;  // channels whose time to be deleted came meanwhile
 };

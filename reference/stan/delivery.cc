@@ -16,6 +16,13 @@ constexpr uint64_t kBurstBytes = 1 << 20;
 // In one Continue, so that a thousand subscribers do not keep everybody else waiting.
 constexpr size_t kBurstsMax = 32;
 
+// Most acks are of the oldest, and most of what is sent is new: neither needs a search.
+auto FindPending(Subscription& subscription, uint64_t sequence) {
+  auto& pending = subscription.pending;
+  if (pending.empty() || pending.begin()->first == sequence) return pending.begin();
+  return pending.rbegin()->first < sequence ? pending.end() : pending.find(sequence);
+}
+
 uint32_t NextCount(std::map<uint64_t, uint32_t>& counts, uint64_t sequence) {
   uint32_t& count = counts[sequence];
   // 0 would mean that it is not redelivered.
@@ -280,7 +287,7 @@ Delivery::Outcome Delivery::Send(Subscription& subscription, const wire::Message
 
 Delivery::Outcome Delivery::AddPending(Subscription& subscription, uint64_t sequence, Limit limit) {
   store::SubscriptionState& state = subscription.state;
-  const auto pending = subscription.pending.find(sequence);
+  const auto pending = FindPending(subscription, sequence);
   if (pending != subscription.pending.end()) {
     const int64_t from = pending->second == 0 ? context_.now_ns : pending->second;
     pending->second = AddNs(from, subscription.ack_wait_ns());
@@ -295,7 +302,8 @@ Delivery::Outcome Delivery::AddPending(Subscription& subscription, uint64_t sequ
     return {};
   }
   state.last_sent = std::max(state.last_sent, sequence);
-  subscription.pending[sequence] = AddNs(context_.now_ns, subscription.ack_wait_ns());
+  subscription.pending.emplace_hint(subscription.pending.end(), sequence,
+                                    AddNs(context_.now_ns, subscription.ack_wait_ns()));
   if (limit == Limit::kMaxInFlight && subscription.IsFull()) {
     subscription.stalled = true;
     return {.sent = true, .more = false};
@@ -326,7 +334,8 @@ void Delivery::AckAtOtherMember(const Subscription& subscription, uint64_t seque
 
 void Delivery::Ack(Subscription& subscription, uint64_t sequence, AckFrom from) {
   QueueGroup* group = subscription.group.get();
-  if (subscription.pending.contains(sequence)) {
+  const auto pending = FindPending(subscription, sequence);
+  if (pending != subscription.pending.end()) {
     if (context_.cluster != nullptr)
       context_.cluster->sent_and_acked.OnAcked(subscription, sequence);
     if (context_.options.trace && from == AckFrom::kClient) {
@@ -336,7 +345,7 @@ void Delivery::Ack(Subscription& subscription, uint64_t sequence, AckFrom from) 
                      ", seq=" + std::to_string(sequence));
     }
     if (!PersistAck(subscription, sequence)) return;
-    subscription.pending.erase(sequence);
+    subscription.pending.erase(pending);
     if (from == AckFrom::kClient) {
       (group != nullptr ? group->redelivery_counts : subscription.redelivery_counts)
           .erase(sequence);

@@ -6,8 +6,12 @@ namespace atrest::stan {
 
 bool IsValidChannelName(std::string_view name) {
   if (name.empty() || name.front() == '.' || name.back() == '.') return false;
-  return name.find_first_of("/*>") == std::string_view::npos &&
-         name.find("..") == std::string_view::npos;
+  char before = 0;
+  for (const char c : name) {
+    if (c == '/' || c == '*' || c == '>' || (c == '.' && before == '.')) return false;
+    before = c;
+  }
+  return true;
 }
 
 bool IsValidClientId(std::string_view id) {

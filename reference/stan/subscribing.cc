@@ -268,7 +268,7 @@ void Subscribing::OnAck(const Incoming& incoming) {
                    ", channel " + ack.value().subject + " not found");
     return;
   }
-  const auto found = channel->by_ack_inbox.find(std::string(incoming.subject));
+  const auto found = channel->by_ack_inbox.find(incoming.subject);
   if (found == channel->by_ack_inbox.end()) return;
   const SubscriptionPtr subscription = found->second;
   parts_.delivery.Ack(*subscription, ack.value().sequence, Delivery::AckFrom::kClient);

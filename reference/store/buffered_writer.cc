@@ -1,6 +1,7 @@
 #include "reference/store/buffered_writer.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace atrest::store {
 
@@ -21,11 +22,11 @@ Status BufferedWriter::WriteThrough(ByteView bytes) {
 }
 
 Status BufferedWriter::Write(ByteView record) {
-  if (!failure_.ok()) return failure_;
-  if (!buffers()) return WriteThrough(record);
-  if (!buffer_.empty() && available() < record.size()) ATREST_TRY(Flush());
-  if (available() < record.size()) return WriteThrough(record);
-  Append(buffer_, record);
+  return Write(record.size(), [record](Bytes& to) { Append(to, record); });
+}
+
+Status BufferedWriter::Appended() {
+  if (!buffers() || buffer_.size() > size_) return WriteThrough(std::exchange(buffer_, {}));
   if (shrink_next_ && !half_empty()) shrink_next_ = false;
   return Status();
 }

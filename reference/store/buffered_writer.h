@@ -30,6 +30,13 @@ class BufferedWriter {
   // Buffers RECORD if it fits, after a flush if need be; writes it through if it is larger than the
   // whole buffer. REQUIRES: a file is attached, here and below.
   Status Write(ByteView record);
+  // The same without a copy: APPEND appends the SIZE bytes of the record to the buffer.
+  template <typename AppendTo>
+  Status Write(size_t size, AppendTo append) {
+    if (!failure_.ok() || available() < size) ATREST_TRY(Flush());
+    append(buffer_);
+    return Appended();
+  }
   Status Flush();
   // Flushes and doubles the buffer, or makes it as large as REQUIRED; never larger than the
   // maximum.
@@ -39,6 +46,7 @@ class BufferedWriter {
 
  private:
   bool half_empty() const { return buffer_.size() * 100 / size_ <= 50; }
+  Status Appended();
   Status WriteThrough(ByteView bytes);
 
   size_t min_size_;

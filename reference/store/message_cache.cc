@@ -5,47 +5,39 @@
 
 namespace atrest::store {
 
-void MessageCache::PushBack(Entries& from, Entries::iterator entry, int64_t since_ns) {
+int64_t MessageCache::NextExpiry(int64_t since_ns) {
   constexpr int64_t kLatest = std::numeric_limits<int64_t>::max() - kTimeToLiveNs;
-  entry->expires_ns = std::min(since_ns, kLatest) + kTimeToLiveNs;
-  if (!by_expiry_.empty()) {
-    entry->expires_ns = std::max(entry->expires_ns, by_expiry_.back().expires_ns);
-  }
-  by_expiry_.splice(by_expiry_.end(), from, entry);
+  last_expiry_ns_ = std::max(last_expiry_ns_, std::min(since_ns, kLatest) + kTimeToLiveNs);
+  return last_expiry_ns_;
 }
 
 void MessageCache::Add(uint64_t sequence, MessagePtr message, int64_t since_ns) {
-  const bool is_newest = by_sequence_.empty() || by_sequence_.rbegin()->first < sequence;
-  const auto found = is_newest ? by_sequence_.end() : by_sequence_.find(sequence);
-  if (found != by_sequence_.end()) {
-    found->second->message = std::move(message);
-    PushBack(by_expiry_, found->second, since_ns);
-    return;
-  }
-  Entries one;
-  one.push_back({sequence, std::move(message), 0});
-  const Entries::iterator entry = one.begin();
-  PushBack(one, entry, since_ns);
-  by_sequence_.emplace_hint(by_sequence_.end(), sequence, entry);
+  pages_[sequence / kPageSize][sequence % kPageSize] = {std::move(message), NextExpiry(since_ns)};
 }
 
 MessagePtr MessageCache::Get(uint64_t sequence, int64_t now_ns) {
-  const auto found = by_sequence_.find(sequence);
-  if (found == by_sequence_.end()) return nullptr;
-  PushBack(by_expiry_, found->second, now_ns);
-  return found->second->message;
+  const auto page = pages_.find(sequence / kPageSize);
+  if (page == pages_.end()) return nullptr;
+  Entry& entry = page->second[sequence % kPageSize];
+  if (entry.message != nullptr) entry.expires_ns = NextExpiry(now_ns);
+  return entry.message;
 }
 
 void MessageCache::Evict(int64_t now_ns) {
-  while (!by_expiry_.empty() && by_expiry_.front().expires_ns <= now_ns) {
-    by_sequence_.erase(by_expiry_.front().sequence);
-    by_expiry_.pop_front();
+  if (last_expiry_ns_ <= now_ns) return Clear();
+  for (auto page = pages_.begin(); page != pages_.end();) {
+    bool is_used = false;
+    for (Entry& entry : page->second) {
+      if (entry.expires_ns <= now_ns) entry.message = nullptr;
+      is_used |= entry.message != nullptr;
+    }
+    page = is_used ? std::next(page) : pages_.erase(page);
   }
 }
 
 void MessageCache::Clear() {
-  by_sequence_.clear();
-  by_expiry_.clear();
+  pages_.clear();
+  last_expiry_ns_ = INT64_MIN;
 }
 
 }  // namespace atrest::store

@@ -5,8 +5,8 @@
 // Threads: one. Time comes from the caller.
 #pragma once
 
+#include <array>
 #include <cstdint>
-#include <list>
 #include <map>
 
 #include "reference/store/store.h"
@@ -27,16 +27,18 @@ class MessageCache {
 
  private:
   struct Entry {
-    uint64_t sequence;
-    MessagePtr message;
-    int64_t expires_ns;
+    MessagePtr message;  // null: none
+    int64_t expires_ns = 0;
   };
-  using Entries = std::list<Entry>;
-  // Expiry never decreases along the list.
-  void PushBack(Entries& from, Entries::iterator entry, int64_t since_ns);
+  // Sequences come in runs, so neighbours share an allocation.
+  static constexpr uint64_t kPageSize = 64;
+  using Page = std::array<Entry, kPageSize>;
 
-  Entries by_expiry_;
-  std::map<uint64_t, Entries::iterator> by_sequence_;
+  // Nothing expires before what was used earlier.
+  int64_t NextExpiry(int64_t since_ns);
+
+  std::map<uint64_t, Page> pages_;  // by sequence / kPageSize
+  int64_t last_expiry_ns_ = INT64_MIN;
 };
 
 }  // namespace atrest::store

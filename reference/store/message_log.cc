@@ -173,13 +173,14 @@ Status MessageLog::Write(const MessagePtr& message, uint32_t size) {
     ATREST_TRY(writer_.Grow(required));
     ATREST_TRY(WriteUnflushedIndex());
   }
-  scratch_.resize(kRecordHeaderSize);
-  EncodeStored(*message, scratch_);
-  FinishRecord(context_.crc, scratch_);
-  ATREST_TRY(writer_.Write(scratch_));
+  ATREST_TRY(writer_.Write(required, [&](Bytes& to) {
+    to.resize(to.size() + kRecordHeaderSize);
+    EncodeStored(*message, to);
+    FinishRecord(context_.crc, std::span(to).last(required));
+  }));
   const IndexEntry entry{message->sequence, write_offset_, message->timestamp_ns, size};
   if (writer_.buffered() >= required) {
-    unflushed_[message->sequence] = {message, entry};
+    unflushed_.push_back({message, entry});
     return Status();
   }
   scratch_.clear();
@@ -226,7 +227,7 @@ Status MessageLog::WriteUnflushedIndex() {
   if (unflushed_.empty()) return Status();
   Bytes records;
   records.reserve(unflushed_.size() * kIndexRecordSize);
-  for (const auto& [sequence, unflushed] : unflushed_) {
+  for (const Unflushed& unflushed : unflushed_) {
     AppendIndexRecord(unflushed.entry, context_.crc, records);
   }
   // Forgotten even if the write fails: the real server does not try these records again.

@@ -9,9 +9,9 @@
 #pragma once
 
 #include <deque>
-#include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "reference/store/buffered_writer.h"
 #include "reference/store/file_context.h"
@@ -53,6 +53,8 @@ class MessageLog : public MessageStore {
   struct Unflushed {
     MessagePtr message;
     IndexEntry entry;
+
+    uint64_t sequence() const { return entry.sequence; }
   };
   struct SliceLimits {
     uint64_t messages = 0;  // 0: unlimited, as the others
@@ -79,6 +81,7 @@ class MessageLog : public MessageStore {
   void AutoSync();
 
   // message_log_read.cc
+  const Unflushed* FindUnflushed(uint64_t sequence) const;
   Result<std::optional<IndexEntry>> IndexOf(Slice& slice, uint64_t sequence, IndexCursor& cursor);
   // Like IndexOf, but a missing record is a failure.
   Result<IndexEntry> RequireIndexOf(Slice& slice, uint64_t sequence, IndexCursor& cursor);
@@ -115,7 +118,7 @@ class MessageLog : public MessageStore {
 
   BufferedWriter writer_;
   uint64_t write_offset_ = kFirstOffset;
-  std::map<uint64_t, Unflushed> unflushed_;
+  std::vector<Unflushed> unflushed_;  // by sequence
   bool need_sync_ = false;
   Bytes scratch_;
 

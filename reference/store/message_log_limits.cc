@@ -1,5 +1,7 @@
 // How a MessageLog removes messages: by number, size and age. Removal only counts; files go when a
 // whole slice has gone. Specification, standalone.md 1.6.
+#include <algorithm>
+
 #include "reference/base/assign.h"
 #include "reference/base/fault.h"
 #include "reference/base/go_quote.h"
@@ -46,12 +48,13 @@ void MessageLog::CountAsRemoved(Slice& slice, uint32_t payload_size) {
 void MessageLog::SkipMissing(Slice& slice, IndexCursor& cursor) {
   first_message_ = nullptr;
   const Result<std::optional<IndexEntry>> entry = cursor.At(slice, slice.removed);
-  const auto unflushed = unflushed_.upper_bound(slice.first);
+  const auto unflushed =
+      std::ranges::upper_bound(unflushed_, slice.first, {}, &Unflushed::sequence);
   uint64_t next = 0;
   if (entry.ok() && entry.value()) {
     next = entry.value()->sequence;
   } else if (unflushed != unflushed_.end()) {
-    next = unflushed->first;
+    next = unflushed->sequence();
   }
   if (next > slice.first && next <= slice.last) {
     first_ = slice.first = next;

@@ -61,10 +61,15 @@ Status CheckRecord(const std::string& channel, const IndexEntry& entry, const Me
 
 }  // namespace
 
+const MessageLog::Unflushed* MessageLog::FindUnflushed(uint64_t sequence) const {
+  const auto found = std::ranges::lower_bound(unflushed_, sequence, {}, &Unflushed::sequence);
+  return found != unflushed_.end() && found->sequence() == sequence ? &*found : nullptr;
+}
+
 Result<std::optional<IndexEntry>> MessageLog::IndexOf(Slice& slice, uint64_t sequence,
                                                       IndexCursor& cursor) {
-  const auto unflushed = unflushed_.find(sequence);
-  if (unflushed != unflushed_.end()) return std::optional<IndexEntry>(unflushed->second.entry);
+  const Unflushed* unflushed = FindUnflushed(sequence);
+  if (unflushed != nullptr) return std::optional<IndexEntry>(unflushed->entry);
   return cursor.Find(slice, sequence);
 }
 
@@ -93,10 +98,10 @@ Result<MessagePtr> MessageLog::Lookup(uint64_t sequence) {
   if (sequence < first_ || sequence > last_) return MessagePtr();
   MessagePtr message = cache_.Get(sequence, Now());
   if (message != nullptr) return message;
-  const auto unflushed = unflushed_.find(sequence);
-  if (unflushed != unflushed_.end()) {
-    cache_.Add(sequence, unflushed->second.message, Now());
-    return unflushed->second.message;
+  const Unflushed* unflushed = FindUnflushed(sequence);
+  if (unflushed != nullptr) {
+    cache_.Add(sequence, unflushed->message, Now());
+    return unflushed->message;
   }
   Slice* slice = SliceOf(sequence);
   if (slice == nullptr) return MessagePtr();

@@ -41,7 +41,7 @@ void AppendRecord(ByteView payload, const Crc32& crc, Bytes& to) {
   AppendFrame(static_cast<uint32_t>(payload.size()), payload, crc, to);
 }
 
-void FinishRecord(const Crc32& crc, Bytes& record) {
+void FinishRecord(const Crc32& crc, std::span<uint8_t> record) {
   const ByteView payload = ByteView(record).subspan(kRecordHeaderSize);
   StoreHeader(static_cast<uint32_t>(payload.size()), payload, crc, record.data());
 }

@@ -42,7 +42,7 @@ RecordHeader ParseHeader(Framing framing, const uint8_t* from);
 // Appends an untyped record that frames PAYLOAD.
 void AppendRecord(ByteView payload, const Crc32& crc, Bytes& to);
 // The same without a copy: RECORD is room for a header, then the payload.
-void FinishRecord(const Crc32& crc, Bytes& record);
+void FinishRecord(const Crc32& crc, std::span<uint8_t> record);
 // kInvalid "record size too big" if PAYLOAD does not fit the 24 bits of a typed record.
 Status AppendTypedRecord(uint8_t type, ByteView payload, const Crc32& crc, Bytes& to);
 

@@ -123,7 +123,7 @@ void SubscriptionLog::SetPending(RecoveredSubscription& subscription, uint64_t s
   if (sequence > subscription.state.last_sent && !fault::On(Fault::kPlaceNotKept)) {
     subscription.state.last_sent = sequence;
   }
-  subscription.pending.insert(sequence);
+  subscription.pending.insert(subscription.pending.end(), sequence);
 }
 
 void SubscriptionLog::CountRecord(SubscriptionRecord type) {
@@ -144,15 +144,15 @@ void SubscriptionLog::CountRecord(SubscriptionRecord type) {
 }
 
 Status SubscriptionLog::Append(SubscriptionRecord type, ByteView payload) {
-  Bytes record;
-  ATREST_TRY(AppendTypedRecord(static_cast<uint8_t>(type), payload, context_.crc, record));
+  record_.clear();
+  ATREST_TRY(AppendTypedRecord(static_cast<uint8_t>(type), payload, context_.crc, record_));
   ATREST_TRY(OpenFile());
-  if (writer_.buffers() && !writer_.at_max_size() && record.size() > writer_.available()) {
-    ATREST_TRY(writer_.Grow(record.size()));
+  if (writer_.buffers() && !writer_.at_max_size() && record_.size() > writer_.available()) {
+    ATREST_TRY(writer_.Grow(record_.size()));
   }
-  ATREST_TRY(writer_.Write(record));
+  ATREST_TRY(writer_.Write(record_));
   active_ = true;
-  file_size_ += record.size();
+  file_size_ += record_.size();
   CountRecord(type);
   return Status();
 }
@@ -165,9 +165,9 @@ Status SubscriptionLog::AppendState(SubscriptionRecord type,
 }
 
 Status SubscriptionLog::AppendUpdate(SubscriptionRecord type, uint64_t id, uint64_t sequence) {
-  Bytes payload;
-  Encode(SubscriptionUpdate{id, sequence}, payload);
-  return Append(type, payload);
+  update_.clear();
+  Encode(SubscriptionUpdate{id, sequence}, update_);
+  return Append(type, update_);
 }
 
 Status SubscriptionLog::Create(SubscriptionState& subscription) {
@@ -209,7 +209,10 @@ Status SubscriptionLog::AckPending(uint64_t id, uint64_t sequence) {
   ATREST_TRY(AppendUpdate(SubscriptionRecord::kAck, id, sequence));
   const auto found = subscriptions_.find(id);
   if (found == subscriptions_.end()) return Status();
-  found->second.pending.erase(sequence);
+  std::set<uint64_t>& pending = found->second.pending;
+  const bool is_oldest = !pending.empty() && *pending.begin() == sequence;  // as most are
+  const auto acked = is_oldest ? pending.begin() : pending.find(sequence);
+  if (acked != pending.end()) pending.erase(acked);
   if (ShouldCompact()) Compact();
   return Status();
 }

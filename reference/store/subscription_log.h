@@ -68,6 +68,8 @@ class SubscriptionLog : public SubscriptionStore {
   const uint64_t max_subscriptions_;
   std::unique_ptr<env::File> file_;  // null while closed
   BufferedWriter writer_;
+  Bytes update_;  // these two are kept for their memory
+  Bytes record_;
   bool active_ = false;  // something was written since the last flush
 
   std::map<uint64_t, RecoveredSubscription> subscriptions_;

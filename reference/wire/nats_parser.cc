@@ -81,6 +81,36 @@ std::optional<NatsCommand> NatsParser::Next(ByteView* input) {
   return std::nullopt;
 }
 
+std::optional<NatsMessageView> NatsParser::NextWholePublish(ByteView* input) const {
+  constexpr std::string_view kPub = "PUB ";
+  constexpr std::string_view kCrLf = "\r\n";
+  constexpr size_t kNone = std::string_view::npos;
+  std::string_view rest = AsText(*input);
+  const bool is_between = state_ == State::kVerb && verb_text_.empty() && !error_;
+  if (!is_between || connect_required_ || !rest.starts_with(kPub)) return std::nullopt;
+  rest.remove_prefix(kPub.size());
+  const size_t end = rest.substr(0, limits_.control_line).find('\n');
+  if (end == kNone || end == 0 || rest[end - 1] != '\r') return std::nullopt;
+  const std::string_view line = rest.substr(0, end - 1);
+  rest.remove_prefix(end + 1);
+
+  const size_t first = line.find(' ');
+  const size_t last = line.rfind(' ');
+  if (first == 0 || first == kNone || line.find('\t') != kNone) return std::nullopt;
+  NatsMessageView message;
+  message.subject = line.substr(0, first);
+  if (first < last) message.reply = line.substr(first + 1, last - first - 1);
+  message.size_text = line.substr(last + 1);
+  const size_t size = ParseNatsSize(message.size_text).value_or(kNone);
+  if (message.reply.find(' ') != kNone || size > std::min(limits_.payload, rest.size()) ||
+      !rest.substr(size).starts_with(kCrLf)) {
+    return std::nullopt;
+  }
+  message.body = AsBytes(rest.substr(0, size));
+  *input = input->last(rest.size() - size - kCrLf.size());
+  return message;
+}
+
 // Takes one byte at least.
 void NatsParser::Step(ByteView* input) {
   switch (state_) {

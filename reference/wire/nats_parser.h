@@ -104,6 +104,9 @@ class NatsParser {
   // all of them: then nullopt, and the command goes on in the next input, or error() is set.
   std::optional<NatsCommand> Next(ByteView* input);
 
+  // The same without a copy, for a PUB that is written as libraries do and is all in *INPUT, from
+  // which the result borrows. Of anything else it takes nothing: that is for Next.
+  std::optional<NatsMessageView> NextWholePublish(ByteView* input) const;
   const std::optional<NatsError>& error() const { return error_; }
 
  private:

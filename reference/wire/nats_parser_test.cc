@@ -423,5 +423,42 @@ RC_GTEST_PROP(NatsParserTest, AnErrorIsTheEnd, ()) {
   RC_ASSERT(client.read.error == before.error);
 }
 
+// Of all lines of up to five pieces, before each of some payloads.
+TEST(NatsWholePublishTest, IsWhatNextGivesOrNothing) {
+  std::vector<std::string> lines = {"PUB"};
+  for (size_t i = 0; lines.size() < 9'331; ++i) {
+    for (const char* piece : {" ", "\t", " ab", " 1", " 2", "\r"})
+      lines.push_back(lines[i] + piece);
+  }
+  size_t taken = 0;
+  for (const std::string& line : lines) {
+    for (const char* payload : {"\nx\r\nP", "\nxy\r\n", "\nx\r"}) {
+      const std::string text = line + payload;
+      NatsParser parser({.control_line = 9, .payload = 1});
+      ByteView quick = AsBytes(text);
+      ByteView slow = quick;
+      if (const auto it = parser.NextWholePublish(&quick)) {
+        ++taken;
+        ASSERT_EQ(parser.Next(&slow),
+                  NatsCommand(Pub(std::string(it->subject), std::string(it->reply),
+                                  std::string(it->size_text), std::string(AsText(it->body)))))
+            << text;
+      }
+      ASSERT_EQ(quick.size(), slow.size()) << text;
+    }
+  }
+  EXPECT_GT(taken, 10u);
+}
+
+TEST(NatsWholePublishTest, NotWithinAnotherCommandNorBeforeALogin) {
+  ByteView input = AsBytes("PUB a 0\r\n\r\n");
+  for (const char* before : {"H", "PUB b 20\r\n", "SUB ", "?"})
+    EXPECT_FALSE(Client().Take(before).parser.NextWholePublish(&input)) << before;
+  NatsParser locked;
+  locked.set_connect_required(true);
+  EXPECT_FALSE(locked.NextWholePublish(&input));
+  EXPECT_TRUE(NatsParser().NextWholePublish(&input));
+}
+
 }  // namespace
 }  // namespace atrest::wire

@@ -7,16 +7,15 @@
 namespace atrest::wire {
 namespace {
 
-constexpr std::string_view kBlanks = " \t";
 constexpr std::string_view kEndOfLine = "\r\n";
 constexpr size_t kErrorExcerptMax = 64;
 
 std::string_view TakeWord(std::string_view& text) {
-  const size_t begin = std::min(text.find_first_not_of(kBlanks), text.size());
-  const size_t end = std::min(text.find_first_of(kBlanks, begin), text.size());
-  const std::string_view word = text.substr(begin, end - begin);
-  text.remove_prefix(std::min(text.find_first_not_of(kBlanks, end), text.size()));
-  return word;
+  const auto is_blank = [](char c) { return c == ' ' || c == '\t'; };
+  const auto begin = std::ranges::find_if_not(text, is_blank);
+  const auto end = std::find_if(begin, text.end(), is_blank);
+  text = {std::find_if_not(end, text.end(), is_blank), text.end()};
+  return {begin, end};
 }
 
 bool IsVerb(std::string_view word, std::string_view verb) {
@@ -81,7 +80,9 @@ std::optional<NatsServerEvent> NatsServerParser::EndLine(std::string_view line) 
 }
 
 void NatsServerParser::BeginDelivery(std::string_view arguments, bool has_header) {
+  constexpr size_t kWordsMax = 5;
   std::vector<std::string_view> words;
+  words.reserve(kWordsMax);
   for (std::string_view rest = arguments; !rest.empty();) words.push_back(TakeWord(rest));
   const size_t least = has_header ? 4 : 3;
   if (words.size() != least && words.size() != least + 1) return Fail(arguments);

@@ -43,8 +43,17 @@ std::string JsonArray(const std::vector<std::string>& texts) {
   return json + "]";
 }
 
-void PutSize(std::string_view as_written, size_t size, Bytes& to) {
-  Put(as_written.empty() ? std::to_string(size) : std::string(as_written), to);
+std::string SizeText(std::string_view as_written, size_t size) {
+  return as_written.empty() ? std::to_string(size) : std::string(as_written);
+}
+
+// TO grows once for all of them.
+template <typename... Texts>
+void PutAll(Bytes& to, const Texts&... texts) {
+  const size_t begin = to.size();
+  to.resize((begin + ... + std::string_view(texts).size()));
+  char* at = reinterpret_cast<char*>(to.data() + begin);
+  ((at += std::string_view(texts).copy(at, std::string_view::npos)), ...);
 }
 
 }  // namespace
@@ -81,23 +90,14 @@ void WriteMessage(const NatsMessageView& message, std::string_view sid, bool tak
   ATREST_CHECK(message.header_size <= message.body.size());
   const bool with_header = message.has_header && takes_headers;
   const size_t skipped = message.has_header && !takes_headers ? message.header_size : 0;
-  Put(with_header ? "HMSG " : "MSG ", to);
-  Put(message.subject, to);
-  Put(" ", to);
-  Put(sid, to);
-  Put(" ", to);
-  if (!message.reply.empty()) {
-    Put(message.reply, to);
-    Put(" ", to);
-  }
-  if (with_header) {
-    PutSize(message.header_size_text, message.header_size, to);
-    Put(" ", to);
-  }
+  if (with_header) Put("H", to);
+  PutAll(to, "MSG ", message.subject, " ", sid, " ");
+  if (!message.reply.empty()) PutAll(to, message.reply, " ");
+  if (with_header) PutAll(to, SizeText(message.header_size_text, message.header_size), " ");
   // A size that the publisher wrote counts the header as well.
   const bool as_written = message.has_header == with_header;
-  PutSize(as_written ? message.size_text : "", message.body.size() - skipped, to);
-  Put(kEndOfLine, to);
+  PutAll(to, SizeText(as_written ? message.size_text : "", message.body.size() - skipped),
+         kEndOfLine);
   Append(to, message.body.subspan(skipped));
   Put(kEndOfLine, to);
 }

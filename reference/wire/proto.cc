@@ -21,11 +21,13 @@ constexpr int kVarintBytesMax = 10;
 // Reads a varint of BYTES at *AT and moves *AT behind it. Returns null, or the error.
 const char* ReadVarint(ByteView bytes, size_t* at, uint64_t* value) {
   uint64_t read = 0;
+  size_t next = *at;
   for (int i = 0; i < kVarintBytesMax; ++i) {
-    if (*at >= bytes.size()) return kUnexpectedEof;
-    const uint8_t byte = bytes[(*at)++];
+    if (next >= bytes.size()) return kUnexpectedEof;
+    const uint8_t byte = bytes[next++];
     read |= static_cast<uint64_t>(byte & 0x7F) << (7 * i);
     if (byte < 0x80) {
+      *at = next;
       *value = read;
       return nullptr;
     }

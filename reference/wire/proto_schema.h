@@ -40,7 +40,7 @@ struct ValueForm {
   }
 
   static void Read(ProtoReader& from, std::string_view name, std::string& value) {
-    value = from.String(name);
+    value = AsText(from.Blob(name));
   }
   static void Read(ProtoReader& from, std::string_view name, Bytes& value) {
     const ByteView blob = from.Blob(name);
