@@ -47,7 +47,7 @@ for group in "${@:-build}"; do
     clang) packages+=(clang "libclang-rt-$clang-dev") ;;
     checks)
       packages+=(flake8 mypy valgrind)
-      [ "$clang" != 14 ] || packages+=(clang-format-14) ;;
+      [ "$clang" != 14 ] || packages+=(clang-format-14 clang-tidy-14) ;;
     tidy) packages+=(clang-format clang-tidy) ;;
     root) packages+=(mmdebstrap debootstrap) ;;
     arm64) packages+=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap) ;;

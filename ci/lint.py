@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
-"""flake8, mypy and clang-format on the files that were added since these checks came.
+"""flake8, mypy, clang-format and clang-tidy on the files that were added since these checks came.
 
-Tests need no types. Formatting is that of clang-format 14, and checked where that is installed:
-other versions break lines differently. clang-tidy takes too long for each run: ci/run.py tidy.
+Tests need no types. C++ is held to version 14 of the clang tools, and checked where that is
+installed: other versions break lines differently, and have other checks.
 """
 import os
 import pathlib
 import shutil
 import subprocess
 import sys
+
+import lint_cpp
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 BEFORE_THE_CHECKS = "d19e20f"
@@ -34,8 +36,12 @@ def main() -> int:
     if shutil.which("clang-format-14"):
         commands.append(["clang-format-14", "--dry-run", "-Werror",
                          *(name for name in added if name.endswith((".h", ".cc")))])
-    return max(abs(subprocess.run(command, cwd=ROOT, check=False).returncode)
-               for command in commands)
+    passed = [subprocess.run(command, cwd=ROOT, check=False).returncode == 0
+              for command in commands]
+    if shutil.which("clang-tidy-14"):
+        sources = sorted(name for name in added if name.endswith(".cc"))
+        passed.append(lint_cpp.all_pass("clang-tidy-14", sources))
+    return 0 if all(passed) else 1
 
 
 if __name__ == "__main__":

@@ -372,6 +372,15 @@ def job_bench(run):
              "--json", REPORTS / "bench.json", "--html", REPORTS / "bench.html")
 
 
+def job_speed(run):
+    """Writes docs/speed.md anew; --against names nats-streaming-server. For a quiet machine."""
+    if run.options.against is None:
+        raise Failed("speed needs --against PROGRAM, the real nats-streaming-server")
+    run.install()
+    run.build("release", "atrest", "atrest-server", "atrest-load", "atrest-parts")
+    run.step(sys.executable, "ci/bench/speed.py", run.options.against.resolve())
+
+
 def server_and_load(run):
     """The programs atrest-load and that of --server, built if they are ours."""
     run.install()
@@ -529,7 +538,7 @@ def parse(arguments):
     parser.add_argument("--server", type=pathlib.Path, metavar="PROGRAM",
                         help="soak, bench: the server program (ours)")
     parser.add_argument("--against", type=pathlib.Path, metavar="PROGRAM",
-                        help="bench: another server program, to compare with")
+                        help="bench, speed: another server program, to compare with")
     parser.add_argument("--seeds", type=int, default=200, help="seeds, simulate: how many (200)")
     parser.add_argument("--base", metavar="REV", help="tidy: clang-tidy what changed since REV")
     parser.add_argument("--suite", choices=["bookworm", "trixie"], default="trixie",

@@ -6,6 +6,7 @@ Only Python's standard library is used.
 import contextlib
 import os
 import pathlib
+import random
 import shutil
 import signal
 import socket
@@ -26,9 +27,11 @@ class ServerFailed(Exception):
 
 
 def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+    """Above those that the system gives to clients, one of which could take it meanwhile."""
+    for port in random.sample(range(61001, 65536), 100):
+        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            return port
+    raise ServerFailed("no port is free")
 
 
 def temporary_folder():

@@ -4,15 +4,18 @@
 JetStream on Debian's nats-server, NATS Streaming on the reference: what it foretells is what the
 real servers did with the same stores (fixtures/README.md).
 """
+import contextlib
 import json
 import os
+import runpy
 import shutil
+import subprocess
 import sys
 import unittest
 
 import program
-from jetstream_client import SERVER as NATS_SERVER, golden_stores
-from program import ROOT, contents
+from jetstream_client import SERVER as NATS_SERVER, free_port, golden_stores
+from program import ROOT, contents, wait_until
 
 JETSTREAM = ROOT / "fixtures/jetstream"
 STAN = ROOT / "fixtures/stores"
@@ -146,6 +149,34 @@ class StanTest(RehearsalTest):
         for server, forgets in ((STAN_SERVER, False), (forgetful, True)):
             streams = self.rehearsed(1, store, server)["streams"]
             self.assertEqual(forgets, any(stream["lost_consumers"] for stream in streams))
+
+    @contextlib.contextmanager
+    def client_of_a_node(self, name):
+        port, log = free_port(), self.folder / "log"
+        with open(log, "wb") as output, subprocess.Popen(
+                [STAN_SERVER, "-a=127.0.0.1", f"-p={port}", "-st=file", f"-dir={self.folder}/store",
+                 "-clustered", "-cluster_bootstrap", "-cluster_node_id=a",
+                 f"-cluster_log_path={self.folder}/raft"], stderr=output) as node:
+            try:
+                wait_until(lambda: "finished leader promotion" in log.read_text(), "nobody leads")
+                stan = runpy.run_path(ROOT / "reference/server/raw_stan.py")["Stan"]
+                with contextlib.closing(stan(port, name)) as client:
+                    yield client
+            finally:
+                node.terminate()
+
+    def test_a_node_that_forgets_a_durable_subscription(self):
+        raft, older = self.folder / "raft/test-cluster", self.folder / "older.log"
+        with self.client_of_a_node("early") as client:
+            client.publish("foo", b"one")
+            client.subscribe("foo", durable="kept")
+        shutil.copy(raft / "raft.log", older)
+        with self.client_of_a_node("late") as client:
+            client.subscribe("foo", durable="forgotten")
+        forgetful = self.write("server", '#!/bin/sh\nfind "$TMPDIR" -name raft.log -exec cp '
+                               f'{older} {{}} ";"\nexec {STAN_SERVER} "$@"\n', True)
+        report = self.rehearsed(1, self.folder / "store", forgetful, "--raft-log", raft)
+        self.assertEqual(["late/forgotten"], report["streams"][0]["lost_consumers"])
 
     def test_a_node_with_another_key(self):
         nodes = ROOT / "fixtures/cluster/three-nodes-own-keys"

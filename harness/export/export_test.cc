@@ -53,6 +53,17 @@ TEST_F(ExportTest, AStoreWhoseKeyWasChangedHalfWay) {
   EXPECT_EQ(summary_.unreadable, 0u);
 }
 
+TEST_F(ExportTest, TextComesBackFromAnotherParser) {
+  const std::string text = "\"a\\n\"\t\r\n\xc3\xa4/\\";
+  env::MemFileSystem out;
+  const auto sink = MakeJsonLines(MakeFileOutput(out, "out").value());
+  ASSERT_TRUE(sink->Write(ExportedMessage{"foo", {}, AsBytes(text), false, "why"}).ok());
+  ASSERT_TRUE(sink->Finish().ok());
+  const Json line = Json::parse(AsText(env::ReadWhole(out, "out", 1'000).value()));
+  EXPECT_EQ(line["payload"], text);
+  EXPECT_EQ(line["doubt"], "why");
+}
+
 TEST_F(ExportTest, AClusteredNodesStore) {
   env::PosixFileSystem disk;
   const std::string set = "fixtures/cluster/three-nodes-own-keys";

@@ -1,5 +1,6 @@
 #include "harness/export/sinks.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <utility>
@@ -22,7 +23,7 @@ bool IsText(std::string_view bytes) {
   while (!bytes.empty()) {
     const char c = bytes.front();
     const bool is_control = (c >= 0 && c < ' ' && c != '\t' && c != '\n' && c != '\r') || c == 0x7F;
-    const size_t length = Utf8Length(bytes);
+    const size_t length = (c & 0x80) == 0 ? 1 : Utf8Length(bytes);
     if (is_control || length == 0) return false;
     bytes.remove_prefix(length);
   }
@@ -62,13 +63,29 @@ std::string LineOf(const Unreadable& unreadable) {
   return Line(line);
 }
 
+// REQUIRES: IsText(TEXT), which leaves five characters to escape.
+void AppendEscaped(std::string_view text, std::string& to) {
+  const auto is_special = [](uint8_t c) { return c < ' ' || c == '"' || c == '\\'; };
+  for (auto at = text.begin(); at != text.end(); ++at) {
+    const auto begin = std::exchange(at, std::find_if(at, text.end(), is_special));
+    to.append(begin, at);
+    if (at == text.end()) return;
+    to += '\\';
+    to += *at == '\t' ? 't' : *at == '\n' ? 'n' : *at == '\r' ? 'r' : *at;
+  }
+}
+
+// The payload goes past the library's printer, which would take most of an export's time.
 std::string LineOf(const ExportedMessage& message) {
   std::string line = JsonText(HeadOf(message));
   line.back() = ',';
-  // Base64 has nothing to escape, and the printer would take most of the time to find that out.
-  const std::string_view payload = AsText(message.payload);
-  line += IsText(payload) ? "\"payload\":" + JsonText(Json(payload))
-                          : "\"payload_base64\":\"" + stores::ToBase64(message.payload) + '"';
+  if (IsText(AsText(message.payload))) {
+    line += R"("payload":")";
+    AppendEscaped(AsText(message.payload), line);
+  } else {
+    line += R"("payload_base64":")" + stores::ToBase64(message.payload);
+  }
+  line += '"';
   if (!message.doubt.empty()) line += ",\"doubt\":" + JsonText(Json(message.doubt));
   line += "}\n";
   return line;

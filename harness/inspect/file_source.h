@@ -16,7 +16,7 @@ class FileSource : public stores::PieceSource {
  public:
   FileSource(env::FileSystem& files, const std::string& path) {
     auto file = files.Open(path, env::FileSystem::Mode::kRead);
-    if (file.ok()) file_ = std::move(file).value();
+    if (file.ok()) file_ = std::move(file.value());
     Open(file.ok() ? file_->Size() : Result<uint64_t>(file.status()));
   }
 

@@ -35,6 +35,7 @@ std::vector<Durable> DurablesOf(const std::vector<stores::Subscription>& subscri
     durable.ack_wait_s = std::max(durable.ack_wait_s, state.ack_wait_s);
   }
   std::vector<Durable> durables;
+  durables.reserve(found.size());
   for (auto& [key, durable] : found) durables.push_back(std::move(durable));
   return durables;
 }

@@ -23,6 +23,7 @@ const nlohmann::json& PartOf(const nlohmann::json& object, const char* name);
 uint64_t NumberOf(const nlohmann::json& object, const char* name);
 std::string TextOf(const nlohmann::json& object, const char* name);
 
+// NOLINTNEXTLINE(bugprone-exception-escape): making an empty JSON value cannot throw
 struct Answered {
   nlohmann::json body;
   int error = 0;    // 0: it was done

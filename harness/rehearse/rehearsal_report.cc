@@ -149,8 +149,7 @@ std::string ResultOf(const Rehearsal& rehearsal) {
     return "All " + all + " come back, but see what is IN CLEAR.";
   const bool has_consumers = std::ranges::any_of(
       rehearsal.stored, [](const auto& stream) { return !stream.second.consumers.empty(); });
-  return "All " + all + " come back" +
-         (has_consumers ? ", and all consumers are where they were." : ".");
+  return "All " + all + " come back" + (has_consumers ? ", and so do all consumers." : ".");
 }
 
 nlohmann::ordered_json Json(const Difference& difference, size_t since) {
