@@ -129,8 +129,8 @@ Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments&
                                   rescue::OutFolder& out) {
   if (!arguments.standing.empty() || !arguments.configurations.empty()) {
     throw CommandError{ExitCode::kUsage,
-                       "--seal-with and --stream-config are for JetStream: messages of a NATS "
-                       "Streaming store stay sealed as they are"};
+                       "--seal-with and --stream-config are for JetStream: `atrest reseal` "
+                       "gives a NATS Streaming store a new key"};
   }
   const rescue::StanRequest request{arguments.directories, exporting::AllReadings(arguments.keys),
                                     arguments.crc_polynomial};

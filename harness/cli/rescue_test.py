@@ -128,6 +128,22 @@ class RescueTest(OperatorTest):
                            "--out", self.folder / "rescued")
         self.assertIn("cannot be joined", said)
 
+    def test_a_file_store_with_two_keys_gets_that_of_its_newest_message(self):
+        store, out = ROOT / "fixtures/stores/two-keys/store", self.folder / "rescued"
+        keys = ("--key", "second key", "--key", "first key")
+        self.assertIn("That is key 1", self.rescue(0, store, *keys, "--out", out))
+        self.ended(0, "inspect", out, "--check", *keys[:2])
+        self.assertEqual(self.ended(0, "export", store, *keys).stdout,
+                         self.ended(0, "export", out, *keys[:2]).stdout)
+
+    def test_a_cut_end_without_an_index_is_not_called_complete(self):
+        whole, store = ROOT / "fixtures/stores/plaintext/store", self.folder / "store"
+        shutil.copytree(whole, store)
+        (store / "foo/msgs.1.idx").unlink()
+        (store / "foo/msgs.1.dat").write_bytes((whole / "foo/msgs.1.dat").read_bytes()[:-1])
+        self.assertIn("after message 2", self.rescue(1, store, "--out", self.folder / "alone"))
+        self.rescue(0, store, whole, "--out", self.folder / "joined")
+
     def test_a_file_store(self):
         store = self.folder / "store"
         shutil.copytree(ROOT / "fixtures/stores/plaintext/store", store)

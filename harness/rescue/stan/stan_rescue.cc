@@ -6,7 +6,9 @@
 #include "harness/inspect/inspect.h"
 #include "harness/rescue/stan/channel_writer.h"
 #include "harness/rescue/stan/journals.h"
+#include "harness/rescue/stan/one_key.h"
 #include "harness/stores/stan/frames.h"
+#include "reference/base/assign.h"
 
 namespace atrest::rescue {
 namespace {
@@ -249,6 +251,25 @@ void StanRescue::SayDamage(const std::string& name, Rescued& outcome) const {
   }
 }
 
+// Only the index knows whether what was cut off had been acked, and a start that fails removes it.
+void StanRescue::SayOfCutEnd(const std::string& name, uint64_t last, Rescued& outcome) const {
+  for (const Copy& copy : copies_) {
+    const Channel* channel = Find(copy.found, name);
+    if (channel == nullptr || channel->slices.empty()) continue;
+    const stores::Slice& slice = channel->slices.back();
+    const uint64_t own = channel->messages.empty() ? 0 : channel->messages.back().place.sequence;
+    const std::string file =
+        stores::SliceName(copy.FolderOf(name), slice.number, stores::kDataSuffix);
+    const bool is_cut = std::ranges::any_of(copy.found.damage, [&](const inspect::Damage& damage) {
+      return damage.file == file && damage.kind == stores::DamageKind::kTruncated;
+    });
+    if (!is_cut || slice.index_records > 0 || own < last) continue;
+    outcome.to_check.push_back("what came after message " + std::to_string(last) +
+                               " is cut off, and no index says how many messages it had");
+    return;
+  }
+}
+
 // Where no copy has a whole journal, a position may be older than the last one.
 void StanRescue::SayOfSubscriptions(const std::string& name, Rescued& outcome) const {
   std::string why;
@@ -303,14 +324,17 @@ Status StanRescue::WriteChannel(const std::string& name) {
   Rescued& outcome = report_.streams.emplace_back();
   outcome.name = name;
   const auto messages = MessagesOf(name, outcome);
+  OneKey one_key(Keys(), standing_, name);
   ChannelWriter writer(out_, name, checksum_);
   stores::Digest32 sum{};
   uint64_t last = 0;
   int64_t last_ns = 0;
   for (const auto& [sequence, candidate] : messages) {
-    const auto record = RecordOf(candidate.copy->directory + "/" + candidate.copy->FolderOf(name),
-                                 *candidate.message);
+    auto record = RecordOf(candidate.copy->directory + "/" + candidate.copy->FolderOf(name),
+                           *candidate.message);
     ATREST_TRY(record.status());
+    ATREST_ASSIGN(const bool is_anew, one_key.Bring(*candidate.message, record.value()));
+    sealed_anew_ += is_anew ? 1 : 0;
     last_ns = candidate.message->timestamp_ns;
     ATREST_TRY(writer.Add(sequence, last_ns, record.value()));
     sum = stores::Sha256({sum, record.value()});
@@ -332,6 +356,7 @@ Status StanRescue::WriteChannel(const std::string& name) {
   written_[name] = sum;
   outcome.is_written = true;
   SayDamage(name, outcome);
+  SayOfCutEnd(name, last, outcome);
   return Status();
 }
 
@@ -370,6 +395,7 @@ Result<Report> StanRescue::Run() {
     ATREST_TRY(found.status());
     Copy& copy = copies_.emplace_back(Copy{directory, std::move(found).value(), {}});
     ATREST_TRY(FindRenamed(copy));
+    if (standing_ == 0) standing_ = NewestKeyOf(copy.found);
     for (const Channel& channel : copy.found.channels) channels.insert(channel.name);
   }
   for (const std::string& name : channels) ATREST_TRY(WriteChannel(name));
@@ -380,6 +406,11 @@ Result<Report> StanRescue::Run() {
   report_.next.push_back(
       "Start the server with -store file -dir and this folder, and with the "
       "key and the options that it had.");
+  if (sealed_anew_ > 0) {
+    report_.next.push_back(
+        "That is " + request_.keys[standing_ - 1].name +
+        ", which opens the newest message. What other keys open is sealed with it now.");
+  }
   return std::move(report_);
 }
 

@@ -1,5 +1,5 @@
 // A file store of NATS Streaming that a server opens, from one or several that are damaged: every
-// message that any of them has, sealed ones as they are, with the subscriptions that can be read.
+// message that any of them has, sealed with one key, with the subscriptions that can be read.
 // What was written is read again and compared before it is called done.
 // Errors: a Status of the disk; kCorrupt where what was written reads otherwise. What cannot be had
 // back is in the report.
@@ -65,6 +65,7 @@ class StanRescue {
   // FOLDER: the path of the channel's.
   Result<Bytes> RecordOf(const std::string& folder, const inspect::StoredMessage& message) const;
   void SayDamage(const std::string& name, Rescued& outcome) const;
+  void SayOfCutEnd(const std::string& name, uint64_t last, Rescued& outcome) const;
   void SayOfSubscriptions(const std::string& name, Rescued& outcome) const;
   Status WriteSubscriptions(const std::string& name, Rescued& outcome);
   Status Verify() const;
@@ -77,6 +78,8 @@ class StanRescue {
   std::vector<Copy> copies_;
   std::map<std::string, stores::Digest32> written_;  // of a channel's records
   std::map<std::string, uint64_t> opened_;           // messages, by the name of the key
+  stores::KeyNumber standing_ = 0;
+  uint64_t sealed_anew_ = 0;
   Report report_;
 };
 
