@@ -77,6 +77,15 @@ def configuration(setting: Json, accounts: Json) -> str:
     return f"jetstream {{\n{members}}}\n" + (f"accounts {{\n{own}}}\n" if own else "")
 
 
+def lost_before(golden: Json) -> set[str]:
+    """Consumers that a rotation lost while the store was made. Their files are in it, and "all" is
+    without them."""
+    if golden["store"] != "rotated":
+        return set()
+    lines = golden["steps"][1]["differs_after_start"]["$G"]
+    return {"$G/" + line.removeprefix("consumer ").removesuffix(": absent") for line in lines}
+
+
 def jetstream_cases(servers: jetstream_versions.Servers, folder: pathlib.Path) -> Iterator[Case]:
     for path in sorted(FIXTURES.glob("jetstream/*/*/expect.json")):
         golden = json.loads(path.read_text())
@@ -95,7 +104,8 @@ def jetstream_cases(servers: jetstream_versions.Servers, folder: pathlib.Path) -
                 config.write_text(text)
                 arguments += [path.parent / "store" / node, "--config", config]
             arguments += key_options({FIRST_KEY, golden["setting"].get("key", "")})
-            yield Case(name, arguments, seen, jetstream_differences)
+            yield Case(name, arguments, {**seen, "lost_before": lost_before(golden)},
+                       jetstream_differences)
 
 
 def is_foretold(account: str, loss: str, streams: dict[str, Json]) -> bool:
@@ -127,10 +137,13 @@ def jetstream_differences(seen: Json, report: Json) -> Iterator[str]:
     for account, lost in losses.items():
         yield from (f"not foretold: {loss}" for loss in lost
                     if not is_foretold(account, loss, streams))
-    # "All" of a store with a rotation behind it is without the consumers that the log complains of.
-    is_rotated = any("(10104)" in line for line in seen["log"])
-    at_once = [stream for stream in streams.values() if stream["since_start"] == 1
-               and not (is_rotated and stream["lost_consumers"] and stream["lost"]["count"] == 0)]
+    at_once = [stream for stream in streams.values() if stream["since_start"] == 1]
+    if seen["lost_before"] and not losses:
+        foretold = {f"{it['name']}/{name}" for it in at_once for name in it["lost_consumers"]}
+        if foretold != seen["lost_before"]:
+            yield f"consumers lost: {seen['lost_before']}, foretold: {foretold}"
+        at_once = [it for it in at_once
+                   if any(it[what]["count"] for what in ("lost", "returned", "changed"))]
     if at_once and not losses and (not is_cluster or seen["as"] == "same"):
         yield f"the server gave all, foretold: {at_once}"
 
