@@ -168,7 +168,8 @@ class JetstreamTest(ResealTest):
                     "--cipher", "chacha")
         config = self.write("new.conf", f'jetstream {{ key: "{NEW_KEY}" }}')
         done = self.ended(0, "rehearse", self.out, "--server", NATS_SERVER, "--config", config)
-        self.assertIn("All 13 messages of 2 streams come back, and so do all consumers", done.stdout)
+        self.assertIn("All 13 messages of 2 streams come back, and so do all consumers",
+                      done.stdout)
 
 
 if __name__ == "__main__":

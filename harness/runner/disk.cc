@@ -77,13 +77,11 @@ Status AddRaft(env::FileSystem& files, const std::string& directory,
   return Status();
 }
 
-}  // namespace
-
-Result<verdict::Disk> LookAtNode(env::FileSystem& files, const std::string& directory,
-                                 const std::vector<std::string>& key_names,
-                                 const std::map<std::string, std::string>& keys,
-                                 const std::vector<std::string>& texts,
-                                 const std::string& ignored) {
+Result<verdict::Disk> LookOnceAtNode(env::FileSystem& files, const std::string& directory,
+                                     const std::vector<std::string>& key_names,
+                                     const std::map<std::string, std::string>& keys,
+                                     const std::vector<std::string>& texts,
+                                     const std::string& ignored) {
   auto disk = LookAtDisk(files, directory + "/store", key_names, keys, {}, ignored);
   if (!disk.ok()) return disk;
   const auto clusters = files.List(directory + "/raft");
@@ -94,6 +92,22 @@ Result<verdict::Disk> LookAtNode(env::FileSystem& files, const std::string& dire
   disk.value().sizes.clear();
   ATREST_TRY(Scan(files, directory, texts, disk.value()));
   return disk;
+}
+
+}  // namespace
+
+// A node that runs takes snapshots by itself, and renames and removes their folders. To pass over
+// what is gone could miss a text that is in it under its new name.
+Result<verdict::Disk> LookAtNode(env::FileSystem& files, const std::string& directory,
+                                 const std::vector<std::string>& key_names,
+                                 const std::map<std::string, std::string>& keys,
+                                 const std::vector<std::string>& texts,
+                                 const std::string& ignored) {
+  constexpr int kLooksMax = 10;
+  for (int looks = 1;; ++looks) {
+    auto disk = LookOnceAtNode(files, directory, key_names, keys, texts, ignored);
+    if (disk.status().code() != Code::kNotFound || looks == kLooksMax) return disk;
+  }
 }
 
 Result<verdict::Disk> LookAtDisk(env::FileSystem& files, const std::string& directory,

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/runner/disk.h"
+#include "reference/env/asking_file_system.h"
 #include "reference/env/mem_file_system.h"
 
 namespace atrest::runner {
@@ -33,6 +35,22 @@ TEST(ReplacePathTest, EveryPlaceIsReplacedOnce) {
   EXPECT_EQ(ReplacePath("a \"/store/x\" and /store", "/store", "<root>/store"),
             "a \"<root>/store/x\" and <root>/store");
   EXPECT_EQ(ReplacePath("nothing", "/store", "x"), "nothing");
+}
+
+TEST(LookAtNodeTest, FindsATextInASnapshotThatIsRenamedMeanwhile) {
+  struct Renaming : env::AskingFileSystem {
+    using AskingFileSystem::AskingFileSystem;
+    Status Ask(std::string_view operation, const std::string& path) override {
+      const bool is_opened = operation == "open" && path.ends_with("1.tmp/state.bin");
+      return is_opened ? Rename("b/1.tmp", "b/1") : Status();
+    }
+  };
+  env::MemFileSystem files;
+  ASSERT_TRUE(files.MakeDirectories("b/1.tmp").ok());
+  ASSERT_TRUE(env::WriteWhole(files, "b/1.tmp/state.bin", AsBytes("secret")).ok());
+  Renaming renaming(files);
+  EXPECT_EQ(LookAtNode(renaming, "b", {}, {}, {"secret"}).value().hits.at(0).contents,
+            std::vector<std::string>{"1/state.bin at 0"});
 }
 
 }  // namespace
