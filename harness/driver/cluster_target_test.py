@@ -62,6 +62,7 @@ class ClusterTargetTest(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
+        self.suite = {"requirement": ["D-10"], "suite": "conformance"}
         self.node = self.folder / "node"
         self.node.write_text(NODE)
         self.node.chmod(0o755)
@@ -75,7 +76,7 @@ class ClusterTargetTest(unittest.TestCase):
         """Runs a scenario on the stand-ins."""
         scenario = self.folder / "scenario.json"
         scenario.write_text(json.dumps({
-            "title": "Nodes do as they are told", "requirement": ["D-10"], "suite": "conformance",
+            "title": "Nodes do as they are told", **self.suite,
             "level": "MUST", "needs": ["nodes", "kill"],
             "keys": {"right": "right", "wrong": "wrong"},
             "cluster": {"nodes": nodes}, "steps": steps, "expect": expect}))
@@ -129,6 +130,20 @@ class ClusterTargetTest(unittest.TestCase):
             {"step": "read", "receives": [[1, "one"]]},
         ])
         self.assertEqual(verdict["verdict"], "pass", verdict)
+
+    def test_only_a_difference_after_an_unasked_election_is_tried_again(self):
+        def repeats(node):
+            self.node.write_text(node)
+            verdict = self.run_steps([
+                {"start": {"encrypt": True, "cipher": "AES", "key": "right"}, "node": "all"},
+                {"read": {"channel": "foo", "from": "first"}, "as": "read"},
+            ], [{"step": "read", "receives": [[1, "never published"]]}], nodes=1)
+            self.assertNotEqual(verdict["verdict"], "pass")
+            return sum("earlier attempt" in line for line in verdict["trace"])
+        unsteady = NODE.replace("flock 9", 'flock 9; log "leads no more"')
+        self.assertEqual(repeats(unsteady), 0)
+        self.suite = {"requirement": ["K-own-key"], "suite": "compatibility"}
+        self.assertEqual((repeats(NODE), repeats(unsteady)), (0, 2))
 
     def test_a_node_may_refuse(self):
         verdict = self.run_steps([

@@ -60,6 +60,8 @@ class Driver {
   // What kept the target from getting ready for any step: Crashed, TimedOut or Violated. What it
   // has told of itself then does not count. nullopt for one that is ready.
   virtual std::optional<verdict::Observation> Trouble() const { return std::nullopt; }
+  // Whether a leader has lost its role although no step asked for that, and most nodes ran.
+  virtual bool LostLeaderUnasked() const { return false; }
 
   // Each performs one step and returns its outcome: Started, Published, Read or Done. REQUIRES: the
   // order that the scenario loader has checked (no Publish before Start, and so on).

@@ -182,7 +182,7 @@ void JetstreamClusterDriver::Settle() {
 }
 
 template <typename Step>
-verdict::Observation JetstreamClusterDriver::Act(const Step& step) {
+verdict::Observation JetstreamClusterDriver::AtRest(const Step& step) {
   AwaitLeader();
   if (!Reach(clients_)) return Seen(verdict::Undecided{"no node runs"});
   Settle();  // a stream whose leader has ended takes nothing until it has another
@@ -199,16 +199,16 @@ verdict::Observation JetstreamClusterDriver::Act(const Step& step) {
 }
 
 Result<verdict::Observation> JetstreamClusterDriver::Publish(const scenario::Publish& publish) {
-  return Act(publish);
+  return AtRest(publish);
 }
 
 Result<verdict::Observation> JetstreamClusterDriver::Read(const scenario::Read& read) {
-  return Act(read);
+  return AtRest(read);
 }
 
 Result<verdict::Observation> JetstreamClusterDriver::ActOnStream(
     const scenario::JetstreamStep& step) {
-  return Act(step);
+  return AtRest(step);
 }
 
 }  // namespace atrest::driver

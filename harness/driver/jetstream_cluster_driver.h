@@ -65,7 +65,7 @@ class JetstreamClusterDriver : public ServerNodes {
   void Settle();
   // A client's step when somebody leads, and what it came to when the cluster is at rest again.
   template <typename Step>
-  verdict::Observation Act(const Step& step);
+  verdict::Observation AtRest(const Step& step);
 
   const TargetFile target_;
   const TargetFile older_;

@@ -169,7 +169,9 @@ std::unique_ptr<ServerNodes::Member> ProcessClusterDriver::MakeNode(
 void ProcessClusterDriver::Learn(Member& member, verdict::LogLine& line) {
   const ClusterFile& cluster = *member.target.cluster;
   if (line.text.find(cluster.leads) != std::string::npos) member.leads = true;
-  if (line.text.find(cluster.follows) != std::string::npos) member.leads = false;
+  if (line.text.find(cluster.follows) == std::string::npos) return;
+  member.leads = false;
+  if (member.node->runs() && HasMajority()) ++leaders_lost_;
 }
 
 verdict::Outcome ProcessClusterDriver::Told(const Member& member, verdict::Outcome outcome) {
@@ -215,6 +217,7 @@ ClusterDriver::Duration ProcessClusterDriver::StuckAfter() {
 }
 
 bool ProcessClusterDriver::AskToLead(size_t node) {
+  ++takeovers_asked_;
   return SendTimeoutNow(nats_port_, kClusterOfNodes, NameOf(node), kNatsMax * patience_);
 }
 

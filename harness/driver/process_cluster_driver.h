@@ -31,6 +31,7 @@ class ProcessClusterDriver : public ServerNodes {
   ProcessClusterDriver& operator=(const ProcessClusterDriver&) = delete;
 
   TargetInfo Info() const override;
+  bool LostLeaderUnasked() const override { return leaders_lost_ > takeovers_asked_; }
   Result<verdict::Observation> Start(const scenario::Settings& settings,
                                      const std::map<std::string, std::string>& keys) override;
   Result<verdict::Observation> Publish(const scenario::Publish& publish) override;
@@ -64,7 +65,9 @@ class ProcessClusterDriver : public ServerNodes {
   const TemporaryFolder scratch_;
   const uint64_t seed_;
   WireClients clients_;
-  std::string given_up_;  // the LogsBehind that were waited for in vain since the last start
+  std::string given_up_;     // the LogsBehind that were waited for in vain since the last start
+  size_t leaders_lost_ = 0;  // while they, and most nodes, ran
+  size_t takeovers_asked_ = 0;
   uint16_t nats_port_ = 0;
   std::unique_ptr<ChildProcess> nats_;
 };

@@ -132,7 +132,7 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& scenario, const Context&
   return WithRecords(std::move(verdict), scenario, driver);
 }
 
-Verdict TryOne(const Scenario& scenario, const Context& context, int patience) {
+Verdict TryOne(const Scenario& scenario, const Context& context, int patience, bool& lost_leader) {
   std::optional<Stopwatch> stopwatch;
   if (context.options.profile != nullptr)
     stopwatch.emplace(*context.options.profile, context.clock);
@@ -144,17 +144,38 @@ Verdict TryOne(const Scenario& scenario, const Context& context, int patience) {
   if (!cleared.ok()) return HarnessError(scenario, cleared.message());
   auto driver = context.options.make_driver(made);
   if (!driver.ok()) return HarnessError(scenario, driver.status().message());
-  return JudgeOn(*driver.value(), scenario, context, stopwatch ? &*stopwatch : nullptr);
+  Verdict verdict = JudgeOn(*driver.value(), scenario, context, stopwatch ? &*stopwatch : nullptr);
+  lost_leader = driver.value()->LostLeaderUnasked();
+  return verdict;
+}
+
+// A machine that stalls costs a cluster its leader, and the exact expectations of compatibility are
+// of a run without that. What the other suites ask for has to hold through any election.
+Verdict TryUndisturbed(const Scenario& scenario, const Context& context, int patience) {
+  constexpr size_t kRepeatsMax = 2;
+  std::vector<std::string> earlier;
+  for (;;) {
+    bool lost_leader = false;
+    Verdict verdict = TryOne(scenario, context, patience, lost_leader);
+    const bool is_in_doubt =
+        lost_leader && scenario.suite == verdict::Suite::kCompatibility &&
+        (verdict.kind == verdict::Kind::kFail || verdict.kind == verdict::Kind::kUndecided);
+    if (!is_in_doubt || earlier.size() == kRepeatsMax) {
+      verdict.trace.insert(verdict.trace.begin(), earlier.begin(), earlier.end());
+      return verdict;
+    }
+    earlier.push_back("in an earlier attempt a leader lost its role unasked: " + verdict.message);
+  }
 }
 
 // A timeout is confirmed with more patience before the target is blamed for it: the machine may
 // have been busy.
 Verdict RunOne(const Scenario& scenario, const Context& context) {
   const int64_t began = context.clock.NowNs();
-  Verdict verdict = TryOne(scenario, context, context.patience);
+  Verdict verdict = TryUndisturbed(scenario, context, context.patience);
   if (verdict.kind == verdict::Kind::kTimeout && !context.has_blamed) {
     const std::string first = verdict.message;
-    verdict = TryOne(scenario, context, context.patience * kSlow);
+    verdict = TryUndisturbed(scenario, context, context.patience * kSlow);
     if (verdict.kind == verdict::Kind::kTimeout) {
       context.has_blamed = true;
     } else {
