@@ -3,6 +3,7 @@
 server between them is a whole atrest-server, which answers the clients."""
 import json
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -62,6 +63,8 @@ class ClusterTargetTest(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
+        self.scenario = self.folder / "scenario.json"
+        self.verb = ["replay", self.scenario]
         self.suite = {"requirement": ["D-10"], "suite": "conformance"}
         self.node = self.folder / "node"
         self.node.write_text(NODE)
@@ -74,13 +77,12 @@ class ClusterTargetTest(unittest.TestCase):
 
     def command(self, steps, expect, nodes):
         """Runs a scenario on the stand-ins."""
-        scenario = self.folder / "scenario.json"
-        scenario.write_text(json.dumps({
+        self.scenario.write_text(json.dumps({
             "title": "Nodes do as they are told", **self.suite,
             "level": "MUST", "needs": ["nodes", "kill"],
             "keys": {"right": "right", "wrong": "wrong"},
             "cluster": {"nodes": nodes}, "steps": steps, "expect": expect}))
-        return [ATREST, "replay", scenario, "--target", self.target,
+        return [ATREST, *self.verb, "--target", self.target,
                 "--json", self.folder / "report.json"]
 
     def alive(self):
@@ -132,6 +134,11 @@ class ClusterTargetTest(unittest.TestCase):
         self.assertEqual(verdict["verdict"], "pass", verdict)
 
     def test_only_a_difference_after_an_unasked_election_is_tried_again(self):
+        shutil.copytree(ROOT / "scenarios", self.folder / "scenarios")
+        (self.folder / "fixtures").symlink_to(ROOT / "fixtures")
+        self.scenario = self.folder / "scenarios/cluster/own.json"
+        self.verb = ["run", "cluster/own", "--root", self.folder]
+
         def repeats(node):
             self.node.write_text(node)
             verdict = self.run_steps([
