@@ -74,7 +74,8 @@ TEST(StanRescue, GivesWhatTheServerStillReadOfDamagedStores) {
         ++compared;
         const auto& own = payloads.at(channel);
         const auto found = own.find(std::stoull(sequence));
-        EXPECT_TRUE(found != own.end() && found->second == payload) << channel << ":" << sequence;
+        EXPECT_TRUE(found != own.end() && found->second == payload.get<std::string>())
+            << channel << ":" << sequence;
       }
     }
   });
