@@ -39,7 +39,9 @@ crypto::Envelope EnvelopeOf(crypto::Cipher cipher) {
 // Sealing and opening make the one copy.
 void TimeServerParts(size_t size) {
   const size_t count = kSliceBytes / (size + 1'024);
-  const Bytes payload(size, 'x');
+  // Some processors copy ten times slower to just over a whole number of pages further on.
+  const Bytes padded(size + 1'024, 'x');
+  const ByteView payload = ByteView(padded).first(size);
   const Crc32 crc(Crc32::kIeee);
   const double copy = SecondsEach(count, [&] { (void)ToBytes(AsText(payload)); });
   std::printf(R"({"checksum": %g, "off": {"seal": %g, "open": %g})",

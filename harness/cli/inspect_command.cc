@@ -25,6 +25,7 @@
 #include "harness/inspect/raft_text.h"
 #include "harness/keys/key_readings.h"
 #include "harness/stores/formats/store_formats.h"
+#include "reference/crypto/secret.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -228,6 +229,7 @@ ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments)
 }
 
 ExitCode InspectDirectory(InspectArguments& arguments) {
+  crypto::LockLittleMemory();
   ServerWords words = SplitWords(arguments.words);
   arguments.directories = std::move(words.folders);
   arguments.server = std::move(words.server);

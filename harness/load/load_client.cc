@@ -20,7 +20,7 @@ constexpr char kAcks[] = "2";
 constexpr char kResponses[] = "3";
 constexpr char kDeliveries[] = "4";
 
-void Append(Bytes& to, std::string_view text) { to.insert(to.end(), text.begin(), text.end()); }
+void Append(Bytes& to, std::string_view text) { atrest::Append(to, AsBytes(text)); }
 
 void AppendNumber(Bytes& to, size_t number) {
   char digits[24];

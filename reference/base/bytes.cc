@@ -16,14 +16,6 @@ std::optional<uint8_t> Digit(char c) {
 
 }  // namespace
 
-ByteView AsBytes(std::string_view text) {
-  return ByteView(reinterpret_cast<const uint8_t*>(text.data()), text.size());
-}
-
-std::string_view AsText(ByteView bytes) {
-  return std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size());
-}
-
 Bytes ToBytes(std::string_view text) {
   const ByteView bytes = AsBytes(text);  // chars would be converted one by one
   return Bytes(bytes.begin(), bytes.end());

@@ -17,8 +17,12 @@ namespace atrest {
 using Bytes = std::vector<uint8_t>;
 using ByteView = std::span<const uint8_t>;
 
-ByteView AsBytes(std::string_view text);
-std::string_view AsText(ByteView bytes);
+inline ByteView AsBytes(std::string_view text) {
+  return {reinterpret_cast<const uint8_t*>(text.data()), text.size()};
+}
+inline std::string_view AsText(ByteView bytes) {
+  return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+}
 Bytes ToBytes(std::string_view text);
 bool Equal(ByteView a, ByteView b);
 void Append(Bytes& to, ByteView from);

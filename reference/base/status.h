@@ -7,6 +7,7 @@
 // Threads: none shared; a Status may be read by many.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -27,19 +28,29 @@ enum class Code {
 class [[nodiscard]] Status {
  public:
   Status() = default;
-  Status(Code code, std::string message) : code_(code), message_(std::move(message)) {}
+  Status(Code code, std::string message);
+  Status(const Status& other) : failure_(other.ok() ? nullptr : other.Copy()) {}
+  Status(Status&&) noexcept = default;
+  Status& operator=(const Status& other) { return *this = Status(other); }
+  Status& operator=(Status&&) noexcept = default;
+  ~Status() = default;
 
-  bool ok() const { return code_ == Code::kOk; }
-  Code code() const { return code_; }
+  bool ok() const { return failure_ == nullptr; }
+  Code code() const;
   // "" when ok.
-  const std::string& message() const { return message_; }
-
+  const std::string& message() const;
   // The same failure with a longer text: "PREFIXmessage".
-  Status WithPrefix(const std::string& prefix) const { return Status(code_, prefix + message_); }
+  Status WithPrefix(const std::string& prefix) const;
 
  private:
-  Code code_ = Code::kOk;
-  std::string message_;
+  // Behind a pointer, so that to return, move and drop a Status takes next to no code.
+  struct Failure;
+  struct Delete {
+    void operator()(const Failure* failure) const noexcept;
+  };
+  const Failure* Copy() const;
+
+  std::unique_ptr<const Failure, Delete> failure_;
 };
 
 template <typename T>

@@ -27,8 +27,9 @@ struct LinkMessage {
 
 // False of a subject that would break the line it is sent in: inboxes come from foreign messages.
 inline bool FitsInALine(std::string_view subject) {
-  return std::ranges::none_of(
-      subject, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
+  return std::ranges::none_of(subject, [](char c) {
+    return c <= ' ' && (c == ' ' || c == '\t' || c == '\r' || c == '\n');
+  });
 }
 
 class LinkHandler {

@@ -20,6 +20,7 @@ using Error = boost::system::error_code;
 
 constexpr int64_t kWaitNsMax = 3'600'000'000'000;
 constexpr size_t kBuffersPerWrite = 16;
+constexpr size_t kShareWhileBusy = 8;
 
 // IPv4 in its own form, also where it came through a socket of IPv6.
 std::string AddressText(const asio::ip::address& address) {
@@ -336,7 +337,7 @@ bool TcpHost::Announce() {
 
 void TcpHost::Poll(int64_t max_wait_ns) {
   accepts_ = 0;
-  burst_left_ = limits_.burst_bytes_max;
+  burst_left_ = limits_.burst_bytes_max / (max_wait_ns > 0 ? 1 : kShareWhileBusy);
   if (std::exchange(accept_later_, false)) Accept();
   for (const ConnectionPtr& connection : std::exchange(to_read_, {})) WaitRead(connection);
   const bool closed_some = Announce();

@@ -3,7 +3,8 @@
 // sockets; more may be added to its io_context (signals, a control socket).
 // Ownership: the events outlive the host. Ids ascend from 1 and are never used twice.
 // Fairness: in one Poll a connection is read once, at most read_bytes_max, and more only while
-// the burst lasts that all connections share.
+// the burst lasts that all connections share. A Poll that may not wait has an eighth of the burst:
+// its caller has work left, which must not fall behind what comes in.
 // Errors: a Status with Go's text for what is called; what goes wrong with one connection is its
 // OnClosed. Threads: one; io_context().post is the way in from others, and wakes Poll.
 #pragma once

@@ -4,6 +4,8 @@
 #include <botan/mem_ops.h>
 #include <botan/secmem.h>
 
+#include <cstdlib>
+
 #include "reference/base/check.h"
 #include "reference/base/fault.h"
 #include "reference/crypto/key_faults.h"
@@ -12,6 +14,8 @@ namespace atrest::crypto {
 struct Secret::Storage {
   Botan::secure_vector<uint8_t> bytes;
 };
+
+void LockLittleMemory() { ::setenv("BOTAN_MLOCK_POOL_SIZE", "64", /*replace=*/0); }
 
 Secret::Secret() = default;
 

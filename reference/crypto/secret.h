@@ -40,4 +40,9 @@ Secret DeriveChannelKey(const Secret& key, std::string_view channel);
 // SHA-256(key). 32 bytes; one key for a node's Raft log, the same for both ciphers.
 Secret DeriveRaftKey(const Secret& key);
 
+// Botan keeps keys out of swap as far as its locked memory goes, and to set up its default of 512
+// KiB takes longer than all the rest of a start. This makes it 64, unless BOTAN_MLOCK_POOL_SIZE is
+// set. REQUIRES: no Secret and no other thread yet.
+void LockLittleMemory();
+
 }  // namespace atrest::crypto

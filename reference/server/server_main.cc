@@ -8,6 +8,7 @@
 
 #include "reference/base/fault.h"
 #include "reference/base/utf8.h"
+#include "reference/crypto/secret.h"
 #include "reference/env/posix_env.h"
 #include "reference/options/options.h"
 #include "reference/server/program.h"
@@ -131,6 +132,7 @@ atrest::Status TakeFault(std::vector<std::string>&) { return {}; }
 }  // namespace
 
 int main(int argc, char** argv) {
+  atrest::crypto::LockLittleMemory();
   std::vector<std::string> args(argv + 1, argv + argc);
   const atrest::Status fault = TakeFault(args);
   if (!fault.ok()) return Fail(fault.message());

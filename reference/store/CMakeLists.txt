@@ -10,6 +10,7 @@ atrest_library(reference_store
     crypto_store.cc
     file_context.cc
     file_store.cc
+    fresh_messages.cc
     journal.cc
     layered_store.cc
     limit_warning.cc

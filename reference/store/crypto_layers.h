@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "reference/store/crypto_store.h"
+#include "reference/store/fresh_messages.h"
 #include "reference/store/layered_store.h"
 
 namespace atrest::store {
@@ -37,6 +38,8 @@ class CryptoStore : public LayeredStore {
   CryptoStore(std::unique_ptr<Store> below, env::Entropy& entropy, const EncryptionOptions& options)
       : LayeredStore(std::move(below)), entropy_(entropy), options_(options) {}
 
+  void Tick() override;
+
  protected:
   Channel Wrapped(const std::string& name, Channel& below, bool recovered) override;
   // 4 random bytes of a channel's nonces.
@@ -44,6 +47,9 @@ class CryptoStore : public LayeredStore {
 
   env::Entropy& entropy_;
   const EncryptionOptions options_;
+
+ private:
+  FreshMessages fresh_;  // until the next Tick
 };
 
 // A message as STORED with other DATA.

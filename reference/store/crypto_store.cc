@@ -8,6 +8,39 @@
 #include "reference/store/crypto_store_faults.h"
 
 namespace atrest::store {
+namespace {
+
+// While a reader follows the end of the channel, what is sealed is also kept for it.
+class FollowedMessageStore : public CryptoMessageStore {
+ public:
+  FollowedMessageStore(MessageStore& below, crypto::Envelope envelope, FreshMessages& fresh)
+      : CryptoMessageStore(below, std::move(envelope)), fresh_(fresh) {}
+
+  Status Store(Message message) override {
+    if (!is_followed_ || message.payload().empty() || message.sequence <= below_.LastSequence())
+      return CryptoMessageStore::Store(std::move(message));
+    Bytes plaintext = std::exchange(*message.data, envelope_.Seal(*message.data));
+    ATREST_TRY(below_.Store(std::move(message)));
+    Result<MessagePtr> sealed = below_.LastMessage();
+    is_followed_ = sealed.ok() && sealed.value() != nullptr &&
+                   fresh_.Keep(std::move(sealed).value(), std::move(plaintext));
+    return Status();
+  }
+
+  Result<MessagePtr> Lookup(uint64_t sequence) override {
+    ATREST_ASSIGN(MessagePtr sealed, below_.Lookup(sequence));
+    std::optional<Bytes> plaintext = fresh_.Take(sealed);
+    is_followed_ = is_followed_ || plaintext || sequence >= below_.LastSequence();
+    if (!plaintext) return Open(std::move(sealed));
+    return std::make_shared<const Message>(WithData(*sealed, *std::move(plaintext)));
+  }
+
+ private:
+  FreshMessages& fresh_;
+  bool is_followed_ = false;
+};
+
+}  // namespace
 
 Message WithData(const Message& stored, Bytes data) {
   Message message;
@@ -34,6 +67,11 @@ Result<MessagePtr> CryptoMessageStore::Open(Result<MessagePtr> found) {
   return MessagePtr(std::make_shared<const Message>(WithData(*found.value(), std::move(opened))));
 }
 
+void CryptoStore::Tick() {
+  fresh_.Clear();
+  LayeredStore::Tick();
+}
+
 std::array<uint8_t, 4> CryptoStore::NonceRandom() {
   std::array<uint8_t, 4> random{};
   entropy_.Fill(random);
@@ -44,7 +82,7 @@ std::array<uint8_t, 4> CryptoStore::NonceRandom() {
 Channel CryptoStore::Wrapped(const std::string& name, Channel& below, bool) {
   crypto::NonceSequence nonces(NonceRandom(), below.messages->LastSequence() + 1);
   crypto::Envelope envelope(options_.cipher, crypto::DeriveChannelKey(options_.key, name), nonces);
-  return {std::make_unique<CryptoMessageStore>(*below.messages, std::move(envelope)),
+  return {std::make_unique<FollowedMessageStore>(*below.messages, std::move(envelope), fresh_),
           std::make_unique<BorrowedSubscriptionStore>(*below.subscriptions)};
 }
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "reference/store/file_store_fixture.h"
+#include "reference/store/fresh_messages.h"
 
 namespace atrest::store {
 namespace {
@@ -46,6 +47,36 @@ class CryptoStoreTest : public ::testing::Test, protected FileStoreFixture {
 
   Store* below_ = nullptr;  // that of files, which store_ owns
 };
+
+TEST_F(CryptoStoreTest, WhoFollowsAChannelGetsWhatWasStored) {
+  Start();
+  EXPECT_EQ(Get(1), "(none)");
+  ASSERT_TRUE(Put("one").ok());
+  ASSERT_TRUE(Put("two").ok());
+  ASSERT_TRUE(TryPut(2, "ignored").ok());
+  EXPECT_EQ(Stored(2).size(), 3 + crypto::kOverhead);
+  EXPECT_EQ(Get(2), "two");
+  EXPECT_EQ(Get(2), "two");
+  ASSERT_TRUE(Messages().Empty().ok());
+  PutStored(ToBytes("another first"));
+  EXPECT_EQ(Get(1), "another first");
+}
+
+TEST(FreshMessagesTest, EachIsGivenOnceForItsOwnObjectAndRoomIsBounded) {
+  const auto first = std::make_shared<const Message>();
+  const auto second = std::make_shared<const Message>();
+  const Bytes half(FreshMessages::kBytesMax / 2, 1);
+  FreshMessages fresh;
+  EXPECT_TRUE(fresh.Keep(first, half));
+  EXPECT_FALSE(fresh.Keep(second, half));
+  EXPECT_FALSE(fresh.Take(second));
+  EXPECT_TRUE(fresh.Take(first) == half);
+  EXPECT_FALSE(fresh.Take(first));
+  EXPECT_TRUE(fresh.Keep(second, half));
+  fresh.Clear();
+  EXPECT_FALSE(fresh.Take(second));
+  EXPECT_TRUE(fresh.Keep(first, half));
+}
 
 TEST_F(CryptoStoreTest, AKeyIsRequired) {
   const auto made = MakeCryptoStore(MakeMemoryStore(clock_, log_, limits_), entropy_, Options(""));

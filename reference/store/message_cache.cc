@@ -11,20 +11,31 @@ int64_t MessageCache::NextExpiry(int64_t since_ns) {
   return last_expiry_ns_;
 }
 
+MessageCache::Entry* MessageCache::Find(uint64_t sequence) {
+  if (last_page_ == nullptr || last_page_->first != sequence / kPageSize) {
+    const auto page = pages_.find(sequence / kPageSize);
+    if (page == pages_.end()) return nullptr;
+    last_page_ = &*page;
+  }
+  return &last_page_->second[sequence % kPageSize];
+}
+
 void MessageCache::Add(uint64_t sequence, MessagePtr message, int64_t since_ns) {
-  pages_[sequence / kPageSize][sequence % kPageSize] = {std::move(message), NextExpiry(since_ns)};
+  Entry* entry = Find(sequence);
+  if (entry == nullptr) entry = &pages_[sequence / kPageSize][sequence % kPageSize];
+  *entry = {std::move(message), NextExpiry(since_ns)};
 }
 
 MessagePtr MessageCache::Get(uint64_t sequence, int64_t now_ns) {
-  const auto page = pages_.find(sequence / kPageSize);
-  if (page == pages_.end()) return nullptr;
-  Entry& entry = page->second[sequence % kPageSize];
-  if (entry.message != nullptr) entry.expires_ns = NextExpiry(now_ns);
-  return entry.message;
+  Entry* const entry = Find(sequence);
+  if (entry == nullptr || entry->message == nullptr) return nullptr;
+  entry->expires_ns = NextExpiry(now_ns);
+  return entry->message;
 }
 
 void MessageCache::Evict(int64_t now_ns) {
   if (last_expiry_ns_ <= now_ns) return Clear();
+  last_page_ = nullptr;
   for (auto page = pages_.begin(); page != pages_.end();) {
     bool is_used = false;
     for (Entry& entry : page->second) {
@@ -37,6 +48,7 @@ void MessageCache::Evict(int64_t now_ns) {
 
 void MessageCache::Clear() {
   pages_.clear();
+  last_page_ = nullptr;
   last_expiry_ns_ = INT64_MIN;
 }
 

@@ -17,6 +17,10 @@ class MessageCache {
  public:
   static constexpr int64_t kTimeToLiveNs = 1'000'000'000;
 
+  MessageCache() = default;
+  MessageCache(const MessageCache&) = delete;
+  MessageCache& operator=(const MessageCache&) = delete;
+
   // Caches MESSAGE for a second from SINCE_NS on, which is its timestamp when it is new, and now
   // when it was read.
   void Add(uint64_t sequence, MessagePtr message, int64_t since_ns);
@@ -34,10 +38,12 @@ class MessageCache {
   static constexpr uint64_t kPageSize = 64;
   using Page = std::array<Entry, kPageSize>;
 
+  Entry* Find(uint64_t sequence);
   // Nothing expires before what was used earlier.
   int64_t NextExpiry(int64_t since_ns);
 
-  std::map<uint64_t, Page> pages_;  // by sequence / kPageSize
+  std::map<uint64_t, Page> pages_;                        // by sequence / kPageSize
+  std::pair<const uint64_t, Page>* last_page_ = nullptr;  // most calls are for this one again
   int64_t last_expiry_ns_ = INT64_MIN;
 };
 

@@ -1,5 +1,7 @@
 #include "reference/wire/nats_writer.h"
 
+#include <algorithm>
+
 #include "reference/base/check.h"
 #include "reference/wire/json_text.h"
 
@@ -53,7 +55,7 @@ void PutAll(Bytes& to, const Texts&... texts) {
   const size_t begin = to.size();
   to.resize((begin + ... + std::string_view(texts).size()));
   char* at = reinterpret_cast<char*>(to.data() + begin);
-  ((at += std::string_view(texts).copy(at, std::string_view::npos)), ...);
+  ((at = std::copy_n(std::string_view(texts).data(), std::string_view(texts).size(), at)), ...);
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "reference/wire/proto.h"
 
+#include <bit>
+
 namespace atrest::wire {
 namespace {
 
@@ -94,21 +96,16 @@ std::string FieldSize(ByteView bytes, uint64_t* size) {
   return kUnexpectedEof;
 }
 
-void PutVarint(uint64_t value, Bytes& to) {
-  while (value >= 0x80) {
-    to.push_back(static_cast<uint8_t>(value | 0x80));
+inline void PutVarint(uint64_t value, Bytes& to) {
+  do {
+    const auto byte = static_cast<uint8_t>(value < 0x80 ? value : value | 0x80);
+    to.push_back(byte);
     value >>= 7;
-  }
-  to.push_back(static_cast<uint8_t>(value));
+  } while (value != 0);
 }
 
 size_t VarintSize(uint64_t value) {
-  size_t size = 1;
-  while (value >= 0x80) {
-    value >>= 7;
-    ++size;
-  }
-  return size;
+  return (static_cast<size_t>(std::bit_width(value | 1)) + 6) / 7;
 }
 
 uint64_t Tag(uint32_t field, int wire_type) {
@@ -197,7 +194,12 @@ void ProtoReader::Fail(std::string message) {
   if (status_.ok()) status_ = Status(Code::kCorrupt, std::move(message));
 }
 
-uint64_t ProtoReader::Varint() {
+inline uint64_t ProtoReader::Varint() {
+  const bool is_one_byte = at_ < encoded_.size() && encoded_[at_] < 0x80;
+  return is_one_byte ? encoded_[at_++] : LongVarint();
+}
+
+uint64_t ProtoReader::LongVarint() {
   uint64_t value = 0;
   if (const char* error = ReadVarint(encoded_, &at_, &value)) {
     Fail(error);
@@ -206,11 +208,13 @@ uint64_t ProtoReader::Varint() {
   return value;
 }
 
-bool ProtoReader::Expect(int wire_type, std::string_view name) {
-  if (!status_.ok()) return false;
-  if (wire_type_ == wire_type) return true;
+inline bool ProtoReader::Expect(int wire_type, std::string_view name) {
+  if (wire_type_ != wire_type) FailWireType(name);
+  return status_.ok();
+}
+
+void ProtoReader::FailWireType(std::string_view name) {
   Fail("proto: wrong wireType = " + std::to_string(wire_type_) + " for field " + std::string(name));
-  return false;
 }
 
 void ProtoWriter::Uint64(uint32_t field, uint64_t value) {

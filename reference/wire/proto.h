@@ -53,7 +53,9 @@ class ProtoReader {
 
  private:
   void Fail(std::string message);
+  void FailWireType(std::string_view name);
   uint64_t Varint();
+  uint64_t LongVarint();
   bool Expect(int wire_type, std::string_view name);
 
   std::string_view message_name_;

@@ -1,0 +1,28 @@
+#include "reference/base/status.h"
+
+namespace atrest {
+
+struct Status::Failure {
+  Code code;
+  std::string message;
+};
+
+Status::Status(Code code, std::string message)
+    : failure_(code == Code::kOk ? nullptr : new Failure{code, std::move(message)}) {}
+
+Code Status::code() const { return ok() ? Code::kOk : failure_->code; }
+
+const std::string& Status::message() const {
+  static const std::string kNoMessage;
+  return ok() ? kNoMessage : failure_->message;
+}
+
+Status Status::WithPrefix(const std::string& prefix) const {
+  return ok() ? Status() : Status(code(), prefix + message());
+}
+
+void Status::Delete::operator()(const Failure* failure) const noexcept { delete failure; }
+
+const Status::Failure* Status::Copy() const { return new Failure(*failure_); }
+
+}  // namespace atrest

@@ -1,0 +1,32 @@
+// Messages that were sealed a moment ago, as they were before: a subscriber that keeps up with its
+// channel gets them without a decryption. One is found by the very object that the store below
+// holds, so whatever is read from the disk is opened and checked.
+// Threads: one.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "reference/store/store.h"
+
+namespace atrest::store {
+
+class FreshMessages {
+ public:
+  static constexpr size_t kBytesMax = 32 << 20;
+
+  // False, and nothing is kept, where there is no room. REQUIRES: SEALED is not kept yet.
+  bool Keep(MessagePtr sealed, Bytes plaintext);
+  // Gives each once.
+  std::optional<Bytes> Take(const MessagePtr& sealed);
+  void Clear();
+
+ private:
+  // By sequence first: they come at the end and go at the front.
+  std::map<std::pair<uint64_t, MessagePtr>, Bytes> plaintexts_;
+  size_t bytes_ = 0;
+};
+
+}  // namespace atrest::store
