@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""`atrest inspect` on channels of which its forecast reads only the beginning, unless something in
-them is different: large_store_test.py PATH-TO-ATREST."""
+"""Channels of several slices, which threads share, and of which the forecast of `atrest inspect`
+reads only the beginning unless something is different: large_store_test.py PATH-TO-ATREST."""
 import json
 import shutil
 import unittest
 
 import stan_store
-from program import ProgramTest
+from program import ProgramTest, contents
 
 SLICES = 3
 EACH = 8_000
@@ -50,6 +50,27 @@ class LargeStoreTest(ProgramTest):
         lines = self.ended(0, "export", self.store, "--key", "one").stdout.splitlines()
         self.assertEqual([json.loads(line)["payload"].encode() for line in lines],
                          [stan_store.payload_of(i + 1) for i in range(SLICES * EACH)])
+
+    def test_slices_are_numbered_through_where_gaps_make_more_of_them(self):
+        gaps = stan_store.Store(self.folder / "gaps")
+        wanted = stan_store.Store(self.folder / "wanted")
+        for number, (was_in, sequences) in enumerate(((4, [7, 8]), (4, [11]), (9, [13, 14])), 1):
+            gaps.append("foo", sequences, was_in)
+            wanted.append("foo", sequences, number)
+        for code, verb, *options in ((0, "reseal", "--decrypt"), (1, "rescue")):
+            self.ended(code, verb, gaps.folder, *options, "--out", self.folder / verb)
+            self.assertEqual(contents(wanted.folder / "foo"), contents(self.folder / verb / "foo"))
+
+    def test_reseal_names_the_first_message_that_it_cannot_open(self):
+        done = self.ended(64, "reseal", self.store, "--decrypt", "--out", self.folder / "out")
+        self.assertIn("message 1 of foo", done.stderr)
+
+    def test_reseal_refuses_slices_that_overlap(self):
+        for suffix in ("dat", "idx"):
+            shutil.copy(self.store / f"foo/msgs.1.{suffix}", self.store / f"foo/msgs.4.{suffix}")
+        done = self.ended(64, "reseal", self.store, "--key", "one", "--decrypt", "--out",
+                          self.folder / "out")
+        self.assertIn("out of order", done.stderr)
 
     def test_a_missing_slice(self):
         for path in self.store.glob("foo/msgs.2.*"):

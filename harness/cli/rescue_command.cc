@@ -8,6 +8,7 @@
 #include "harness/cli/key_options.h"
 #include "harness/cli/new_store.h"
 #include "harness/cli/place.h"
+#include "harness/cli/progress_line.h"
 #include "harness/diagnosis/folder.h"
 #include "harness/export/opener.h"
 #include "harness/rescue/jetstream/jetstream_rescue.h"
@@ -110,13 +111,14 @@ Result<rescue::Report> RescueJetstream(env::FileSystem& files, RescueArguments& 
   if (!arguments.standing.empty()) arguments.keys.push_back(KeyToSealWith(arguments.standing));
   if (!arguments.keys.empty()) RefuseBlankKey(arguments.keys.back());
   const auto opened = OpenStores(arguments);
+  ProgressLine progress;
   rescue::JetstreamRequest request;
   request.names = arguments.directories;
   request.configurations = ReadConfigurations(files, arguments);
   const stores::NamedKeys all = exporting::AllReadings(arguments.keys);
   for (size_t i = 0; i < opened.size(); ++i) {
-    request.stores.push_back(
-        {opened[i]->tree, opened[i]->files, PlaceOf(arguments.directories[i]), all});
+    request.stores.push_back({opened[i]->tree, opened[i]->files, PlaceOf(arguments.directories[i]),
+                              all, AllProcessors(progress)});
   }
   const std::string last = "key " + std::to_string(arguments.keys.size()) + " (";
   std::ranges::copy_if(all, std::back_inserter(request.standing),
@@ -132,8 +134,9 @@ Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments&
                        "--seal-with and --stream-config are for JetStream: `atrest reseal` "
                        "gives a NATS Streaming store a new key"};
   }
+  ProgressLine progress;
   const rescue::StanRequest request{arguments.directories, exporting::AllReadings(arguments.keys),
-                                    arguments.crc_polynomial};
+                                    arguments.crc_polynomial, AllProcessors(progress)};
   return rescue::StanRescue(request, files, out).Run();
 }
 

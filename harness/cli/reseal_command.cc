@@ -5,6 +5,7 @@
 #include "harness/cli/key_options.h"
 #include "harness/cli/new_store.h"
 #include "harness/cli/place.h"
+#include "harness/cli/progress_line.h"
 #include "harness/diagnosis/folder.h"
 #include "harness/export/opener.h"
 #include "harness/rescue/new_key.h"
@@ -70,8 +71,10 @@ ExitCode ResealStore(const ResealArguments& arguments) {
   const std::string& directory = arguments.directory;
   const auto folder = ValueOr(diagnosis::Recognise(files, directory));
   stores::PosixTree tree(directory);
+  ProgressLine progress;
   // Member by member: g++ 12 destroys a nested aggregate twice where a later initialiser throws.
   reseal::Request request{{tree, {}, PlaceOf(directory), exporting::AllReadings(arguments.keys)}};
+  request.store.workers = AllProcessors(progress);
   request.key = NewKeyOf(arguments);
   request.cipher = CipherCalled(arguments.cipher);
   request.as_stored = arguments.as_stored;

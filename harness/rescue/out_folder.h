@@ -1,10 +1,11 @@
 // The folder that a rescue writes: a temporary one beside it, which gets its name when all is there
 // and on the disk. What is not finished is removed again.
 // Errors: kInvalid where the folder cannot be the one that is wanted, kIo from the disk.
-// Ownership: FILES is borrowed. Threads: none shared.
+// Ownership: FILES is borrowed. Threads: several may Put and Copy, where FILES allows it.
 #pragma once
 
 #include <memory>
+#include <mutex>
 #include <set>
 #include <string>
 
@@ -38,6 +39,7 @@ class OutFolder {
   env::FileSystem& files_;
   const std::string directory_;
   const std::string path_;
+  std::mutex mutex_;  // of folders_
   std::set<std::string> folders_;
   bool is_finished_ = false;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <mutex>
 #include <utility>
 
 #include "harness/rescue/jetstream/index_writer.h"
@@ -96,26 +97,39 @@ std::optional<Bytes> Unsealed(Part::Form form, const Seed* seed, Bytes bytes) {
 
 using VisitPart = std::function<Status(const std::string& path, const Part& part, Bytes plain)>;
 
-// Each file but those that follow from others, in clear. Returns the digest of them all.
-Result<Digest> ReadParts(const StreamCopy& copy, const VisitPart& visit) {
-  const auto keys = KeyFilesOf(copy.files);
-  Digest digest;
+Result<Bytes> ReadPart(const StreamCopy& copy, const std::map<std::string, const KeyFile*>& keys,
+                       const stores::TreeEntry& entry, const Part& part) {
+  const auto key = keys.find(copy.folder.PathOf(part.key_file));
+  const bool is_clear =
+      key == keys.end() || (part.form == Part::Form::kIndex && copy.files.is_index_clear);
+  ATREST_ASSIGN(Bytes stored, copy.store->tree.Read(entry, 0));
+  auto plain =
+      Unsealed(part.form, is_clear ? nullptr : &key->second->opened->seed, std::move(stored));
+  if (plain) return std::move(*plain);
+  // Servers replace the key file of a Raft group's configuration, which they never read.
+  if (copy.folder.is_raft && part.form == Part::Form::kMetafile) return ToBytes("{}");
+  return Damaged(entry.path, "its key file does not open it");
+}
+
+// Each file but those that follow from others, in clear, on several threads. Returns their digests.
+Result<std::vector<Digest>> ReadParts(const StreamCopy& copy, const VisitPart& visit) {
+  std::vector<std::string> paths;
+  std::vector<uint64_t> sizes;
   for (const auto& [path, entry] : copy.folder.files) {
-    const Part part = PartAt(path);
-    if (part.form == Part::Form::kDerived) continue;
-    const auto key = keys.find(copy.folder.PathOf(part.key_file));
-    const bool is_clear =
-        key == keys.end() || (part.form == Part::Form::kIndex && copy.files.is_index_clear);
-    ATREST_ASSIGN(Bytes stored, copy.store->tree.Read(entry, 0));
-    auto plain =
-        Unsealed(part.form, is_clear ? nullptr : &key->second->opened->seed, std::move(stored));
-    // Servers replace the key file of a Raft group's configuration, which they never read.
-    if (!plain && copy.folder.is_raft && part.form == Part::Form::kMetafile) plain = ToBytes("{}");
-    if (!plain) return Damaged(entry.path, "its key file does not open it");
-    digest.Add(AsBytes(path), *plain);
-    ATREST_TRY(visit(path, part, std::move(*plain)));
+    if (PartAt(path).form == Part::Form::kDerived) continue;
+    paths.push_back(path);
+    sizes.push_back(entry.size);
   }
-  return digest;
+  const auto keys = KeyFilesOf(copy.files);
+  std::vector<Digest> digests(paths.size());
+  const auto read = [&](size_t i) -> Status {
+    const Part part = PartAt(paths[i]);
+    ATREST_ASSIGN(Bytes plain, ReadPart(copy, keys, *copy.folder.Find(paths[i]), part));
+    digests[i].Add(AsBytes(paths[i]), plain);
+    return visit(paths[i], part, std::move(plain));
+  };
+  ATREST_TRY(copy.store->workers.ForEachFile(sizes, read));
+  return digests;
 }
 
 // Writes the files of one stream or Raft group, and a key file when it is first needed.
@@ -142,6 +156,7 @@ class PartWriter {
 
  private:
   Result<Seed> SeedOf(const Part& part) {
+    const std::lock_guard lock(mutex_);
     if (const auto made = seeds_.find(part.key_file); made != seeds_.end()) return made->second;
     const Seed& seed = seeds_[part.key_file] = sealer_->NewSeed(cipher_);
     std::string context = folder_.stream;
@@ -168,6 +183,7 @@ class PartWriter {
   const StreamFolder& folder_;
   const Cipher cipher_;
   std::optional<rescue::JetstreamSealer> sealer_;
+  std::mutex mutex_;                   // of seeds_
   std::map<std::string, Seed> seeds_;  // by key file
 };
 
@@ -197,7 +213,7 @@ class JetstreamReseal {
   }
 
  private:
-  using Contents = std::pair<Digest, rescue::ContentSum>;
+  using Contents = std::pair<std::vector<Digest>, rescue::ContentSum>;
 
   // Servers seal Raft logs with ChaCha20, whatever is configured.
   Cipher CipherFor(const StreamFolder& folder) const {
@@ -212,8 +228,8 @@ class JetstreamReseal {
     }
     ATREST_ASSIGN(const StreamCopy copy, ReadWholeStream(request_.store, folder));
     PartWriter writer(work_, folder, CipherFor(folder));
-    ATREST_ASSIGN(const Digest digest, ReadParts(copy, std::bind_front(&PartWriter::Put, &writer)));
-    written_[folder.path] = {digest, copy.live};
+    ATREST_ASSIGN(const auto digests, ReadParts(copy, std::bind_front(&PartWriter::Put, &writer)));
+    written_[folder.path] = {digests, copy.live};
     Count(copy);
     return {};
   }
@@ -234,6 +250,7 @@ class JetstreamReseal {
     stores::PosixTree tree(work_.out.path());
     ATREST_ASSIGN(auto files, tree.List());
     stores::StoreToRead store{tree, std::move(files)};
+    store.workers = request_.store.workers;
     if (request_.key) store.keys = {*request_.key};
     std::map<std::string, Contents> read;
     for (const StreamFolder& folder : jetstream::FoldersOf(store)) {
@@ -246,9 +263,9 @@ class JetstreamReseal {
         const bool is_to_be = request_.key && part.form != Part::Form::kClear;
         return is_sealed == is_to_be ? Status() : NotAsWritten(path);
       };
-      const auto digest = ReadParts(copy.value(), check);
-      if (!digest.ok()) return NotAsWritten(folder.shown);
-      read[folder.path] = {digest.value(), copy.value().live};
+      const auto digests = ReadParts(copy.value(), check);
+      if (!digests.ok()) return NotAsWritten(folder.shown);
+      read[folder.path] = {digests.value(), copy.value().live};
     }
     return read == written_ ? Status() : NotAsWritten("the store");
   }

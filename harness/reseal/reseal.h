@@ -4,7 +4,7 @@
 // Not for damaged stores, which harness/rescue mends first: here it is all or nothing.
 // Errors: kInvalid where a key is missing or the store is in use, kCorrupt where it is damaged, kIo
 // from the disk and where the copy reads otherwise than the store.
-// Ownership: all is borrowed. Threads: none shared.
+// Ownership: all is borrowed. Threads: the store's workers, which share the files and the entropy.
 #pragma once
 
 #include <cstdint>

@@ -1,16 +1,11 @@
 #include "harness/reseal/stan_reseal.h"
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 
-#include "harness/rescue/stan/channel_writer.h"
-#include "harness/reseal/envelopes.h"
 #include "harness/reseal/raft_log_reseal.h"
-#include "harness/stores/encode.h"
-#include "harness/stores/field_walk.h"
+#include "harness/reseal/slice_reseal.h"
 #include "harness/stores/stan/contents.h"
-#include "harness/stores/stan/served_messages.h"
 #include "harness/stores/tree_source.h"
 #include "reference/base/assign.h"
 
@@ -20,12 +15,7 @@ namespace {
 using stores::TreeEntry;
 
 constexpr char kRaftLogFile[] = "raft.log";
-constexpr unsigned kDataField = 4;
 
-struct SliceEntries {
-  const TreeEntry* data = nullptr;
-  const TreeEntry* index = nullptr;
-};
 using Slices = std::map<uint64_t, SliceEntries>;
 
 std::string BaseName(const std::string& path) { return path.substr(path.rfind('/') + 1); }
@@ -43,107 +33,6 @@ std::map<std::string, Slices> ChannelsIn(const std::vector<TreeEntry>& files) {
   return channels;
 }
 
-// RECORD with DATA as its payload; without the field where that is empty.
-Bytes WithData(ByteView record, ByteView data) {
-  Bytes made;
-  stores::FieldWalk walk(record);
-  while (const auto field = walk.Next()) {
-    if (field->number != kDataField) {
-      Append(made, record.subspan(field->begin, field->end - field->begin));
-    } else if (!data.empty()) {
-      stores::AppendBytesField(made, kDataField, data);
-    }
-  }
-  return made;
-}
-
-class ChannelReseal {
- public:
-  ChannelReseal(Work& work, const std::string& folder, const stores::Checksum& checksum)
-      : work_(work),
-        folder_(folder),
-        checksum_(checksum),
-        envelopes_(work, stores::Derivation::kChannel, BaseName(folder)),
-        writer_(work.out, folder, checksum) {}
-
-  Status Write(const Slices& slices) {
-    const Visit add = [&](const stores::Message& message, ByteView record) {
-      return Add(message, record);
-    };
-    for (const auto& [number, slice] : slices) {
-      if (slice.data == nullptr) return Damaged(slice.index->path, "its data file is missing");
-      ATREST_TRY(Read(work_.request.store.tree, slice, add));
-      ATREST_TRY(writer_.Finish());
-      work_.known.insert(slice.data->path);
-      if (slice.index != nullptr) work_.known.insert(slice.index->path);
-    }
-    work_.summary.messages[folder_] = count_;
-    return {};
-  }
-
-  Status Verify(stores::Tree& copy, const Slices& slices) {
-    Digest digest;
-    const Visit add = [&](const stores::Message& message, ByteView record) -> Status {
-      ATREST_ASSIGN(const Bytes plain, envelopes_.OpenWritten(message.data.value_or(ByteView())));
-      digest.Add(WithData(record, {}), plain);
-      return {};
-    };
-    for (const auto& [number, slice] : slices) {
-      if (slice.data == nullptr || !Read(copy, slice, add).ok()) return NotAsWritten(folder_);
-    }
-    return digest == digest_ ? Status() : NotAsWritten(folder_);
-  }
-
- private:
-  using Visit = std::function<Status(const stores::Message& message, ByteView record)>;
-
-  Status Read(stores::Tree& tree, const SliceEntries& slice, const Visit& visit) {
-    const std::string& path = slice.data->path;
-    std::optional<stores::TreeSource> index;
-    if (slice.index != nullptr) index.emplace(tree, *slice.index);
-    stores::TreeSource data(tree, *slice.data);
-    const auto served = stores::FindServed(data, index ? &*index : nullptr, checksum_);
-    ATREST_TRY(data.status());
-    if (!served.damage.empty()) return Damaged(path, served.damage.front().why);
-    uint64_t taken = stores::kFirstOffset;
-    for (const stores::ServedMessage& place : served.messages) {
-      const auto message = stores::ReadServed(data, place, checksum_);
-      ATREST_TRY(data.status());
-      if (!message.ok()) return Damaged(path, message.status().message());
-      // The piece that was read just now.
-      const ByteView record = data.At(place.offset + stores::kFrameHeaderBytes, place.size);
-      ATREST_TRY(visit(message.value(), record));
-      taken += stores::kFrameHeaderBytes + place.size;
-    }
-    if (const uint64_t end = stores::ZerosFrom(data); end > taken) {
-      work_.summary.to_check.push_back(
-          std::to_string(end - taken) + " bytes of " + path +
-          " are not in the copy: no server reads them, as after a kill. `atrest export` shows "
-          "whether they hold messages.");
-    }
-    return {};
-  }
-
-  Status Add(const stores::Message& message, ByteView record) {
-    if (message.sequence <= last_) return Damaged(folder_, "its sequences are out of order");
-    last_ = message.sequence;
-    ++count_;
-    ATREST_ASSIGN(const Bytes plain, envelopes_.Open(last_, message.data.value_or(ByteView())));
-    digest_.Add(WithData(record, {}), plain);
-    return writer_.Add(last_, message.timestamp_ns,
-                       WithData(record, envelopes_.Seal(last_, plain)));
-  }
-
-  Work& work_;
-  const std::string folder_;
-  const stores::Checksum& checksum_;
-  Envelopes envelopes_;
-  rescue::ChannelWriter writer_;
-  Digest digest_;
-  uint64_t last_ = 0;
-  uint64_t count_ = 0;
-};
-
 class StanReseal {
  public:
   explicit StanReseal(Work& work)
@@ -158,19 +47,23 @@ class StanReseal {
     }
     for (const auto& [folder, slices] : ChannelsIn(store_.files))
       ATREST_TRY(TakeChannel(folder, slices));
+    ATREST_TRY(store_.workers.ForEachFile(sizes_, [this](size_t i) { return slices_[i].Write(); }));
+    for (const SliceReseal& slice : slices_) slice.AddTo(work_.summary);
     SayNext();
     return {};
   }
 
  private:
   Status TakeChannel(const std::string& folder, const Slices& slices) {
-    ChannelReseal channel(work_, folder, checksum_);
-    ATREST_TRY(channel.Write(slices));
-    const std::string path = work_.out.path() + "/" + folder;
-    ATREST_TRY(work_.env.files.MakeDirectories(path));
-    ATREST_ASSIGN(auto files, stores::PosixTree(path).List());
-    for (TreeEntry& entry : files) entry.path = folder + "/" + entry.path;
-    return channel.Verify(copy_, ChannelsIn(files)[folder]);
+    ChannelEnd end;
+    for (const auto& [number, slice] : slices) {
+      if (slice.data == nullptr) return Damaged(slice.index->path, "its data file is missing");
+      ATREST_TRY(slices_.emplace_back(work_, folder, slice, checksum_).Follow(end));
+      sizes_.push_back(slice.data->size);
+      work_.known.insert(slice.data->path);
+      if (slice.index != nullptr) work_.known.insert(slice.index->path);
+    }
+    return work_.env.files.MakeDirectories(work_.out.path() + "/" + folder);
   }
 
   // Any but a slice.
@@ -226,6 +119,8 @@ class StanReseal {
   const stores::StoreToRead& store_;
   const stores::Checksum checksum_;
   stores::PosixTree copy_;
+  std::vector<SliceReseal> slices_;
+  std::vector<uint64_t> sizes_;  // of those
   bool has_store_ = false;
   bool is_node_ = false;
 };

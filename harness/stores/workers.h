@@ -4,6 +4,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <vector>
+
+#include "reference/base/status.h"
 
 namespace atrest::stores {
 
@@ -21,6 +24,11 @@ struct Workers {
     if (threads > 1) return parallel_for(count, threads, work);
     for (size_t i = 0; i < count; ++i) work(i);
   }
+
+  // The same for files of these SIZES, with progress. Returns the failure of the lowest number;
+  // work behind that may be left out.
+  Status ForEachFile(const std::vector<uint64_t>& sizes,
+                     const std::function<Status(size_t)>& work) const;
 };
 
 }  // namespace atrest::stores

@@ -1,6 +1,6 @@
 // Sealed files in which one bit is wrong. What is sealed opens only when it is right, so each bit
 // is turned until it does: a key file of 64 bytes takes 512 tries, and can give back a whole block.
-// Ownership: trees are borrowed. Threads: none shared.
+// Ownership: trees are borrowed. Threads: several may read while none repairs.
 #pragma once
 
 #include <map>

@@ -35,8 +35,8 @@ Status JetstreamRescue::ReadAll() {
   for (size_t i = 0; i < request_.stores.size(); ++i) {
     const StoreToRead& given = request_.stores[i];
     RepairedTree& tree = trees_.emplace_back(given.tree);
-    const StoreToRead& store =
-        stores_.emplace_back(StoreToRead{tree, given.files, given.place, given.keys});
+    const StoreToRead& store = stores_.emplace_back(
+        StoreToRead{tree, given.files, given.place, given.keys, given.workers});
     Keyring keys(store.keys);
     const size_t first = copies_.size();
     for (auto& folder : stores::jetstream::FoldersOf(store)) {
@@ -178,7 +178,8 @@ Status JetstreamRescue::Verify() {
   ATREST_TRY(files.status());
   const StoreToRead store{
       tree, std::move(files).value(), out_.path(),
-      standing_ == nullptr ? stores::NamedKeys() : stores::NamedKeys{*standing_}};
+      standing_ == nullptr ? stores::NamedKeys() : stores::NamedKeys{*standing_},
+      request_.stores.front().workers};
   Keyring keys(store.keys);
   size_t found = 0;
   for (auto& folder : stores::jetstream::FoldersOf(store)) {

@@ -1,6 +1,6 @@
 // Seals what a store is made of with the key that the server is to be configured with from now on.
 // Nonces and seeds are new ones: nothing is encrypted twice with the same.
-// Ownership: the entropy is borrowed. Threads: none shared.
+// Ownership: the entropy is borrowed. Threads: as many as may share the entropy.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 atrest_library(harness_rescue_stan
-  SOURCES channel_writer.cc journals.cc one_key.cc right_versions.cc stan_rescue.cc
+  SOURCES journals.cc one_key.cc record_reader.cc right_versions.cc slice_writer.cc stan_rescue.cc
   TESTS stan_rescue_test.cc
   DEPS harness_rescue harness_inspect harness_stores harness_stores_stan reference_base
        reference_env

@@ -45,6 +45,7 @@ Result<std::unique_ptr<env::File>> RightVersions::Open(const std::string& path, 
   std::array<uint8_t, 4> version;
   const auto read = opened.value()->ReadAt(0, version);
   if (!read.ok() || read.value() != version.size() || version == kVersion) return opened;
+  const std::lock_guard lock(mutex_);
   wrong_.insert(path);
   return std::unique_ptr<env::File>(std::make_unique<VersionedFile>(std::move(opened).value()));
 }

@@ -1,11 +1,12 @@
 // A file system in which the files of file stores begin with the one version that there is,
 // whatever they begin with: a wrong version hides all records behind it. Where a folder has one
 // index without a slice, and one slice without a number, that slice has the number of the index.
-// Ownership: the file system below is borrowed. Threads: one.
+// Ownership: the file system below is borrowed. Threads: several may Open at once.
 #pragma once
 
 #include <map>
 #include <memory>
+#include <mutex>
 #include <set>
 #include <string>
 #include <vector>
@@ -41,6 +42,7 @@ class RightVersions : public env::FileSystem {
 
  private:
   env::FileSystem& below_;
+  std::mutex mutex_;  // of wrong_
   std::set<std::string> wrong_;
   std::map<std::string, std::string> renamed_;
 };

@@ -4,9 +4,10 @@
 #include <set>
 
 #include "harness/inspect/inspect.h"
-#include "harness/rescue/stan/channel_writer.h"
 #include "harness/rescue/stan/journals.h"
 #include "harness/rescue/stan/one_key.h"
+#include "harness/rescue/stan/record_reader.h"
+#include "harness/rescue/stan/slice_writer.h"
 #include "harness/stores/stan/frames.h"
 #include "reference/base/assign.h"
 
@@ -27,6 +28,10 @@ constexpr int kWhole = 2;
 const Channel* Find(const inspect::Inspection& found, const std::string& name) {
   const auto channel = std::ranges::find(found.channels, name, &Channel::name);
   return channel == found.channels.end() ? nullptr : &*channel;
+}
+
+Status ReadsOtherwise(const std::string& channel) {
+  return {Code::kCorrupt, "what was written of " + channel + " does not read as it should"};
 }
 
 bool HasOpened(const Channel& channel) {
@@ -83,6 +88,7 @@ Result<inspect::Inspection> StanRescue::Look(env::FileSystem& files,
                                              const std::string& directory) const {
   inspect::InspectOptions options;
   options.crc_polynomial = request_.crc_polynomial;
+  options.workers = request_.workers;
   return inspect::Inspect(files, directory, Keys(), options);
 }
 
@@ -105,10 +111,10 @@ Status StanRescue::FindRenamed(Copy& copy) const {
 
 Status StanRescue::OpenAs(const Copy& copy, const std::string& name, Channel& channel) const {
   stores::ChannelKeys keys(Keys(), name);
+  RecordReader reader(given_, copy.directory + "/" + channel.name);
   for (StoredMessage& message : channel.messages) {
-    auto record = RecordOf(copy.directory + "/" + channel.name, message);
-    ATREST_TRY(record.status());
-    const auto decoded = stores::DecodeMessage(record.value());
+    ATREST_ASSIGN(const ByteView record, reader.Read(message));
+    const auto decoded = stores::DecodeMessage(record);
     if (!decoded.ok()) continue;
     StoredMessage anew;
     anew.place = message.place;
@@ -123,21 +129,6 @@ Status StanRescue::OpenAs(const Copy& copy, const std::string& name, Channel& ch
     message = std::move(anew);
   }
   return Status();
-}
-
-Result<Bytes> StanRescue::RecordOf(const std::string& folder, const StoredMessage& message) const {
-  const std::string slice = "/" + std::string(stores::kSlicePrefix) +
-                            std::to_string(message.place.slice) + stores::kDataSuffix;
-  const auto file = given_.Open(folder + slice, env::FileSystem::Mode::kRead);
-  ATREST_TRY(file.status());
-  Bytes record(message.record_size);
-  const auto read = file.value()->ReadAt(message.place.offset + stores::kFrameHeaderBytes, record);
-  ATREST_TRY(read.status());
-  if (read.value() != record.size()) {
-    return Status(Code::kIo, "a file in " + folder +
-                                 " became shorter while it was read: is a server using the store?");
-  }
-  return record;
 }
 
 Status StanRescue::WriteJournals() {
@@ -171,7 +162,7 @@ std::map<uint64_t, StanRescue::Candidate> StanRescue::MessagesOf(const std::stri
       const int worth = WorthOf(message, name, has_opened);
       if (worth == kUseless && WorthOf(message, name, false) == kLocked)
         sealed.insert(message.place.sequence);
-      Candidate& known = best[message.place.sequence];
+      Candidate& known = best.try_emplace(best.end(), message.place.sequence)->second;
       // In one copy a later record replaces an earlier one, as servers have it.
       const bool is_newer = known.copy == &copy && worth == known.worth;
       if (worth > known.worth || is_newer) known = {&copy, &message, worth};
@@ -320,27 +311,54 @@ Status StanRescue::WriteSubscriptions(const std::string& name, Rescued& outcome)
   return out_.Put(name + "/" + stores::kSubscriptionsFile, SubscriptionsFile(all, checksum_));
 }
 
+Status StanRescue::WriteSlice(const std::string& name, NewSlice& slice) const {
+  OneKey one_key(Keys(), standing_, name);
+  SliceWriter writer(checksum_, slice.bytes);
+  std::map<const Copy*, RecordReader> readers;
+  for (const Copy& copy : copies_)
+    readers.try_emplace(&copy, given_, copy.directory + "/" + copy.FolderOf(name));
+  Bytes record;
+  for (const Candidate& candidate : std::exchange(slice.messages, {})) {
+    const StoredMessage& message = *candidate.message;
+    ATREST_ASSIGN(const ByteView stored, readers.at(candidate.copy).Read(message));
+    record.assign(stored.begin(), stored.end());
+    ATREST_ASSIGN(const bool is_anew, one_key.Bring(message, record));
+    slice.is_sealed_anew |= is_anew;
+    writer.Add(message.place.sequence, message.timestamp_ns, record);
+    slice.sum = stores::Sha256({slice.sum, record});
+  }
+  return writer.Put(out_, name, slice.number).status();
+}
+
+Status StanRescue::WriteMessages(const std::string& name,
+                                 const std::map<uint64_t, Candidate>& messages) {
+  std::vector<NewSlice>& slices = written_[name];
+  SliceCutter cutter;
+  for (const auto& [sequence, candidate] : messages) {
+    const uint64_t size = candidate.message->record_size;
+    if (cutter.Begins(sequence, size)) slices.push_back({slices.size() + 1});
+    slices.back().messages.push_back(candidate);
+    slices.back().bytes += stores::kFrameHeaderBytes + size;
+    for (const auto by : candidate.message->opened_by) ++opened_[request_.keys[by - 1].name];
+  }
+  ATREST_TRY(request_.workers.ForEachFile(SizesOf(slices),
+                                          [&](size_t i) { return WriteSlice(name, slices[i]); }));
+  is_sealed_anew_ |= std::ranges::any_of(slices, &NewSlice::is_sealed_anew);
+  return Status();
+}
+
+std::vector<uint64_t> StanRescue::SizesOf(const std::vector<NewSlice>& slices) {
+  std::vector<uint64_t> sizes(slices.size());
+  std::ranges::transform(slices, sizes.begin(), &NewSlice::bytes);
+  return sizes;
+}
+
 Status StanRescue::WriteChannel(const std::string& name) {
   Rescued& outcome = report_.streams.emplace_back();
   outcome.name = name;
   const auto messages = MessagesOf(name, outcome);
-  OneKey one_key(Keys(), standing_, name);
-  ChannelWriter writer(out_, name, checksum_);
-  stores::Digest32 sum{};
-  uint64_t last = 0;
-  int64_t last_ns = 0;
-  for (const auto& [sequence, candidate] : messages) {
-    auto record = RecordOf(candidate.copy->directory + "/" + candidate.copy->FolderOf(name),
-                           *candidate.message);
-    ATREST_TRY(record.status());
-    ATREST_ASSIGN(const bool is_anew, one_key.Bring(*candidate.message, record.value()));
-    sealed_anew_ += is_anew ? 1 : 0;
-    last_ns = candidate.message->timestamp_ns;
-    ATREST_TRY(writer.Add(sequence, last_ns, record.value()));
-    sum = stores::Sha256({sum, record.value()});
-    last = sequence;
-    for (const auto by : candidate.message->opened_by) ++opened_[request_.keys[by - 1].name];
-  }
+  ATREST_TRY(WriteMessages(name, messages));
+  const uint64_t last = messages.empty() ? 0 : messages.rbegin()->first;
   outcome.messages = messages.size();
   ATREST_TRY(WriteSubscriptions(name, outcome));
   uint64_t sent = 0;
@@ -348,16 +366,28 @@ Status StanRescue::WriteChannel(const std::string& name) {
     sent = std::max(sent, consumer.delivered);
   // A number that was given is not given again: who had that message would never get the new one.
   if (sent > last) {
-    ATREST_TRY(writer.AddEmpty(sent, last_ns));
+    SliceWriter writer(checksum_, 0);
+    writer.AddEmpty(sent, messages.empty() ? 0 : messages.at(last).message->timestamp_ns, name);
+    ATREST_TRY(writer.Put(out_, name, written_[name].size() + 1).status());
     outcome.lost.push_back("the end of the channel, up to message " + std::to_string(sent) +
                            ", which is an empty one now, so that its number is not given again");
   }
-  ATREST_TRY(writer.Finish());
-  written_[name] = sum;
   outcome.is_written = true;
   SayDamage(name, outcome);
   SayOfCutEnd(name, last, outcome);
   return Status();
+}
+
+Status StanRescue::VerifySlice(const Channel& channel, const NewSlice& slice) const {
+  RecordReader reader(files_, out_.path() + "/" + channel.name);
+  stores::Digest32 sum{};
+  auto message = std::ranges::partition_point(
+      channel.messages, [&](const StoredMessage& it) { return it.place.slice < slice.number; });
+  for (; message != channel.messages.end() && message->place.slice == slice.number; ++message) {
+    ATREST_ASSIGN(const ByteView record, reader.Read(*message));
+    sum = stores::Sha256({sum, record});
+  }
+  return sum == slice.sum ? Status() : ReadsOtherwise(channel.name);
 }
 
 Status StanRescue::Verify() const {
@@ -368,18 +398,12 @@ Status StanRescue::Verify() const {
     return Status(Code::kCorrupt,
                   "what was written is damaged: " + damage.file + ": " + damage.why);
   }
-  for (const auto& [name, wanted] : written_) {
-    const Channel* channel = Find(found.value(), name);
-    const auto outcome = std::ranges::find(report_.streams, name, &Rescued::name);
-    stores::Digest32 sum{};
-    for (size_t i = 0; channel != nullptr && i < channel->messages.size(); ++i) {
-      if (i >= outcome->messages) break;  // an empty one at the end
-      const auto record = RecordOf(out_.path() + "/" + name, channel->messages[i]);
-      ATREST_TRY(record.status());
-      sum = stores::Sha256({sum, record.value()});
-    }
-    if (channel == nullptr || sum != wanted)
-      return Status(Code::kCorrupt, "what was written of " + name + " does not read as it should");
+  for (const auto& written : written_) {
+    const Channel* channel = Find(found.value(), written.first);
+    if (channel == nullptr) return ReadsOtherwise(written.first);
+    ATREST_TRY(request_.workers.ForEachFile(SizesOf(written.second), [&](size_t i) {
+      return VerifySlice(*channel, written.second[i]);
+    }));
   }
   return Status();
 }
@@ -402,11 +426,12 @@ Result<Report> StanRescue::Run() {
   report_.keys = UsesOf(request_.keys, opened_);
   if (!report_.has_any()) return std::move(report_);
   ATREST_TRY(WriteJournals());
+  copies_.clear();  // the look at what was written takes as much memory again
   ATREST_TRY(Verify());
   report_.next.push_back(
       "Start the server with -store file -dir and this folder, and with the "
       "key and the options that it had.");
-  if (sealed_anew_ > 0) {
+  if (is_sealed_anew_) {
     report_.next.push_back(
         "That is " + request_.keys[standing_ - 1].name +
         ", which opens the newest message. What other keys open is sealed with it now.");

@@ -3,7 +3,7 @@
 // What was written is read again and compared before it is called done.
 // Errors: a Status of the disk; kCorrupt where what was written reads otherwise. What cannot be had
 // back is in the report.
-// Memory: some 250 bytes for each message of a store.
+// Memory: some 250 bytes for each message of a store, and a slice for each thread.
 // Ownership: all is borrowed. Threads: none shared.
 #pragma once
 
@@ -25,6 +25,7 @@ struct StanRequest {
   std::vector<std::string> directories;  // the first is preferred where they differ
   stores::NamedKeys keys;
   uint32_t crc_polynomial = stores::Checksum::kIeee;  // reversed notation
+  stores::Workers workers = {};
 };
 
 class StanRescue {
@@ -54,7 +55,15 @@ class StanRescue {
     const inspect::StoredMessage* message = nullptr;
     int worth = 0;
   };
+  struct NewSlice {
+    uint64_t number = 0;
+    std::vector<Candidate> messages = {};  // until it is written
+    uint64_t bytes = 0;
+    stores::Digest32 sum = {};  // of its records
+    bool is_sealed_anew = false;
+  };
 
+  static std::vector<uint64_t> SizesOf(const std::vector<NewSlice>& slices);
   std::vector<stores::Secret> Keys() const;
   Result<inspect::Inspection> Look(env::FileSystem& files, const std::string& directory) const;
   Status FindRenamed(Copy& copy) const;
@@ -62,13 +71,14 @@ class StanRescue {
   Status WriteJournals();
   Status WriteChannel(const std::string& name);
   std::map<uint64_t, Candidate> MessagesOf(const std::string& name, Rescued& outcome);
-  // FOLDER: the path of the channel's.
-  Result<Bytes> RecordOf(const std::string& folder, const inspect::StoredMessage& message) const;
+  Status WriteMessages(const std::string& name, const std::map<uint64_t, Candidate>& messages);
+  Status WriteSlice(const std::string& name, NewSlice& slice) const;
   void SayDamage(const std::string& name, Rescued& outcome) const;
   void SayOfCutEnd(const std::string& name, uint64_t last, Rescued& outcome) const;
   void SayOfSubscriptions(const std::string& name, Rescued& outcome) const;
   Status WriteSubscriptions(const std::string& name, Rescued& outcome);
   Status Verify() const;
+  Status VerifySlice(const inspect::Channel& channel, const NewSlice& slice) const;
 
   const StanRequest& request_;
   env::FileSystem& files_;
@@ -76,10 +86,10 @@ class StanRescue {
   OutFolder& out_;
   const stores::Checksum checksum_;
   std::vector<Copy> copies_;
-  std::map<std::string, stores::Digest32> written_;  // of a channel's records
-  std::map<std::string, uint64_t> opened_;           // messages, by the name of the key
+  std::map<std::string, std::vector<NewSlice>> written_;  // by channel
+  std::map<std::string, uint64_t> opened_;                // messages, by the name of the key
   stores::KeyNumber standing_ = 0;
-  uint64_t sealed_anew_ = 0;
+  bool is_sealed_anew_ = false;
   Report report_;
 };
 
