@@ -7,7 +7,7 @@ import os
 import pathlib
 from typing import Iterator
 
-GB_PER_COMPILER = 1.5
+GB_PER_COMPILER = 2
 # Files of a control group: its limit, what it uses, and the line of its statistics that says how
 # much of that the system takes back when memory is short.
 V2 = ("memory.max", "memory.current", "inactive_file")

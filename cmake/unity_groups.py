@@ -15,8 +15,8 @@ import pathlib
 import re
 import sys
 
-# A compiler takes a gigabyte for a group of this size, and 25 seconds.
-GROUP_BYTES = 130_000
+# A compiler takes one and a half gigabytes for a group of this size, and 40 seconds.
+GROUP_BYTES = 300_000
 HAS_MAIN = re.compile(r"^int main\(", re.M)
 NOISE = re.compile(r'R"(\w*)\(.*?\)\1"|//[^\n]*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"', re.S)
 END_OF_NAMESPACE = "}  // namespace"  # the comment tells it from the end of a function
