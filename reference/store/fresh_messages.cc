@@ -13,7 +13,8 @@ bool FreshMessages::Keep(MessagePtr sealed, Bytes plaintext) {
   const size_t room = RoomFor(plaintext);
   if (room > kBytesMax - bytes_) return false;
   const uint64_t sequence = sealed->sequence;
-  plaintexts_.try_emplace(plaintexts_.end(), {sequence, std::move(sealed)}, std::move(plaintext));
+  const auto place = plaintexts_.try_emplace(plaintexts_.end(), {sequence, std::move(sealed)});
+  place->second = std::move(plaintext);
   bytes_ += room;
   return true;
 }
