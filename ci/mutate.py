@@ -198,11 +198,10 @@ def copy_tree():
             continue
         text = read(path)
         if name == "cmake/atrest.cmake":
-            text = text.replace("add_executable(${name}_test ${ARG_TESTS})",
-                                "add_executable(${name}_test ${ARG_TESTS}\n"
-                                "      ${PROJECT_SOURCE_DIR}/mutant_listener.cc)")
-            text = re.sub(r"gtest_discover_tests\(.*?\n\n?    atrest_label", "atrest_label", text,
-                          flags=re.S)
+            program = "add_executable(${name}_test ${ARG_SOURCES}"
+            if program not in text:
+                raise Failed(f"{name} no longer has {program}, where the listener is added")
+            text = text.replace(program, program + " ${PROJECT_SOURCE_DIR}/mutant_listener.cc")
         write(SOURCES / name, text)
     write(SOURCES / "mutant.h", HEADER)
     write(SOURCES / "mutant_listener.cc", LISTENER)

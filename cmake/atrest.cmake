@@ -2,10 +2,15 @@
 # by a glob; ci/tidy.py reports a .cc that no list names.
 #
 #   atrest_library(NAME SOURCES f.cc... [DEPS lib...] [TESTS f_test.cc...] [TEST_DEPS lib...]
-#                  [LABELS label...])
+#                  [LABELS label...] [TESTS_APART])
 #     One static library per folder (an interface library where SOURCES is empty) and one test
 #     program NAME_test of all TESTS. Each suite is a CTest test called NAME.Suite, run in the root
 #     of the checkout; of long suites each case is one (suite_tests.cmake).
+#     With ATREST_UNITY the folders of a tree that have the same labels share a test program, such
+#     as harness_test or reference_codec_test, unless TESTS_APART is given: the frameworks of tests
+#     cost the compiler more than most folders' tests do. Their fixtures need different names.
+#   atrest_shared_test_programs()
+#     Makes those programs; called behind the last folder.
 #   atrest_begin_union(NAME), atrest_end_union()
 #     With ATREST_UNITY the libraries of the folders between the two are compiled as one library
 #     NAME: their files share headers and templates, and the compiler does each once for many files.
@@ -99,8 +104,48 @@ include(\"${PROJECT_SOURCE_DIR}/cmake/suite_tests.cmake\")
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${suites})
 endfunction()
 
+function(atrest_test_program name)
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" "SOURCES;DEPS;LABELS")
+  add_executable(${name}_test ${ARG_SOURCES})
+  atrest_unity(${name}_test ${ARG_SOURCES})
+  target_link_libraries(${name}_test PRIVATE
+    ${ARG_DEPS} rapidcheck rapidcheck_gtest GTest::gmock GTest::gtest_main)
+  # Optimising the tests themselves takes longer than they run.
+  target_compile_options(${name}_test PRIVATE -O0)
+  set_target_properties(${name}_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+  atrest_suite_tests(${name} ${ARG_LABELS})
+  atrest_label_target(${name}_test ${ARG_LABELS})
+endfunction()
+
+# Notes the tests of the library NAME for the program that they share.
+function(atrest_share_test_program name)
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" "SOURCES;DEPS;LABELS")
+  string(REGEX MATCH "^[a-z]+" tree ${name})
+  string(JOIN _ program ${tree} ${ARG_LABELS})
+  list(TRANSFORM ARG_SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
+  set_property(GLOBAL APPEND PROPERTY ATREST_SHARED_PROGRAMS ${program})
+  set_property(GLOBAL APPEND PROPERTY ATREST_${program}_MEMBERS ${name})
+  set_property(GLOBAL APPEND PROPERTY ATREST_${program}_ARGUMENTS
+               SOURCES ${ARG_SOURCES} DEPS ${ARG_DEPS})
+  set_property(GLOBAL PROPERTY ATREST_${program}_LABELS ${ARG_LABELS})
+endfunction()
+
+function(atrest_shared_test_programs)
+  get_property(programs GLOBAL PROPERTY ATREST_SHARED_PROGRAMS)
+  list(REMOVE_DUPLICATES programs)
+  foreach(program IN LISTS programs)
+    foreach(property IN ITEMS MEMBERS ARGUMENTS LABELS)
+      get_property(its_${property} GLOBAL PROPERTY ATREST_${program}_${property})
+    endforeach()
+    atrest_test_program(${program} ${its_ARGUMENTS} LABELS ${its_LABELS})
+    foreach(member IN LISTS its_MEMBERS)
+      add_executable(${member}_test ALIAS ${program}_test)
+    endforeach()
+  endforeach()
+endfunction()
+
 function(atrest_library name)
-  cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" "SOURCES;DEPS;TESTS;TEST_DEPS;LABELS")
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "TESTS_APART" "" "SOURCES;DEPS;TESTS;TEST_DEPS;LABELS")
   set(scope PUBLIC)
   if(ATREST_UNION)
     set(scope INTERFACE)
@@ -115,17 +160,14 @@ function(atrest_library name)
     target_link_libraries(${name} INTERFACE ${ARG_DEPS})
   endif()
   target_include_directories(${name} ${scope} ${PROJECT_SOURCE_DIR})
-  if(ARG_TESTS AND ATREST_TESTS)
-    add_executable(${name}_test ${ARG_TESTS})
-    atrest_unity(${name}_test ${ARG_TESTS})
-    target_link_libraries(${name}_test PRIVATE
-      ${name} ${ARG_TEST_DEPS} rapidcheck rapidcheck_gtest GTest::gmock GTest::gtest_main)
-    # Optimising the tests themselves takes longer than they run.
-    target_compile_options(${name}_test PRIVATE -O0)
-    set_target_properties(${name}_test PROPERTIES
-      RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
-    atrest_suite_tests(${name} ${ARG_LABELS})
-    atrest_label_target(${name}_test ${ARG_LABELS})
+  if(NOT (ARG_TESTS AND ATREST_TESTS))
+    return()
+  endif()
+  set(tests SOURCES ${ARG_TESTS} DEPS ${name} ${ARG_TEST_DEPS} LABELS ${ARG_LABELS})
+  if(ATREST_UNITY AND NOT ARG_TESTS_APART)
+    atrest_share_test_program(${name} ${tests})
+  else()
+    atrest_test_program(${name} ${tests})
   endif()
 endfunction()
 

@@ -17,6 +17,8 @@ import sys
 
 # A compiler takes one and a half gigabytes for a group of this size, and 40 seconds.
 GROUP_BYTES = 300_000
+# A byte of a test costs more: its assertions are macros and templates.
+TEST_WEIGHT = 2
 HAS_MAIN = re.compile(r"^int main\(", re.M)
 NOISE = re.compile(r'R"(\w*)\(.*?\)\1"|//[^\n]*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"', re.S)
 END_OF_NAMESPACE = "}  // namespace"  # the comment tells it from the end of a function
@@ -42,8 +44,8 @@ class File:
     each with what it means; `shared` the others that it declares; `used` those it has from
     elsewhere. A name is one of its namespace: (namespace, name)."""
 
-    def __init__(self, text):
-        self.size = len(text)
+    def __init__(self, name, text):
+        self.size = len(text) * (TEST_WEIGHT if name.endswith("_test.cc") else 1)
         text = NOISE.sub(without_noise, text)
         self.own, self.shared = {}, set()
         seen_from, inner = {""}, []
@@ -84,7 +86,8 @@ class File:
 
 def deal(files):
     """Group number or None for each of FILES, a dictionary of name to text."""
-    files = {name: None if HAS_MAIN.search(text) else File(text) for name, text in files.items()}
+    files = {name: None if HAS_MAIN.search(text) else File(name, text)
+             for name, text in files.items()}
     total = sum(file.size for file in files.values() if file)
     groups = [[] for _ in range(-(-total // GROUP_BYTES))]
     dealt = {}

@@ -269,9 +269,9 @@ TEST_F(CampaignTest, AFailureBecomesOneSmallScenario) {
   EXPECT_EQ(swaps, 1u);
 }
 
-class ReportTest : public testing::Test {
+class CampaignReportTest : public testing::Test {
  protected:
-  ReportTest() {
+  CampaignReportTest() {
     report_.target = "inproc";
     report_.outcome = &outcome_;
     report_.capabilities = {"file"};
@@ -287,7 +287,7 @@ class ReportTest : public testing::Test {
   Report report_;
 };
 
-TEST_F(ReportTest, OnlyConformanceFailsUnlessStrict) {
+TEST_F(CampaignReportTest, OnlyConformanceFailsUnlessStrict) {
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kAsExpected);
   Fail(Suite::kHardening, "H-swap");
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kAsExpected);
@@ -301,12 +301,12 @@ TEST_F(ReportTest, OnlyConformanceFailsUnlessStrict) {
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kHarnessFailed);
 }
 
-TEST_F(ReportTest, FailuresWithoutRoomFailToo) {
+TEST_F(CampaignReportTest, FailuresWithoutRoomFailToo) {
   outcome_.tally.dropped = 1;
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kConformanceFailed);
 }
 
-TEST_F(ReportTest, WhatEndedEarlyIsTheHarnessesFailureAndIsReported) {
+TEST_F(CampaignReportTest, WhatEndedEarlyIsTheHarnessesFailureAndIsReported) {
   Fail(Suite::kConformance, "D-14");
   outcome_.failed = Status(Code::kIo, "no more targets");
   std::ostringstream text;
@@ -316,14 +316,14 @@ TEST_F(ReportTest, WhatEndedEarlyIsTheHarnessesFailureAndIsReported) {
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kHarnessFailed);
 }
 
-TEST_F(ReportTest, NothingRunAndNothingDecidedAreSaid) {
+TEST_F(CampaignReportTest, NothingRunAndNothingDecidedAreSaid) {
   outcome_.tally.undecided = 10;
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kUndecided);
   outcome_.tally.cases = outcome_.tally.undecided = 0;
   EXPECT_EQ(ExitCodeOf(report_), verdict::ExitCode::kNothingRun);
 }
 
-TEST_F(ReportTest, AFailureIsShownWithItsCommands) {
+TEST_F(CampaignReportTest, AFailureIsShownWithItsCommands) {
   Fail(Suite::kHardening, "H-swap");
   report_.reduced[0] = {true, "DIR/one.json", 6, 40, true, ""};
   std::ostringstream text;
@@ -344,7 +344,7 @@ TEST_F(ReportTest, AFailureIsShownWithItsCommands) {
   EXPECT_GT(json["coverage"]["unseen"].size(), 100u);
 }
 
-TEST_F(ReportTest, TheGravestComesFirst) {
+TEST_F(CampaignReportTest, TheGravestComesFirst) {
   Fail(Suite::kHardening, "H-swap");
   Fail(Suite::kConformance, "D-14", true);
   Fail(Suite::kConformance, "D-01");

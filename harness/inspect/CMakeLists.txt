@@ -7,4 +7,5 @@ atrest_library(harness_inspect
   DEPS harness_json reference_base reference_env harness_stores_formats harness_stores_raftlog
        harness_stores_stan nlohmann_json::nlohmann_json
   TEST_DEPS reference_crypto reference_wire reference_store reference_raftlog
+  TESTS_APART  # the test own_stores needs them without sanitizers, too
   LABELS codec)
