@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 namespace atrest::store {
 
@@ -33,16 +34,30 @@ MessagePtr MessageCache::Get(uint64_t sequence, int64_t now_ns) {
   return entry->message;
 }
 
+void MessageCache::Used(uint64_t sequence) {
+  Entry* const entry = Find(sequence);
+  if (entry == nullptr || entry->message == nullptr) return;
+  const size_t bytes = entry->message->payload().size();
+  if (bytes < kLargeBytes || std::exchange(entry->is_used, true)) return;
+  used_.push_back({sequence, bytes});
+  used_bytes_ += bytes;
+  for (; used_bytes_ > kUsedBytesMax; used_.pop_front()) {
+    used_bytes_ -= used_.front().bytes;
+    Entry* const oldest = Find(used_.front().sequence);
+    if (oldest != nullptr && oldest->is_used) *oldest = {};
+  }
+}
+
 void MessageCache::Evict(int64_t now_ns) {
   if (last_expiry_ns_ <= now_ns) return Clear();
   last_page_ = nullptr;
   for (auto page = pages_.begin(); page != pages_.end();) {
-    bool is_used = false;
+    bool has_any = false;
     for (Entry& entry : page->second) {
       if (entry.expires_ns <= now_ns) entry.message = nullptr;
-      is_used |= entry.message != nullptr;
+      has_any |= entry.message != nullptr;
     }
-    page = is_used ? std::next(page) : pages_.erase(page);
+    page = has_any ? std::next(page) : pages_.erase(page);
   }
 }
 
@@ -50,6 +65,8 @@ void MessageCache::Clear() {
   pages_.clear();
   last_page_ = nullptr;
   last_expiry_ns_ = INT64_MIN;
+  used_.clear();
+  used_bytes_ = 0;
 }
 
 }  // namespace atrest::store

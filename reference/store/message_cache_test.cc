@@ -11,9 +11,10 @@ constexpr int64_t kSecond = 1'000'000'000;
 
 class MessageCacheTest : public ::testing::Test {
  protected:
-  void Add(uint64_t sequence, int64_t since_ns) {
+  void Add(uint64_t sequence, int64_t since_ns, size_t size = 0) {
     Message message;
     message.sequence = sequence;
+    message.data.emplace(size);
     cache_.Add(sequence, std::make_shared<const Message>(message), since_ns);
   }
   // Which of 1, 2, 3 are cached after eviction at NOW_NS; asking prolongs nothing that is to be
@@ -64,6 +65,25 @@ TEST_F(MessageCacheTest, WhatWasClearedExpiresNothing) {
   cache_.Clear();
   Add(1, kSecond);
   EXPECT_EQ(After(kSecond), "1");
+}
+
+TEST_F(MessageCacheTest, OfLargeMessagesThatWereUsedTheLastStay) {
+  for (uint64_t i = 1; i <= 4; ++i) Add(i, 0, MessageCache::kUsedBytesMax / 2);
+  for (const uint64_t i : {2u, 2u, 3u, 5u}) cache_.Used(i);
+  EXPECT_EQ(After(0), "123");
+  cache_.Used(4);
+  EXPECT_EQ(After(0), "13");
+}
+
+TEST_F(MessageCacheTest, SmallMessagesAndThoseReadAgainAreNotPushedOut) {
+  Add(1, 0, MessageCache::kLargeBytes - 1);
+  Add(2, 0, MessageCache::kLargeBytes);
+  Add(3, 0, MessageCache::kLargeBytes);
+  Add(4, 0, MessageCache::kUsedBytesMax);
+  for (const uint64_t i : {1u, 2u, 3u}) cache_.Used(i);
+  Add(3, 0, MessageCache::kLargeBytes);
+  cache_.Used(4);
+  EXPECT_EQ(After(0), "13");
 }
 
 TEST_F(MessageCacheTest, TimesAtTheEndOfTheRange) {

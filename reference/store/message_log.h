@@ -86,6 +86,7 @@ class MessageLog : public MessageStore {
   // Like IndexOf, but a missing record is a failure.
   Result<IndexEntry> RequireIndexOf(Slice& slice, uint64_t sequence, IndexCursor& cursor);
   Slice* SliceOf(uint64_t sequence) const;
+  Result<MessagePtr> Fetch(uint64_t sequence);
   Result<MessagePtr> ReadFromDisk(Slice& slice, uint64_t sequence);
   Result<MessagePtr> ReadAhead(Slice& slice, uint64_t sequence);
   Result<std::vector<IndexEntry>> PlanReadAhead(Slice& slice, uint64_t sequence);

@@ -96,6 +96,12 @@ Slice* MessageLog::SliceOf(uint64_t sequence) const {
 
 Result<MessagePtr> MessageLog::Lookup(uint64_t sequence) {
   if (sequence < first_ || sequence > last_) return MessagePtr();
+  Result<MessagePtr> message = Fetch(sequence);
+  cache_.Used(sequence);
+  return message;
+}
+
+Result<MessagePtr> MessageLog::Fetch(uint64_t sequence) {
   MessagePtr message = cache_.Get(sequence, Now());
   if (message != nullptr) return message;
   const Unflushed* unflushed = FindUnflushed(sequence);

@@ -60,6 +60,19 @@ TEST_F(MessageLogTest, BuffersUntilFlushed) {
   EXPECT_EQ(State(), "1..2 2/120");
 }
 
+TEST_F(MessageLogTest, LargeMessagesLeaveTheMemoryBehindAReaderAndAreReadAgain) {
+  const std::string payload(MessageCache::kUsedBytesMax / 4, 'p');
+  Open();
+  for (uint64_t i = 1; i <= 6; ++i) Put(i, payload);
+  ASSERT_TRUE(Messages().Flush().ok());
+  const std::weak_ptr<const Message> second = Messages().Lookup(2).value();
+  for (uint64_t i = 3; i <= 5; ++i) EXPECT_TRUE(Get(i) == payload);
+  EXPECT_FALSE(second.expired());
+  EXPECT_TRUE(Get(6) == payload);
+  EXPECT_TRUE(second.expired());
+  EXPECT_TRUE(Get(2) == payload);
+}
+
 TEST_F(MessageLogTest, WhatIsFlushedIsSynced) {
   OpenWith(3);
   const Bytes data = File("foo/msgs.1.dat");
