@@ -149,7 +149,7 @@ std::vector<std::string> IdsOf(const Scenarios& scenarios) {
 void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
                    const Scenarios& matching) {
   SayUnmatched(arguments.patterns, IdsOf(matching),
-               [&] { return IdsOf(ValueOr(suite.Load({}), ExitCode::kHarnessFailed)); });
+               [&] { return ValueOr(suite.Ids(), ExitCode::kHarnessFailed); });
 }
 
 // The scenarios that the arguments ask for, and which requirements count among OPTIONS.

@@ -78,8 +78,7 @@ RunLists::RunLists(const suite::Suite& suite, const std::string& target, const V
     known_ =
         ValueOr(suite::KnownFailures::Parse(shown_, AsText(text), has_document), ExitCode::kUsage);
   }
-  for (const auto& scenario : ValueOr(suite.Load({}), ExitCode::kHarnessFailed))
-    all_.insert(scenario.id);
+  for (const std::string& id : ValueOr(suite.Ids(), ExitCode::kHarnessFailed)) all_.insert(id);
 }
 
 void RunLists::Settle(verdict::Verdict& verdict) const {

@@ -68,7 +68,10 @@ std::string JsonCursor::Payload() const {
     const std::string unit = items[0].Text();
     const uint64_t count = items[1].Unsigned(kPayloadMax);
     if (unit.size() * count > kPayloadMax) repeat.Fail("the payload is too large");
-    for (uint64_t i = 0; i < count; ++i) bytes += unit;
+    const size_t size = unit.size() * count;
+    bytes.reserve(size);
+    bytes.assign(unit, 0, size);
+    while (bytes.size() < size) bytes.append(bytes, 0, size - bytes.size());
   }
   self.Finish();
   return bytes;

@@ -46,17 +46,23 @@ Result<Suite> Suite::Open(env::FileSystem& files, const std::string& root) {
   return suite;
 }
 
+Result<std::vector<std::string>> Suite::Ids() const {
+  ATREST_ASSIGN(const auto paths, env::ListFiles(*files_, root_ + "/scenarios"));
+  std::vector<std::string> ids;
+  for (const std::string& path : paths) {
+    if (IsScenario(path)) ids.push_back(path.substr(0, path.size() - sizeof(kSuffix) + 1));
+  }
+  return ids;
+}
+
 Result<std::vector<scenario::Scenario>> Suite::Load(
     const std::vector<std::string>& patterns) const {
-  const std::string folder = root_ + "/scenarios";
-  ATREST_ASSIGN(const auto paths, env::ListFiles(*files_, folder));
+  ATREST_ASSIGN(const auto ids, Ids());
   std::vector<scenario::Scenario> scenarios;
-  for (const std::string& path : paths) {
-    if (!IsScenario(path)) continue;
-    const std::string id = path.substr(0, path.size() - sizeof(kSuffix) + 1);
-    ATREST_ASSIGN(const auto json, env::ReadWhole(*files_, folder + "/" + path, kJsonMax));
+  for (const std::string& id : ids) {
+    ATREST_ASSIGN(const auto json, TextOf(id));
     ATREST_ASSIGN(auto loaded,
-                  scenario::LoadScenario("scenarios/" + path, id, AsText(json), requirements_));
+                  scenario::LoadScenario("scenarios/" + id + kSuffix, id, json, requirements_));
     if (IsWanted(id, patterns)) scenarios.push_back(std::move(loaded));
   }
   return scenarios;

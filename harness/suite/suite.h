@@ -24,6 +24,9 @@ class Suite {
   // ROOT holds scenarios/ and fixtures/. FILES must outlive the suite.
   static Result<Suite> Open(env::FileSystem& files, const std::string& root);
 
+  // Of all scenarios, in order. No file is read.
+  Result<std::vector<std::string>> Ids() const;
+
   // All scenarios whose id matches one of PATTERNS ('*' any characters, '?' one; a pattern that is
   // a whole folder takes all below it; none: all), by id. Every file is loaded, so that a malformed
   // one never goes unnoticed.

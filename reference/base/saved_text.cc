@@ -52,6 +52,7 @@ Result<std::string> FromUtf16(std::string_view bytes, Order order) {
 }
 
 std::string WithLineFeeds(std::string_view text) {
+  if (text.find('\r') == std::string_view::npos) return std::string(text);
   std::string clean;
   clean.reserve(text.size());
   for (size_t at = 0; at < text.size(); ++at) {
