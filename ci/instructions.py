@@ -8,6 +8,7 @@ else the machine does. They do depend on compiler and libraries, so ci/instructi
 system; on another one they are only printed. --approve writes those of this system there.
 """
 import argparse
+import concurrent.futures
 import json
 import pathlib
 import platform
@@ -15,6 +16,8 @@ import re
 import subprocess
 import sys
 import tempfile
+
+from machine import cores
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(ROOT / "harness/cli"))
@@ -43,11 +46,13 @@ def count_all(programs: pathlib.Path, folder: pathlib.Path) -> dict[str, int]:
     key.write_text("a key")
     stan_store.Store(folder / "clear").append("orders", range(1, MESSAGES + 1))
     run(atrest, "reseal", folder / "clear", "--seal-with", key, "--out", sealed)
-    counts = {part: count(programs / "atrest-workloads", part) for part in PARTS}
-    counts["inspect"] = count(atrest, "inspect", sealed, "--key-file", key, "--check")
-    counts["scenario"] = count(atrest, "replay", "scenarios/crypto/round_trip/aes_restart.json",
-                               "--target", "inproc")
-    return counts
+    commands: dict[str, list[object]] = {
+        **{part: [programs / "atrest-workloads", part] for part in PARTS},
+        "inspect": [atrest, "inspect", sealed, "--key-file", key, "--check"],
+        "scenario": [atrest, "replay", "scenarios/crypto/round_trip/aes_restart.json", "--target",
+                     "inproc"]}
+    with concurrent.futures.ThreadPoolExecutor(cores()) as pool:
+        return dict(zip(commands, pool.map(lambda words: count(*words), commands.values())))
 
 
 def main() -> int:

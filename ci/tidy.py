@@ -276,8 +276,9 @@ def check_links(tree):
         if folder not in LAYERS or not name.endswith("CMakeLists.txt"):
             continue
         allowed = {folder} | LAYERS[folder]
+        files = [other for other in tree if folder_of(other) == folder]
         for pattern, more in MORE_EDGES:
-            if any(re.fullmatch(pattern, other) for other in tree if folder_of(other) == folder):
+            if any(re.fullmatch(pattern, other) for other in files):
                 allowed |= more
         for number, line in enumerate(text.splitlines(), 1):
             code = line.partition("#")[0]
@@ -316,9 +317,11 @@ def reached(name, direct):
 
 
 def check_banned(tree):
+    banned = [(re.compile(word), where, instead) for word, where, instead in BANNED_IN_CODE]
     for name, number, line in code_lines(tree):
-        for word, where, instead in BANNED_IN_CODE:
-            match = re.search(word, without_comments(line))
+        code = without_comments(line)
+        for word, where, instead in banned if code else []:
+            match = word.search(code)
             if match and not re.fullmatch(where, name):
                 yield name, number, f"{match[0].strip()} is banned here, use {instead}"
 

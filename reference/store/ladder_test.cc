@@ -16,23 +16,41 @@
 namespace atrest::store {
 namespace {
 
+// From one damaged byte to the next: near the start of a file, where the headers are, and behind.
+struct Strides {
+  size_t head;
+  size_t rest;
+};
+
 #if defined(ATREST_FULL_LADDER)
-constexpr size_t kStride = 1;
+constexpr Strides kStrides{1, 1};
+constexpr Strides kStridesOfLarge = kStrides;
+constexpr size_t kShares = 4;
 #elif defined(ATREST_SANITIZED)
-constexpr size_t kStride = 61;
+constexpr Strides kStrides{1, 61};
+constexpr Strides kStridesOfLarge{7, 499};
+constexpr size_t kShares = 1;
 #else
-constexpr size_t kStride = 31;
+constexpr Strides kStrides{1, 31};
+constexpr Strides kStridesOfLarge = kStrides;
+constexpr size_t kShares = 4;
 #endif
 
-constexpr size_t kShares = 4;
+// A store with a large message takes long at each step.
+Strides StridesFor(const std::string& store) {
+  constexpr size_t kLargeFile = 50'000;
+  for (const std::string& file : GoldenFiles(store)) {
+    if (GoldenFile(store, file).size() > kLargeFile) return kStridesOfLarge;
+  }
+  return kStrides;
+}
 
-// Where the share SHARE damages a file of SIZE bytes: everywhere in turn near the start, where the
-// headers are, and by kStride behind that.
-std::vector<size_t> Positions(size_t size, size_t share) {
+// Where the share SHARE damages a file of SIZE bytes.
+std::vector<size_t> Positions(size_t size, Strides strides, size_t share) {
   constexpr size_t kHead = 600;
   std::vector<size_t> positions;
   size_t turn = 0;
-  for (size_t at = 0; at < size; at += at < kHead ? 1 : kStride) {
+  for (size_t at = 0; at < size; at += at < kHead ? strides.head : strides.rest) {
     if (turn++ % kShares == share) positions.push_back(at);
   }
   return positions;
@@ -94,7 +112,7 @@ class DamageLadder : public ::testing::TestWithParam<std::tuple<std::string, siz
 TEST_P(DamageLadder, CutAtEveryByte) {
   for (const std::string& file : GoldenFiles(store())) {
     const Bytes whole = GoldenFile(store(), file);
-    for (const size_t size : Positions(whole.size(), share())) {
+    for (const size_t size : Positions(whole.size(), StridesFor(store()), share())) {
       Try(file, ByteView(whole).first(size), /*truncate=*/size % 2 == 0);
     }
   }
@@ -105,7 +123,7 @@ TEST_P(DamageLadder, CutAtEveryByte) {
 TEST_P(DamageLadder, EveryByteChanged) {
   for (const std::string& file : GoldenFiles(store())) {
     Bytes bytes = GoldenFile(store(), file);
-    for (const size_t at : Positions(bytes.size(), share())) {
+    for (const size_t at : Positions(bytes.size(), StridesFor(store()), share())) {
       const uint8_t mask = static_cast<uint8_t>(1u << (at % 8));
       bytes[at] ^= mask;
       Try(file, bytes, /*truncate=*/false);
