@@ -134,4 +134,11 @@ std::set<std::string> AwaitLeaders(NodeGroup& nodes, const Logins& logins, const
   return leaderless;
 }
 
+bool HasAllLed(const Contents& seen, const Logins& logins, const Contents& stored,
+               const std::set<std::string>& leaderless) {
+  return std::ranges::all_of(GroupsOf(stored, logins), [&](const Group& group) {
+    return group.stream.empty() || leaderless.contains(group.stream) || seen.contains(group.stream);
+  });
+}
+
 }  // namespace atrest::rehearse

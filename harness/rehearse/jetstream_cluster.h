@@ -32,4 +32,8 @@ std::string RoutesText(const Routes& routes, size_t node, const std::string& nam
 std::set<std::string> AwaitLeaders(NodeGroup& nodes, const Logins& logins, const Contents& stored,
                                    int patience);
 
+// Whether SEEN has each stream of STORED that AwaitLeaders found a leader of.
+bool HasAllLed(const Contents& seen, const Logins& logins, const Contents& stored,
+               const std::set<std::string>& leaderless);
+
 }  // namespace atrest::rehearse

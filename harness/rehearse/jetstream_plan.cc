@@ -19,6 +19,8 @@ namespace {
 constexpr std::chrono::milliseconds kCheckMax(30'000);
 constexpr std::chrono::milliseconds kEndMax(2'000);
 constexpr std::chrono::milliseconds kPlacementMax(5'000);
+// Times the patience. A cluster lists no stream while it elects its own leader anew.
+constexpr std::chrono::milliseconds kListedMax(5'000);
 constexpr int kPortAttempts = 5;
 constexpr char kPlannedKey[] = "the planned key";
 
@@ -241,7 +243,17 @@ Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> t
   const std::set<std::string> leaderless = Settle(nodes);
   seen.refusal = nodes.Refusal();
   if (!seen.refusal.empty()) return seen;
-  auto contents = ReadServer(nodes.port(), logins_, stored_.contents, leaderless, patience_);
+  const auto read = [&] {
+    return ReadServer(nodes.port(), logins_, stored_.contents, leaderless, patience_);
+  };
+  auto contents = read();
+  const auto is_listed = [&] {
+    if (!contents.ok() || HasAllLed(contents.value(), logins_, stored_.contents, leaderless))
+      return true;
+    contents = read();
+    return false;
+  };
+  if (is_cluster()) nodes.Await(kListedMax * patience_, is_listed);
   if (!nodes.Refusal(contents.ok() ? NodeGroup::Duration(0) : kEndMax).empty()) {
     seen.refusal = "it crashed while clients read: " + nodes.Refusal();
     return seen;
