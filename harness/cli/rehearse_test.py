@@ -8,6 +8,7 @@ import contextlib
 import json
 import os
 import runpy
+import shlex
 import shutil
 import subprocess
 import sys
@@ -107,11 +108,16 @@ class JetstreamTest(RehearsalTest):
                                 config)
         self.assertFalse(any(stream["shown"] for stream in report["streams"]))
 
-    def test_a_cluster(self):
+    def test_a_cluster_that_does_not_list_its_streams_at_first(self):
         first, *others = sorted((golden_stores() / "cluster-aes/store").iterdir())
         config = ("--config", self.configured(f"jetstream {{ key: {KEY}, cipher: aes }}\n"
                                               "cluster { name: GOLD }"))
-        self.assertEqual(10, self.rehearsed(0, first, NATS_SERVER, *others, *config)["messages"])
+        mark = self.folder / "refused to list"
+        command = (sys.executable, "-B", ROOT / "harness/cli/hesitant_server.py", mark, NATS_SERVER)
+        hesitant = self.write("server", f'#!/bin/sh\nexec {shlex.join(map(str, command))} "$@"\n',
+                              True)
+        self.assertEqual(10, self.rehearsed(0, first, hesitant, *others, *config)["messages"])
+        self.assertTrue(mark.exists())
         one = ("rehearse", "--server", NATS_SERVER, *config, first)
         self.assertIn("the cluster has 3 nodes", self.ended(64, *one).stderr)
         self.assertIn('no node "n4"',
