@@ -1,5 +1,7 @@
 #include "harness/scenario/json_cursor.h"
 
+#include <algorithm>
+#include <set>
 #include <utility>
 
 #include "harness/json/parse_json.h"
@@ -8,8 +10,6 @@
 
 namespace atrest::scenario {
 namespace {
-
-using Json = JsonCursor::Json;
 
 constexpr uint64_t kPayloadMax = 64u << 20;
 
@@ -93,7 +93,7 @@ JsonCursor JsonCursor::Need(const std::string& name) {
 
 std::optional<JsonCursor> JsonCursor::Find(const std::string& name) {
   if (!value_->is_object()) Fail("an object is expected");
-  taken_.insert(name);
+  taken_.push_back(name);
   const auto found = value_->find(name);
   if (found == value_->end()) return std::nullopt;
   return Child(name, *found);
@@ -108,16 +108,18 @@ std::vector<std::string> JsonCursor::Names() const {
 
 void JsonCursor::Finish() const {
   for (const std::string& name : Names()) {
-    if (taken_.contains(name)) continue;
-    const std::vector<std::string> known(taken_.begin(), taken_.end());
+    if (std::ranges::find(taken_, name) != taken_.end()) continue;
+    const std::set<std::string> once(taken_.begin(), taken_.end());
+    const std::vector<std::string> known(once.begin(), once.end());
     Child(name, *value_).Fail("unknown member" + DidYouMean(name, known));
   }
 }
 
-JsonCursor JsonCursor::Child(const std::string& token, const Json& value) const {
-  std::string escaped;  // RFC 6901
-  for (const char c : token) escaped += c == '~' ? "~0" : c == '/' ? "~1" : std::string(1, c);
-  return JsonCursor(file_, pointer_ + "/" + escaped, value);
+JsonCursor JsonCursor::Child(const std::string& token, const JsonCursor::Json& value) const {
+  std::string pointer = pointer_ + "/";  // RFC 6901
+  for (const char& c : token)
+    pointer += c == '~' ? "~0" : c == '/' ? "~1" : std::string_view(&c, 1);
+  return JsonCursor(file_, std::move(pointer), value);
 }
 
 }  // namespace atrest::scenario

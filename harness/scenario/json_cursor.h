@@ -9,7 +9,6 @@
 #include <cstdint>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -59,7 +58,7 @@ class JsonCursor {
   std::string file_;
   std::string pointer_;
   const Json* value_;
-  std::set<std::string> taken_;
+  std::vector<std::string> taken_;
 };
 
 // As ParseJsonFile (parse_json.h). Throws LoadError.
