@@ -137,8 +137,8 @@ def job_test(run):
     run.build("release", "tests_plain")
     run.test("release", without=("long", "codec"))
     run.step(sys.executable, "-B", "ci/instructions.py", "build/release/bin")
-    run.build("asan", "tests_codec")
-    run.test("asan", "codec")
+    run.build("codec")
+    run.test("codec", "codec")
 
 
 def job_long(run):

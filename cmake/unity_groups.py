@@ -11,12 +11,13 @@ given side by side come into one group where they can, so give files that share 
 Only what clang-format guarantees is read: namespaces do not indent, so what a namespace declares
 begins in column 0. A name that this misses ends in a compiler's error, never in a wrong program.
 """
+import itertools
 import pathlib
 import re
 import sys
 
-# A compiler takes one and a half gigabytes for a group of this size, and 40 seconds.
-GROUP_BYTES = 300_000
+# A compiler takes two gigabytes for a group of this size, and 70 seconds; 20 for a small one.
+GROUP_BYTES = 500_000
 # A byte of a test costs more: its assertions are macros and templates.
 TEST_WEIGHT = 2
 HAS_MAIN = re.compile(r"^int main\(", re.M)
@@ -25,7 +26,8 @@ END_OF_NAMESPACE = "}  // namespace"  # the comment tells it from the end of a f
 NAMESPACE = re.compile(r"^(?:inline )?namespace\b([^{;=]*)\{")
 USING = re.compile(r"^using\s+([\w:]+::(\w+));")
 MACRO = re.compile(r"^#\s*define\s+(\w+)")
-TYPE = re.compile(r"^(?:template\b.*>\s*)?(?:struct|class|enum(?: class)?|union)\s+(\w+)(?!.*;$)")
+TYPE = re.compile(r"^(?:template\b.*>\s*)?(?:struct|class|enum(?: class)?|union)\s+(\w+)"
+                  r"(?![^{]*;$)")
 ALIAS = re.compile(r"^using\s+(\w+)\s*=\s*(\S.*)")
 MATCHER = re.compile(r"^MATCHER\w*\((\w+)")
 # A function or a variable: a type, then a name that is no member of something.
@@ -81,32 +83,41 @@ class File:
     def clashes(self, other):
         own, others = self.own.keys(), other.own.keys()
         return (any(self.own[name] != other.own[name] for name in own & others) or
-                own & (other.shared | other.used) or others & (self.shared | self.used))
+                own & other.shared or own & other.used or others & self.shared or
+                others & self.used)
 
 
-def deal(files):
-    """Group number or None for each of FILES, a dictionary of name to text."""
-    files = {name: None if HAS_MAIN.search(text) else File(name, text)
-             for name, text in files.items()}
-    total = sum(file.size for file in files.values() if file)
-    groups = [[] for _ in range(-(-total // GROUP_BYTES))]
+def deal(texts):
+    """Group number or None for each of TEXTS, a dictionary of name to text."""
+    files = {name: File(name, text) for name, text in texts.items() if not HAS_MAIN.search(text)}
+    rivals = {name: [] for name in files}
+    for one, other in itertools.combinations(files, 2):
+        if files[one].clashes(files[other]):
+            rivals[one].append(other)
+            rivals[other].append(one)
+    total = sum(file.size for file in files.values())
+    sizes = [0] * -(-total // GROUP_BYTES)
     dealt = {}
-    for name, file in files.items():
-        dealt[name] = None
-        if file:
-            dealt[name] = group_for(file, groups, total / len(groups))
-            groups[dealt[name]].append(file)
-    return dealt
+
+    def closed_to(name):
+        return {dealt[rival] for rival in rivals[name] if rival in dealt}
+    left = list(files)
+    while left:
+        # The file with the least choice first, so that few groups do (colouring by DSATUR).
+        name = max(left, key=lambda name: (len(closed_to(name)), len(rivals[name])))
+        left.remove(name)
+        dealt[name] = group_for(sizes, closed_to(name), total / len(sizes))
+        sizes[dealt[name]] += files[name].size
+    return {name: dealt.get(name) for name in texts}
 
 
-def group_for(file, groups, share):
-    """The first of GROUPS that has less than its SHARE, else the smallest, else a new one."""
-    sizes = [sum(other.size for other in group) for group in groups]
-    free = [number for number, group in enumerate(groups)
-            if not any(file.clashes(other) for other in group)]
+def group_for(sizes, closed, share):
+    """Of the groups of SIZES that are not CLOSED: the first that has less than its SHARE, else the
+    smallest, else a new one."""
+    free = [number for number in range(len(sizes)) if number not in closed]
     if not free:
-        groups.append([])
-        return len(groups) - 1
+        sizes.append(0)
+        return len(sizes) - 1
     return next((number for number in free if sizes[number] < share),
                 min(free, key=lambda number: sizes[number]))
 

@@ -31,6 +31,11 @@ class UnityGroupsTest(unittest.TestCase):
         for line in ("#define TWICE(x) x", "static int Count(int value) {"):
             self.assertFalse(together(line, line), line)
 
+    def test_a_class_on_one_line_is_its_own_name_not_that_of_its_base(self):
+        one, other = (unnamed(f"class {name} : protected Base {{}};") for name in "AB")
+        self.assertTrue(together(one, other))
+        self.assertFalse(together(one, one))
+
     def test_each_namespace_has_names_of_its_own(self):
         line = "constexpr size_t kMax = 3;"
         self.assertTrue(together(unnamed(line, namespace="atrest::cli"),
@@ -66,6 +71,12 @@ class UnityGroupsTest(unittest.TestCase):
 
     def test_a_clash_makes_no_group_more_where_another_one_has_no_such_name(self):
         files = {f"{number}.cc": unnamed(f"int F{number % 20}();") for number in range(40)}
+        self.assertEqual(set(unity_groups.deal(files).values()), {0, 1})
+
+    def test_the_order_of_the_files_makes_no_group_more(self):
+        # A chain a - c - d - b: dealt as they come, a and b share a group and d needs a third.
+        names = {"a.cc": "X", "b.cc": "Z", "c.cc": "XY", "d.cc": "YZ"}
+        files = {name: unnamed(*(f"int {each}();" for each in own)) for name, own in names.items()}
         self.assertEqual(set(unity_groups.deal(files).values()), {0, 1})
 
 

@@ -17,7 +17,7 @@ namespace {
 
 using scenario::Interrupt;
 using Duration = ChildProcess::Duration;
-constexpr Duration kLong(30'000);
+constexpr Duration kTraceMax(30'000);
 constexpr Interrupt Kill(uint64_t count) {
   return {Interrupt::At::kWrite, count, Interrupt::How::kKill};
 }
@@ -53,7 +53,7 @@ class SyscallTracerTest : public testing::Test {
     return std::move(child).value();
   }
   static std::string End(ChildProcess& child) {
-    const auto end = child.WaitFor(kLong);
+    const auto end = child.WaitFor(kTraceMax);
     return end ? Describe(*end) : "runs";
   }
   std::string Contents(const std::string& name) const {
@@ -65,7 +65,7 @@ class SyscallTracerTest : public testing::Test {
   static void WaitForLine(ChildProcess& child) {
     std::string out;
     while (out.find('\n') == std::string::npos && !child.WaitFor(Duration(0))) {
-      child.WaitForOutput(kLong);
+      child.WaitForOutput(kTraceMax);
       out += child.TakeOutput().out;
     }
   }
@@ -104,22 +104,22 @@ TEST_F(SyscallTracerTest, AFullDiskRefusesWritesUntilItIsOver) {
           Full(2));
   std::string out;
   while (out.size() < 10 && !child->WaitFor(Duration(0))) {
-    child->WaitForOutput(kLong);
+    child->WaitForOutput(kTraceMax);
     out += child->TakeOutput().out;
   }
   EXPECT_EQ(out, "full\nfull\n");
   EXPECT_EQ(Contents("a"), "1\n");
   child->EndInterrupt();
-  ASSERT_TRUE(child->Write("go\n", kLong).ok());
+  ASSERT_TRUE(child->Write("go\n", kTraceMax).ok());
   EXPECT_EQ(End(*child), "exit 0");
   EXPECT_FALSE(child->WasInterrupted());
   EXPECT_EQ(Contents("a"), "1\n4\n");
 }
 
 TEST_F(SyscallTracerTest, AFullDiskMayHaveRoomAgain) {
-  const auto child = Run(
-      "echo 1 >$D/a; echo 2 >>$D/a || echo full; echo 3 >>$D/a || echo full; echo 4 >>$D/a",
-      FullFor(2, 2));
+  const auto child =
+      Run("echo 1 >$D/a; echo 2 >>$D/a || echo full; echo 3 >>$D/a || echo full; echo 4 >>$D/a",
+          FullFor(2, 2));
   EXPECT_EQ(End(*child), "exit 0");
   EXPECT_EQ(child->TakeOutput().out, "full\nfull\n");
   EXPECT_EQ(Contents("a"), "1\n4\n");
@@ -135,7 +135,7 @@ TEST_F(SyscallTracerTest, ARunningProcessIsWatchedFromThenOn) {
   const auto child = Run("echo 1 >$D/a; echo ready; read go; echo 2 >>$D/a; echo 3 >>$D/a");
   WaitForLine(*child);
   ASSERT_TRUE(child->Interrupt(Kill(2)).ok());
-  ASSERT_TRUE(child->Write("go\n", kLong).ok());
+  ASSERT_TRUE(child->Write("go\n", kTraceMax).ok());
   EXPECT_EQ(End(*child), "signal 9");
   EXPECT_TRUE(child->WasInterrupted());
   EXPECT_EQ(Contents("a"), "1\n2\n");
@@ -146,7 +146,7 @@ TEST_F(SyscallTracerTest, ALaterOrderTakesTheEarliersPlace) {
   WaitForLine(*child);
   ASSERT_TRUE(child->Interrupt(Kill(1)).ok());
   ASSERT_TRUE(child->Interrupt(Kill(3)).ok());
-  ASSERT_TRUE(child->Write("go\n", kLong).ok());
+  ASSERT_TRUE(child->Write("go\n", kTraceMax).ok());
   EXPECT_EQ(End(*child), "signal 9");
   EXPECT_EQ(Contents("a"), "1\n2\n");
 }

@@ -12,8 +12,6 @@
 namespace atrest {
 namespace {
 
-using Json = nlohmann::json;
-
 // Ends the parse: the library's callback has no other way to say why.
 struct Refused {
   std::string why;
@@ -25,8 +23,8 @@ class Checker {
   // IS_STRICT: a member named twice, which the library would silently overwrite, is refused.
   explicit Checker(bool is_strict) : is_strict_(is_strict) {}
 
-  bool operator()(int depth, Json::parse_event_t event, Json& value) {
-    using Event = Json::parse_event_t;
+  bool operator()(int depth, nlohmann::json::parse_event_t event, nlohmann::json& value) {
+    using Event = nlohmann::json::parse_event_t;
     if (depth > kNestingMax)
       throw Refused{"it is nested more than " + std::to_string(kNestingMax) + " levels deep"};
     if (!is_strict_) return true;
@@ -44,7 +42,7 @@ class Checker {
 };
 
 // What the library says behind its own name, the place, and what it was parsing.
-std::string WordsOf(const Json::parse_error& error) {
+std::string WordsOf(const nlohmann::json::parse_error& error) {
   std::string words = error.what();
   for (const std::string_view before : {"] ", ": ", " - "}) {
     const size_t at = words.find(before);
@@ -54,7 +52,7 @@ std::string WordsOf(const Json::parse_error& error) {
 }
 
 // The usual mistakes by name; TEXT was refused at byte AT.
-std::string WhyAt(std::string_view text, size_t at, const Json::parse_error& error) {
+std::string WhyAt(std::string_view text, size_t at, const nlohmann::json::parse_error& error) {
   constexpr char kBlanks[] = " \t\n";
   if (text.find_first_not_of(kBlanks) == std::string_view::npos) return "the file is empty";
   if (at >= text.size()) return "the text ends too early; is a bracket or a quote not closed?";
@@ -91,7 +89,7 @@ std::string PlaceOf(std::string_view text, size_t at) {
          std::to_string(column);
 }
 
-Result<Json> ParseJsonFile(const std::string& file, std::string_view bytes) {
+Result<nlohmann::json> ParseJsonFile(const std::string& file, std::string_view bytes) {
   const auto saved = SavedText(bytes);
   if (!saved.ok()) return saved.status().WithPrefix(file + ": ");
   const std::string& text = saved.value();
@@ -101,23 +99,23 @@ Result<Json> ParseJsonFile(const std::string& file, std::string_view bytes) {
   if (const size_t bad = BadUtf8In(text); bad != std::string_view::npos)
     return refuse(bad, "a byte that is no UTF-8; save the file as UTF-8");
   try {
-    return Json::parse(text, Checker(true));
+    return nlohmann::json::parse(text, Checker(true));
   } catch (const Refused& refused) {
     return Status(Code::kInvalid, file + ": " + refused.why);
-  } catch (const Json::parse_error& error) {
+  } catch (const nlohmann::json::parse_error& error) {
     const size_t at = error.byte == 0 ? 0 : error.byte - 1;
     return refuse(std::min(at, text.size()), WhyAt(text, at, error));
-  } catch (const Json::exception& error) {
+  } catch (const nlohmann::json::exception& error) {
     return Status(Code::kInvalid, file + ": " + error.what());
   }
 }
 
-Result<Json> ParseJsonMessage(std::string_view text) {
+Result<nlohmann::json> ParseJsonMessage(std::string_view text) {
   try {
-    return Json::parse(text, Checker(false));
+    return nlohmann::json::parse(text, Checker(false));
   } catch (const Refused& refused) {
     return Status(Code::kInvalid, refused.why);
-  } catch (const Json::exception&) {
+  } catch (const nlohmann::json::exception&) {
     return Status(Code::kInvalid, "it is not JSON");
   }
 }

@@ -14,6 +14,10 @@
 
 namespace atrest::load {
 
+inline constexpr int64_t kSecondNs = 1'000'000'000;
+// What a round waits at most, where messages are on their way.
+inline constexpr int kRoundMs = 1;
+
 // Nanoseconds of a clock that only goes forward, and of the calendar.
 int64_t MonotonicNs();
 int64_t CalendarNs();

@@ -8,11 +8,9 @@ namespace atrest::load {
 namespace {
 
 constexpr size_t kConnectingMax = 64;
-constexpr int kRoundMs = 1;
 // Between two rounds, so that reading keeps up with writing.
 constexpr uint64_t kPublishesARound = 2000;
 constexpr int32_t kMaxInFlight = 1024;
-constexpr int64_t kSecondNs = 1'000'000'000;
 
 }  // namespace
 

@@ -9,9 +9,7 @@
 namespace atrest::load {
 namespace {
 
-constexpr int kRoundMs = 1;
 constexpr uint64_t kBufferBytes = 32 << 10;
-constexpr int64_t kSecondNs = 1'000'000'000;
 
 // One phase: a publisher, a subscriber, or both, on one channel.
 class Phase : private StanClientHandler {

@@ -152,7 +152,7 @@ std::string ResultOf(const Rehearsal& rehearsal) {
   return "All " + all + " come back" + (has_consumers ? ", and so do all consumers." : ".");
 }
 
-nlohmann::ordered_json Json(const Difference& difference, size_t since) {
+nlohmann::ordered_json DifferenceJson(const Difference& difference, size_t since) {
   const auto sequences = [](const Sequences& some) {
     return nlohmann::ordered_json{{"count", some.count}, {"sequences", some.Text()}};
   };
@@ -213,7 +213,8 @@ std::string ReportJson(const Rehearsal& rehearsal) {
                                  {"unread", rehearsal.unread()}};
   json["streams"] = nlohmann::ordered_json::array();
   for (size_t i = 0; i < rehearsal.outcome.differences.size(); ++i)
-    json["streams"].push_back(Json(rehearsal.outcome.differences[i], rehearsal.outcome.since[i]));
+    json["streams"].push_back(
+        DifferenceJson(rehearsal.outcome.differences[i], rehearsal.outcome.since[i]));
   json["in_clear"] = rehearsal.use.in_clear;
   json["destroyed_when_created"] = rehearsal.use.destroyed;
   json["cause"] = nullptr;

@@ -4,8 +4,11 @@
 #include "reference/base/utf8.h"
 
 namespace atrest::scenario {
+namespace {
 
 using Json = nlohmann::ordered_json;
+
+}  // namespace
 
 Json PayloadJson(const std::string& bytes) {
   constexpr size_t kRepeatMin = 16;

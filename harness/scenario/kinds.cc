@@ -3,6 +3,7 @@
 #include <string_view>
 #include <type_traits>
 
+#include "harness/scenario/needs.h"
 #include "harness/verdict/observation.h"
 
 namespace atrest::scenario {
@@ -11,10 +12,7 @@ namespace {
 using Server = StepKind::Server;
 using On = StepKind::On;
 
-constexpr char kStanFiles[] = "format:stan-file-1";
-
 constexpr char kRaw[] = "raw";
-constexpr char kJetstream[] = "jetstream";
 
 template <typename Kind, typename... Kinds>
 constexpr size_t PlaceIn(const std::variant<Kinds...>*) {
@@ -66,7 +64,8 @@ constexpr Row OfClient(const char* name, const char* need = "client") {
 
 // In the order of Action, JetstreamStep and ClientStep.
 constexpr Row kRows[] = {
-    Of<UseGolden, verdict::Done>("golden", Server::kStopped, On::kLoneServer, kStanFiles, true),
+    Of<UseGolden, verdict::Done>("golden", Server::kStopped, On::kLoneServer, kNeedsStanFiles,
+                                 true),
     Of<Start, verdict::Started>("start", Server::kStopped, On::kNodes),
     Of<Publish, verdict::Published>("publish", Server::kRunning, On::kService),
     Of<Read, verdict::Read>("read", Server::kRunning, On::kService),
@@ -74,18 +73,18 @@ constexpr Row kRows[] = {
     Of<Kill, verdict::Done>("kill", Server::kRunning, On::kNodes),
     Of<Wait, verdict::Done>("wait", Server::kAny, On::kService),
     Of<Interrupt, verdict::Done>("interrupt", Server::kAny, On::kLoneServer, "interrupt"),
-    Of<Tamper, verdict::Done>("tamper", Server::kStopped, On::kNode, kStanFiles, true),
-    Of<Inspect, verdict::Disk>("inspect", Server::kAny, On::kNode, kStanFiles),
+    Of<Tamper, verdict::Done>("tamper", Server::kStopped, On::kNode, kNeedsStanFiles, true),
+    Of<Inspect, verdict::Disk>("inspect", Server::kAny, On::kNode, kNeedsStanFiles),
     Of<Elect, verdict::Done>("elect", Server::kRunning, On::kNode, "nodes"),
     Of<Await, verdict::Done>("await", Server::kRunning, On::kNode, "nodes"),
-    OfClient<MakeStream, verdict::Answered>("make_stream", kJetstream),
-    OfClient<RemoveStream, verdict::Answered>("remove_stream", kJetstream),
-    OfClient<RemoveMessages, verdict::Answered>("remove_messages", kJetstream),
-    OfClient<Purge, verdict::Answered>("purge", kJetstream),
-    OfClient<MakeConsumer, verdict::Answered>("make_consumer", kJetstream),
-    OfClient<Fetch, verdict::Read>("fetch", kJetstream),
-    OfClient<AckFetched, verdict::Answered>("ack_fetched", kJetstream),
-    Of<Reload, verdict::Answered>("reload", Server::kRunning, On::kLoneServer, kJetstream),
+    OfClient<MakeStream, verdict::Answered>("make_stream", kNeedsJetstream),
+    OfClient<RemoveStream, verdict::Answered>("remove_stream", kNeedsJetstream),
+    OfClient<RemoveMessages, verdict::Answered>("remove_messages", kNeedsJetstream),
+    OfClient<Purge, verdict::Answered>("purge", kNeedsJetstream),
+    OfClient<MakeConsumer, verdict::Answered>("make_consumer", kNeedsJetstream),
+    OfClient<Fetch, verdict::Read>("fetch", kNeedsJetstream),
+    OfClient<AckFetched, verdict::Answered>("ack_fetched", kNeedsJetstream),
+    Of<Reload, verdict::Answered>("reload", Server::kRunning, On::kLoneServer, kNeedsJetstream),
     OfClient<Connect, verdict::Answered>("connect"),
     OfClient<Disconnect, verdict::Answered>("disconnect"),
     OfClient<Vanish, verdict::Answered>("vanish"),

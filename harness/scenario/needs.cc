@@ -6,15 +6,9 @@
 #include "harness/scenario/settings.h"
 
 namespace atrest::scenario {
-namespace {
-
-constexpr char kJetstream[] = "jetstream";
-constexpr char kStanFiles[] = "format:stan-file-1";
-
-}  // namespace
 
 bool IsOfJetstream(const Scenario& scenario) {
-  return std::ranges::find(scenario.needs, kJetstream) != scenario.needs.end();
+  return std::ranges::find(scenario.needs, kNeedsJetstream) != scenario.needs.end();
 }
 
 const std::vector<std::string>& Capabilities() {
@@ -36,7 +30,7 @@ std::string UnknownToJetstream(const Settings& settings) {
 
 bool HasNeeded(const Scenario& scenario, const std::string& capability) {
   const bool is_of_nodes = scenario.cluster && capability == "file";  // each has one
-  const bool is_of_other_files = capability == kStanFiles && IsOfJetstream(scenario);
+  const bool is_of_other_files = capability == kNeedsStanFiles && IsOfJetstream(scenario);
   return is_of_nodes || is_of_other_files ||
          std::ranges::find(scenario.needs, capability) != scenario.needs.end();
 }
@@ -67,7 +61,7 @@ std::set<std::string> NeedsOf(const std::vector<Step>& steps) {
     for (std::string& name : NeedsOf(step.action)) needed.insert(std::move(name));
   }
   // What changes its files and looks at them is asked of it as JetStream's, too.
-  if (needed.contains(kJetstream)) needed.erase(kStanFiles);
+  if (needed.contains(kNeedsJetstream)) needed.erase(kNeedsStanFiles);
   return needed;
 }
 

@@ -12,6 +12,9 @@
 
 namespace atrest::scenario {
 
+inline constexpr char kNeedsJetstream[] = "jetstream";
+inline constexpr char kNeedsStanFiles[] = "format:stan-file-1";
+
 // All names that a scenario can need and a target can declare.
 const std::vector<std::string>& Capabilities();
 

@@ -2,45 +2,46 @@
 
 #include <type_traits>
 
+#include "harness/scenario/needs.h"
+
 namespace atrest::scenario {
 namespace {
 
-using Form = Setting::Form;
+using enum Setting::Form;
 
 constexpr char kAll[] = "";
 constexpr char kProgram[] = "program";
 constexpr char kNodes[] = "nodes";
-constexpr char kJetstream[] = "jetstream";
 constexpr char kOlderServer[] = "older_server";
 
 // name, form, need, has_option, of_encryption, member
 constexpr Setting kSettings[] = {
-    {"encrypt", Form::kSwitch, kAll, true, true, &Settings::encrypt},
-    {"cipher", Form::kText, kAll, true, true, &Settings::cipher},
-    {"key", Form::kKey, kAll, false, true, &Settings::key_variable},
-    {"key_option", Form::kKey, kAll, true, true, &Settings::key_option},
-    {"store", Form::kStore, kAll, false, false, &Settings::store},
-    {"max_messages", Form::kAmount, kAll, true, false, &Settings::max_messages},
-    {"max_bytes", Form::kAmount, kAll, true, false, &Settings::max_bytes},
-    {"max_age_ms", Form::kMilliseconds, kAll, true, false, &Settings::max_age_ms},
-    {"slice_max_messages", Form::kAmount, kAll, true, false, &Settings::slice_max_messages},
-    {"slice_max_bytes", Form::kAmount, kAll, true, false, &Settings::slice_max_bytes},
-    {"buffer_size", Form::kAmount, kAll, true, false, &Settings::buffer_size},
-    {"read_buffer_size", Form::kAmount, kAll, true, false, &Settings::read_buffer_size},
-    {"check_crc", Form::kSwitch, kAll, true, false, &Settings::check_crc},
-    {"crc_polynomial", Form::kCode, kAll, true, false, &Settings::crc_polynomial},
-    {"truncate_bad_eof", Form::kSwitch, kAll, true, false, &Settings::truncate_bad_eof},
-    {"cluster_id", Form::kText, kAll, true, false, &Settings::cluster_id},
-    {"max_channels", Form::kAmount, kProgram, true, false, &Settings::max_channels},
-    {"max_subscriptions", Form::kAmount, kProgram, true, false, &Settings::max_subscriptions},
-    {"max_inactivity_ms", Form::kMilliseconds, kProgram, true, false, &Settings::max_inactivity_ms},
-    {"channels", Form::kChannels, kProgram, false, false, &Settings::channels},
-    {"arguments", Form::kArguments, kProgram, false, false, &Settings::arguments},
-    {"config", Form::kTextWithKeys, kProgram, false, false, &Settings::config},
-    {"cluster_sync", Form::kSwitch, kNodes, false, false, &Settings::cluster_sync},
-    {"cluster_peers", Form::kSwitch, kNodes, false, false, &Settings::cluster_peers},
-    {"previous_key", Form::kKey, kJetstream, false, true, &Settings::previous_key},
-    {"server", Form::kServer, kOlderServer, false, false, &Settings::server},
+    {"encrypt", kSwitch, kAll, true, true, &Settings::encrypt},
+    {"cipher", kText, kAll, true, true, &Settings::cipher},
+    {"key", kKey, kAll, false, true, &Settings::key_variable},
+    {"key_option", kKey, kAll, true, true, &Settings::key_option},
+    {"store", kStore, kAll, false, false, &Settings::store},
+    {"max_messages", kAmount, kAll, true, false, &Settings::max_messages},
+    {"max_bytes", kAmount, kAll, true, false, &Settings::max_bytes},
+    {"max_age_ms", kMilliseconds, kAll, true, false, &Settings::max_age_ms},
+    {"slice_max_messages", kAmount, kAll, true, false, &Settings::slice_max_messages},
+    {"slice_max_bytes", kAmount, kAll, true, false, &Settings::slice_max_bytes},
+    {"buffer_size", kAmount, kAll, true, false, &Settings::buffer_size},
+    {"read_buffer_size", kAmount, kAll, true, false, &Settings::read_buffer_size},
+    {"check_crc", kSwitch, kAll, true, false, &Settings::check_crc},
+    {"crc_polynomial", kCode, kAll, true, false, &Settings::crc_polynomial},
+    {"truncate_bad_eof", kSwitch, kAll, true, false, &Settings::truncate_bad_eof},
+    {"cluster_id", kText, kAll, true, false, &Settings::cluster_id},
+    {"max_channels", kAmount, kProgram, true, false, &Settings::max_channels},
+    {"max_subscriptions", kAmount, kProgram, true, false, &Settings::max_subscriptions},
+    {"max_inactivity_ms", kMilliseconds, kProgram, true, false, &Settings::max_inactivity_ms},
+    {"channels", kChannels, kProgram, false, false, &Settings::channels},
+    {"arguments", kArguments, kProgram, false, false, &Settings::arguments},
+    {"config", kTextWithKeys, kProgram, false, false, &Settings::config},
+    {"cluster_sync", kSwitch, kNodes, false, false, &Settings::cluster_sync},
+    {"cluster_peers", kSwitch, kNodes, false, false, &Settings::cluster_peers},
+    {"previous_key", kKey, kNeedsJetstream, false, true, &Settings::previous_key},
+    {"server", kServer, kOlderServer, false, false, &Settings::server},
 };
 
 constexpr Limit kLimits[] = {
@@ -104,8 +105,8 @@ std::string TextOf(const SettingValue& value) {
 }
 
 bool IsGiven(const Settings& settings, const Setting& setting) {
-  if (setting.form == Form::kArguments) return !settings.arguments.empty();
-  if (setting.form == Form::kChannels) return !settings.channels.empty();
+  if (setting.form == kArguments) return !settings.arguments.empty();
+  if (setting.form == kChannels) return !settings.channels.empty();
   return ValueOf(settings, setting).has_value();
 }
 

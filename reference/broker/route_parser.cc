@@ -10,8 +10,6 @@
 namespace atrest::broker {
 namespace {
 
-using Kind = RouteLine::Kind;
-
 std::vector<std::string> Words(std::string_view line) {
   std::vector<std::string> words;
   while (!line.empty()) {
@@ -32,16 +30,16 @@ std::optional<size_t> SizeOf(const std::string& word) {
   return size <= RouteParser::kPayloadMax ? std::optional(size) : std::nullopt;
 }
 
-Kind KindOf(const std::string& verb) {
-  if (verb == "info") return Kind::kInfo;
-  if (verb == "connect") return Kind::kConnect;
-  if (verb == "ping") return Kind::kPing;
-  if (verb == "pong") return Kind::kPong;
-  if (verb == "-err") return Kind::kErr;
-  if (verb == "rs+") return Kind::kSubscribe;
-  if (verb == "rs-") return Kind::kUnsubscribe;
-  if (verb == "rmsg" || verb == "hmsg") return Kind::kMessage;
-  return Kind::kOther;
+RouteLine::Kind KindOf(const std::string& verb) {
+  if (verb == "info") return RouteLine::Kind::kInfo;
+  if (verb == "connect") return RouteLine::Kind::kConnect;
+  if (verb == "ping") return RouteLine::Kind::kPing;
+  if (verb == "pong") return RouteLine::Kind::kPong;
+  if (verb == "-err") return RouteLine::Kind::kErr;
+  if (verb == "rs+") return RouteLine::Kind::kSubscribe;
+  if (verb == "rs-") return RouteLine::Kind::kUnsubscribe;
+  if (verb == "rmsg" || verb == "hmsg") return RouteLine::Kind::kMessage;
+  return RouteLine::Kind::kOther;
 }
 
 }  // namespace
@@ -85,8 +83,10 @@ void RouteParser::ReadLine(std::string_view line) {
   const std::string verb = ToLower(std::string(line.substr(0, blank)));
   line_.kind = KindOf(verb);
   line_.text = line.substr(std::min(blank + 1, line.size()));
-  if (line_.kind == Kind::kMessage) return ReadMessage(Words(line_.text), verb == "hmsg");
-  if (line_.kind != Kind::kSubscribe && line_.kind != Kind::kUnsubscribe) return;
+  if (line_.kind == RouteLine::Kind::kMessage)
+    return ReadMessage(Words(line_.text), verb == "hmsg");
+  if (line_.kind != RouteLine::Kind::kSubscribe && line_.kind != RouteLine::Kind::kUnsubscribe)
+    return;
   const std::vector<std::string> words = Words(line_.text);
   if (words.size() < 2) {
     Fail("a subscription without a subject");

@@ -49,7 +49,7 @@ Ended Start(const json& test) {
 }
 
 // Those without a store: what follows is decided before one is opened.
-std::vector<json> Cases() {
+std::vector<json> AllCases() {
   std::ifstream file("fixtures/damage/cases.json");
   std::vector<json> cases;
   for (auto& test : json::parse(file)) {
@@ -59,7 +59,7 @@ std::vector<json> Cases() {
 }
 
 TEST(OptionsCasesTest, AsTheRealServer) {
-  const auto cases = Cases();
+  const auto cases = AllCases();
   EXPECT_EQ(cases.size(), kCases);
   for (const json& test : cases) {
     SCOPED_TRACE(test.at("name").get<std::string>());

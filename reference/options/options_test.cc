@@ -18,25 +18,25 @@ using Action = CommandLine::Action;
 using Words = std::vector<std::string>;
 using Files = std::map<std::string, std::string>;
 
-struct Outcome {
+struct Started {
   Options options;
   CommandLine line;
 };
 
-Outcome Start(const Words& args, const Files& files = {}) {
+Started Start(const Words& args, const Files& files = {}) {
   ConfigSource outside;
   outside.read_file = [&](const std::string& path) -> Result<std::string> {
     const auto found = files.find(path);
     if (found != files.end()) return found->second;
     return Status(Code::kNotFound, "open " + path + ": no such file or directory");
   };
-  Outcome outcome;
+  Started outcome;
   outcome.line = Configure(args, outside, 0, outcome.options);
   return outcome;
 }
 
 Options Good(const Words& args, const Files& files = {}) {
-  const Outcome outcome = Start(args, files);
+  const Started outcome = Start(args, files);
   EXPECT_EQ(outcome.line.action, Action::kRun) << outcome.line.error;
   return outcome.options;
 }
@@ -44,7 +44,7 @@ Options Good(const Words& args, const Files& files = {}) {
 Options FromFile(const std::string& text) { return Good({"-c", "f"}, {{"f", text}}); }
 
 std::string Refusal(const Words& args, const Files& files = {}) {
-  const Outcome outcome = Start(args, files);
+  const Started outcome = Start(args, files);
   EXPECT_EQ(outcome.line.action, Action::kFailure);
   return outcome.line.error;
 }

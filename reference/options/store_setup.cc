@@ -11,7 +11,7 @@
 namespace atrest::server {
 namespace {
 
-constexpr int64_t kNsPerSecond = 1'000'000'000;
+constexpr int64_t kSecondNs = 1'000'000'000;
 
 // Faults that leave the encrypting layer out.
 bool StaysPlain(const Options& options) {
@@ -29,7 +29,7 @@ store::FileStoreOptions FileOptionsOf(const Options& options) {
   file.read_buffer_size = static_cast<size_t>(options.file_read_buffer_bytes);
   file.compact_enabled = options.file_compact;
   file.compact_interval_ns =
-      std::min(options.file_compact_interval_s, INT64_MAX / kNsPerSecond) * kNsPerSecond;
+      std::min(options.file_compact_interval_s, INT64_MAX / kSecondNs) * kSecondNs;
   file.compact_fragmentation =
       static_cast<int>(std::min<int64_t>(options.file_compact_percent, INT32_MAX));
   file.compact_min_file_size = static_cast<uint64_t>(options.file_compact_min_bytes);

@@ -12,16 +12,16 @@ namespace {
 
 using Contents = std::map<std::string, std::map<std::string, Bytes>>;
 
-constexpr char kPath[] = "raft.log";
+constexpr char kFile[] = "raft.log";
 
 std::unique_ptr<BoltDb> OpenDb(env::FileSystem& files, const BoltOptions& options = {}) {
-  auto db = BoltDb::Open(files, kPath, options);
+  auto db = BoltDb::Open(files, kFile, options);
   EXPECT_TRUE(db.ok()) << db.status().message();
   return std::move(db).value();
 }
 
 std::string OpenText(env::FileSystem& files) {
-  return BoltDb::Open(files, kPath, {}).status().message();
+  return BoltDb::Open(files, kFile, {}).status().message();
 }
 
 Contents ContentsOf(BoltDb& db) {
@@ -38,7 +38,7 @@ Contents ContentsOf(BoltDb& db) {
 }
 
 Bytes FileBytes(env::FileSystem& files) {
-  return env::ReadWhole(files, kPath, uint64_t{1} << 30).value();
+  return env::ReadWhole(files, kFile, uint64_t{1} << 30).value();
 }
 
 Status Put(BoltDb& db, const std::string& bucket, const std::string& key, Bytes value) {
@@ -110,7 +110,7 @@ TEST_F(BoltDbTest, OneProcessAtATime) {
   EXPECT_EQ(OpenText(files), "timeout");
   BoltOptions reading;
   reading.read_only = true;
-  EXPECT_TRUE(BoltDb::Open(files, kPath, reading).ok());
+  EXPECT_TRUE(BoltDb::Open(files, kFile, reading).ok());
   db.reset();
   EXPECT_EQ(OpenText(files), "");
 }
@@ -119,7 +119,7 @@ TEST_F(BoltDbTest, ReadingMakesNoFile) {
   env::MemFileSystem files;
   BoltOptions reading;
   reading.read_only = true;
-  EXPECT_EQ(BoltDb::Open(files, kPath, reading).status().code(), Code::kNotFound);
+  EXPECT_EQ(BoltDb::Open(files, kFile, reading).status().code(), Code::kNotFound);
 }
 
 TEST_F(BoltDbTest, SyncsAsAsked) {
@@ -209,7 +209,7 @@ TEST_F(BoltDbTest, FilesThatAreRefused) {
   db.reset();
   const Bytes whole = FileBytes(files);
   const auto cut = [&](size_t size) {
-    EXPECT_TRUE(env::WriteWhole(files, kPath, ByteView(whole).first(size)).ok());
+    EXPECT_TRUE(env::WriteWhole(files, kFile, ByteView(whole).first(size)).ok());
     return OpenText(files);
   };
   EXPECT_EQ(cut(1), "invalid database");
@@ -223,7 +223,7 @@ TEST_F(BoltDbTest, FilesThatAreRefused) {
   const auto destroy = [&](const std::vector<size_t>& metas) {
     Bytes bytes = whole;
     for (const size_t meta : metas) bytes[meta * 4096 + 60] ^= 0xFF;
-    EXPECT_TRUE(env::WriteWhole(files, kPath, bytes).ok());
+    EXPECT_TRUE(env::WriteWhole(files, kFile, bytes).ok());
     return OpenText(files);
   };
   EXPECT_EQ(destroy({0, 1}), "checksum error");
@@ -298,7 +298,7 @@ const Change kSeries[] = {{1, 5, 30}, {6, 60, 100},  {3, 1, 0},   {20, 1, 9000},
 // Runs the series in FILES from an empty folder until it fails; what it committed.
 Contents RunSeries(env::FileSystem& files, const BoltOptions& options) {
   Contents committed;
-  auto db = BoltDb::Open(files, kPath, options);
+  auto db = BoltDb::Open(files, kFile, options);
   if (!db.ok()) return committed;
   for (const Change& change : kSeries) {
     if (!Apply(*db.value(), change).ok()) break;

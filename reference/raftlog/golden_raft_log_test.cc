@@ -15,7 +15,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr char kPath[] = "raft.log";
+constexpr char kCopy[] = "raft.log";
 
 // What expect.json says of a node, of what the file holds.
 struct Expected {
@@ -34,7 +34,7 @@ Expected ExpectedOf(const std::string& node) {
 class GoldenRaftLogTest : public ::testing::TestWithParam<std::string> {
  protected:
   void SetUp() override {
-    ATREST_CHECK(env::WriteWhole(files_, kPath, GoldenRaftLog(GetParam())).ok());
+    ATREST_CHECK(env::WriteWhole(files_, kCopy, GoldenRaftLog(GetParam())).ok());
   }
 
   static RaftLogOptions Keyed(const std::string& key, crypto::Cipher cipher) {
@@ -43,7 +43,7 @@ class GoldenRaftLogTest : public ::testing::TestWithParam<std::string> {
     return options;
   }
 
-  std::unique_ptr<RaftLog> Open(const RaftLogOptions& options, const std::string& path = kPath) {
+  std::unique_ptr<RaftLog> Open(const RaftLogOptions& options, const std::string& path = kCopy) {
     auto raft = RaftLog::Open({files_, clock_, entropy_}, log_, path, options);
     ATREST_CHECK(raft.ok());
     return std::move(raft).value();
@@ -52,7 +52,7 @@ class GoldenRaftLogTest : public ::testing::TestWithParam<std::string> {
   std::unique_ptr<BoltDb> OpenDb() {
     BoltOptions options;
     options.read_only = true;
-    auto db = BoltDb::Open(files_, kPath, options);
+    auto db = BoltDb::Open(files_, kCopy, options);
     ATREST_CHECK(db.ok());
     return std::move(db).value();
   }

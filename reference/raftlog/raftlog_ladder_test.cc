@@ -40,7 +40,7 @@ constexpr size_t kPage = kDefaultPageSize;
 constexpr size_t kUnreadStride = 101;
 // Of the cases in which the damaged log is also written.
 constexpr size_t kWriteStride = 53;
-constexpr char kPath[] = "raft.log";
+constexpr char kLog[] = "raft.log";
 
 class RaftlogDamageLadder : public ::testing::TestWithParam<std::tuple<std::string, size_t>> {
  protected:
@@ -61,14 +61,14 @@ class RaftlogDamageLadder : public ::testing::TestWithParam<std::tuple<std::stri
   }
 
   void Restore() {
-    ATREST_CHECK(env::WriteWhole(files_, kPath, whole_).ok());
-    file_ = files_.Open(kPath, env::FileSystem::Mode::kReadWrite).value();
+    ATREST_CHECK(env::WriteWhole(files_, kLog, whole_).ok());
+    file_ = files_.Open(kLog, env::FileSystem::Mode::kReadWrite).value();
   }
 
   Result<std::unique_ptr<BoltDb>> OpenDb() {
     BoltOptions options;
     options.read_only = true;
-    return BoltDb::Open(files_, kPath, options);
+    return BoltDb::Open(files_, kLog, options);
   }
 
   bool IsUnread(size_t at) const { return at >= end_ || free_.contains(at / kPage); }
@@ -116,7 +116,7 @@ class RaftlogDamageLadder : public ::testing::TestWithParam<std::tuple<std::stri
 
   // Opens what is in the file as a server does and goes on.
   void TryToWrite() {
-    auto raft = RaftLog::Open({files_, clock_, entropy_}, log_, kPath, {});
+    auto raft = RaftLog::Open({files_, clock_, entropy_}, log_, kLog, {});
     Look(raft.status());
     if (!raft.ok()) return;
     const auto last = raft.value()->LastIndex();

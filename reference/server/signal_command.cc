@@ -19,7 +19,7 @@ namespace {
 constexpr char kRealName[] = "nats-streaming-server";
 constexpr uint64_t kPidFileSizeMax = 4096;
 
-Status Invalid(const std::string& text) { return Status(Code::kInvalid, text); }
+Status Unsent(const std::string& text) { return Status(Code::kInvalid, text); }
 
 std::optional<int> SignalNamed(const std::string& name) {
   if (name == "stop") return SIGKILL;
@@ -65,18 +65,18 @@ std::vector<pid_t> Running(env::FileSystem& files, const std::string& program_na
 
 Result<pid_t> OnlyRunning(env::FileSystem& files, const std::string& program_name) {
   const std::vector<pid_t> running = Running(files, program_name);
-  if (running.empty()) return Invalid("no nats-streaming-server processes running");
+  if (running.empty()) return Unsent("no nats-streaming-server processes running");
   if (running.size() == 1) return running[0];
   std::string text = "multiple nats-streaming-server processes running:";
   for (const pid_t pid : running) text += "\n" + std::to_string(pid);
-  return Invalid(text);
+  return Unsent(text);
 }
 
 Result<pid_t> PidOf(env::FileSystem& files, const std::string& text) {
   const auto content = env::ReadWhole(files, text, kPidFileSizeMax);
   const std::string pid_text = content.ok() ? std::string(AsText(content.value())) : text;
   const auto pid = ParsePid(pid_text);
-  if (!pid) return Invalid("invalid pid: " + pid_text);
+  if (!pid) return Unsent("invalid pid: " + pid_text);
   return *pid;
 }
 
@@ -87,16 +87,16 @@ Status SendSignal(const std::string& command, const std::string& program_name) {
   const std::string name = command.substr(0, equals);
   const std::string target = equals == std::string::npos ? "" : command.substr(equals + 1);
   if (const size_t more = target.find('='); more != std::string::npos) {
-    return Invalid("invalid signal parameters: [" + target.substr(more + 1) + "]");
+    return Unsent("invalid signal parameters: [" + target.substr(more + 1) + "]");
   }
   const auto signal = SignalNamed(name);
-  if (!signal) return Invalid("unknown signal " + GoQuote(name));
+  if (!signal) return Unsent("unknown signal " + GoQuote(name));
   env::PosixFileSystem files;
   const auto pid = target.empty() ? OnlyRunning(files, program_name) : PidOf(files, target);
   if (!pid.ok()) return pid.status();
   if (::kill(pid.value(), *signal) == 0) return Status();
-  if (errno == ESRCH) return Invalid("no such process");
-  return Invalid(std::strerror(errno));
+  if (errno == ESRCH) return Unsent("no such process");
+  return Unsent(std::strerror(errno));
 }
 
 }  // namespace atrest::server

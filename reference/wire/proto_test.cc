@@ -9,7 +9,7 @@ namespace {
 
 Result<Message> DecodeHex(std::string_view hex) { return DecodeMessage(FromHex(hex).value()); }
 
-std::string ErrorOf(std::string_view hex) { return DecodeHex(hex).status().message(); }
+std::string FaultOf(std::string_view hex) { return DecodeHex(hex).status().message(); }
 
 std::string HexOf(const Message& message) {
   Bytes encoded;
@@ -87,8 +87,8 @@ TEST(MsgProtoTest, AFieldNumberKeeps32Bits) {
                 .value()
                 .sequence,
             5u);
-  EXPECT_EQ(ErrorOf("80808080800105"), "proto: MsgProto: illegal tag 0 (wire type 34359738368)");
-  EXPECT_EQ(ErrorOf("808080804005"),
+  EXPECT_EQ(FaultOf("80808080800105"), "proto: MsgProto: illegal tag 0 (wire type 34359738368)");
+  EXPECT_EQ(FaultOf("808080804005"),
             "proto: MsgProto: illegal tag -2147483648 (wire type 17179869184)");
 }
 
@@ -142,7 +142,7 @@ TEST(MsgProtoTest, ErrorTexts) {
       {"6366", "proto: illegal wireType 6"},
   };
   for (const auto& [hex, error] : cases) {
-    EXPECT_EQ(ErrorOf(hex), error) << hex;
+    EXPECT_EQ(FaultOf(hex), error) << hex;
     EXPECT_EQ(DecodeHex(hex).status().code(), Code::kCorrupt);
   }
 }

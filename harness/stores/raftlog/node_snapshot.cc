@@ -109,8 +109,8 @@ struct SubscriptionPart {
   std::optional<ByteView> state;
   std::optional<ByteView> pending;
 };
-constexpr Slot<SubscriptionPart> kSubscriptionSlots[] = {
-    {1, "State", &SubscriptionPart::state}, {2, "AcksPending", &SubscriptionPart::pending}};
+constexpr Slot<SubscriptionPart> kPartSlots[] = {{1, "State", &SubscriptionPart::state},
+                                                 {2, "AcksPending", &SubscriptionPart::pending}};
 
 constexpr Slot<SnapshotChannel> kChannelSlots[] = {
     {1, "Channel", &SnapshotChannel::name},
@@ -120,7 +120,7 @@ constexpr Slot<SnapshotChannel> kChannelSlots[] = {
     {6, "ChannelID", &SnapshotChannel::id}};
 
 bool ReadSubscription(ByteView message, SnapshotChannel& channel, SnapshotState& state) {
-  const auto part = Decode<SubscriptionPart>(message, kSubscriptionSlots);
+  const auto part = Decode<SubscriptionPart>(message, kPartSlots);
   if (!part.ok()) return false;
   const ByteView inner = part.value().state.value_or(ByteView());
   auto subscription = DecodeSubscription(inner);

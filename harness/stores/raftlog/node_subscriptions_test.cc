@@ -18,7 +18,7 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::SizeIs;
 
-Bytes Read(const std::filesystem::path& path) {
+Bytes BytesAt(const std::filesystem::path& path) {
   std::ifstream file(path, std::ios::binary);
   EXPECT_TRUE(file.good()) << path;
   return Bytes(std::istreambuf_iterator<char>(file), {});
@@ -29,13 +29,13 @@ NodeSubscriptions OfGolden(const std::string& node, const std::string& key) {
   std::vector<SnapshotFiles> snapshots;
   if (std::filesystem::exists(raft / "snapshots")) {
     for (const auto& one : std::filesystem::directory_iterator(raft / "snapshots")) {
-      snapshots.push_back({one.path().filename().string(), Read(one.path() / "meta.json"),
-                           Read(one.path() / "state.bin")});
+      snapshots.push_back({one.path().filename().string(), BytesAt(one.path() / "meta.json"),
+                           BytesAt(one.path() / "state.bin")});
     }
   }
   std::vector<Opener> openers;
   openers.emplace_back(Derive(Derivation::kPlain, key, ""));
-  return ReadNodeSubscriptions(Read(raft / "raft.log"), snapshots, openers);
+  return ReadNodeSubscriptions(BytesAt(raft / "raft.log"), snapshots, openers);
 }
 
 TEST(GoldenNodeSubscriptionsTest, DurableThatAcknowledgedAll) {

@@ -64,7 +64,7 @@ Stray Whole(const Frame& frame, Stray::Kind kind, std::string what) {
   return {frame.offset, frame.end() - frame.offset, kind, std::move(what)};
 }
 
-StoredRecord Decode(const Frame& frame, Strays& strays) {
+StoredRecord RecordOf(const Frame& frame, Strays& strays) {
   StoredRecord record;
   record.offset = frame.offset;
   record.size = static_cast<uint32_t>(frame.payload.size());
@@ -117,7 +117,7 @@ void ReadRecords(ByteView bytes, const Checksum& checksum, const std::vector<uin
   while (at < file.size()) {
     const auto frame = FrameAt(file, at, Framing::kUntyped, checksum);
     if (frame && !IsTorn(*frame, resume)) {
-      data.records.push_back(Decode(*frame, data.strays));
+      data.records.push_back(RecordOf(*frame, data.strays));
       data.end = at = frame->end();
       continue;
     }
