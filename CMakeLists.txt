@@ -95,6 +95,11 @@ foreach(folder IN ITEMS generate cluster sim driver oracle keys forecast diagnos
   add_subdirectory(harness/${folder})
 endforeach()
 atrest_end_union()
+# The tests of codecs spend their time in these. Their preset has the rest compiled the quick way.
+if(ATREST_CODEC_FLAGS)
+  set_property(TARGET reference_base reference_storing harness_reading
+               APPEND PROPERTY COMPILE_OPTIONS ${ATREST_CODEC_FLAGS})
+endif()
 add_subdirectory(harness/options)
 add_subdirectory(harness/load)
 add_subdirectory(harness/bench)
