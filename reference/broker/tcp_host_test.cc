@@ -234,19 +234,33 @@ TEST_F(TcpHostTest, ManyThatComeAndVanish) {
   EXPECT_TRUE(Until([&] { return client.received[good] == "still here"; }));
 }
 
-TEST_F(TcpHostTest, TooFewFileDescriptorsDoNotSpin) {
-  const uint16_t port = Listen();
-  const ConnectionId first = Connect(port);
-  const ConnectionId waiting = client.host.Dial("127.0.0.1", port);
+// Polls HOST, where no file can be opened, until it has failed to accept, and 20 times more.
+void PollWithoutDescriptors(TestHost& host) {
   rlimit old = {};
   ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &old), 0);
   rlimit few = old;
   few.rlim_cur = 3;  // below what is open, so that nothing new can be
   ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &few), 0);
-  for (int i = 0; i < 20; ++i) server.Poll(0);
-  const size_t failures = server.accept_failures.size();
+  for (int i = 0; i < kRoundsMax && host.accept_failures.empty(); ++i) host.Poll();
+  for (int i = 0; i < 20; ++i) host.Poll(0);
   ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &old), 0);
-  ASSERT_EQ(failures, 1u);
+}
+
+TEST_F(TcpHostTest, TooFewFileDescriptorsDoNotSpin) {
+  TcpLimits limits;
+  limits.accept_retry_ns = limits.accept_retry_ns_max = 3'600'000'000'000;
+  TestHost patient(limits);
+  client.host.Dial("127.0.0.1", patient.host.Listen("127.0.0.1", 0).value());
+  PollWithoutDescriptors(patient);
+  EXPECT_EQ(patient.accept_failures.size(), 1u);
+}
+
+TEST_F(TcpHostTest, ItAcceptsAgainWhenThereAreFileDescriptors) {
+  const uint16_t port = Listen();
+  const ConnectionId first = Connect(port);
+  const ConnectionId waiting = client.host.Dial("127.0.0.1", port);
+  PollWithoutDescriptors(server);
+  ASSERT_FALSE(server.accept_failures.empty());
   EXPECT_EQ(server.accept_failures[0],
             "accept tcp 127.0.0.1:" + std::to_string(port) + ": accept4: too many open files");
   // What was there goes on, and the one that waited gets in.
