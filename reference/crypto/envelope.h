@@ -36,6 +36,11 @@ class Envelope {
   // The sealed form of PLAINTEXT under the next nonce. Any length, 0 included.
   Bytes Seal(ByteView plaintext);
 
+  // To seal in another place, as with SealUnder on a second thread.
+  Cipher cipher() const { return cipher_; }
+  const Secret& key() const { return ciphers_->key(); }
+  NonceSequence& nonces() { return nonces_; }
+
   // What a reader with this key gets for STORED. Data whose first byte is neither 01 nor 02 is
   // returned as it is. kCorrupt, with the real server's texts:
   //   "trying to decrypt data that is not (len=N)"       N <= 13 and a code byte, or N = 0
@@ -43,10 +48,6 @@ class Envelope {
   //                                                      for a tag
   //   "chacha20poly1305: message authentication failed"  code 02 likewise
   Result<Bytes> Open(ByteView stored) const;
-
-#ifdef ATREST_FAULTS
-  NonceSequence& nonces() { return nonces_; }
-#endif
 
  private:
   std::unique_ptr<KeyedCiphers> ciphers_;

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <system_error>
 #include <thread>
+#include <utility>
 #include <vector>
 
 namespace atrest::env {
@@ -28,6 +29,43 @@ void ParallelFor(size_t count, size_t threads, const std::function<void(size_t)>
     // The system gives no more threads: those that there are do all of it.
   }
   take_all();
+}
+
+struct WorkAhead::Shared {
+  // False if none is left.
+  bool DoNext(Worker worker) {
+    const size_t job = next++;
+    if (job >= done.size()) return false;
+    work(job, worker);
+    done[job] = 1;
+    done[job].notify_one();
+    return true;
+  }
+
+  std::function<void(size_t, Worker)> work;
+  std::vector<std::atomic<int>> done;  // an int is what the system can wait for
+  std::atomic<size_t> next = 0;
+  std::jthread helper;  // the last member: it ends first
+};
+
+WorkAhead::WorkAhead(size_t count, std::function<void(size_t, Worker)> work)
+    : shared_(std::make_unique<Shared>()) {
+  shared_->work = std::move(work);
+  shared_->done = std::vector<std::atomic<int>>(count);
+  try {
+    shared_->helper = std::jthread([shared = shared_.get()] {
+      while (shared->DoNext(Worker::kHelper)) continue;
+    });
+  } catch (const std::system_error&) {
+    // Await does each job then.
+  }
+}
+
+WorkAhead::~WorkAhead() { shared_->next = shared_->done.size(); }
+
+void WorkAhead::Await(size_t job) {
+  while (shared_->done[job] == 0 && shared_->DoNext(Worker::kCaller)) continue;
+  shared_->done[job].wait(0);
 }
 
 }  // namespace atrest::env

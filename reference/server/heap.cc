@@ -12,6 +12,7 @@ namespace atrest::server {
 Heap::Heap() : end_(static_cast<char*>(::sbrk(0))) {
 #ifdef __GLIBC__
   ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
+  ::mallopt(M_ARENA_MAX, 1);  // what a helping thread makes, the main one keeps
   ::mallopt(M_TOP_PAD, 24 << 20);
   ::mallopt(M_TRIM_THRESHOLD, 32 << 20);
 #endif

@@ -67,7 +67,7 @@ void Publisher::Flush() {
 }
 
 void Publisher::FlushBatch(size_t from, size_t to) {
-  for (size_t i = from; i < to; ++i) Store(queue_[i]);
+  for (size_t i = from; i < to;) i = StoreRun(i, to);
   if (!touched_.empty() && fault::On(Fault::kAckBeforeFlush)) {
     for (size_t i = from; i < to; ++i) {
       if (std::exchange(queue_[i].stored, false)) Ack(queue_[i]);
@@ -84,6 +84,26 @@ void Publisher::FlushBatch(size_t from, size_t to) {
   for (size_t i = from; i < to; ++i) {
     if (queue_[i].stored) Ack(queue_[i]);
   }
+}
+
+size_t Publisher::StoreRun(size_t from, size_t to) {
+  const std::string& name = queue_[from].message.subject;
+  const auto is_of_run = [&](size_t i) { return i < to && queue_[i].message.subject == name; };
+  Channel* const channel = is_of_run(from + 1) ? channels_.Find(name) : nullptr;
+  if (channel == nullptr) {
+    Store(queue_[from]);
+    return from + 1;
+  }
+  std::vector<ByteView> payloads;
+  size_t end = from;
+  for (; is_of_run(end); ++end) {
+    const std::optional<Bytes>& data = queue_[end].message.data;
+    if (data && !data->empty()) payloads.emplace_back(*data);
+  }
+  channel->store->messages->Expecting(payloads, [&] {
+    for (size_t i = from; i < end; ++i) Store(queue_[i]);
+  });
+  return end;
 }
 
 void Publisher::Store(Queued& queued) {

@@ -22,6 +22,7 @@ atrest_library(reference_store
     message_log_read.cc
     message_log_recovery.cc
     record.cc
+    seal_ahead.cc
     slice.cc
     slice_recovery.cc
     slice_recovery_faults.cc
@@ -45,6 +46,7 @@ atrest_library(reference_store
     message_log_test.cc
     open_files_test.cc
     record_test.cc
+    seal_ahead_test.cc
     slice_recovery_test.cc
     slice_test.cc
     store_rules_test.cc

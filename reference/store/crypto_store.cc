@@ -6,6 +6,7 @@
 #include "reference/base/fault.h"
 #include "reference/store/crypto_layers.h"
 #include "reference/store/crypto_store_faults.h"
+#include "reference/store/seal_ahead.h"
 
 namespace atrest::store {
 namespace {
@@ -17,14 +18,22 @@ class FollowedMessageStore : public CryptoMessageStore {
       : CryptoMessageStore(below, std::move(envelope)), fresh_(fresh) {}
 
   Status Store(Message message) override {
-    if (!is_followed_ || message.payload().empty() || message.sequence <= below_.LastSequence())
-      return CryptoMessageStore::Store(std::move(message));
-    Bytes plaintext = std::exchange(*message.data, envelope_.Seal(*message.data));
+    if (message.payload().empty()) return below_.Store(std::move(message));
+    Bytes plaintext = std::exchange(*message.data, Seal(*message.data));
+    if (!is_followed_ || message.sequence <= below_.LastSequence())
+      return below_.Store(std::move(message));
     ATREST_TRY(below_.Store(std::move(message)));
     Result<MessagePtr> sealed = below_.LastMessage();
     is_followed_ = sealed.ok() && sealed.value() != nullptr &&
                    fresh_.Keep(std::move(sealed).value(), std::move(plaintext));
     return Status();
+  }
+
+  void Expecting(const std::vector<ByteView>& payloads,
+                 const std::function<void()>& store_them) override {
+    if (SealAhead::Pays(payloads)) ahead_ = std::make_unique<SealAhead>(envelope_, payloads);
+    store_them();
+    ahead_.reset();
   }
 
   Result<MessagePtr> Lookup(uint64_t sequence) override {
@@ -36,7 +45,10 @@ class FollowedMessageStore : public CryptoMessageStore {
   }
 
  private:
+  Bytes Seal(ByteView payload) { return ahead_ ? ahead_->Seal(payload) : envelope_.Seal(payload); }
+
   FreshMessages& fresh_;
+  std::unique_ptr<SealAhead> ahead_;  // within Expecting
   bool is_followed_ = false;
 };
 

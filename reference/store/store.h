@@ -14,6 +14,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -44,6 +45,13 @@ class MessageStore {
   // Stores MESSAGE behind the last one. That times never decrease is the caller's duty.
   // A sequence that is not greater than the last one's is ignored: ok, no effect.
   virtual Status Store(Message message) = 0;
+  // Calls STORE_THEM, which is likely to store messages with these very PAYLOADS, in this order. A
+  // store may begin its work on them; the outcome is the same. REQUIRES: each payload stays as it
+  // is until it is given to Store, or until this returns.
+  virtual void Expecting(const std::vector<ByteView>& /*payloads*/,
+                         const std::function<void()>& store_them) {
+    store_them();
+  }
   // The message, or null if SEQUENCE is outside first..last or in a gap. The message is as stored
   // (the file and memory store) or with its payload opened (the crypto store).
   virtual Result<MessagePtr> Lookup(uint64_t sequence) = 0;
