@@ -86,7 +86,7 @@ bool TakeSwarm(std::string& faults) {
   return true;
 }
 
-sim::SimOptions RunOf(const SimulateArguments& arguments, uint64_t seed) {
+sim::SimOptions OptionsOfSeed(const SimulateArguments& arguments, uint64_t seed) {
   sim::SimOptions given = arguments.options;
   given.seed = seed;
   given.idle_ns = arguments.idle_s * kNsPerSecond;
@@ -161,7 +161,7 @@ Fault FaultOf(const std::string& name) {
 // One seed, in a process of its own.
 json RunSeed(const SimulateArguments& arguments, uint64_t seed) {
   const fault::Scope fault(FaultOf(arguments.fault));
-  const sim::SimOptions options = RunOf(arguments, seed);
+  const sim::SimOptions options = OptionsOfSeed(arguments, seed);
   const cluster::ClusterChecks checks;
   std::vector<cluster::Checker*> checkers;
   if (!arguments.no_checks) checkers = checks.all();
@@ -215,7 +215,7 @@ class SimulateRun {
 
   // What a run is a function of; where there are many seeds, without what each draws.
   void PrintOptions() {
-    sim::SimOptions options = RunOf(arguments_, range_.first);
+    sim::SimOptions options = OptionsOfSeed(arguments_, range_.first);
     std::cout << "simulate:";
     if (!IsOne()) std::cout << " seeds " << arguments_.seeds << ";";
     for (const auto& [name, value] : sim::OptionsText(IsOne() ? options : arguments_.options)) {
@@ -342,7 +342,7 @@ class SimulateRun {
   void WriteJson(const json& shares, double seconds) {
     if (!json_file_.is_wanted()) return;
     json options = json::object();
-    for (const auto& [name, value] : sim::OptionsText(RunOf(arguments_, range_.first))) {
+    for (const auto& [name, value] : sim::OptionsText(OptionsOfSeed(arguments_, range_.first))) {
       options[name] = value;
     }
     json seeds = json::array();
