@@ -32,8 +32,9 @@ constexpr int64_t kNsPerSecond = 1'000'000'000;
 constexpr uint64_t kCases = 1000;
 constexpr uint64_t kServerCases = 40;
 constexpr uint64_t kQuickCases = 300;
-// Simulated clusters.
+// Simulated clusters. Some faults show in one of a hundred: a survivor gets the larger number.
 constexpr uint64_t kSimRuns = 64;
+constexpr uint64_t kSimRunsMax = 512;
 // What one fault may take, many times what it does: the machine may be busy.
 constexpr unsigned kSecondsMax = 240;
 constexpr unsigned kServerSecondsMax = 900;
@@ -145,6 +146,7 @@ class Proof {
   std::vector<prove::Tried> RunSim(const Rows& rows, uint64_t index) {
     prove::SimTrialOptions options;
     options.runs = CasesOn(kSim);
+    if (arguments_.cases == 0) options.runs_max = kSimRunsMax;
     options.seed = arguments_.seed + index * options.runs;
     Say(std::string(kSim) + ": clusters from seed " + std::to_string(options.seed));
     return Try(prove::SimTrial(suite_, options), kSim, rows, "", kServerSecondsMax);

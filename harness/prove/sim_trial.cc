@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/cluster/cluster_checks.h"
+#include "harness/prove/matrix.h"
 #include "harness/sim/simulation.h"
 #include "reference/base/assign.h"
 
@@ -48,6 +49,12 @@ Eye EyeOf(const cluster::Violation& violation) {
   const bool is_client =
       std::ranges::find(kClientCheckers, violation.checker) != kClientCheckers.end();
   return is_client ? Eye::kClient : Eye::kDisk;
+}
+
+bool LacksProof(const fault::Row* row, const Evidence& evidence) {
+  if (row == nullptr || row->kind == fault::Kind::kVariant) return false;
+  return std::ranges::none_of(evidence.kills,
+                              [&](const Kill& kill) { return IsProof(*row, kill); });
 }
 
 }  // namespace
@@ -90,7 +97,8 @@ Result<bool> SimTrial::Run(const std::string& fault, const std::string& /*trace*
   if (stage.what != Stage::What::kCases) return false;
   const fault::Row* row = fault::Find(fault);
   const Fault broken = row == nullptr ? Fault::kNone : row->fault;
-  for (uint64_t i = 0; i < options_.runs; ++i) {
+  const uint64_t most = std::max(options_.runs, options_.runs_max);
+  for (uint64_t i = 0; i < (LacksProof(row, evidence) ? most : options_.runs); ++i) {
     const uint64_t seed = options_.seed + i;
     ATREST_ASSIGN(const auto kills, RunSeed(seed, broken));
     ++evidence.cases;

@@ -21,6 +21,8 @@ namespace atrest::prove {
 struct SimTrialOptions {
   uint64_t seed = 1;  // of the first run
   uint64_t runs = 64;
+  // A fault that is not killed for its reason by then gets more runs, until it is: so many in all.
+  uint64_t runs_max = 0;
 };
 
 // The run of SEED as arguments of `atrest simulate`.

@@ -19,8 +19,8 @@ class SimTrialTest : public ::testing::Test {
  protected:
   SimTrialTest() { how_.jobs = 2; }
 
-  Tried Try(const fault::Row* row, uint64_t runs) {
-    const SimTrial trial(suite_, {.seed = 1, .runs = runs});
+  Tried Try(const fault::Row* row, uint64_t runs, uint64_t runs_max = 0) {
+    const SimTrial trial(suite_, {.seed = 1, .runs = runs, .runs_max = runs_max});
     auto tried = Prove(trial, "sim", {row}, how_, files_, clock_, {});
     ATREST_CHECK(tried.ok());
     return tried.value().front();
@@ -67,6 +67,17 @@ TEST_F(SimTrialTest, EndsEarlyWhereThatIsAskedFor) {
 TEST_F(SimTrialTest, DamageShowsWhatASwarmCannot) {
   const Tried tried = Try(fault::Find("raftlog/plain-refused"), 8);
   EXPECT_EQ(OutcomeOf(tried), Outcome::kKilled);
+}
+
+// Only every eighth run has a plaintext store, which this fault needs.
+TEST_F(SimTrialTest, ASurvivorGetsMoreRunsUntilItIsKilled) {
+  const fault::Row* row = fault::Find("raftlog/plain-refused");
+  const Tried too_few = Try(row, 1, 2);
+  EXPECT_NE(OutcomeOf(too_few), Outcome::kKilled);
+  EXPECT_EQ(too_few.evidence.cases, 2u);
+  const Tried tried = Try(row, 1, 100);
+  EXPECT_EQ(OutcomeOf(tried), Outcome::kKilled);
+  EXPECT_EQ(tried.evidence.cases, 8u);
 }
 
 TEST_F(SimTrialTest, EachCheckHasItsName) {
