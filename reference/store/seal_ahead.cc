@@ -8,7 +8,7 @@ namespace atrest::store {
 
 bool SealAhead::Pays(const std::vector<ByteView>& payloads) {
   constexpr size_t kRunBytesMin = 256 << 10;
-  constexpr size_t kMeanBytesMin = 512;
+  constexpr size_t kMeanBytesMin = 4 << 10;  // smaller ones cost more to hand over than to seal
   size_t bytes = 0;
   for (const ByteView payload : payloads) bytes += payload.size();
   return payloads.size() > 1 && bytes >= kRunBytesMin && bytes >= payloads.size() * kMeanBytesMin &&

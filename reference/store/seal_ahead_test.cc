@@ -61,7 +61,7 @@ TEST(SealAheadPaysTest, OnlyForManyBytesInLargePayloads) {
   EXPECT_EQ(pays(16, 16 << 10), env::Processors() > 1);
   EXPECT_FALSE(pays(15, 16 << 10));
   EXPECT_FALSE(pays(1, 1 << 20));
-  EXPECT_FALSE(pays(4096, 128));
+  EXPECT_FALSE(pays(1024, 1024));
 }
 
 }  // namespace
