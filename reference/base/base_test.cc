@@ -26,6 +26,18 @@ TEST(Crc32Test, CheckValues) {
   EXPECT_EQ(Crc32(Crc32::kIeee).Of({}), 0u);
 }
 
+TEST(Crc32Test, GoesOnBehindWhatCameBefore) {
+  Bytes bytes(200);
+  for (size_t i = 0; i < bytes.size(); ++i) bytes[i] = static_cast<uint8_t>(i * 7);
+  for (const uint32_t polynomial : {Crc32::kIeee, 0x82F63B78}) {
+    const Crc32 crc(polynomial);
+    for (size_t at = 0; at <= bytes.size(); ++at) {
+      ASSERT_EQ(crc.Of(ByteView(bytes).subspan(at), crc.Of(ByteView(bytes).first(at))),
+                BitwiseCrc(bytes, polynomial));
+    }
+  }
+}
+
 RC_GTEST_PROP(Crc32Test, SlicedTablesAgreeWithTheDefinition,
               (const Bytes& bytes, uint32_t polynomial)) {
   RC_ASSERT(Crc32(polynomial).Of(bytes) == BitwiseCrc(bytes, polynomial));

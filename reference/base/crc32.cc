@@ -18,11 +18,11 @@ Crc32::Crc32(uint32_t reversed_polynomial) : is_ieee_(reversed_polynomial == kIe
   }
 }
 
-uint32_t Crc32::Of(ByteView bytes) const {
+uint32_t Crc32::Of(ByteView bytes, uint32_t before) const {
   constexpr size_t kLibraryMin = 64;  // bytes; on fewer the tables are quicker
   if (is_ieee_ && bytes.size() >= kLibraryMin)
-    return libdeflate_crc32(0, bytes.data(), bytes.size());
-  uint32_t crc = 0xFFFFFFFF;
+    return libdeflate_crc32(before, bytes.data(), bytes.size());
+  uint32_t crc = ~before;
   size_t at = 0;
   for (; at + 8 <= bytes.size(); at += 8) {
     const uint32_t low = LoadLe32(&bytes[at]) ^ crc;

@@ -18,7 +18,8 @@ class Crc32 {
   // REVERSED_POLYNOMIAL is in reversed notation: IEEE is 0xEDB88320, Castagnoli 0x82F63B78.
   explicit Crc32(uint32_t reversed_polynomial);
 
-  uint32_t Of(ByteView bytes) const;
+  // BEFORE: the checksum of what comes before BYTES.
+  uint32_t Of(ByteView bytes, uint32_t before = 0) const;
 
  private:
   bool is_ieee_;  // which a library does by carry-less multiplication

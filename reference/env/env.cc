@@ -4,6 +4,12 @@
 
 namespace atrest::env {
 
+Status File::AppendPieces(std::span<const ByteView> pieces) {
+  Bytes whole;
+  for (const ByteView piece : pieces) atrest::Append(whole, piece);
+  return Append(whole);
+}
+
 Result<Bytes> ReadWhole(FileSystem& files, const std::string& path, uint64_t limit) {
   ATREST_ASSIGN(auto file, files.Open(path, FileSystem::Mode::kRead));
   ATREST_ASSIGN(const auto size, file->Size());

@@ -40,6 +40,8 @@ class File {
   virtual Status WriteAt(uint64_t offset, ByteView bytes) = 0;
   // Writes all of BYTES at the physical end of the file. On failure a part may have been written.
   virtual Status Append(ByteView bytes) = 0;
+  // The same for PIECES, one behind the other, as one write.
+  virtual Status AppendPieces(std::span<const ByteView> pieces);
   virtual Status Truncate(uint64_t size) = 0;
   // Returns once what was written is durable.
   virtual Status Sync() = 0;

@@ -87,6 +87,15 @@ TEST_P(FileSystemTest, AppendsAndReadsBack) {
   EXPECT_EQ(ReadSome(*file, 0, 0), "");
 }
 
+TEST_P(FileSystemTest, AppendsPiecesHoweverMany) {
+  const auto file = Open("a");
+  ASSERT_TRUE(file->WriteAt(0, AsBytes("1")).ok());
+  ASSERT_TRUE(file->AppendPieces(std::vector{AsBytes("22"), AsBytes(""), AsBytes("3")}).ok());
+  ASSERT_TRUE(file->AppendPieces({}).ok());
+  ASSERT_TRUE(file->AppendPieces(std::vector(5000, AsBytes("4"))).ok());
+  EXPECT_EQ(Read("a"), "1223" + std::string(5000, '4'));
+}
+
 TEST_P(FileSystemTest, AppendGoesToThePhysicalEnd) {
   const auto one = Open("a");
   const auto two = Open("a");

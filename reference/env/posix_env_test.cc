@@ -3,9 +3,11 @@
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 
 #include <cerrno>
+#include <csignal>
 #include <ctime>
 #include <filesystem>
 #include <set>
@@ -26,6 +28,24 @@ TEST(PosixEnvTest, AFullDiskHasGosText) {
   EXPECT_EQ(status.code(), Code::kIo);
   EXPECT_EQ(status.message(), "write /dev/full: no space left on device");
   EXPECT_EQ(file.value()->Append(AsBytes("x")).message(), status.message());
+  EXPECT_EQ(file.value()->AppendPieces(std::vector{AsBytes("x")}).message(), status.message());
+}
+
+TEST(PosixEnvTest, PiecesThatFitInPartAreAFailure) {
+  const TemporaryDirectory directory;
+  PosixFileSystem files;
+  const std::string path = directory.path() + "/a";
+  const auto file = files.Open(path, Mode::kCreate);
+  rlimit before = {};
+  ASSERT_EQ(::getrlimit(RLIMIT_FSIZE, &before), 0);
+  const rlimit four_bytes = {4, before.rlim_max};
+  const auto handler = std::signal(SIGXFSZ, SIG_IGN);
+  ASSERT_EQ(::setrlimit(RLIMIT_FSIZE, &four_bytes), 0);
+  const Status status = file.value()->AppendPieces(std::vector{AsBytes("123"), AsBytes("456")});
+  ::setrlimit(RLIMIT_FSIZE, &before);
+  std::signal(SIGXFSZ, handler);
+  EXPECT_EQ(status.message(), "write " + path + ": file too large");
+  EXPECT_EQ(ReadWhole(files, path, 100).value(), ToBytes("1234"));
 }
 
 TEST(PosixEnvTest, OffsetsThatTheSystemDoesNotHave) {

@@ -3,9 +3,13 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <climits>
 #include <utility>
+#include <vector>
 
 #include "reference/env/os_error.h"
 #include "reference/env/posix_mapping.h"
@@ -27,6 +31,7 @@ class PosixFile : public File {
   }
   Status WriteAt(uint64_t offset, ByteView bytes) override;
   Status Append(ByteView bytes) override;
+  Status AppendPieces(std::span<const ByteView> pieces) override;
   Status Truncate(uint64_t size) override;
   Status Sync() override;
   Result<bool> TryLock() override;
@@ -34,6 +39,7 @@ class PosixFile : public File {
 
  private:
   Status SetAppending(bool appending);
+  void BeginWriteBack(size_t appended) const;
   template <typename WriteSome>
   Status WriteAll(ByteView bytes, WriteSome write_some);
 
@@ -92,10 +98,35 @@ Status PosixFile::Append(ByteView bytes) {
   ATREST_TRY(WriteAll(bytes, [&](ByteView rest, size_t) {
     return ::write(descriptor_, rest.data(), rest.size());
   }));
-  // The disk begins while the next bytes are made, and the sync behind them has less to wait for.
-  constexpr size_t kWriteBackMin = 1 << 20;
-  if (bytes.size() >= kWriteBackMin) ::sync_file_range(descriptor_, 0, 0, SYNC_FILE_RANGE_WRITE);
+  BeginWriteBack(bytes.size());
   return Status();
+}
+
+Status PosixFile::AppendPieces(std::span<const ByteView> pieces) {
+  if (pieces.size() > IOV_MAX) return File::AppendPieces(pieces);
+  ATREST_TRY(SetAppending(true));
+  std::vector<iovec> vectors;
+  vectors.reserve(pieces.size());
+  for (const ByteView piece : pieces)
+    vectors.push_back({const_cast<uint8_t*>(piece.data()), piece.size()});
+  const ssize_t count = Uninterrupted(
+      [&] { return ::writev(descriptor_, vectors.data(), static_cast<int>(vectors.size())); });
+  if (count < 0) return SystemError("write", path_, errno);
+  auto written = static_cast<size_t>(count);
+  BeginWriteBack(written);
+  // Behind a short write, what is left of each.
+  for (const ByteView piece : pieces) {
+    const size_t done = std::min(written, piece.size());
+    written -= done;
+    if (done < piece.size()) ATREST_TRY(Append(piece.subspan(done)));
+  }
+  return Status();
+}
+
+// The disk begins while the next bytes are made, and the sync behind them has less to wait for.
+void PosixFile::BeginWriteBack(size_t appended) const {
+  constexpr size_t kWriteBackMin = 1 << 20;
+  if (appended >= kWriteBackMin) ::sync_file_range(descriptor_, 0, 0, SYNC_FILE_RANGE_WRITE);
 }
 
 Status PosixFile::Truncate(uint64_t size) {

@@ -162,6 +162,30 @@ TEST_F(Publishing, EachBatchIsFlushedBeforeTheNextIsStored) {
   EXPECT_THAT(Flushed(), ElementsAre("i", "i", "acks", "acks", "i", "acks"));
 }
 
+// What a sealing store holds of long runs of large messages, in batches of so many.
+class SealedInBatches : private StanFixture {
+ public:
+  Bytes Files(int64_t batch) {
+    key_ = "mykey";
+    options_.io_batch_messages = batch;
+    OpenForClient();
+    for (size_t i = 0; i < 120; ++i) {
+      const std::string data(i % 10 == 5 ? 0 : 20'000 + i, static_cast<char>(i));
+      const wire::StanPubMsg message = PubMsg(i % 50 < 48 ? "foo" : "bar", data);
+      bus_.Deliver("_STAN.pub.test-cluster." + message.subject, "acks", Encoded(message));
+    }
+    Drain();
+    EXPECT_EQ(store_->FindChannel("foo")->messages->LastSequence(), 116U);
+    Bytes files = env::ReadWhole(files_, "d/foo/msgs.1.dat", 4 << 20).value();
+    Append(files, env::ReadWhole(files_, "d/bar/msgs.1.dat", 4 << 20).value());
+    return files;
+  }
+};
+
+TEST(SealedInBatchesTest, TheBytesAreThoseOfOneAtATime) {
+  EXPECT_TRUE(SealedInBatches().Files(1024) == SealedInBatches().Files(1));
+}
+
 TEST_F(Publishing, WhatCameBeforeARequestIsStoredBeforeIt) {
   Queue(PubMsg("foo", "old"));
   EXPECT_EQ(FirstOf({.inbox = "i", .start = Start::kNewOnly}), "");

@@ -8,6 +8,8 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
+#include <vector>
 
 #include "reference/base/bytes.h"
 #include "reference/base/status.h"
@@ -17,12 +19,19 @@ namespace atrest::store {
 
 class BufferedWriter {
  public:
+  // Bytes that are written from where they are. They count as buffered.
+  struct Loan {
+    size_t at;  // where they belong
+    ByteView bytes;
+    std::shared_ptr<const void> owner;
+  };
+
   // The buffer starts at the smaller of the two sizes. MAX_SIZE 0: no buffer.
   BufferedWriter(size_t min_size, size_t max_size);
 
   bool buffers() const { return max_size_ > 0; }
-  size_t buffered() const { return buffer_.size(); }
-  size_t available() const { return size_ - buffer_.size(); }
+  size_t buffered() const { return buffer_.size() + lent_; }
+  size_t available() const { return size_ - buffered(); }
   bool at_max_size() const { return size_ == max_size_; }
 
   // Goes on with FILE (null: with none), an empty buffer of the present size, and no failure.
@@ -37,6 +46,8 @@ class BufferedWriter {
     append(buffer_);
     return Appended();
   }
+  // The same for the record that is FRAME with LOAN in it.
+  Status Write(ByteView frame, Loan loan);
   Status Flush();
   // Flushes and doubles the buffer, or makes it as large as REQUIRED; never larger than the
   // maximum.
@@ -45,9 +56,10 @@ class BufferedWriter {
   Status Shrink();
 
  private:
-  bool half_empty() const { return buffer_.size() * 100 / size_ <= 50; }
+  bool half_empty() const { return buffered() * 100 / size_ <= 50; }
   Status Appended();
-  Status WriteThrough(ByteView bytes);
+  Status WriteOut();
+  void Clear();
 
   size_t min_size_;
   size_t max_size_;
@@ -55,6 +67,8 @@ class BufferedWriter {
   bool shrink_next_ = false;
   env::File* file_ = nullptr;
   Bytes buffer_;
+  std::vector<Loan> loans_;  // by their places in buffer_
+  size_t lent_ = 0;          // their bytes
   Status failure_;
 };
 

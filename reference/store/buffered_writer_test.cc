@@ -62,6 +62,29 @@ TEST_F(BufferedWriterTest, KeepsTheOrder) {
   EXPECT_EQ(AsText(env::ReadWhole(files_, "file", 100).value()), "abcdefghijklmnop");
 }
 
+TEST_F(BufferedWriterTest, LoansCountAsBufferedAndAreKeptUntilTheyAreWritten) {
+  const auto owner = std::make_shared<const std::string>("lent");
+  const auto lend = [&] { return writer_.Write(AsBytes("<>"), {1, AsBytes(*owner), owner}); };
+  Grow(16);
+  ASSERT_TRUE(lend().ok());
+  Write(1);
+  ASSERT_TRUE(lend().ok());
+  EXPECT_EQ(writer_.buffered(), 13u);
+  EXPECT_EQ(owner.use_count(), 3);
+  ASSERT_TRUE(lend().ok());
+  EXPECT_EQ(env::ReadWhole(files_, "file", 100).value(), ToBytes("<lent>x<lent>"));
+  EXPECT_EQ(writer_.buffered(), 6u);
+  Attach("another");
+  EXPECT_EQ(writer_.buffered(), 0u);
+  EXPECT_EQ(owner.use_count(), 1);
+}
+
+TEST_F(BufferedWriterTest, ALoanThatIsLargerThanTheBufferIsWrittenThrough) {
+  ASSERT_TRUE(writer_.Write(AsBytes("<>"), {1, AsBytes("1234567"), nullptr}).ok());
+  EXPECT_EQ(env::ReadWhole(files_, "file", 100).value(), ToBytes("<1234567>"));
+  EXPECT_EQ(writer_.buffered(), 0u);
+}
+
 TEST_F(BufferedWriterTest, FlushesNothingWhereThereIsNothing) {
   int writes = 0;
   files_.SetFaultHook([&](const env::Mutation&) {

@@ -11,6 +11,8 @@ namespace atrest::store {
 namespace {
 
 constexpr size_t kBufferSizeMin = 512;
+// A payload of this size goes to the file from where it is, not through the buffer.
+constexpr size_t kLentBytesMin = 8 << 10;
 constexpr int64_t kSecondNs = 1'000'000'000;
 constexpr int64_t kShrinkIntervalNs = 5 * kSecondNs;
 
@@ -167,17 +169,28 @@ Status MessageLog::FillGap(const Message& message) {
   return Status();
 }
 
+Status MessageLog::WriteRecord(const MessagePtr& message, size_t size) {
+  const ByteView payload = message->payload();
+  if (payload.size() < kLentBytesMin || fault::On(Fault::kVariantNewerField)) {
+    return writer_.Write(size, [&](Bytes& to) {
+      to.resize(to.size() + kRecordHeaderSize);
+      EncodeStored(*message, to);
+      FinishRecord(context_.crc, std::span(to).last(size));
+    });
+  }
+  scratch_.assign(kRecordHeaderSize, 0);
+  const size_t at = wire::EncodeAroundPayload(*message, scratch_);
+  FinishRecord(context_.crc, scratch_, at, payload);
+  return writer_.Write(scratch_, {at, payload, message});
+}
+
 Status MessageLog::Write(const MessagePtr& message, uint32_t size) {
   const size_t required = size + kRecordHeaderSize;
   if (writer_.buffers() && required > writer_.available()) {
     ATREST_TRY(writer_.Grow(required));
     ATREST_TRY(WriteUnflushedIndex());
   }
-  ATREST_TRY(writer_.Write(required, [&](Bytes& to) {
-    to.resize(to.size() + kRecordHeaderSize);
-    EncodeStored(*message, to);
-    FinishRecord(context_.crc, std::span(to).last(required));
-  }));
+  ATREST_TRY(WriteRecord(message, required));
   const IndexEntry entry{message->sequence, write_offset_, message->timestamp_ns, size};
   if (writer_.buffered() >= required) {
     unflushed_.push_back({message, entry});

@@ -74,6 +74,7 @@ class MessageLog : public MessageStore {
   Status RollOver();
   Status FillGap(const Message& message);
   Status Write(const MessagePtr& message, uint32_t size);
+  Status WriteRecord(const MessagePtr& message, size_t size);  // SIZE with the header
   Status WriteThrough(Slice& slice, const Message& message);
   Status WriteUnflushedIndex();
   Status FlushFiles(bool force_sync);

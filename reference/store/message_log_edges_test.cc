@@ -58,6 +58,22 @@ class MessageLogEdgesTest : public ::testing::Test, protected FileStoreFixture {
 };
 
 // When a slice is full: by options, or by a quarter of the channel's limits where they are less.
+TEST_F(MessageLogEdgesTest, LargePayloadsMakeTheSameRecordsAsSmallOnes) {
+  Open();
+  Bytes expected = {1, 0, 0, 0};
+  Message message{0, "foo", "reply", {}, 7, true, 3, 0xFFFFFFFF};
+  for (const size_t size : {8191U, 8192U, 1U, 70'000U, 3U << 20, 9000U}) {
+    ++message.sequence;
+    message.data = Bytes(size, static_cast<uint8_t>(message.sequence));
+    ASSERT_TRUE(Messages().Store(message).ok());
+    Bytes encoded;
+    wire::Encode(message, encoded);
+    AppendRecord(encoded, Crc32(Crc32::kIeee), expected);
+  }
+  ASSERT_TRUE(Messages().Flush().ok());
+  EXPECT_TRUE(File("foo/msgs.1.dat") == expected);
+}
+
 TEST_F(MessageLogEdgesTest, ASliceIsFull) {
   struct Row {
     uint64_t slice_bytes;

@@ -46,6 +46,14 @@ void FinishRecord(const Crc32& crc, std::span<uint8_t> record) {
   StoreHeader(static_cast<uint32_t>(payload.size()), payload, crc, record.data());
 }
 
+void FinishRecord(const Crc32& crc, std::span<uint8_t> record, size_t at, ByteView middle) {
+  const uint32_t of_front = crc.Of(record.first(at).subspan(kRecordHeaderSize));
+  const uint32_t of_all = crc.Of(record.subspan(at), crc.Of(middle, of_front));
+  StoreLe32(record.data(),
+            static_cast<uint32_t>(record.size() - kRecordHeaderSize + middle.size()));
+  StoreLe32(record.data() + 4, fault::On(Fault::kChecksumLeftOut) ? 0 : of_all);
+}
+
 Status AppendTypedRecord(uint8_t type, ByteView payload, const Crc32& crc, Bytes& to) {
   if (payload.size() > kMaxTypedSize) return Status(Code::kInvalid, "record size too big");
   const uint32_t size = static_cast<uint32_t>(payload.size());

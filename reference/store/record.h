@@ -43,6 +43,8 @@ RecordHeader ParseHeader(Framing framing, const uint8_t* from);
 void AppendRecord(ByteView payload, const Crc32& crc, Bytes& to);
 // The same without a copy: RECORD is room for a header, then the payload.
 void FinishRecord(const Crc32& crc, std::span<uint8_t> record);
+// Likewise, where MIDDLE, which belongs at AT, is not in RECORD.
+void FinishRecord(const Crc32& crc, std::span<uint8_t> record, size_t at, ByteView middle);
 // kInvalid "record size too big" if PAYLOAD does not fit the 24 bits of a typed record.
 Status AppendTypedRecord(uint8_t type, ByteView payload, const Crc32& crc, Bytes& to);
 

@@ -21,6 +21,20 @@ size_t EncodedSize(const Message& message) {
          Uint64FieldSize(7, message.redelivery_count) + Uint64FieldSize(10, message.crc32);
 }
 
+size_t EncodeAroundPayload(const Message& message, Bytes& to) {
+  ProtoWriter writer(to);
+  writer.Uint64(1, message.sequence);
+  writer.String(2, message.subject);
+  writer.String(3, message.reply);
+  if (!message.payload().empty()) writer.Head(4, message.payload().size());
+  const size_t at = to.size();
+  writer.Int64(5, message.timestamp_ns);
+  writer.Uint64(6, message.redelivered ? 1 : 0);
+  writer.Uint64(7, message.redelivery_count);
+  writer.Uint64(10, message.crc32);
+  return at;
+}
+
 void Encode(const Message& message, Bytes& to) { kMessage.Encode(message, to); }
 Result<Message> DecodeMessage(ByteView encoded) { return kMessage.Decode<Message>(encoded); }
 

@@ -36,6 +36,8 @@ using MessagePtr = std::shared_ptr<const Message>;
 size_t EncodedSize(const Message& message);
 // Appends EncodedSize(message) bytes to TO.
 void Encode(const Message& message, Bytes& to);
+// The same but for the bytes of the payload. Returns where in TO they belong.
+size_t EncodeAroundPayload(const Message& message, Bytes& to);
 // kCorrupt with the texts of proto.h.
 Result<Message> DecodeMessage(ByteView encoded);
 

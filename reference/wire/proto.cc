@@ -234,9 +234,13 @@ void ProtoWriter::Packed(uint32_t field, const std::vector<uint64_t>& values) {
 }
 
 void ProtoWriter::Message(uint32_t field, ByteView encoded) {
-  PutVarint(Tag(field, kLengthDelimited), to_);
-  PutVarint(encoded.size(), to_);
+  Head(field, encoded.size());
   Append(to_, encoded);
+}
+
+void ProtoWriter::Head(uint32_t field, size_t size) {
+  PutVarint(Tag(field, kLengthDelimited), to_);
+  PutVarint(size, to_);
 }
 
 size_t Uint64FieldSize(uint32_t field, uint64_t value) {

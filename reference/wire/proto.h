@@ -79,6 +79,8 @@ class ProtoWriter {
   void Packed(uint32_t field, const std::vector<uint64_t>& values);
   // A message inside another one is written where it is there, even if it is empty.
   void Message(uint32_t field, ByteView encoded);
+  // What stands before SIZE such bytes.
+  void Head(uint32_t field, size_t size);
 
  private:
   Bytes& to_;
