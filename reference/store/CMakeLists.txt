@@ -21,6 +21,7 @@ atrest_library(reference_store
     message_log_limits.cc
     message_log_read.cc
     message_log_recovery.cc
+    open_ahead.cc
     record.cc
     seal_ahead.cc
     slice.cc
@@ -44,6 +45,7 @@ atrest_library(reference_store
     message_cache_test.cc
     message_log_edges_test.cc
     message_log_test.cc
+    open_ahead_test.cc
     open_files_test.cc
     record_test.cc
     seal_ahead_test.cc

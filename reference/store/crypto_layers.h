@@ -49,7 +49,9 @@ class CryptoStore : public LayeredStore {
   const EncryptionOptions options_;
 
  private:
-  FreshMessages fresh_;  // until the next Tick
+  // Until the next Tick.
+  FreshMessages fresh_;
+  FreshMessages opened_ahead_;
 };
 
 // A message as STORED with other DATA.

@@ -6,16 +6,21 @@
 #include "reference/base/fault.h"
 #include "reference/store/crypto_layers.h"
 #include "reference/store/crypto_store_faults.h"
+#include "reference/store/open_ahead.h"
 #include "reference/store/seal_ahead.h"
 
 namespace atrest::store {
 namespace {
 
-// While a reader follows the end of the channel, what is sealed is also kept for it.
+// While a reader follows the end of the channel, what is sealed is also kept for it. Runs of large
+// payloads are sealed and opened with the help of a second processor.
 class FollowedMessageStore : public CryptoMessageStore {
  public:
-  FollowedMessageStore(MessageStore& below, crypto::Envelope envelope, FreshMessages& fresh)
-      : CryptoMessageStore(below, std::move(envelope)), fresh_(fresh) {}
+  FollowedMessageStore(MessageStore& below, crypto::Envelope envelope, FreshMessages& fresh,
+                       FreshMessages& opened_ahead)
+      : CryptoMessageStore(below, std::move(envelope)),
+        fresh_(fresh),
+        open_ahead_(below, envelope_.key(), opened_ahead) {}
 
   Status Store(Message message) override {
     if (message.payload().empty()) return below_.Store(std::move(message));
@@ -31,24 +36,28 @@ class FollowedMessageStore : public CryptoMessageStore {
 
   void Expecting(const std::vector<ByteView>& payloads,
                  const std::function<void()>& store_them) override {
-    if (SealAhead::Pays(payloads)) ahead_ = std::make_unique<SealAhead>(envelope_, payloads);
+    if (SealAhead::Pays(payloads)) seal_ahead_ = std::make_unique<SealAhead>(envelope_, payloads);
     store_them();
-    ahead_.reset();
+    seal_ahead_.reset();
   }
 
   Result<MessagePtr> Lookup(uint64_t sequence) override {
     ATREST_ASSIGN(MessagePtr sealed, below_.Lookup(sequence));
     std::optional<Bytes> plaintext = fresh_.Take(sealed);
     is_followed_ = is_followed_ || plaintext || sequence >= below_.LastSequence();
+    if (!plaintext) plaintext = open_ahead_.PlaintextOf(sequence, sealed);
     if (!plaintext) return Open(std::move(sealed));
     return std::make_shared<const Message>(WithData(*sealed, *std::move(plaintext)));
   }
 
  private:
-  Bytes Seal(ByteView payload) { return ahead_ ? ahead_->Seal(payload) : envelope_.Seal(payload); }
+  Bytes Seal(ByteView payload) {
+    return seal_ahead_ ? seal_ahead_->Seal(payload) : envelope_.Seal(payload);
+  }
 
   FreshMessages& fresh_;
-  std::unique_ptr<SealAhead> ahead_;  // within Expecting
+  std::unique_ptr<SealAhead> seal_ahead_;  // within Expecting
+  OpenAhead open_ahead_;
   bool is_followed_ = false;
 };
 
@@ -81,6 +90,7 @@ Result<MessagePtr> CryptoMessageStore::Open(Result<MessagePtr> found) {
 
 void CryptoStore::Tick() {
   fresh_.Clear();
+  opened_ahead_.Clear();
   LayeredStore::Tick();
 }
 
@@ -94,7 +104,8 @@ std::array<uint8_t, 4> CryptoStore::NonceRandom() {
 Channel CryptoStore::Wrapped(const std::string& name, Channel& below, bool) {
   crypto::NonceSequence nonces(NonceRandom(), below.messages->LastSequence() + 1);
   crypto::Envelope envelope(options_.cipher, crypto::DeriveChannelKey(options_.key, name), nonces);
-  return {std::make_unique<FollowedMessageStore>(*below.messages, std::move(envelope), fresh_),
+  return {std::make_unique<FollowedMessageStore>(*below.messages, std::move(envelope), fresh_,
+                                                 opened_ahead_),
           std::make_unique<BorrowedSubscriptionStore>(*below.subscriptions)};
 }
 

@@ -1,6 +1,6 @@
-// Messages that were sealed a moment ago, as they were before: a subscriber that keeps up with its
-// channel gets them without a decryption. One is found by the very object that the store below
-// holds, so whatever is read from the disk is opened and checked.
+// The plaintexts of messages that were sealed, or opened ahead, a moment ago: a subscriber gets them
+// without a decryption. One is found by the very object that the store below holds, so whatever is
+// read from the disk is opened and checked.
 // Threads: one.
 #pragma once
 
@@ -21,6 +21,10 @@ class FreshMessages {
   bool Keep(MessagePtr sealed, Bytes plaintext);
   // Gives each once.
   std::optional<Bytes> Take(const MessagePtr& sealed);
+  bool Has(const MessagePtr& sealed) const {
+    return plaintexts_.contains({sealed->sequence, sealed});
+  }
+  size_t room() const { return kBytesMax - bytes_; }
   void Clear();
 
  private:

@@ -7,12 +7,10 @@
 namespace atrest::store {
 
 bool SealAhead::Pays(const std::vector<ByteView>& payloads) {
-  constexpr size_t kRunBytesMin = 256 << 10;
-  constexpr size_t kMeanBytesMin = 4 << 10;  // smaller ones cost more to hand over than to seal
   size_t bytes = 0;
   for (const ByteView payload : payloads) bytes += payload.size();
-  return payloads.size() > 1 && bytes >= kRunBytesMin && bytes >= payloads.size() * kMeanBytesMin &&
-         env::Processors() > 1;
+  return payloads.size() > 1 && bytes >= kHelpedRunBytesMin &&
+         bytes >= payloads.size() * kHelpedPayloadBytesMin && env::Processors() > 1;
 }
 
 SealAhead::SealAhead(crypto::Envelope& envelope, const std::vector<ByteView>& payloads)

@@ -15,6 +15,10 @@
 
 namespace atrest::store {
 
+// A second thread pays from these sizes on: of a payload, and of all that it is started for.
+inline constexpr size_t kHelpedPayloadBytesMin = 4 << 10;
+inline constexpr size_t kHelpedRunBytesMin = 256 << 10;
+
 class SealAhead {
  public:
   // Whether there is a second processor, and enough work to start a thread for.

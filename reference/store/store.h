@@ -10,7 +10,8 @@
 // the store's end. Destroying a store without Close leaves on disk what a killed process would:
 // buffered bytes are lost.
 // Errors: Status. A failed write leaves the store usable, as far as the real one is.
-// Threads: a store and all it owns belong to one thread.
+// Threads: a store and all it owns belong to one thread. Within a call a second one may help with
+// the cipher (seal_ahead.h, open_ahead.h); no result depends on it.
 #pragma once
 
 #include <cstdint>
@@ -55,6 +56,8 @@ class MessageStore {
   // The message, or null if SEQUENCE is outside first..last or in a gap. The message is as stored
   // (the file and memory store) or with its payload opened (the crypto store).
   virtual Result<MessagePtr> Lookup(uint64_t sequence) = 0;
+  // What Lookup would find in a cache; else null. This has no effect.
+  virtual MessagePtr Cached(uint64_t /*sequence*/) { return nullptr; }
   virtual Result<MessagePtr> FirstMessage() = 0;
   virtual Result<MessagePtr> LastMessage() = 0;
   // 0 if nothing was ever stored; first > last when all messages have been removed.

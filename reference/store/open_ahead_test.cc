@@ -1,0 +1,90 @@
+#include "reference/store/open_ahead.h"
+
+#include <gtest/gtest.h>
+
+#include "reference/crypto/envelope.h"
+#include "reference/env/posix_threads.h"
+#include "reference/store/crypto_store.h"
+#include "reference/store/file_store_fixture.h"
+
+namespace atrest::store {
+namespace {
+
+// 40 sealed messages of 64 KiB in the cache of a file store.
+class OpenAheadTest : public ::testing::Test, protected FileStoreFixture {
+ protected:
+  static constexpr uint64_t kCount = 40;
+
+  static std::string Plain(uint64_t sequence) {
+    return std::string(64 << 10, static_cast<char>('0' + sequence));
+  }
+  void Fill(uint64_t damaged = 0) {
+    Open();
+    crypto::Envelope envelope(crypto::Cipher::kAes, key_, {{}, 1});
+    for (uint64_t sequence = 1; sequence <= kCount; ++sequence) {
+      Bytes sealed = envelope.Seal(AsBytes(Plain(sequence)));
+      if (sequence == damaged) sealed[100] ^= 1;
+      Put(sequence, std::string(AsText(sealed)));
+    }
+    ahead_.emplace(Messages(), key_, opened_);
+  }
+  // Of each that is read: '+' where it was opened ahead.
+  std::string Read(uint64_t from, uint64_t to, uint64_t step = 1) {
+    std::string marks;
+    for (uint64_t sequence = from; sequence <= to; sequence += step) {
+      const auto plaintext = ahead_->PlaintextOf(sequence, Messages().Lookup(sequence).value());
+      EXPECT_TRUE(!plaintext || AsText(*plaintext) == Plain(sequence)) << sequence;
+      marks += plaintext ? '+' : '-';
+    }
+    return marks;
+  }
+  // MARKS, where there is a second processor.
+  static std::string Helped(const std::string& marks) {
+    return env::Processors() > 1 ? marks : std::string(marks.size(), '-');
+  }
+
+  const crypto::Secret master_{AsBytes("mykey")};
+  const crypto::Secret key_ = crypto::DeriveChannelKey(master_, "foo");
+  FreshMessages opened_;
+  std::optional<OpenAhead> ahead_;
+};
+
+TEST_F(OpenAheadTest, BeginsBehindARunAndIsNeverFurtherAheadThanThat) {
+  Fill();
+  EXPECT_EQ(Read(1, 5), Helped("----+"));
+  EXPECT_EQ(opened_.Has(Messages().Cached(8)), env::Processors() > 1);
+  EXPECT_FALSE(opened_.Has(Messages().Cached(9)));
+  EXPECT_EQ(Read(6, kCount + 1), Helped(std::string(kCount - 5, '+') + "-"));
+  EXPECT_EQ(opened_.room(), FreshMessages::kBytesMax);
+}
+
+TEST_F(OpenAheadTest, NotForAReaderThatJumps) {
+  Fill();
+  EXPECT_EQ(Read(1, 20, 2), "----------");
+}
+
+TEST_F(OpenAheadTest, NotWithoutRoom) {
+  Fill();
+  ASSERT_TRUE(opened_.Keep(std::make_shared<Message>(), Bytes(FreshMessages::kBytesMax - 100'000)));
+  EXPECT_EQ(Read(1, 8), "--------");
+}
+
+TEST_F(OpenAheadTest, WhatDoesNotOpenIsLeftToTheCaller) {
+  Fill(/*damaged=*/7);
+  EXPECT_EQ(Read(1, 9), Helped("----++-++"));
+}
+
+TEST_F(OpenAheadTest, ASealingStoreGivesAllUpToADamagedOneAndThenItsError) {
+  Fill(/*damaged=*/30);
+  Close();
+  auto files = FileStore::Open(env_, log_, "d", limits_, options_).value();
+  store_ = MakeCryptoStore(std::move(files), entropy_, {crypto::Cipher::kChaCha, master_}).value();
+  ASSERT_TRUE(store_->Recover().ok());
+  for (uint64_t sequence = 1; sequence < 30; ++sequence) {
+    EXPECT_TRUE(AsText(Messages().Lookup(sequence).value()->payload()) == Plain(sequence));
+  }
+  EXPECT_EQ(Messages().Lookup(30).status().message(), "cipher: message authentication failed");
+}
+
+}  // namespace
+}  // namespace atrest::store
