@@ -45,7 +45,7 @@ class Publisher {
   void Refuse(std::string_view reply, const std::string& guid, const std::string& error);
   // Of queue_[FROM, TO).
   void FlushBatch(size_t from, size_t to);
-  // Stores queue_[FROM] and what follows it for the same channel, before TO. Returns where it ended.
+  // Stores queue_[FROM] and what follows it for the same channel, before TO. Returns the end.
   size_t StoreRun(size_t from, size_t to);
   void Store(Queued& queued);
   wire::Message MakeMessage(Channel& channel, Queued& queued) const;

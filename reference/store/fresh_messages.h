@@ -1,5 +1,5 @@
-// The plaintexts of messages that were sealed, or opened ahead, a moment ago: a subscriber gets them
-// without a decryption. One is found by the very object that the store below holds, so whatever is
+// The plaintexts of messages that were sealed, or opened ahead, a moment ago: a subscriber gets
+// them without a decryption. One is found by the very object that the store below holds, so what is
 // read from the disk is opened and checked.
 // Threads: one.
 #pragma once
