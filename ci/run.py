@@ -142,8 +142,8 @@ def job_test(run):
 
 
 def job_long(run):
-    """What is too long for ./ci/test: the gate of faults, all scenarios on adapters and server, and
-    the codecs' tests in a release build."""
+    """What is too long for ./ci/test: the gate of faults, all scenarios on adapters and server,
+    100 kills under load, and the codecs' tests in a release build."""
     run.install()
     run.build("release")
     run.test("release", "codec")
