@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "reference/base/assign.h"
+
 namespace atrest::inspect {
 
 ByteView MappedSource::At(uint64_t offset, size_t size) {
