@@ -326,10 +326,10 @@ def job_rehearsals(run):
 
 def job_mutate(run):
     """Small defects put into the model, the reference's store and the readers of stores: which do
-    the unit tests let live? Ten minutes for each part."""
+    the unit tests let live? The readers take 40 minutes on two cores."""
     run.install()
-    run.step(sys.executable, "ci/mutate.py")
-    run.step(sys.executable, "ci/mutate.py", "--part", "readers")
+    for part in ("rules", "readers"):
+        run.step(sys.executable, "ci/mutate.py", "--part", part, "--time", 6 * 3600)
 
 
 def job_fuzz(run):
