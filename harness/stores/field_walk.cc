@@ -78,8 +78,43 @@ Field FieldWalk::Read() {
   return field;
 }
 
+bool FieldWalk::ReadUsual(Field& field) {
+  const uint8_t* const begin = message_.data();
+  const uint8_t* const end = begin + message_.size();
+  const uint8_t* at = begin + at_;
+  if (end - at < 2 || *at >= 0x80 || uint64_t{*at} >> 3 <= previous_) return false;
+  const uint8_t tag = *at++;
+  uint64_t value = 0;
+  int shift = 0;
+  for (; *at >= 0x80; ++at, shift += 7) {
+    if (at + 1 == end || shift == 56) return false;
+    value |= uint64_t{*at & 0x7Fu} << shift;
+  }
+  if (*at == 0) return false;
+  value |= uint64_t{*at++} << shift;
+  field.wire = static_cast<Wire>(tag & 7);
+  if (field.is_varint()) {
+    field.value = value;
+    field.bytes_begin = at_ + 1;
+  } else if (field.is_bytes() && value <= static_cast<uint64_t>(end - at)) {
+    field.bytes_begin = static_cast<size_t>(at - begin);
+    at += value;
+  } else {
+    return false;
+  }
+  field.number = previous_ = tag >> 3;
+  field.begin = at_;
+  field.end = at_ = static_cast<size_t>(at - begin);
+  return true;
+}
+
 std::optional<Field> FieldWalk::Next() {
-  if (failed() || at_ == message_.size()) return std::nullopt;
+  std::optional<Field> field;
+  if (!failed() && at_ < message_.size() && !ReadUsual(field.emplace())) field = ReadAny();
+  return field;
+}
+
+std::optional<Field> FieldWalk::ReadAny() {
   Field field = Read();
   while (!failed() && !groups_.empty()) {
     if (at_ == message_.size()) {

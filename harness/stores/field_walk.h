@@ -54,6 +54,10 @@ class FieldWalk {
   uint64_t Varint(std::string_view& odd);
   void Pass(uint64_t bytes);
   void EndGroup(uint64_t number);
+  // Reads a field that is whole and as servers write it, with a tag of one byte. False, and nothing
+  // is taken, of any other.
+  bool ReadUsual(Field& field);
+  std::optional<Field> ReadAny();
   // A tag and, but for groups, its value.
   Field Read();
 

@@ -10,6 +10,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <type_traits>
 #include <variant>
 
 #include "harness/stores/field_walk.h"
@@ -30,28 +31,42 @@ struct Slot {
   Member<T> to;
 };
 
-using Variable = std::variant<uint64_t*, int64_t*, int32_t*, bool*, std::string*, Bytes*,
-                              std::optional<ByteView>*>;
-// Puts what FIELD of MESSAGE, called NAME, has into TO. The first that has another wire type than
-// its own leaves in WRONG what the library says.
-void TakeField(const Field& field, ByteView message, const char* name, const Variable& to,
-               std::string& wrong);
+// Leaves in WRONG, unless that has a text, what the library says of FIELD, called NAME.
+void SayWrongWire(const Field& field, const char* name, std::string& wrong);
+
+// Puts what FIELD of MESSAGE has into TO, where it has the wire type for that.
+template <typename Value>
+void TakeField(const Field& field, ByteView message, const char* name, Value& to,
+               std::string& wrong) {
+  if (field.wire != (std::is_integral_v<Value> ? Wire::kVarint : Wire::kBytes)) {
+    SayWrongWire(field, name, wrong);
+  } else if constexpr (std::is_integral_v<Value>) {
+    to = static_cast<Value>(field.value);
+  } else if constexpr (std::is_same_v<Value, std::string>) {
+    to = AsText(field.In(message));
+  } else if constexpr (std::is_same_v<Value, Bytes>) {
+    const ByteView bytes = field.In(message);
+    to.assign(bytes.begin(), bytes.end());
+  } else {
+    to = field.In(message);
+  }
+}
 
 template <typename T>
 Result<T> Decode(ByteView message, std::span<const Slot<T>> slots) {
-  T decoded;
+  Result<T> result = T();
+  T& decoded = result.value();
   std::string wrong;
   FieldWalk walk(message);
   while (const auto field = walk.Next()) {
     const auto slot = std::ranges::find(slots, field->number, &Slot<T>::number);
     if (slot == slots.end()) continue;
-    std::visit(
-        [&](auto member) { TakeField(*field, message, slot->name, &(decoded.*member), wrong); },
-        slot->to);
+    std::visit([&](auto member) { TakeField(*field, message, slot->name, decoded.*member, wrong); },
+               slot->to);
   }
   if (walk.failed()) wrong = walk.why();
-  if (!wrong.empty()) return Status(Code::kCorrupt, wrong);
-  return decoded;
+  if (!wrong.empty()) result = Status(Code::kCorrupt, wrong);
+  return result;
 }
 
 }  // namespace atrest::stores

@@ -1,5 +1,6 @@
 #include "harness/stores/sealing.h"
 
+#include <openssl/core_names.h>
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 
@@ -133,19 +134,21 @@ bool Opener::OpenInto(ByteView data, Bytes& plain) {
     MustWork(EVP_DecryptInit_ex(kept.get(), CipherFor(*cipher), nullptr, key_.data(), nullptr));
   }
   EVP_CIPHER_CTX* context = kept.get();
-  MustWork(EVP_DecryptInit_ex(context, nullptr, nullptr, nullptr, data.data() + 1));
   const ByteView sealed = data.subspan(1 + kNonceBytes);
   const size_t size = sealed.size() - kTagBytes;
   if (size > INT32_MAX) return false;
+  // With the nonce: a call of its own for the tag costs as much as a small payload.
+  std::array<uint8_t, kTagBytes> tag;
+  std::ranges::copy(sealed.last(kTagBytes), tag.begin());
+  const OSSL_PARAM with_tag[] = {
+      OSSL_PARAM_octet_string(OSSL_CIPHER_PARAM_AEAD_TAG, tag.data(), tag.size()), OSSL_PARAM_END};
+  MustWork(EVP_DecryptInit_ex2(context, nullptr, nullptr, data.data() + 1, with_tag));
   plain.resize(size);
   int written = 0;
   if (size > 0) {
     MustWork(
         EVP_DecryptUpdate(context, plain.data(), &written, sealed.data(), static_cast<int>(size)));
   }
-  std::array<uint8_t, kTagBytes> tag;
-  std::ranges::copy(sealed.last(kTagBytes), tag.begin());
-  MustWork(EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_SET_TAG, kTagBytes, tag.data()));
   uint8_t rest[kTagBytes];
   return EVP_DecryptFinal_ex(context, rest, &written) == 1;
 }

@@ -88,6 +88,10 @@ ChannelKeys::ChannelKeys(const std::vector<Secret>& keys, const std::string& cha
 void ChannelKeys::Look(std::optional<ByteView> data, bool keep_payload, StoredMessage& message) {
   const ByteView stored = data.value_or(ByteView());
   message.cipher = SealedWith(stored);
+  message.nonce = {};
+  message.opened_by.clear();
+  message.plaintext_size.reset();
+  message.payload.reset();
   if (!message.cipher) {
     if (keep_payload) message.payload = Bytes(stored.begin(), stored.end());
     return;
@@ -132,6 +136,7 @@ void ReadSlice(const SliceFiles& files, const Checksum& checksum, ChannelKeys& k
   read.reserve(index.entries.size());
   RecordWalk walk(files.data, Framing::kUntyped, checksum, findings.data_damage,
                   by_offset.Offsets());
+  StoredMessage stored;  // one for all that are not kept
   while (const auto record = walk.Next()) {
     read.push_back(record->offset);
     Result<Message> decoded = DecodeMessage(record->payload);
@@ -142,17 +147,17 @@ void ReadSlice(const SliceFiles& files, const Checksum& checksum, ChannelKeys& k
       continue;
     }
     Message& message = decoded.value();
-    StoredMessage& stored = findings.messages.emplace_back();
     stored.place = {files.number, record->offset, message.sequence};
     stored.record_size = static_cast<uint32_t>(record->payload.size());
     stored.timestamp_ns = message.timestamp_ns;
     stored.crc_ok = record->is_right();
     stored.index = by_offset.Compare(*record, message);
-    if (message.data) stored.data_size = message.data->size();
+    stored.data_size = message.data ? std::optional<uint64_t>(message.data->size()) : std::nullopt;
     keys.Look(message.data, keep_payloads, stored);
     stored.subject = std::move(message.subject);
     stored.reply = std::move(message.reply);
-    if (findings.keeps && !findings.keeps(stored)) findings.messages.pop_back();
+    if (!findings.keeps || findings.keeps(stored))
+      findings.messages.push_back(std::exchange(stored, {}));
   }
   slice.records = read.size();
   slice.data_padding = walk.padding();

@@ -60,8 +60,7 @@ class ChannelKeys {
  public:
   ChannelKeys(const std::vector<Secret>& keys, const std::string& channel);
 
-  // Sets what docs/inspect-json.md says of DATA in MESSAGE: cipher to payload. REQUIRES: MESSAGE is
-  // new.
+  // Sets what docs/inspect-json.md says of DATA in MESSAGE: cipher to payload.
   void Look(std::optional<ByteView> data, bool keep_payload, StoredMessage& message);
 
   // DATA opened by any key, whose place among the given ones is then in BY. The one that opened the

@@ -8,6 +8,8 @@
 namespace atrest::stores {
 namespace {
 
+constexpr uint64_t kReservedEntriesMax = 1 << 20;  // a file's size is believed no further
+
 // The fields of each kind of record, in order of number: v for a varint, b for bytes, - for one
 // that only messages on their way to a client have.
 constexpr std::string_view kMessageFields = "vbbbv-----";
@@ -135,6 +137,8 @@ void ReadRecords(ByteView bytes, const Checksum& checksum, const std::vector<uin
 void ReadIndex(Source& file, const Checksum& checksum, IndexFile& index) {
   if (!PassVersion(file, index.end, index.strays)) return;
   const uint64_t zeros = ZerosFrom(file);
+  if (index.entries.empty())
+    index.entries.reserve(std::min(zeros / kIndexRecordBytes + 1, kReservedEntriesMax));
   for (uint64_t at = index.end; at < file.size(); at += kIndexRecordBytes) {
     const uint64_t left = file.size() - at;
     if (at >= zeros || left < kIndexRecordBytes) {
