@@ -20,8 +20,9 @@ constexpr int64_t kSettleNs = 100 * kMillisecondNs;
 // One client that tries to connect; whatever goes wrong is tried again by another one.
 class Attempt : private StanClientHandler {
  public:
-  Attempt(const Target& target, int number)
-      : client_(loop_, *this, target, "starting-" + std::to_string(number), 0) {}
+  // Its id is new to the store: the server knows those of earlier starts, and would refuse them.
+  Attempt(EventLoop& loop, const Target& target)
+      : loop_(loop), client_(loop, *this, target, "starting-" + std::to_string(CalendarNs()), 0) {}
 
   bool Answered() {
     if (!client_.Open().ok()) return false;
@@ -40,7 +41,7 @@ class Attempt : private StanClientHandler {
   void OnLeft(StanClient&) override {}
   void OnTrouble(StanClient&, const std::string&) override {}
 
-  EventLoop loop_;
+  EventLoop& loop_;
   StanClient client_;
   bool ready_ = false;
 };
@@ -54,9 +55,10 @@ Result<StartStop> MeasureStartStop(const std::vector<std::string>& command, cons
   server.arguments.assign(command.begin() + 1, command.end());
   server.environment = driver::EnvironmentWithout({});
   server.output_max = 0;
+  EventLoop loop;
   const int64_t begin = MonotonicNs();
   ATREST_ASSIGN(const auto child, driver::ChildProcess::Start(server));
-  for (int number = 0; !Attempt(target, number).Answered(); ++number) {
+  while (!Attempt(loop, target).Answered()) {
     if (MonotonicNs() - begin > kPatienceMs * kMillisecondNs) {
       return Status(Code::kIo, command[0] + " did not answer");
     }
