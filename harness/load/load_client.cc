@@ -1,9 +1,9 @@
 #include "harness/load/load_client.h"
 
-#include <charconv>
 #include <utility>
 #include <variant>
 
+#include "reference/base/appender.h"
 #include "reference/wire/stan_protocol.h"
 
 namespace atrest::load {
@@ -21,12 +21,6 @@ constexpr char kResponses[] = "3";
 constexpr char kDeliveries[] = "4";
 
 void Append(Bytes& to, std::string_view text) { atrest::Append(to, AsBytes(text)); }
-
-void AppendNumber(Bytes& to, size_t number) {
-  char digits[24];
-  const auto [end, error] = std::to_chars(std::begin(digits), std::end(digits), number);
-  Append(to, std::string_view(digits, static_cast<size_t>(end - digits)));
-}
 
 }  // namespace
 
@@ -55,15 +49,15 @@ void StanClient::Subscribe(const std::string& channel, int32_t max_in_flight) {
 }
 
 void StanClient::Publish(const std::string& channel, std::string_view guid, ByteView payload) {
-  wire::StanPubMsg message;
+  wire::StanPubMsgView message;
   message.client_id = id_;
   message.guid = guid;
   message.subject = channel;
-  message.data.emplace(payload.begin(), payload.end());
-  message.conn_id = ToBytes(id_);
+  message.data = payload;
+  message.conn_id = AsBytes(id_);
   encoded_.clear();
   wire::EncodeStan(message, encoded_);
-  NatsPublish(publish_prefix_ + "." + channel, acks_, encoded_);
+  NatsPublish(subject_.assign(publish_prefix_).append(".").append(channel), acks_, encoded_);
 }
 
 void StanClient::Leave() {
@@ -74,16 +68,20 @@ void StanClient::Leave() {
 
 void StanClient::OnBytes(ByteView bytes) {
   while (open()) {
-    const auto event = parser_.Next(&bytes);
-    if (!event) break;
-    OnNatsEvent(*event);
+    if (const auto delivery = parser_.NextWholeMessage(&bytes)) {
+      OnDelivery(*delivery);
+    } else if (const auto event = parser_.Next(&bytes)) {
+      OnNatsEvent(*event);
+    } else {
+      break;
+    }
   }
   if (open() && parser_.error()) Trouble(*parser_.error());
 }
 
 void StanClient::OnNatsEvent(const wire::NatsServerEvent& event) {
   if (const auto* delivery = std::get_if<wire::NatsDelivery>(&event)) {
-    OnDelivery(*delivery);
+    OnDelivery(delivery->View());
   } else if (const auto* error = std::get_if<wire::NatsServerErr>(&event)) {
     Trouble("-ERR '" + error->text + "'");
   } else if (std::holds_alternative<wire::NatsServerInfo>(event)) {
@@ -112,14 +110,14 @@ void StanClient::OnInfo() {
   Request("_STAN.discover." + target_.cluster, "connect", request);
 }
 
-void StanClient::OnDelivery(const wire::NatsDelivery& delivery) {
+void StanClient::OnDelivery(const wire::NatsDeliveryView& delivery) {
   if (delivery.sid == kDeliveries) return OnChannelMessage(delivery.payload());
   if (delivery.sid == kAcks) {
     if (delivery.no_responders()) return Trouble("nobody answers publishes");
     return OnPubAck(delivery.payload());
   }
   if (delivery.sid == kHeartbeats) return NatsPublish(delivery.reply, "", {});
-  const std::string name = delivery.subject.substr(delivery.subject.rfind('.') + 1);
+  const std::string name(delivery.subject.substr(delivery.subject.rfind('.') + 1));
   if (delivery.no_responders()) return Trouble("nobody answers the request " + name);
   OnResponse(name, delivery.payload());
 }
@@ -155,7 +153,7 @@ void StanClient::OnSubscriptionMade(ByteView response) {
 }
 
 void StanClient::OnPubAck(ByteView encoded) {
-  const auto ack = wire::DecodeStan<wire::StanPubAck>(encoded);
+  const auto ack = wire::DecodeStan<wire::StanPubAckView>(encoded);
   if (!ack.ok()) return Trouble(ack.status().message());
   handler_.OnAck(*this, ack.value().guid, ack.value().error);
 }
@@ -164,7 +162,7 @@ void StanClient::OnChannelMessage(ByteView encoded) {
   const auto message = wire::DecodeMessage(encoded);
   if (!message.ok()) return Trouble(message.status().message());
   if (ack_inbox_.empty()) return Trouble("a message came before the answer to the subscription");
-  wire::StanAck ack;
+  wire::StanAckView ack;
   ack.subject = channel_;
   ack.sequence = message.value().sequence;
   encoded_.clear();
@@ -187,16 +185,16 @@ void StanClient::NatsSubscribe(std::string_view name, std::string_view sid) {
 }
 
 void StanClient::NatsPublish(std::string_view subject, std::string_view reply, ByteView payload) {
-  Bytes& output = connection_.Output();
-  Append(output, "PUB ");
-  Append(output, subject);
-  Append(output, " ");
-  Append(output, reply);
-  Append(output, reply.empty() ? "" : " ");
-  AppendNumber(output, payload.size());
-  Append(output, "\r\n");
-  output.insert(output.end(), payload.begin(), payload.end());
-  Append(output, "\r\n");
+  Appender output(connection_.Output());
+  output.Put("PUB ");
+  output.Put(subject);
+  output.Put(" ");
+  output.Put(reply);
+  if (!reply.empty()) output.Put(" ");
+  output.PutDecimal(payload.size());
+  output.Put("\r\n");
+  output.Put(payload);
+  output.Put("\r\n");
 }
 
 template <typename M>

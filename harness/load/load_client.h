@@ -59,7 +59,7 @@ class StanClient : private ConnectionHandler {
   void OnClosed(const std::string& why) override { Trouble(why); }
   void OnNatsEvent(const wire::NatsServerEvent& event);
   void OnInfo();
-  void OnDelivery(const wire::NatsDelivery& delivery);
+  void OnDelivery(const wire::NatsDeliveryView& delivery);
   void OnResponse(std::string_view request, ByteView response);
   void OnConnected(ByteView response);
   void OnSubscriptionMade(ByteView response);
@@ -85,7 +85,8 @@ class StanClient : private ConnectionHandler {
   std::string channel_;  // of the subscription
   std::string ack_inbox_;
   std::string acks_;  // Inbox("acks")
-  Bytes encoded_;     // reused
+  Bytes encoded_;     // these two are reused
+  std::string subject_;
 };
 
 }  // namespace atrest::load

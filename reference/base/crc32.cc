@@ -23,15 +23,16 @@ uint32_t Crc32::Of(ByteView bytes, uint32_t before) const {
   if (is_ieee_ && bytes.size() >= kLibraryMin)
     return libdeflate_crc32(before, bytes.data(), bytes.size());
   uint32_t crc = ~before;
-  size_t at = 0;
-  for (; at + 8 <= bytes.size(); at += 8) {
-    const uint32_t low = LoadLe32(&bytes[at]) ^ crc;
-    const uint32_t high = LoadLe32(&bytes[at + 4]);
+  const uint8_t* at = bytes.data();
+  const uint8_t* const end = at + bytes.size();
+  for (; end - at >= 8; at += 8) {
+    const uint32_t low = LoadLe32(at) ^ crc;
+    const uint32_t high = LoadLe32(at + 4);
     crc = tables_[7][low & 0xFF] ^ tables_[6][low >> 8 & 0xFF] ^ tables_[5][low >> 16 & 0xFF] ^
           tables_[4][low >> 24] ^ tables_[3][high & 0xFF] ^ tables_[2][high >> 8 & 0xFF] ^
           tables_[1][high >> 16 & 0xFF] ^ tables_[0][high >> 24];
   }
-  for (; at < bytes.size(); ++at) crc = crc >> 8 ^ tables_[0][(crc ^ bytes[at]) & 0xFF];
+  for (; at < end; ++at) crc = crc >> 8 ^ tables_[0][(crc ^ *at) & 0xFF];
   return ~crc;
 }
 

@@ -12,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -127,7 +128,7 @@ class BrokerImpl : public Broker, public Link, private RouteUser {
                const wire::NatsMessageView& message);
   void DeliverToClient(const Subscription& subscription, const wire::NatsMessageView& message);
   bool DeliverToLocal(const Subscription& subscription, const wire::NatsMessageView& message);
-  bool DeliverToGroup(const Client* from, size_t begin, size_t end,
+  bool DeliverToGroup(const Client* from, std::span<Subscription* const> members,
                       const wire::NatsMessageView& message);
   void OnRouted(const wire::NatsMessageView& message,
                 const std::vector<std::string>& queues) override;
@@ -155,7 +156,6 @@ class BrokerImpl : public Broker, public Link, private RouteUser {
   std::vector<ConnectionId> dirty_;
   SubjectIndex index_;
   std::unique_ptr<RouteMesh> routes_;
-  Matches matches_;  // of the message that is on its way
   std::vector<std::unique_ptr<Subscription>> retired_;
   std::map<uint64_t, std::unique_ptr<Subscription>> local_;  // by handle
   int64_t ack_subscriptions_ = 0;                            // of them, on the connection for acks

@@ -41,12 +41,12 @@ Status BrokerImpl::Publish(std::string_view subject, std::string_view reply, Byt
 
 bool BrokerImpl::IsCongested(std::string_view subject) {
   if (congested_.empty()) return false;
-  index_.Match(subject, matches_);
+  const Matches& matches = index_.Match(subject);
   const auto is_behind = [this](const Subscription* subscription) {
     return subscription->client != nullptr && congested_.contains(subscription->client->id);
   };
-  return std::ranges::any_of(matches_.plain, is_behind) ||
-         std::ranges::any_of(matches_.members, is_behind);
+  return std::ranges::any_of(matches.plain, is_behind) ||
+         std::ranges::any_of(matches.members, is_behind);
 }
 
 std::string_view BrokerImpl::Mapped(std::string_view subject, std::string& storage) {
@@ -121,42 +121,43 @@ void BrokerImpl::OnRouted(const wire::NatsMessageView& message,
                           const std::vector<std::string>& queues) {
   ++counters_.in_messages;
   counters_.in_bytes += message.body.size();
-  index_.Match(message.subject, matches_);
-  for (Subscription* const subscription : matches_.plain) Deliver(nullptr, *subscription, message);
+  const Matches& matches = index_.Match(message.subject);
+  for (Subscription* const subscription : matches.plain) Deliver(nullptr, *subscription, message);
   size_t begin = 0;
-  for (const size_t end : matches_.group_ends) {
-    const std::string& queue = matches_.members[begin]->queue;
+  for (const size_t end : matches.group_ends) {
+    const std::string& queue = matches.members[begin]->queue;
     if (std::ranges::find(queues, queue) != queues.end()) {
-      DeliverToGroup(nullptr, begin, end, message);
+      DeliverToGroup(nullptr, std::span(matches.members).subspan(begin, end - begin), message);
     }
     begin = end;
   }
 }
 
 bool BrokerImpl::Route(Client* from, const wire::NatsMessageView& message) {
-  index_.Match(message.subject, matches_);
-  if (matches_.empty() && !routes_) return false;
+  const Matches& matches = index_.Match(message.subject);
+  if (matches.empty() && !routes_) return false;
   std::set<std::string_view> served;  // groups
   bool delivered = false;
-  for (Subscription* const subscription : matches_.plain) {
+  for (Subscription* const subscription : matches.plain) {
     delivered |= Deliver(from, *subscription, message);
   }
   size_t begin = 0;
-  for (const size_t end : matches_.group_ends) {
-    const bool is_served = DeliverToGroup(from, begin, end, message);
-    if (is_served && routes_) served.insert(matches_.members[begin]->queue);
+  for (const size_t end : matches.group_ends) {
+    const bool is_served =
+        DeliverToGroup(from, std::span(matches.members).subspan(begin, end - begin), message);
+    if (is_served && routes_) served.insert(matches.members[begin]->queue);
     delivered |= is_served;
     begin = end;
   }
   return (routes_ && routes_->Forward(message, served)) || delivered;
 }
 
-bool BrokerImpl::DeliverToGroup(const Client* from, size_t begin, size_t end,
+bool BrokerImpl::DeliverToGroup(const Client* from, std::span<Subscription* const> members,
                                 const wire::NatsMessageView& message) {
-  const size_t count = end - begin;
+  const size_t count = members.size();
   const size_t first = count > 1 ? random_.Below(count) : 0;
   for (size_t i = 0; i < count; ++i) {
-    if (Deliver(from, *matches_.members[begin + (first + i) % count], message)) return true;
+    if (Deliver(from, *members[(first + i) % count], message)) return true;
   }
   return false;
 }
@@ -214,8 +215,8 @@ void BrokerImpl::QueueLocal(const LinkMessage& message) {
 
 // The answer to a request that nobody got goes to a subscription of the requester alone.
 void BrokerImpl::NoResponders(Client* to, std::string_view reply) {
-  index_.Match(reply, matches_);
-  for (const Subscription* const subscription : matches_.plain) {
+  const Matches& matches = index_.Match(reply);
+  for (const Subscription* const subscription : matches.plain) {
     if (subscription->client != to) continue;
     if (to == nullptr) return QueueLocal({subscription->handle, reply, "", {}, true});
     wire::WriteNoResponders(reply, subscription->sid, to->output);

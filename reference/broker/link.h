@@ -7,13 +7,13 @@
 // Threads: one. Errors: Status with the text that the real server's client library has.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>
 
 #include "reference/base/bytes.h"
 #include "reference/base/status.h"
+#include "reference/wire/nats_frame.h"
 
 namespace atrest::broker {
 
@@ -27,9 +27,8 @@ struct LinkMessage {
 
 // False of a subject that would break the line it is sent in: inboxes come from foreign messages.
 inline bool FitsInALine(std::string_view subject) {
-  return std::ranges::none_of(subject, [](char c) {
-    return c <= ' ' && (c == ' ' || c == '\t' || c == '\r' || c == '\n');
-  });
+  return subject.empty() || wire::WordLength(subject) == subject.size() ||
+         subject.find_first_of(" \t\r\n") == std::string_view::npos;
 }
 
 class LinkHandler {

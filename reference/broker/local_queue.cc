@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "reference/base/appender.h"
+
 namespace atrest::broker {
 namespace {
 
@@ -22,14 +24,15 @@ bool LocalQueue::Push(const LinkMessage& message) {
   if (used + size + sizeof(Item) > bytes_max_) return false;
   filling_.items.push_back({message.handle, message.subject.size(), message.reply.size(),
                             message.payload.size(), message.no_responders});
-  Append(filling_.bytes, AsBytes(message.subject));
-  Append(filling_.bytes, AsBytes(message.reply));
-  Append(filling_.bytes, message.payload);
+  Appender to(filling_.bytes);
+  to.Put(message.subject);
+  to.Put(message.reply);
+  to.Put(message.payload);
   return true;
 }
 
-bool LocalQueue::Deliver(LinkHandler& handler, size_t max,
-                         const std::function<bool(uint64_t)>& wanted) {
+[[gnu::flatten]] bool LocalQueue::Deliver(LinkHandler& handler, size_t max,
+                                          const std::function<bool(uint64_t)>& wanted) {
   for (size_t count = 0; count < max; ++count) {
     if (next_ == draining_.items.size()) {
       draining_.Clear();

@@ -445,13 +445,13 @@ void RouteMesh::Unsubscribed(const std::string& subject, const std::string& queu
 
 bool RouteMesh::Forward(const wire::NatsMessageView& message,
                         const std::set<std::string_view>& served) {
-  others_.Match(message.subject, matches_);
-  if (matches_.empty()) return false;
+  const Matches& matches = others_.Match(message.subject);
+  if (matches.empty()) return false;
   std::map<ConnectionId, std::string> groups;  // by route, of those that get it
-  for (const Subscription* subscription : matches_.plain) groups[subscription->handle];
+  for (const Subscription* subscription : matches.plain) groups[subscription->handle];
   size_t begin = 0;
-  for (const size_t end : matches_.group_ends) {
-    const Subscription& chosen = *matches_.members[begin + random_.Below(end - begin)];
+  for (const size_t end : matches.group_ends) {
+    const Subscription& chosen = *matches.members[begin + random_.Below(end - begin)];
     begin = end;
     if (!served.contains(chosen.queue)) groups[chosen.handle] += chosen.queue + " ";
   }

@@ -128,7 +128,6 @@ class RouteMesh {
   Target* dialing_ = nullptr;
   std::map<Interest, size_t> own_;  // how many subscriptions
   SubjectIndex others_;             // `handle` is the route's id
-  Matches matches_;
 };
 
 }  // namespace atrest::broker

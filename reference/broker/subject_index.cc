@@ -118,7 +118,7 @@ void SubjectIndex::Grow() {
 }
 
 void SubjectIndex::Insert(Subscription* subscription) {
-  recent_ = {};
+  ForgetRecent();
   ++size_;
   if (wire::IsLiteralSubject(subscription->subject)) {
     const uint64_t hash = Hash(subscription->subject);
@@ -143,7 +143,7 @@ void SubjectIndex::Insert(Subscription* subscription) {
 }
 
 void SubjectIndex::Remove(Subscription* subscription) {
-  recent_ = {};
+  ForgetRecent();
   --size_;
   if (!wire::IsLiteralSubject(subscription->subject)) {
     return RemoveFrom(root_, subscription->subject, subscription);
@@ -177,19 +177,23 @@ void SubjectIndex::RemoveFrom(Node& node, std::string_view rest, Subscription* s
   }
 }
 
-void SubjectIndex::Match(std::string_view subject, Matches& matches) const {
-  for (const auto& [known, matched] : recent_) {
-    if (known != subject) continue;
-    matches = matched;
-    return;
+void SubjectIndex::ForgetRecent() {
+  for (Recent& recent : recent_) recent.is_current = false;
+}
+
+const Matches& SubjectIndex::Match(std::string_view subject) {
+  for (const Recent& recent : recent_) {
+    if (recent.is_current && recent.subject == subject) return recent.matches;
   }
-  matches.Clear();
-  if (HasEmptyToken(subject)) return;
-  if (const Literal* literal = Find(subject)) literal->entry.AddTo(matches);
-  if (!root_.empty()) MatchFrom(root_, subject, matches);
-  recent_[oldest_].first = subject;
-  recent_[oldest_].second = matches;
+  Recent& recent = recent_[oldest_];
   oldest_ = (oldest_ + 1) % recent_.size();
+  recent.is_current = true;
+  recent.subject = subject;
+  recent.matches.Clear();
+  if (HasEmptyToken(subject)) return recent.matches;
+  if (const Literal* literal = Find(subject)) literal->entry.AddTo(recent.matches);
+  if (!root_.empty()) MatchFrom(root_, subject, recent.matches);
+  return recent.matches;
 }
 
 // Each node is reached on one way only, so that a match visits no more nodes than there are.

@@ -54,8 +54,9 @@ class SubjectIndex {
   void Insert(Subscription* subscription);
   // REQUIRES: it is in the index.
   void Remove(Subscription* subscription);
-  // Overwrites MATCHES. A subject with an empty token has none.
-  void Match(std::string_view subject, Matches& matches) const;
+  // A subject with an empty token has none. The result stays as it is until the next Match,
+  // whatever is inserted or removed meanwhile.
+  const Matches& Match(std::string_view subject);
   size_t size() const { return size_; }
 
  private:
@@ -86,6 +87,7 @@ class SubjectIndex {
   std::unique_ptr<Literal>& Slot(std::string_view subject, uint64_t hash);
   const Literal* Find(std::string_view subject) const;
   void Grow();
+  void ForgetRecent();
   static void RemoveFrom(Node& node, std::string_view rest, Subscription* subscription);
   static void MatchFrom(const Node& node, std::string_view rest, Matches& matches);
 
@@ -95,9 +97,14 @@ class SubjectIndex {
   size_t literals_ = 0;
   Node root_;
   // Messages come in runs to one subject, or answer such a run: the last two matches are kept until
-  // subscriptions change. The empty subject has none.
-  mutable std::array<std::pair<std::string, Matches>, 2> recent_;
-  mutable size_t oldest_ = 0;
+  // subscriptions change.
+  struct Recent {
+    bool is_current = false;
+    std::string subject;
+    Matches matches;
+  };
+  std::array<Recent, 2> recent_;
+  size_t oldest_ = 0;
 };
 
 }  // namespace atrest::broker

@@ -35,7 +35,7 @@ class Model {
     all_.erase(all_.begin() + static_cast<std::ptrdiff_t>(i));
   }
   void Compare(const std::string& subject) {
-    index.Match(subject, matches_);
+    matches_ = index.Match(subject);
     std::vector<const Subscription*> plain(matches_.plain.begin(), matches_.plain.end());
     std::vector<const Subscription*> members(matches_.members.begin(), matches_.members.end());
     std::vector<const Subscription*> expected_plain;
@@ -106,10 +106,10 @@ TEST(SubjectIndexTest, ManyLiteralSubjects) {
     index.Insert(&all[i]);
   }
   for (size_t i = 0; i < kCount; ++i) {
-    index.Match(all[i].subject, matches);
+    matches = index.Match(all[i].subject);
     ASSERT_EQ(matches.plain, std::vector<Subscription*>{&all[i]});
     index.Remove(&all[i]);
-    index.Match(all[i].subject, matches);
+    matches = index.Match(all[i].subject);
     ASSERT_TRUE(matches.empty());
   }
   EXPECT_EQ(index.size(), 0u);
@@ -126,7 +126,7 @@ TEST(SubjectIndexTest, ManyGroupsOfOneSubject) {
     index.Insert(&all[i]);
   }
   Matches matches;
-  index.Match("a", matches);
+  matches = index.Match("a");
   EXPECT_EQ(matches.group_ends.size(), kCount);
   for (size_t i = 0; i < kCount; ++i) index.Remove(&all[i]);
   EXPECT_EQ(index.size(), 0u);
@@ -141,10 +141,10 @@ TEST(SubjectIndexTest, AsDeepAsALineIsLong) {
   index.Insert(&subscription);
   Matches matches;
   std::replace(deep.begin(), deep.end(), '*', 'x');
-  index.Match(deep, matches);
+  matches = index.Match(deep);
   EXPECT_EQ(matches.plain.size(), 1u);
   index.Remove(&subscription);
-  index.Match(deep, matches);
+  matches = index.Match(deep);
   EXPECT_TRUE(matches.empty());
 }
 

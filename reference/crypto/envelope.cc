@@ -30,8 +30,9 @@ bool HasCode(ByteView stored) {
                              stored[0] == static_cast<uint8_t>(Cipher::kChaCha));
 }
 
-Bytes SealUnder(const Nonce& nonce, KeyedCiphers& ciphers, Cipher cipher, ByteView plaintext) {
-  Bytes sealed;
+Bytes SealUnder(const Nonce& nonce, KeyedCiphers& ciphers, Cipher cipher, ByteView plaintext,
+                Bytes memory) {
+  Bytes sealed = std::move(memory);
   sealed.reserve(plaintext.size() + kOverhead);
   sealed.push_back(static_cast<uint8_t>(cipher));
   Append(sealed, nonce);
@@ -39,7 +40,7 @@ Bytes SealUnder(const Nonce& nonce, KeyedCiphers& ciphers, Cipher cipher, ByteVi
   return sealed;
 }
 
-Result<Bytes> OpenWith(KeyedCiphers& ciphers, ByteView stored) {
+Result<Bytes> OpenWith(KeyedCiphers& ciphers, ByteView stored, Bytes memory) {
   const bool is_plain = !stored.empty() && !HasCode(stored);  // stored while encryption was off
   if (is_plain) return Bytes(stored.begin(), stored.end());
   if (stored.size() <= kHeaderSize) return NotSealed(stored.size());
@@ -47,7 +48,7 @@ Result<Bytes> OpenWith(KeyedCiphers& ciphers, ByteView stored) {
   if (stored.size() < kOverhead) return NotAuthentic(cipher);
   Nonce nonce;
   std::ranges::copy(stored.subspan(1, kNonceSize), nonce.begin());
-  Bytes plaintext;
+  Bytes plaintext = std::move(memory);
   Aead& opener = ciphers.For(Aead::Direction::kOpen, cipher);
   if (!opener.Open(nonce, stored.subspan(kHeaderSize), plaintext)) return NotAuthentic(cipher);
   return plaintext;

@@ -22,10 +22,11 @@ inline constexpr size_t kOverhead = 1 + kNonceSize + kTagSize;
 
 // Whether STORED begins with one of the two code bytes.
 bool HasCode(ByteView stored);
-// The envelope of one payload, kOverhead bytes longer than PLAINTEXT.
-Bytes SealUnder(const Nonce& nonce, KeyedCiphers& ciphers, Cipher cipher, ByteView plaintext);
-// As Envelope::Open.
-Result<Bytes> OpenWith(KeyedCiphers& ciphers, ByteView stored);
+// The envelope of one payload, kOverhead bytes longer than PLAINTEXT, made in the empty MEMORY.
+Bytes SealUnder(const Nonce& nonce, KeyedCiphers& ciphers, Cipher cipher, ByteView plaintext,
+                Bytes memory = {});
+// As Envelope::Open; MEMORY likewise.
+Result<Bytes> OpenWith(KeyedCiphers& ciphers, ByteView stored, Bytes memory = {});
 
 class Envelope {
  public:

@@ -6,4 +6,4 @@ atrest_library(reference_env
   TEST_DEPS Threads::Threads
   TESTS env_test.cc fault_file_system_test.cc file_system_model_test.cc file_system_test.cc
         folders_test.cc mem_content_test.cc mem_file_system_test.cc posix_env_test.cc
-        socket_path_test.cc)
+        posix_threads_test.cc socket_path_test.cc)

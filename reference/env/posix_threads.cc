@@ -4,6 +4,9 @@
 
 #include <algorithm>
 #include <atomic>
+#include <condition_variable>
+#include <deque>
+#include <mutex>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -31,7 +34,9 @@ void ParallelFor(size_t count, size_t threads, const std::function<void(size_t)>
   take_all();
 }
 
-struct WorkAhead::Shared {
+struct Helper::Jobs {
+  using Worker = WorkAhead::Worker;
+
   // False if none is left.
   bool DoNext(Worker worker) {
     const size_t job = next++;
@@ -45,27 +50,66 @@ struct WorkAhead::Shared {
   std::function<void(size_t, Worker)> work;
   std::vector<std::atomic<int>> done;  // an int is what the system can wait for
   std::atomic<size_t> next = 0;
-  std::jthread helper;  // the last member: it ends first
 };
 
-WorkAhead::WorkAhead(size_t count, std::function<void(size_t, Worker)> work)
-    : shared_(std::make_unique<Shared>()) {
-  shared_->work = std::move(work);
-  shared_->done = std::vector<std::atomic<int>>(count);
-  try {
-    shared_->helper = std::jthread([shared = shared_.get()] {
-      while (shared->DoNext(Worker::kHelper)) continue;
-    });
-  } catch (const std::system_error&) {
-    // Await does each job then.
+struct Helper::Thread {
+  void Add(std::shared_ptr<Jobs> jobs) {
+    try {
+      if (!thread.joinable())
+        thread = std::jthread([this](const std::stop_token& stop) { Run(stop); });
+    } catch (const std::system_error&) {
+      return;  // Await does each job then
+    }
+    {
+      const std::lock_guard lock(mutex);
+      std::erase_if(waiting, [](const auto& old) { return old->next >= old->done.size(); });
+      waiting.push_back(std::move(jobs));
+    }
+    has_work.notify_one();
   }
+
+  // Null at the end.
+  std::shared_ptr<Jobs> Take(const std::stop_token& stop) {
+    std::unique_lock lock(mutex);
+    if (!has_work.wait(lock, stop, [this] { return !waiting.empty(); })) return nullptr;
+    std::shared_ptr<Jobs> jobs = std::move(waiting.front());
+    waiting.pop_front();
+    return jobs;
+  }
+
+  void Run(const std::stop_token& stop) {
+    while (const std::shared_ptr<Jobs> jobs = Take(stop)) {
+      while (jobs->DoNext(WorkAhead::Worker::kHelper)) continue;
+    }
+  }
+
+  std::mutex mutex;
+  std::condition_variable_any has_work;
+  std::deque<std::shared_ptr<Jobs>> waiting;
+  std::jthread thread;  // the last member: it ends first
+};
+
+Helper::Helper() : has_processor_(Processors() > 1) {}
+
+Helper::~Helper() = default;
+
+WorkAhead::WorkAhead(Helper& helper, size_t count, std::function<void(size_t, Worker)> work)
+    : jobs_(std::make_shared<Helper::Jobs>()) {
+  jobs_->work = std::move(work);
+  jobs_->done = std::vector<std::atomic<int>>(count);
+  if (helper.thread_ == nullptr) helper.thread_ = std::make_unique<Helper::Thread>();
+  helper.thread_->Add(jobs_);
 }
 
-WorkAhead::~WorkAhead() { shared_->next = shared_->done.size(); }
+WorkAhead::~WorkAhead() {
+  const size_t count = jobs_->done.size();
+  const size_t begun = std::min(jobs_->next.exchange(count), count);
+  for (size_t job = 0; job < begun; ++job) jobs_->done[job].wait(0);
+}
 
 void WorkAhead::Await(size_t job) {
-  while (shared_->done[job] == 0 && shared_->DoNext(Worker::kCaller)) continue;
-  shared_->done[job].wait(0);
+  while (jobs_->done[job] == 0 && jobs_->DoNext(Worker::kCaller)) continue;
+  jobs_->done[job].wait(0);
 }
 
 }  // namespace atrest::env

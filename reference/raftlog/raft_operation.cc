@@ -37,8 +37,10 @@ constexpr MessageForm<WireCodec> kOfWire;
 struct BatchForm {
   static void Write(uint32_t field, const std::vector<wire::Message>& messages, ProtoWriter& to) {
     Bytes batch;
-    ProtoWriter writer(batch);
-    kOfWire.Write(1, messages, writer);
+    {
+      ProtoWriter writer(batch);
+      kOfWire.Write(1, messages, writer);
+    }
     to.Blob(field, batch);
   }
   static void Read(ProtoReader& from, std::string_view name, std::vector<wire::Message>& messages) {

@@ -4,27 +4,46 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <utility>
 
 namespace atrest::server {
 
+namespace {
+
+constexpr size_t kHugePage = 2 << 20;
+constexpr size_t kStep = 24 << 20;
+
+}  // namespace
+
 Heap::Heap() : end_(static_cast<char*>(::sbrk(0))) {
 #ifdef __GLIBC__
   ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
-  ::mallopt(M_ARENA_MAX, 1);  // what a helping thread makes, the main one keeps
-  ::mallopt(M_TOP_PAD, 24 << 20);
+  ::mallopt(M_TOP_PAD, kStep);
   ::mallopt(M_TRIM_THRESHOLD, 32 << 20);
 #endif
   // A server with little to do stays in small pages.
-  constexpr uintptr_t kHugePage = 2 << 20;
   huge_from_ = end_ + (2 * kHugePage - reinterpret_cast<uintptr_t>(end_) % kHugePage);
 }
 
-void Heap::AdviseHugePages() {
+void Heap::FollowGrowth() {
   char* const end = static_cast<char*>(::sbrk(0));
-  if (std::exchange(end_, end) < end && huge_from_ < end)
-    ::madvise(huge_from_, static_cast<size_t>(end - huge_from_), MADV_HUGEPAGE);
+  char* const before = std::exchange(end_, end);
+  if (end <= before || end <= huge_from_) return;
+  ::madvise(huge_from_, static_cast<size_t>(end - huge_from_), MADV_HUGEPAGE);
+  // The first step is taken at the start, and may never be used.
+  if (before > huge_from_ && helper_.has_processor()) Populate(std::max(before, end - kStep), end);
+}
+
+// This changes no byte, and fails without harm: on an old kernel, or where the heap has shrunk.
+void Heap::Populate(char* from, char* to) {
+  from -= reinterpret_cast<uintptr_t>(from) % kHugePage;
+  const size_t pages = static_cast<size_t>(to - from) / kHugePage;
+  populating_.emplace(helper_, pages, [from](size_t page, env::WorkAhead::Worker) {
+    ::madvise(from + page * kHugePage, kHugePage, MADV_POPULATE_WRITE);
+  });
 }
 
 }  // namespace atrest::server

@@ -1,7 +1,12 @@
 // The heap of a server's process. Payloads come and go by the megabyte, and to get fresh memory
 // from the system in small pages takes as long as to encrypt them.
-// Errors: none; another allocator than glibc's is left as it is. Threads: one, and one object.
+// Errors: none; another allocator than glibc's is left as it is.
+// Threads: one object, of one thread. A second thread has the system clear what the heap grows by.
 #pragma once
+
+#include <optional>
+
+#include "reference/env/posix_threads.h"
 
 namespace atrest::server {
 
@@ -9,12 +14,16 @@ class Heap {
  public:
   // From now on it grows in large steps, and keeps some of what is freed.
   Heap();
-  // Asks for huge pages where it has grown. Cheap where it has not.
-  void AdviseHugePages();
+  // Asks for huge pages where it has grown, ahead of their use. Cheap where it has not.
+  void FollowGrowth();
 
  private:
+  void Populate(char* from, char* to);
+
   char* huge_from_ = nullptr;
   char* end_ = nullptr;
+  env::Helper helper_;
+  std::optional<env::WorkAhead> populating_;
 };
 
 }  // namespace atrest::server

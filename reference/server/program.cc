@@ -166,6 +166,8 @@ int Server::Run() {
   const Status started = StartMachine();
   const bool is_panic = machine_ && machine_->exit_code() == kExitPanic;
   const int code = started.ok() ? Serve() : is_panic ? Panic(started) : Fail(started);
+  // A store that was not closed may have a thread at the cipher, whose library ends with main.
+  if (!exit_code_) machine_.reset();
   control_.reset();
   ports_file_.Remove();
   return code;
@@ -372,7 +374,7 @@ bool Server::RoundIsDue() {
 }
 
 void Server::Round() {
-  heap_.AdviseHugePages();
+  heap_.FollowGrowth();
   Happen({.kind = Kind::kRound});
   happened_ = false;
   Write(machine_->TakeOutputs());

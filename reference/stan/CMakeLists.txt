@@ -16,6 +16,7 @@ atrest_library(reference_stan
     names.cc
     nuid.cc
     proposals.cc
+    publish_queue.cc
     publisher.cc
     recovery.cc
     redelivery.cc
@@ -44,6 +45,7 @@ atrest_library(reference_stan
     membership_requests_test.cc
     parts_test.cc
     proposals_test.cc
+    publish_queue_test.cc
     publisher_test.cc
     queue_group_test.cc
     redelivery_test.cc

@@ -136,7 +136,7 @@ void Applying::ApplySentAndAcked(const raftlog::SubSentAndAck& told) {
     }
     subscription.pending[sequence] = 0;
   }
-  for (const uint64_t sequence : told.acked) subscription.pending.erase(sequence);
+  for (const uint64_t sequence : told.acked) subscription.pending.Erase(sequence);
   subscription.stalled = subscription.IsFull();
 }
 

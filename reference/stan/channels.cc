@@ -78,19 +78,19 @@ Channels::Channels(Context& context, std::function<void()> before_deletion,
       before_deletion_(std::move(before_deletion)),
       deleted_(std::move(deleted)) {}
 
-Channel* Channels::Find(const std::string& name) {
+Channel* Channels::Find(std::string_view name) {
   const auto found = channels_.find(name);
   return found == channels_.end() ? nullptr : found->second.get();
 }
 
-const Channel* Channels::Find(const std::string& name) const {
+const Channel* Channels::Find(std::string_view name) const {
   const auto found = channels_.find(name);
   return found == channels_.end() ? nullptr : found->second.get();
 }
 
-Result<Channel*> Channels::FindOrCreate(const std::string& name) {
+Result<Channel*> Channels::FindOrCreate(std::string_view name) {
   Channel* found = Find(name);
-  if (found == nullptr) return Create(name, 0);
+  if (found == nullptr) return Create(std::string(name), 0);
   if (found->is_being_deleted) return Status(Code::kInvalid, "stan: channel is being deleted");
   return found;
 }

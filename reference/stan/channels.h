@@ -13,6 +13,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "reference/base/status.h"
 #include "reference/stan/context.h"
@@ -68,10 +69,10 @@ class Channels {
            std::function<void(const Channel&)> deleted);
 
   // null if there is none.
-  Channel* Find(const std::string& name);
-  const Channel* Find(const std::string& name) const;
+  Channel* Find(std::string_view name);
+  const Channel* Find(std::string_view name) const;
   // Fails with "rejecting channel ...", "too many channels", or what the store says.
-  Result<Channel*> FindOrCreate(const std::string& name);
+  Result<Channel*> FindOrCreate(std::string_view name);
   // In a cluster: the channel with ID, where 0 on either side is any. null if there is none.
   Channel* FindWithId(const std::string& name, uint64_t id);
   // The same, made if there is none and in the place of an older one; null if the channel is newer.
@@ -81,7 +82,7 @@ class Channels {
   // Of one that was recovered; without log line and timer.
   Channel& Adopt(const std::string& name, store::Channel& recovered);
   // By name.
-  const std::map<std::string, std::unique_ptr<Channel>>& all() const { return channels_; }
+  const auto& all() const { return channels_; }
   void Clear() { channels_.clear(); }
 
   // Inactivity begins now, unless the channel may stay for ever or has active subscriptions. A
@@ -109,7 +110,7 @@ class Channels {
   Context& context_;
   const std::function<void()> before_deletion_;
   const std::function<void(const Channel&)> deleted_;
-  std::map<std::string, std::unique_ptr<Channel>> channels_;
+  std::map<std::string, std::unique_ptr<Channel>, std::less<>> channels_;
   std::map<std::string, std::string> by_lower_case_;  // two may not differ in case alone
   uint64_t deletions_ = 0;                            // that were proposed
   bool is_busy_ = false;

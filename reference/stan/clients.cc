@@ -19,8 +19,8 @@ Client* Clients::FindByConnection(ByteView connection_id) {
   return found == by_connection_.end() ? nullptr : found->second;
 }
 
-Client* Clients::FindPublisher(const std::string& id, ByteView connection_id) {
-  return connection_id.empty() ? Find(id) : FindByConnection(connection_id);
+Client* Clients::FindPublisher(std::string_view id, ByteView connection_id) {
+  return connection_id.empty() ? Find(std::string(id)) : FindByConnection(connection_id);
 }
 
 Status Clients::Register(const store::ClientInfo& info) {

@@ -9,6 +9,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "reference/base/status.h"
 #include "reference/stan/context.h"
@@ -35,7 +36,7 @@ class Clients {
   const Client* Find(const std::string& id) const;
   Client* FindByConnection(ByteView connection_id);
   // By the connection alone if there is one, else by ID.
-  Client* FindPublisher(const std::string& id, ByteView connection_id);
+  Client* FindPublisher(std::string_view id, ByteView connection_id);
 
   // Also in the store, whose failure is returned. kInvalid "stan: clientID already registered".
   Status Register(const store::ClientInfo& info);

@@ -16,7 +16,8 @@ constexpr int64_t kPauseNs = kSecondNs;
 raftlog::SubscriptionSnapshot SnapshotOf(const Subscription& subscription) {
   raftlog::SubscriptionSnapshot snapshot;
   snapshot.state = subscription.state;
-  for (const auto& [sequence, at_ns] : subscription.pending) snapshot.pending.push_back(sequence);
+  for (const auto& [sequence, at_ns] : subscription.pending.Entries())
+    snapshot.pending.push_back(sequence);
   if (subscription.group != nullptr) {
     snapshot.state.last_sent = std::max(snapshot.state.last_sent, subscription.group->last_sent);
   }

@@ -16,13 +16,6 @@ constexpr uint64_t kBurstBytes = 1 << 20;
 // In one Continue, so that a thousand subscribers do not keep everybody else waiting.
 constexpr size_t kBurstsMax = 32;
 
-// Most acks are of the oldest, and most of what is sent is new: neither needs a search.
-auto FindPending(Subscription& subscription, uint64_t sequence) {
-  auto& pending = subscription.pending;
-  if (pending.empty() || pending.begin()->first == sequence) return pending.begin();
-  return pending.rbegin()->first < sequence ? pending.end() : pending.find(sequence);
-}
-
 uint32_t NextCount(std::map<uint64_t, uint32_t>& counts, uint64_t sequence) {
   uint32_t& count = counts[sequence];
   // 0 would mean that it is not redelivered.
@@ -287,10 +280,8 @@ Delivery::Outcome Delivery::Send(Subscription& subscription, const wire::Message
 
 Delivery::Outcome Delivery::AddPending(Subscription& subscription, uint64_t sequence, Limit limit) {
   store::SubscriptionState& state = subscription.state;
-  const auto pending = FindPending(subscription, sequence);
-  if (pending != subscription.pending.end()) {
-    const int64_t from = pending->second == 0 ? context_.now_ns : pending->second;
-    pending->second = AddNs(from, subscription.ack_wait_ns());
+  if (int64_t* const expiry = subscription.pending.Find(sequence)) {
+    *expiry = AddNs(*expiry == 0 ? context_.now_ns : *expiry, subscription.ack_wait_ns());
     return {.sent = true, .more = true};
   }
   if (context_.cluster != nullptr) context_.cluster->sent_and_acked.OnSent(subscription, sequence);
@@ -302,8 +293,7 @@ Delivery::Outcome Delivery::AddPending(Subscription& subscription, uint64_t sequ
     return {};
   }
   state.last_sent = std::max(state.last_sent, sequence);
-  subscription.pending.emplace_hint(subscription.pending.end(), sequence,
-                                    AddNs(context_.now_ns, subscription.ack_wait_ns()));
+  subscription.pending[sequence] = AddNs(context_.now_ns, subscription.ack_wait_ns());
   if (limit == Limit::kMaxInFlight && subscription.IsFull()) {
     subscription.stalled = true;
     return {.sent = true, .more = false};
@@ -324,7 +314,7 @@ bool Delivery::PersistAck(Subscription& subscription, uint64_t sequence) {
 // A client of a queue group may ack what was redelivered to another member meanwhile.
 void Delivery::AckAtOtherMember(const Subscription& subscription, uint64_t sequence) {
   for (const SubscriptionPtr& member : subscription.group->members) {
-    if (member.get() == &subscription || member->pending.erase(sequence) == 0) continue;
+    if (member.get() == &subscription || !member->pending.Erase(sequence)) continue;
     if (context_.cluster != nullptr) context_.cluster->sent_and_acked.OnAcked(*member, sequence);
     (void)PersistAck(*member, sequence);
     subscription.group->redelivery_counts.erase(sequence);
@@ -334,8 +324,7 @@ void Delivery::AckAtOtherMember(const Subscription& subscription, uint64_t seque
 
 void Delivery::Ack(Subscription& subscription, uint64_t sequence, AckFrom from) {
   QueueGroup* group = subscription.group.get();
-  const auto pending = FindPending(subscription, sequence);
-  if (pending != subscription.pending.end()) {
+  if (subscription.pending.Find(sequence) != nullptr) {
     if (context_.cluster != nullptr)
       context_.cluster->sent_and_acked.OnAcked(subscription, sequence);
     if (context_.options.trace && from == AckFrom::kClient) {
@@ -345,7 +334,7 @@ void Delivery::Ack(Subscription& subscription, uint64_t sequence, AckFrom from) 
                      ", seq=" + std::to_string(sequence));
     }
     if (!PersistAck(subscription, sequence)) return;
-    subscription.pending.erase(pending);
+    subscription.pending.Erase(sequence);
     if (from == AckFrom::kClient) {
       (group != nullptr ? group->redelivery_counts : subscription.redelivery_counts)
           .erase(sequence);

@@ -69,7 +69,7 @@ void Leaving::Detach(const SubscriptionPtr& subscription, Leave leave) {
     (void)RemoveFrom(channel.plain, *subscription);
     if (state.is_durable && !ends) {
       if (!subscription->pending.empty() && fault::On(Fault::kCloseAcksPending)) {
-        for (const auto& [sequence, at_ns] : std::exchange(subscription->pending, {}))
+        for (const auto& [sequence, at_ns] : std::exchange(subscription->pending, {}).Entries())
           (void)channel.store->subscriptions->AckPending(state.id, sequence);
       }
       // The record keeps the client's id, which is part of the durable's key.

@@ -56,7 +56,7 @@ void AppendField(std::string_view name, std::string_view value, std::string& to)
 
 }  // namespace
 
-std::string PubMsgText(const wire::StanPubMsg& message) {
+std::string PubMsgText(const wire::StanPubMsgView& message) {
   std::string text;
   AppendField("clientID", message.client_id, text);
   AppendField("guid", message.guid, text);
@@ -87,7 +87,9 @@ std::string TimeText(int64_t ns_since_1970) {
          GoDecimal(second * kSecond + static_cast<uint64_t>(rest), 9) + " +0000 UTC";
 }
 
-std::string OfClient(const std::string& client_id) { return "[Client:" + client_id + "] "; }
+std::string OfClient(std::string_view client_id) {
+  return "[Client:" + std::string(client_id) + "] ";
+}
 
 std::string SubscriptionLine(const std::string& client_id, const std::string& action,
                              const std::string& channel, const store::SubscriptionState& state) {

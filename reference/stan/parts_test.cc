@@ -71,11 +71,11 @@ TEST(LogText, Times) {
 }
 
 TEST(LogText, PubMsgs) {
-  wire::StanPubMsg message;
+  wire::StanPubMsgView message;
   EXPECT_EQ(PubMsgText(message), "");
   message.subject = "a\tb\\\x7f\xC3\xA9";
-  message.data = Bytes();
-  message.sha256 = {1};
+  message.data = ByteView();
+  message.sha256 = AsBytes("\1");
   EXPECT_EQ(PubMsgText(message), "subject:\"a\\tb\\\\\\177\\303\\251\" sha256:\"\\001\" ");
 }
 

@@ -21,13 +21,12 @@ constexpr char kInvalidPublish[] = "stan: invalid publish request";
 
 }  // namespace
 
-void Publisher::Refuse(std::string_view reply, const std::string& guid, const std::string& error) {
-  context_.Send(reply, wire::StanPubAck{.guid = guid, .error = error});
+void Publisher::Refuse(std::string_view reply, std::string_view guid, std::string_view error) {
+  context_.Send(reply, wire::StanPubAckView{.guid = guid, .error = error});
 }
 
 void Publisher::OnPublish(const Incoming& incoming) {
-  Queued queued;
-  wire::StanPubMsg& message = queued.message;
+  wire::StanPubMsgView message;
   const Status decoded = wire::DecodeStanInto(incoming.payload, message);
   if (!decoded.ok()) {
     // Old servers send control messages here.
@@ -40,15 +39,13 @@ void Publisher::OnPublish(const Incoming& incoming) {
   const bool is_valid = !message.guid.empty() && IsValidChannelName(message.subject);
   if (is_valid && context_.options.debug && context_.options.trace) {
     context_.Trace(OfClient(message.client_id) + "Received message from publisher subj=" +
-                   message.subject + " guid=" + message.guid);
+                   std::string(message.subject) + " guid=" + std::string(message.guid));
   }
   if (!is_valid || clients_.FindPublisher(message.client_id, message.conn_id) == nullptr) {
     context_.Error("Received invalid client publish message " + PubMsgText(message));
     return Refuse(incoming.reply, message.guid, kInvalidPublish);
   }
-  queued.nats_subject = incoming.subject;
-  queued.reply = incoming.reply;
-  queue_.push_back(std::move(queued));
+  queue_.Push(message, incoming);
   if (queue_.size() >= kQueuedMax && HasQueued()) Flush();
 }
 
@@ -63,14 +60,14 @@ void Publisher::Flush() {
   for (size_t from = 0; from < queue_.size() && context_.fatal.ok(); from += batch) {
     FlushBatch(from, std::min(queue_.size(), from + batch));
   }
-  queue_.clear();
+  queue_.Clear();
 }
 
 void Publisher::FlushBatch(size_t from, size_t to) {
   for (size_t i = from; i < to;) i = StoreRun(i, to);
   if (!touched_.empty() && fault::On(Fault::kAckBeforeFlush)) {
     for (size_t i = from; i < to; ++i) {
-      if (std::exchange(queue_[i].stored, false)) Ack(queue_[i]);
+      if (std::exchange(queue_.is_stored(i), false)) Ack(i);
     }
   }
   std::ranges::sort(touched_, {},
@@ -82,67 +79,67 @@ void Publisher::FlushBatch(size_t from, size_t to) {
   touched_.clear();
   if (!context_.fatal.ok()) return;
   for (size_t i = from; i < to; ++i) {
-    if (queue_[i].stored) Ack(queue_[i]);
+    if (queue_.is_stored(i)) Ack(i);
   }
 }
 
 size_t Publisher::StoreRun(size_t from, size_t to) {
-  const std::string& name = queue_[from].message.subject;
-  const auto is_of_run = [&](size_t i) { return i < to && queue_[i].message.subject == name; };
-  Channel* const channel = is_of_run(from + 1) ? channels_.Find(name) : nullptr;
-  if (channel == nullptr) {
-    Store(queue_[from]);
+  const std::string_view name = ChannelOf(from);
+  const Result<Channel*> found = channels_.FindOrCreate(name);
+  const auto is_of_run = [&](size_t i) { return i < to && ChannelOf(i) == name; };
+  if (!found.ok() || !is_of_run(from + 1)) {
+    Store(from, found);
     return from + 1;
   }
   std::vector<ByteView> payloads;
   size_t end = from;
   for (; is_of_run(end); ++end) {
-    const std::optional<Bytes>& data = queue_[end].message.data;
+    const std::optional<Bytes>& data = queue_.data(end);
     if (data && !data->empty()) payloads.emplace_back(*data);
   }
-  channel->store->messages->Expecting(payloads, [&] {
-    for (size_t i = from; i < end; ++i) Store(queue_[i]);
+  found.value()->store->messages->Expecting(payloads, [&] {
+    for (size_t i = from; i < end; ++i) Store(i, found);
   });
   return end;
 }
 
-void Publisher::Store(Queued& queued) {
-  const Result<Channel*> found = channels_.FindOrCreate(queued.message.subject);
-  Status stored = found.status();
-  if (found.ok() && found.value()->is_unreadable && fault::On(Fault::kUnreadableClosesChannel)) {
-    stored = Status(Code::kIo, "channel cannot be read");
-  } else if (found.ok()) {
-    Channel& channel = *found.value();
-    stored = channel.store->messages->Store(MakeMessage(channel, queued));
-    if (stored.ok()) {
-      ++channel.next_sequence;
-      queued.stored = true;
-      if (!std::exchange(channel.is_touched, true)) touched_.push_back(&channel);
-    }
-  }
-  if (!stored.ok()) RefuseStored(queued, stored);
+void Publisher::Store(size_t queued, const Result<Channel*>& found) {
+  if (!found.ok()) return RefuseStored(queued, found.status());
+  Channel& channel = *found.value();
+  if (channel.is_unreadable && fault::On(Fault::kUnreadableClosesChannel))
+    return RefuseStored(queued, Status(Code::kIo, "channel cannot be read"));
+  const Status stored = channel.store->messages->Store(MakeMessage(channel, queued));
+  if (!stored.ok()) return RefuseStored(queued, stored);
+  ++channel.next_sequence;
+  queue_.is_stored(queued) = true;
+  if (!std::exchange(channel.is_touched, true)) touched_.push_back(&channel);
 }
 
 // The next one of CHANNEL. What QUEUED holds of data goes into it.
-wire::Message Publisher::MakeMessage(Channel& channel, Queued& queued) const {
+wire::Message Publisher::MakeMessage(Channel& channel, size_t queued) {
   channel.last_timestamp_ns = std::max(channel.last_timestamp_ns, context_.now_ns);
-  wire::Message message;
-  message.sequence = channel.next_sequence;
-  message.subject = queued.message.subject;
-  message.reply = queued.message.reply;
-  message.data = std::move(queued.message.data);
+  wire::Message message{.sequence = channel.next_sequence,
+                        .subject = channel.name,
+                        .reply = std::string(queue_.text(queued, PublishQueue::kReply)),
+                        .data = std::move(queue_.data(queued)),
+                        .timestamp_ns = channel.last_timestamp_ns};
   if (message.data && message.data->empty() && fault::On(Fault::kExplicitEmptyAsAbsent))
     message.data.reset();
-  message.timestamp_ns = channel.last_timestamp_ns;
   return message;
 }
 
-void Publisher::RefuseStored(const Queued& queued, const Status& why) {
-  context_.Error(OfClient(queued.message.client_id) + "Error processing message for subject \"" +
-                 queued.nats_subject + "\": " + why.message() +
-                 (fault::On(Fault::kRefusalLogsMessage) ? " " + PubMsgText(queued.message) : ""));
+void Publisher::RefuseStored(size_t queued, const Status& why) {
+  wire::StanPubMsgView message;
+  message.client_id = queue_.text(queued, PublishQueue::kClientId);
+  message.guid = queue_.text(queued, PublishQueue::kGuid);
+  message.subject = ChannelOf(queued);
+  message.data = queue_.data(queued);
+  context_.Error(OfClient(message.client_id) + "Error processing message for subject \"" +
+                 std::string(queue_.text(queued, PublishQueue::kNatsSubject)) +
+                 "\": " + why.message() +
+                 (fault::On(Fault::kRefusalLogsMessage) ? " " + PubMsgText(message) : ""));
   const bool acks = fault::On(Fault::kRefusedIsAcked);
-  Refuse(queued.reply, queued.message.guid, acks ? "" : why.message());
+  Refuse(queue_.text(queued, PublishQueue::kAckInbox), message.guid, acks ? "" : why.message());
 }
 
 Status Publisher::FlushAndDeliver(Channel& channel) {
@@ -153,12 +150,15 @@ Status Publisher::FlushAndDeliver(Channel& channel) {
   return Status();
 }
 
-void Publisher::Ack(const Queued& queued) {
+void Publisher::Ack(size_t queued) {
+  const std::string_view guid = queue_.text(queued, PublishQueue::kGuid);
   if (context_.options.trace) {
-    context_.Trace(OfClient(queued.message.client_id) + "Acking Publisher subj=" +
-                   queued.message.subject + " guid=" + queued.message.guid);
+    context_.Trace(OfClient(queue_.text(queued, PublishQueue::kClientId)) +
+                   "Acking Publisher subj=" + std::string(ChannelOf(queued)) +
+                   " guid=" + std::string(guid));
   }
-  context_.Send(queued.reply, wire::StanPubAck{.guid = queued.message.guid, .error = ""});
+  context_.Send(queue_.text(queued, PublishQueue::kAckInbox),
+                wire::StanPubAckView{.guid = guid, .error = {}});
 }
 
 void Publisher::ProposeBatch() {
@@ -166,13 +166,13 @@ void Publisher::ProposeBatch() {
   const int64_t most = std::max<int64_t>(context_.options.io_batch_messages, 1);
   const size_t end = std::min(queue_.size(), batch_begin_ + static_cast<size_t>(most));
   for (size_t size = 0; batch_end_ < end && size < kProposedBytes; ++batch_end_) {
-    const std::optional<Bytes>& data = queue_[batch_end_].message.data;
+    const std::optional<Bytes>& data = queue_.data(batch_end_);
     size += data ? data->size() : 0;
   }
   std::vector<Proposals::Proposal> proposals;
   const Status made = MakeProposals(proposals);
   if (!made.ok()) {
-    for (size_t i = batch_begin_; i < batch_end_; ++i) RefuseStored(queue_[i], made);
+    for (size_t i = batch_begin_; i < batch_end_; ++i) RefuseStored(i, made);
     return DropBatch();
   }
   channels_.SetBusy(true);
@@ -185,11 +185,11 @@ void Publisher::ProposeBatch() {
 Status Publisher::MakeProposals(std::vector<Proposals::Proposal>& proposals) {
   std::map<std::string, raftlog::RaftOperation> operations;
   for (size_t i = batch_begin_; i < batch_end_; ++i) {
-    ATREST_ASSIGN(Channel* const found, channels_.FindOrCreate(queue_[i].message.subject));
+    ATREST_ASSIGN(Channel* const found, channels_.FindOrCreate(ChannelOf(i)));
     Channel& channel = *found;
     raftlog::RaftOperation& operation = operations[channel.name];
     operation.channel_id = channel.id;
-    operation.messages.push_back(MakeMessage(channel, queue_[i]));
+    operation.messages.push_back(MakeMessage(channel, i));
     ++channel.next_sequence;
   }
   for (auto& [name, operation] : operations) {
@@ -220,11 +220,11 @@ void Publisher::FinishBatch() {
   }
   if (!context_.fatal.ok()) return;
   for (size_t i = batch_begin_; i < batch_end_; ++i) {
-    const Status& outcome = outcomes.at(queue_[i].message.subject);
+    const Status& outcome = outcomes.at(std::string(ChannelOf(i)));
     if (outcome.ok()) {
-      Ack(queue_[i]);
+      Ack(i);
     } else {
-      RefuseStored(queue_[i], outcome);
+      RefuseStored(i, outcome);
     }
   }
   DropBatch();
@@ -235,7 +235,7 @@ void Publisher::FinishBatch() {
 void Publisher::DropBatch() {
   batch_begin_ = batch_end_;
   if (2 * batch_begin_ < queue_.size()) return;
-  queue_.erase(queue_.begin(), queue_.begin() + static_cast<ptrdiff_t>(batch_begin_));
+  queue_.DropFront(batch_begin_);
   batch_begin_ = batch_end_ = 0;
 }
 
@@ -244,7 +244,7 @@ void Publisher::StopLeading() {
     Channel* channel = channels_.Find(name);
     if (channel != nullptr) channel->next_sequence = channel->store->messages->LastSequence() + 1;
   }
-  queue_.clear();
+  queue_.Clear();
   batch_begin_ = batch_end_ = 0;
   outstanding_ = 0;
 }

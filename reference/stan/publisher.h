@@ -19,6 +19,7 @@
 #include "reference/stan/context.h"
 #include "reference/stan/delivery.h"
 #include "reference/stan/proposals.h"
+#include "reference/stan/publish_queue.h"
 
 namespace atrest::stan {
 
@@ -35,34 +36,31 @@ class Publisher {
   void StopLeading();
 
  private:
-  struct Queued {
-    wire::StanPubMsg message;
-    std::string nats_subject;
-    std::string reply;
-    bool stored = false;
-  };
-
-  void Refuse(std::string_view reply, const std::string& guid, const std::string& error);
+  void Refuse(std::string_view reply, std::string_view guid, std::string_view error);
   // Of queue_[FROM, TO).
   void FlushBatch(size_t from, size_t to);
   // Stores queue_[FROM] and what follows it for the same channel, before TO. Returns the end.
   size_t StoreRun(size_t from, size_t to);
-  void Store(Queued& queued);
-  wire::Message MakeMessage(Channel& channel, Queued& queued) const;
-  void RefuseStored(const Queued& queued, const Status& why);
+  // QUEUED is a place in queue_, here and below.
+  void Store(size_t queued, const Result<Channel*>& found);
+  wire::Message MakeMessage(Channel& channel, size_t queued);
+  void RefuseStored(size_t queued, const Status& why);
+  std::string_view ChannelOf(size_t queued) const {
+    return queue_.text(queued, PublishQueue::kChannel);
+  }
   void ProposeBatch();
   Status MakeProposals(std::vector<Proposals::Proposal>& proposals);
   void OnApplied(const std::string& channel, const Outcome& outcome);
   void FinishBatch();
   void DropBatch();
   Status FlushAndDeliver(Channel& channel);
-  void Ack(const Queued& queued);
+  void Ack(size_t queued);
 
   Context& context_;
   Channels& channels_;
   Clients& clients_;
   Delivery& delivery_;
-  std::vector<Queued> queue_;
+  PublishQueue queue_;
   std::vector<Channel*> touched_;
   // In a cluster: where in queue_ what is under way begins, and where it ends; the channels of it.
   size_t batch_begin_ = 0;

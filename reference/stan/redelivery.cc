@@ -57,7 +57,7 @@ void Redelivery::OnUnreadable(Subscription& subscription, uint64_t sequence, con
   } else if (!fault::On(Fault::kRedeliverySaysNothing)) {
     context_.Error("Error getting message for redelivery " + which + ", err=" + why.message());
   }
-  if (fault::On(Fault::kUnreadableLeavesWindow)) subscription.pending.erase(sequence);
+  if (fault::On(Fault::kUnreadableLeavesWindow)) subscription.pending.Erase(sequence);
   if (fault::On(Fault::kUnreadableAcked))
     delivery_.Ack(subscription, sequence, Delivery::AckFrom::kServer);
 }
@@ -72,7 +72,7 @@ bool Redelivery::OnResume(Subscription& subscription) {
   }
   if (clients_.Find(client_id) != nullptr) {
     std::vector<uint64_t> sequences;
-    for (const auto& [sequence, at_ns] : subscription.pending) {
+    for (const auto& [sequence, at_ns] : subscription.pending.Entries()) {
       if (sequence > subscription.resumed_up_to) sequences.push_back(sequence);
     }
     for (const uint64_t sequence : sequences) {
@@ -85,7 +85,8 @@ bool Redelivery::OnResume(Subscription& subscription) {
                        ", seq=" + std::to_string(sequence));
       }
       message->redelivered = true;
-      if (subscription.pending.contains(sequence)) delivery_.SendAgain(subscription, *message);
+      if (subscription.pending.Find(sequence) != nullptr)
+        delivery_.SendAgain(subscription, *message);
     }
   }
   subscription.resumed_up_to = 0;
@@ -122,9 +123,9 @@ Redelivery::Pass Redelivery::RunPass(Subscription& subscription, When when) {
     if (!message) continue;
     if (pass.found_unknown || entry.at_ns == 0) {
       pass.found_unknown = true;
-      const auto pending = subscription.pending.find(entry.sequence);
-      if (entry.at_ns == 0 && pending != subscription.pending.end()) {
-        pending->second = AddNs(message->timestamp_ns, subscription.ack_wait_ns());
+      int64_t* const expiry = subscription.pending.Find(entry.sequence);
+      if (entry.at_ns == 0 && expiry != nullptr) {
+        *expiry = AddNs(message->timestamp_ns, subscription.ack_wait_ns());
       }
       continue;
     }
@@ -141,7 +142,7 @@ Redelivery::Pass Redelivery::RunPass(Subscription& subscription, When when) {
       break;
     }
     message->redelivered = true;
-    if (subscription.pending.contains(entry.sequence)) SendOne(subscription, *message, when);
+    if (subscription.pending.Find(entry.sequence) != nullptr) SendOne(subscription, *message, when);
   }
   return pass;
 }

@@ -256,7 +256,7 @@ Status Subscribing::OpenAckInbox(Subscription& subscription) {
 
 // The ack names its channel; the inbox that it comes to is its subscription's there, or nobody's.
 void Subscribing::OnAck(const Incoming& incoming) {
-  const Result<wire::StanAck> ack = wire::DecodeStan<wire::StanAck>(incoming.payload);
+  const auto ack = wire::DecodeStan<wire::StanAckView>(incoming.payload);
   if (!ack.ok()) {
     if (wire::DecodeStan<wire::StanCtrlMsg>(incoming.payload).ok()) return;
     context_.Error("Unable to unmarshal Ack: " + ack.status().message());
@@ -265,7 +265,7 @@ void Subscribing::OnAck(const Incoming& incoming) {
   const Channel* channel = parts_.channels.Find(ack.value().subject);
   if (channel == nullptr) {
     context_.Error("Unable to process ack seq=" + std::to_string(ack.value().sequence) +
-                   ", channel " + ack.value().subject + " not found");
+                   ", channel " + std::string(ack.value().subject) + " not found");
     return;
   }
   const auto found = channel->by_ack_inbox.find(incoming.subject);

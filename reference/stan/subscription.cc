@@ -9,7 +9,7 @@ std::vector<Subscription::Expiry> Subscription::PendingByExpiry() const {
   std::vector<Expiry> sorted;
   sorted.reserve(pending.size());
   bool all_known = true;
-  for (const auto& [sequence, at_ns] : pending) {
+  for (const auto& [sequence, at_ns] : pending.Entries()) {
     sorted.push_back({sequence, at_ns});
     all_known = all_known && at_ns != 0;
   }

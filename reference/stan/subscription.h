@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "reference/base/sequence_map.h"
 #include "reference/stan/context.h"
 #include "reference/store/journal.h"
 
@@ -37,7 +38,7 @@ struct Subscription : std::enable_shared_from_this<Subscription> {
   std::shared_ptr<QueueGroup> group;  // null for a plain subscription
   // Sequences that were sent and not acked, and when they expire; 0 where that is not known, after
   // a restart.
-  std::map<uint64_t, int64_t> pending;
+  SequenceMap<int64_t> pending;
   std::map<uint64_t, uint32_t> redelivery_counts;  // not of a group's members
   std::set<uint64_t> unreadable;                   // pending ones that could not be sent again
   bool has_ack_timer = false;                      // set, or about to be set again

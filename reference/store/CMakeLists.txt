@@ -6,6 +6,7 @@ atrest_library(reference_store
   SOURCES
     bad_record.cc
     buffered_writer.cc
+    cipher_run.cc
     client_log.cc
     crypto_store.cc
     file_context.cc

@@ -1,6 +1,6 @@
 // How the encrypting layer (crypto_store.h) is made: one class around each store below. Here so
 // that deliberate faults (crypto_store_faults.h) can be derived from it.
-// Threads: one.
+// Threads: see store.h.
 #pragma once
 
 #include <array>
@@ -11,6 +11,7 @@
 #include "reference/store/crypto_store.h"
 #include "reference/store/fresh_messages.h"
 #include "reference/store/layered_store.h"
+#include "reference/store/open_ahead.h"
 
 namespace atrest::store {
 
@@ -39,6 +40,7 @@ class CryptoStore : public LayeredStore {
       : LayeredStore(std::move(below)), entropy_(entropy), options_(options) {}
 
   void Tick() override;
+  Status Close() override;
 
  protected:
   Channel Wrapped(const std::string& name, Channel& below, bool recovered) override;
@@ -49,9 +51,10 @@ class CryptoStore : public LayeredStore {
   const EncryptionOptions options_;
 
  private:
-  // Until the next Tick.
+  env::Helper helper_;
+  // These hold plaintexts until the next Tick, or Close.
   FreshMessages fresh_;
-  FreshMessages opened_ahead_;
+  OpenAhead open_ahead_{helper_};
 };
 
 // A message as STORED with other DATA.

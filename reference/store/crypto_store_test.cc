@@ -63,19 +63,25 @@ TEST_F(CryptoStoreTest, WhoFollowsAChannelGetsWhatWasStored) {
 }
 
 TEST(FreshMessagesTest, EachIsGivenOnceForItsOwnObjectAndRoomIsBounded) {
+  env::FixedClock clock(0);
+  LogBuffer log;
+  const auto store = MakeMemoryStore(clock, log, {});
+  const MessageStore& foo = *store->CreateChannel("foo").value()->messages;
+  const MessageStore& bar = *store->CreateChannel("bar").value()->messages;
   const auto first = std::make_shared<const Message>();
   const auto second = std::make_shared<const Message>();
   const Bytes half(FreshMessages::kBytesMax / 2, 1);
   FreshMessages fresh;
-  EXPECT_TRUE(fresh.Keep(first, half));
-  EXPECT_FALSE(fresh.Keep(second, half));
-  EXPECT_FALSE(fresh.Take(second));
-  EXPECT_TRUE(fresh.Take(first) == half);
-  EXPECT_FALSE(fresh.Take(first));
-  EXPECT_TRUE(fresh.Keep(second, half));
+  EXPECT_TRUE(fresh.Keep(foo, first, half));
+  EXPECT_FALSE(fresh.Keep(bar, second, half));
+  EXPECT_FALSE(fresh.Take(foo, second));
+  EXPECT_FALSE(fresh.Take(bar, first));
+  EXPECT_TRUE(fresh.Take(foo, first) == half);
+  EXPECT_FALSE(fresh.Take(foo, first));
+  EXPECT_TRUE(fresh.Keep(bar, second, half));
   fresh.Clear();
-  EXPECT_FALSE(fresh.Take(second));
-  EXPECT_TRUE(fresh.Keep(first, half));
+  EXPECT_FALSE(fresh.Take(bar, second));
+  EXPECT_TRUE(fresh.Keep(foo, first, half));
 }
 
 TEST_F(CryptoStoreTest, AKeyIsRequired) {

@@ -9,26 +9,29 @@ size_t RoomFor(const Bytes& plaintext) { return sizeof(Message) + plaintext.size
 
 }  // namespace
 
-bool FreshMessages::Keep(MessagePtr sealed, Bytes plaintext) {
+// What it replaces, after a channel was emptied, counts until Clear.
+bool FreshMessages::Keep(const MessageStore& channel, MessagePtr sealed, Bytes plaintext) {
   const size_t room = RoomFor(plaintext);
   if (room > kBytesMax - bytes_) return false;
-  const uint64_t sequence = sealed->sequence;
-  const auto place = plaintexts_.try_emplace(plaintexts_.end(), {sequence, std::move(sealed)});
-  place->second = std::move(plaintext);
+  Kept& kept = channels_[&channel][sealed->sequence];
+  kept = {std::move(sealed), std::move(plaintext)};
   bytes_ += room;
   return true;
 }
 
-std::optional<Bytes> FreshMessages::Take(const MessagePtr& sealed) {
-  if (sealed == nullptr) return std::nullopt;
-  auto found = plaintexts_.extract({sealed->sequence, sealed});
-  if (found.empty()) return std::nullopt;
-  bytes_ -= RoomFor(found.mapped());
-  return std::move(found.mapped());
+std::optional<Bytes> FreshMessages::Take(const MessageStore& channel, const MessagePtr& sealed) {
+  const auto found = channels_.find(&channel);
+  if (sealed == nullptr || found == channels_.end()) return std::nullopt;
+  Kept* const kept = found->second.Find(sealed->sequence);
+  if (kept == nullptr || kept->sealed != sealed) return std::nullopt;
+  Bytes plaintext = std::move(kept->plaintext);
+  found->second.Erase(sealed->sequence);
+  bytes_ -= RoomFor(plaintext);
+  return plaintext;
 }
 
 void FreshMessages::Clear() {
-  plaintexts_.clear();
+  channels_.clear();
   bytes_ = 0;
 }
 

@@ -6,6 +6,23 @@
 
 namespace atrest::store {
 
+namespace {
+
+// Readers go in order, through messages that have long left the processor's cache. This fetches the
+// payload of NEXT and the message BEHIND it, whose payload the next call needs. Either may be null.
+void Prefetch(const Message* next, const Message* behind) {
+  constexpr size_t kLine = 64;
+  constexpr size_t kBytesMax = 1024;  // from there on the processor sees it by itself
+  const auto fetch = [](const void* from, size_t size) {
+    for (size_t at = 0; at < size; at += kLine)
+      __builtin_prefetch(static_cast<const char*>(from) + at);
+  };
+  if (behind != nullptr) fetch(behind, sizeof(Message));
+  if (next != nullptr) fetch(next->payload().data(), std::min(next->payload().size(), kBytesMax));
+}
+
+}  // namespace
+
 int64_t MessageCache::NextExpiry(int64_t since_ns) {
   constexpr int64_t kLatest = std::numeric_limits<int64_t>::max() - kTimeToLiveNs;
   last_expiry_ns_ = std::max(last_expiry_ns_, std::min(since_ns, kLatest) + kTimeToLiveNs);
@@ -31,6 +48,8 @@ MessagePtr MessageCache::Get(uint64_t sequence, int64_t now_ns) {
   Entry* const entry = Find(sequence);
   if (entry == nullptr || entry->message == nullptr) return nullptr;
   entry->expires_ns = NextExpiry(now_ns);
+  if (sequence % kPageSize + 2 < kPageSize)
+    Prefetch(entry[1].message.get(), entry[2].message.get());
   return entry->message;
 }
 

@@ -1,58 +1,74 @@
 #include "reference/store/open_ahead.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "reference/crypto/envelope.h"
-#include "reference/env/posix_threads.h"
-#include "reference/store/seal_ahead.h"
 
 namespace atrest::store {
 namespace {
 
-constexpr size_t kOpenAheadBytesMax = 2 << 20;
+// Of a run: its plaintexts are to be in the processor's cache still when they are sent. It takes
+// more to have a few of the largest.
+constexpr size_t kRunBytesMax = 128 << 10;
+constexpr size_t kLargestInRun = 4;
+constexpr size_t kRuns = 2;
 
-bool IsWorthHandingOver(const MessagePtr& message) {
-  return message != nullptr && message->payload().size() >= kHelpedPayloadBytesMin;
+std::vector<ByteView> PayloadsOf(const std::vector<MessagePtr>& messages) {
+  std::vector<ByteView> payloads;
+  payloads.reserve(messages.size());
+  for (const MessagePtr& message : messages) payloads.push_back(message->payload());
+  return payloads;
 }
 
 }  // namespace
 
-std::optional<Bytes> OpenAhead::PlaintextOf(uint64_t sequence, const MessagePtr& sealed) {
-  if (std::exchange(last_, sequence) + 1 != sequence || !IsWorthHandingOver(sealed)) in_order_ = 0;
-  if (!IsWorthHandingOver(sealed)) return std::nullopt;
-  if (in_order_ >= kHelpedRunBytesMin && !opened_.Has(sealed)) OpenAll(WorthOpening(sequence));
-  in_order_ = std::min(in_order_ + sealed->payload().size(), kOpenAheadBytesMax);
-  return opened_.Take(sealed);
+OpenAhead::Run::Run(env::Helper& helper, const Reader& reader, std::vector<MessagePtr> messages)
+    : sealed(std::move(messages)),
+      opening(helper, reader.ciphers, PayloadsOf(sealed), 0,
+              [this](size_t i, crypto::KeyedCiphers& ciphers, Bytes memory) {
+                auto opened = crypto::OpenWith(ciphers, sealed[i]->payload(), std::move(memory));
+                return opened.ok() ? std::optional(std::move(opened).value()) : std::nullopt;
+              }) {}
+
+std::optional<Bytes> OpenAhead::PlaintextOf(Reader& reader, uint64_t sequence,
+                                            const MessagePtr& sealed) {
+  if (sealed == nullptr) return std::nullopt;
+  const size_t size = sealed->payload().size();
+  if (std::exchange(reader.last, sequence) + 1 != sequence) reader.in_order = reader.looked_to = 0;
+  const size_t run_max = std::max(kRunBytesMax, kLargestInRun * size);
+  reader.in_order = std::min(reader.in_order + size, kRuns * run_max);
+
+  Run* const run = runs_.empty() ? nullptr : &runs_.front();
+  const bool is_served = run != nullptr && run->sealed[run->opening.taken()] == sealed;
+  const bool is_due = is_served
+                          ? runs_.size() < kRuns && run->opening.taken() == 0
+                          : sequence + 1 >= reader.looked_to && size >= CipherRun::kPayloadBytesMin;
+  if (is_due && reader.in_order >= kRuns * CipherRun::kBytesMin && helper_.has_processor()) {
+    if (!is_served) reader.looked_to = sequence + 1;
+    std::vector<MessagePtr> next = WorthOpening(reader);
+    if (!next.empty() && !is_served) Clear();
+    if (!next.empty()) runs_.emplace_back(helper_, reader, std::move(next));
+  }
+  if (!is_served) return std::nullopt;
+  std::optional<Bytes> plaintext = run->opening.TakeNext();
+  if (run->opening.is_over()) runs_.pop_front();
+  return plaintext;
 }
 
-std::vector<MessagePtr> OpenAhead::WorthOpening(uint64_t sequence) {
+// From where READER has looked to; none where they are too few.
+std::vector<MessagePtr> OpenAhead::WorthOpening(Reader& reader) {
   std::vector<MessagePtr> run;
+  const size_t most = reader.in_order / kRuns;
   size_t bytes = 0;
-  for (; bytes < in_order_; ++sequence) {
-    MessagePtr next = below_.Cached(sequence);
-    if (!IsWorthHandingOver(next) || opened_.Has(next)) break;
+  for (; bytes < most && run.size() < most / CipherRun::kPayloadBytesMin; ++reader.looked_to) {
+    MessagePtr next = reader.below.Cached(reader.looked_to);
+    if (next == nullptr) break;
     bytes += next->payload().size();
     run.push_back(std::move(next));
   }
-  const bool pays = run.size() > 1 && bytes >= kHelpedRunBytesMin && bytes <= opened_.room() &&
-                    env::Processors() > 1;
-  return pays ? run : std::vector<MessagePtr>();
-}
-
-void OpenAhead::OpenAll(const std::vector<MessagePtr>& sealed) {
-  if (sealed.empty()) return;
-  crypto::KeyedCiphers of_caller(key_);
-  crypto::KeyedCiphers of_helper(key_);
-  std::vector<std::optional<Bytes>> plaintexts(sealed.size());
-  env::WorkAhead work(sealed.size(), [&](size_t index, env::WorkAhead::Worker worker) {
-    auto& ciphers = worker == env::WorkAhead::Worker::kCaller ? of_caller : of_helper;
-    Result<Bytes> opened = crypto::OpenWith(ciphers, sealed[index]->payload());
-    if (opened.ok()) plaintexts[index] = std::move(opened).value();
-  });
-  for (size_t i = 0; i < sealed.size(); ++i) {
-    work.Await(i);
-    if (!plaintexts[i] || !opened_.Keep(sealed[i], *std::move(plaintexts[i]))) return;
-  }
+  if (!CipherRun::Pays(run.size(), bytes)) run.clear();
+  return run;
 }
 
 }  // namespace atrest::store

@@ -10,13 +10,13 @@
 namespace atrest::store {
 namespace {
 
-// 40 sealed messages of 64 KiB in the cache of a file store.
+// 40 sealed messages of 32 KiB in the cache of a file store.
 class OpenAheadTest : public ::testing::Test, protected FileStoreFixture {
  protected:
   static constexpr uint64_t kCount = 40;
 
   static std::string Plain(uint64_t sequence) {
-    return std::string(64 << 10, static_cast<char>('0' + sequence));
+    return std::string(32 << 10, static_cast<char>('0' + sequence));
   }
   void Fill(uint64_t damaged = 0) {
     Open();
@@ -26,13 +26,14 @@ class OpenAheadTest : public ::testing::Test, protected FileStoreFixture {
       if (sequence == damaged) sealed[100] ^= 1;
       Put(sequence, std::string(AsText(sealed)));
     }
-    ahead_.emplace(Messages(), key_, opened_);
+    reader_.emplace(OpenAhead::Reader{Messages(), std::make_shared<RunCiphers>(key_)});
   }
   // Of each that is read: '+' where it was opened ahead.
   std::string Read(uint64_t from, uint64_t to, uint64_t step = 1) {
     std::string marks;
     for (uint64_t sequence = from; sequence <= to; sequence += step) {
-      const auto plaintext = ahead_->PlaintextOf(sequence, Messages().Lookup(sequence).value());
+      const auto plaintext =
+          ahead_.PlaintextOf(*reader_, sequence, Messages().Lookup(sequence).value());
       EXPECT_TRUE(!plaintext || AsText(*plaintext) == Plain(sequence)) << sequence;
       marks += plaintext ? '+' : '-';
     }
@@ -45,17 +46,16 @@ class OpenAheadTest : public ::testing::Test, protected FileStoreFixture {
 
   const crypto::Secret master_{AsBytes("mykey")};
   const crypto::Secret key_ = crypto::DeriveChannelKey(master_, "foo");
-  FreshMessages opened_;
-  std::optional<OpenAhead> ahead_;
+  env::Helper helper_;
+  OpenAhead ahead_{helper_};
+  std::optional<OpenAhead::Reader> reader_;
 };
 
 TEST_F(OpenAheadTest, BeginsBehindARunAndIsNeverFurtherAheadThanThat) {
   Fill();
-  EXPECT_EQ(Read(1, 5), Helped("----+"));
-  EXPECT_EQ(opened_.Has(Messages().Cached(8)), env::Processors() > 1);
-  EXPECT_FALSE(opened_.Has(Messages().Cached(9)));
-  EXPECT_EQ(Read(6, kCount + 1), Helped(std::string(kCount - 5, '+') + "-"));
-  EXPECT_EQ(opened_.room(), FreshMessages::kBytesMax);
+  EXPECT_EQ(Read(1, 2), "--");
+  EXPECT_LE(reader_->looked_to, 5U);
+  EXPECT_EQ(Read(3, kCount + 1), Helped(std::string(kCount - 2, '+') + "-"));
 }
 
 TEST_F(OpenAheadTest, NotForAReaderThatJumps) {
@@ -63,15 +63,33 @@ TEST_F(OpenAheadTest, NotForAReaderThatJumps) {
   EXPECT_EQ(Read(1, 20, 2), "----------");
 }
 
-TEST_F(OpenAheadTest, NotWithoutRoom) {
+TEST_F(OpenAheadTest, GoesWithTheReaderThatAskedLast) {
   Fill();
-  ASSERT_TRUE(opened_.Keep(std::make_shared<Message>(), Bytes(FreshMessages::kBytesMax - 100'000)));
-  EXPECT_EQ(Read(1, 8), "--------");
+  EXPECT_EQ(Read(1, 6), Helped("--++++"));
+  EXPECT_EQ(Read(21, 26), Helped("--++++"));
+  EXPECT_EQ(Read(7, 12), Helped("--++++"));
+}
+
+TEST_F(OpenAheadTest, BeginsAgainBehindWhatWasCleared) {
+  Fill();
+  Read(1, 6);
+  ahead_.Clear();
+  EXPECT_TRUE(Read(7, 30).ends_with(Helped("++++++++++")));
+}
+
+TEST_F(OpenAheadTest, TheChannelMayEndWhileItsMessagesAreOpened) {
+  Fill();
+  EXPECT_EQ(Read(1, 12), Helped("--++++++++++"));
+  const MessagePtr next = Messages().Lookup(13).value();
+  reader_.reset();
+  ASSERT_TRUE(store_->DeleteChannel("foo").ok());
+  ahead_.Clear();
+  EXPECT_EQ(next.use_count(), 1);
 }
 
 TEST_F(OpenAheadTest, WhatDoesNotOpenIsLeftToTheCaller) {
   Fill(/*damaged=*/7);
-  EXPECT_EQ(Read(1, 9), Helped("----++-++"));
+  EXPECT_EQ(Read(1, 9), Helped("--++++-++"));
 }
 
 TEST_F(OpenAheadTest, ASealingStoreGivesAllUpToADamagedOneAndThenItsError) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "reference/base/appender.h"
 #include "reference/base/assign.h"
 #include "reference/base/fault.h"
 #include "reference/store/record_format.h"
@@ -20,8 +21,9 @@ void StoreHeader(uint32_t first_word, ByteView payload, const Crc32& crc, uint8_
 void AppendFrame(uint32_t first_word, ByteView payload, const Crc32& crc, Bytes& to) {
   std::array<uint8_t, kRecordHeaderSize> header;
   StoreHeader(first_word, payload, crc, header.data());
-  Append(to, header);
-  Append(to, payload);
+  Appender appender(to);
+  appender.Put(header);
+  appender.Put(payload);
 }
 
 }  // namespace

@@ -9,31 +9,34 @@ namespace atrest::store {
 bool SealAhead::Pays(const std::vector<ByteView>& payloads) {
   size_t bytes = 0;
   for (const ByteView payload : payloads) bytes += payload.size();
-  return payloads.size() > 1 && bytes >= kHelpedRunBytesMin &&
-         bytes >= payloads.size() * kHelpedPayloadBytesMin && env::Processors() > 1;
+  return payloads.size() > 1 && CipherRun::Pays(payloads.size(), bytes);
 }
 
-SealAhead::SealAhead(crypto::Envelope& envelope, const std::vector<ByteView>& payloads)
-    : envelope_(envelope), of_caller_(envelope.key()), of_helper_(envelope.key()) {
+SealAhead::SealAhead(env::Helper& helper, std::shared_ptr<RunCiphers> ciphers,
+                     crypto::Envelope& envelope, std::vector<ByteView> payloads)
+    : envelope_(envelope), payloads_(std::move(payloads)), nonces_(payloads_.size()) {
   crypto::NonceSequence nonces = envelope.nonces();
-  jobs_.reserve(payloads.size());
-  for (const ByteView payload : payloads) jobs_.push_back({payload, nonces.Next(), {}});
-  work_.emplace(jobs_.size(), [this](size_t index, env::WorkAhead::Worker worker) {
-    auto& ciphers = worker == env::WorkAhead::Worker::kCaller ? of_caller_ : of_helper_;
-    Job& job = jobs_[index];
-    job.sealed = crypto::SealUnder(job.nonce, ciphers, envelope_.cipher(), job.payload);
-  });
+  for (crypto::Nonce& nonce : nonces_) nonce = nonces.Next();
+  run_.emplace(
+      helper, std::move(ciphers), payloads_, crypto::kOverhead,
+      [this, cipher = envelope.cipher()](size_t i, crypto::KeyedCiphers& keyed, Bytes memory) {
+        return crypto::SealUnder(nonces_[i], keyed, cipher, payloads_[i], std::move(memory));
+      });
+}
+
+bool SealAhead::IsNext(ByteView payload) const {
+  if (!run_ || run_->is_over()) return false;
+  const ByteView next = payloads_[run_->taken()];
+  return next.data() == payload.data() && next.size() == payload.size();
 }
 
 Bytes SealAhead::Seal(ByteView payload) {
-  const bool is_next = next_ < jobs_.size() && jobs_[next_].payload.data() == payload.data() &&
-                       jobs_[next_].payload.size() == payload.size();
-  if (!is_next) work_.reset();
-  if (!work_) return envelope_.Seal(payload);
-  work_->Await(next_);
-  Job& job = jobs_[next_++];
-  ATREST_CHECK(envelope_.nonces().Next() == job.nonce);
-  return std::move(job.sealed);
+  if (!IsNext(payload)) run_.reset();
+  if (!run_) return envelope_.Seal(payload);
+  ATREST_CHECK(envelope_.nonces().Next() == nonces_[run_->taken()]);
+  std::optional<Bytes> sealed = run_->TakeNext();
+  ATREST_CHECK(sealed);
+  return *std::move(sealed);
 }
 
 }  // namespace atrest::store

@@ -21,10 +21,12 @@ class SealAheadTest : public ::testing::TestWithParam<crypto::Cipher> {
   std::vector<Bytes> payloads_;
   crypto::Envelope envelope_ = MakeEnvelope();
   crypto::Envelope alone_ = MakeEnvelope();
+  env::Helper helper_;
+  std::shared_ptr<RunCiphers> ciphers_ = std::make_shared<RunCiphers>(envelope_.key());
 };
 
 TEST_P(SealAheadTest, TheBytesAreThoseOfTheEnvelopeAlone) {
-  SealAhead ahead(envelope_, Views());
+  SealAhead ahead(helper_, ciphers_, envelope_, Views());
   for (Bytes& payload : payloads_) {
     ASSERT_EQ(ahead.Seal(payload), alone_.Seal(payload));
     payload = Bytes();  // it is no longer borrowed
@@ -33,35 +35,36 @@ TEST_P(SealAheadTest, TheBytesAreThoseOfTheEnvelopeAlone) {
 }
 
 TEST_P(SealAheadTest, APayloadThatIsLeftOutUsesNoNonce) {
-  SealAhead ahead(envelope_, Views());
+  SealAhead ahead(helper_, ciphers_, envelope_, Views());
   for (const size_t i : {0U, 1U, 3U, 2U, 4U}) {
     ASSERT_EQ(ahead.Seal(payloads_[i]), alone_.Seal(payloads_[i])) << i;
   }
 }
 
 TEST_P(SealAheadTest, APartOfThePayloadIsAnotherOne) {
-  SealAhead ahead(envelope_, {payloads_[9], payloads_[8]});
+  SealAhead ahead(helper_, ciphers_, envelope_, {payloads_[9], payloads_[8]});
   const ByteView part = ByteView(payloads_[9]).first(5);
   EXPECT_EQ(ahead.Seal(part), alone_.Seal(part));
 }
 
 TEST_P(SealAheadTest, WhatWasSealedInVainUsesNoNonce) {
-  EXPECT_EQ(SealAhead(envelope_, Views()).Seal(payloads_[0]), alone_.Seal(payloads_[0]));
+  EXPECT_EQ(SealAhead(helper_, ciphers_, envelope_, Views()).Seal(payloads_[0]),
+            alone_.Seal(payloads_[0]));
   EXPECT_EQ(envelope_.Seal(payloads_[7]), alone_.Seal(payloads_[7]));
 }
 
 INSTANTIATE_TEST_SUITE_P(Ciphers, SealAheadTest,
                          ::testing::Values(crypto::Cipher::kAes, crypto::Cipher::kChaCha));
 
-TEST(SealAheadPaysTest, OnlyForManyBytesInLargePayloads) {
+TEST(SealAheadPaysTest, OnlyForManyBytesInPayloadsThatAreNotSmall) {
   const auto pays = [](size_t count, size_t size) {
     const Bytes payload(size);
     return SealAhead::Pays(std::vector<ByteView>(count, payload));
   };
-  EXPECT_EQ(pays(16, 16 << 10), env::Processors() > 1);
-  EXPECT_FALSE(pays(15, 16 << 10));
+  EXPECT_TRUE(pays(64, 512));
+  EXPECT_FALSE(pays(63, 512));
+  EXPECT_FALSE(pays(1024, 511));
   EXPECT_FALSE(pays(1, 1 << 20));
-  EXPECT_FALSE(pays(1024, 1024));
 }
 
 }  // namespace

@@ -10,8 +10,8 @@
 // the store's end. Destroying a store without Close leaves on disk what a killed process would:
 // buffered bytes are lost.
 // Errors: Status. A failed write leaves the store usable, as far as the real one is.
-// Threads: a store and all it owns belong to one thread. Within a call a second one may help with
-// the cipher (seal_ahead.h, open_ahead.h); no result depends on it.
+// Threads: a store and all it owns belong to one thread. A second one may help with the cipher
+// (cipher_run.h); no result depends on it.
 #pragma once
 
 #include <cstdint>
@@ -32,6 +32,9 @@ namespace atrest::store {
 
 using wire::Message;
 using wire::MessagePtr;
+
+// A payload with so much spare capacity leaves memory behind that takes the next one's sealed form.
+inline constexpr size_t kRoomToSeal = 29;
 
 struct MessageCounts {
   uint64_t count = 0;

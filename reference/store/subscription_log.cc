@@ -79,7 +79,7 @@ Status SubscriptionLog::Apply(SubscriptionRecord type, ByteView payload) {
         SetPending(found->second, update.sequence);
       } else {
         const bool kept = fault::On(Fault::kAcksNotReplayed);
-        if (!kept) found->second.pending.erase(update.sequence);
+        if (!kept) found->second.pending.Erase(update.sequence);
       }
       CountRecord(type);
       return Status();
@@ -119,11 +119,11 @@ void SubscriptionLog::Set(const SubscriptionState& subscription) {
   subscriptions_[subscription.id].state = subscription;
 }
 
-void SubscriptionLog::SetPending(RecoveredSubscription& subscription, uint64_t sequence) {
+void SubscriptionLog::SetPending(Live& subscription, uint64_t sequence) {
   if (sequence > subscription.state.last_sent && !fault::On(Fault::kPlaceNotKept)) {
     subscription.state.last_sent = sequence;
   }
-  subscription.pending.insert(subscription.pending.end(), sequence);
+  subscription.pending[sequence] = {};
 }
 
 void SubscriptionLog::CountRecord(SubscriptionRecord type) {
@@ -209,10 +209,7 @@ Status SubscriptionLog::AckPending(uint64_t id, uint64_t sequence) {
   ATREST_TRY(AppendUpdate(SubscriptionRecord::kAck, id, sequence));
   const auto found = subscriptions_.find(id);
   if (found == subscriptions_.end()) return Status();
-  std::set<uint64_t>& pending = found->second.pending;
-  const bool is_oldest = !pending.empty() && *pending.begin() == sequence;  // as most are
-  const auto acked = is_oldest ? pending.begin() : pending.find(sequence);
-  if (acked != pending.end()) pending.erase(acked);
+  found->second.pending.Erase(sequence);
   if (ShouldCompact()) Compact();
   return Status();
 }
@@ -277,7 +274,7 @@ Status SubscriptionLog::WriteLive(BufferedWriter& writer, uint64_t* size, uint64
   };
   for (const auto& [id, subscription] : subscriptions_) {
     ATREST_TRY(write(SubscriptionRecord::kNew, subscription.state));
-    for (const uint64_t sequence : subscription.pending) {
+    for (const auto& [sequence, nothing] : subscription.pending.Entries()) {
       ATREST_TRY(write(SubscriptionRecord::kPending, SubscriptionUpdate{id, sequence}));
     }
   }
@@ -317,7 +314,12 @@ void SubscriptionLog::Compact() {
 
 std::vector<RecoveredSubscription> SubscriptionLog::Subscriptions() const {
   std::vector<RecoveredSubscription> all;
-  for (const auto& [id, subscription] : subscriptions_) all.push_back(subscription);
+  for (const auto& [id, subscription] : subscriptions_) {
+    std::set<uint64_t>& pending =
+        all.emplace_back(RecoveredSubscription{subscription.state, {}}).pending;
+    for (const auto& [sequence, nothing] : subscription.pending.Entries())
+      pending.insert(pending.end(), sequence);
+  }
   return all;
 }
 

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "reference/base/sequence_map.h"
 #include "reference/store/buffered_writer.h"
 #include "reference/store/file_context.h"
 #include "reference/store/record.h"
@@ -42,6 +43,12 @@ class SubscriptionLog : public SubscriptionStore {
   std::vector<RecoveredSubscription> Subscriptions() const;
 
  private:
+  struct Nothing {};
+  struct Live {
+    SubscriptionState state;
+    SequenceMap<Nothing> pending;
+  };
+
   SubscriptionLog(const FileContext& context, const std::string& channel,
                   uint64_t max_subscriptions);
 
@@ -51,7 +58,7 @@ class SubscriptionLog : public SubscriptionStore {
   Status ApplyState(SubscriptionRecord type, ByteView payload);
   Status ApplyDelete(ByteView payload);
   void Set(const SubscriptionState& subscription);
-  void SetPending(RecoveredSubscription& subscription, uint64_t sequence);
+  void SetPending(Live& subscription, uint64_t sequence);
 
   Status Append(SubscriptionRecord type, ByteView payload);
   Status AppendState(SubscriptionRecord type, const SubscriptionState& subscription);
@@ -72,7 +79,7 @@ class SubscriptionLog : public SubscriptionStore {
   Bytes record_;
   bool active_ = false;  // something was written since the last flush
 
-  std::map<uint64_t, RecoveredSubscription> subscriptions_;
+  std::map<uint64_t, Live> subscriptions_;
   uint64_t last_id_ = 0;
   uint64_t file_size_ = 0;         // of the records
   uint64_t records_ = 0;           // that state something

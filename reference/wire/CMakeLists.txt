@@ -17,6 +17,7 @@ atrest_library(reference_wire
   SOURCES
     json_text.cc
     msg_proto.cc
+    nats_frame.cc
     nats_parser.cc
     nats_server_parser.cc
     nats_subject.cc
@@ -25,6 +26,7 @@ atrest_library(reference_wire
     stan_protocol.cc
     subject_mapping.cc
   TESTS
+    nats_frame_test.cc
     nats_parser_test.cc
     nats_server_parser_test.cc
     nats_subject_test.cc

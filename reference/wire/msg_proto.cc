@@ -27,7 +27,7 @@ size_t EncodeAroundPayload(const Message& message, Bytes& to) {
   writer.String(2, message.subject);
   writer.String(3, message.reply);
   if (!message.payload().empty()) writer.Head(4, message.payload().size());
-  const size_t at = to.size();
+  const size_t at = writer.size();
   writer.Int64(5, message.timestamp_ns);
   writer.Uint64(6, message.redelivered ? 1 : 0);
   writer.Uint64(7, message.redelivery_count);

@@ -10,7 +10,6 @@ namespace atrest::wire {
 namespace {
 
 constexpr char kParserError[] = "Client parser ERROR";
-constexpr size_t kSizeDigitsMax = 9;
 
 bool IsBlank(uint8_t byte) { return byte == ' ' || byte == '\t'; }
 
@@ -50,16 +49,6 @@ size_t SizeWithoutCr(std::string_view line) {
 
 }  // namespace
 
-std::optional<size_t> ParseNatsSize(std::string_view text) {
-  if (text.empty() || text.size() > kSizeDigitsMax) return std::nullopt;
-  size_t size = 0;
-  for (const char c : text) {
-    if (c < '0' || c > '9') return std::nullopt;
-    size = size * 10 + static_cast<size_t>(c - '0');
-  }
-  return size;
-}
-
 const NatsParser::Row NatsParser::kRows[] = {
     {"CONNECT", Verb::kConnect, State::kBlanks}, {"HPUB", Verb::kHpub, State::kBlank},
     {"PUB", Verb::kPub, State::kBlank},          {"SUB", Verb::kSub, State::kBlank},
@@ -82,33 +71,14 @@ std::optional<NatsCommand> NatsParser::Next(ByteView* input) {
 }
 
 std::optional<NatsMessageView> NatsParser::NextWholePublish(ByteView* input) const {
-  constexpr std::string_view kPub = "PUB ";
-  constexpr std::string_view kCrLf = "\r\n";
-  constexpr size_t kNone = std::string_view::npos;
-  std::string_view rest = AsText(*input);
   const bool is_between = state_ == State::kVerb && verb_text_.empty() && !error_;
-  if (!is_between || connect_required_ || !rest.starts_with(kPub)) return std::nullopt;
-  rest.remove_prefix(kPub.size());
-  const size_t end = rest.substr(0, limits_.control_line).find('\n');
-  if (end == kNone || end == 0 || rest[end - 1] != '\r') return std::nullopt;
-  const std::string_view line = rest.substr(0, end - 1);
-  rest.remove_prefix(end + 1);
-
-  const size_t first = line.find(' ');
-  const size_t last = line.rfind(' ');
-  if (first == 0 || first == kNone || line.find('\t') != kNone) return std::nullopt;
-  NatsMessageView message;
-  message.subject = line.substr(0, first);
-  if (first < last) message.reply = line.substr(first + 1, last - first - 1);
-  message.size_text = line.substr(last + 1);
-  const size_t size = ParseNatsSize(message.size_text).value_or(kNone);
-  if (message.reply.find(' ') != kNone || size > std::min(limits_.payload, rest.size()) ||
-      !rest.substr(size).starts_with(kCrLf)) {
+  if (!is_between || connect_required_) return std::nullopt;
+  const auto frame = ParseWholeFrame("PUB ", AsText(*input), limits_.control_line);
+  if (!frame || !frame->names[2].empty() || frame->payload.size() > limits_.payload)
     return std::nullopt;
-  }
-  message.body = AsBytes(rest.substr(0, size));
-  *input = input->last(rest.size() - size - kCrLf.size());
-  return message;
+  *input = input->subspan(frame->size);
+  return NatsMessageView{frame->names[0], frame->names[1], frame->payload, false, 0, "",
+                         frame->size_text};
 }
 
 // Takes one byte at least.

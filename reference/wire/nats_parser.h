@@ -21,6 +21,7 @@
 #include <variant>
 
 #include "reference/base/bytes.h"
+#include "reference/wire/nats_frame.h"
 #include "reference/wire/nats_writer.h"
 
 namespace atrest::wire {
@@ -71,9 +72,6 @@ struct NatsPong {
 
 using NatsCommand =
     std::variant<NatsConnect, NatsPublish, NatsSubscribe, NatsUnsubscribe, NatsPing, NatsPong>;
-
-// One to nine digits, which is what either side takes for a size.
-std::optional<size_t> ParseNatsSize(std::string_view text);
 
 struct NatsError {
   // For WriteErr; "" if the connection is closed without a word.

@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "reference/wire/nats_frame.h"
+
 namespace atrest::wire {
 namespace {
 
@@ -32,9 +34,9 @@ std::string WithoutQuotes(std::string_view text) {
 
 }  // namespace
 
-bool NatsDelivery::no_responders() const {
+bool NatsDeliveryView::no_responders() const {
   constexpr std::string_view kStatus = "NATS/1.0 503";
-  const std::string_view header = AsText(ByteView(body).first(header_size));
+  const std::string_view header = AsText(body.first(header_size));
   return body.size() == header_size && header.starts_with(kStatus);
 }
 
@@ -62,6 +64,15 @@ std::optional<NatsServerEvent> NatsServerParser::Next(ByteView* input) {
   }
   *input = {};
   return std::nullopt;
+}
+
+std::optional<NatsDeliveryView> NatsServerParser::NextWholeMessage(ByteView* input) const {
+  if (in_body_ || !line_.empty() || error_) return std::nullopt;
+  constexpr std::string_view kMsg = "MSG ";
+  const auto frame = ParseWholeFrame(kMsg, AsText(*input), kLineMax - kMsg.size());
+  if (!frame || frame->names[1].empty()) return std::nullopt;
+  *input = input->subspan(frame->size);
+  return NatsDeliveryView{frame->names[0], frame->names[1], frame->names[2], frame->payload};
 }
 
 std::optional<NatsServerEvent> NatsServerParser::EndLine(std::string_view line) {

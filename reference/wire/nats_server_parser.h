@@ -24,17 +24,30 @@ struct NatsServerInfo {
   friend bool operator==(const NatsServerInfo&, const NatsServerInfo&) = default;
 };
 
-// MSG or HMSG.
+// MSG or HMSG, borrowed.
+struct NatsDeliveryView {
+  std::string_view subject;
+  std::string_view sid;
+  std::string_view reply;  // "" where there is none
+  ByteView body;           // of HMSG the header and the payload
+  size_t header_size = 0;
+
+  ByteView payload() const { return body.subspan(header_size); }
+  // The server's answer to a request that nobody got.
+  bool no_responders() const;
+};
+
+// The same with bytes of its own.
 struct NatsDelivery {
   std::string subject;
   std::string sid;
-  std::string reply;  // "" where there is none
-  Bytes body;         // of HMSG the header and the payload
+  std::string reply;
+  Bytes body;
   size_t header_size = 0;
 
-  ByteView payload() const { return ByteView(body).subspan(header_size); }
-  // The server's answer to a request that nobody got.
-  bool no_responders() const;
+  NatsDeliveryView View() const { return {subject, sid, reply, body, header_size}; }
+  ByteView payload() const { return View().payload(); }
+  bool no_responders() const { return View().no_responders(); }
   friend bool operator==(const NatsDelivery&, const NatsDelivery&) = default;
 };
 
@@ -53,6 +66,10 @@ class NatsServerParser {
   // Takes bytes from the front of *INPUT up to the end of the next event, which is returned, or all
   // of them: then nullopt, and the event goes on in the next input, or error() is set.
   std::optional<NatsServerEvent> Next(ByteView* input);
+
+  // The same without a copy, for a MSG that is written as servers do and is all in *INPUT, from
+  // which the result borrows. Of anything else it takes nothing: that is for Next.
+  std::optional<NatsDeliveryView> NextWholeMessage(ByteView* input) const;
 
   // What could not be read, beginning with "nats: Parse Error".
   const std::optional<std::string>& error() const { return error_; }

@@ -1,5 +1,5 @@
 // Any bytes from a NATS server, at once and byte by byte, make the same events and the same error,
-// and the error is the end.
+// and the error is the end. The quick way for whole messages changes nothing.
 #include <utility>
 #include <vector>
 
@@ -14,8 +14,16 @@ using atrest::wire::NatsServerEvent;
 using atrest::wire::NatsServerParser;
 
 void TakeAll(ByteView input, NatsServerParser* parser, std::vector<NatsServerEvent>* events) {
-  while (auto event = parser->Next(&input)) events->push_back(std::move(*event));
-  ATREST_CHECK(input.empty());
+  while (!input.empty()) {
+    if (const auto it = parser->NextWholeMessage(&input)) {
+      events->push_back(NatsDelivery{std::string(it->subject),
+                                     std::string(it->sid),
+                                     std::string(it->reply),
+                                     {it->body.begin(), it->body.end()}});
+    } else if (auto event = parser->Next(&input)) {
+      events->push_back(std::move(*event));
+    }
+  }
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -35,6 +36,22 @@ NatsDelivery Delivery(std::string subject, std::string sid, std::string reply,
   delivery.body = ToBytes(body);
   delivery.header_size = header_size;
   return delivery;
+}
+
+TEST(NatsServerParserTest, AWholeMessageIsBorrowedButNotWithinAnotherOne) {
+  NatsServerParser parser;
+  ByteView input = AsBytes("MSG a 1 b 2\r\nhi\r\nMSG a 0\r\n\r\n");
+  const NatsDeliveryView it = parser.NextWholeMessage(&input).value();
+  EXPECT_EQ(std::tuple(it.subject, it.sid, it.reply, AsText(it.payload())),
+            std::tuple("a", "1", "b", "hi"));
+  EXPECT_FALSE(parser.NextWholeMessage(&input));  // it has no sid
+  for (const char* before : {"M", "MSG a 1 20\r\n", "nonsense\r\n"}) {
+    parser = {};
+    input = AsBytes(before);
+    EXPECT_FALSE(parser.Next(&input));
+    input = AsBytes("MSG a 1 0\r\n\r\n");
+    EXPECT_FALSE(parser.NextWholeMessage(&input)) << before;
+  }
 }
 
 TEST(NatsServerParserTest, Events) {

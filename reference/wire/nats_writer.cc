@@ -1,7 +1,6 @@
 #include "reference/wire/nats_writer.h"
 
-#include <algorithm>
-
+#include "reference/base/appender.h"
 #include "reference/base/check.h"
 #include "reference/wire/json_text.h"
 
@@ -45,17 +44,14 @@ std::string JsonArray(const std::vector<std::string>& texts) {
   return json + "]";
 }
 
-std::string SizeText(std::string_view as_written, size_t size) {
-  return as_written.empty() ? std::to_string(size) : std::string(as_written);
+void PutSize(std::string_view as_written, size_t size, Appender& to) {
+  if (as_written.empty()) return to.PutDecimal(size);
+  to.Put(as_written);
 }
 
-// TO grows once for all of them.
-template <typename... Texts>
-void PutAll(Bytes& to, const Texts&... texts) {
-  const size_t begin = to.size();
-  to.resize((begin + ... + std::string_view(texts).size()));
-  char* at = reinterpret_cast<char*>(to.data() + begin);
-  ((at = std::copy_n(std::string_view(texts).data(), std::string_view(texts).size(), at)), ...);
+void PutWord(std::string_view word, Appender& to) {
+  to.Put(word);
+  to.Put(" ");
 }
 
 }  // namespace
@@ -92,16 +88,22 @@ void WriteMessage(const NatsMessageView& message, std::string_view sid, bool tak
   ATREST_CHECK(message.header_size <= message.body.size());
   const bool with_header = message.has_header && takes_headers;
   const size_t skipped = message.has_header && !takes_headers ? message.header_size : 0;
-  if (with_header) Put("H", to);
-  PutAll(to, "MSG ", message.subject, " ", sid, " ");
-  if (!message.reply.empty()) PutAll(to, message.reply, " ");
-  if (with_header) PutAll(to, SizeText(message.header_size_text, message.header_size), " ");
+  Appender out(to);
+  if (with_header) out.Put("H");
+  out.Put("MSG ");
+  PutWord(message.subject, out);
+  PutWord(sid, out);
+  if (!message.reply.empty()) PutWord(message.reply, out);
+  if (with_header) {
+    PutSize(message.header_size_text, message.header_size, out);
+    out.Put(" ");
+  }
   // A size that the publisher wrote counts the header as well.
   const bool as_written = message.has_header == with_header;
-  PutAll(to, SizeText(as_written ? message.size_text : "", message.body.size() - skipped),
-         kEndOfLine);
-  Append(to, message.body.subspan(skipped));
-  Put(kEndOfLine, to);
+  PutSize(as_written ? message.size_text : "", message.body.size() - skipped, out);
+  out.Put(kEndOfLine);
+  out.Put(message.body.subspan(skipped));
+  out.Put(kEndOfLine);
 }
 
 void WriteNoResponders(std::string_view reply, std::string_view sid, Bytes& to) {

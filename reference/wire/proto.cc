@@ -9,22 +9,17 @@ constexpr char kUnexpectedEof[] = "unexpected EOF";
 constexpr char kOverflow[] = "proto: integer overflow";
 constexpr char kNegativeLength[] = "proto: negative length found during unmarshaling";
 
-// Wire types.
-constexpr int kVarint = 0;
+// The other wire types.
 constexpr int kFixed64 = 1;
-constexpr int kLengthDelimited = 2;
 constexpr int kStartGroup = 3;
 constexpr int kEndGroup = 4;
 constexpr int kFixed32 = 5;
-
-// Ten bytes hold 64 bits. What a tenth byte holds beyond bit 63 is dropped, not an overflow.
-constexpr int kVarintBytesMax = 10;
 
 // Reads a varint of BYTES at *AT and moves *AT behind it. Returns null, or the error.
 const char* ReadVarint(ByteView bytes, size_t* at, uint64_t* value) {
   uint64_t read = 0;
   size_t next = *at;
-  for (int i = 0; i < kVarintBytesMax; ++i) {
+  for (size_t i = 0; i < kVarintBytesMax; ++i) {
     if (next >= bytes.size()) return kUnexpectedEof;
     const uint8_t byte = bytes[next++];
     read |= static_cast<uint64_t>(byte & 0x7F) << (7 * i);
@@ -96,12 +91,11 @@ std::string FieldSize(ByteView bytes, uint64_t* size) {
   return kUnexpectedEof;
 }
 
-inline void PutVarint(uint64_t value, Bytes& to) {
-  do {
-    const auto byte = static_cast<uint8_t>(value < 0x80 ? value : value | 0x80);
-    to.push_back(byte);
-    value >>= 7;
-  } while (value != 0);
+// Returns the end of what it has put at TO.
+inline uint8_t* PutVarint(uint64_t value, uint8_t* to) {
+  for (; value >= 0x80; value >>= 7) *to++ = static_cast<uint8_t>(value | 0x80);
+  *to++ = static_cast<uint8_t>(value);
+  return to;
 }
 
 size_t VarintSize(uint64_t value) {
@@ -114,12 +108,7 @@ uint64_t Tag(uint32_t field, int wire_type) {
 
 }  // namespace
 
-ProtoReader::ProtoReader(std::string_view message_name, ByteView encoded)
-    : message_name_(message_name), encoded_(encoded) {}
-
-bool ProtoReader::Next() {
-  if (!status_.ok() || at_ >= encoded_.size()) return false;
-  field_start_ = at_;
+bool ProtoReader::AnyTag() {
   const uint64_t tag = Varint();
   if (!status_.ok()) return false;
   wire_type_ = static_cast<int>(tag & 7);
@@ -141,7 +130,7 @@ uint64_t ProtoReader::Uint64(std::string_view name) { return Expect(kVarint, nam
 
 bool ProtoReader::Bool(std::string_view name) { return Uint64(name) != 0; }
 
-ByteView ProtoReader::Blob(std::string_view name) {
+ByteView ProtoReader::AnyBlob(std::string_view name) {
   if (!Expect(kLengthDelimited, name)) return {};
   const uint64_t length = Varint();
   if (!status_.ok()) return {};
@@ -217,30 +206,22 @@ void ProtoReader::FailWireType(std::string_view name) {
   Fail("proto: wrong wireType = " + std::to_string(wire_type_) + " for field " + std::string(name));
 }
 
-void ProtoWriter::Uint64(uint32_t field, uint64_t value) {
-  if (value == 0) return;
-  PutVarint(Tag(field, kVarint), to_);
-  PutVarint(value, to_);
-}
-
-void ProtoWriter::Blob(uint32_t field, ByteView value) {
-  if (!value.empty()) Message(field, value);
-}
-
 void ProtoWriter::Packed(uint32_t field, const std::vector<uint64_t>& values) {
-  Bytes packed;
-  for (const uint64_t value : values) PutVarint(value, packed);
-  Blob(field, packed);
+  size_t size = 0;
+  for (const uint64_t value : values) size += VarintSize(value);
+  if (size > 0) Head(field, size);
+  for (const uint64_t value : values)
+    to_.PutAtMost<kVarintBytesMax>([value](uint8_t* at) { return PutVarint(value, at); });
 }
 
 void ProtoWriter::Message(uint32_t field, ByteView encoded) {
   Head(field, encoded.size());
-  Append(to_, encoded);
+  to_.Put(encoded);
 }
 
-void ProtoWriter::Head(uint32_t field, size_t size) {
-  PutVarint(Tag(field, kLengthDelimited), to_);
-  PutVarint(size, to_);
+void ProtoWriter::Tagged(uint32_t field, int wire_type, uint64_t number) {
+  to_.PutAtMost<2 * kVarintBytesMax>(
+      [&](uint8_t* at) { return PutVarint(number, PutVarint(Tag(field, wire_type), at)); });
 }
 
 size_t Uint64FieldSize(uint32_t field, uint64_t value) {

@@ -12,19 +12,37 @@
 #include <string_view>
 #include <vector>
 
+#include "reference/base/appender.h"
 #include "reference/base/bytes.h"
 #include "reference/base/status.h"
 
 namespace atrest::wire {
 
+// The two wire types that our messages have.
+inline constexpr int kVarint = 0;
+inline constexpr int kLengthDelimited = 2;
+// Ten bytes hold 64 bits. What a tenth byte holds beyond bit 63 is dropped, not an overflow.
+inline constexpr size_t kVarintBytesMax = 10;
+
+// Fields as they usually come, with a tag and a length of one byte, are read in line.
 class ProtoReader {
  public:
   // MESSAGE_NAME ("MsgProto") appears in error texts. ENCODED must outlive the reader.
-  ProtoReader(std::string_view message_name, ByteView encoded);
+  ProtoReader(std::string_view message_name, ByteView encoded)
+      : message_name_(message_name), encoded_(encoded) {}
 
   // Moves to the next field; false at the end or after an error. The field must be consumed by
   // exactly one of the calls below before the next Next().
-  bool Next();
+  bool Next() {
+    if (!status_.ok() || at_ >= encoded_.size()) return false;
+    field_start_ = at_;
+    const uint8_t tag = encoded_[at_];
+    field_ = tag >> 3;
+    wire_type_ = tag & 7;
+    if (tag >= 0x80 || field_ == 0 || wire_type_ > kLengthDelimited) return AnyTag();
+    ++at_;
+    return true;
+  }
   uint32_t field() const { return field_; }
 
   // Each yields a zero value after an error, and sets the error where the wire type is another one.
@@ -32,7 +50,14 @@ class ProtoReader {
   uint64_t Uint64(std::string_view name);
   bool Bool(std::string_view name);
   // A view into the encoded bytes.
-  ByteView Blob(std::string_view name);
+  ByteView Blob(std::string_view name) {
+    const size_t left = encoded_.size() - at_;
+    const size_t length = left > 0 ? encoded_[at_] : 0;
+    if (wire_type_ != kLengthDelimited || length >= 0x80 || length >= left || !status_.ok())
+      return AnyBlob(name);
+    at_ += 1 + length;
+    return {encoded_.data() + at_ - length, length};
+  }
   std::string String(std::string_view name);
   // Appends a list of numbers, varints one behind the other, to TO.
   void Packed(std::string_view name, std::vector<uint64_t>& to);
@@ -52,6 +77,8 @@ class ProtoReader {
   const Status& status() const { return status_; }
 
  private:
+  bool AnyTag();
+  ByteView AnyBlob(std::string_view name);
   void Fail(std::string message);
   void FailWireType(std::string_view name);
   uint64_t Varint();
@@ -68,22 +95,30 @@ class ProtoReader {
 };
 
 // Appends fields in proto3 form: zero values and empty strings are left out. Call in ascending
-// order of field numbers.
+// order of field numbers. TO has them when the writer ends.
 class ProtoWriter {
  public:
   explicit ProtoWriter(Bytes& to) : to_(to) {}
-  void Uint64(uint32_t field, uint64_t value);
+  void Uint64(uint32_t field, uint64_t value) {
+    if (value != 0) Tagged(field, kVarint, value);
+  }
   void Int64(uint32_t field, int64_t value) { Uint64(field, static_cast<uint64_t>(value)); }
-  void Blob(uint32_t field, ByteView value);
+  void Blob(uint32_t field, ByteView value) {
+    if (!value.empty()) Message(field, value);
+  }
   void String(uint32_t field, std::string_view value) { Blob(field, AsBytes(value)); }
   void Packed(uint32_t field, const std::vector<uint64_t>& values);
   // A message inside another one is written where it is there, even if it is empty.
   void Message(uint32_t field, ByteView encoded);
   // What stands before SIZE such bytes.
-  void Head(uint32_t field, size_t size);
+  void Head(uint32_t field, size_t size) { Tagged(field, kLengthDelimited, size); }
+  // Of TO, with all fields so far.
+  size_t size() const { return to_.size(); }
 
  private:
-  Bytes& to_;
+  void Tagged(uint32_t field, int wire_type, uint64_t number);
+
+  Appender to_;
 };
 
 // Sizes of what ProtoWriter appends, for buffers made once.

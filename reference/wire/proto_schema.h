@@ -21,13 +21,17 @@
 
 namespace atrest::wire {
 
-// Fields that hold a value, a list of numbers or bytes.
+// Fields that hold a value, a list of numbers or bytes. A view borrows from the encoded bytes.
 struct ValueForm {
   static void Write(uint32_t field, std::string_view value, ProtoWriter& to) {
     to.String(field, value);
   }
   static void Write(uint32_t field, const Bytes& value, ProtoWriter& to) { to.Blob(field, value); }
   static void Write(uint32_t field, const std::optional<Bytes>& value, ProtoWriter& to) {
+    if (value) to.Blob(field, *value);
+  }
+  static void Write(uint32_t field, ByteView value, ProtoWriter& to) { to.Blob(field, value); }
+  static void Write(uint32_t field, const std::optional<ByteView>& value, ProtoWriter& to) {
     if (value) to.Blob(field, *value);
   }
   static void Write(uint32_t field, const std::vector<uint64_t>& values, ProtoWriter& to) {
@@ -48,6 +52,15 @@ struct ValueForm {
   }
   static void Read(ProtoReader& from, std::string_view name, std::optional<Bytes>& value) {
     Read(from, name, value.emplace());
+  }
+  static void Read(ProtoReader& from, std::string_view name, std::string_view& value) {
+    value = AsText(from.Blob(name));
+  }
+  static void Read(ProtoReader& from, std::string_view name, ByteView& value) {
+    value = from.Blob(name);
+  }
+  static void Read(ProtoReader& from, std::string_view name, std::optional<ByteView>& value) {
+    value = from.Blob(name);
   }
   static void Read(ProtoReader& from, std::string_view name, std::vector<uint64_t>& values) {
     from.Packed(name, values);

@@ -8,20 +8,24 @@ namespace {
 template <typename M>
 constexpr int kSchema = 0;  // of each message below
 
-template <>
-constexpr auto kSchema<StanPubMsg> =
-    ProtoSchema("PubMsg", Field(1, "ClientID", &StanPubMsg::client_id),
-                Field(2, "Guid", &StanPubMsg::guid), Field(3, "Subject", &StanPubMsg::subject),
-                Field(4, "Reply", &StanPubMsg::reply), Field(5, "Data", &StanPubMsg::data),
-                Field(6, "ConnID", &StanPubMsg::conn_id), Field(10, "Sha256", &StanPubMsg::sha256));
+template <typename Text, typename Blob>
+constexpr auto kSchema<StanPubMsgOf<Text, Blob>> = [] {
+  using M = StanPubMsgOf<Text, Blob>;
+  return ProtoSchema("PubMsg", Field(1, "ClientID", &M::client_id), Field(2, "Guid", &M::guid),
+                     Field(3, "Subject", &M::subject), Field(4, "Reply", &M::reply),
+                     Field(5, "Data", &M::data), Field(6, "ConnID", &M::conn_id),
+                     Field(10, "Sha256", &M::sha256));
+}();
 
-template <>
-constexpr auto kSchema<StanPubAck> = ProtoSchema("PubAck", Field(1, "Guid", &StanPubAck::guid),
-                                                 Field(2, "Error", &StanPubAck::error));
+template <typename Text>
+constexpr auto kSchema<StanPubAckOf<Text>> =
+    ProtoSchema("PubAck", Field(1, "Guid", &StanPubAckOf<Text>::guid),
+                Field(2, "Error", &StanPubAckOf<Text>::error));
 
-template <>
-constexpr auto kSchema<StanAck> = ProtoSchema("Ack", Field(1, "Subject", &StanAck::subject),
-                                              Field(2, "Sequence", &StanAck::sequence));
+template <typename Text>
+constexpr auto kSchema<StanAckOf<Text>> =
+    ProtoSchema("Ack", Field(1, "Subject", &StanAckOf<Text>::subject),
+                Field(2, "Sequence", &StanAckOf<Text>::sequence));
 
 template <>
 constexpr auto kSchema<StanConnectRequest> =
@@ -116,8 +120,11 @@ Result<M> DecodeStan(ByteView encoded) {
   template Result<M> DecodeStan(ByteView)
 
 ATREST_STAN_MESSAGE(StanPubMsg);
+ATREST_STAN_MESSAGE(StanPubMsgView);
 ATREST_STAN_MESSAGE(StanPubAck);
+ATREST_STAN_MESSAGE(StanPubAckView);
 ATREST_STAN_MESSAGE(StanAck);
+ATREST_STAN_MESSAGE(StanAckView);
 ATREST_STAN_MESSAGE(StanConnectRequest);
 ATREST_STAN_MESSAGE(StanConnectResponse);
 ATREST_STAN_MESSAGE(StanPing);

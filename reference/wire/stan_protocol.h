@@ -10,35 +10,47 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "reference/base/bytes.h"
 #include "reference/base/status.h"
 
 namespace atrest::wire {
 
-struct StanPubMsg {
-  std::string client_id;
-  std::string guid;
-  std::string subject;  // the channel
-  std::string reply;
+// The three messages that go with each publish and delivery have views too, which borrow their
+// bytes: from the caller to be encoded, or from what was decoded.
+template <typename Text, typename Blob>
+struct StanPubMsgOf {
+  Text client_id;
+  Text guid;
+  Text subject;  // the channel
+  Text reply;
   // Absent and present-but-empty differ here as in Message::data; encoding writes neither.
-  std::optional<Bytes> data;
-  Bytes conn_id;
-  Bytes sha256;  // servers ignore it
-  friend bool operator==(const StanPubMsg&, const StanPubMsg&) = default;
+  std::optional<Blob> data;
+  Blob conn_id;
+  Blob sha256;  // servers ignore it
+  friend bool operator==(const StanPubMsgOf&, const StanPubMsgOf&) = default;
 };
+using StanPubMsg = StanPubMsgOf<std::string, Bytes>;
+using StanPubMsgView = StanPubMsgOf<std::string_view, ByteView>;
 
-struct StanPubAck {
-  std::string guid;
-  std::string error;
-  friend bool operator==(const StanPubAck&, const StanPubAck&) = default;
+template <typename Text>
+struct StanPubAckOf {
+  Text guid;
+  Text error;
+  friend bool operator==(const StanPubAckOf&, const StanPubAckOf&) = default;
 };
+using StanPubAck = StanPubAckOf<std::string>;
+using StanPubAckView = StanPubAckOf<std::string_view>;
 
-struct StanAck {
-  std::string subject;  // the channel
+template <typename Text>
+struct StanAckOf {
+  Text subject;  // the channel
   uint64_t sequence = 0;
-  friend bool operator==(const StanAck&, const StanAck&) = default;
+  friend bool operator==(const StanAckOf&, const StanAckOf&) = default;
 };
+using StanAck = StanAckOf<std::string>;
+using StanAckView = StanAckOf<std::string_view>;
 
 struct StanConnectRequest {
   std::string client_id;
