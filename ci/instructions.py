@@ -25,7 +25,7 @@ import stan_store  # noqa: E402
 
 APPROVED = ROOT / "ci/instructions.json"
 RATIO_MAX = 1.15
-PARTS = ("envelope", "record", "crc", "raft-log", "subjects")
+PARTS = ("envelope", "record", "crc", "raft-log", "subjects", "messages")
 MESSAGES = 20_000
 WORKLOAD_MAX_S = 600
 

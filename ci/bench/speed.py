@@ -33,8 +33,8 @@ PAGE = """\
 says where the time of a test run goes.
 
 This page is written by `ci/run.py speed --against PROGRAM`; the program is nats-streaming-server
-0.25.6. Measured on {date}, on {machine}. Figures are medians of {rounds} rounds, but test runs
-and the largest channels are timed once.
+0.25.6. Measured on {date}, on {machine}.
+Figures are medians of {rounds} rounds, but test runs and the largest channels are timed once.
 
 ## Reading stores
 
@@ -58,8 +58,8 @@ checksum alone, of the same records in memory, on all processors.
 It answers {start_ms:.1f} ms after its start. Below, each three figures are for publish/replay/both,
 with stores in `/dev/shm`. The bare parts are cipher, checksum, one copy, write and sync.
 
-| payload | rate, times the real server's | CPU, times its CPU | time, times the bare parts' |
-|---|---|---|---|
+| payload | rate / real server's | CPU / real server's | time / bare parts' | CPU / bare parts' |
+|---|---|---|---|---|
 {server}
 """
 
@@ -142,12 +142,14 @@ def server_rows(report: dict[str, Any]) -> Iterator[str]:
     values = {it["cipher"]: it for it in report["values"] if it["target"] == "reference"}
     for ratios in report["ratios_to_other"]:
         cipher = ratios["cipher"]
-        bare = map(median, zip(*(one[cipher] for one in report["bare"])))
+        bare = list(map(median, zip(*(one[cipher] for one in report["bare"]))))
+        cpu_seconds = values[cipher]["cpu_us_per_message"]["median"] / 1e6 * len(PHASES)
         yield row(f"{SIZES[ratios['size']]}, {'clear' if cipher == 'off' else cipher}",
-                  "/".join(f"{ratios[phase]['median']:.1f}" for phase in PHASES),
+                  "/".join(f"{ratios[phase]['median']:.2f}" for phase in PHASES),
                   f"{ratios['cpu_us_per_message']['median']:.2f}",
                   "/".join(f"{1 / values[cipher][phase]['median'] / seconds:.1f}"
-                           for phase, seconds in zip(PHASES, bare)))
+                           for phase, seconds in zip(PHASES, bare)),
+                  f"{cpu_seconds / sum(bare):.1f}")
 
 
 def start_ms(folder: pathlib.Path) -> float:
