@@ -34,21 +34,20 @@ struct Slot {
 // Leaves in WRONG, unless that has a text, what the library says of FIELD, called NAME.
 void SayWrongWire(const Field& field, const char* name, std::string& wrong);
 
+inline void TakeBytes(ByteView bytes, std::string& to) { to = AsText(bytes); }
+inline void TakeBytes(ByteView bytes, Bytes& to) { to.assign(bytes.begin(), bytes.end()); }
+inline void TakeBytes(ByteView bytes, std::optional<ByteView>& to) { to = bytes; }
+
 // Puts what FIELD of MESSAGE has into TO, where it has the wire type for that.
 template <typename Value>
 void TakeField(const Field& field, ByteView message, const char* name, Value& to,
                std::string& wrong) {
-  if (field.wire != (std::is_integral_v<Value> ? Wire::kVarint : Wire::kBytes)) {
-    SayWrongWire(field, name, wrong);
-  } else if constexpr (std::is_integral_v<Value>) {
+  if (field.wire != (std::is_integral_v<Value> ? Wire::kVarint : Wire::kBytes))
+    return SayWrongWire(field, name, wrong);
+  if constexpr (std::is_integral_v<Value>) {
     to = static_cast<Value>(field.value);
-  } else if constexpr (std::is_same_v<Value, std::string>) {
-    to = AsText(field.In(message));
-  } else if constexpr (std::is_same_v<Value, Bytes>) {
-    const ByteView bytes = field.In(message);
-    to.assign(bytes.begin(), bytes.end());
   } else {
-    to = field.In(message);
+    TakeBytes(field.In(message), to);
   }
 }
 
