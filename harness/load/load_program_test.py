@@ -8,9 +8,11 @@ import asyncio
 import json
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import sys
+import tempfile
 import threading
 import unittest
 
@@ -167,6 +169,16 @@ class LoadProgramTest(unittest.TestCase):
                              "127.0.0.1", before=before)
             self.assertEqual((code, seen["starts"], seen["exit_codes"]), (0, 2, {"143": 2}))
             self.assertEqual(len(seen["ready_ms"]["all"]), 2)
+
+    def test_each_start_has_a_client_that_is_new_to_the_store(self):
+        port = free_port()
+        with tempfile.TemporaryDirectory() as store:
+            code, _ = run("-p", port, "--start-stop", 3, "--", PROGRAM, "-p", port, "-a",
+                          "127.0.0.1", "-st", "file", "-dir", store)
+            clients = pathlib.Path(store, "clients.dat").read_bytes()
+        added = re.findall(rb"_INBOX\.([\w-]+)\.heartbeats", clients)
+        self.assertEqual((code, len(set(added))), (0, len(added)))
+        self.assertGreaterEqual(len(added), 3)
 
     def test_nobody_listens(self):
         code, seen = run("-p", free_port(), *SMALL)

@@ -137,7 +137,7 @@ bool Opener::OpenInto(ByteView data, Bytes& plain) {
   const ByteView sealed = data.subspan(1 + kNonceBytes);
   const size_t size = sealed.size() - kTagBytes;
   if (size > INT32_MAX) return false;
-  // With the nonce: a call of its own for the tag costs as much as a small payload.
+  // The tag goes with the nonce: each call makes libcrypto look up its parameters by name.
   std::array<uint8_t, kTagBytes> tag;
   std::ranges::copy(sealed.last(kTagBytes), tag.begin());
   const OSSL_PARAM with_tag[] = {

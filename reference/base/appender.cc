@@ -13,11 +13,6 @@ void Appender::PutDecimal(uint64_t number) {
   });
 }
 
-void Appender::Flush() {
-  if (used_ > 0) to_.insert(to_.end(), gathered_.data(), gathered_.data() + used_);
-  used_ = 0;
-}
-
 void Appender::PutLarge(ByteView bytes) {
   Flush();
   Append(to_, bytes);

@@ -39,7 +39,10 @@ class Appender {
     used_ = static_cast<size_t>(write(gathered_.data() + used_) - gathered_.data());
   }
 
-  void Flush();
+  void Flush() {
+    if (used_ > 0) Append(to_, {gathered_.data(), used_});
+    used_ = 0;
+  }
   // Of the Bytes, once they have all pieces.
   size_t size() const { return to_.size() + used_; }
 

@@ -23,7 +23,9 @@ Bytes ToBytes(std::string_view text) {
 
 bool Equal(ByteView a, ByteView b) { return std::ranges::equal(a, b); }
 
-void Append(Bytes& to, ByteView from) { to.insert(to.end(), from.begin(), from.end()); }
+[[gnu::flatten]] void Append(Bytes& to, ByteView from) {
+  to.insert(to.end(), from.begin(), from.end());
+}
 
 std::string ToHex(ByteView bytes) {
   std::string text(bytes.size() * 2, '0');

@@ -4,8 +4,10 @@
 // Threads: none shared; all functions are pure.
 #pragma once
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <optional>
 #include <span>
 #include <string>
@@ -39,35 +41,48 @@ std::string Hex32(uint32_t value);
 // .cc because checksums and framing call them for every few bytes.
 namespace internal {
 
-template <typename T>
-inline T LoadLe(const uint8_t* from) {
-  T value = 0;
-#pragma GCC unroll 8
-  for (size_t i = 0; i < sizeof(T); ++i) value |= static_cast<T>(from[i]) << (8 * i);
-  return value;
+template <std::endian Order, typename T>
+inline T InOrder(T value) {
+  if constexpr (Order == std::endian::native) {
+    return value;
+  } else if constexpr (sizeof(T) == 4) {
+    return __builtin_bswap32(value);
+  } else {
+    return __builtin_bswap64(value);
+  }
 }
 
-template <typename T>
-inline void StoreLe(uint8_t* to, T value) {
-#pragma GCC unroll 8
-  for (size_t i = 0; i < sizeof(T); ++i) to[i] = static_cast<uint8_t>(value >> (8 * i));
+// By memcpy, which is one instruction: g++ does not always make one of a loop over the bytes.
+template <std::endian Order, typename T>
+inline T Load(const uint8_t* from) {
+  T value;
+  std::memcpy(&value, from, sizeof value);
+  return InOrder<Order>(value);
+}
+
+template <std::endian Order, typename T>
+inline void Store(uint8_t* to, T value) {
+  value = InOrder<Order>(value);
+  std::memcpy(to, &value, sizeof value);
 }
 
 }  // namespace internal
 
-inline uint32_t LoadLe32(const uint8_t* from) { return internal::LoadLe<uint32_t>(from); }
-inline uint64_t LoadLe64(const uint8_t* from) { return internal::LoadLe<uint64_t>(from); }
-inline void StoreLe32(uint8_t* to, uint32_t value) { internal::StoreLe(to, value); }
-inline void StoreLe64(uint8_t* to, uint64_t value) { internal::StoreLe(to, value); }
-
+inline uint32_t LoadLe32(const uint8_t* from) {
+  return internal::Load<std::endian::little, uint32_t>(from);
+}
+inline uint64_t LoadLe64(const uint8_t* from) {
+  return internal::Load<std::endian::little, uint64_t>(from);
+}
 inline uint64_t LoadBe64(const uint8_t* from) {
-  uint64_t value = 0;
-  for (size_t i = 0; i < 8; ++i) value = value << 8 | from[i];
-  return value;
+  return internal::Load<std::endian::big, uint64_t>(from);
 }
-
-inline void StoreBe64(uint8_t* to, uint64_t value) {
-  for (size_t i = 0; i < 8; ++i) to[i] = static_cast<uint8_t>(value >> (56 - 8 * i));
+inline void StoreLe32(uint8_t* to, uint32_t value) {
+  internal::Store<std::endian::little>(to, value);
 }
+inline void StoreLe64(uint8_t* to, uint64_t value) {
+  internal::Store<std::endian::little>(to, value);
+}
+inline void StoreBe64(uint8_t* to, uint64_t value) { internal::Store<std::endian::big>(to, value); }
 
 }  // namespace atrest

@@ -32,6 +32,12 @@ uint32_t Crc32::Of(ByteView bytes, uint32_t before) const {
           tables_[4][low >> 24] ^ tables_[3][high & 0xFF] ^ tables_[2][high >> 8 & 0xFF] ^
           tables_[1][high >> 16 & 0xFF] ^ tables_[0][high >> 24];
   }
+  if (end - at >= 4) {
+    const uint32_t low = LoadLe32(at) ^ crc;
+    crc = tables_[3][low & 0xFF] ^ tables_[2][low >> 8 & 0xFF] ^ tables_[1][low >> 16 & 0xFF] ^
+          tables_[0][low >> 24];
+    at += 4;
+  }
   for (; at < end; ++at) crc = crc >> 8 ^ tables_[0][(crc ^ *at) & 0xFF];
   return ~crc;
 }

@@ -8,6 +8,7 @@
 #include <bitset>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 #include <map>
 #include <utility>
 #include <vector>
@@ -22,14 +23,15 @@ class SequenceMap {
 
   // Null if it is not there. Valid until SEQUENCE is erased.
   T* Find(uint64_t sequence) {
-    const auto page = pages_.find(sequence / kPageSize);
+    const auto page = PageOf(sequence);
     if (page == pages_.end() || !page->second.has[sequence % kPageSize]) return nullptr;
     return &page->second.values[sequence % kPageSize];
   }
 
   // Adds T() if it is not there.
   T& operator[](uint64_t sequence) {
-    Page& page = pages_[sequence / kPageSize];
+    const auto found = PageOf(sequence);
+    Page& page = found != pages_.end() ? found->second : pages_[sequence / kPageSize];
     if (!page.has[sequence % kPageSize]) ++size_;
     page.has[sequence % kPageSize] = true;
     return page.values[sequence % kPageSize];
@@ -37,7 +39,7 @@ class SequenceMap {
 
   // False if it was not there.
   bool Erase(uint64_t sequence) {
-    const auto page = pages_.find(sequence / kPageSize);
+    const auto page = PageOf(sequence);
     if (page == pages_.end() || !page->second.has[sequence % kPageSize]) return false;
     page->second.has[sequence % kPageSize] = false;
     page->second.values[sequence % kPageSize] = T();
@@ -64,6 +66,14 @@ class SequenceMap {
     std::bitset<kPageSize> has;
     std::array<T, kPageSize> values{};
   };
+
+  // Sequences mostly go at the front and come at the back.
+  auto PageOf(uint64_t sequence) {
+    const uint64_t number = sequence / kPageSize;
+    if (pages_.empty() || pages_.begin()->first == number) return pages_.begin();
+    const auto last = std::prev(pages_.end());
+    return last->first == number ? last : pages_.find(number);
+  }
 
   std::map<uint64_t, Page> pages_;  // by sequence / kPageSize; none is empty
   size_t size_ = 0;

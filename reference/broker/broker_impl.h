@@ -77,6 +77,7 @@ class BrokerImpl : public Broker, public Link, private RouteUser {
   bool closing(ConnectionId id) const override;
   Link& local() override { return *this; }
   bool DeliverLocal(LinkHandler& handler, size_t max_messages) override;
+  size_t waiting() const override { return queue_.size(); }
   void Shutdown(int64_t now) override;
 
   Status Publish(std::string_view subject, std::string_view reply, ByteView payload) override;

@@ -101,6 +101,7 @@ class ExternalImpl : public ExternalNats, public Link {
     return queue_.Deliver(handler, max,
                           [this](uint64_t handle) { return subscriptions_.contains(handle); });
   }
+  size_t waiting() const override { return queue_.size(); }
 
  private:
   Session* Find(ConnectionId id) { return session_ && session_->id == id ? &*session_ : nullptr; }

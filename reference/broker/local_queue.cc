@@ -18,7 +18,7 @@ void LocalQueue::Batch::Clear() {
   if (bytes.capacity() > kKeptBytesMax) bytes.shrink_to_fit();
 }
 
-bool LocalQueue::Push(const LinkMessage& message) {
+[[gnu::flatten]] bool LocalQueue::Push(const LinkMessage& message) {
   const size_t size = message.subject.size() + message.reply.size() + message.payload.size();
   const size_t used = filling_.bytes.size() + filling_.items.size() * sizeof(Item);
   if (used + size + sizeof(Item) > bytes_max_) return false;

@@ -24,7 +24,8 @@ class LocalQueue {
   // are left.
   bool Deliver(LinkHandler& handler, size_t max, const std::function<bool(uint64_t)>& wanted);
   void Clear();
-  bool empty() const { return next_ == draining_.items.size() && filling_.items.empty(); }
+  size_t size() const { return draining_.items.size() - next_ + filling_.items.size(); }
+  bool empty() const { return size() == 0; }
 
  private:
   struct Item {

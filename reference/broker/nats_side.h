@@ -42,6 +42,8 @@ class NatsSide {
   // Hands at most MAX_MESSAGES of the queue to HANDLER, which may use local(). True if some are
   // left.
   virtual bool DeliverLocal(LinkHandler& handler, size_t max_messages) = 0;
+  // How many messages the queue has.
+  virtual size_t waiting() const = 0;
 
   // Closes everything for good, with what is to be sent written first.
   virtual void Shutdown(int64_t now) = 0;

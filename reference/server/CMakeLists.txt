@@ -12,6 +12,7 @@ atrest_library(reference_server
     process_log.cc
     program.cc
     replay.cc
+    round_parts.cc
     route_setup.cc
     server_clock.cc
     signal_command.cc
@@ -24,6 +25,7 @@ atrest_library(reference_server
     fault_tolerance_test.cc
     machine_test.cc
     process_log_test.cc
+    round_parts_test.cc
     server_clock_test.cc
   TEST_DEPS nlohmann_json::nlohmann_json)
 atrest_executable(atrest-server SOURCES server_main.cc DEPS reference_server)

@@ -23,6 +23,7 @@ struct Event {
     kDialed = 9,            // the connection that the machine asked for stands
     kDialFailed = 10,       // or does not, for the reason in `bytes`
     kRound = 11,            // what came is to be acted on, and what is due
+    kPart = 18,             // of a round: the first `number` messages that wait, and no timer
     kStop = 12,             // an orderly end
     kRoutesListening = 16,  // for other servers, on port `number`
     kRouteAccepted = 17,    // a connection from one of them

@@ -107,6 +107,9 @@ Status Machine::Apply(const Event& event) {
     case Event::Kind::kRouteAccepted:
       broker_->routes()->Accepted(now, event.connection);
       return Status();
+    case Event::Kind::kPart:
+      Part(event.number);
+      return Status();
     case Event::Kind::kRound:
       Round();
       return Status();
@@ -349,6 +352,19 @@ void Machine::CheckNode() {
   if (!cluster_->end() || exit_code_) return;
   exit_code_ = cluster_->end()->exit_code;
   if (*exit_code_ != 0) failure_ = Status(Code::kInvalid, cluster_->end()->text);
+}
+
+size_t Machine::waiting() const {
+  return streaming_ && ready_ && !stopped_ && failure_.ok() ? nats().waiting() : 0;
+}
+
+// No timer fires: what it waits for may be among the messages that are left.
+void Machine::Part(size_t messages) {
+  if (waiting() == 0) return;
+  nats().DeliverLocal(*this, messages);
+  if (HasQueued()) Flush();
+  work_left_ = true;
+  CheckPhases();
 }
 
 void Machine::Round() {

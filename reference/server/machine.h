@@ -74,7 +74,10 @@ class Machine : private stan::Bus, private broker::LinkHandler {
   // What monitoring shows, but for times and the process. REQUIRES: kOpen was applied.
   monitor::State Monitored() const;
 
-  // To be asked after kRound and kStop, and nowhere else.
+  // How many messages kPart could act on: none but in a single server that is ready.
+  size_t waiting() const;
+
+  // To be asked after kPart, kRound and kStop, and nowhere else.
   std::vector<Output> TakeOutputs();
   std::optional<broker::DialRequest> TakeDial();
 
@@ -99,6 +102,7 @@ class Machine : private stan::Bus, private broker::LinkHandler {
   Status StandBy();
   void CheckFt();
   Status StartNode(const stan::StreamingOptions& streaming);
+  void Part(size_t messages);
   void Round();
   void Deliver();
   bool HasQueued() const;

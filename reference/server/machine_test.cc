@@ -59,6 +59,30 @@ TEST_F(Machines, ServesClients) {
   EXPECT_FALSE(outputs[0].close);
 }
 
+TEST_F(Machines, APartAnswersTheFirstMessagesAndLeavesTheRestToTheRound) {
+  Make({});
+  Start();
+  ASSERT_TRUE(Happen({.kind = Kind::kAccepted, .connection = 1, .bytes = AsBytes("::1")}).ok());
+  std::string sent = "CONNECT {\"verbose\":false}\r\nSUB r.* 1\r\n";
+  for (const char* reply : {"r.a", "r.b", "r.c"})
+    sent += std::string("PUB _STAN.close.test-cluster ") + reply + " 0\r\n\r\n";
+  ASSERT_TRUE(Happen({.kind = Kind::kReceived, .connection = 1, .bytes = AsBytes(sent)}).ok());
+  const auto answered_by = [this](const Event& event) {
+    EXPECT_TRUE(Happen(event).ok());
+    const std::string text(AsText(machine_->TakeOutputs().at(0).bytes));
+    std::string replies;
+    for (const char reply : {'a', 'b', 'c'}) {
+      if (text.find(std::string("MSG r.") + reply) != std::string::npos) replies += reply;
+    }
+    return replies;
+  };
+  EXPECT_EQ(machine_->waiting(), 3U);
+  EXPECT_EQ(answered_by({.kind = Kind::kPart, .number = 2}), "ab");
+  EXPECT_EQ(machine_->waiting(), 1U);
+  EXPECT_EQ(machine_->NextDeadlineNs(), now_ns_);
+  EXPECT_EQ(answered_by({.kind = Kind::kRound}), "c");
+}
+
 TEST_F(Machines, ANodeTalksToOthersByAConnectionOfItsOwn) {
   Options options;
   options.nats_url = "nats://127.0.0.1:61001";

@@ -16,6 +16,7 @@
 #include "reference/base/host_port.h"
 #include "reference/broker/tcp_host.h"
 #include "reference/env/posix_env.h"
+#include "reference/env/posix_file.h"
 #include "reference/options/go_values.h"
 #include "reference/server/control_socket.h"
 #include "reference/server/heap.h"
@@ -24,6 +25,7 @@
 #include "reference/server/process_files.h"
 #include "reference/server/process_log.h"
 #include "reference/server/recording.h"
+#include "reference/server/round_parts.h"
 #include "reference/server/route_setup.h"
 #include "reference/server/server_clock.h"
 
@@ -122,6 +124,7 @@ class Server : private broker::TcpEvents {
   void Happen(const Event& event) { ATREST_CHECK(Apply(event).ok()); }
   bool RoundIsDue();
   void Round();
+  void Act(const Event& event);
   void FlushRecord();
   void Write(std::vector<Output> outputs);
   void WatchSignals();
@@ -137,6 +140,7 @@ class Server : private broker::TcpEvents {
   const std::string environment_key_;
   const std::string program_name_;
   Heap heap_;
+  RoundParts parts_;
   env::PosixFileSystem files_;
   std::optional<ServerClock> clock_;
   std::unique_ptr<env::Entropy> source_;
@@ -362,8 +366,8 @@ Status Server::Apply(Event event) {
   happened_ = true;
   if (recorder_) recorder_->Write(event);
   // These change the store: the record is to have what a killed process left behind.
-  if (event.kind == Kind::kStart || event.kind == Kind::kRound || event.kind == Kind::kStop) {
-    FlushRecord();
+  for (const Kind kind : {Kind::kStart, Kind::kPart, Kind::kRound, Kind::kStop}) {
+    if (event.kind == kind) FlushRecord();
   }
   return machine_->Apply(event);
 }
@@ -375,11 +379,23 @@ bool Server::RoundIsDue() {
 
 void Server::Round() {
   heap_.FollowGrowth();
-  Happen({.kind = Kind::kRound});
+  // What the parts make the server send to itself is left to the round.
+  size_t left = machine_->waiting();
+  for (size_t part = parts_.Next(left); part > 0; part = parts_.Next(left)) {
+    Act({.kind = Kind::kPart, .number = part});
+    left -= part;
+  }
+  Act({.kind = Kind::kRound});
   happened_ = false;
-  Write(machine_->TakeOutputs());
   if (const auto dial = machine_->TakeDial()) host_.Dial(dial->host, dial->port);
   FlushRecord();
+}
+
+void Server::Act(const Event& event) {
+  const int64_t before_ns = env::TimeInSyncNs();
+  Happen(event);
+  parts_.Synced(env::TimeInSyncNs() - before_ns);
+  Write(machine_->TakeOutputs());
 }
 
 void Server::FlushRecord() {

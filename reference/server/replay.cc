@@ -42,7 +42,7 @@ class Replay {
   }
 
   std::string CompareOutputs(Kind kind) {
-    if (kind != Kind::kRound && kind != Kind::kStop) return "";
+    if (kind != Kind::kPart && kind != Kind::kRound && kind != Kind::kStop) return "";
     for (const Output& output : machine_.TakeOutputs()) {
       if (!output.bytes.empty() && !Expect(Kind::kOutput, output.connection, output.bytes)) {
         return "other bytes were sent to connection " + std::to_string(output.connection);

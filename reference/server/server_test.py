@@ -25,6 +25,7 @@ SERVER = os.path.abspath(sys.argv.pop(1)) if len(sys.argv) > 1 else ""
 WAIT_S = 60
 KEY = "the key of this test"
 KEY_VARIABLE = "NATS_STREAMING_ENCRYPTION_KEY"
+PART = 18  # a kind of event
 
 
 def environment(key=None):
@@ -41,6 +42,14 @@ def run(*arguments, key=None, cwd=None):
 def plain(line):
     """A log line without process id and time."""
     return re.sub(r"^\[\d+\] (\d{4}/\d\d/\d\d \d\d:\d\d:\d\d\.\d{6} )?", "", line)
+
+
+def record_bounds(session):
+    """Where the records of a recorded session begin, and the last one ends."""
+    bounds = [len("atrest events 1\n")]
+    while (at := bounds[-1]) + 29 <= len(session):
+        bounds.append(at + 29 + int.from_bytes(session[at + 25:at + 29], "little"))
+    return bounds
 
 
 def wait_until_handled(process, number):
@@ -467,6 +476,21 @@ class VirtualTimeTest(Case):
                           for path in pathlib.Path("store").rglob("*.*")}, recorded)
 
 
+    def test_a_burst_is_answered_in_parts_and_replays(self):
+        server = self.start("-record-events", "session")
+        client = self.client(server, "a")
+        acks = client.nats.subscribe("_INBOX.acks")
+        messages = [raw_stan.encode({1: "a", 2: str(n), 3: "foo"}) for n in range(3000)]
+        head = f"PUB {client.subjects[1]}.foo _INBOX.acks".encode()
+        client.nats.send(b"".join(b"%s %d\r\n%s\r\n" % (head, len(it), it) for it in messages))
+        self.assertEqual([raw_stan.decode(client.nats.next(acks)[2]) for _ in messages],
+                         [{1: b"%d" % n} for n in range(3000)])
+        server.end()
+        record = pathlib.Path("session").read_bytes()
+        self.assertIn(PART, [record[at] for at in record_bounds(record)[:-1]])
+        done = run("-a", "127.0.0.1", "-p", "-1", "-replay-events", "session", cwd=self.folder)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
     def test_a_record_cut_short_by_a_kill_replays(self):
         server = self.start("-record-events", "session", "-st", "FILE", "-dir", "store", "-encrypt",
                             key=KEY)
@@ -476,11 +500,7 @@ class VirtualTimeTest(Case):
         server.end(signal.SIGKILL)
         recorded = pathlib.Path("store/foo/msgs.1.dat").read_bytes()
         whole = pathlib.Path("session").read_bytes()
-        ends = []  # of the records
-        at = len("atrest events 1\n")
-        while at + 29 <= len(whole):
-            at += 29 + int.from_bytes(whole[at + 25:at + 29], "little")
-            ends.append(at)
+        ends = record_bounds(whole)[1:]
         before_entropy = [end for end in ends if whole[end:end + 1] == bytes([13])]
         self.assertGreater(len(before_entropy), 1)
         for end in [*before_entropy, ends[-1]]:

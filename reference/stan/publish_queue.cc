@@ -11,7 +11,8 @@ constexpr size_t kKeptTextBytesMax = 16 << 20;
 
 }  // namespace
 
-void PublishQueue::Push(const wire::StanPubMsgView& message, const Incoming& incoming) {
+[[gnu::flatten]] void PublishQueue::Push(const wire::StanPubMsgView& message,
+                                         const Incoming& incoming) {
   const std::array<std::string_view, kTexts> texts = {message.client_id, message.guid,
                                                       message.subject,   message.reply,
                                                       incoming.subject,  incoming.reply};

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -26,36 +27,46 @@ struct RunCiphers {
 
 class CipherRun {
  public:
-  // The result for payload INDEX, made in MEMORY; nothing where there is none.
-  using Work =
-      std::function<std::optional<Bytes>(size_t index, crypto::KeyedCiphers&, Bytes memory)>;
+  // The result for PAYLOAD, which has INDEX, made in MEMORY, which is empty; nothing where there is
+  // none.
+  using Work = std::function<std::optional<Bytes>(size_t index, ByteView payload,
+                                                  crypto::KeyedCiphers&, Bytes memory)>;
 
-  // Whether COUNT payloads of BYTES in all are work to share. Smaller ones cost more to hand over
-  // than to seal, and less is done before the helper is awake.
-  static constexpr size_t kPayloadBytesMin = 512;
-  static constexpr size_t kBytesMin = 32 << 10;
-  static bool Pays(size_t count, size_t bytes) {
-    return bytes >= kBytesMin && bytes >= count * kPayloadBytesMin;
-  }
+  // What a payload costs the cipher, in bytes: to begin and to end is like 256 more.
+  static size_t CostOf(ByteView payload) { return payload.size() + 256; }
+  // A run that costs less is done before the helper is awake.
+  static constexpr size_t kCostMin = 32 << 10;
 
-  // Of PAYLOADS only the sizes are read. A result has at most GROWTH bytes more.
+  // Borrows each of PAYLOADS until its result is taken. A result has at most GROWTH bytes more.
   CipherRun(env::Helper& helper, std::shared_ptr<RunCiphers> ciphers,
-            const std::vector<ByteView>& payloads, size_t growth, Work work);
+            std::vector<ByteView> payloads, size_t growth, Work work);
 
   size_t taken() const { return taken_; }
-  bool is_over() const { return taken_ == results_.size(); }
-  // REQUIRES: !is_over().
+  bool is_over() const { return taken_ == payloads_.size(); }
+  // REQUIRES, of both: !is_over().
+  ByteView next_payload() const { return payloads_[taken_]; }
   std::optional<Bytes> TakeNext();
 
  private:
-  void DoJob(size_t job, env::WorkAhead::Worker worker);
+  // Small results lie one behind the other. Memory of its own for each would pass from one
+  // processor's cache to the other's with every allocation.
+  struct Job {
+    size_t begin;  // in payloads_
+    size_t end;
+    Bytes results;
+  };
+  static constexpr size_t kNoResult = SIZE_MAX;
+
+  void Do(Job& job, crypto::KeyedCiphers& ciphers);
 
   const std::shared_ptr<RunCiphers> ciphers_;
+  const std::vector<ByteView> payloads_;
   const Work work_;
-  std::vector<std::optional<Bytes>> results_;
-  std::vector<size_t> bounds_ = {0};  // of the jobs, in results_
+  std::vector<Job> jobs_;
+  std::vector<size_t> sizes_;  // of the results
   size_t taken_ = 0;
-  size_t awaited_ = 0;                   // jobs
+  size_t job_ = 0;                       // that has the next result
+  size_t at_ = 0;                        // there
   std::optional<env::WorkAhead> ahead_;  // the last member: it ends first
 };
 

@@ -64,7 +64,12 @@ void Encode(const ClientInfo& client, Bytes& to) { kClientInfo.Encode(client, to
 void Encode(const SubscriptionState& subscription, Bytes& to) {
   kSubscription.Encode(subscription, to);
 }
-void Encode(const SubscriptionUpdate& update, Bytes& to) { kUpdate.Encode(update, to); }
+size_t EncodedSize(const SubscriptionUpdate& update) {
+  return wire::Uint64FieldSize(1, update.id) + wire::Uint64FieldSize(2, update.sequence);
+}
+[[gnu::flatten]] void Encode(const SubscriptionUpdate& update, Bytes& to) {
+  kUpdate.Encode(update, to);
+}
 void EncodeClientDelete(const std::string& id, Bytes& to) { wire::ProtoWriter(to).String(1, id); }
 
 Result<ServerInfo> DecodeServerInfo(ByteView encoded) {

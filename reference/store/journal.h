@@ -82,6 +82,7 @@ struct SubscriptionUpdate {
   uint64_t id = 0;
   uint64_t sequence = 0;
 };
+size_t EncodedSize(const SubscriptionUpdate& update);
 void Encode(const SubscriptionUpdate& update, Bytes& to);
 Result<SubscriptionUpdate> DecodeSubscriptionUpdate(ByteView encoded);
 Result<SubscriptionUpdate> DecodeSubscriptionDelete(ByteView encoded);

@@ -173,7 +173,7 @@ Status MessageLog::WriteRecord(const MessagePtr& message, size_t size) {
   const ByteView payload = message->payload();
   if (payload.size() < kLentBytesMin || fault::On(Fault::kVariantNewerField)) {
     return writer_.Write(size, [&](Bytes& to) {
-      to.resize(to.size() + kRecordHeaderSize);
+      BeginRecord(to);
       EncodeStored(*message, to);
       FinishRecord(context_.crc, std::span(to).last(size));
     });

@@ -27,7 +27,7 @@ class OpenAhead {
     MessageStore& below;
     std::shared_ptr<RunCiphers> ciphers;
     uint64_t last = 0;       // the sequence of the last call
-    size_t in_order = 0;     // bytes of the payloads that were read in order up to it
+    size_t in_order = 0;     // the cost of the payloads that were read in order up to it
     uint64_t looked_to = 0;  // the first sequence that was not considered for a run
   };
 
@@ -46,7 +46,10 @@ class OpenAhead {
     CipherRun opening;
   };
 
-  static std::vector<MessagePtr> WorthOpening(Reader& reader);
+  bool IsNext(const MessagePtr& sealed) const;
+  void BeginAnew(Reader& reader);
+  std::optional<Bytes> TakeNext(Reader& reader);
+  std::vector<MessagePtr> WorthOpening(Reader& reader) const;
 
   env::Helper& helper_;
   std::deque<Run> runs_;  // the one that is read, and the next; none is over

@@ -10,20 +10,20 @@
 namespace atrest::store {
 namespace {
 
-// 40 sealed messages of 32 KiB in the cache of a file store.
+// Sealed messages, 40 of 32 KiB unless a test says otherwise, in the cache of a file store.
 class OpenAheadTest : public ::testing::Test, protected FileStoreFixture {
  protected:
   static constexpr uint64_t kCount = 40;
 
-  static std::string Plain(uint64_t sequence) {
-    return std::string(32 << 10, static_cast<char>('0' + sequence));
+  std::string Plain(uint64_t sequence) const {
+    return std::string(size_ + sequence % 7, static_cast<char>('0' + sequence % 64));
   }
-  void Fill(uint64_t damaged = 0) {
+  void Fill(uint64_t damaged = 0, uint64_t count = kCount) {
     Open();
     crypto::Envelope envelope(crypto::Cipher::kAes, key_, {{}, 1});
-    for (uint64_t sequence = 1; sequence <= kCount; ++sequence) {
+    for (uint64_t sequence = 1; sequence <= count; ++sequence) {
       Bytes sealed = envelope.Seal(AsBytes(Plain(sequence)));
-      if (sequence == damaged) sealed[100] ^= 1;
+      if (sequence == damaged) sealed[20] ^= 1;
       Put(sequence, std::string(AsText(sealed)));
     }
     reader_.emplace(OpenAhead::Reader{Messages(), std::make_shared<RunCiphers>(key_)});
@@ -44,6 +44,7 @@ class OpenAheadTest : public ::testing::Test, protected FileStoreFixture {
     return env::Processors() > 1 ? marks : std::string(marks.size(), '-');
   }
 
+  size_t size_ = 32 << 10;
   const crypto::Secret master_{AsBytes("mykey")};
   const crypto::Secret key_ = crypto::DeriveChannelKey(master_, "foo");
   env::Helper helper_;
@@ -90,6 +91,14 @@ TEST_F(OpenAheadTest, TheChannelMayEndWhileItsMessagesAreOpened) {
 TEST_F(OpenAheadTest, WhatDoesNotOpenIsLeftToTheCaller) {
   Fill(/*damaged=*/7);
   EXPECT_EQ(Read(1, 9), Helped("--++++-++"));
+}
+
+TEST_F(OpenAheadTest, SmallMessagesToo) {
+  size_ = 10;
+  Fill(/*damaged=*/510, /*count=*/2'000);
+  EXPECT_EQ(Read(1, 100), std::string(100, '-'));
+  Read(101, 499);
+  EXPECT_EQ(Read(500, 1'000), Helped(std::string(10, '+') + "-" + std::string(490, '+')));
 }
 
 TEST_F(OpenAheadTest, ASealingStoreGivesAllUpToADamagedOneAndThenItsError) {

@@ -43,9 +43,12 @@ void AppendRecord(ByteView payload, const Crc32& crc, Bytes& to) {
   AppendFrame(static_cast<uint32_t>(payload.size()), payload, crc, to);
 }
 
-void FinishRecord(const Crc32& crc, std::span<uint8_t> record) {
+void BeginRecord(Bytes& to) { Append(to, std::array<uint8_t, kRecordHeaderSize>{}); }
+
+void FinishRecord(const Crc32& crc, std::span<uint8_t> record, uint8_t type) {
   const ByteView payload = ByteView(record).subspan(kRecordHeaderSize);
-  StoreHeader(static_cast<uint32_t>(payload.size()), payload, crc, record.data());
+  StoreHeader(uint32_t{type} << 24 | static_cast<uint32_t>(payload.size()), payload, crc,
+              record.data());
 }
 
 void FinishRecord(const Crc32& crc, std::span<uint8_t> record, size_t at, ByteView middle) {

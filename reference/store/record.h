@@ -41,8 +41,10 @@ RecordHeader ParseHeader(Framing framing, const uint8_t* from);
 
 // Appends an untyped record that frames PAYLOAD.
 void AppendRecord(ByteView payload, const Crc32& crc, Bytes& to);
-// The same without a copy: RECORD is room for a header, then the payload.
-void FinishRecord(const Crc32& crc, std::span<uint8_t> record);
+// The same without a copy: BeginRecord appends room for a header, the caller the payload; RECORD is
+// these two. With a TYPE it is a typed record, whose payload must fit.
+void BeginRecord(Bytes& to);
+void FinishRecord(const Crc32& crc, std::span<uint8_t> record, uint8_t type = 0);
 // Likewise, where MIDDLE, which belongs at AT, is not in RECORD.
 void FinishRecord(const Crc32& crc, std::span<uint8_t> record, size_t at, ByteView middle);
 // kInvalid "record size too big" if PAYLOAD does not fit the 24 bits of a typed record.

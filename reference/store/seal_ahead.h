@@ -32,7 +32,6 @@ class SealAhead {
   bool IsNext(ByteView payload) const;
 
   crypto::Envelope& envelope_;
-  const std::vector<ByteView> payloads_;
   std::vector<crypto::Nonce> nonces_;
   std::optional<CipherRun> run_;  // the last member: it ends first
 };

@@ -143,16 +143,15 @@ void SubscriptionLog::CountRecord(SubscriptionRecord type) {
   }
 }
 
-Status SubscriptionLog::Append(SubscriptionRecord type, ByteView payload) {
-  record_.clear();
-  ATREST_TRY(AppendTypedRecord(static_cast<uint8_t>(type), payload, context_.crc, record_));
-  ATREST_TRY(OpenFile());
-  if (writer_.buffers() && !writer_.at_max_size() && record_.size() > writer_.available()) {
-    ATREST_TRY(writer_.Grow(record_.size()));
+template <typename Write>
+Status SubscriptionLog::Append(SubscriptionRecord type, size_t size, Write write) {
+  if (file_ == nullptr) ATREST_TRY(OpenFile());
+  if (writer_.buffers() && !writer_.at_max_size() && size > writer_.available()) {
+    ATREST_TRY(writer_.Grow(size));
   }
-  ATREST_TRY(writer_.Write(record_));
+  ATREST_TRY(writer_.Write(size, write));
   active_ = true;
-  file_size_ += record_.size();
+  file_size_ += size;
   CountRecord(type);
   return Status();
 }
@@ -161,13 +160,19 @@ Status SubscriptionLog::AppendState(SubscriptionRecord type,
                                     const SubscriptionState& subscription) {
   Bytes payload;
   Encode(subscription, payload);
-  return Append(type, payload);
+  Bytes record;
+  ATREST_TRY(AppendTypedRecord(static_cast<uint8_t>(type), payload, context_.crc, record));
+  return Append(type, record.size(), [&](Bytes& to) { atrest::Append(to, record); });
 }
 
 Status SubscriptionLog::AppendUpdate(SubscriptionRecord type, uint64_t id, uint64_t sequence) {
-  update_.clear();
-  Encode(SubscriptionUpdate{id, sequence}, update_);
-  return Append(type, update_);
+  const SubscriptionUpdate update{id, sequence};
+  const size_t size = kRecordHeaderSize + EncodedSize(update);
+  return Append(type, size, [&](Bytes& to) {
+    BeginRecord(to);
+    Encode(update, to);
+    FinishRecord(context_.crc, std::span(to).last(size), static_cast<uint8_t>(type));
+  });
 }
 
 Status SubscriptionLog::Create(SubscriptionState& subscription) {

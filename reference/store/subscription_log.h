@@ -60,7 +60,9 @@ class SubscriptionLog : public SubscriptionStore {
   void Set(const SubscriptionState& subscription);
   void SetPending(Live& subscription, uint64_t sequence);
 
-  Status Append(SubscriptionRecord type, ByteView payload);
+  // WRITE appends the SIZE bytes of the record.
+  template <typename Write>
+  Status Append(SubscriptionRecord type, size_t size, Write write);
   Status AppendState(SubscriptionRecord type, const SubscriptionState& subscription);
   Status AppendUpdate(SubscriptionRecord type, uint64_t id, uint64_t sequence);
   void CountRecord(SubscriptionRecord type);
@@ -75,8 +77,6 @@ class SubscriptionLog : public SubscriptionStore {
   const uint64_t max_subscriptions_;
   std::unique_ptr<env::File> file_;  // null while closed
   BufferedWriter writer_;
-  Bytes update_;  // these two are kept for their memory
-  Bytes record_;
   bool active_ = false;  // something was written since the last flush
 
   std::map<uint64_t, Live> subscriptions_;

@@ -35,7 +35,9 @@ size_t EncodeAroundPayload(const Message& message, Bytes& to) {
   return at;
 }
 
-void Encode(const Message& message, Bytes& to) { kMessage.Encode(message, to); }
-Result<Message> DecodeMessage(ByteView encoded) { return kMessage.Decode<Message>(encoded); }
+[[gnu::flatten]] void Encode(const Message& message, Bytes& to) { kMessage.Encode(message, to); }
+[[gnu::flatten]] Result<Message> DecodeMessage(ByteView encoded) {
+  return kMessage.Decode<Message>(encoded);
+}
 
 }  // namespace atrest::wire

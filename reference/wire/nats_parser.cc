@@ -70,7 +70,8 @@ std::optional<NatsCommand> NatsParser::Next(ByteView* input) {
   return std::nullopt;
 }
 
-std::optional<NatsMessageView> NatsParser::NextWholePublish(ByteView* input) const {
+[[gnu::flatten]] std::optional<NatsMessageView> NatsParser::NextWholePublish(
+    ByteView* input) const {
   const bool is_between = state_ == State::kVerb && verb_text_.empty() && !error_;
   if (!is_between || connect_required_) return std::nullopt;
   const auto frame = ParseWholeFrame("PUB ", AsText(*input), limits_.control_line);

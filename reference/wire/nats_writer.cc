@@ -83,8 +83,8 @@ void WriteInfo(const NatsInfo& info, Bytes& to) {
   Put(" \r\n", to);
 }
 
-void WriteMessage(const NatsMessageView& message, std::string_view sid, bool takes_headers,
-                  Bytes& to) {
+[[gnu::flatten]] void WriteMessage(const NatsMessageView& message, std::string_view sid,
+                                   bool takes_headers, Bytes& to) {
   ATREST_CHECK(message.header_size <= message.body.size());
   const bool with_header = message.has_header && takes_headers;
   const size_t skipped = message.has_header && !takes_headers ? message.header_size : 0;

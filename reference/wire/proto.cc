@@ -1,7 +1,5 @@
 #include "reference/wire/proto.h"
 
-#include <bit>
-
 namespace atrest::wire {
 namespace {
 
@@ -91,24 +89,10 @@ std::string FieldSize(ByteView bytes, uint64_t* size) {
   return kUnexpectedEof;
 }
 
-// Returns the end of what it has put at TO.
-inline uint8_t* PutVarint(uint64_t value, uint8_t* to) {
-  for (; value >= 0x80; value >>= 7) *to++ = static_cast<uint8_t>(value | 0x80);
-  *to++ = static_cast<uint8_t>(value);
-  return to;
-}
-
-size_t VarintSize(uint64_t value) {
-  return (static_cast<size_t>(std::bit_width(value | 1)) + 6) / 7;
-}
-
-uint64_t Tag(uint32_t field, int wire_type) {
-  return uint64_t{field} << 3 | static_cast<uint64_t>(wire_type);
-}
-
 }  // namespace
 
-bool ProtoReader::AnyTag() {
+// What is rare is not inlined: the decoders of the most frequent messages inline all else.
+[[gnu::noinline]] bool ProtoReader::AnyTag() {
   const uint64_t tag = Varint();
   if (!status_.ok()) return false;
   wire_type_ = static_cast<int>(tag & 7);
@@ -130,7 +114,7 @@ uint64_t ProtoReader::Uint64(std::string_view name) { return Expect(kVarint, nam
 
 bool ProtoReader::Bool(std::string_view name) { return Uint64(name) != 0; }
 
-ByteView ProtoReader::AnyBlob(std::string_view name) {
+[[gnu::noinline]] ByteView ProtoReader::AnyBlob(std::string_view name) {
   if (!Expect(kLengthDelimited, name)) return {};
   const uint64_t length = Varint();
   if (!status_.ok()) return {};
@@ -163,7 +147,7 @@ void ProtoReader::Check(const Status& inside) {
   if (status_.ok()) status_ = inside;
 }
 
-void ProtoReader::Skip() {
+[[gnu::noinline]] void ProtoReader::Skip() {
   if (!status_.ok()) return;
   uint64_t size = 0;
   const std::string error = FieldSize(encoded_.subspan(field_start_), &size);
@@ -179,7 +163,7 @@ void ProtoReader::Skip() {
   }
 }
 
-void ProtoReader::Fail(std::string message) {
+[[gnu::noinline]] void ProtoReader::Fail(std::string message) {
   if (status_.ok()) status_ = Status(Code::kCorrupt, std::move(message));
 }
 
@@ -188,7 +172,7 @@ inline uint64_t ProtoReader::Varint() {
   return is_one_byte ? encoded_[at_++] : LongVarint();
 }
 
-uint64_t ProtoReader::LongVarint() {
+[[gnu::noinline]] uint64_t ProtoReader::LongVarint() {
   uint64_t value = 0;
   if (const char* error = ReadVarint(encoded_, &at_, &value)) {
     Fail(error);
@@ -202,7 +186,7 @@ inline bool ProtoReader::Expect(int wire_type, std::string_view name) {
   return status_.ok();
 }
 
-void ProtoReader::FailWireType(std::string_view name) {
+[[gnu::noinline]] void ProtoReader::FailWireType(std::string_view name) {
   Fail("proto: wrong wireType = " + std::to_string(wire_type_) + " for field " + std::string(name));
 }
 
@@ -212,25 +196,6 @@ void ProtoWriter::Packed(uint32_t field, const std::vector<uint64_t>& values) {
   if (size > 0) Head(field, size);
   for (const uint64_t value : values)
     to_.PutAtMost<kVarintBytesMax>([value](uint8_t* at) { return PutVarint(value, at); });
-}
-
-void ProtoWriter::Message(uint32_t field, ByteView encoded) {
-  Head(field, encoded.size());
-  to_.Put(encoded);
-}
-
-void ProtoWriter::Tagged(uint32_t field, int wire_type, uint64_t number) {
-  to_.PutAtMost<2 * kVarintBytesMax>(
-      [&](uint8_t* at) { return PutVarint(number, PutVarint(Tag(field, wire_type), at)); });
-}
-
-size_t Uint64FieldSize(uint32_t field, uint64_t value) {
-  return value == 0 ? 0 : VarintSize(Tag(field, kVarint)) + VarintSize(value);
-}
-
-size_t BlobFieldSize(uint32_t field, size_t size) {
-  if (size == 0) return 0;
-  return VarintSize(Tag(field, kLengthDelimited)) + VarintSize(size) + size;
 }
 
 }  // namespace atrest::wire

@@ -7,6 +7,7 @@
 // Threads: none shared. A reader borrows the bytes it reads.
 #pragma once
 
+#include <bit>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -23,6 +24,10 @@ inline constexpr int kVarint = 0;
 inline constexpr int kLengthDelimited = 2;
 // Ten bytes hold 64 bits. What a tenth byte holds beyond bit 63 is dropped, not an overflow.
 inline constexpr size_t kVarintBytesMax = 10;
+
+inline uint64_t Tag(uint32_t field, int wire_type) {
+  return uint64_t{field} << 3 | static_cast<uint64_t>(wire_type);
+}
 
 // Fields as they usually come, with a tag and a length of one byte, are read in line.
 class ProtoReader {
@@ -109,20 +114,39 @@ class ProtoWriter {
   void String(uint32_t field, std::string_view value) { Blob(field, AsBytes(value)); }
   void Packed(uint32_t field, const std::vector<uint64_t>& values);
   // A message inside another one is written where it is there, even if it is empty.
-  void Message(uint32_t field, ByteView encoded);
+  void Message(uint32_t field, ByteView encoded) {
+    Head(field, encoded.size());
+    to_.Put(encoded);
+  }
   // What stands before SIZE such bytes.
   void Head(uint32_t field, size_t size) { Tagged(field, kLengthDelimited, size); }
   // Of TO, with all fields so far.
   size_t size() const { return to_.size(); }
 
  private:
-  void Tagged(uint32_t field, int wire_type, uint64_t number);
+  // Returns the end of what it has put at TO.
+  static uint8_t* PutVarint(uint64_t value, uint8_t* to) {
+    for (; value >= 0x80; value >>= 7) *to++ = static_cast<uint8_t>(value | 0x80);
+    *to++ = static_cast<uint8_t>(value);
+    return to;
+  }
+  void Tagged(uint32_t field, int wire_type, uint64_t number) {
+    to_.PutAtMost<2 * kVarintBytesMax>(
+        [&](uint8_t* at) { return PutVarint(number, PutVarint(Tag(field, wire_type), at)); });
+  }
 
   Appender to_;
 };
 
 // Sizes of what ProtoWriter appends, for buffers made once.
-size_t Uint64FieldSize(uint32_t field, uint64_t value);
-size_t BlobFieldSize(uint32_t field, size_t size);
+inline size_t VarintSize(uint64_t value) {
+  return value < 0x80 ? 1 : (static_cast<size_t>(std::bit_width(value)) + 6) / 7;
+}
+inline size_t Uint64FieldSize(uint32_t field, uint64_t value) {
+  return value == 0 ? 0 : VarintSize(Tag(field, kVarint)) + VarintSize(value);
+}
+inline size_t BlobFieldSize(uint32_t field, size_t size) {
+  return size == 0 ? 0 : VarintSize(Tag(field, kLengthDelimited)) + VarintSize(size) + size;
+}
 
 }  // namespace atrest::wire

@@ -100,18 +100,20 @@ constexpr auto kSchema<StanCtrlMsg> = ProtoSchema("CtrlMsg",
 }  // namespace
 
 template <typename M>
-void EncodeStan(const M& message, Bytes& to) {
+[[gnu::flatten]] void EncodeStan(const M& message, Bytes& to) {
   kSchema<M>.Encode(message, to);
 }
 
 template <typename M>
-Status DecodeStanInto(ByteView encoded, M& message) {
+[[gnu::flatten]] Status DecodeStanInto(ByteView encoded, M& message) {
   return kSchema<M>.DecodeInto(encoded, message);
 }
 
 template <typename M>
 Result<M> DecodeStan(ByteView encoded) {
-  return kSchema<M>.template Decode<M>(encoded);
+  M message;
+  ATREST_TRY(DecodeStanInto(encoded, message));
+  return message;
 }
 
 #define ATREST_STAN_MESSAGE(M)                  \
