@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """atrest-server as a process: server_test.py PATH-TO-ATREST-SERVER.
 
-Command line and exit codes, log lines, signals, files, the control channel, recording and
-replaying, an outside NATS server. What clients see in detail is tested beside the state machines
-and by the scenarios. Specification: options.md 1, 4, 5, 6; wire.md 3; standalone.md 3.6.
+Command line and exit codes, log lines, signals, files, the control channel, an outside NATS
+server. What clients see in detail is tested beside the state machines and by the scenarios.
+Specification: options.md 1, 4, 5, 6; wire.md 3; standalone.md 3.6.
 """
 import contextlib
 import os
@@ -25,7 +25,6 @@ SERVER = os.path.abspath(sys.argv.pop(1)) if len(sys.argv) > 1 else ""
 WAIT_S = 60
 KEY = "the key of this test"
 KEY_VARIABLE = "NATS_STREAMING_ENCRYPTION_KEY"
-PART = 18  # a kind of event
 
 
 def environment(key=None):
@@ -42,14 +41,6 @@ def run(*arguments, key=None, cwd=None):
 def plain(line):
     """A log line without process id and time."""
     return re.sub(r"^\[\d+\] (\d{4}/\d\d/\d\d \d\d:\d\d:\d\d\.\d{6} )?", "", line)
-
-
-def record_bounds(session):
-    """Where the records of a recorded session begin, and the last one ends."""
-    bounds = [len("atrest events 1\n")]
-    while (at := bounds[-1]) + 29 <= len(session):
-        bounds.append(at + 29 + int.from_bytes(session[at + 25:at + 29], "little"))
-    return bounds
 
 
 def wait_until_handled(process, number):
@@ -383,7 +374,8 @@ class SignalTest(Case):
         del sid
 
 
-class VirtualTimeTest(Case):
+class VirtualTimeCase(Case):
+    """In its own folder, since the path of a control socket must be short."""
     OPTIONS = ("-seed", "7", "-clock", "virtual", "-control", "control")
 
     def setUp(self):
@@ -392,6 +384,8 @@ class VirtualTimeTest(Case):
         os.chdir(self.folder)
         self.addCleanup(os.chdir, self.previous)
 
+
+class VirtualTimeTest(VirtualTimeCase):
     def test_time_stands_still_until_it_is_moved(self):
         self.start(*self.OPTIONS)
         control = self.control("control")
@@ -419,97 +413,6 @@ class VirtualTimeTest(Case):
     def test_real_time_does_not_move_by_command(self):
         self.start("-control", "control")
         self.assertEqual(self.control("control").ask("advance 1s"), "err the clock is not virtual")
-
-    def session(self, name, *more):
-        """The store's files after one fixed session with one seed."""
-        server = self.start(*self.OPTIONS, "-st", "FILE", "-dir", name, "-encrypt", *more, key=KEY)
-        control = self.control("control")
-        client = self.client(server, "a")
-        client.publish("foo", b"one")
-        sid, inbox = client.subscribe("foo", durable="d")
-        client.receive(sid)
-        client.ack(inbox, "foo", 1)
-        control.ask("advance 40s")
-        client.publish("foo", b"two")
-        control.ask("barrier")
-        server.end()
-        return {path.relative_to(self.folder / name): path.read_bytes()
-                for path in (self.folder / name).rglob("*") if path.is_file()}
-
-    def test_the_same_seed_gives_the_same_bytes(self):
-        first = self.session("first")
-        self.assertEqual(len(first), 5)
-        self.assertEqual(first, self.session("second"))
-
-    def test_a_recorded_session_replays_byte_for_byte(self):
-        recorded = self.session("store", "-record-events", "session")
-        shutil.move("store", "kept")
-        options = ("-a", "127.0.0.1", "-p", "-1", "-st", "FILE", "-dir", "store", "-encrypt",
-                   "-replay-events", "session")
-        done = run(*options, key=KEY, cwd=self.folder)
-        self.assertEqual((done.returncode, [line for line in done.stderr.splitlines()
-                                            if line.startswith("replay:")]), (0, []))
-        replayed = {path.relative_to(self.folder / "store"): path.read_bytes()
-                    for path in (self.folder / "store").rglob("*") if path.is_file()}
-        self.assertEqual(replayed, recorded)
-        # Another key gives other bytes on disk, but the same ones on the wire; another payload does
-        # not.
-        record = pathlib.Path("session").read_bytes()
-        pathlib.Path("session").write_bytes(record.replace(b"one", b"ONE", 1))
-        shutil.rmtree("store")
-        done = run(*options, key=KEY, cwd=self.folder)
-        self.assertEqual(done.returncode, 1)
-        self.assertIn("replay: at byte ", done.stderr)
-
-    def test_real_time_sessions_replay_too(self):
-        server = self.start("-record-events", "session", "-st", "FILE", "-dir", "store")
-        client = self.client(server, "a")
-        for number in range(50):
-            client.publish("foo", b"%d" % number)
-        server.end()
-        recorded = {path.name: path.read_bytes() for path in pathlib.Path("store").rglob("*.*")}
-        shutil.rmtree("store")
-        done = run("-a", "127.0.0.1", "-st", "FILE", "-dir", "store", "-replay-events", "session",
-                   cwd=self.folder)
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertEqual({path.name: path.read_bytes()
-                          for path in pathlib.Path("store").rglob("*.*")}, recorded)
-
-
-    def test_a_burst_is_answered_in_parts_and_replays(self):
-        server = self.start("-record-events", "session")
-        client = self.client(server, "a")
-        acks = client.nats.subscribe("_INBOX.acks")
-        messages = [raw_stan.encode({1: "a", 2: str(n), 3: "foo"}) for n in range(3000)]
-        head = f"PUB {client.subjects[1]}.foo _INBOX.acks".encode()
-        client.nats.send(b"".join(b"%s %d\r\n%s\r\n" % (head, len(it), it) for it in messages))
-        self.assertEqual([raw_stan.decode(client.nats.next(acks)[2]) for _ in messages],
-                         [{1: b"%d" % n} for n in range(3000)])
-        server.end()
-        record = pathlib.Path("session").read_bytes()
-        self.assertIn(PART, [record[at] for at in record_bounds(record)[:-1]])
-        done = run("-a", "127.0.0.1", "-p", "-1", "-replay-events", "session", cwd=self.folder)
-        self.assertEqual(done.returncode, 0, done.stderr)
-
-    def test_a_record_cut_short_by_a_kill_replays(self):
-        server = self.start("-record-events", "session", "-st", "FILE", "-dir", "store", "-encrypt",
-                            key=KEY)
-        client = self.client(server, "a")
-        for number in range(20):
-            client.publish("foo", b"%d" % number)
-        server.end(signal.SIGKILL)
-        recorded = pathlib.Path("store/foo/msgs.1.dat").read_bytes()
-        whole = pathlib.Path("session").read_bytes()
-        ends = record_bounds(whole)[1:]
-        before_entropy = [end for end in ends if whole[end:end + 1] == bytes([13])]
-        self.assertGreater(len(before_entropy), 1)
-        for end in [*before_entropy, ends[-1]]:
-            shutil.rmtree("store", ignore_errors=True)
-            pathlib.Path("session").write_bytes(whole[:end])
-            done = run("-a", "127.0.0.1", "-p", "-1", "-st", "FILE", "-dir", "store", "-encrypt",
-                       "-replay-events", "session", key=KEY, cwd=self.folder)
-            self.assertEqual(done.returncode, 0, (end, done.stderr))
-        self.assertEqual(pathlib.Path("store/foo/msgs.1.dat").read_bytes(), recorded)
 
 
 @unittest.skipUnless(shutil.which("nats-server"), "there is no nats-server here")
