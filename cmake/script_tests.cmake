@@ -14,7 +14,7 @@ atrest_python_test(scenarios_tree_test SCRIPT ci/scenarios_tree_test.py)
 atrest_python_test(fixtures_manifest SCRIPT fixtures/verify.py)
 atrest_python_test(fixtures_manifest_test SCRIPT fixtures/verify_test.py)
 atrest_python_test(fixtures_transcripts SCRIPT fixtures/transcripts_test.py)
-atrest_python_test(promises SCRIPT harness/promises/promises_test.py
+atrest_python_test(promises SCRIPT ci/compat/promises_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 set(own_stores_test SCRIPT harness/inspect/own_stores_test.py
   ARGS "$<TARGET_FILE:harness_inspect_test>" "$<TARGET_FILE:atrest>")

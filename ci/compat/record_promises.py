@@ -207,7 +207,7 @@ def write_manifest(here: pathlib.Path, version: str, commit: str) -> None:
     how["calls"] = ("Each line of calls.txt was run in the root of the checkout; documents.json.xz "
                     "has what is promised of the JSON that it wrote.")
     manifest = {"what": "What the programs of one release did and wrote: later ones keep to it. "
-                        "These files are never written anew; harness/promises reads them.",
+                        "These files are never written anew; ci/compat reads them.",
                 "writer": {"program": "atrest", "version": version, "commit": commit},
                 "how": how, "files": promises.checksums(here)}
     (here / "MANIFEST.json").write_text(json.dumps(manifest, indent=1) + "\n", encoding="utf-8")
