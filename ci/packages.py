@@ -2,9 +2,10 @@
 """Does what users of a fresh Debian do with a package, as root: ci/packages.py [SUITE...].
 
 For each suite (bookworm, trixie) there are two root filesystems. In one the .deb is built; then
-a project of ten lines gets this repository by git URL and runs the conformance test of its server.
-The other is new and gets the .deb and nothing else: programs run, a store is looked into and
-exported, and after the removal nothing is left. HEAD is tested, not the work tree.
+a project of ten lines gets this repository by git URL and runs the conformance test of its server,
+including cluster scenarios. The other is new and gets the .deb and nothing else: programs run, a
+store is looked into and exported, and after the removal nothing is left. HEAD is tested, not the
+work tree.
 
 They stay in build/roots/SUITE: the next run builds with the packages and the compiler's cache of
 this one. Delete the folder to begin anew.
@@ -15,6 +16,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+from xml.etree import ElementTree
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 ROOTS = ROOT / "build" / "roots"
@@ -25,15 +27,20 @@ PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 SOURCE = "/project/build/_deps/atrest-src"
 PROGRAMS = "/project/build/_deps/atrest-build/programs"
 
-PROJECT = """\
+# The server under test is a copy of the packaged atrest-server. Under this name and in this place
+# it is a third-party program, both to the CMake function and to atrest.
+SERVER = "/opt/vendor/streaming-server"
+REPORT = "/project/build/conformance/conformance.xml"
+
+PROJECT = f"""\
 cmake_minimum_required(VERSION 3.25)
 project(mine LANGUAGES NONE)
 enable_testing()
 include(FetchContent)
 FetchContent_Declare(atrest GIT_REPOSITORY file:///atrest.git GIT_TAG main)
 FetchContent_MakeAvailable(atrest)
-add_test(NAME own COMMAND ${CMAKE_COMMAND} -E true)
-atrest_add_conformance_test(NAME conformance TARGET reference QUICK JOBS 2)
+add_test(NAME own COMMAND ${{CMAKE_COMMAND}} -E true)
+atrest_add_conformance_test(NAME conformance SERVER {SERVER} SUITES conformance QUICK JOBS 2)
 """
 
 STORE = "/usr/share/atrest/fixtures/stores/aes/store"
@@ -110,7 +117,16 @@ apt-get -q purge -y atrest
 """)
 
 
+def check_cluster_scenarios(report: pathlib.Path) -> None:
+    """Exits unless the JUnit report has a passed scenario that started several server processes."""
+    passed = [case for case in ElementTree.parse(report).iter("testcase")
+              if all(case.find(tag) is None for tag in ("skipped", "failure", "error"))]
+    if not any(case.attrib["classname"].startswith("cluster/nodes/") for case in passed):
+        sys.exit(f"ci/packages.py: no scenario of cluster/nodes has passed in {report}")
+
+
 def use_repository(root: pathlib.Path, flags: str) -> None:
+    in_root(root, f"install -D {PROGRAMS}/bin/atrest-server {SERVER}")
     shutil.rmtree(root / "project")
     (root / "project").mkdir()
     (root / "project" / "CMakeLists.txt").write_text(PROJECT)
@@ -122,6 +138,7 @@ ctest --test-dir build -N
 ctest --test-dir build --output-on-failure --no-tests=error
 test "$(ctest --test-dir build -N | grep -c 'Test  *#')" = 2
 """)
+    check_cluster_scenarios(root / REPORT[1:])
 
 
 def main() -> None:

@@ -5,9 +5,7 @@
 set(data ${CMAKE_INSTALL_DATADIR}/atrest)
 set(package ${CMAKE_INSTALL_DATADIR}/cmake/atrest)
 
-# For conformance tests of our own server, see programs.cmake.
-add_custom_target(atrest_and_server DEPENDS atrest atrest-server)
-
+# programs.cmake builds the same programs for a project that includes the source.
 install(TARGETS atrest atrest-server atrest-load RUNTIME)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${data})
 foreach(fixture IN ITEMS cluster damage stores transcripts)

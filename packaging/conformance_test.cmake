@@ -18,9 +18,9 @@
 # `atrest run` ends with 0. With BUILD_TESTING off the call does nothing.
 #
 # It comes with find_package(atrest), or with the source as a part of the project (FetchContent,
-# add_subdirectory). Then the programs that the calls need are built as a project of their own, so
-# that neither project's options, targets and tests meet the other's; ATREST_CMAKE_ARGS has more
-# arguments for its configuration.
+# add_subdirectory). Then atrest's programs are built as a project of their own, so that neither
+# project's options, targets and tests meet the other's; ATREST_CMAKE_ARGS has more arguments for
+# its configuration.
 
 function(atrest_add_conformance_test)
   cmake_parse_arguments(PARSE_ARGV 0 ARG "QUICK"
@@ -79,7 +79,7 @@ function(atrest_add_conformance_test)
   if(ARG_JOBS)
     set_tests_properties(${ARG_NAME} PROPERTIES PROCESSORS ${ARG_JOBS})
   endif()
-  _atrest_need(${target} "${ARG_SERVER}")
+  _atrest_need_programs()
   cmake_language(DEFER CALL _atrest_check_testing "${call}")
 endfunction()
 

@@ -121,6 +121,16 @@ class Installed(unittest.TestCase):
         run(CMAKE, "-S", folder, "-B", folder / "build", cwd=folder)
         self.assertEqual(tests_of(folder), ["own", "conformance"])
 
+    def test_a_project_with_the_source_builds_every_installed_program(self):
+        installed = {path.name for path in (self.prefix / "bin").iterdir()}
+        calls = ("SERVER their-server SUITES conformance QUICK", "TARGET reference")
+        for number, arguments in enumerate(calls):
+            folder = self.project(f"builds{number}", FETCHED, arguments)
+            run(CMAKE, "-S", folder, "-B", folder / "build", cwd=folder)
+            commands = run("ninja", "-C", folder / "build", "-t", "commands", "all", cwd=folder)
+            targets, = re.findall(r" --build .* --target ([\w -]+)", commands)
+            self.assertEqual(set(targets.split()), installed, arguments)
+
     def test_wrong_calls_are_refused(self):
         wrong = {"": "one of SERVER and TARGET are needed",
                  "TARGET reference JOB 2": "unknown or without a value: JOB",

@@ -9,17 +9,15 @@ add_executable(atrest::atrest IMPORTED GLOBAL)
 set_target_properties(atrest::atrest PROPERTIES
   IMPORTED_LOCATION ${atrest_BINARY_DIR}/programs/bin/atrest
   ATREST_ROOT ${atrest_SOURCE_DIR}
-  ATREST_BINARY_DIR ${atrest_BINARY_DIR}
-  ATREST_NEEDED atrest)
+  ATREST_BINARY_DIR ${atrest_BINARY_DIR})
 add_executable(atrest::server IMPORTED GLOBAL)
 set_target_properties(atrest::server PROPERTIES
   IMPORTED_LOCATION ${atrest_BINARY_DIR}/programs/bin/atrest-server)
 
-# Sees to it that the programs are built with the calling project.
-function(_atrest_need target server)
-  if(target MATCHES "^reference$|/reference\\.json$" OR server STREQUAL "atrest::server")
-    set_property(TARGET atrest::atrest PROPERTY ATREST_NEEDED atrest_and_server)
-  endif()
+# Adds the programs to the build of the calling project. All programs of the installed package are
+# built, because any target file may name one as {executables}/NAME. For example, the cluster
+# scenarios connect the nodes of the server under test through atrest-server.
+function(_atrest_need_programs)
   if(TARGET atrest_programs)
     return()
   endif()
@@ -38,7 +36,7 @@ function(_atrest_need target server)
     CMAKE_ARGS ${arguments} ${ATREST_CMAKE_ARGS}
     BUILD_COMMAND ${CMAKE_COMMAND} -E env --unset=MAKEFLAGS
       ${CMAKE_COMMAND} --build <BINARY_DIR> --parallel ${compilers}
-      --target $<TARGET_PROPERTY:atrest::atrest,ATREST_NEEDED>
+      --target atrest atrest-server atrest-load
     BUILD_ALWAYS ON  # the source may have been updated
     INSTALL_COMMAND ""
     USES_TERMINAL_CONFIGURE ON
