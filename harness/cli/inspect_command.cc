@@ -23,6 +23,7 @@
 #include "harness/inspect/raft_inspect.h"
 #include "harness/inspect/raft_json.h"
 #include "harness/inspect/raft_text.h"
+#include "harness/inspect/surveys.h"
 #include "harness/keys/key_readings.h"
 #include "harness/stores/formats/store_formats.h"
 #include "reference/crypto/secret.h"
@@ -191,7 +192,7 @@ std::optional<ExitCode> InspectOther(const InspectArguments& arguments) {
   const stores::StoreToRead store{tree, files, PlaceOf(directory),
                                   exporting::AllReadings(arguments.keys),
                                   arguments.options.workers};
-  const auto survey = ValueOr(format->survey(store));
+  const auto survey = ValueOr(stores::SurveyOf(*format, store));
   if (!arguments.json) std::cout << diagnosis::PrintSurvey(*format, directory, survey) << "\n";
   const auto found = ValueOr(inspect::PrintFound(
       *format, store, survey, {arguments.json, arguments.messages, arguments.options.keep_payloads},

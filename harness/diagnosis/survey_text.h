@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "harness/stores/format.h"
+#include "harness/inspect/surveys.h"
 
 namespace atrest::diagnosis {
 

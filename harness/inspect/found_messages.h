@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <iosfwd>
 
-#include "harness/stores/format.h"
+#include "harness/inspect/surveys.h"
 
 namespace atrest::inspect {
 

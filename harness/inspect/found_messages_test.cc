@@ -33,7 +33,8 @@ class FoundMessagesTest : public testing::Test {
     const stores::StoreToRead store{tree_, tree_.List().value()};
     const stores::Format& format = *stores::FormatOf(store.files);
     std::ostringstream out;
-    const auto printed = PrintFound(format, store, format.survey(store).value(), options, out);
+    const auto printed =
+        PrintFound(format, store, stores::SurveyOf(format, store).value(), options, out);
     EXPECT_TRUE(printed.ok());
     summary_ = printed.value();
     return out.str();

@@ -3,6 +3,7 @@
 #include "harness/runner/workspace.h"
 #include "harness/stores/formats/store_formats.h"
 #include "harness/stores/jetstream/sealed_file.h"
+#include "harness/stores/jetstream/surveyed.h"
 #include "reference/base/assign.h"
 
 namespace atrest::runner {
@@ -54,8 +55,9 @@ Result<verdict::Disk> LookAtJetstream(env::FileSystem& files, const std::string&
     store.keys.push_back({name, stores::Secret(AsBytes(keys.at(name))), true});
   DiskMessages messages(store.files, disk);
   if (const stores::Format* format = stores::FormatOf(store.files)) {
-    ATREST_ASSIGN(const auto survey, format->survey(store));
-    for (const stores::Unread& damage : survey.damage) ATREST_TRY(messages.See(damage));
+    std::vector<stores::Unread> damaged;
+    ATREST_TRY(stores::jetstream::ReadSurveyed(store, damaged).status());
+    for (const stores::Unread& damage : damaged) ATREST_TRY(messages.See(damage));
     ATREST_TRY(format->read(store, messages));
   }
   if (files.Exists(directory)) {

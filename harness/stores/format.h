@@ -1,7 +1,6 @@
 // What every format of stores gives: the messages in it, one after the other, as they lie in the
-// files; the bytes that could not be read; and a survey of all else that is in the store. Each
-// format is a folder beside this file and a row of the table in formats/; `atrest inspect` and
-// `atrest export` go by that.
+// files, and the bytes that could not be read. Each format is a folder beside this file and a row
+// of the table in formats/; `atrest inspect` and `atrest export` go by that.
 // Errors: a Status of the tree or of the visitor; what is wrong with a file is an Unread.
 // Threads: none shared.
 #pragma once
@@ -85,30 +84,12 @@ struct FoundConsumer {
   std::string remark;    // why the rest is not known; "" if it is
 };
 
-// A paragraph for people.
-struct Said {
-  std::string about;  // "Store", "Keys", "Server" or "Next"
-  std::string text;
-};
-
-// What a store holds besides its messages, and what that means.
-struct Survey {
-  std::vector<Said> says;
-  std::vector<FoundConsumer> consumers;
-  std::string details;         // all of it to programs: members of a JSON object, a line each
-  std::vector<Unread> damage;  // of files that hold no messages
-  bool is_locked = false;      // it is encrypted, and no key opens any of it
-  bool is_misread = false;     // keys open some of it, but none as it was given
-  bool is_served = false;      // a server with one of the keys as it was given shows all of it
-};
-
 struct Format {
   const char* name;  // "jetstream"
   const char* what;  // "a JetStream store"
   // By the names of its files alone.
   bool (*is_one)(const std::vector<TreeEntry>& files);
   Status (*read)(const StoreToRead& store, MessageVisitor& visitor);
-  Result<Survey> (*survey)(const StoreToRead& store);
 };
 
 }  // namespace atrest::stores

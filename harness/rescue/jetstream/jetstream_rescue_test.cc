@@ -7,6 +7,7 @@
 
 #include <functional>
 
+#include "harness/inspect/surveys.h"
 #include "harness/rescue/jetstream/stream_writer.h"
 #include "harness/stores/jetstream/golden_jetstream.h"
 #include "reference/env/posix_env.h"
@@ -110,7 +111,7 @@ class JetstreamRescueTest : public testing::Test {
     ASSERT_NE(format, nullptr);
     ASSERT_TRUE(format->read(store, live).ok());
     sequences_ = live.sequences;
-    const auto survey = format->survey(store).value();
+    const auto survey = stores::SurveyOf(*format, store).value();
     is_served_ = survey.is_served;
     for (const auto& consumer : survey.consumers) positions_.push_back(PositionOf(consumer));
   }

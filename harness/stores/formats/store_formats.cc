@@ -5,14 +5,12 @@
 
 #include "harness/stores/jetstream/stream_folders.h"
 #include "harness/stores/jetstream/streams.h"
-#include "harness/stores/jetstream/survey.h"
 
 namespace atrest::stores {
 namespace {
 
 constexpr Format kFormats[] = {
-    {"jetstream", "a JetStream store", jetstream::IsStore, jetstream::ReadStore,
-     jetstream::SurveyStore},
+    {"jetstream", "a JetStream store", jetstream::IsStore, jetstream::ReadStore},
 };
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/inspect/surveys.h"
 #include "harness/stores/jetstream/surveyed.h"
 
 namespace atrest::stores::jetstream {

@@ -6,6 +6,7 @@
 #include <cctype>
 #include <functional>
 
+#include "harness/inspect/surveys.h"
 #include "harness/stores/jetstream/golden_jetstream.h"
 
 namespace atrest::stores::jetstream {
@@ -48,7 +49,7 @@ class CopiesTest : public testing::Test {
     const StoreToRead read{tree_, tree_.List().value(), "copy", keys};
     const Format* format = FormatOf(read.files);
     ASSERT_NE(format, nullptr);
-    survey_ = format->survey(read).value();
+    survey_ = SurveyOf(*format, read).value();
     for (const Said& said : survey_.says) text_ += said.about + ": " + said.text + "\n";
     ASSERT_TRUE(format->read(read, seen_).ok());
   }

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
+#include "harness/inspect/surveys.h"
 #include "harness/stores/jetstream/golden_jetstream.h"
 
 namespace atrest::stores::jetstream {
@@ -37,7 +38,7 @@ class Transcript : public MessageVisitor {
  public:
   explicit Transcript(const StoreToRead& store) {
     const Format& format = *FormatOf(store.files);
-    const auto survey = format.survey(store);
+    const auto survey = SurveyOf(format, store);
     EXPECT_TRUE(survey.ok());
     text = survey.value().details;
     for (const Unread& unread : survey.value().damage) (void)See(unread);

@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "harness/inspect/surveys.h"
 #include "harness/stores/base64.h"
 #include "harness/stores/jetstream/golden_jetstream.h"
 
@@ -57,7 +58,7 @@ struct ReadAll {
     EXPECT_NE(format, nullptr);
     if (format == nullptr) return;
     EXPECT_TRUE(format->read(store, found).ok());
-    auto surveyed = format->survey(store);
+    auto surveyed = SurveyOf(*format, store);
     EXPECT_TRUE(surveyed.ok());
     survey = std::move(surveyed).value();
     details = json::parse("{" + survey.details + "}");

@@ -1,7 +1,7 @@
 // The messages of a JetStream store, of every version, encrypted or not, compressed or not. What is
 // read may be the server's store_dir, any folder below it down to that of one stream, or one above
 // it with the stores of several nodes. The Raft logs of a cluster (_js_) are read only where one is
-// named itself; survey.h tells of them.
+// named itself; surveyed.h tells of them.
 // Errors and threads: as format.h.
 #pragma once
 

@@ -1,64 +1,13 @@
 #include "harness/stores/jetstream/survey.h"
 
 #include <algorithm>
-#include <iterator>
-#include <utility>
 
 #include "harness/stores/jetstream/advice.h"
-#include "harness/stores/jetstream/block_file.h"
-#include "harness/stores/jetstream/streams.h"
 #include "harness/stores/jetstream/survey_json.h"
+#include "reference/base/assign.h"
 
 namespace atrest::stores::jetstream {
 namespace {
-
-constexpr size_t kLogMax = 10'000;  // records that are listed of one group
-
-// The log of a Raft group, which is stored as a stream is.
-class LogReader : public MessageVisitor {
- public:
-  LogReader(Surveyed& group, std::vector<Unread>& damage) : group_(group), damage_(damage) {}
-
-  Status See(const FoundMessage& message) override {
-    if (!message.is_right) {
-      damage_.push_back(
-          {message.stream, message.file, message.offset, 0, "the record's checksum is wrong"});
-    }
-    if (++group_.log_count > kLogMax) return Status();
-    const size_t name = message.file.rfind('/') + 1;
-    LogRecord record{std::stoull(message.file.substr(name)),
-                     message.offset,
-                     message.kind,
-                     message.sequence,
-                     message.timestamp_ns,
-                     message.payload.size(),
-                     std::nullopt};
-    if (message.kind == FoundKind::kMessage) record.entry = ReadAppendEntry(message.payload);
-    group_.log.push_back(std::move(record));
-    return Status();
-  }
-  Status See(const Unread& unread) override {
-    damage_.push_back(unread);
-    return Status();
-  }
-
- private:
-  Surveyed& group_;
-  std::vector<Unread>& damage_;
-};
-
-std::vector<uint64_t> CompressedBlocks(const StoreToRead& store, const Surveyed& stream) {
-  std::vector<uint64_t> compressed;
-  for (const uint64_t number : stream.folder.blocks) {
-    const auto key = stream.files.block_keys.find(number);
-    const bool is_sealed = key != stream.files.block_keys.end();
-    if (is_sealed && !key->second.opened) continue;
-    const TreeEntry& entry = *stream.folder.Find("msgs/" + std::to_string(number) + ".blk");
-    const Seed* seed = is_sealed ? &key->second.opened->seed : nullptr;
-    if (IsCompressed(store.tree, entry, seed)) compressed.push_back(number);
-  }
-  return compressed;
-}
 
 void AddConsumers(const Surveyed& stream, std::vector<FoundConsumer>& consumers) {
   for (const ConsumerFiles& it : stream.files.consumers) {
@@ -81,22 +30,9 @@ void AddConsumers(const Surveyed& stream, std::vector<FoundConsumer>& consumers)
 
 Result<Survey> SurveyStore(const StoreToRead& store) {
   Survey survey;
-  SurveyedStore surveyed;
-  Keyring keys(store.keys);
-  for (StreamFolder& folder : FoldersOf(store)) {
-    Surveyed& stream = surveyed.emplace_back();
-    stream.files = ReadStreamFiles(store.tree, folder, keys);
-    stream.folder = std::move(folder);
-    std::ranges::move(stream.files.damage, std::back_inserter(survey.damage));
-    stream.compressed = CompressedBlocks(store, stream);
-    if (!stream.folder.is_raft) {
-      AddConsumers(stream, survey.consumers);
-      continue;
-    }
-    stream.raft = ReadRaftGroup(store.tree, stream.folder);
-    std::ranges::move(stream.raft->damage, std::back_inserter(survey.damage));
-    LogReader log(stream, survey.damage);
-    ATREST_TRY(ReadFolder(store, stream.folder, stream.files, log));
+  ATREST_ASSIGN(const SurveyedStore surveyed, ReadSurveyed(store, survey.damage));
+  for (const Surveyed& stream : surveyed) {
+    if (!stream.folder.is_raft) AddConsumers(stream, survey.consumers);
   }
   const Writer writer = WriterOf(surveyed);
   const KeyCount count = CountKeys(surveyed);

@@ -2,7 +2,7 @@
 // Errors and threads: as format.h.
 #pragma once
 
-#include "harness/stores/format.h"
+#include "harness/inspect/surveys.h"
 
 namespace atrest::stores::jetstream {
 

@@ -36,6 +36,9 @@ struct Surveyed {
 };
 using SurveyedStore = std::vector<Surveyed>;
 
+// Reads every file except the message blocks of streams, and appends what is damaged to DAMAGE.
+Result<SurveyedStore> ReadSurveyed(const StoreToRead& store, std::vector<Unread>& damage);
+
 // "nats-server 2.10", by the files that each version has; "" where nothing tells.
 struct Writer {
   std::string name;
