@@ -9,6 +9,7 @@
 #     With ATREST_UNITY the folders of a tree that have the same labels share a test program, such
 #     as harness_test or reference_codec_test, unless TESTS_APART is given: the frameworks of tests
 #     cost the compiler more than most folders' tests do. Their fixtures need different names.
+#     The variable ATREST_TEST_PROGRAM, where it is set, stands for the name of the tree.
 #   atrest_shared_test_programs()
 #     Makes those programs; called behind the last folder.
 #   atrest_begin_union(NAME), atrest_end_union()
@@ -121,6 +122,9 @@ endfunction()
 function(atrest_share_test_program name)
   cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" "SOURCES;DEPS;LABELS")
   string(REGEX MATCH "^[a-z]+" tree ${name})
+  if(ATREST_TEST_PROGRAM)
+    set(tree ${ATREST_TEST_PROGRAM})
+  endif()
   string(JOIN _ program ${tree} ${ARG_LABELS})
   list(TRANSFORM ARG_SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
   set_property(GLOBAL APPEND PROPERTY ATREST_SHARED_PROGRAMS ${program})

@@ -16,9 +16,9 @@ atrest_python_test(fixtures_manifest_test SCRIPT fixtures/verify_test.py)
 atrest_python_test(fixtures_transcripts SCRIPT fixtures/transcripts_test.py)
 atrest_python_test(promises SCRIPT ci/compat/promises_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
-set(own_stores_test SCRIPT harness/inspect/own_stores_test.py
-  ARGS "$<TARGET_FILE:harness_inspect_test>" "$<TARGET_FILE:atrest>")
-atrest_label_target(harness_inspect_test)
+set(own_stores_test SCRIPT harness/tools/inspect/own_stores_test.py
+  ARGS "$<TARGET_FILE:harness_tools_inspect_test>" "$<TARGET_FILE:atrest>")
+atrest_label_target(harness_tools_inspect_test)
 atrest_python_test(own_stores ${own_stores_test} inproc)
 atrest_python_test(own_stores_of_server ${own_stores_test} reference
   crypto/round_trip crypto/durable)
@@ -45,12 +45,12 @@ atrest_python_test(simulate_program SCRIPT harness/cli/simulate_test.py
                    ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(simulated_hashes SCRIPT harness/cli/simulated_hashes.py
                    ARGS "$<TARGET_FILE:atrest>")
-atrest_python_test(continued_clusters SCRIPT harness/sim/continued_test.py
-  ARGS "$<TARGET_FILE:harness_sim_test>" "$<TARGET_FILE:atrest>")
+atrest_python_test(continued_clusters SCRIPT harness/conformance/sim/continued_test.py
+  ARGS "$<TARGET_FILE:harness_conformance_sim_test>" "$<TARGET_FILE:atrest>")
 atrest_python_test(run_program SCRIPT harness/cli/run_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(ci_examples SCRIPT ci/examples/examples_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
-atrest_python_test(cluster_target SCRIPT harness/driver/cluster_target_test.py
+atrest_python_test(cluster_target SCRIPT harness/conformance/targets/cluster_target_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(cluster_faults SCRIPT harness/cli/cluster_faults_test.py
   ARGS "$<TARGET_FILE:atrest>")
@@ -93,9 +93,9 @@ atrest_python_test(prove_gate ${prove_test} GateTest LABELS long)
 set_tests_properties(all_stores_of_server adapters_suites prove_gate PROPERTIES TIMEOUT 7200)
 atrest_python_test(soak_test SCRIPT ci/bench/soak_test.py)
 atrest_python_test(flake_test SCRIPT ci/bench/flake_test.py)
-atrest_python_test(load_program SCRIPT harness/load/load_program_test.py
+atrest_python_test(load_program SCRIPT harness/conformance/bench/load/load_program_test.py
   ARGS "$<TARGET_FILE:atrest-load>" "$<TARGET_FILE:atrest-server>")
-atrest_python_test(hostile_clients SCRIPT harness/load/hostile_test.py
+atrest_python_test(hostile_clients SCRIPT harness/conformance/bench/load/hostile_test.py
   ARGS "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>")
 # The longest begin first, also where no earlier run has told which they are.
 set_tests_properties(reference_over_the_wire run_program rehearse_program PROPERTIES

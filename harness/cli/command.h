@@ -9,8 +9,8 @@
 #include <string>
 #include <utility>
 
-#include "harness/options/verb.h"
-#include "harness/verdict/verdict.h"
+#include "harness/base/options/verb.h"
+#include "harness/scenario/verdict/verdict.h"
 #include "reference/base/status.h"
 
 namespace atrest::cli {

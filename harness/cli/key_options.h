@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/keys/given_key.h"
-#include "harness/options/verb.h"
+#include "harness/base/options/verb.h"
+#include "harness/stores/keys/given_key.h"
 
 namespace atrest::cli {
 

@@ -6,7 +6,7 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/parser.h"
-#include "harness/cli/scratch_folder.h"
+#include "harness/drivers/process/scratch_folder.h"
 
 namespace {
 

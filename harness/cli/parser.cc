@@ -8,11 +8,11 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/base/options/options_json.h"
+#include "harness/base/version.h"
 #include "harness/cli/help_page.h"
 #include "harness/cli/help_texts.h"
 #include "harness/cli/number_values.h"
-#include "harness/options/options_json.h"
-#include "harness/suite/version.h"
 #include "reference/base/nearest.h"
 
 namespace atrest::cli {

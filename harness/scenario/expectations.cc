@@ -5,7 +5,7 @@
 
 #include "harness/scenario/form.h"
 #include "harness/scenario/kinds.h"
-#include "harness/verdict/observation.h"
+#include "harness/scenario/verdict/observation.h"
 
 namespace atrest::scenario {
 namespace {

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "harness/json/parse_json.h"
+#include "harness/base/parse_json.h"
 #include "reference/base/bytes.h"
 #include "reference/base/nearest.h"
 

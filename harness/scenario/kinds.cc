@@ -4,7 +4,7 @@
 #include <type_traits>
 
 #include "harness/scenario/needs.h"
-#include "harness/verdict/observation.h"
+#include "harness/scenario/verdict/observation.h"
 
 namespace atrest::scenario {
 namespace {

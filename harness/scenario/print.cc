@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "harness/json/print_json.h"
+#include "harness/base/print_json.h"
 #include "harness/scenario/expectations.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/members.h"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/verdict/verdict.h"
+#include "harness/scenario/verdict/verdict.h"
 #include "reference/base/status.h"
 
 namespace atrest::scenario {

@@ -15,8 +15,8 @@
 #include <variant>
 #include <vector>
 
-#include "harness/scenario/jetstream_steps.h"
-#include "harness/verdict/verdict.h"
+#include "harness/scenario/jetstream/steps.h"
+#include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::scenario {
 

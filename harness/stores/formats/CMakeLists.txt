@@ -1,3 +1,3 @@
 atrest_library(harness_stores_formats
   SOURCES store_formats.cc
-  DEPS reference_base harness_stores harness_stores_jetstream)
+  DEPS harness_stores harness_stores_jetstream)

@@ -1,6 +1,6 @@
 #include "harness/stores/jetstream/raft_group.h"
 
-#include "harness/json/parse_json.h"
+#include "harness/base/parse_json.h"
 #include "harness/stores/jetstream/cursor.h"
 #include "harness/stores/jetstream/named_hash.h"
 #include "harness/stores/jetstream/s2.h"

@@ -4,7 +4,7 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
-#include "harness/json/parse_json.h"
+#include "harness/base/parse_json.h"
 #include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/block_file.h"
 #include "harness/stores/jetstream/named_hash.h"

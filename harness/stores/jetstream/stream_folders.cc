@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "harness/json/parse_json.h"
+#include "harness/base/parse_json.h"
 #include "harness/stores/jetstream/named_hash.h"
 
 namespace atrest::stores::jetstream {

@@ -5,7 +5,7 @@
 #include <mutex>
 #include <set>
 
-#include "harness/json/parse_json.h"
+#include "harness/base/parse_json.h"
 #include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/block_file.h"
 

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/stores/raftlog/doctored_node.h"
+#include "harness/stores/raftlog/testing/doctored_node.h"
 
 namespace atrest::stores {
 namespace {

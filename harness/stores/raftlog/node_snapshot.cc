@@ -6,8 +6,8 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/json/parse_json.h"
-#include "harness/json/print_json.h"
+#include "harness/base/parse_json.h"
+#include "harness/base/print_json.h"
 #include "harness/stores/base64.h"
 #include "harness/stores/fields.h"
 #include "harness/stores/raftlog/operation_details.h"

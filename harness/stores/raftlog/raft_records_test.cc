@@ -6,8 +6,8 @@
 
 #include <set>
 
-#include "harness/stores/raftlog/doctored_node.h"
 #include "harness/stores/raftlog/operation_details.h"
+#include "harness/stores/raftlog/testing/doctored_node.h"
 
 namespace atrest::stores {
 namespace {

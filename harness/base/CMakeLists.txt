@@ -1,0 +1,10 @@
+file(READ page/page.css ATREST_PAGE_STYLE)
+file(READ page/page.js ATREST_PAGE_SCRIPT)
+configure_file(page_assets.cc.in page_assets.cc @ONLY)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS page/page.css page/page.js)
+
+atrest_library(harness_base
+  SOURCES packed_json.cc paragraphs.cc parse_json.cc print_json.cc printable.cc table.cc
+          text_parts.cc ${CMAKE_CURRENT_BINARY_DIR}/page_assets.cc
+  TESTS parse_json_test.cc
+  DEPS reference_base nlohmann_json::nlohmann_json)

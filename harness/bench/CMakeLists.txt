@@ -1,8 +1,0 @@
-atrest_library(harness_bench
-  SOURCES bench_html.cc bench_report.cc figures.cc measurement.cc rounds.cc
-  TESTS figures_test.cc
-  DEPS harness_driver harness_inspect harness_json harness_load harness_report harness_stores
-       reference_base nlohmann_json::nlohmann_json)
-if(ATREST_TESTS)
-  atrest_executable(atrest-parts SOURCES parts_main.cc DEPS harness_stores_stan reference_store)
-endif()

@@ -1,0 +1,144 @@
+#include <iostream>
+#include <memory>
+
+#include "harness/cli/command.h"
+#include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/output_file.h"
+#include "harness/cli/progress_line.h"
+#include "harness/conformance/bench/bench_report.h"
+#include "harness/conformance/runner/run.h"
+#include "harness/conformance/runner/summary.h"
+#include "harness/conformance/targets/registry.h"
+#include "harness/drivers/process/interruption.h"
+#include "harness/drivers/process/process_usage.h"
+#include "harness/drivers/server/server_process.h"
+#include "reference/env/posix_threads.h"
+
+namespace atrest::cli {
+namespace {
+
+using verdict::ExitCode;
+
+constexpr char kBenchFooter[] =
+    "Examples:\n"
+    "  atrest bench --target nats-streaming-server --size 512 --html bench.html\n"
+    "  atrest bench --target my-server.json --against nats-streaming-server\n"
+    "\n"
+    "Stores are written in TMPDIR: let it name the disk that you care about.\n"
+    "\n"
+    "Exit codes: 0 it was measured; 1 a server lost, changed or refused a message;\n"
+    "64 a target is no server of NATS Streaming, or does not start.";
+
+struct BenchArguments {
+  TargetArguments target;
+  TargetArguments against;
+  bench::Plan plan;
+  std::vector<uint32_t> sizes;
+  std::string json;
+  std::string html;
+  std::string root;
+};
+
+driver::TargetFile ServerToMeasure(const TargetArguments& given, const std::string& root) {
+  driver::DriverOptions options;
+  options.targets = root + "/harness/targets";
+  options.executables = OwnDirectory();
+  options.server = given.server;
+  RequireTarget(given.name, options);
+  driver::TargetFile target = ValueOr(driver::ProgramOf(given.name, options));
+  if (driver::IsJetstream(target))
+    throw CommandError{ExitCode::kUsage, "atrest bench measures NATS Streaming, not JetStream"};
+  target.control.clear();  // it runs by the machine's clock
+  return target;
+}
+
+bench::Samples Measure(const bench::Plan& plan) {
+  const runner::Interruption interruption;
+  ProgressLine progress;
+  auto samples = bench::RunRounds(plan, [&](size_t done, size_t all) {
+    progress.Show(done, all, "trials");
+    return runner::Interruption::Signal() == 0 ? Status() : Status(Code::kIo, "interrupted");
+  });
+  if (const int signal = runner::Interruption::Signal()) runner::Interruption::EndBy(signal);
+  const bool is_of_server = samples.status().code() == Code::kIo;
+  return ValueOr(std::move(samples),
+                 is_of_server ? ExitCode::kConformanceFailed : ExitCode::kUsage);
+}
+
+std::string CommandOf(const BenchArguments& arguments, const bench::Plan& plan) {
+  std::string command = "atrest bench";
+  const auto add = [&](const char* option, const std::string& value) {
+    if (!value.empty()) command += std::string(" ") + option + " " + runner::Quoted(value);
+  };
+  add("--target", arguments.target.name);
+  add("--server", arguments.target.server);
+  add("--against", arguments.against.name);
+  add("--against-server", arguments.against.server);
+  for (const uint32_t size : plan.sizes) add("--size", std::to_string(size));
+  add("--rounds", std::to_string(plan.rounds));
+  add("--messages", std::to_string(plan.messages));
+  return command;
+}
+
+ExitCode RunBench(const BenchArguments& arguments) {
+  const std::string root = FindRoot(arguments.root);
+  bench::Plan plan = arguments.plan;
+  if (!arguments.sizes.empty()) plan.sizes = arguments.sizes;
+  plan.targets.push_back(ServerToMeasure(arguments.target, root));
+  TargetArguments against = arguments.against;
+  if (against.name.empty() && !against.server.empty()) against.name = arguments.target.name;
+  if (!against.name.empty()) {
+    plan.targets.push_back(ServerToMeasure(against, root));
+    if (plan.targets[1].name == plan.targets[0].name) plan.targets[1].name = "the other";
+  }
+  OutputFile json(arguments.json);
+  OutputFile html(arguments.html);
+  bench::Report report;
+  report.about = {{"date", runner::Rfc3339(env::SystemClock().NowNs() / 1'000'000'000)},
+                  {"machine", std::to_string(env::Processors()) + " x " + driver::ProcessorName()},
+                  {"again", CommandOf(arguments, plan)}};
+  std::vector<std::string> names;
+  for (const driver::TargetFile& target : plan.targets) {
+    names.push_back(target.name);
+    report.about.emplace_back(target.name, driver::VersionOf(target));
+  }
+  report.figures = bench::FiguresOf(Measure(plan), names);
+  std::cout << bench::PrintText(report);
+  json.Finish(bench::PrintJson(report));
+  html.Finish(bench::PrintHtml(report));
+  return ExitCode::kAsExpected;
+}
+
+}  // namespace
+
+void AddBenchCommand(options::Verb program, RunVerb& chosen) {
+  const options::Verb verb = program.Add(
+      "bench", "Measure what encryption costs a server on this machine, or compare two servers");
+  auto arguments = std::make_shared<BenchArguments>();
+  verb.Take("--target", arguments->target.name,
+            "reference, nats-streaming-server, or a target file")
+      .Required();
+  verb.Take("--server", arguments->target.server,
+            "The program to run in place of the target's own");
+  verb.Take("--against", arguments->against.name, "Another target, measured in the same rounds")
+      .Called("TARGET");
+  verb.Take("--against-server", arguments->against.server, "The program of the other target")
+      .Called("PROGRAM");
+  verb.Take("--size", arguments->sizes,
+            "Bytes of a payload; may be repeated. Without it: 128, 1024 and 16384")
+      .OneEach()
+      .Within(24, 1'000'000);
+  verb.Take("--rounds", arguments->plan.rounds, "How often each is measured")
+      .ShowDefault()
+      .Within(1, 1'000);
+  verb.Take("--messages", arguments->plan.messages, "Of each phase, as far as they fit 128 MiB")
+      .ShowDefault()
+      .Within(1, 10'000'000);
+  verb.Take("--json", arguments->json, "Write the figures to this file, as JSON");
+  verb.Take("--html", arguments->html, "Write a page with plots to this file");
+  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
+  verb.Footer(kBenchFooter);
+  verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return RunBench(*arguments); }; });
+}
+
+}  // namespace atrest::cli

@@ -1,0 +1,244 @@
+#include <array>
+#include <iostream>
+#include <memory>
+#include <optional>
+#include <sstream>
+
+#include "harness/cli/command.h"
+#include "harness/cli/conformance/run_reporters.h"
+#include "harness/conformance/fuzz/compare/compare.h"
+#include "harness/conformance/targets/registry.h"
+#include "harness/drivers/process/interruption.h"
+#include "harness/drivers/process/jobs.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+namespace {
+
+using compare::Case;
+using compare::CaseReport;
+using verdict::ExitCode;
+
+constexpr uint64_t kReplayFileMax = 1u << 24;
+
+struct CompareArguments {
+  std::string left;
+  std::string right;
+  std::string left_program;
+  std::string right_program;
+  std::string keep;  // "": nothing is written
+  std::string replay;
+  std::string root;
+  bool verbose = false;
+  uint64_t seed = 1;   // of the first case; the next has the next
+  uint64_t cases = 1;  // how many
+  uint64_t jobs = 1;
+  size_t steps = 30;
+  size_t shrink_runs_max = 150;
+};
+
+// By CaseReport::Kind.
+using Counts = std::array<uint64_t, 4>;
+
+compare::Target TargetNamed(const std::string& name, const std::string& program, uint64_t seed,
+                            const CompareArguments& arguments) {
+  compare::Target target;
+  target.make = [name](const driver::DriverOptions& options) {
+    return driver::MakeDriver(name, options);
+  };
+  // Two seeds, so that what is random differs even between two runs of one program.
+  target.options.seed = seed;
+  target.options.targets = FindRoot(arguments.root) + "/harness/targets";
+  target.options.executables = OwnDirectory();
+  target.options.server = program;
+  // Both are driven alike: the barrier of a control channel leaves other traces than one by
+  // messages.
+  target.options.wire_only = true;
+  RequireTarget(name, target.options);
+  return target;
+}
+
+// What a comparison stands on. Not to be moved: the pair refers to the rest.
+struct Bench {
+  explicit Bench(const CompareArguments& arguments)
+      : suite(ValueOr(suite::Suite::Open(files, FindRoot(arguments.root)))),
+        pair{suite, files, TargetNamed(arguments.left, arguments.left_program, 1, arguments),
+             TargetNamed(arguments.right, arguments.right_program, 2, arguments)} {}
+  Bench(const Bench&) = delete;
+  Bench& operator=(const Bench&) = delete;
+
+  env::PosixFileSystem files;
+  suite::Suite suite;
+  compare::Pair pair;
+};
+
+std::string TitleOf(const Case& one, const CompareArguments& arguments) {
+  return arguments.left + " and " + arguments.right + " differ in the case of seed " +
+         std::to_string(one.seed);
+}
+
+// The path of the file; without --keep, how to get one.
+std::string WriteReplay(Case one, const CompareArguments& arguments) {
+  if (arguments.keep.empty()) return "none without --keep DIR";
+  env::PosixFileSystem files;
+  const std::string path = arguments.keep + "/seed-" + std::to_string(one.seed) + ".json";
+  one.scenario.title = TitleOf(one, arguments);
+  const std::string text = compare::PrintCase(one);
+  Must(files.MakeDirectories(arguments.keep), ExitCode::kHarnessFailed);
+  Must(env::WriteWhole(files, path, AsBytes(text)), ExitCode::kHarnessFailed);
+  return path;
+}
+
+void ShowDifference(std::ostream& out, const CaseReport& report) {
+  const compare::Mismatch& mismatch = report.difference.mismatch;
+  out << "  step " << report.difference.step << ", " << mismatch.field << '\n'
+      << "    left:  " << mismatch.left << '\n'
+      << "    right: " << mismatch.right << '\n';
+}
+
+std::string Show(const Case& one, const CaseReport& report, const CompareArguments& arguments) {
+  std::ostringstream out;
+  const std::string seed = "seed " + std::to_string(one.seed);
+  switch (report.kind) {
+    case CaseReport::Kind::kEqual:
+      if (arguments.verbose) out << seed << ": equal\n";
+      break;
+    case CaseReport::Kind::kInconclusive:
+      out << seed << ": inconclusive: " << report.why << '\n';
+      break;
+    case CaseReport::Kind::kUnsteady:
+      out << seed << ": a difference that was not seen again\n";
+      ShowDifference(out, report);
+      out << "  replay: " << WriteReplay(one, arguments) << '\n';
+      break;
+    case CaseReport::Kind::kDifferent:
+      out << seed << ": " << arguments.left << " (left) and " << arguments.right
+          << " (right) differ; shrunk to " << report.shrunk.scenario.steps.size() << " steps\n";
+      ShowDifference(out, report);
+      out << "  replay: " << WriteReplay(report.shrunk, arguments) << '\n';
+      break;
+  }
+  if (arguments.verbose) {
+    for (const std::string& line : report.trace) out << "  " << line << '\n';
+  }
+  return out.str();
+}
+
+// Each case is a piece of work: its answer is the kind of its report, a digit, and what is printed.
+Counts CompareInJobs(const CompareArguments& arguments, const compare::Pair& pair) {
+  const generate::GenerateOptions options{
+      arguments.steps, ValueOr(compare::CommonCapabilities(pair.left, pair.right))};
+  Counts counts = {};
+  std::string failed;
+  runner::Jobs jobs;
+  jobs.jobs = arguments.jobs;
+  jobs.pieces = arguments.cases;
+  jobs.work = [&](size_t number) {
+    const Case one = compare::MakeCase(arguments.seed + number, options);
+    const CaseReport report = compare::CompareCase(one, pair, arguments.shrink_runs_max);
+    return std::to_string(static_cast<int>(report.kind)) + Show(one, report, arguments);
+  };
+  jobs.done = [&](size_t number, const std::optional<std::string>& answer, const std::string& how) {
+    if (answer) {
+      ++counts.at(static_cast<size_t>(answer->front() - '0'));
+      std::cout << answer->substr(1) << std::flush;
+    } else if (failed.empty()) {
+      failed = "the job of seed " + std::to_string(arguments.seed + number) + " failed: " + how;
+    }
+  };
+  jobs.is_stopped = [&] { return runner::Interruption::Signal() != 0 || !failed.empty(); };
+  jobs.is_urgent = runner::Interruption::IsUrgent;
+  Must(runner::DoInJobs(jobs), ExitCode::kHarnessFailed);
+  if (!failed.empty()) throw CommandError{ExitCode::kHarnessFailed, failed};
+  return counts;
+}
+
+ExitCode Conclude(const Counts& counts) {
+  const auto of = [&](CaseReport::Kind kind) { return counts.at(static_cast<size_t>(kind)); };
+  const uint64_t different = of(CaseReport::Kind::kDifferent);
+  const uint64_t unsteady = of(CaseReport::Kind::kUnsteady);
+  const uint64_t inconclusive = of(CaseReport::Kind::kInconclusive);
+  const uint64_t equal = of(CaseReport::Kind::kEqual);
+  std::cout << equal << " equal, " << different << " different, " << unsteady << " unsteady, "
+            << inconclusive << " inconclusive\n";
+  if (different + unsteady > 0) return ExitCode::kConformanceFailed;
+  if (inconclusive > 0) return ExitCode::kUndecided;
+  return equal > 0 ? ExitCode::kAsExpected : ExitCode::kNothingRun;
+}
+
+// Performs the case of a file as it is, and keeps the stores where that was asked for.
+ExitCode Replay(const CompareArguments& arguments, bool keep) {
+  Bench bench(arguments);
+  const auto json = ValueOr(env::ReadWhole(bench.files, arguments.replay, kReplayFileMax));
+  const Case one =
+      ValueOr(compare::LoadCase(arguments.replay, AsText(json), bench.suite.requirements()));
+  if (keep) {
+    for (auto* target : {&bench.pair.left, &bench.pair.right}) {
+      target->options.directory =
+          arguments.keep + (target == &bench.pair.left ? "/left" : "/right");
+      // A directory kept by an earlier run would be opened as a store.
+      Must(bench.files.RemoveAll(target->options.directory), ExitCode::kHarnessFailed);
+    }
+  }
+  const compare::PairOutcome outcome = compare::RunPair(one, bench.pair);
+  for (const std::string& line : outcome.trace) std::cout << line << '\n';
+  CaseReport report;
+  if (outcome.difference) {
+    report.difference = *outcome.difference;
+    ShowDifference(std::cout, report);
+    return ExitCode::kConformanceFailed;
+  }
+  std::cout << (outcome.inconclusive.empty() ? "equal" : "inconclusive: " + outcome.inconclusive)
+            << '\n';
+  return outcome.inconclusive.empty() ? ExitCode::kAsExpected : ExitCode::kUndecided;
+}
+
+ExitCode RunCompare(const CompareArguments& arguments, bool keep) {
+  if (!arguments.replay.empty()) return Replay(arguments, keep);
+  const Bench bench(arguments);
+  const runner::Interruption interruption;
+  std::cout << "compare " << arguments.left << " (left) with " << arguments.right
+            << " (right): seeds " << arguments.seed << " to "
+            << arguments.seed + std::max<uint64_t>(arguments.cases, 1) - 1 << ", "
+            << arguments.steps << " steps each\n"
+            << std::flush;
+  const ExitCode code = Conclude(CompareInJobs(arguments, bench.pair));
+  std::cout.flush();
+  if (runner::Interruption::Signal() != 0)
+    runner::Interruption::EndBy(runner::Interruption::Signal());
+  return code;
+}
+
+}  // namespace
+
+void AddCompareCommand(options::Verb program, RunVerb& chosen) {
+  const options::Verb verb = program.Add(
+      "compare", "Do the same random steps to two targets and show the first difference");
+  auto arguments = std::make_shared<CompareArguments>();
+  verb.Take("left", arguments->left, "A target, as of `atrest run --target`").Required();
+  verb.Take("right", arguments->right, "The other target").Required();
+  verb.Take("--seed", arguments->seed, "Of the first case; the next has the next").ShowDefault();
+  verb.Take("--cases", arguments->cases, "How many cases").ShowDefault();
+  verb.Take("--steps", arguments->steps, "About how many steps a case has")
+      .ShowDefault()
+      .Within(1, 10'000);
+  verb.Take("--server-a", arguments->left_program, "Program of the left target");
+  verb.Take("--server-b", arguments->right_program, "Program of the right target");
+  const options::Option keep =
+      verb.Take("--keep", arguments->keep,
+                "Keep the cases that differ here, made small, to be replayed; with --replay "
+                "the two stores");
+  AddJobsOption(verb, arguments->jobs, "Processes that share the cases");
+  verb.Take("--shrink-runs", arguments->shrink_runs_max,
+            "How often a case that differs is performed to shrink it")
+      .ShowDefault();
+  verb.Take("--replay", arguments->replay, "Perform the case of this file instead");
+  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
+  verb.Flag("--verbose", arguments->verbose, "Show what each step brought");
+  verb.WhenChosen([arguments, keep, &chosen] {
+    const bool keeps = keep.IsGiven();
+    chosen = [arguments, keeps] { return RunCompare(*arguments, keeps); };
+  });
+}
+
+}  // namespace atrest::cli

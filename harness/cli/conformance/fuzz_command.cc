@@ -1,0 +1,237 @@
+#include <csignal>
+#include <iostream>
+#include <memory>
+
+#include "harness/cli/command.h"
+#include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/number_values.h"
+#include "harness/cli/output_file.h"
+#include "harness/conformance/fuzz/campaign/campaign_report.h"
+#include "harness/conformance/runner/summary.h"
+#include "harness/drivers/process/interruption.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+namespace {
+
+using verdict::ExitCode;
+
+constexpr int64_t kMsPerSecond = 1000;
+constexpr int64_t kJetstreamCaseFactor = 10;
+constexpr char kReference[] = "inproc";
+
+struct FuzzArguments {
+  TargetArguments target;
+  campaign::JobOptions jobs;
+  std::vector<std::string> patterns;
+  std::string shard = "0/1";
+  std::string root;
+  std::string keep;  // "": failures are not made small
+  std::string json;
+  size_t steps = 20;
+  int64_t time_s = 0;
+  int64_t shrink_s = 60;
+  uint64_t driver_seed = 1;
+  bool has_case_time = false;
+  bool list = false;
+  bool no_oracles = false;
+  bool strict = false;
+};
+
+void ParseShard(const std::string& text, campaign::JobOptions& jobs) {
+  const size_t slash = text.find('/');
+  char* end = nullptr;
+  jobs.shard = std::strtoull(text.c_str(), &end, 10);
+  const bool first_ok = slash != std::string::npos && end == text.c_str() + slash && slash > 0;
+  jobs.shards = first_ok ? std::strtoull(text.c_str() + slash + 1, &end, 10) : 0;
+  if (!first_ok || *end != '\0' || jobs.shard >= jobs.shards)
+    throw CommandError{ExitCode::kUsage, "--shard is I/N, I from 0 and below N"};
+}
+
+// What the commands that repeat a failure need.
+void SayTarget(const FuzzArguments& arguments, campaign::Report& report) {
+  report.target = arguments.target.name;
+  report.more_arguments = DetailsOf(arguments.target);
+  if (!arguments.root.empty()) report.more_arguments += " --root " + runner::Quoted(arguments.root);
+  const std::string seed = std::to_string(arguments.driver_seed);
+  if (arguments.driver_seed != 1) {
+    report.fuzz_arguments = " --driver-seed " + seed;
+    report.replay_arguments = " --seed " + seed;
+  }
+  if (arguments.has_case_time)
+    report.fuzz_arguments += " --case-time " + std::to_string(arguments.jobs.case_ms);
+}
+
+// Everything that a campaign is a function of.
+std::vector<std::pair<std::string, std::string>> OptionsOf(const FuzzArguments& arguments,
+                                                           const std::string& version) {
+  std::string patterns;
+  for (const std::string& pattern : arguments.patterns)
+    patterns += (patterns.empty() ? "" : " ") + pattern;
+  return {{"target", arguments.target.name + DetailsOf(arguments.target)},
+          {"version", version},
+          {"seed", std::to_string(arguments.jobs.seed)},
+          {"cases", std::to_string(arguments.jobs.cases)},
+          {"steps", std::to_string(arguments.steps)},
+          {"time", std::to_string(arguments.time_s)},
+          {"jobs", std::to_string(arguments.jobs.jobs)},
+          {"shard", arguments.shard},
+          {"property", patterns.empty() ? "*" : patterns},
+          {"oracles", arguments.no_oracles ? "none" : "all"},
+          {"driver seed", std::to_string(arguments.driver_seed)}};
+}
+
+void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases,
+                    campaign::JobsOutcome& outcome, campaign::Report& report) {
+  if (arguments.keep.empty() || arguments.shrink_s <= 0 || outcome.interrupted) return;
+  env::PosixFileSystem files;
+  env::SystemClock clock;
+  const campaign::Tally& tally = outcome.tally;
+  const auto order = campaign::InOrder(tally);
+  std::vector<campaign::Failure> failures;
+  for (const size_t index : order) failures.push_back(tally.failure(index));
+  campaign::ReduceOptions options;
+  options.directory = arguments.keep;
+  options.time_ms = arguments.shrink_s * kMsPerSecond;
+  options.jobs = arguments.jobs.jobs;
+  options.grace_ms = std::max(options.grace_ms, arguments.jobs.case_ms);
+  auto all = campaign::ReduceAll(failures, cases, options, files, clock);
+  for (size_t i = 0; i < all.size(); ++i) {
+    // What was found is reported all the same.
+    if (outcome.failed.ok()) outcome.failed = all[i].status();
+    if (all[i].ok() && !all[i].value().file.empty())
+      report.reduced[order[i]] = std::move(all[i]).value();
+  }
+}
+
+// What the target says of itself. One that does not get ready is judged for that, and no further.
+driver::TargetInfo Probe(const driver::DriverFactory& make) {
+  const auto probe = ValueOr(make({}), ExitCode::kUsage);
+  const auto trouble = probe->Trouble();
+  if (!trouble) return probe->Info();
+  if (const auto* crashed = std::get_if<verdict::Crashed>(&trouble->outcome))
+    throw CommandError{ExitCode::kConformanceFailed, "the target ended by itself: " + crashed->how};
+  if (const auto* late = std::get_if<verdict::TimedOut>(&trouble->outcome))
+    throw CommandError{ExitCode::kUndecided, late->why};
+  const auto* violated = std::get_if<verdict::Violated>(&trouble->outcome);
+  throw CommandError{ExitCode::kHarnessFailed,
+                     violated ? "the protocol is broken: " + violated->why
+                              : "the driver is in a trouble that it does not name"};
+}
+
+ExitCode Fuzz(FuzzArguments arguments) {
+  ParseShard(arguments.shard, arguments.jobs);
+  std::vector<std::string> known;
+  for (const generate::Property& property : generate::Properties()) known.emplace_back(property.id);
+  if (!SayUnmatched(arguments.patterns, known, [&] { return known; })) return ExitCode::kNothingRun;
+  arguments.jobs.time_ms = arguments.time_s * kMsPerSecond;
+  const std::string root = FindRoot(arguments.root);
+  env::PosixFileSystem files;
+  env::SystemClock clock;
+  const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
+
+  campaign::CaseOptions options;
+  options.make_driver = FactoryFor(arguments.target, root);
+  options.driver_seed = arguments.driver_seed;
+  options.oracles = !arguments.no_oracles;
+  const auto info = Probe(options.make_driver);
+  options.generate.steps = arguments.steps;
+  options.generate.capabilities = {info.capabilities.begin(), info.capabilities.end()};
+  options.properties = campaign::PropertiesFor(arguments.patterns, options.generate.capabilities);
+  // Each step on a cluster that has lost a stream waits for a leader that never comes.
+  if (options.generate.capabilities.contains("jetstream") && !arguments.has_case_time)
+    arguments.jobs.case_ms *= kJetstreamCaseFactor;
+  if (!info.is_reference && options.oracles) {
+    TargetArguments reference;
+    reference.name = kReference;
+    options.make_reference = FactoryFor(reference, root);
+  }
+
+  campaign::Report report;
+  report.options = OptionsOf(arguments, info.version);
+  SayTarget(arguments, report);
+  report.capabilities = options.generate.capabilities;
+  report.strict = arguments.strict;
+  report.steps = arguments.steps;
+  OutputFile json(arguments.json);
+  const runner::Interruption interruption;
+  std::cout << "fuzz:";
+  for (const auto& [name, value] : report.options) std::cout << ' ' << name << ' ' << value << ';';
+  std::cout << '\n' << std::flush;
+  if (options.properties.empty()) {
+    std::cout << "no property that was asked for is for this target\n";
+    return ExitCode::kNothingRun;
+  }
+  const campaign::Cases cases(suite, files, options);
+  const auto outcome = RunJobs(cases, arguments.jobs, clock);
+  report.outcome = outcome.get();
+  ReduceFailures(arguments, cases, *outcome, report);
+  campaign::PrintReport(report, std::cout);
+  if (arguments.keep.empty() && arguments.shrink_s > 0 && report.outcome->tally.failure_count() > 0)
+    std::cout << "with --keep DIR each failure is made a small scenario there\n";
+  std::cout << std::flush;
+  if (json.is_wanted()) json.Finish(campaign::JsonOf(report));
+  // Ctrl-C asks for the report and its exit code; whoever sends another signal waits for its end.
+  const int signal = runner::Interruption::Signal();
+  if (signal != 0 && signal != SIGINT) runner::Interruption::EndBy(signal);
+  return campaign::ExitCodeOf(report);
+}
+
+ExitCode RunFuzz(const FuzzArguments& arguments) {
+  if (arguments.list) {
+    std::cout << generate::PropertiesText();
+    return ExitCode::kAsExpected;
+  }
+  return Fuzz(arguments);
+}
+
+}  // namespace
+
+void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
+  const options::Verb verb = program.Add(
+      "fuzz", "Hold a target to the properties by generated scenarios, and minimise what fails");
+  auto arguments = std::make_shared<FuzzArguments>();
+  arguments->target.name = "inproc";
+  AddTargetOptions(verb, arguments->target);
+  verb.Of("--target").Required(false).ShowDefault();
+  verb.Take("--seed", arguments->jobs.seed, "Of the first case; the next has the next")
+      .ShowDefault();
+  verb.Take("--cases", arguments->jobs.cases, "How many cases, of all shards").ShowDefault();
+  verb.Take("--steps", arguments->steps, "About how many steps a case has")
+      .ShowDefault()
+      .Within(1, 1000);
+  verb.Take("--time", arguments->time_s, "After so long no case begins; 0 for no limit")
+      .Called(kSeconds)
+      .ShowDefault()
+      .Within(0, 1'000'000);
+  AddJobsOption(verb, arguments->jobs.jobs, "Processes that share the cases");
+  verb.Take("--shard", arguments->shard, "I/N: only every N-th case, from the I-th").ShowDefault();
+  verb.Take("--property", arguments->patterns,
+            "Only properties whose id matches ('*' any characters); repeatable");
+  verb.Take("--keep", arguments->keep,
+            "Make failures small, and keep their scenarios and the stores before they fail "
+            "here");
+  verb.Take("--shrink-time", arguments->shrink_s,
+            "For making failures small, of all together; 0 for none")
+      .Called(kSeconds)
+      .ShowDefault()
+      .Within(0, 1'000'000);
+  verb.Take("--case-time", arguments->jobs.case_ms,
+            "What a case may take; of JetStream ten times the default")
+      .Called(kMilliseconds)
+      .ShowDefault()
+      .Within(1, 10'000'000);
+  verb.Take("--driver-seed", arguments->driver_seed, "Of the target's entropy").ShowDefault();
+  verb.Take("--json", arguments->json, "Write the report to this file, as JSON");
+  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
+  verb.Flag("--strict", arguments->strict, "Hardening and compatibility count too");
+  verb.Flag("--no-oracles", arguments->no_oracles,
+            "Only do the steps: what the oracles cost is the difference");
+  verb.Flag("--list", arguments->list, "Print the table of properties");
+  verb.WhenChosen([verb, arguments, &chosen] {
+    arguments->has_case_time = verb.Of("--case-time").IsGiven();
+    chosen = [arguments] { return RunFuzz(*arguments); };
+  });
+}
+
+}  // namespace atrest::cli

@@ -1,0 +1,189 @@
+#include <algorithm>
+#include <iostream>
+#include <memory>
+#include <nlohmann/json.hpp>
+
+#include "harness/base/print_json.h"
+#include "harness/cli/command.h"
+#include "harness/cli/conformance/registers.h"
+#include "harness/cli/conformance/run_reporters.h"
+#include "harness/conformance/prove/matrix.h"
+#include "harness/conformance/suite/suite.h"
+#include "harness/conformance/targets/registry.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+namespace {
+
+using verdict::ExitCode;
+using Json = nlohmann::ordered_json;
+using Scenarios = std::vector<scenario::Scenario>;
+
+constexpr size_t kNameWidth = 24;  // of targets, and the gap behind them
+constexpr uint64_t kRegisterMax = 16 << 20;
+
+struct ListArguments {
+  std::vector<std::string> patterns;
+  std::string root;
+  bool json = false;
+  bool requirements = false;
+  bool disputes = false;
+  bool faults = false;
+  bool targets = false;
+  bool checks = false;
+  bool kills = false;
+};
+
+Json ToJson(const scenario::Scenario& scenario) {
+  return {{"id", scenario.id},
+          {"title", scenario.title},
+          {"suite", verdict::NameOf(scenario.suite)},
+          {"level", verdict::NameOf(scenario.level)},
+          {"requirements", scenario.requirements},
+          {"needs", scenario.needs}};
+}
+
+std::vector<std::string> ScenariosOf(const scenario::Requirement& requirement,
+                                     const Scenarios& scenarios) {
+  std::vector<std::string> ids;
+  for (const scenario::Scenario& scenario : scenarios) {
+    if (std::ranges::find(scenario.requirements, requirement.id) != scenario.requirements.end())
+      ids.push_back(scenario.id);
+  }
+  return ids;
+}
+
+// ROWS as a list of what AS_JSON makes of each, or each as PRINT does.
+template <typename Rows, typename AsJson, typename Print>
+void PrintAll(const Rows& rows, bool json, AsJson as_json, Print print) {
+  Json document = Json::array();
+  for (const auto& row : rows) {
+    if (json) document.push_back(as_json(row));
+    if (!json) print(row);
+  }
+  if (json) std::cout << JsonText(document, 2) << '\n';
+}
+
+void PrintScenarios(const Scenarios& scenarios, bool json) {
+  PrintAll(scenarios, json, ToJson, [](const scenario::Scenario& scenario) {
+    std::cout << scenario.id << "  [" << verdict::NameOf(scenario.suite) << "] " << scenario.title
+              << '\n';
+  });
+}
+
+void PrintRequirements(const suite::Suite& suite, const Scenarios& scenarios, bool json) {
+  const auto as_json = [&](const scenario::Requirement& requirement) -> Json {
+    return {{"id", requirement.id},
+            {"suite", verdict::NameOf(requirement.suite)},
+            {"level", verdict::NameOf(requirement.level)},
+            {"text", requirement.text},
+            {"source", requirement.source},
+            {"scenarios", ScenariosOf(requirement, scenarios)}};
+  };
+  PrintAll(suite.requirements().all(), json, as_json, [&](const auto& requirement) {
+    std::cout << requirement.id << "  [" << verdict::NameOf(requirement.suite) << ", "
+              << verdict::NameOf(requirement.level) << "] " << requirement.text << "  ("
+              << ScenariosOf(requirement, scenarios).size() << " scenarios)\n";
+  });
+}
+
+void PrintDisputes(const suite::Disputes& disputes, bool json) {
+  const auto as_json = [](const suite::Dispute& dispute) -> Json {
+    return {
+        {"id", dispute.id},         {"claim", dispute.claim},   {"document", dispute.document},
+        {"server", dispute.server}, {"source", dispute.source}, {"scenarios", dispute.scenarios}};
+  };
+  PrintAll(disputes.all(), json, as_json, [](const suite::Dispute& dispute) {
+    std::cout << dispute.id << "  [" << dispute.claim << "]\n  documentation: " << dispute.document
+              << "\n  0.25.6:        " << dispute.server << '\n';
+    for (const std::string& id : dispute.scenarios) std::cout << "  scenario:      " << id << '\n';
+  });
+}
+
+void PrintTargets(bool json) {
+  const auto as_json = [](const driver::TargetRow& row) -> Json {
+    return {{"name", row.name}, {"what", row.what}};
+  };
+  PrintAll(driver::Targets(), json, as_json, [](const driver::TargetRow& row) {
+    std::cout << row.name << std::string(kNameWidth - std::string(row.name).size(), ' ') << row.what
+              << '\n';
+  });
+}
+
+void PrintRegister(env::FileSystem& files, const suite::Suite& suite,
+                   const ListArguments& arguments) {
+  const std::string name = arguments.checks ? "checks.json" : "kill_matrix.json";
+  const auto json =
+      ValueOr(env::ReadWhole(files, suite.root() + "/scenarios/" + name, kRegisterMax),
+              ExitCode::kHarnessFailed);
+  const std::string text(AsText(json));
+  const auto print = arguments.checks ? ChecksText : KillsText;
+  const auto printed = arguments.json ? Result<std::string>(text) : print(text);
+  if (!printed.ok()) {
+    throw CommandError{ExitCode::kHarnessFailed, name + ": " + printed.status().message()};
+  }
+  std::cout << printed.value();
+}
+
+ExitCode List(const ListArguments& arguments) {
+  if (arguments.targets) {
+    PrintTargets(arguments.json);
+    return ExitCode::kAsExpected;
+  }
+  if (arguments.faults) {
+    std::cout << prove::FaultsText();
+    if (!fault::AreBuiltIn()) std::cerr << "atrest: " << prove::kNoFaults << ": none can be used\n";
+    return ExitCode::kAsExpected;
+  }
+  env::PosixFileSystem files;
+  const auto suite =
+      ValueOr(suite::Suite::Open(files, FindRoot(arguments.root)), ExitCode::kHarnessFailed);
+  if (arguments.disputes) {
+    PrintDisputes(ValueOr(suite.LoadDisputes(), ExitCode::kHarnessFailed), arguments.json);
+    return ExitCode::kAsExpected;
+  }
+  if (arguments.checks || arguments.kills) {
+    PrintRegister(files, suite, arguments);
+    return ExitCode::kAsExpected;
+  }
+  const auto scenarios = ValueOr(suite.Load(arguments.patterns), ExitCode::kHarnessFailed);
+  if (scenarios.empty()) {
+    SayUnmatched(arguments.patterns, {}, [&] {
+      std::vector<std::string> ids;
+      const auto all = suite.Load({});
+      for (const auto& scenario : all.ok() ? all.value() : Scenarios()) ids.push_back(scenario.id);
+      return ids;
+    });
+  }
+  if (arguments.requirements) {
+    PrintRequirements(suite, scenarios, arguments.json);
+  } else {
+    PrintScenarios(scenarios, arguments.json);
+  }
+  return scenarios.empty() ? ExitCode::kNothingRun : ExitCode::kAsExpected;
+}
+
+}  // namespace
+
+void AddListCommand(options::Verb program, RunVerb& chosen) {
+  const options::Verb verb = program.Add(
+      "list", "List scenarios, requirements with the scenarios that cite them, or disputes");
+  auto arguments = std::make_shared<ListArguments>();
+  verb.Take("scenario", arguments->patterns,
+            "Ids of scenarios, folders, or patterns with * and ?; none: all");
+  verb.Flag("--json", arguments->json, "Print JSON");
+  verb.Flag("--requirements", arguments->requirements, "List requirements instead");
+  verb.Flag("--disputes", arguments->disputes,
+            "List where documentation and real server disagree instead");
+  verb.Flag("--faults", arguments->faults,
+            "List the faults that the reference can be given instead, as a page");
+  verb.Flag("--targets", arguments->targets, "List what can be judged instead");
+  verb.Flag("--checks", arguments->checks,
+            "List known bugs, and which scenarios look for them, instead");
+  verb.Flag("--kills", arguments->kills,
+            "List which checks notice which fault instead: the last result of atrest prove");
+  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
+  verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return List(*arguments); }; });
+}
+
+}  // namespace atrest::cli

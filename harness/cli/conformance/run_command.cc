@@ -1,0 +1,257 @@
+#include <algorithm>
+#include <functional>
+#include <iostream>
+#include <memory>
+#include <optional>
+
+#include "harness/base/printable.h"
+#include "harness/cli/command.h"
+#include "harness/cli/conformance/run_lists.h"
+#include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/output_file.h"
+#include "harness/conformance/report/comparison.h"
+#include "harness/conformance/report/html_reporter.h"
+#include "harness/conformance/runner/run.h"
+#include "harness/conformance/runner/summary.h"
+#include "harness/conformance/suite/choose.h"
+#include "harness/conformance/targets/registry.h"
+#include "harness/drivers/process/interruption.h"
+#include "harness/drivers/process/jobs.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+namespace {
+
+using verdict::ExitCode;
+
+using Scenarios = std::vector<scenario::Scenario>;
+
+struct RunArguments {
+  uint64_t jobs = 0;  // 0: by the target
+  bool profile = false;
+  std::vector<std::string> patterns;
+  std::vector<std::string> suites;
+  bool quick = false;
+  std::optional<uint64_t> shuffle;
+  std::string version;
+  std::string known;
+  bool update = false;
+  std::string root;
+  std::vector<std::string> targets;
+  TargetArguments target;
+  ReportArguments reports;
+  runner::RunOptions options;
+};
+
+runner::RunOptions OptionsFor(const RunArguments& arguments, const std::string& name,
+                              const std::string& root) {
+  TargetArguments target = arguments.target;
+  target.name = name;
+  runner::RunOptions options = arguments.options;
+  options.target = name;
+  options.server = target.server;
+  options.details = DetailsOf(target);
+  if (!arguments.root.empty()) options.details += " --root " + runner::Quoted(arguments.root);
+  options.answer_ms = target.answer_ms;
+  options.make_driver = FactoryFor(target, root);
+  options.make_reference = ReferenceFactory(root);
+  options.jobs = arguments.jobs != 0 ? arguments.jobs : driver::DefaultJobs(name);
+  options.apart = true;
+  return options;
+}
+
+using RunTarget =
+    std::function<verdict::RunSummary(const std::string& target, const runner::RunEvents&)>;
+
+// Ends this process by the signal that ended RUN early, if one did: a shell script that waits for
+// it stops as well.
+void EndAsAsked(const verdict::RunSummary& run) {
+  if (run.interrupted == 0) return;
+  std::cout.flush();
+  runner::Interruption::EndBy(run.interrupted);
+}
+
+// Two target files may give one name.
+void NameApart(const std::vector<std::string>& given, std::vector<verdict::RunSummary>& runs) {
+  std::map<std::string, int> uses;
+  for (const verdict::RunSummary& run : runs) ++uses[run.target];
+  for (size_t i = 0; i < runs.size(); ++i) {
+    if (uses[runs[i].target] > 1) runs[i].target = given[i];
+  }
+}
+
+// Which target a line of progress is about is clear from the run's head line.
+ExitCode Compare(const RunArguments& arguments, const RunTarget& run) {
+  OutputFile json(arguments.reports.json);
+  OutputFile html(arguments.reports.html);
+  ReportArguments progress = arguments.reports;
+  progress.json.clear();
+  progress.html.clear();
+  std::vector<verdict::RunSummary> runs;
+  for (const std::string& target : arguments.targets) {
+    RunReporters reporters(progress);
+    runs.push_back(run(target, reporters.Events()));
+    reporters.Finish(runs.back());
+    if (runs.back().interrupted != 0) break;
+  }
+  NameApart(arguments.targets, runs);
+  if (!arguments.reports.quiet) report::PrintComparison(runs, std::cout);
+  if (json.is_wanted()) report::WriteComparison(runs, json.out());
+  if (html.is_wanted()) report::WriteHtml(runs, html.out());
+  json.Finish();
+  html.Finish();
+  EndAsAsked(runs.back());
+  return report::ExitCodeOf(runs);
+}
+
+void CheckUsage(const RunArguments& arguments) {
+  const bool several = arguments.targets.size() > 1;
+  const bool for_one = !arguments.reports.junit.empty() || !arguments.options.keep.empty() ||
+                       !arguments.known.empty() || arguments.update;
+  if (several && for_one) {
+    throw CommandError{ExitCode::kUsage,
+                       "--junit, --keep, --known-failures and --update are for one target"};
+  }
+  const bool is_filtered = !arguments.patterns.empty() || !arguments.suites.empty() ||
+                           arguments.quick || !arguments.version.empty();
+  if (arguments.update && is_filtered) {
+    throw CommandError{ExitCode::kUsage,
+                       "--update writes the list anew, so it needs a run of all scenarios"};
+  }
+}
+
+// What of ALL is run, in the order it is run in; CONFIGURATION says so in reports.
+Scenarios Chosen(const RunArguments& arguments, const suite::Suite& suite, Scenarios all,
+                 std::map<std::string, std::string>& configuration) {
+  if (!arguments.suites.empty()) {
+    std::erase_if(all, [&](const scenario::Scenario& scenario) {
+      return std::ranges::find(arguments.suites, verdict::NameOf(scenario.suite)) ==
+             arguments.suites.end();
+    });
+  }
+  if (arguments.quick) {
+    all = suite::QuickOf(all, ValueOr(suite.LoadQuick(), ExitCode::kHarnessFailed));
+    configuration["quick"] = "yes";
+  }
+  if (arguments.shuffle) {
+    suite::Shuffle(*arguments.shuffle, all);
+    configuration["shuffle"] = std::to_string(*arguments.shuffle);
+  }
+  return all;
+}
+
+std::vector<std::string> IdsOf(const Scenarios& scenarios) {
+  std::vector<std::string> ids;
+  for (const scenario::Scenario& scenario : scenarios) ids.push_back(scenario.id);
+  return ids;
+}
+
+void CheckPatterns(const RunArguments& arguments, const suite::Suite& suite,
+                   const Scenarios& matching) {
+  SayUnmatched(arguments.patterns, IdsOf(matching),
+               [&] { return ValueOr(suite.Ids(), ExitCode::kHarnessFailed); });
+}
+
+// The scenarios that the arguments ask for, and which requirements count among OPTIONS.
+Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
+               runner::RunOptions& options) {
+  if (arguments.version.empty()) {
+    auto all = ValueOr(suite.Load(arguments.patterns), ExitCode::kHarnessFailed);
+    CheckPatterns(arguments, suite, all);
+    return Chosen(arguments, suite, std::move(all), options.configuration);
+  }
+  const auto version = ValueOr(suite.Version(arguments.version), ExitCode::kUsage);
+  options.requirements = version.requirements;
+  options.configuration["suite version"] = arguments.version;
+  auto all = ValueOr(suite.LoadFrozen(version, arguments.patterns), ExitCode::kHarnessFailed);
+  CheckPatterns(arguments, suite, all);
+  return Chosen(arguments, suite, std::move(all), options.configuration);
+}
+
+// What --update did, behind the reports; the run counts for nothing where it could not.
+void TellOfUpdate(const Result<std::vector<std::string>>& changes, bool is_quiet) {
+  Must(changes.status(), ExitCode::kHarnessFailed);
+  if (is_quiet) return;
+  for (const std::string& line : changes.value()) std::cout << report::Printable(line) << '\n';
+  if (changes.value().empty()) std::cout << "the list of known failures is as it was\n";
+}
+
+ExitCode RunScenarios(const RunArguments& given) {
+  CheckUsage(given);
+  RunArguments arguments = given;
+  const std::string root = FindRoot(arguments.root);
+  env::PosixFileSystem files;
+  env::SystemClock clock;
+  const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
+  const auto scenarios = Load(arguments, suite, arguments.options);
+  // A wrong target among several is told before any is judged.
+  for (const std::string& target : arguments.targets) (void)OptionsFor(arguments, target, root);
+  std::optional<Result<std::vector<std::string>>> changes;
+  runner::Shared<runner::Profile> profile;
+  const auto profiled = [&](ExitCode code) {
+    if (arguments.profile && profile.get() != nullptr) std::cerr << profile.get()->Text();
+    return code;
+  };
+  const auto run = [&](const std::string& target, const runner::RunEvents& events) {
+    runner::RunOptions options = OptionsFor(arguments, target, root);
+    const auto version = [&] {
+      return ValueOr(options.make_driver({}), ExitCode::kUsage)->Info().version;
+    };
+    RunLists lists(suite, target, version, arguments.known, arguments.update);
+    options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
+    if (arguments.profile) options.profile = profile.get();
+    auto summary =
+        ValueOr(runner::Run(suite, scenarios, options, events, files, clock), ExitCode::kUsage);
+    if (arguments.update) changes = lists.Update(summary);
+    lists.Conclude(summary);
+    return summary;
+  };
+  const runner::Interruption interruption;
+  if (arguments.targets.size() > 1) return profiled(Compare(arguments, run));
+  RunReporters reporters(arguments.reports);
+  const auto summary = run(arguments.targets.front(), reporters.Events());
+  reporters.Finish(summary);
+  EndAsAsked(summary);
+  if (changes) TellOfUpdate(*changes, arguments.reports.quiet);
+  return profiled(verdict::ExitCodeOf(summary));
+}
+
+}  // namespace
+
+void AddRunCommand(options::Verb program, RunVerb& chosen) {
+  const options::Verb verb = program.Add("run", "Run scenarios against a target and judge it");
+  auto arguments = std::make_shared<RunArguments>();
+  verb.Take("scenario", arguments->patterns,
+            "Ids of scenarios, folders, or patterns with * and ?; none: all");
+  verb.Take("--suite", arguments->suites, "Only scenarios of this suite; may be repeated")
+      .OneOf({"conformance", "compatibility", "hardening"})
+      .OneEach();
+  verb.Flag("--quick", arguments->quick,
+            "Few scenarios, which touch every requirement that the chosen ones touch");
+  verb.Take("--shuffle", arguments->shuffle, "Run in an order that this seed decides");
+  verb.Take("--jobs", arguments->jobs,
+            "Processes that share the scenarios. Without it: for reference, nats-streaming-server "
+            "and jetstream three a processor, 12 at most; else 1")
+      .Within(1, runner::kJobsMax);
+  verb.Flag("--profile", arguments->profile, "Print where the time went, on stderr");
+  AddTargetOptions(verb, arguments->target, arguments->targets);
+  AddReportOptions(verb, arguments->reports);
+  verb.Take("--suite-version", arguments->version, "Judge by this frozen suite (scenarios/suites)");
+  verb.Take("--known-failures", arguments->known,
+            "The list of failures that are known; \"none\" for none; left out: that of the "
+            "target in scenarios/known_failures, if there is one");
+  verb.Flag("--update", arguments->update,
+            "Write the list of known failures as this run would have it");
+  verb.Take("--keep", arguments->options.keep,
+            "Keep the run in this directory: each scenario's store, and what `atrest judge` "
+            "needs to judge it again");
+  verb.Take("--seed", arguments->options.seed, "Seed of the target's entropy, where it takes one")
+      .ShowDefault();
+  verb.Flag("--strict", arguments->options.strict,
+            "Exit 4 or 5 where only compatibility differs or hardening finds");
+  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
+  verb.WhenChosen(
+      [arguments, &chosen] { chosen = [arguments] { return RunScenarios(*arguments); }; });
+}
+
+}  // namespace atrest::cli

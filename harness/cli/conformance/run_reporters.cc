@@ -1,0 +1,234 @@
+#include "harness/cli/conformance/run_reporters.h"
+
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <iostream>
+#include <set>
+#include <string_view>
+
+#include "harness/cli/number_values.h"
+#include "harness/conformance/report/console_reporter.h"
+#include "harness/conformance/report/github_reporter.h"
+#include "harness/conformance/runner/summary.h"
+#include "harness/conformance/targets/registry.h"
+#include "harness/drivers/process/jobs.h"
+#include "reference/base/bytes.h"
+#include "reference/base/nearest.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+namespace {
+
+using verdict::ExitCode;
+
+constexpr int64_t kAnswerMsMax = 3'600'000;
+constexpr size_t kColumnsMin = 40;  // of a terminal, to be believed
+constexpr size_t kTokenSize = 16;
+
+constexpr char kTargetHelp[] =
+    "What is judged: reference (the server that comes with atrest), nats-streaming-server, "
+    "my-server.json (a target file), \"stdio:COMMAND\" (an adapter), or another of `atrest list "
+    "--targets`";
+
+void AddDetailOptions(options::Verb verb, TargetArguments& target) {
+  verb.Take("--server", target.server,
+            "The program to be run for a target that is a server program");
+  verb.Take("--older-server", target.older_server,
+            "For jetstream: an older program, for scenarios that upgrade or go back");
+  verb.Take("--fault", target.fault,
+            "For the reference: the deliberate defect it is to have (list --faults)");
+  verb.Take("--start-hook", target.hooks.start,
+            "For attach: the command that starts the server for a scenario");
+  verb.Take("--stop-hook", target.hooks.stop, "For attach: the command that stops it");
+  verb.Take("--kill-hook", target.hooks.kill, "For attach: the command that kills it");
+  verb.Take("--dir", target.hooks.directory,
+            "For attach: where stores are made, seen by the server and by this program");
+  verb.Take("--platform", target.platform,
+            "Where the target runs, if it is not seen: amd64, arm64, ... or unknown; the "
+            "default cipher depends on it")
+      .Converted([](const std::string& name) -> Result<std::string> {
+        std::string platform = driver::PlatformNamed(name);
+        if (platform.empty()) return Status(Code::kInvalid, "no platform is named " + name);
+        return platform;
+      });
+  verb.Take("--answer-ms", target.answer_ms, "The least time that an adapter has for an answer")
+      .Called(kMilliseconds)
+      .ShowDefault()
+      .Within(1, kAnswerMsMax);
+}
+
+// Whether the environment has NAME, and more than nothing in it.
+bool IsSet(const char* name) {
+  const char* const value = std::getenv(name);
+  return value != nullptr && *value != '\0';
+}
+
+std::string ValueOf(const char* name) { return IsSet(name) ? std::getenv(name) : ""; }
+
+report::ConsoleStyle StyleFor(const ReportArguments& arguments) {
+  report::ConsoleStyle style;
+  style.each = arguments.each;
+  style.is_terminal = ::isatty(STDOUT_FILENO) == 1 && ValueOf("TERM") != "dumb";
+  style.has_colours = !IsSet("NO_COLOR") && (style.is_terminal || IsSet("FORCE_COLOR"));
+  winsize size = {};
+  if (style.is_terminal && ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 &&
+      size.ws_col >= kColumnsMin)
+    style.width = size.ws_col;
+  return style;
+}
+
+std::unique_ptr<report::Reporter> ConsoleFor(const ReportArguments& arguments) {
+  auto console = std::make_unique<report::ConsoleReporter>(std::cout, StyleFor(arguments));
+  if (ValueOf("GITHUB_ACTIONS") != "true") return console;
+  Bytes token(kTokenSize);
+  env::SystemEntropy().Fill(token);
+  return std::make_unique<report::GithubReporter>(std::cout, ToHex(token), std::move(console));
+}
+
+// What PATTERN, which matches none of IDS, may have been meant to be: an id, or a folder of them.
+std::string MeantBy(std::string pattern, const std::vector<std::string>& ids) {
+  std::set<std::string> names(ids.begin(), ids.end());
+  for (const std::string& id : ids) {
+    for (size_t end = id.find('/'); end != std::string::npos; end = id.find('/', end + 1))
+      names.insert(id.substr(0, end));
+  }
+  // The path of a scenario's file.
+  constexpr std::string_view kFolder = "scenarios/";
+  constexpr std::string_view kEnding = ".json";
+  if (const size_t folder = pattern.rfind(kFolder); folder != std::string::npos)
+    pattern.erase(0, folder + kFolder.size());
+  if (pattern.ends_with(kEnding)) pattern.resize(pattern.size() - kEnding.size());
+  while (pattern.ends_with('/')) pattern.pop_back();
+  return DidYouMean(pattern, {names.begin(), names.end()});
+}
+
+}  // namespace
+
+RunReporters::RunReporters(const ReportArguments& arguments) {
+  if (!arguments.quiet) reporters_.push_back(ConsoleFor(arguments));
+  AddFile("junit", arguments.junit);
+  AddFile("json", arguments.json);
+  AddFile("html", arguments.html);
+}
+
+void RunReporters::AddFile(const char* format, const std::string& path) {
+  if (path.empty()) return;
+  files_.push_back(std::make_unique<OutputFile>(path));
+  reporters_.push_back(report::MakeReporter(format, files_.back()->out()));
+}
+
+runner::RunEvents RunReporters::Events() {
+  return {
+      [this](const verdict::RunSummary& summary) {
+        for (const auto& reporter : reporters_) reporter->RunStarting(summary);
+      },
+      [this](const verdict::Verdict& verdict) {
+        for (const auto& reporter : reporters_) reporter->ScenarioEnded(verdict);
+      },
+      [this](const verdict::Progress& progress) {
+        for (const auto& reporter : reporters_) reporter->Progressed(progress);
+      },
+  };
+}
+
+void RunReporters::Finish(const verdict::RunSummary& summary) {
+  for (const auto& reporter : reporters_) reporter->RunEnded(summary);
+  for (const auto& file : files_) file->Finish();
+}
+
+void AddTargetOptions(options::Verb verb, TargetArguments& target) {
+  verb.Take("--target", target.name, kTargetHelp).Required();
+  AddDetailOptions(verb, target);
+}
+
+void AddTargetOptions(options::Verb verb, TargetArguments& target,
+                      std::vector<std::string>& names) {
+  verb.Take("--target", names, std::string(kTargetHelp) + ". Several are compared")
+      .Required()
+      .OneEach();
+  AddDetailOptions(verb, target);
+}
+
+bool SayUnmatched(const std::vector<std::string>& patterns, const std::vector<std::string>& ids,
+                  const std::function<std::vector<std::string>()>& all) {
+  std::vector<std::string> unmatched;
+  for (const std::string& pattern : patterns) {
+    const auto matches = [&](const std::string& id) { return suite::MatchesPattern(pattern, id); };
+    if (std::ranges::none_of(ids, matches)) unmatched.push_back(pattern);
+  }
+  if (unmatched.empty()) return true;
+  if (unmatched.size() < patterns.size())
+    throw CommandError{ExitCode::kUsage, "no scenario matches " + unmatched.front() +
+                                             MeantBy(unmatched.front(), all())};
+  const std::vector<std::string> known = all();
+  for (const std::string& pattern : unmatched)
+    std::cerr << "atrest: no scenario matches " << pattern << MeantBy(pattern, known) << '\n';
+  return false;
+}
+
+std::string DetailsOf(const TargetArguments& target) {
+  std::string details;
+  const auto add = [&](const char* option, const std::string& value) {
+    if (!value.empty()) details += std::string(" ") + option + " " + runner::Quoted(value);
+  };
+  add("--server", target.server);
+  add("--older-server", target.older_server);
+  add("--fault", target.fault);
+  add("--platform", target.platform);
+  add("--start-hook", target.hooks.start);
+  add("--stop-hook", target.hooks.stop);
+  add("--kill-hook", target.hooks.kill);
+  add("--dir", target.hooks.directory);
+  if (target.answer_ms != driver::DriverOptions().answer_ms)
+    add("--answer-ms", std::to_string(target.answer_ms));
+  return details;
+}
+
+void AddJobsOption(options::Verb verb, uint64_t& jobs, const std::string& what) {
+  verb.Take("--jobs", jobs, what).ShowDefault().Within(1, runner::kJobsMax);
+}
+
+void AddReportOptions(options::Verb verb, ReportArguments& reports) {
+  verb.Take("--junit", reports.junit, "Write a JUnit report to this file");
+  verb.Take("--json", reports.json, "Write a JSON report to this file");
+  verb.Take("--html", reports.html,
+            "Write a report for people to this file: one page, for any browser");
+  verb.Flag("--verbose", reports.each, "Print a line for each scenario");
+  verb.Flag("--quiet", reports.quiet, "Print nothing but errors");
+}
+
+void RequireTarget(const std::string& name, const driver::DriverOptions& options) {
+  const Status known = driver::CheckTarget(name, options);
+  if (known.ok()) return;
+  throw CommandError{known.code() == Code::kIo ? ExitCode::kHarnessFailed : ExitCode::kUsage,
+                     known.message()};
+}
+
+driver::DriverFactory FactoryFor(const TargetArguments& target, const std::string& root) {
+  const auto filled = [target, targets = root + "/harness/targets"](driver::DriverOptions made) {
+    made.targets = targets;
+    made.executables = OwnDirectory();
+    made.server = target.server;
+    made.older_server = target.older_server;
+    if (!target.fault.empty()) made.fault = target.fault;
+    made.answer_ms = target.answer_ms;
+    made.platform = target.platform;
+    made.hooks = target.hooks;
+    return made;
+  };
+  RequireTarget(target.name, filled({}));
+  return [filled, name = target.name](const driver::DriverOptions& made) {
+    return driver::MakeDriver(name, filled(made));
+  };
+}
+
+driver::DriverFactory ReferenceFactory(const std::string& root) {
+  TargetArguments reference;
+  reference.name = "inproc";
+  return FactoryFor(reference, root);
+}
+
+}  // namespace atrest::cli

@@ -1,0 +1,74 @@
+// What the verbs that judge a target share: naming the target, and the reporters of a run.
+// Errors: CommandError (command.h).
+// Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/cli/command.h"
+#include "harness/cli/output_file.h"
+#include "harness/conformance/report/reporter.h"
+#include "harness/conformance/runner/run.h"
+#include "harness/drivers/server/driver.h"
+
+namespace atrest::cli {
+
+// Where reports go; "" for none.
+struct ReportArguments {
+  std::string junit;
+  std::string json;
+  std::string html;
+  bool quiet = false;
+  bool each = false;  // a line for each scenario
+};
+
+// The console and the files asked for, all fed the same events.
+class RunReporters {
+ public:
+  explicit RunReporters(const ReportArguments& arguments);
+  runner::RunEvents Events();
+  void Finish(const verdict::RunSummary& summary);
+
+ private:
+  void AddFile(const char* format, const std::string& path);
+
+  std::vector<std::unique_ptr<OutputFile>> files_;
+  std::vector<std::unique_ptr<report::Reporter>> reporters_;
+};
+
+// Whether any of PATTERNS, if there are any, matches one of IDS; says so if none does. Throws
+// CommandError for one that does not where another does. ALL gives the ids that may have been
+// meant; it is asked only then.
+bool SayUnmatched(const std::vector<std::string>& patterns, const std::vector<std::string>& ids,
+                  const std::function<std::vector<std::string>()>& all);
+
+// What is judged.
+struct TargetArguments {
+  std::string name;
+  std::string server;        // the program to be run instead of the target's own; "" for that
+  std::string older_server;  // for starts that ask for an older one; "" where there is none
+  std::string fault;         // that the target is to have; "" for none
+  std::string platform;      // that it runs on; "" for what it shows itself
+  driver::DriverOptions::Hooks hooks;
+  int64_t answer_ms = driver::DriverOptions().answer_ms;
+};
+void AddTargetOptions(options::Verb verb, TargetArguments& target);
+// The same for a verb that takes several; the names go to NAMES.
+void AddTargetOptions(options::Verb verb, TargetArguments& target, std::vector<std::string>& names);
+// The options that name the details of TARGET again, as a shell takes them: " --server 'A B'".
+std::string DetailsOf(const TargetArguments& target);
+// WHAT: what is shared by so many processes.
+void AddJobsOption(options::Verb verb, uint64_t& jobs, const std::string& what);
+void AddReportOptions(options::Verb verb, ReportArguments& reports);
+// Throws CommandError for a target that nobody knows, or whose program cannot be run.
+void RequireTarget(const std::string& name, const driver::DriverOptions& options);
+// Fresh targets, with target files found below ROOT. Throws as RequireTarget does.
+driver::DriverFactory FactoryFor(const TargetArguments& target, const std::string& root);
+// Fresh references to compare with, in this process.
+driver::DriverFactory ReferenceFactory(const std::string& root);
+
+}  // namespace atrest::cli

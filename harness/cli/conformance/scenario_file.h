@@ -1,0 +1,50 @@
+// What the verbs share that work on one scenario in a file, wherever it lies: reading it, and fresh
+// targets to execute it on.
+// Errors: CommandError (command.h).
+// Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "harness/cli/command.h"
+#include "harness/cli/conformance/run_reporters.h"
+#include "harness/conformance/fuzz/shrink/reproduce.h"
+#include "harness/conformance/suite/suite.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+
+struct FileArguments {
+  std::string file;
+  TargetArguments target;
+  uint64_t seed = 1;
+  std::string root;
+};
+void AddFileOptions(options::Verb verb, FileArguments& arguments);
+
+// A scenario and all that it is executed with.
+class ScenarioFile {
+ public:
+  explicit ScenarioFile(const FileArguments& arguments);
+  ScenarioFile(const ScenarioFile&) = delete;
+  ScenarioFile& operator=(const ScenarioFile&) = delete;
+
+  const scenario::Scenario& scenario() const { return scenario_; }
+  // Fresh targets as asked for, and fresh references: the simulator's nodes for a cluster, a server
+  // program where the scenario needs what only one can do, else a store in this process.
+  shrink::Bench bench();
+  env::FileSystem& files() { return files_; }
+
+ private:
+  const FileArguments& arguments_;
+  const std::string root_;
+  env::PosixFileSystem files_;
+  suite::Suite suite_;
+  scenario::Scenario scenario_;
+};
+
+// FILE with ".json" replaced by ENDING.
+std::string Beside(const std::string& file, const std::string& ending);
+
+}  // namespace atrest::cli

@@ -1,0 +1,196 @@
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <memory>
+
+#include "harness/base/text_parts.h"
+#include "harness/cli/command.h"
+#include "harness/cli/key_options.h"
+#include "harness/cli/progress_line.h"
+#include "harness/cli/tools/place.h"
+#include "harness/stores/formats/store_formats.h"
+#include "harness/stores/stan/layout.h"
+#include "harness/tools/common/folder.h"
+#include "harness/tools/common/opener.h"
+#include "harness/tools/export/export.h"
+#include "harness/tools/export/found_export.h"
+#include "harness/tools/export/sinks.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+namespace {
+
+using inspect::Counted;
+using verdict::ExitCode;
+
+constexpr char kExportFooter[] =
+    "Examples:\n"
+    "  atrest export /var/lib/stan --key-file stan.key --out messages.jsonl\n"
+    "  atrest export /var/lib/stan --key-file old.key --key-file new.key --files out\n"
+    "\n"
+    "Exit codes: 0 all of the store was read; 1 not all: what is missing has a line\n"
+    "with \"error\"; 3 there is no message; 64 there is no store, or the output exists\n"
+    "already; 70 the output cannot be written.";
+
+constexpr ExitCode kIncomplete = ExitCode::kConformanceFailed;
+
+struct ExportArguments {
+  std::string directory;
+  std::string out;
+  std::string folder;
+  std::vector<keys::GivenKey> keys;
+  exporting::ExportOptions options;
+};
+
+void Say(const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); }
+
+// A server would take a folder in a store for a channel.
+void RefuseWithinStore(const std::string& output, const std::string& store) {
+  if (output.empty()) return;
+  std::error_code error;
+  const auto folder = std::filesystem::canonical(store, error);
+  const auto path = std::filesystem::weakly_canonical(output, error);
+  if (std::ranges::mismatch(folder, path).in1 != folder.end()) return;
+  throw CommandError{ExitCode::kUsage,
+                     output + " would be in the store: an export changes nothing there"};
+}
+
+std::vector<std::string> ChannelsOf(env::FileSystem& files, const ExportArguments& arguments) {
+  const auto layout = ValueOr(inspect::ReadLayout(files, arguments.directory));
+  std::vector<std::string> channels;
+  for (const auto& [name, channel] : layout.channels) channels.push_back(name);
+  return channels;
+}
+
+// CHANNELS: those of the store.
+void MustHaveWanted(const ExportArguments& arguments, const std::vector<std::string>& channels) {
+  for (const std::string& name : arguments.options.channels) {
+    if (std::ranges::find(channels, name) != channels.end()) continue;
+    throw CommandError{ExitCode::kUsage, "there is no channel " + name +
+                                             " in the store; `atrest inspect " +
+                                             arguments.directory + "` lists them"};
+  }
+}
+
+std::unique_ptr<exporting::Sink> MakeSink(env::FileSystem& files, const ExportArguments& arguments,
+                                          const std::vector<std::string>& channels) {
+  if (!arguments.folder.empty())
+    return ValueOr(exporting::MakePayloadFiles(files, arguments.folder, channels));
+  auto output = arguments.out.empty() ? exporting::MakeStreamOutput(stdout)
+                                      : ValueOr(exporting::MakeFileOutput(files, arguments.out));
+  return exporting::MakeJsonLines(std::move(output), arguments.options.workers);
+}
+
+// On stderr: the messages may be on stdout.
+void PrintSummary(const exporting::ExportSummary& summary, const std::string& where) {
+  Say(Counted(summary.written, "message", "messages") + " of " +
+      Counted(summary.channels, "channel", "channels") + " written" +
+      (where.empty() ? "." : " to " + where + "."));
+  for (const auto& [name, count] : summary.opened_by) {
+    Say("  " + std::to_string(count) + " opened by " + name);
+  }
+  if (summary.sealed > 0)
+    Say("  " + std::to_string(summary.sealed) + " sealed, as they are stored");
+  if (summary.doubtful > 0) {
+    Say("  " + std::to_string(summary.doubtful) + " with a wrong checksum: see \"doubt\"");
+  }
+  if (summary.replaced > 0) {
+    Say("Left out: " + Counted(summary.replaced, "older record", "older records") +
+        " of sequences that were stored again.");
+  }
+  if (summary.unreadable > 0) {
+    Say("NOT READ: " + Counted(summary.unreadable, "message", "messages") +
+        ", each named in a line with \"error\".");
+  }
+  if (summary.locked > 0) {
+    Say("  " + std::to_string(summary.locked) +
+        " sealed, and opened by no given key: --as-stored writes them as they are");
+  }
+  if (summary.locked_files > 0) {
+    Say("LOCKED: " + Counted(summary.locked_files, "file", "files") +
+        " of messages that no given key opens, each named in a line with \"error\".");
+  }
+  if (summary.damaged > 0) {
+    Say("DAMAGED: " + Counted(summary.damaged, "place", "places") +
+        " that may have held messages, each named in a line with \"error\".");
+  }
+}
+
+// A store of another kind than NATS Streaming's.
+Result<exporting::ExportSummary> ExportOther(env::FileSystem& files,
+                                             const ExportArguments& arguments) {
+  stores::PosixTree tree(arguments.directory);
+  const auto listed = ValueOr(tree.List());
+  const stores::Format* format = stores::FormatOf(listed);
+  if (format == nullptr) throw CommandError{ExitCode::kUsage, "the store has changed since"};
+  const stores::StoreToRead store{tree, listed, PlaceOf(arguments.directory),
+                                  exporting::AllReadings(arguments.keys),
+                                  arguments.options.workers};
+  std::vector<std::string> streams;  // to find them, the whole store is read once more
+  if (!arguments.folder.empty() || !arguments.options.channels.empty())
+    streams = ValueOr(exporting::StreamsOf(*format, store));
+  MustHaveWanted(arguments, streams);
+  const auto sink = MakeSink(files, arguments, streams);
+  return exporting::ExportFound(*format, store, arguments.options, *sink);
+}
+
+Result<exporting::ExportSummary> ExportStan(env::FileSystem& files,
+                                            const ExportArguments& arguments) {
+  const std::vector<std::string> channels = ChannelsOf(files, arguments);
+  MustHaveWanted(arguments, channels);
+  const auto sink = MakeSink(files, arguments, channels);
+  return exporting::Export(files, arguments.directory, arguments.keys, arguments.options, *sink);
+}
+
+ExitCode ExportStore(ExportArguments arguments) {
+  ProgressLine progress;
+  arguments.options.workers = AllProcessors(progress, (arguments.out + arguments.folder).empty());
+  env::PosixFileSystem files;
+  const auto folder = ValueOr(diagnosis::Recognise(files, arguments.directory));
+  const bool is_other = folder.kind == diagnosis::FolderKind::kOtherFormat;
+  if (!is_other && folder.kind != diagnosis::FolderKind::kStore)
+    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(arguments.directory, folder)};
+  RefuseWithinStore(arguments.out, arguments.directory);
+  RefuseWithinStore(arguments.folder, arguments.directory);
+  const auto exported = is_other ? ExportOther(files, arguments) : ExportStan(files, arguments);
+  if (!exported.ok()) {
+    throw CommandError{ExitCode::kHarnessFailed,
+                       "the export is not complete: " + exported.status().message()};
+  }
+  const exporting::ExportSummary& summary = exported.value();
+  PrintSummary(summary, arguments.out + arguments.folder);
+  if (summary.unreadable + summary.damaged + summary.locked_files + summary.doubtful > 0)
+    return kIncomplete;
+  return summary.written == 0 ? ExitCode::kNothingRun : ExitCode::kAsExpected;
+}
+
+}  // namespace
+
+void AddExportCommand(options::Verb program, RunVerb& chosen) {
+  const options::Verb verb = program.Add(
+      "export",
+      "Write the messages out of a store, without a server: JSON lines, or a file for each");
+  auto arguments = std::make_shared<ExportArguments>();
+  verb.Take("directory", arguments->directory, "The store, as a server's -dir names it").Required();
+  AddKeyOptions(verb, arguments->keys);
+  const options::Option out =
+      verb.Take("--out", arguments->out,
+                "The file for the lines, which must not exist; without it they go to "
+                "the standard output");
+  verb.Take("--files", arguments->folder,
+            "A folder, which must not exist, for a file with each payload: "
+            "CHANNEL/SEQUENCE, listed in messages.jsonl")
+      .Excludes(out);
+  verb.Take("--channel", arguments->options.channels, "Only this channel; may be repeated")
+      .OneEach();
+  verb.Flag("--as-stored", arguments->options.as_stored,
+            "Also write payloads that no key opens, sealed as they are");
+  verb.Take("--crc-poly", arguments->options.crc_polynomial,
+            "Polynomial of the checksums, reversed notation")
+      .ShowDefault();
+  verb.Footer(kExportFooter);
+  verb.WhenChosen(
+      [arguments, &chosen] { chosen = [arguments] { return ExportStore(*arguments); }; });
+}
+
+}  // namespace atrest::cli

@@ -1,0 +1,282 @@
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+#include <iostream>
+#include <memory>
+#include <optional>
+
+#include "harness/base/paragraphs.h"
+#include "harness/cli/command.h"
+#include "harness/cli/key_options.h"
+#include "harness/cli/progress_line.h"
+#include "harness/cli/tools/place.h"
+#include "harness/cli/tools/server_words.h"
+#include "harness/stores/formats/store_formats.h"
+#include "harness/stores/keys/key_readings.h"
+#include "harness/stores/raftlog/inspect.h"
+#include "harness/stores/stan/inspect.h"
+#include "harness/tools/common/folder.h"
+#include "harness/tools/common/opener.h"
+#include "harness/tools/inspect/diagnosis/diagnosis.h"
+#include "harness/tools/inspect/diagnosis/diagnosis_text.h"
+#include "harness/tools/inspect/found_messages.h"
+#include "harness/tools/inspect/raftlog/json.h"
+#include "harness/tools/inspect/raftlog/text.h"
+#include "harness/tools/inspect/stan/json.h"
+#include "harness/tools/inspect/stan/text.h"
+#include "harness/tools/inspect/survey_text.h"
+#include "harness/tools/inspect/surveys.h"
+#include "reference/crypto/secret.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+namespace {
+
+using diagnosis::FolderKind;
+using verdict::ExitCode;
+
+constexpr char kInspectFooter[] =
+    "Examples:\n"
+    "  atrest inspect /var/lib/stan --key-file stan.key\n"
+    "  atrest inspect /var/lib/stan -- -encrypt -sc /etc/stan.conf\n"
+    "\n"
+    "Exit codes: 0 it was printed, whatever it says; 64 there is no store, or no key\n"
+    "opens anything. With --check: 0 a server starts and gives every message, and\n"
+    "nothing is damaged; 1 a server starts; 2 it does not.";
+
+// Of --check.
+constexpr ExitCode kStartsWithLoss = ExitCode::kConformanceFailed;
+constexpr ExitCode kDoesNotStart = ExitCode::kUndecided;
+
+struct InspectArguments {
+  std::vector<std::string> words;  // as they were given: folders, then a server's options
+  std::vector<std::string> unfilled;
+  std::vector<std::string> directories;
+  std::vector<std::string> server;
+  std::vector<keys::GivenKey> keys;
+  bool json = false;
+  bool messages = false;
+  bool check = false;
+  inspect::InspectOptions options;
+};
+
+std::vector<stores::Secret> Secrets(const std::vector<keys::GivenKey>& given) {
+  std::vector<stores::Secret> secrets;
+  secrets.reserve(given.size());
+  for (const keys::GivenKey& key : given) secrets.push_back(key.key);
+  return secrets;
+}
+
+// A call that cannot have meant what it got: the output stands, and the exit code says so.
+ExitCode Complain(const std::string& message) {
+  std::cout.flush();
+  std::fprintf(stderr, "atrest: %s\n", message.c_str());
+  return ExitCode::kUsage;
+}
+
+uint64_t SealedEntries(const inspect::RaftInspection& inspection) {
+  return static_cast<uint64_t>(std::ranges::count_if(
+      inspection.entries,
+      [](const inspect::StoredEntry& entry) { return entry.cipher.has_value(); }));
+}
+
+uint64_t OpenedEntries(const inspect::RaftInspection& inspection) {
+  return static_cast<uint64_t>(std::ranges::count_if(
+      inspection.entries,
+      [](const inspect::StoredEntry& entry) { return !entry.opened_by.empty(); }));
+}
+
+// What the folder is and how much of it the keys open, as the head of what is in it.
+std::string RaftHead(const inspect::NamedInspection& node, bool has_keys) {
+  using std::to_string;
+  const uint64_t sealed = SealedEntries(node.inspection);
+  diagnosis::Paragraphs head;
+  head.AddLine("Raft log", node.name);
+  head.Add("Raft log", "of one node of a clustered NATS Streaming server: " +
+                           to_string(node.inspection.entries.size()) + " entries, " +
+                           to_string(sealed) + " of them sealed.");
+  if (sealed > 0) {
+    head.Add("Keys", has_keys ? "They open " + to_string(OpenedEntries(node.inspection)) + " of " +
+                                    to_string(sealed) + " sealed entries."
+                              : "None was given: --key-file FILE.");
+  }
+  return head.text() + "\n";
+}
+
+// What to say of keys that open nothing of a Raft log; "" if they do.
+std::string RaftKeyComplaint(env::FileSystem& files, const InspectArguments& arguments,
+                             const inspect::NamedInspection& node) {
+  const uint64_t sealed = SealedEntries(node.inspection);
+  if (arguments.keys.empty() || sealed == 0 || OpenedEntries(node.inspection) > 0) return "";
+  const std::string of = " of " + std::to_string(sealed) + " sealed entries";
+  for (const keys::GivenKey& given : arguments.keys) {
+    for (const keys::KeyReading& reading : keys::OtherReadings(given.key)) {
+      const auto found = inspect::InspectRaft(files, node.name, {reading.key});
+      const uint64_t opened = found.ok() ? OpenedEntries(found.value()) : 0;
+      if (opened == 0) continue;
+      return "the key (" + given.source + ") opens none" + of + "; " + reading.how + " it opens " +
+             std::to_string(opened) + ". A server takes every byte of a key as it is";
+    }
+  }
+  return "no given key opens any" + of;
+}
+
+ExitCode InspectRaftDirectories(env::FileSystem& files, const InspectArguments& arguments) {
+  std::vector<inspect::NamedInspection> nodes;
+  for (const std::string& directory : arguments.directories) {
+    nodes.push_back(
+        {directory, ValueOr(inspect::InspectRaft(files, directory, Secrets(arguments.keys),
+                                                 arguments.options.keep_payloads))});
+  }
+  if (nodes.size() > 1) {
+    std::cout << inspect::PrintRaftDifferences(nodes);
+    return ExitCode::kAsExpected;
+  }
+  if (arguments.json) {
+    std::cout << inspect::PrintRaftJson(nodes[0].inspection);
+  } else {
+    std::cout << RaftHead(nodes[0], !arguments.keys.empty())
+              << inspect::PrintRaftText(nodes[0].inspection);
+  }
+  const std::string complaint = RaftKeyComplaint(files, arguments, nodes[0]);
+  if (!complaint.empty()) return Complain(complaint);
+  const inspect::RaftInspection& found = nodes[0].inspection;
+  const bool is_whole = found.damage.empty() &&
+                        std::ranges::all_of(found.snapshots, &inspect::StoredSnapshot::crc_ok);
+  return arguments.check && !is_whole ? kStartsWithLoss : ExitCode::kAsExpected;
+}
+
+diagnosis::Diagnosis Diagnose(env::FileSystem& files, const InspectArguments& arguments) {
+  diagnosis::Request request;
+  request.directory = arguments.directories[0];
+  request.keys = arguments.keys;
+  request.options = arguments.options;
+  request.keep_messages = arguments.messages;
+  request.server = StartedHere(arguments.server);
+  request.now_ns = env::SystemClock().NowNs();
+  return ValueOr(diagnosis::Diagnose(files, request));
+}
+
+ExitCode CheckedCode(const diagnosis::Diagnosis& diagnosis) {
+  if (!diagnosis.forecast.starts) return kDoesNotStart;
+  return diagnosis.gives_all() && !diagnosis.is_damaged() ? ExitCode::kAsExpected : kStartsWithLoss;
+}
+
+std::string NoKeyFits(uint64_t sealed) {
+  return "no given key opens any of " + std::to_string(sealed) + " sealed messages as it is";
+}
+
+ExitCode PrintStoreJson(env::FileSystem& files, const InspectArguments& arguments) {
+  const auto found = ValueOr(inspect::Inspect(files, arguments.directories[0],
+                                              Secrets(arguments.keys), arguments.options));
+  std::cout << inspect::PrintJson(found);
+  uint64_t sealed = 0;
+  uint64_t opened = 0;
+  for (const inspect::Channel& channel : found.channels) {
+    for (const inspect::StoredMessage& message : channel.messages) {
+      if (message.cipher) ++sealed;
+      if (!message.opened_by.empty()) ++opened;
+    }
+  }
+  if (!arguments.keys.empty() && sealed > 0 && opened == 0) return Complain(NoKeyFits(sealed));
+  return arguments.check ? CheckedCode(Diagnose(files, arguments)) : ExitCode::kAsExpected;
+}
+
+// A store of another kind than NATS Streaming's; nullopt if it is none.
+std::optional<ExitCode> InspectOther(const InspectArguments& arguments) {
+  const std::string& directory = arguments.directories[0];
+  stores::PosixTree tree(directory);
+  const auto files = ValueOr(tree.List());
+  const stores::Format* format = stores::FormatOf(files);
+  if (format == nullptr) return std::nullopt;
+  const stores::StoreToRead store{tree, files, PlaceOf(directory),
+                                  exporting::AllReadings(arguments.keys),
+                                  arguments.options.workers};
+  const auto survey = ValueOr(stores::SurveyOf(*format, store));
+  if (!arguments.json) std::cout << diagnosis::PrintSurvey(*format, directory, survey) << "\n";
+  const auto found = ValueOr(inspect::PrintFound(
+      *format, store, survey, {arguments.json, arguments.messages, arguments.options.keep_payloads},
+      std::cout));
+  if (survey.is_locked && !arguments.keys.empty()) {
+    return Complain("no given key opens anything in the store");
+  }
+  if (survey.is_misread) return Complain("no given key opens anything in the store as it is");
+  const bool is_whole = found.damaged == 0 && survey.is_served;
+  return arguments.check && !is_whole ? kStartsWithLoss : ExitCode::kAsExpected;
+}
+
+ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments) {
+  const std::string& directory = arguments.directories[0];
+  const auto folder = ValueOr(diagnosis::Recognise(files, directory));
+  const FolderKind kind = folder.kind;
+  // What a server would do with an empty folder is a question that can be meant.
+  const bool is_asked = kind == FolderKind::kEmpty && !arguments.server.empty();
+  const bool is_store = kind == FolderKind::kStore || is_asked;
+  if (kind == FolderKind::kOtherFormat) {
+    if (const auto code = InspectOther(arguments)) return *code;
+  }
+  if (arguments.json && kind != FolderKind::kFile) {
+    const ExitCode code = PrintStoreJson(files, arguments);
+    return is_store ? code : Complain(diagnosis::WhatIs(directory, folder));
+  }
+  if (!is_store) {
+    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
+  }
+  const diagnosis::Diagnosis diagnosed = Diagnose(files, arguments);
+  std::cout << diagnosis::PrintDiagnosis(diagnosed);
+  if (arguments.messages) std::cout << "\n" << inspect::PrintText(diagnosed.summary.found);
+  if (diagnosed.no_key_fits()) return Complain(NoKeyFits(diagnosed.summary.sealed()));
+  return arguments.check ? CheckedCode(diagnosed) : ExitCode::kAsExpected;
+}
+
+ExitCode InspectDirectory(InspectArguments& arguments) {
+  crypto::LockLittleMemory();
+  ServerWords words = SplitWords(arguments.words);
+  arguments.directories = std::move(words.folders);
+  arguments.server = std::move(words.server);
+  ProgressLine progress;
+  arguments.options.workers = AllProcessors(progress, arguments.json);
+  arguments.messages |= arguments.options.keep_payloads;
+  env::PosixFileSystem files;
+  if (inspect::IsRaftDirectory(files, arguments.directories[0])) {
+    return InspectRaftDirectories(files, arguments);
+  }
+  if (arguments.directories.size() > 1) {
+    throw CommandError{ExitCode::kUsage,
+                       "one store at a time: only Raft directories can be compared. A key is given "
+                       "by --key-file"};
+  }
+  return InspectStore(files, arguments);
+}
+
+}  // namespace
+
+void AddInspectCommand(options::Verb program, RunVerb& chosen) {
+  const options::Verb verb = program.Add(
+      "inspect",
+      "Say what a store holds, what is wrong with it, which key opens how much and what a server "
+      "would do with it; nothing is changed. Also of a clustered node's Raft directory; of "
+      "several, how their logs differ");
+  auto arguments = std::make_shared<InspectArguments>();
+  verb.Take("directory", arguments->words,
+            "The store, as a server's -dir names it, or directories with a raft.log")
+      .Required();
+  // The parser gives every word to the first list. It reads on behind "--" only because of the
+  // second, which is never filled.
+  verb.Take("server-options", arguments->unfilled,
+            "Behind --: the options of the server that is to open the store");
+  AddKeyOptions(verb, arguments->keys);
+  verb.Take("--crc-poly", arguments->options.crc_polynomial,
+            "Polynomial of the checksums, reversed notation")
+      .ShowDefault();
+  verb.Flag("--messages", arguments->messages, "Also list every message and subscription");
+  verb.Flag("--payloads", arguments->options.keep_payloads,
+            "Show payloads, or operations of a Raft log, that a given key opens");
+  verb.Flag("--check", arguments->check, "Exit codes for scripts, see below");
+  verb.Footer(kInspectFooter);
+  verb.Flag("--json", arguments->json, "Print JSON (docs/inspect-json.md)");
+  verb.WhenChosen(
+      [arguments, &chosen] { chosen = [arguments] { return InspectDirectory(*arguments); }; });
+}
+
+}  // namespace atrest::cli

@@ -1,0 +1,82 @@
+#include "harness/cli/tools/new_store.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "harness/cli/command.h"
+#include "harness/stores/file_tree.h"
+
+namespace atrest::cli {
+namespace {
+
+using verdict::ExitCode;
+
+// The folder of JetStream's that FOLDER is a part of, such as an account or a stream; else FOLDER.
+std::filesystem::path WholeStoreOf(const std::filesystem::path& folder) {
+  std::error_code error;
+  for (auto account = folder; account.has_relative_path(); account = account.parent_path()) {
+    const auto above = account.parent_path();
+    if (above.filename() == "jetstream" && std::filesystem::exists(account / "streams", error))
+      return above;
+  }
+  return folder;
+}
+
+}  // namespace
+
+void RefuseOutWithin(const std::string& out, const std::string& store) {
+  std::error_code error;
+  const auto given = std::filesystem::canonical(store, error);
+  if (error) return;  // there is none
+  const auto folder = WholeStoreOf(given);
+  // What does not exist stays relative unless it is made absolute first.
+  const auto path = std::filesystem::weakly_canonical(std::filesystem::absolute(out), error);
+  if (!error && std::ranges::mismatch(folder, path).in1 != folder.end()) return;
+  throw CommandError{ExitCode::kUsage, out + " would be in " +
+                                           (folder == given ? store : folder.string()) +
+                                           ", which is only read: name a folder outside"};
+}
+
+std::string WithoutLink(std::string out) {
+  while (out.size() > 1 && out.ends_with('/')) out.pop_back();
+  std::error_code error;
+  if (!std::filesystem::is_symlink(out, error)) return out;
+  const auto target = std::filesystem::canonical(out, error);
+  if (!error) return target.string();
+  throw CommandError{ExitCode::kUsage, out + " is a link to what does not exist"};
+}
+
+void RefuseBlankKey(const keys::GivenKey& key) {
+  const bool is_blank =
+      std::ranges::all_of(key.key.view(), [](uint8_t byte) { return byte <= ' '; });
+  if (!is_blank) return;
+  throw CommandError{ExitCode::kUsage, key.source +
+                                           " has no key in it, and the new store would be sealed "
+                                           "with it; leave it out if the store is not encrypted"};
+}
+
+void RefuseLinks(const std::string& directory) {
+  stores::PosixTree tree(directory);
+  for (const stores::TreeEntry& entry : ValueOr(tree.List())) {
+    if (entry.kind != stores::TreeEntry::Kind::kOther) continue;
+    std::error_code error;
+    const auto path = std::filesystem::path(directory) / entry.path;
+    const auto target = std::filesystem::status(path, error);
+    const bool has_files =
+        std::filesystem::is_directory(target) || std::filesystem::is_regular_file(target);
+    if (!std::filesystem::is_symlink(path, error) || !has_files) continue;
+    throw CommandError{ExitCode::kUsage, path.string() +
+                                             " is a link, and links are not followed: copy the "
+                                             "store with `cp -rL`, and give the copy"};
+  }
+}
+
+void MustBeWritten(const Status& written) {
+  if (written.ok()) return;
+  throw CommandError{
+      ExitCode::kHarnessFailed,
+      "the new store could not be written, and nothing of it is left: " + written.message() +
+          ". What was given is unchanged: make room or name another --out, and run this again"};
+}
+
+}  // namespace atrest::cli

@@ -1,0 +1,23 @@
+// What the verbs that write a new store from a given one check and say alike.
+// Errors: CommandError. Threads: one.
+#pragma once
+
+#include <string>
+
+#include "harness/stores/keys/given_key.h"
+#include "reference/base/status.h"
+
+namespace atrest::cli {
+
+// A server would take a folder in a store for a part of it.
+void RefuseOutWithin(const std::string& out, const std::string& store);
+// Links in a store are not followed, and what is behind them would lack without a word.
+void RefuseLinks(const std::string& directory);
+// KEY: what the new store would be sealed with.
+void RefuseBlankKey(const keys::GivenKey& key);
+// What OUT is a link to: a folder cannot get the name of a link.
+std::string WithoutLink(std::string out);
+// Ends the verb unless WRITTEN is ok.
+void MustBeWritten(const Status& written);
+
+}  // namespace atrest::cli

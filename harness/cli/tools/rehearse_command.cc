@@ -1,0 +1,219 @@
+#include <algorithm>
+#include <filesystem>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/cli/command.h"
+#include "harness/cli/key_options.h"
+#include "harness/cli/tools/place.h"
+#include "harness/cli/tools/server_words.h"
+#include "harness/tools/common/folder.h"
+#include "harness/tools/common/opener.h"
+#include "harness/tools/rehearse/jetstream/plan.h"
+#include "harness/tools/rehearse/rehearsal.h"
+#include "harness/tools/rehearse/rehearsal_report.h"
+#include "harness/tools/rehearse/stan/plan.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+namespace {
+
+using verdict::ExitCode;
+
+constexpr char kRehearseFooter[] =
+    "Examples:\n"
+    "  atrest rehearse /data/nats --server ./nats-server-new --config new.conf\n"
+    "  atrest rehearse /data/nats --server nats-server --config new --key-file old\n"
+    "  atrest rehearse n1 n2 n3 --server nats-server --config new.conf\n"
+    "  atrest rehearse /data/stan --server ./stan-server -- -encrypt -sc new.conf\n"
+    "\n"
+    "The store is only read, and the server runs on a copy in TMPDIR. It listens on\n"
+    "this machine alone. With the key that the store has now, also what another key\n"
+    "would lose is counted, and the cause is proved.\n"
+    "\n"
+    "Exit codes: 0 all comes back; 1 something would be lost, delivered wrongly or\n"
+    "stored in clear, or nobody can tell; 2 the server does not start; 64 there is\n"
+    "no store, or no room for a copy; 70 the rehearsal itself failed.";
+
+constexpr ExitCode kNotSafe = ExitCode::kConformanceFailed;
+constexpr ExitCode kNoStart = ExitCode::kUndecided;
+constexpr size_t kPasswordBytes = 16;
+
+struct RehearseArguments {
+  std::vector<std::string> words;  // folders, then a server's options
+  std::vector<std::string> unfilled;
+  std::vector<std::string> directories;
+  std::vector<std::string> options;
+  std::string server;
+  std::vector<std::string> configs;
+  std::vector<std::string> nodes;
+  std::vector<std::string> raft_logs;
+  std::vector<keys::GivenKey> keys;
+  bool json = false;
+};
+
+bool IsFolder(const std::filesystem::path& path) {
+  std::error_code error;
+  return std::filesystem::is_directory(path, error);
+}
+
+// As a server's store_dir names it, or the folder "jetstream" in it.
+rehearse::StoreCopies::Wanted JetstreamStore(const std::string& given) {
+  std::error_code error;
+  const std::filesystem::path path = std::filesystem::canonical(given, error);
+  if (!error && IsFolder(path / "jetstream")) return {path.string(), ""};
+  if (!error && path.filename() == "jetstream") return {path.string(), "jetstream"};
+  throw CommandError{ExitCode::kUsage,
+                     given +
+                         " is only a part of a store: name the folder that the server's "
+                         "store_dir names, which has \"jetstream\" in it"};
+}
+
+std::string NewPassword() {
+  Bytes bytes(kPasswordBytes);
+  env::SystemEntropy().Fill(bytes);
+  return ToHex(bytes);
+}
+
+// The configuration file that the options of a nats-server name; the others say where it listens
+// and what it logs.
+std::string ConfigIn(const std::vector<std::string>& options) {
+  std::string config;
+  for (size_t i = 0; i < options.size(); ++i) {
+    const std::string name =
+        options[i].substr(std::min(options[i].find_first_not_of('-'), options[i].size()));
+    if (name.starts_with("c=") || name.starts_with("config="))
+      config = name.substr(name.find('=') + 1);
+    if ((name == "c" || name == "config") && i + 1 < options.size()) config = options[i + 1];
+  }
+  return config;
+}
+
+// Whether they are JetStream's; else they are NATS Streaming's.
+bool AreStoresOfJetstream(const std::vector<std::string>& directories) {
+  env::PosixFileSystem files;
+  size_t others = 0;
+  for (const std::string& directory : directories) {
+    const auto folder = ValueOr(diagnosis::Recognise(files, directory));
+    const bool is_other = folder.kind == diagnosis::FolderKind::kOtherFormat;
+    if (!is_other && folder.kind != diagnosis::FolderKind::kStore)
+      throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
+    others += is_other ? 1 : 0;
+  }
+  if (others == 0 || others == directories.size()) return others != 0;
+  throw CommandError{ExitCode::kUsage, "the stores are of different kinds of servers"};
+}
+
+void CheckCounts(const RehearseArguments& arguments, bool is_jetstream) {
+  const size_t stores = arguments.directories.size();
+  const auto refuse = [](const char* why) { throw CommandError{ExitCode::kUsage, why}; };
+  if (arguments.configs.size() > 1 && arguments.configs.size() != stores)
+    refuse("give one --config for all stores, or one for each");
+  if (!arguments.nodes.empty() && arguments.nodes.size() != stores)
+    refuse("give one --node for each store");
+  if (is_jetstream && !arguments.raft_logs.empty()) refuse("--raft-log is for NATS Streaming");
+  if (!is_jetstream && !arguments.nodes.empty()) refuse("--node is for JetStream");
+}
+
+// "" for none.
+std::string ConfigOfNode(const RehearseArguments& arguments, size_t node) {
+  const auto& configs = arguments.configs;
+  return configs.empty() ? "" : configs[std::min(node, configs.size() - 1)];
+}
+
+std::unique_ptr<rehearse::Plan> JetstreamPlanOf(const RehearseArguments& arguments) {
+  std::vector<rehearse::JetstreamPlan::Node> nodes(arguments.directories.size());
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    nodes[i].config_file =
+        arguments.configs.empty() ? ConfigIn(arguments.options) : ConfigOfNode(arguments, i);
+    if (!arguments.nodes.empty()) {
+      nodes[i].name = arguments.nodes[i];
+    } else if (arguments.configs.size() < nodes.size()) {
+      nodes[i].name = std::filesystem::path(PlaceOf(arguments.directories[i])).filename();
+    }
+  }
+  return ValueOr(rehearse::JetstreamPlan::Make(
+      {arguments.server, nodes, exporting::AllReadings(arguments.keys), NewPassword()}));
+}
+
+std::unique_ptr<rehearse::Plan> StanPlanOf(const RehearseArguments& arguments) {
+  std::vector nodes(arguments.directories.size(), arguments.options);
+  for (size_t i = 0; i < nodes.size() && !arguments.configs.empty(); ++i)
+    nodes[i].insert(nodes[i].end(), {"-sc", ConfigOfNode(arguments, i)});
+  return ValueOr(
+      rehearse::StanPlan::Make({arguments.server, nodes, exporting::AllReadings(arguments.keys)}));
+}
+
+rehearse::StoreCopies::Wanted RaftLogIn(const std::string& given) {
+  env::PosixFileSystem files;
+  const auto folder = ValueOr(diagnosis::Recognise(files, given));
+  if (folder.kind != diagnosis::FolderKind::kRaftLog)
+    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(given, folder)};
+  return {PlaceOf(given), rehearse::kCopiedLog};
+}
+
+ExitCode RehearseStart(RehearseArguments& arguments) {
+  const ServerWords words = SplitWords(arguments.words);
+  arguments.directories = words.folders;
+  arguments.options = words.server;
+  const bool is_jetstream = AreStoresOfJetstream(arguments.directories);
+  std::vector<rehearse::StoreCopies::Wanted> stores;
+  for (const std::string& directory : arguments.directories) {
+    stores.push_back(is_jetstream ? JetstreamStore(directory)
+                                  : rehearse::StoreCopies::Wanted{PlaceOf(directory), ""});
+  }
+  CheckCounts(arguments, is_jetstream);
+  for (const std::string& log : arguments.raft_logs) stores.push_back(RaftLogIn(log));
+  rehearse::StoreCopies copies(std::move(stores));
+  const auto plan = is_jetstream ? JetstreamPlanOf(arguments) : StanPlanOf(arguments);
+  const auto done = rehearse::Rehearse(copies, *plan);
+  const bool is_usage = done.status().code() == Code::kInvalid;
+  Must(done.status(), is_usage ? ExitCode::kUsage : ExitCode::kHarnessFailed);
+  const rehearse::Rehearsal& rehearsal = done.value();
+  std::cout << (arguments.json ? rehearse::ReportJson(rehearsal)
+                               : rehearse::PrintReport(rehearsal));
+  if (!rehearsal.outcome.refusal.empty()) return kNoStart;
+  return rehearsal.IsSafe() ? ExitCode::kAsExpected : kNotSafe;
+}
+
+}  // namespace
+
+void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
+  const options::Verb verb = program.Add(
+      "rehearse",
+      "Start a planned server, key or configuration on a copy of a store, and say what would be "
+      "lost, delivered wrongly or stored in clear");
+  auto arguments = std::make_shared<RehearseArguments>();
+  verb.Take("store", arguments->words,
+            "The store, as the server's store_dir, or -dir, names it; of a cluster, that of each "
+            "node")
+      .Required();
+  // The parser gives every word to the first list. It reads on behind "--" only because of the
+  // second, which is never filled.
+  verb.Take("server-options", arguments->unfilled,
+            "Behind --: the options that are planned for the server");
+  verb.Take("--server", arguments->server, "The server program that is planned").Required();
+  verb.Take("--config", arguments->configs,
+            "The configuration file that is planned for it; of a cluster one for all, or one for "
+            "each store")
+      .Called("FILE")
+      .OneEach();
+  verb.Take("--node", arguments->nodes,
+            "Of a JetStream cluster, for each store: its server_name, where neither its own "
+            "configuration nor the name of its folder says it")
+      .Called("NAME")
+      .OneEach();
+  verb.Take("--raft-log", arguments->raft_logs,
+            "Of a NATS Streaming cluster, for each store: the folder with its raft.log")
+      .Called("DIR")
+      .OneEach();
+  AddKeyOptions(verb, arguments->keys);
+  verb.Flag("--json", arguments->json, "Print JSON");
+  verb.Footer(kRehearseFooter);
+  verb.WhenChosen(
+      [arguments, &chosen] { chosen = [arguments] { return RehearseStart(*arguments); }; });
+}
+
+}  // namespace atrest::cli

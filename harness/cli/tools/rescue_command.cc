@@ -1,0 +1,184 @@
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <iostream>
+#include <memory>
+
+#include "harness/cli/command.h"
+#include "harness/cli/key_options.h"
+#include "harness/cli/progress_line.h"
+#include "harness/cli/tools/new_store.h"
+#include "harness/cli/tools/place.h"
+#include "harness/stores/formats/store_formats.h"
+#include "harness/tools/common/folder.h"
+#include "harness/tools/common/opener.h"
+#include "harness/tools/rescue/jetstream/rescue.h"
+#include "harness/tools/rescue/report.h"
+#include "harness/tools/rescue/stan/rescue.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+namespace {
+
+using verdict::ExitCode;
+
+constexpr uint64_t kConfigurationMax = 16u << 20;
+
+constexpr char kRescueFooter[] =
+    "Examples:\n"
+    "  atrest rescue /data/nats --key-file old.key --key-file new.key --out rescued\n"
+    "  atrest rescue node-a node-b backup --key-file nats.key --out rescued\n"
+    "\n"
+    "What is given is only read. End the server first.\n"
+    "\n"
+    "Exit codes: 0 all that the files tell of is in the new folder; 1 not all, or a\n"
+    "part is a guess: see LOST and CHECK; 3 nothing could be had back, and nothing\n"
+    "was written; 64 there is no store, or the new folder cannot be written there;\n"
+    "70 writing it failed.";
+
+constexpr ExitCode kNotAll = ExitCode::kConformanceFailed;
+
+struct RescueArguments {
+  std::vector<std::string> directories;
+  std::string out;
+  std::vector<keys::GivenKey> keys;
+  std::string standing;  // file
+  std::vector<std::string> configurations;
+  uint32_t crc_polynomial = stores::Checksum::kIeee;
+  bool json = false;
+};
+
+// Whether they are JetStream's; else they are NATS Streaming's.
+bool AreOfJetstream(env::FileSystem& files, const RescueArguments& arguments) {
+  size_t others = 0;
+  for (const std::string& directory : arguments.directories) {
+    RefuseOutWithin(arguments.out, directory);
+    const auto folder = ValueOr(diagnosis::Recognise(files, directory));
+    const bool is_other = folder.kind == diagnosis::FolderKind::kOtherFormat;
+    std::error_code error;
+    if (is_other || std::filesystem::exists(directory + "/jetstream", error))
+      RefuseLinks(directory);
+    if (!is_other && folder.kind != diagnosis::FolderKind::kStore)
+      throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
+    others += is_other ? 1 : 0;
+  }
+  if (others != 0 && others != arguments.directories.size()) {
+    throw CommandError{ExitCode::kUsage,
+                       "stores of JetStream and of NATS Streaming cannot be joined: rescue each "
+                       "kind by itself"};
+  }
+  return others != 0;
+}
+
+struct OpenedStore {
+  explicit OpenedStore(const std::string& directory) : tree(directory) {}
+  stores::PosixTree tree;
+  std::vector<stores::TreeEntry> files;
+};
+
+std::vector<std::unique_ptr<OpenedStore>> OpenStores(const RescueArguments& arguments) {
+  std::vector<std::unique_ptr<OpenedStore>> opened;
+  for (const std::string& directory : arguments.directories) {
+    auto store = std::make_unique<OpenedStore>(directory);
+    store->files = ValueOr(store->tree.List());
+    opened.push_back(std::move(store));
+  }
+  return opened;
+}
+
+std::vector<rescue::GivenConfiguration> ReadConfigurations(env::FileSystem& files,
+                                                           const RescueArguments& arguments) {
+  std::vector<rescue::GivenConfiguration> configurations;
+  for (const std::string& path : arguments.configurations) {
+    const Bytes text = ValueOr(env::ReadWhole(files, path, kConfigurationMax));
+    configurations.push_back(
+        ValueOr(rescue::ReadConfiguration("--stream-config " + path, AsText(text))));
+  }
+  return configurations;
+}
+
+ExitCode Finish(const RescueArguments& arguments, const rescue::Report& report,
+                rescue::OutFolder& out) {
+  if (report.has_any()) Must(out.Finish(), ExitCode::kHarnessFailed);
+  std::cout << (arguments.json ? rescue::ReportJson(report, arguments.out)
+                               : rescue::PrintReport(report, arguments.out));
+  if (!report.has_any()) return ExitCode::kNothingRun;
+  return report.is_all() ? ExitCode::kAsExpected : kNotAll;
+}
+
+Result<rescue::Report> RescueJetstream(env::FileSystem& files, RescueArguments& arguments,
+                                       rescue::OutFolder& out) {
+  if (!arguments.standing.empty()) arguments.keys.push_back(KeyToSealWith(arguments.standing));
+  if (!arguments.keys.empty()) RefuseBlankKey(arguments.keys.back());
+  const auto opened = OpenStores(arguments);
+  ProgressLine progress;
+  rescue::JetstreamRequest request;
+  request.names = arguments.directories;
+  request.configurations = ReadConfigurations(files, arguments);
+  const stores::NamedKeys all = exporting::AllReadings(arguments.keys);
+  for (size_t i = 0; i < opened.size(); ++i) {
+    request.stores.push_back({opened[i]->tree, opened[i]->files, PlaceOf(arguments.directories[i]),
+                              all, AllProcessors(progress)});
+  }
+  const std::string last = "key " + std::to_string(arguments.keys.size()) + " (";
+  std::ranges::copy_if(all, std::back_inserter(request.standing),
+                       [&](const stores::NamedKey& key) { return key.name.starts_with(last); });
+  env::SystemEntropy entropy;
+  return rescue::JetstreamRescue(request, out, entropy).Run();
+}
+
+Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments& arguments,
+                                  rescue::OutFolder& out) {
+  if (!arguments.standing.empty() || !arguments.configurations.empty()) {
+    throw CommandError{ExitCode::kUsage,
+                       "--seal-with and --stream-config are for JetStream: `atrest reseal` "
+                       "gives a NATS Streaming store a new key"};
+  }
+  ProgressLine progress;
+  const rescue::StanRequest request{arguments.directories, exporting::AllReadings(arguments.keys),
+                                    arguments.crc_polynomial, AllProcessors(progress)};
+  return rescue::StanRescue(request, files, out).Run();
+}
+
+ExitCode RescueStores(RescueArguments& arguments) {
+  env::PosixFileSystem files;
+  const bool is_jetstream = AreOfJetstream(files, arguments);
+  const auto out = ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out)));
+  const auto report =
+      is_jetstream ? RescueJetstream(files, arguments, *out) : RescueStan(files, arguments, *out);
+  MustBeWritten(report.status());
+  return Finish(arguments, report.value(), *out);
+}
+
+}  // namespace
+
+void AddRescueCommand(options::Verb program, RunVerb& chosen) {
+  const options::Verb verb = program.Add(
+      "rescue",
+      "Write a store that a server opens, from one that none opens any more, or from several "
+      "copies: with every message that any of them still holds");
+  auto arguments = std::make_shared<RescueArguments>();
+  verb.Take("directory", arguments->directories,
+            "The store, as a server's store_dir names it; of several, such as nodes and older "
+            "copies, the best first")
+      .Required();
+  AddKeyOptions(verb, arguments->keys);
+  verb.Take("--seal-with", arguments->standing,
+            "The file with the key that the server is to have from now on; without it, the last "
+            "key given");
+  verb.Take("--stream-config", arguments->configurations,
+            "For a stream whose configuration is lost: what `nats stream info STREAM --json` "
+            "printed once, or the configuration alone; may be repeated")
+      .OneEach();
+  verb.Take("--out", arguments->out, "The folder for the new store, which must not exist")
+      .Required();
+  verb.Take("--crc-poly", arguments->crc_polynomial,
+            "Polynomial of the checksums of a NATS Streaming store, reversed notation")
+      .ShowDefault();
+  verb.Flag("--json", arguments->json, "Print JSON");
+  verb.Footer(kRescueFooter);
+  verb.WhenChosen(
+      [arguments, &chosen] { chosen = [arguments] { return RescueStores(*arguments); }; });
+}
+
+}  // namespace atrest::cli

@@ -1,0 +1,135 @@
+#include <iostream>
+#include <memory>
+
+#include "harness/cli/command.h"
+#include "harness/cli/key_options.h"
+#include "harness/cli/progress_line.h"
+#include "harness/cli/tools/new_store.h"
+#include "harness/cli/tools/place.h"
+#include "harness/tools/common/folder.h"
+#include "harness/tools/common/new_key.h"
+#include "harness/tools/common/opener.h"
+#include "harness/tools/reseal/reseal_report.h"
+#include "reference/base/utf8.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+namespace {
+
+using verdict::ExitCode;
+
+constexpr char kResealFooter[] =
+    "Examples:\n"
+    "  atrest reseal /data/stan --seal-with new.key --out sealed\n"
+    "  atrest reseal /data/nats --key-file old.key --seal-with new.key --out rotated\n"
+    "  atrest reseal /data/nats --key-file old.key --decrypt --out clear\n"
+    "\n"
+    "The store is only read. Stop its server first. Of a cluster, reseal each node.\n"
+    "\n"
+    "Exit codes: 0 the copy is complete; 1 it is written, but see CHECK; 64 there is\n"
+    "no store, it is damaged, or a key is missing; 70 writing failed. With 64 and 70\n"
+    "no copy is left.";
+
+struct ResealArguments {
+  std::string directory;
+  std::string out;
+  std::vector<keys::GivenKey> keys;
+  std::string new_key_file;
+  std::string cipher;
+  uint32_t crc_polynomial = stores::Checksum::kIeee;
+  bool decrypt = false;
+  bool as_stored = false;
+  bool json = false;
+};
+
+std::optional<stores::Cipher> CipherCalled(const std::string& given) {
+  const std::string name = ToLower(given);
+  if (name.empty()) return std::nullopt;
+  if (name == "aes") return stores::Cipher::kAes;
+  if (name == "chacha" || name == "chachapoly") return stores::Cipher::kChaCha;
+  throw CommandError{ExitCode::kUsage, "--cipher is AES or CHACHA"};
+}
+
+std::optional<stores::NamedKey> NewKeyOf(const ResealArguments& arguments) {
+  if (arguments.decrypt) return std::nullopt;
+  if (arguments.new_key_file.empty()) {
+    throw CommandError{ExitCode::kUsage,
+                       "say what the copy is to be: --seal-with FILE names its key (the present "
+                       "one, to change only the cipher), --decrypt leaves it in clear"};
+  }
+  const keys::GivenKey given = KeyToSealWith(arguments.new_key_file);
+  RefuseBlankKey(given);
+  stores::NamedKey key = rescue::AsTyped(exporting::AllReadings({given}));
+  key.name = "the new key " + key.name.substr(key.name.find('('));
+  return key;
+}
+
+ExitCode ResealStore(const ResealArguments& arguments) {
+  env::PosixFileSystem files;
+  env::SystemClock clock;
+  env::SystemEntropy entropy;
+  const std::string& directory = arguments.directory;
+  const auto folder = ValueOr(diagnosis::Recognise(files, directory));
+  stores::PosixTree tree(directory);
+  ProgressLine progress;
+  // Member by member: g++ 12 destroys a nested aggregate twice where a later initialiser throws.
+  reseal::Request request{{tree, {}, PlaceOf(directory), exporting::AllReadings(arguments.keys)}};
+  request.store.workers = AllProcessors(progress);
+  request.key = NewKeyOf(arguments);
+  request.cipher = CipherCalled(arguments.cipher);
+  request.as_stored = arguments.as_stored;
+  request.crc_polynomial = arguments.crc_polynomial;
+  if (folder.kind != diagnosis::FolderKind::kFile) request.store.files = ValueOr(tree.List());
+  const bool has_store = reseal::HasStore(request.store.files);
+  if (!has_store && folder.kind == diagnosis::FolderKind::kStore)
+    Must(reseal::Damaged(directory, "server.dat is missing"));
+  if (!has_store) throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
+  RefuseOutWithin(arguments.out, directory);
+  RefuseLinks(directory);
+  const auto out = ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out)));
+  const auto summary = reseal::Reseal(request, {files, clock, entropy}, *out);
+  const Code code = summary.status().code();
+  if (code == Code::kInvalid || code == Code::kCorrupt) Must(summary.status());
+  MustBeWritten(summary.status());
+  MustBeWritten(out->Finish());
+  std::cout << (arguments.json ? reseal::SummaryJson(request, summary.value(), arguments.out)
+                               : reseal::PrintSummary(request, summary.value(), arguments.out));
+  return summary.value().to_check.empty() ? ExitCode::kAsExpected : ExitCode::kConformanceFailed;
+}
+
+}  // namespace
+
+void AddResealCommand(options::Verb program, RunVerb& chosen) {
+  const options::Verb verb = program.Add(
+      "reseal",
+      "Encrypt a store, change its key or cipher, or decrypt it: in a copy, without a server");
+  auto arguments = std::make_shared<ResealArguments>();
+  verb.Take("directory", arguments->directory,
+            "The store, as a server's store_dir or -dir names it; of NATS Streaming also a Raft "
+            "log, or a folder with both")
+      .Required();
+  AddKeyOptions(verb, arguments->keys);
+  const auto decrypt = verb.Flag("--decrypt", arguments->decrypt, "Write the copy in clear");
+  verb.Take("--seal-with", arguments->new_key_file,
+            "The file with the key of the copy; a line end behind it is not part of the key")
+      .Called("FILE")
+      .Excludes(decrypt);
+  verb.Take("--cipher", arguments->cipher,
+            "AES or CHACHA; without it the store's, or else the servers' default")
+      .Called("NAME")
+      .Excludes(decrypt);
+  verb.Take("--out", arguments->out, "The folder for the copy, which must not exist")
+      .Called("DIR")
+      .Required();
+  verb.Flag("--as-stored", arguments->as_stored,
+            "Take payloads of NATS Streaming that no key opens for clear ones");
+  verb.Take("--crc-poly", arguments->crc_polynomial,
+            "Polynomial of the checksums of a NATS Streaming store, reversed notation")
+      .ShowDefault();
+  verb.Flag("--json", arguments->json, "Print JSON");
+  verb.Footer(kResealFooter);
+  verb.WhenChosen(
+      [arguments, &chosen] { chosen = [arguments] { return ResealStore(*arguments); }; });
+}
+
+}  // namespace atrest::cli

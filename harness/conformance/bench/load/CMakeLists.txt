@@ -1,0 +1,9 @@
+atrest_library(harness_conformance_bench_load
+  SOURCES event_loop.cc latency.cc ledger.cc load_client.cc load_run.cc payload.cc throughput.cc
+  TESTS load_test.cc
+  DEPS reference_base reference_wire)
+
+atrest_executable(atrest-load
+  SOURCES load_main.cc start_stop.cc
+  DEPS harness_base_options harness_conformance_bench_load harness_drivers_process reference_base
+       CLI11::CLI11 nlohmann_json::nlohmann_json)

@@ -1,0 +1,85 @@
+#include "harness/conformance/bench/measurement.h"
+
+#include <algorithm>
+
+#include "harness/conformance/bench/load/throughput.h"
+#include "harness/drivers/process/process_usage.h"
+#include "harness/drivers/process/temporary_folder.h"
+#include "harness/drivers/server/server_process.h"
+#include "harness/stores/file_tree.h"
+#include "reference/base/assign.h"
+
+namespace atrest::bench {
+namespace {
+
+// Below what a NATS server holds for one client before it drops it.
+constexpr uint32_t kInFlightBytes = 16u << 20;
+constexpr double kPhases = 3;
+constexpr double kStoringPhases = 2;
+
+double InMs(int64_t ns) { return static_cast<double>(ns) / 1e6; }
+
+scenario::Settings SettingsFor(const driver::TargetFile& target, const Workload& workload) {
+  scenario::Settings settings;
+  if (target.options.contains("max_messages")) settings.max_messages = 0;
+  if (target.options.contains("max_bytes")) settings.max_bytes = 0;
+  if (workload.cipher == kNoCipher) return settings;
+  settings.encrypt = true;
+  settings.cipher = workload.cipher;
+  (target.key_variable.empty() ? settings.key_option : settings.key_variable) = "key";
+  return settings;
+}
+
+// READY_MS: how long it took.
+Result<std::unique_ptr<driver::Server>> StartTimed(const driver::TargetFile& target,
+                                                   const driver::Place& place,
+                                                   const Workload& workload, double& ready_ms) {
+  const int64_t began = load::MonotonicNs();
+  ATREST_ASSIGN(auto server,
+                driver::ServerProcess::Start(target, place, SettingsFor(target, workload),
+                                             {{"key", "the key of a benchmark"}}));
+  ready_ms = InMs(load::MonotonicNs() - began);
+  if (server->refusal())
+    return Status(Code::kInvalid, "it does not start: " + server->RefusalText());
+  return server;
+}
+
+Status PutUnderLoad(driver::Server& server, const Workload& workload, Sample& sample) {
+  load::ThroughputOptions options;
+  options.target.port = server.port();
+  options.messages = workload.messages;
+  options.size = workload.size;
+  options.window = std::clamp(kInFlightBytes / workload.size, 1u, options.window);
+  const driver::ProcessUsage before = driver::UsageOfGroup(*server.process());
+  ATREST_ASSIGN(const load::Throughput seen, load::MeasureThroughput(options));
+  const driver::ProcessUsage after = driver::UsageOfGroup(*server.process());
+  sample[kPublish] = seen.pub;
+  sample[kReplay] = seen.sub;
+  sample[kBoth] = seen.pubsub;
+  sample[kLatency50] = InMs(seen.acks.Percentile(0.5));
+  sample[kLatency99] = InMs(seen.acks.Percentile(0.99));
+  sample[kLatency999] = InMs(seen.acks.Percentile(0.999));
+  sample[kProcessor] = InMs(after.processor_ns - before.processor_ns) * 1e3 / kPhases /
+                       static_cast<double>(workload.messages);
+  sample[kMemory] = static_cast<double>(after.peak_bytes) / 1e6;
+  return {};
+}
+
+}  // namespace
+
+Result<Sample> RunTrial(const driver::TargetFile& target, const Workload& workload) {
+  Sample sample{};
+  ATREST_ASSIGN(const auto folder, driver::TemporaryFolder::Make());
+  const driver::Place place{folder.path() + "/store", folder.path()};
+  ATREST_ASSIGN(auto server, StartTimed(target, place, workload, sample[kStart]));
+  ATREST_TRY(PutUnderLoad(*server, workload, sample));
+  server->Stop();
+  ATREST_ASSIGN(const auto files, stores::PosixTree(place.store).List());
+  for (const stores::TreeEntry& file : files) sample[kDisk] += static_cast<double>(file.size);
+  sample[kDisk] /= kStoringPhases * static_cast<double>(workload.messages);
+  server.reset();
+  ATREST_ASSIGN(server, StartTimed(target, place, workload, sample[kOpen]));
+  return sample;
+}
+
+}  // namespace atrest::bench

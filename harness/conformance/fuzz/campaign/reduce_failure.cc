@@ -1,0 +1,151 @@
+#include "harness/conformance/fuzz/campaign/reduce_failure.h"
+
+#include <algorithm>
+#include <optional>
+#include <sstream>
+
+#include "harness/conformance/fuzz/shrink/reproduce.h"
+#include "harness/drivers/process/interruption.h"
+#include "harness/drivers/process/jobs.h"
+#include "harness/scenario/print.h"
+
+namespace atrest::campaign {
+namespace {
+
+constexpr int64_t kNsInMs = 1'000'000;
+
+// Whether all of IDS are requirements of SUITE.
+bool AreOf(verdict::Suite suite, const std::vector<std::string>& ids,
+           const scenario::Requirements& known) {
+  return std::ranges::all_of(ids, [&](const std::string& id) {
+    const scenario::Requirement* requirement = known.Find(id);
+    return requirement != nullptr && requirement->suite == suite;
+  });
+}
+
+// Done in a process of its own.
+Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOptions& options,
+                  env::FileSystem& files, env::Clock& clock, Reduced& reduced) {
+  const scenario::Scenario given =
+      Citing(failure, cases.ScenarioOf(failure.seed), cases.suite().requirements());
+  shrink::Fingerprint fingerprint = failure.fingerprint();
+  // Who breaks no requirement by name breaks the first that the scenario cites, and whether the
+  // reference does so too is not asked again.
+  if (fingerprint.requirement.empty() && !fingerprint.oracle.empty())
+    fingerprint.requirement = given.requirements.front();
+  if (failure.disputed) fingerprint.kind = verdict::NameOf(verdict::Kind::kFail);
+  ATREST_TRY(files.MakeDirectories(options.directory));
+  // What never comes again is kept as it was.
+  const std::string text = scenario::PrintScenario(given);
+  ATREST_TRY(env::WriteWhole(files, reduced.file, AsBytes(text)));
+  reduced.steps = given.steps.size();
+  shrink::Limits limits;
+  limits.executions_max = options.executions_max;
+  limits.time_ms = options.time_ms;
+  limits.clock = &clock;
+  const auto minimum = shrink::Reproduce(cases.BenchFor(), given, fingerprint, limits, files,
+                                         {reduced.file, shrink::StoreBeforeOf(reduced.file)});
+  if (!minimum.ok()) return minimum.status();
+  reduced.reproduced = minimum.value().reproduced;
+  reduced.executions = minimum.value().executions;
+  reduced.complete = minimum.value().complete;
+  if (!reduced.reproduced) return Status();
+  reduced.steps = minimum.value().scenario.steps.size();
+  const std::string smallest = scenario::PrintScenario(
+      Citing(failure, minimum.value().scenario, cases.suite().requirements()));
+  return env::WriteWhole(files, reduced.file, AsBytes(smallest));
+}
+
+// What the process that reduces says: the figures, and behind them the text of an error.
+std::string Said(const Reduced& reduced, const Status& done) {
+  std::ostringstream text;
+  text << reduced.reproduced << ' ' << reduced.steps << ' ' << reduced.executions << ' '
+       << reduced.complete << ' ' << done.message();
+  return text.str();
+}
+
+Status Hear(const std::string& said, Reduced& reduced) {
+  std::istringstream text(said);
+  text >> reduced.reproduced >> reduced.steps >> reduced.executions >> reduced.complete;
+  text.get();
+  std::string error;
+  std::getline(text, error, '\0');
+  return error.empty() ? Status() : Status(Code::kIo, error);
+}
+
+}  // namespace
+
+std::string NameOf(const Failure& failure) {
+  std::string name = verdict::NameOf(failure.suite);
+  for (const std::string& part :
+       {failure.requirement.str(), failure.oracle.str(), failure.about.str(),
+        failure.requirement.str().empty() ? failure.kind.str() : std::string(),
+        failure.disputed ? std::string("disputed") : std::string()}) {
+    if (!part.empty()) name += "-" + part;
+  }
+  constexpr char kPlain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-";
+  for (char& c : name) {
+    if (std::string_view(kPlain).find(c) == std::string_view::npos) c = '-';
+  }
+  return name;
+}
+
+scenario::Scenario Citing(const Failure& failure, scenario::Scenario scenario,
+                          const scenario::Requirements& requirements) {
+  const scenario::Requirement* broken = requirements.Find(failure.requirement.str());
+  const bool is_of_suite = broken != nullptr && broken->suite == failure.suite;
+  scenario.id = NameOf(failure);
+  scenario.title = "Generated: " + shrink::Show(failure.fingerprint());
+  if (is_of_suite) {
+    scenario.requirements = {broken->id};
+  } else if (!AreOf(failure.suite, scenario.requirements, requirements)) {
+    // What breaks no requirement of its suite by name is counted against the suite's first.
+    const auto& all = requirements.all();
+    const auto first = std::ranges::find(all, failure.suite, &scenario::Requirement::suite);
+    if (first != all.end()) scenario.requirements = {first->id};
+  }
+  scenario.suite = failure.suite;
+  for (const std::string& cited : scenario.requirements) {
+    const scenario::Requirement* known = requirements.Find(cited);
+    if (known != nullptr) scenario.level = std::max(scenario.level, known->level);
+  }
+  return scenario;
+}
+
+std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, const Cases& cases,
+                                       const ReduceOptions& options, env::FileSystem& files,
+                                       env::Clock& clock) {
+  const int64_t until_ms = clock.NowNs() / kNsInMs + options.time_ms;
+  const auto left_ms = [&] { return until_ms - clock.NowNs() / kNsInMs; };
+  const auto unreduced = [&](size_t piece) {
+    Reduced reduced;
+    reduced.file = options.directory + "/" + NameOf(failures[piece]) + ".json";
+    return reduced;
+  };
+  std::vector<Result<Reduced>> all(failures.size(), Reduced());
+  runner::Jobs jobs;
+  jobs.jobs = options.jobs;
+  jobs.pieces = failures.size();
+  jobs.piece_ms = options.time_ms + options.grace_ms;
+  jobs.work = [&](size_t piece) {
+    const uint64_t rounds = (failures.size() - piece + options.jobs - 1) / options.jobs;
+    ReduceOptions own = options;
+    own.time_ms = left_ms() / static_cast<int64_t>(rounds);
+    Reduced reduced = unreduced(piece);
+    const Status done = ReduceHere(failures[piece], cases, own, files, clock, reduced);
+    return Said(reduced, done);
+  };
+  jobs.done = [&](size_t piece, const std::optional<std::string>& answer, const std::string& how) {
+    Reduced reduced = unreduced(piece);
+    if (!answer) reduced.trouble = "the process that reduced ended by " + how;
+    const Status heard = answer ? Hear(*answer, reduced) : Status();
+    all[piece] = heard.ok() ? Result<Reduced>(std::move(reduced)) : Result<Reduced>(heard);
+  };
+  jobs.is_stopped = [] { return runner::Interruption::Signal() != 0; };
+  jobs.is_urgent = [] { return true; };
+  jobs.is_over = [&] { return left_ms() <= 0; };
+  if (const Status ran = runner::DoInJobs(jobs); !ran.ok()) all.assign(all.size(), ran);
+  return all;
+}
+
+}  // namespace atrest::campaign

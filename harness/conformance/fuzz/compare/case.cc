@@ -1,0 +1,106 @@
+#include "harness/conformance/fuzz/compare/case.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "harness/base/parse_json.h"
+#include "harness/base/print_json.h"
+#include "harness/conformance/fuzz/compare/settling.h"
+#include "harness/scenario/loader.h"
+#include "harness/scenario/print.h"
+#include "reference/base/assign.h"
+#include "reference/base/crc32.h"
+#include "reference/base/random.h"
+
+namespace atrest::compare {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+constexpr uint64_t kExchangePercent = 40;
+
+bool IsStart(const scenario::Scenario& scenario, size_t step) {
+  return step < scenario.steps.size() &&
+         std::holds_alternative<scenario::Start>(scenario.steps[step].action);
+}
+
+// The member "compare" put into ONE, whose scenario has been read.
+Status Adopt(const std::string& file, const Json& compare, Case& one) {
+  const auto refuse = [&](const std::string& why) {
+    return Status(Code::kInvalid, file + ": " + why);
+  };
+  const auto seed = compare.find("seed");
+  const auto exchange = compare.find("exchange");
+  const bool typed = seed != compare.end() && seed->is_number_unsigned() &&
+                     exchange != compare.end() && exchange->is_array();
+  if (!typed) return refuse("/compare: \"seed\" and \"exchange\" are expected");
+  one.seed = seed->get<uint64_t>();
+  for (const Json& item : *exchange) {
+    if (!item.is_number_unsigned() || !IsStart(one.scenario, item.get<size_t>()))
+      return refuse("/compare/exchange: the numbers of starts are expected");
+    one.exchanges.insert(item.get<size_t>());
+  }
+  return Status();
+}
+
+}  // namespace
+
+Case MakeCase(uint64_t seed, const generate::GenerateOptions& options) {
+  generate::GenerateOptions patient = options;
+  patient.capabilities.insert("clock");  // whatever time costs, it passes for both
+  Case one{generate::Generate(generate::PairProperty(), seed, patient), seed, {}};
+  Settling settling;
+  for (scenario::Step& step : one.scenario.steps) {
+    if (settling.IsEquivocal(step)) step.action = scenario::Stop{};
+    settling.Take(step);
+  }
+  // Of a cluster the stores are no more than a part of what its nodes keep.
+  const bool exchanges = !one.scenario.cluster && Random(~seed).Below(100) < kExchangePercent;
+  if (exchanges) one.exchanges = LaterStartsOf(one.scenario);
+  return one;
+}
+
+std::set<size_t> LaterStartsOf(const scenario::Scenario& scenario) {
+  std::set<size_t> starts;
+  for (size_t i = 0; i < scenario.steps.size(); ++i) {
+    if (IsStart(scenario, i)) starts.insert(i);
+  }
+  if (!starts.empty()) starts.erase(starts.begin());
+  return starts;
+}
+
+std::vector<uint32_t> PolynomialsOf(const scenario::Scenario& scenario) {
+  std::vector<uint32_t> polynomials = {Crc32::kIeee};
+  for (const scenario::Step& step : scenario.steps) {
+    const auto* start = std::get_if<scenario::Start>(&step.action);
+    if (start == nullptr || !start->settings.crc_polynomial) continue;
+    const uint32_t polynomial = *start->settings.crc_polynomial;
+    if (std::ranges::find(polynomials, polynomial) == polynomials.end())
+      polynomials.push_back(polynomial);
+  }
+  return polynomials;
+}
+
+std::string PrintCase(const Case& one) {
+  Json json = ParseOrderedJson(scenario::PrintScenario(one.scenario));
+  json["compare"] = {{"seed", one.seed}, {"exchange", one.exchanges}};
+  return JsonText(json, 2) + "\n";
+}
+
+Result<Case> LoadCase(const std::string& file, std::string_view json,
+                      const scenario::Requirements& requirements) {
+  ATREST_ASSIGN(auto parsed, ParseJsonFile(file, json));
+  Json document(parsed);
+  if (!document.is_object()) return Status(Code::kInvalid, file + ": a JSON object is expected");
+  const auto compare = document.find("compare");
+  const Json own = compare == document.end() ? Json() : *compare;
+  if (compare != document.end()) document.erase("compare");
+  ATREST_ASSIGN(auto loaded,
+                scenario::LoadScenario(file, "replay", JsonText(document), requirements));
+  Case one{std::move(loaded), 0, {}};
+  const Status adopted = own.is_null() ? Status() : Adopt(file, own, one);
+  if (!adopted.ok()) return adopted;
+  return one;
+}
+
+}  // namespace atrest::compare

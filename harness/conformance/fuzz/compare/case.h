@@ -1,0 +1,46 @@
+// A case of the differential program: a scenario that is performed on two targets side by side,
+// which may exchange their stores before a start. It is stored as a scenario file with one more
+// member, "compare":
+//   {"seed": 7, "exchange": [4]}    before step 4 (from 0), a start, the stores are exchanged
+// so that without this member `atrest run` takes it too.
+// Errors: kInvalid with file and JSON pointer.
+// Threads: values and pure functions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/conformance/fuzz/generate/properties.h"
+#include "harness/scenario/requirements.h"
+#include "harness/scenario/scenario.h"
+#include "reference/base/status.h"
+
+namespace atrest::compare {
+
+struct Case {
+  scenario::Scenario scenario;
+  uint64_t seed = 0;
+  std::set<size_t> exchanges;  // before these steps, which are starts
+};
+
+// The case of SEED, the same on every machine, in which two correct targets do the same
+// (settling.h).
+Case MakeCase(uint64_t seed, const generate::GenerateOptions& options);
+
+// All starts but the first: before them there are stores to exchange.
+std::set<size_t> LaterStartsOf(const scenario::Scenario& scenario);
+
+// All polynomials that a start of SCENARIO uses, the default first.
+std::vector<uint32_t> PolynomialsOf(const scenario::Scenario& scenario);
+
+std::string PrintCase(const Case& one);
+
+// What PrintCase wrote, or any scenario file.
+Result<Case> LoadCase(const std::string& file, std::string_view json,
+                      const scenario::Requirements& requirements);
+
+}  // namespace atrest::compare

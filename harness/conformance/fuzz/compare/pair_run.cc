@@ -1,0 +1,206 @@
+#include "harness/conformance/fuzz/compare/pair_run.h"
+
+#include <map>
+#include <utility>
+
+#include "harness/conformance/fuzz/compare/settling.h"
+#include "harness/conformance/fuzz/compare/side.h"
+#include "harness/scenario/kinds.h"
+#include "reference/base/assign.h"
+
+namespace atrest::compare {
+namespace {
+
+using scenario::Step;
+using verdict::Observation;
+
+// How long a server may take, once it is ready, for what it does about recovered subscriptions: on
+// a thread of its own, ordered behind nothing that a client could ask for.
+constexpr int64_t kStartSettlesMs = 300;
+
+bool MayDeliver(const scenario::Action& action) {
+  return scenario::Is<scenario::Publish, scenario::Subscribe, scenario::Receive>(action);
+}
+
+bool HasStarted(const Side::Seen& seen) {
+  const auto* started = std::get_if<verdict::Started>(&seen.front().outcome);
+  return started != nullptr && started->ok;
+}
+
+std::string Joined(const Facts& facts) {
+  std::string text;
+  for (const Fact& fact : facts) text += (text.empty() ? "" : "; ") + fact.field + ": " + fact.text;
+  return text;
+}
+
+void Append(std::vector<verdict::LogLine>& to, const std::vector<verdict::LogLine>& lines) {
+  to.insert(to.end(), lines.begin(), lines.end());
+}
+
+class PairRun {
+ public:
+  PairRun(const Case& one, Side left, Side right)
+      : case_(one),
+        polynomials_(PolynomialsOf(one.scenario)),
+        left_(std::move(left)),
+        right_(std::move(right)),
+        waits_together_(left_.LivesInRealTime() && right_.LivesInRealTime()) {}
+
+  PairOutcome Run() {
+    for (size_t i = 0; i < case_.scenario.steps.size() && !HasEnded(); ++i) {
+      const Status performed = Perform(i);
+      if (!performed.ok()) outcome_.inconclusive = performed.message();
+    }
+    return std::move(outcome_);
+  }
+
+ private:
+  bool HasEnded() const { return outcome_.difference || !outcome_.inconclusive.empty(); }
+
+  Status Perform(size_t index) {
+    const Step& step = case_.scenario.steps[index];
+    const bool needs_running =
+        scenario::KindOf(step.action).server == scenario::StepKind::Server::kRunning;
+    if (needs_running && !is_running_) return Status();  // behind a refused start
+    if (case_.exchanges.contains(index)) {
+      ATREST_TRY(Side::ExchangeStores(left_, right_));
+      outcome_.trace.push_back(std::to_string(index) + ". the stores are exchanged");
+    }
+    ATREST_TRY(Do(index, step));
+    for (const scenario::Action& between : settling_.Take(step)) {
+      if (!HasEnded() && is_running_) ATREST_TRY(Do(index, {"", between}));
+    }
+    const bool is_idle = std::holds_alternative<scenario::Wait>(step.action);
+    return is_running_ || is_idle || HasEnded() ? Status() : CompareDisks(index);
+  }
+
+  Status Do(size_t index, const Step& step) {
+    Note(step.action);
+    ATREST_ASSIGN(auto left, left_.Perform(step));
+    ATREST_ASSIGN(auto right, right_.Perform(ForTheOther(step)));
+    if (is_subscribed_ && HasStarted(left) && HasStarted(right)) ATREST_TRY(Settle(left, right));
+    Defer(step.action, left.front().log, right.front().log);
+    Compare(index, step, left, right);
+    Follow(step, left.front());
+    return Status();
+  }
+
+  // A wait that has passed for both when it has for one.
+  Step ForTheOther(const Step& step) const {
+    const bool has_passed = waits_together_ && std::holds_alternative<scenario::Wait>(step.action);
+    return has_passed ? Step{"", scenario::Wait{0}} : step;
+  }
+
+  // Adds to a start what is logged shortly after it.
+  Status Settle(Side::Seen& left, Side::Seen& right) {
+    const Step wait{"", scenario::Wait{kStartSettlesMs}};
+    ATREST_ASSIGN(const auto of_left, left_.Perform(wait));
+    ATREST_ASSIGN(const auto of_right, right_.Perform(ForTheOther(wait)));
+    Append(left.front().log, of_left.front().log);
+    Append(right.front().log, of_right.front().log);
+    return Status();
+  }
+
+  // A subscription that acks by itself goes on and on: what the server logs about it belongs to its
+  // opening, to a publish or to a later receive, as it happens. So it is compared with the next
+  // step of another kind.
+  void Defer(const scenario::Action& action, std::vector<verdict::LogLine>& left,
+             std::vector<verdict::LogLine>& right) {
+    Append(deferred_left_, std::exchange(left, {}));
+    Append(deferred_right_, std::exchange(right, {}));
+    if (acks_by_itself_ && MayDeliver(action)) return;
+    left.swap(deferred_left_);
+    right.swap(deferred_right_);
+  }
+
+  // What later steps need to know of ACTION.
+  void Note(const scenario::Action& action) {
+    if (const auto* publish = std::get_if<scenario::Publish>(&action)) {
+      for (const std::string& payload : publish->payloads) {
+        left_.Know(payload);
+        right_.Know(payload);
+      }
+    }
+    // A kill leaves the subscription of a read behind.
+    is_subscribed_ = is_subscribed_ || std::holds_alternative<scenario::Kill>(action);
+    const auto* subscribe = scenario::As<scenario::Subscribe>(action);
+    if (subscribe == nullptr) return;
+    channels_[subscribe->name] = subscribe->channel;
+    is_subscribed_ = true;
+    acks_by_itself_ = acks_by_itself_ || !subscribe->manual_acks;
+  }
+
+  std::string ChannelOf(const scenario::Action& action) {
+    if (const auto* read = std::get_if<scenario::Read>(&action)) return read->channel;
+    const auto* receive = scenario::As<scenario::Receive>(action);
+    return receive == nullptr ? "" : channels_[receive->subscription];
+  }
+
+  void Compare(size_t index, const Step& step, const Side::Seen& left, const Side::Seen& right) {
+    const std::string channel = ChannelOf(step.action);
+    const Facts facts = left_.FactsOf(left, channel);
+    const auto mismatch = FirstMismatch(facts, right_.FactsOf(right, channel));
+    outcome_.trace.push_back(std::to_string(index) + ". " + scenario::Describe(step.action) +
+                             " -> " + Joined(facts));
+    const auto* undecided = std::get_if<verdict::Undecided>(&left.front().outcome);
+    if (undecided != nullptr && std::holds_alternative<verdict::Undecided>(right.front().outcome)) {
+      outcome_.inconclusive = undecided->why;
+    } else if (mismatch) {
+      outcome_.difference = {index, *mismatch};
+    }
+  }
+
+  // Both targets did the same, or the case has ended.
+  void Follow(const Step& step, const Observation& seen) {
+    if (const auto* started = std::get_if<verdict::Started>(&seen.outcome))
+      is_running_ = started->ok;
+    if (std::holds_alternative<scenario::Start>(step.action)) acks_by_itself_ = false;
+    // Of a cluster others may go on.
+    const bool is_of_all = step.node.empty() || step.node == "all";
+    const bool ends = scenario::Is<scenario::Stop, scenario::Kill>(step.action);
+    if ((ends && is_of_all) || std::holds_alternative<verdict::Crashed>(seen.outcome))
+      is_running_ = false;
+  }
+
+  Status CompareDisks(size_t index) {
+    ATREST_ASSIGN(const auto left, left_.FactsOnDisk(polynomials_));
+    ATREST_ASSIGN(const auto right, right_.FactsOnDisk(polynomials_));
+    const auto mismatch = FirstMismatch(left, right);
+    if (mismatch) outcome_.difference = {index, *mismatch};
+    return Status();
+  }
+
+  const Case& case_;
+  const std::vector<uint32_t> polynomials_;
+  Side left_;
+  Side right_;
+  const bool waits_together_;
+  Settling settling_;
+  bool is_running_ = false;
+  bool is_subscribed_ = false;   // ever
+  bool acks_by_itself_ = false;  // some subscription, since the start
+  std::vector<verdict::LogLine> deferred_left_;
+  std::vector<verdict::LogLine> deferred_right_;
+  std::map<std::string, std::string> channels_;  // of subscriptions
+  PairOutcome outcome_;
+};
+
+Result<Side> Make(const Case& one, const Pair& pair, const Target& target) {
+  driver::DriverOptions options = target.options;
+  // Who leads a cluster is chance, and with it much of what is seen: it is the same for both.
+  if (one.scenario.cluster) options.seed = pair.left.options.seed;
+  ATREST_ASSIGN(auto driver, target.make(options));
+  if (one.scenario.cluster) ATREST_TRY(driver->MakeNodes(*one.scenario.cluster));
+  return Side(one.scenario, std::move(driver), pair.suite, pair.fixtures);
+}
+
+}  // namespace
+
+PairOutcome RunPair(const Case& one, const Pair& pair) {
+  auto left = Make(one, pair, pair.left);
+  auto right = left.ok() ? Make(one, pair, pair.right) : left.status();
+  if (!right.ok()) return {{}, right.status().message(), {}};
+  return PairRun(one, std::move(left).value(), std::move(right).value()).Run();
+}
+
+}  // namespace atrest::compare

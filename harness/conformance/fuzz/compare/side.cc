@@ -1,0 +1,91 @@
+#include "harness/conformance/fuzz/compare/side.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/conformance/fuzz/compare/disk_facts.h"
+#include "harness/conformance/fuzz/compare/observation_facts.h"
+#include "reference/env/folders.h"
+#include "reference/env/mem_file_system.h"
+
+namespace atrest::compare {
+namespace {
+
+constexpr char kInBetween[] = "/store";
+
+// Makes what is in TO what is in FROM.
+Status Replace(env::FileSystem& from_files, const std::string& from, env::FileSystem& to_files,
+               const std::string& to) {
+  ATREST_TRY(from_files.MakeDirectories(from));
+  ATREST_TRY(to_files.RemoveAll(to));
+  return env::CopyFolder(from_files, from, to_files, to);
+}
+
+}  // namespace
+
+Side::Side(const scenario::Scenario& scenario, std::unique_ptr<driver::Driver> driver,
+           const suite::Suite& suite, env::FileSystem& fixtures)
+    : driver_(std::move(driver)),
+      performer_(scenario, *driver_, suite, fixtures),
+      normaliser_(driver_->directory(), scenario.keys),
+      scenario_(scenario) {}
+
+Result<Side::Seen> Side::Perform(const scenario::Step& step) {
+  const bool tampers = std::holds_alternative<scenario::Tamper>(step.action);
+  auto performed = performer_.Perform(step, {});
+  // A change that does not fit the files is refused for both alike, or else the files differ.
+  if (tampers && !performed.ok())
+    return Seen{verdict::Observation{verdict::Answered{performed.status().message()}, {}}};
+  if (!performed.ok()) return performed.status();
+  for (verdict::Observation& seen : performed.value()) {
+    const auto* misfit = std::get_if<verdict::Undecided>(&seen.outcome);
+    if (tampers && misfit != nullptr) seen.outcome = verdict::Answered{misfit->why};
+  }
+  return performed;
+}
+
+bool Side::LivesInRealTime() const {
+  const auto has = driver_->Info().capabilities;
+  const auto can = [&](const char* name) { return std::ranges::find(has, name) != has.end(); };
+  return can("program") && !can("clock");
+}
+
+Facts Side::FactsOf(const Seen& seen, const std::string& channel) {
+  if (seen.size() == 1) return ObservationFacts(seen.front(), channel, normaliser_);
+  Facts all;
+  for (size_t i = 0; i < seen.size(); ++i) {
+    for (Fact& fact : ObservationFacts(seen[i], channel, normaliser_))
+      all.push_back({"node " + std::to_string(i + 1) + " " + fact.field, std::move(fact.text)});
+  }
+  return all;
+}
+
+Result<Facts> Side::FactsOnDisk(const std::vector<uint32_t>& polynomials) {
+  std::vector<std::string> stores = {driver_->directory()};
+  if (scenario_.cluster) {
+    stores.clear();
+    for (uint64_t i = 0; i < scenario_.cluster->nodes; ++i)
+      stores.push_back(driver_->DirectoryOf(std::string(1, static_cast<char>('a' + i))) + "/store");
+  }
+  Facts all;
+  for (const std::string& store : stores) {
+    const auto tree = ReadTree(driver_->files(), store);
+    if (!tree.ok()) return tree.status();
+    for (Fact& fact : DiskFacts(tree.value(), polynomials, normaliser_))
+      all.push_back(std::move(fact));
+  }
+  return all;
+}
+
+Status Side::ExchangeStores(Side& left, Side& right) {
+  env::MemFileSystem between;
+  driver::Driver& l = *left.driver_;
+  driver::Driver& r = *right.driver_;
+  ATREST_TRY(Replace(l.files(), l.directory(), between, kInBetween));
+  ATREST_TRY(Replace(r.files(), r.directory(), l.files(), l.directory()));
+  ATREST_TRY(Replace(between, kInBetween, r.files(), r.directory()));
+  left.normaliser_.ExchangeMemory(right.normaliser_);
+  return Status();
+}
+
+}  // namespace atrest::compare

@@ -1,0 +1,49 @@
+// One of the two targets that a case is performed on: does the case's steps, says what was seen as
+// facts, and shows its stores.
+// Ownership: owns the driver; the rest is borrowed.
+// Threads: one.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/fuzz/compare/facts.h"
+#include "harness/conformance/fuzz/compare/normaliser.h"
+#include "harness/conformance/runner/perform.h"
+#include "harness/drivers/server/driver.h"
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/observation.h"
+#include "reference/base/status.h"
+
+namespace atrest::compare {
+
+class Side {
+ public:
+  using Seen = std::vector<verdict::Observation>;  // of each node that a step was done to
+
+  Side(const scenario::Scenario& scenario, std::unique_ptr<driver::Driver> driver,
+       const suite::Suite& suite, env::FileSystem& fixtures);
+
+  Result<Seen> Perform(const scenario::Step& step);
+  // A server program without a clock of its own: while one waits, the other's time passes too.
+  bool LivesInRealTime() const;
+
+  Facts FactsOf(const Seen& seen, const std::string& channel);
+  // The records of its store, or of those of all its nodes. Checksums are right under one of
+  // POLYNOMIALS.
+  Result<Facts> FactsOnDisk(const std::vector<uint32_t>& polynomials);
+
+  // The case publishes PAYLOAD.
+  void Know(const std::string& payload) { normaliser_.Know(payload); }
+  // Each gets the other's store, and with it what is known of its bytes.
+  static Status ExchangeStores(Side& left, Side& right);
+
+ private:
+  std::unique_ptr<driver::Driver> driver_;
+  runner::Performer performer_;
+  Normaliser normaliser_;
+  const scenario::Scenario& scenario_;
+};
+
+}  // namespace atrest::compare

@@ -1,0 +1,269 @@
+// What people do to a JetStream server, run after run: applications make their streams and buckets
+// again whenever they begin, publish, delete and consume; whoever runs the server stops or kills
+// it, upgrades it, changes the cipher or the key, switches encryption on or off, and at times gives
+// the wrong key or none, notices, and puts it right. Machines damage files.
+#include <array>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/conformance/fuzz/generate/focus.h"
+
+namespace atrest::generate::focus {
+namespace {
+
+using scenario::MakeStream;
+using scenario::Settings;
+
+constexpr char kConsumer[] = "worker";
+
+// A stream as its application makes it, each time the same.
+struct Application {
+  MakeStream stream;
+  std::string subject;
+  bool has_consumer = false;
+  bool may_have_removed = false;  // so that its first block may be gone
+  uint64_t published = 0;
+  uint64_t fetched = 0;
+};
+
+// What happens between two runs. One loss hides the next, so most properties have one kind of it.
+struct Events {
+  bool kills = false;
+  bool upgrades = false;
+  bool changes = false;
+  bool mistakes = false;
+};
+
+class Life {
+ public:
+  Life(Story& story, Events events) : story_(story), random_(story.random()), events_(events) {
+    story.KeepNames();
+    const size_t count = 1 + random_.Below(kApplicationsMax);
+    for (size_t i = 0; i < count; ++i) applications_.push_back(Any(i));
+    if (Happens(80)) settings_.key_option = kKey;
+    if (Happens(50)) settings_.cipher = Happens(50) ? "AES" : "CHACHA";
+    if (events.upgrades && story.Can("older_server") && Happens(35)) settings_.server = "older";
+    story_.Start(settings_);
+    UseAll();
+  }
+
+  void Run() {
+    do {
+      Between();
+      UseAll();
+    } while (!story_.IsFull());
+    Restart();
+    LookAtAll();
+  }
+
+  // One thing happens to the server, and the applications look for their data.
+  void Between() {
+    const Settings before = settings_;
+    if (events_.mistakes && settings_.key_option && Happens(events_.changes ? 35 : 100)) {
+      Mistake();
+      Restart();
+      // The applications begin as ever, until somebody notices.
+      if (Happens(70)) MakeAll();
+      settings_ = before;
+    } else {
+      Change();
+      if (settings_.previous_key && Happens(30)) TakeBack();
+    }
+    Restart();
+    LookAtAll();
+  }
+
+  void DamageServer() {
+    story_.Stop();
+    story_.Tamper({Damage(AnyFileOfStream())});
+    story_.Start(settings_);
+    LookAtAll();
+  }
+
+  // As where the power fails for all nodes: each has a damage of its own.
+  void DamageNodes() {
+    story_.Stop();
+    for (const char* node : {"a", "b", "c"})
+      story_.Tamper({Damage(Happens(75) ? AnyFileOfRaft() : AnyFileOfStream())}, node);
+    story_.Start(settings_);
+  }
+
+ private:
+  static constexpr size_t kApplicationsMax = 2;
+
+  void Restart() {
+    events_.kills&& Happens(30) ? story_.Kill() : story_.Stop();
+    story_.Start(settings_);
+  }
+
+  // Of FILES and the metafiles, which every version has.
+  std::string AnyFileIn(const std::string& folder, std::vector<std::string> files) {
+    files.insert(files.end(), {"meta.inf", "meta.sum"});
+    if (settings_.key_option) files.emplace_back("meta.key");
+    return folder + files[random_.Below(files.size())];
+  }
+
+  std::string AnyFileOfRaft() {
+    return AnyFileIn("jetstream/$SYS/_js_/_meta_/", {"peers.idx", "tav.idx"});
+  }
+
+  std::string AnyFileOfStream() {
+    const Application& each = applications_[random_.Below(applications_.size())];
+    const std::string folder = "jetstream/$G/streams/" + each.stream.stream + "/";
+    if (each.has_consumer && Happens(50))
+      return AnyFileIn(folder + "obs/" + kConsumer + "/", {"o.dat"});
+    if (each.published == 0 || each.may_have_removed) return AnyFileIn(folder, {});
+    return AnyFileIn(folder, {"msgs/1.blk", settings_.key_option ? "msgs/1.key" : "msgs/1.blk"});
+  }
+
+  scenario::TamperOperation Damage(const std::string& file) {
+    constexpr uint64_t kShortest = 8;  // bytes, of the files above
+    const uint64_t what = random_.Below(100);
+    if (what < 35) return scenario::Truncate{file, 0, {}};
+    if (what < 60) return scenario::Truncate{file, kShortest, {}};
+    if (what < 70) return scenario::Truncate{file, {}, 1};
+    if (what < 85) return scenario::RemoveFile{file};
+    return scenario::FlipByte{file, static_cast<int64_t>(random_.Below(kShortest)), 1};
+  }
+
+  bool Happens(uint64_t percent) { return random_.Below(100) < percent; }
+
+  Application Any(size_t index) {
+    const std::array<std::string, kApplicationsMax> names = {"ORDERS", "JOBS"};
+    Application made;
+    made.stream.stream = names[index];
+    made.subject = made.stream.stream;
+    const uint64_t kind = random_.Below(100);
+    if (kind < 20) {
+      made.stream = {"KV_" + names[index]};
+      made.stream.bucket = true;
+      made.subject = "$KV." + names[index] + ".key";
+      return made;
+    }
+    if (kind < 40) made.stream.retention = MakeStream::Retention::kWorkQueue;
+    if (kind >= 60) {
+      constexpr uint64_t kSmallBlocks = 120'000;  // of 32,000 bytes
+      made.stream.max_bytes = kSmallBlocks;
+      made.stream.compressed = kind >= 75;
+    }
+    made.may_have_removed = kind < 40 || kind >= 60;
+    return made;
+  }
+
+  // What somebody means to do between two runs.
+  void Change() {
+    settings_.previous_key.reset();
+    const uint64_t what = random_.Below(100);
+    if (settings_.server && what < 60) return settings_.server.reset();
+    if (!events_.changes) return;
+    if (!settings_.key_option) {
+      settings_.key_option = kKey;
+    } else if (what < 50) {
+      settings_.cipher = settings_.cipher == "AES" ? "CHACHA" : "AES";
+    } else if (what < 90) {
+      settings_.previous_key = settings_.key_option;
+      settings_.key_option = settings_.key_option == kKey ? kOtherKey : kKey;
+    }
+  }
+
+  // A change of keys is tried and regretted: the old configuration comes back, and only then the
+  // new key as its previous one.
+  void TakeBack() {
+    Restart();
+    const auto regretted = settings_.key_option;
+    settings_.key_option = std::exchange(settings_.previous_key, std::nullopt);
+    Restart();
+    settings_.previous_key = regretted;
+  }
+
+  // What nobody means to do.
+  void Mistake() {
+    settings_.previous_key.reset();
+    if (Happens(50)) {
+      settings_.key_option.reset();
+    } else {
+      settings_.key_option = settings_.key_option == kKey ? kOtherKey : kKey;
+    }
+  }
+
+  void MakeAll() {
+    for (const Application& each : applications_) story_.Act(each.stream);
+  }
+
+  void LookAtAll() {
+    for (Application& each : applications_) {
+      if (Happens(85)) story_.ReadAll(each.stream.stream);
+      if (each.has_consumer && Happens(50)) Consume(each);
+    }
+  }
+
+  void UseAll() {
+    MakeAll();
+    for (Application& each : applications_) {
+      for (uint64_t i = random_.Below(6); i > 0; --i) Use(each);
+    }
+  }
+
+  void Use(Application& each) {
+    const uint64_t what = random_.Below(100);
+    const std::string& stream = each.stream.stream;
+    if (each.published == 0 || what < 45) return Publish(each);
+    if (each.stream.bucket) return;
+    each.may_have_removed = each.may_have_removed || what < 75;
+    if (what < 60) {
+      const uint64_t sequence = 1 + random_.Below(each.published);
+      story_.Act(scenario::RemoveMessages{stream, {sequence}, Happens(30)});
+    } else if (what < 75) {
+      story_.Act(scenario::Purge{stream, "", random_.Below(3)});
+    } else {
+      Consume(each);
+    }
+  }
+
+  void Publish(Application& each) {
+    constexpr size_t kLong = 12'000;
+    std::vector<std::string> payloads;
+    for (uint64_t i = 1 + random_.Below(4); i > 0; --i) {
+      std::string payload = story_.Text();
+      // Three of these close a block of a stream with a limit.
+      if (each.stream.max_bytes != 0) payload.resize(kLong, '.');
+      payloads.push_back(std::move(payload));
+    }
+    each.published += payloads.size();
+    story_.Publish(each.subject, std::move(payloads));
+  }
+
+  void Consume(Application& each) {
+    const std::string& stream = each.stream.stream;
+    if (!each.has_consumer || Happens(30)) story_.Act(scenario::MakeConsumer{stream, kConsumer});
+    each.has_consumer = true;
+    const uint64_t max = 1 + random_.Below(3);
+    story_.Act(scenario::Fetch{stream, kConsumer, max});
+    scenario::AckFetched acked{stream, kConsumer, {}};
+    for (uint64_t i = 0; i < max && each.fetched < each.published; ++i)
+      acked.sequences.push_back(++each.fetched);
+    if (!acked.sequences.empty()) story_.Act(acked);
+  }
+
+  Story& story_;
+  Random& random_;
+  const Events events_;
+  std::vector<Application> applications_;
+  Settings settings_;
+};
+
+}  // namespace
+
+void JetstreamLife(Story& story) { Life(story, {true, true, true, true}).Run(); }
+void JetstreamRestarts(Story& story) { Life(story, {.kills = true, .upgrades = true}).Run(); }
+void JetstreamChanges(Story& story) { Life(story, {.changes = true}).Run(); }
+void JetstreamMistakes(Story& story) { Life(story, {.mistakes = true}).Run(); }
+void JetstreamDamage(Story& story) { Life(story, {}).DamageServer(); }
+
+// Each start of a cluster takes seconds, so its stories have one event.
+void JetstreamClusterChanges(Story& story) { Life(story, {.changes = true}).Between(); }
+void JetstreamClusterMistakes(Story& story) { Life(story, {.mistakes = true}).Between(); }
+void JetstreamClusterDamage(Story& story) { Life(story, {}).DamageNodes(); }
+
+}  // namespace atrest::generate::focus

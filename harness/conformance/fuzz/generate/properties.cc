@@ -1,0 +1,154 @@
+#include "harness/conformance/fuzz/generate/properties.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include "harness/scenario/needs.h"
+
+namespace atrest::generate {
+namespace {
+
+// What a RapidCheck generator is: random numbers to a value. One function over our own random
+// numbers, seeded by RapidCheck's: nested combinators cost more than the execution.
+class ScenarioGenerator {
+ public:
+  ScenarioGenerator(const Property& property, GenerateOptions options)
+      : property_(&property), options_(std::move(options)) {}
+
+  rc::Shrinkable<scenario::Scenario> operator()(const rc::Random& random, int) const {
+    return rc::shrinkable::just(Generate(*property_, rc::Random(random).next(), options_));
+  }
+
+ private:
+  const Property* property_;
+  GenerateOptions options_;
+};
+
+constexpr char kFile[] = "file";
+constexpr char kNodesNeed[] = "nodes";
+constexpr char kJetstream[] = "jetstream";
+constexpr char kFormat[] = "format:stan-file-1";
+constexpr uint64_t kNodes = 3;
+constexpr uint64_t kElectsPercent = 25;
+// Of the stories of a server that can be a cluster, too: a cluster takes seconds to start.
+constexpr uint64_t kSpreadPercent = 5;
+// What such a server can do alone, and not as a node.
+constexpr const char* kAlone[] = {"memory", "clock", "interrupt"};
+
+bool Needs(const Property& property, const char* capability) {
+  return std::ranges::find(property.needs, capability) != property.needs.end();
+}
+
+// That is of one store, and each node has its own.
+bool LooksAtFiles(const Property& property) { return Needs(property, kFormat); }
+
+bool StandsAlone(const Property& property) {
+  return std::ranges::any_of(kAlone, [&](const char* name) { return Needs(property, name); });
+}
+
+// The same done to a cluster, whose nodes come to lead in turn: its clients see one server.
+void Spread(scenario::Scenario& scenario, Random& random) {
+  scenario.cluster = scenario::Cluster{kNodes, {}, {}};
+  std::erase(scenario.needs, kFile);  // each node has one
+  scenario.needs.emplace_back(kNodesNeed);
+  // Each stream of JetStream has a leader of its own, whoever leads the cluster.
+  const bool elects = !scenario::IsOfJetstream(scenario);
+  std::vector<scenario::Step> steps;
+  for (scenario::Step& step : scenario.steps) {
+    const bool publishes = std::holds_alternative<scenario::Publish>(step.action);
+    if (auto* of_stream = std::get_if<scenario::JetstreamStep>(&step.action)) {
+      if (auto* made = std::get_if<scenario::MakeStream>(of_stream)) made->replicas = kNodes;
+    }
+    steps.push_back(std::move(step));
+    if (!publishes || !elects || random.Below(100) >= kElectsPercent) continue;
+    const auto node = static_cast<char>('a' + random.Below(kNodes));
+    steps.push_back({"", scenario::Elect{}, std::string(1, node)});
+  }
+  scenario.steps = std::move(steps);
+}
+
+std::string Join(const std::vector<std::string>& items) {
+  std::string text;
+  for (const std::string& item : items) text += (text.empty() ? "" : ", ") + item;
+  return text;
+}
+
+}  // namespace
+
+bool IsFor(const Property& property, const std::set<std::string>& capabilities) {
+  const bool may_spread = capabilities.contains(kNodesNeed) && !LooksAtFiles(property);
+  const bool is_jetstream = Needs(property, kJetstream);
+  if (capabilities.contains(kJetstream) != is_jetstream) return false;
+  return (capabilities.contains(kFile) || may_spread) &&
+         std::ranges::all_of(property.needs,
+                             [&](const std::string& need) { return capabilities.contains(need); });
+}
+
+std::vector<size_t> Turns(const std::vector<size_t>& chosen) {
+  constexpr size_t kBetween = 3;
+  std::vector<size_t> wide;
+  std::vector<size_t> narrow;
+  for (const size_t index : chosen) (Properties()[index].is_wide ? wide : narrow).push_back(index);
+  if (wide.empty() || narrow.empty()) return chosen;
+  std::vector<size_t> turns;
+  size_t next = 0;
+  // Often enough round that every wide one comes behind every narrow one.
+  for (size_t i = 0; i < narrow.size() * wide.size(); ++i) {
+    turns.push_back(narrow[i % narrow.size()]);
+    if (i % kBetween == kBetween - 1) turns.push_back(wide[next++ % wide.size()]);
+  }
+  if (next == 0) turns.insert(turns.end(), wide.begin(), wide.end());
+  return turns;
+}
+
+scenario::Scenario Generate(const Property& property, uint64_t seed,
+                            const GenerateOptions& options) {
+  scenario::Scenario scenario;
+  scenario.id = property.id;
+  scenario.title = property.sentence;
+  scenario.requirements = property.requirements;
+  scenario.suite = property.suite;
+  scenario.level =
+      property.suite == verdict::Suite::kHardening ? verdict::Level::kShould : property.level;
+  Random random(seed);
+  std::set<std::string> capabilities = options.capabilities;
+  const bool is_either = capabilities.contains(kFile);
+  const bool is_spread =
+      Needs(property, kJetstream)
+          ? Needs(property, kNodesNeed)
+          : capabilities.contains(kNodesNeed) && !LooksAtFiles(property) &&
+                (!is_either || (!StandsAlone(property) && random.Below(100) < kSpreadPercent));
+  if (is_spread) {
+    if (is_either) {
+      for (const char* name : kAlone) capabilities.erase(name);
+    }
+    capabilities.insert(kFile);
+    capabilities.erase(kFormat);
+  }
+  Story story(random, capabilities, options.steps);
+  property.tell(story);
+  story.MoveInto(scenario);
+  if (is_spread) Spread(scenario, random);
+  return scenario;
+}
+
+rc::Gen<scenario::Scenario> ScenariosOf(const Property& property, const GenerateOptions& options) {
+  return ScenarioGenerator(property, options);
+}
+
+std::string PropertiesText() {
+  std::ostringstream out;
+  out << "# Properties\n\n"
+         "Each holds for every scenario of its generator: none of "
+         "them\nshows a finding of its requirements (`scenarios/requirements.json`), nor one of "
+         "conformance.\n\n"
+         "| property | what holds | requirements | suite | needs |\n|---|---|---|---|---|\n";
+  for (const Property& property : Properties()) {
+    out << "| `" << property.id << "` | " << property.sentence << " | "
+        << Join(property.requirements) << " | " << verdict::NameOf(property.suite) << " | "
+        << Join(property.needs) << " |\n";
+  }
+  return out.str();
+}
+
+}  // namespace atrest::generate

@@ -1,0 +1,68 @@
+// The properties: each is a sentence about encryption at rest that holds for every scenario of its
+// generator. A property is broken by a finding of one of its requirements, and by any finding of
+// conformance. `atrest fuzz --list` prints the table.
+// To add one: a function in focus.h and a row in properties.cc.
+// A scenario is a function of the property, the seed, the number of steps and the target's
+// capabilities, on every machine.
+// Threads: pure functions.
+#pragma once
+
+#include <rapidcheck.h>
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/fuzz/generate/story.h"
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::generate {
+
+struct Property {
+  const char* id;  // "property/..."
+  const char* sentence;
+  std::vector<std::string> requirements;  // of scenarios/requirements.json, all of SUITE
+  verdict::Suite suite;
+  std::vector<std::string> needs;  // what a target must be able to do, beside "file"
+  void (*tell)(Story& story);
+  bool is_mixed = false;  // of everything: any finding breaks it
+  // Of its weakest requirement; in hardening all are SHOULD.
+  verdict::Level level = verdict::Level::kMust;
+  bool is_wide = false;  // takes its turn more often than the others (Turns)
+};
+
+const std::vector<Property>& Properties();
+
+// What two targets are compared by (harness/compare). It is none of Properties(): with one more of
+// them a seed would take another.
+const Property& PairProperty();
+
+// Whether a target with CAPABILITIES can be held to PROPERTY.
+bool IsFor(const Property& property, const std::set<std::string>& capabilities);
+
+// The properties CHOSEN (indices) in the order in which seeds take them, seed modulo their number:
+// every fourth is a wide one, if there is any.
+std::vector<size_t> Turns(const std::vector<size_t>& chosen);
+
+struct GenerateOptions {
+  size_t steps = 20;  // about
+  std::set<std::string> capabilities;
+};
+
+// The scenario of SEED: valid (scenario/loader.h), of the property's suite, judged by its oracle.
+// On a target that can be several nodes it is now and then, and always on one that can be nothing
+// else; a JetStream server is where the property needs "nodes".
+// REQUIRES: IsFor(property, options.capabilities).
+scenario::Scenario Generate(const Property& property, uint64_t seed,
+                            const GenerateOptions& options);
+
+// The same as a generator for RapidCheck. It does not shrink: harness/shrink does, jointly. OPTIONS
+// is copied; PROPERTY must outlive the generator.
+rc::Gen<scenario::Scenario> ScenariosOf(const Property& property, const GenerateOptions& options);
+
+// The table as markdown.
+std::string PropertiesText();
+
+}  // namespace atrest::generate

@@ -1,0 +1,161 @@
+// Whatever generated scenario shows a planted defect, what is left of it is the same.
+#include <gtest/gtest.h>
+
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "harness/conformance/fuzz/generate/properties.h"
+#include "harness/conformance/fuzz/shrink/reproduce.h"
+#include "harness/conformance/targets/registry.h"
+#include "harness/scenario/print.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::shrink {
+namespace {
+
+constexpr size_t kSeeds = 20;
+constexpr uint64_t kSeedMax = 3000;
+constexpr size_t kExecutionsMax = 150;
+
+struct Planted {
+  verdict::Suite suite;
+  const char* target;
+  const char* oracle;
+  const char* requirement;
+  const char* about;
+  size_t generated;  // steps that a scenario begins with
+  const char* left;  // the steps of its minimum, as they are printed
+};
+
+void PrintTo(const Planted& planted, std::ostream* out) { *out << planted.target; }
+
+class PlantedTest : public testing::TestWithParam<Planted> {
+ protected:
+  PlantedTest() : suite_(suite::Suite::Open(files_, ".").value()) {}
+
+  static driver::DriverFactory Make(const char* target) {
+    return [target](const driver::DriverOptions& options) {
+      return driver::MakeDriver(target, options);
+    };
+  }
+  Bench bench() const { return {suite_, files_, Make(GetParam().target), Make("inproc")}; }
+
+  static scenario::Scenario Generated(uint64_t seed) {
+    scenario::Scenario scenario = generate::Generate(
+        generate::PairProperty(), seed,
+        {GetParam().generated, {"file", "memory", "kill", "format:stan-file-1"}});
+    scenario.id = "planted";
+    scenario.title = "Generated";
+    return scenario;
+  }
+
+  Fingerprint failure() const {
+    const Planted& planted = GetParam();
+    return {planted.suite, "fail", planted.oracle, planted.requirement, planted.about};
+  }
+
+  mutable env::PosixFileSystem files_;
+  suite::Suite suite_;
+};
+
+// The steps of a printed scenario, on one line.
+std::string StepsIn(const std::string& printed) {
+  const auto steps = nlohmann::ordered_json::parse(printed)["steps"];
+  std::string text;
+  for (const auto& step : steps) text += step.dump() + "\n";
+  return text;
+}
+
+TEST_P(PlantedTest, IsTheSameFromEverySeed) {
+  std::map<std::string, std::string> minima;  // printed -> the seeds that it came from
+  size_t minimised = 0;
+  for (uint64_t seed = 1; seed <= kSeedMax && minimised < kSeeds; ++seed) {
+    const scenario::Scenario generated = Generated(seed);
+    const shrink::Run run = RunFor(bench(), failure(), generated);
+    if (!run(generated)) continue;
+    ++minimised;
+    const Minimum minimum = Minimise(generated, failure(), run, {}, nullptr);
+    EXPECT_TRUE(minimum.complete) << "seed " << seed;
+    EXPECT_LE(minimum.executions, kExecutionsMax) << "seed " << seed;
+    EXPECT_EQ(minimum.step + 1, minimum.scenario.steps.size());
+    minima[scenario::PrintScenario(minimum.scenario)] += " " + std::to_string(seed);
+  }
+  EXPECT_EQ(minimised, kSeeds);
+  for (const auto& [printed, seeds] : minima)
+    EXPECT_EQ(StepsIn(printed), GetParam().left) << "of seeds" << seeds;
+  EXPECT_EQ(minima.size(), 1u);
+}
+
+constexpr char kLazyKey[] = R"({"start":{}}
+{"publish":{"channel":"foo","payloads":["message no. 1"]}}
+{"stop":{}}
+{"start":{"encrypt":true,"key":"K"}}
+{"publish":{"channel":"foo","payloads":["message no. 2"]}}
+)";
+constexpr char kCipherSwitch[] = R"({"start":{"encrypt":true,"key":"K"}}
+{"publish":{"channel":"foo","payloads":["message no. 1"]}}
+{"stop":{}}
+{"start":{"encrypt":true,"cipher":"CHACHA","key":"K"}}
+{"publish":{"channel":"foo","payloads":["message no. 2"]}}
+)";
+constexpr char kKillClear[] = R"({"start":{}}
+{"publish":{"channel":"foo","payloads":["message no. 1","message no. 2"]}}
+{"kill":{}}
+{"start":{"encrypt":true,"key":"K"}}
+{"publish":{"channel":"foo","payloads":["message no. 3"]}}
+)";
+constexpr char kReadLeak[] = R"({"start":{"encrypt":true,"key":"K"}}
+{"publish":{"channel":"foo","payloads":["message no. 1"]}}
+{"read":{"channel":"foo","from":"first"}}
+{"stop":{}}
+)";
+constexpr char kWrongKeyLoss[] = R"({"start":{"encrypt":true,"key":"K"}}
+{"publish":{"channel":"foo","payloads":["message no. 1"]}}
+{"stop":{}}
+{"start":{"encrypt":true,"key":"other"}}
+{"stop":{}}
+{"start":{"encrypt":true,"key":"K"}}
+{"read":{"channel":"foo","from":"first"}}
+)";
+
+constexpr auto kConformance = verdict::Suite::kConformance;
+constexpr auto kHardening = verdict::Suite::kHardening;
+// What the reference, as the real server, does by itself.
+constexpr char kOff[] = R"({"start":{"encrypt":true,"key":"K"}}
+{"publish":{"channel":"foo","payloads":["message no. 1"]}}
+{"stop":{}}
+{"start":{}}
+{"read":{"channel":"foo","from":"first"}}
+)";
+constexpr char kDowngrade[] = R"({"start":{"encrypt":true,"key":"K"}}
+{"publish":{"channel":"foo","payloads":["message no. 1"]}}
+{"stop":{}}
+{"start":{}}
+{"publish":{"channel":"foo","payloads":["message no. 2"]}}
+)";
+constexpr char kMixedKeys[] = R"({"start":{"encrypt":true,"key":"K"}}
+{"publish":{"channel":"foo","payloads":["message no. 1"]}}
+{"stop":{}}
+{"start":{"encrypt":true,"key":"other"}}
+{"publish":{"channel":"foo","payloads":["message no. 2"]}}
+)";
+INSTANTIATE_TEST_SUITE_P(
+    Reference, PlantedTest,
+    testing::Values(Planted{kHardening, "inproc", "ideal", "H-off-noticed", "", 20, kOff},
+                    Planted{kHardening, "inproc", "ideal", "H-downgrade", "", 20, kDowngrade},
+                    Planted{kHardening, "inproc", "ideal", "H-mixed-keys", "", 20, kMixedKeys},
+                    Planted{kHardening, "inproc", "ideal", "H-wrong-key-noticed", "", 20,
+                            kMixedKeys}));
+
+INSTANTIATE_TEST_SUITE_P(
+    Canaries, PlantedTest,
+    testing::Values(Planted{kConformance, "canary:lazy-key", "disk", "D-01", "", 20, kLazyKey},
+                    Planted{kConformance, "canary:cipher-switch", "disk", "D-08", "", 20,
+                            kCipherSwitch},
+                    Planted{kConformance, "canary:kill-clear", "disk", "D-01", "", 20, kKillClear},
+                    Planted{kConformance, "canary:read-leak", "disk", "D-01", "", 20, kReadLeak},
+                    Planted{kConformance, "canary:wrong-key-loss", "model", "", "must be delivered",
+                            40, kWrongKeyLoss}));
+
+}  // namespace
+}  // namespace atrest::shrink

@@ -1,0 +1,198 @@
+#include "harness/conformance/judge/disk/jetstream/truth.h"
+
+#include <algorithm>
+
+#include "harness/conformance/judge/disk/jetstream/clear_check.h"
+#include "harness/stores/jetstream/streams.h"
+#include "harness/stores/source.h"
+#include "reference/base/assign.h"
+
+namespace atrest::disktruth {
+namespace {
+
+using stores::jetstream::StreamFolder;
+
+// A server begins a new block at 8 MiB, and takes no message above 64 MiB.
+constexpr uint64_t kBlockMax = 128 << 20;
+
+class RecordsOf : public stores::MessageVisitor {
+ public:
+  explicit RecordsOf(JetstreamRecords& records) : records_(records) {}
+  Status See(const stores::FoundMessage& message) override {
+    records_.See(message);
+    return {};
+  }
+  Status See(const stores::Unread& unread) override {
+    records_.See(unread);
+    return {};
+  }
+
+ private:
+  JetstreamRecords& records_;
+};
+
+stores::NamedKeys Named(const std::map<std::string, std::string>& keys) {
+  stores::NamedKeys named;
+  for (const auto& [name, key] : keys) {
+    if (!key.empty()) named.push_back({"key " + name, stores::Secret(AsBytes(key)), true});
+  }
+  return named;
+}
+
+// Raft groups are named anew in each run: "S-R3F-gsJEuFEP" is shown as "S-R3F-*".
+std::string WithoutChance(std::string path) {
+  constexpr std::string_view kGroups = "/_js_/";
+  const size_t groups = path.find(kGroups);
+  if (groups == std::string::npos) return path;
+  const size_t name = groups + kGroups.size();
+  const size_t end = std::min(path.find('/', name), path.size());
+  const size_t dash = path.rfind('-', end);
+  if (dash != std::string::npos && dash > name) path.replace(dash + 1, end - dash - 1, "*");
+  return path;
+}
+
+}  // namespace
+
+JetstreamTruth::JetstreamTruth(const std::map<std::string, std::string>& keys)
+    : keys_(Named(keys)), watch_(keys), key_files_(keys_) {}
+
+bool JetstreamTruth::IsSealing() const { return mode_.is_judged && !mode_.key.empty(); }
+
+void JetstreamTruth::Start(const JetstreamMode& mode, bool succeeded) {
+  mode_ = mode;
+  Mode clear;
+  clear.is_judged = mode.is_judged;
+  clear.encrypt = !mode.key.empty();
+  watch_.Start(clear);
+  if (IsSealing()) modes_.push_back(mode);
+  has_changed_key_ = succeeded && IsSealing() && mode.had_another;
+}
+
+void JetstreamTruth::Publish(const std::string& subject, std::string_view payload, bool acked) {
+  watch_.Publish(std::string(payload));
+  history_.Publish(subject, payload, acked, IsSealing());
+  const bool is_first = subjects_.insert(subject).second;
+  if (is_first && IsSealing() && subject.size() >= TextSearch::kPatternMin) names_.Add(subject, 0);
+}
+
+Result<Findings> JetstreamTruth::Look(stores::Tree& tree, const std::string& step, Target target) {
+  ATREST_ASSIGN(Findings findings, watch_.Look(tree, step));
+  for (Finding& finding : findings) {
+    if (finding.requirement == "D-01") finding.requirement = "J-encrypted";
+  }
+  ATREST_ASSIGN(auto listed, tree.List());
+  std::erase_if(listed, [](const auto& it) { return it.kind != stores::TreeEntry::Kind::kStored; });
+  const stores::StoreToRead store{tree, std::move(listed), "", keys_};
+  const Folders folders = stores::jetstream::FoldersOf(store);
+  for (const StreamFolder& folder : folders) must_seal_.try_emplace(folder.path, IsSealing());
+  ATREST_TRY(key_files_.Read(tree, folders));
+  ATREST_TRY(CheckKeystreams(tree, folders, findings));
+  if (target == Target::kStopped) {
+    ATREST_TRY(CheckStopped(store, folders, findings));
+    modes_.clear();
+    has_changed_key_ = false;
+  }
+  KeepUnsaid(step, findings);
+  return findings;
+}
+
+Status JetstreamTruth::Adopt(stores::Tree& tree) {
+  keystreams_.Forget();
+  history_.Excuse();
+  ATREST_TRY(Look(tree, "", Target::kRunning).status());  // nothing of it is the server's doing
+  key_files_.Adopt();
+  return {};
+}
+
+Status JetstreamTruth::CheckKeystreams(stores::Tree& tree, const Folders& folders,
+                                       Findings& findings) {
+  for (const StreamFolder& folder : folders) {
+    for (const uint64_t number : folder.blocks) {
+      const std::string name = folder.path + "msgs/" + std::to_string(number);
+      for (const char* kind : {".blk", ".idx"}) {
+        const auto* entry = folder.Find("msgs/" + std::to_string(number) + kind);
+        if (entry != nullptr) ATREST_TRY(CheckKeystream(tree, *entry, name + ".key", findings));
+      }
+    }
+  }
+  return {};
+}
+
+Status JetstreamTruth::CheckKeystream(stores::Tree& tree, const stores::TreeEntry& entry,
+                                      const std::string& key_path, Findings& findings) {
+  const JetstreamKeyFile* key = key_files_.Find(key_path);
+  if (key == nullptr) return {};
+  uint64_t& stamp = seen_stamps_[entry.path];
+  if (entry.stamp != 0 && entry.stamp == stamp) return {};
+  stamp = entry.stamp;
+  // An index is encrypted with seed and nonce of its block, by a cipher that begins elsewhere.
+  const bool is_index = entry.path.ends_with(".idx");
+  const auto keystream = key->Keystream();
+  // A running server may replace the file meanwhile, so it is read at once.
+  stores::TreeEntry part = entry;
+  part.size = std::min(entry.size, kBlockMax);
+  ATREST_ASSIGN(const auto bytes, tree.Read(part, 0));
+  stores::MemorySource file(bytes);
+  const auto differs =
+      keystreams_.See(is_index ? stores::Sha256({keystream, AsBytes("index")}) : keystream, file);
+  if (differs) {
+    findings.push_back({Check::kNonces, "H-js-keystream", verdict::Level::kShould, entry.path,
+                        *differs, "nothing encrypted twice with one key and nonce",
+                        "other contents than before under the same", ""});
+  }
+  return {};
+}
+
+Status JetstreamTruth::CheckStopped(const stores::StoreToRead& store, const Folders& folders,
+                                    Findings& findings) {
+  key_files_.Judge(modes_, has_changed_key_, findings);
+  stores::jetstream::Keyring keyring(keys_);
+  std::map<std::string, std::vector<JetstreamRecords>> copies;
+  for (const StreamFolder& folder : folders) {
+    const auto files = stores::jetstream::ReadStreamFiles(store.tree, folder, keyring);
+    CheckClearFiles(folder, files, must_seal_[folder.path], findings);
+    if (folder.is_raft) {
+      CheckClearSnapshots(folder, stores::jetstream::ReadRaftGroup(store.tree, folder), findings);
+      continue;
+    }
+    JetstreamRecords& records = copies[folder.stream].emplace_back();
+    RecordsOf visitor(records);
+    ATREST_TRY(stores::jetstream::ReadFolder(store, folder, files, visitor));
+    if (files.index) records.Reach(files.index->last.sequence);
+    for (const auto& [number, index] : files.block_indexes) records.Reach(index.last.sequence);
+  }
+  for (const std::string& stream : history_.Streams()) {
+    history_.Judge(stream, copies[stream], findings);
+  }
+  return CheckUnknownFiles(store, folders, findings);
+}
+
+// What other files, as of a later version, hold is not known, so names are searched for.
+Status JetstreamTruth::CheckUnknownFiles(const stores::StoreToRead& store, const Folders& folders,
+                                         Findings& findings) const {
+  constexpr uint64_t kSearchedMax = 16 << 20;
+  std::set<std::string> known;
+  for (const StreamFolder& folder : folders) {
+    for (const auto& [path, entry] : folder.files) known.insert(entry.path);
+  }
+  for (stores::TreeEntry entry : store.files) {
+    if (known.contains(entry.path)) continue;
+    entry.size = std::min(entry.size, kSearchedMax);
+    ATREST_ASSIGN(const auto bytes, store.tree.Read(entry, 0));
+    bool has_names = false;
+    names_.Find(bytes, 0, [&](size_t, size_t) { has_names = true; });
+    if (has_names) SayNames(entry.path, "a subject in clear", findings);
+  }
+  return {};
+}
+
+void JetstreamTruth::KeepUnsaid(const std::string& step, Findings& findings) {
+  std::erase_if(findings, [&](Finding& finding) {
+    finding.file = WithoutChance(finding.file);
+    finding.step = step;
+    // A file that is written anew has the same flaw at another place.
+    return !said_.insert(finding.requirement + finding.file + '\n' + finding.seen).second;
+  });
+}
+
+}  // namespace atrest::disktruth

@@ -1,0 +1,85 @@
+// Disk truth for JetStream: what a nats-server really wrote, judged against what it was asked to
+// do, read by harness/stores/jetstream. As disk_truth.h, which is for the files of NATS Streaming,
+// it is told what happened, and looks from time to time.
+//
+//   JetstreamTruth truth({{"K", "secret"}});
+//   truth.Start({.key = "secret", .cipher = stores::Cipher::kAes}, /*succeeded=*/true);
+//   truth.history().Make({.name = "ORDERS", .subjects = {"orders.>"}});
+//   truth.Publish("orders.new", payload, /*acked=*/true);
+//   for (const Finding& finding : truth.Look(tree, "after stop", Target::kStopped).value()) ...
+//
+// Behind every step: no secret in clear in any file or in the output, and no keystream used twice.
+// When the server is stopped besides: key files, names in clear, and the messages.
+// Of a cluster the tree has all nodes: what was acked must be on one of them, and what was removed
+// may not be left on all.
+// Ownership: of files only digests and sizes are kept. Findings are said once.
+// Errors: a Status where the tree could not be read; whatever is in it, is a finding.
+// Threads: none shared.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/conformance/judge/disk/clear_watch.h"
+#include "harness/conformance/judge/disk/disk_finding.h"
+#include "harness/conformance/judge/disk/disk_truth.h"
+#include "harness/conformance/judge/disk/jetstream/history.h"
+#include "harness/conformance/judge/disk/jetstream/key_files.h"
+#include "harness/conformance/judge/disk/jetstream/keystreams.h"
+#include "harness/conformance/judge/disk/jetstream/mode.h"
+#include "harness/conformance/judge/disk/text_search.h"
+#include "harness/stores/file_tree.h"
+#include "reference/base/status.h"
+
+namespace atrest::disktruth {
+
+class JetstreamTruth {
+ public:
+  // KEYS of the run, by name, wrong ones too.
+  explicit JetstreamTruth(const std::map<std::string, std::string>& keys);
+  JetstreamTruth(const JetstreamTruth&) = delete;
+  JetstreamTruth& operator=(const JetstreamTruth&) = delete;
+
+  // The server, or one more node of it, runs from now on with MODE, or refused to.
+  void Start(const JetstreamMode& mode, bool succeeded);
+  void Publish(const std::string& subject, std::string_view payload, bool acked);
+  // Of all but starts and publishes it is told directly.
+  JetstreamHistory& history() { return history_; }
+
+  // What is found now and was not said before. STEP labels the findings.
+  Result<Findings> Look(stores::Tree& tree, const std::string& step, Target target);
+
+  // Takes what is there for given, after the harness itself changed files.
+  Status Adopt(stores::Tree& tree);
+
+ private:
+  using Folders = std::vector<stores::jetstream::StreamFolder>;
+
+  bool IsSealing() const;
+  Status CheckKeystreams(stores::Tree& tree, const Folders& folders, Findings& findings);
+  Status CheckKeystream(stores::Tree& tree, const stores::TreeEntry& entry,
+                        const std::string& key_path, Findings& findings);
+  Status CheckStopped(const stores::StoreToRead& store, const Folders& folders, Findings& findings);
+  Status CheckUnknownFiles(const stores::StoreToRead& store, const Folders& folders,
+                           Findings& findings) const;
+  void KeepUnsaid(const std::string& step, Findings& findings);
+
+  stores::NamedKeys keys_;
+  ClearWatch watch_;
+  Keystreams keystreams_;
+  JetstreamKeyFiles key_files_;
+  JetstreamHistory history_;
+  std::vector<JetstreamMode> modes_;  // since the last look at a stopped server
+  JetstreamMode mode_;                // the last
+  bool has_changed_key_ = false;
+  std::map<std::string, bool> must_seal_;        // by folder: it was made under encryption
+  std::map<std::string, uint64_t> seen_stamps_;  // of encrypted files, by path
+  std::set<std::string> subjects_;               // that were published to
+  TextSearch names_;                             // those of them that may not stand in clear
+  std::set<std::string> said_;
+};
+
+}  // namespace atrest::disktruth

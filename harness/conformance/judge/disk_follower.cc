@@ -1,0 +1,207 @@
+#include "harness/conformance/judge/disk_follower.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/scenario/kinds.h"
+
+namespace atrest::judge {
+namespace {
+
+// Records from one on which all keys are tried to the next: they are most of what a record costs.
+constexpr uint64_t kEveryKeyEach = 16;
+
+// Bytes that the scenario itself makes up may publish anything.
+bool PublishesUnseen(const scenario::Scenario& scenario) {
+  return std::ranges::any_of(
+      scenario.steps, [](const scenario::Step& step) { return scenario::IsRaw(step.action); });
+}
+
+// How many of what the target published, the first that was not acked with them: it may be there.
+size_t SentOf(const scenario::Publish& publish, const verdict::Published& published) {
+  return std::min<size_t>(publish.payloads.size(), published.acked + 1);
+}
+
+// Options that say what the documentation's options say, in a form that is not read here.
+bool IsConfiguredElsewhere(const scenario::Settings& settings) {
+  return settings.config || std::ranges::any_of(settings.arguments, [](const std::string& text) {
+           return text.find("encrypt") != std::string::npos;
+         });
+}
+
+Result<std::vector<oracle::Finding>> AsFindings(const Result<disktruth::Findings>& found) {
+  if (!found.ok()) return found.status();
+  std::vector<oracle::Finding> findings;
+  for (const disktruth::Finding& finding : found.value()) {
+    findings.push_back({"disk", finding.requirement, finding.level, disktruth::Describe(finding)});
+  }
+  return findings;
+}
+
+uint32_t PolynomialOf(const scenario::Scenario& scenario) {
+  for (const scenario::Step& step : scenario.steps) {
+    const auto* start = std::get_if<scenario::Start>(&step.action);
+    if (start != nullptr) {
+      return start->settings.crc_polynomial.value_or(stores::Checksum::kIeee);
+    }
+  }
+  return stores::Checksum::kIeee;
+}
+
+}  // namespace
+
+bool DiskFollower::HasOtherChecksums(const scenario::Action& action) const {
+  const auto* start = std::get_if<scenario::Start>(&action);
+  return start != nullptr && start->settings.crc_polynomial.value_or(stores::Checksum::kIeee) !=
+                                 PolynomialOf(scenario_);
+}
+
+DiskFollower::DiskFollower(const scenario::Scenario& scenario, driver::Driver& driver)
+    : scenario_(scenario) {
+  const auto capabilities = driver.Info().capabilities;
+  const auto has = [&](const char* name) {
+    return std::ranges::find(capabilities, name) != capabilities.end();
+  };
+  if (has("format:jetstream")) {
+    jetstream_ = std::make_unique<JetstreamFollower>(scenario, driver);
+    return;
+  }
+  // Of several nodes each has a store of its own, and more beside it.
+  const bool is_known = has("format:stan-file-1") && !scenario.cluster;
+  if (!is_known && !has("file")) return;
+  tree_ = std::make_unique<DiskTree>(driver);
+  if (is_known && !PublishesUnseen(scenario)) {
+    disktruth::DiskTruth::Settings settings;
+    settings.keys = scenario.keys;
+    settings.crc_polynomial = PolynomialOf(scenario);
+    settings.every_key_each = kEveryKeyEach;
+    truth_ = std::make_unique<disktruth::DiskTruth>(std::move(settings));
+  }
+  const bool to_the_end =
+      truth_ != nullptr && std::ranges::none_of(scenario.steps, [&](const scenario::Step& step) {
+        return HasOtherChecksums(step.action);
+      });
+  if (!to_the_end) watch_ = std::make_unique<disktruth::ClearWatch>(scenario.keys);
+}
+
+// By the documentation, as the model has it (D-02 to D-08); what it leaves open is not judged.
+disktruth::Mode DiskFollower::ModeOf(const scenario::Settings& settings) const {
+  disktruth::Mode mode;
+  mode.in_memory = settings.store == "memory";
+  mode.limits = settings.max_messages || settings.max_bytes || settings.max_age_ms ||
+                settings.max_inactivity_ms || !settings.channels.empty() ||
+                !settings.arguments.empty();
+  mode.encrypt = settings.encrypt.value_or(false);
+  const auto& name = settings.key_variable ? settings.key_variable : settings.key_option;
+  if (mode.encrypt && name) mode.key = scenario_.keys.at(*name);
+  mode.cipher_chosen = settings.cipher.has_value();
+  mode.cipher = settings.cipher.value_or("");
+  const bool is_named = mode.cipher.empty() || mode.cipher == "AES" || mode.cipher == "CHACHA";
+  const bool is_described = mode.encrypt ? !mode.key.empty() && is_named : !settings.key_option;
+  mode.is_judged = is_described && !IsConfiguredElsewhere(settings);
+  return mode;
+}
+
+// A node that does not seal has in clear what the others seal.
+bool DiskFollower::MakesNodesDiffer(const scenario::Step& step) const {
+  const auto* start = std::get_if<scenario::Start>(&step.action);
+  if (step.node.empty() || start == nullptr) return false;
+  const disktruth::Mode mode = ModeOf(start->settings);
+  return !mode.encrypt || !mode.is_judged;
+}
+
+Result<std::vector<oracle::Finding>> DiskFollower::Observe(const scenario::Step& step,
+                                                           const verdict::Observation& seen) {
+  if (jetstream_) return AsFindings(jetstream_->Observe(step, seen));
+  std::vector<oracle::Finding> findings;
+  if (truth_ && HasOtherChecksums(step.action)) truth_.reset();
+  const bool is_ours = scenario::Is<scenario::UseGolden, scenario::Tamper>(step.action);
+  if (is_ours || MakesNodesDiffer(step)) watch_.reset();
+  if (!truth_ && !watch_) return findings;
+  tree_->AddOutput(seen);
+  if (is_ours) {
+    ATREST_TRY(truth_->Adopt(*tree_));
+    return findings;
+  }
+  if (watch_) WatchFor(step.action);
+  if (truth_) Follow(step.action, seen);
+  const auto target = is_running_ ? disktruth::Target::kRunning : disktruth::Target::kStopped;
+  return AsFindings(truth_ ? truth_->Look(*tree_, step.label, target)
+                           : watch_->Look(*tree_, step.label));
+}
+
+void DiskFollower::WatchFor(const scenario::Action& action) {
+  if (const auto* start = std::get_if<scenario::Start>(&action)) {
+    watch_->Start(ModeOf(start->settings));
+  } else if (const auto* publish = std::get_if<scenario::Publish>(&action)) {
+    watch_->AddName(publish->channel);
+    watch_->AddName(publish->client);
+    // Also what was never acked, as by a target that crashed: what was not sent is in no file.
+    for (const std::string& payload : publish->payloads) watch_->Publish(payload);
+  } else if (const auto* read = std::get_if<scenario::Read>(&action)) {
+    watch_->AddName(read->channel);
+  } else if (const auto* client = std::get_if<scenario::ClientStep>(&action)) {
+    WatchFor(*client);
+  }
+}
+
+void DiskFollower::WatchFor(const scenario::ClientStep& step) {
+  if (const auto* connect = std::get_if<scenario::Connect>(&step)) {
+    watch_->AddName(connect->client);
+  } else if (const auto* subscribe = std::get_if<scenario::Subscribe>(&step)) {
+    for (const std::string* name : {&subscribe->client, &subscribe->name, &subscribe->channel,
+                                    &subscribe->durable, &subscribe->queue}) {
+      watch_->AddName(*name);
+    }
+  } else if (const auto* request = std::get_if<scenario::Request>(&step)) {
+    watch_->Send(request->payload);
+  } else if (const auto* raw = std::get_if<scenario::Raw>(&step)) {
+    watch_->Send(raw->bytes);
+  }
+}
+
+void DiskFollower::Follow(const scenario::Action& action, const verdict::Observation& seen) {
+  if (std::holds_alternative<verdict::Crashed>(seen.outcome)) {
+    truth_->Kill();
+    is_running_ = false;
+    return;
+  }
+  if (const auto* start = std::get_if<scenario::Start>(&action)) {
+    const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+    is_running_ = started != nullptr && started->ok;
+    // One that refuses may have applied its limits before.
+    truth_->Start(ModeOf(start->settings));
+  } else if (const auto* publish = std::get_if<scenario::Publish>(&action)) {
+    const auto* published = std::get_if<verdict::Published>(&seen.outcome);
+    if (published == nullptr) return;
+    const size_t sent = SentOf(*publish, *published);
+    for (size_t number = 0; number < sent; ++number) {
+      truth_->Publish(publish->channel, publish->payloads[number], number < published->acked);
+    }
+  } else if (const auto* read = std::get_if<scenario::Read>(&action)) {
+    FollowDeliveries(read->channel, seen);
+  } else if (const auto* client = std::get_if<scenario::ClientStep>(&action)) {
+    if (const auto* subscribe = std::get_if<scenario::Subscribe>(client)) {
+      channels_[subscribe->name] = subscribe->channel;
+    } else if (const auto* receive = std::get_if<scenario::Receive>(client)) {
+      FollowDeliveries(channels_[receive->subscription], seen);
+    }
+  } else if (std::holds_alternative<scenario::Interrupt>(action)) {
+    truth_->Kill();  // from now on it may leave anything unfinished
+  } else if (std::holds_alternative<scenario::Kill>(action)) {
+    truth_->Kill();
+    is_running_ = false;
+  } else if (std::holds_alternative<scenario::Stop>(action)) {
+    is_running_ = false;
+  }
+}
+
+void DiskFollower::FollowDeliveries(const std::string& channel, const verdict::Observation& seen) {
+  const auto* deliveries = std::get_if<verdict::Read>(&seen.outcome);
+  if (deliveries == nullptr) return;
+  for (const verdict::Delivery& delivery : deliveries->deliveries) {
+    truth_->Deliver(channel, delivery.sequence, delivery.payload);
+  }
+}
+
+}  // namespace atrest::judge

@@ -1,0 +1,55 @@
+// Follows a scenario with the disk oracle (harness/disktruth): tells it what each step did, and has
+// it look at the target's files behind every step. Of a target that writes the known file format,
+// in a scenario whose publishes are all the harness's own, every byte is judged. Of any other
+// target with files, and in any other scenario, only whether a secret stands there in clear, up to
+// the step in which the harness itself changes the files, or starts a single node of a cluster
+// without encryption.
+// Ownership: the driver is borrowed.
+// Threads: none shared.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/judge/disk/clear_watch.h"
+#include "harness/conformance/judge/disk/disk_truth.h"
+#include "harness/conformance/judge/disk_tree.h"
+#include "harness/conformance/judge/jetstream/follower.h"
+#include "harness/conformance/judge/model/finding.h"
+#include "harness/drivers/server/driver.h"
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/observation.h"
+#include "reference/base/status.h"
+
+namespace atrest::judge {
+
+class DiskFollower {
+ public:
+  DiskFollower(const scenario::Scenario& scenario, driver::Driver& driver);
+
+  // What is wrong on disk after this step, and was not said before.
+  Result<std::vector<oracle::Finding>> Observe(const scenario::Step& step,
+                                               const verdict::Observation& seen);
+
+ private:
+  disktruth::Mode ModeOf(const scenario::Settings& settings) const;
+  // A start with another polynomial than the first: what it writes has no one format any more.
+  bool HasOtherChecksums(const scenario::Action& action) const;
+  bool MakesNodesDiffer(const scenario::Step& step) const;
+  void FollowDeliveries(const std::string& channel, const verdict::Observation& seen);
+  void Follow(const scenario::Action& action, const verdict::Observation& seen);
+  void WatchFor(const scenario::Action& action);
+  void WatchFor(const scenario::ClientStep& step);
+
+  const scenario::Scenario& scenario_;
+  std::unique_ptr<disktruth::DiskTruth> truth_;   // none where the format is not judged
+  std::unique_ptr<disktruth::ClearWatch> watch_;  // none where TRUTH_ judges to the end
+  std::unique_ptr<JetstreamFollower> jetstream_;  // in place of the others, for its format
+  std::unique_ptr<DiskTree> tree_;                // none where there is neither
+  std::map<std::string, std::string> channels_;   // by named subscription
+  bool is_running_ = false;
+};
+
+}  // namespace atrest::judge

@@ -1,0 +1,39 @@
+// All that a target writes, for the disk oracle: the files of its store wherever they are, what a
+// process has deleted but still holds open, and its output. The driver's own channel is left out.
+// Ownership: the driver is borrowed.
+// Errors and threads: as stores/file_tree.h.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/drivers/server/driver.h"
+#include "harness/stores/file_tree.h"
+
+namespace atrest::judge {
+
+class DiskTree : public stores::Tree {
+ public:
+  // What the target wrote to its output streams and logged, as one file.
+  static constexpr char kOutput[] = "(output)";
+
+  explicit DiskTree(driver::Driver& driver) : driver_(driver) {}
+
+  // More of the target's log and output.
+  void AddOutput(const verdict::Observation& seen);
+
+  Result<std::vector<stores::TreeEntry>> List() override;
+  Result<Bytes> Read(const stores::TreeEntry& entry, uint64_t from) override;
+
+ private:
+  void Open();
+
+  driver::Driver& driver_;
+  std::string ignored_;
+  std::unique_ptr<stores::Tree> files_;  // from the first look on: a cluster has its nodes by then
+  stores::PosixTree* posix_ = nullptr;   // files_, if they are on disk
+  Bytes output_;
+};
+
+}  // namespace atrest::judge

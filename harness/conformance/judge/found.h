@@ -1,0 +1,21 @@
+// What an oracle found in one scenario. Whether it counts is for verdict/weight.h.
+// Threads: values.
+#pragma once
+
+#include <cstddef>
+
+#include "harness/conformance/judge/model/finding.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::judge {
+
+struct Found {
+  size_t step = 0;  // index
+  verdict::Suite suite = verdict::Suite::kConformance;
+  oracle::Finding finding;
+  bool disputed = false;     // the reference shows the same: documentation and 0.25.6 disagree
+  bool by_model = false;     // also where the model says it of the disk
+  bool about_start = false;  // in a start that was refused
+};
+
+}  // namespace atrest::judge

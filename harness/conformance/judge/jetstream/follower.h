@@ -1,0 +1,45 @@
+// Follows a scenario on a JetStream server with the disk oracle of its format
+// (harness/disktruth/jetstream_truth.h): tells it what each step did, and has it look at the files
+// behind every step. Silent from the start of a single node of a cluster on that does not encrypt:
+// that node has in clear what the others encrypt.
+// Ownership: scenario and driver are borrowed.
+// Threads: none shared.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/judge/disk/jetstream/truth.h"
+#include "harness/conformance/judge/disk_tree.h"
+#include "harness/drivers/server/driver.h"
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/observation.h"
+#include "reference/base/status.h"
+
+namespace atrest::judge {
+
+class JetstreamFollower {
+ public:
+  JetstreamFollower(const scenario::Scenario& scenario, driver::Driver& driver);
+
+  // What is wrong on disk after this step, and was not said before.
+  Result<disktruth::Findings> Observe(const scenario::Step& step, const verdict::Observation& seen);
+
+ private:
+  disktruth::JetstreamMode ModeOf(const scenario::Settings& settings) const;
+  void FollowStart(const scenario::Step& step, const scenario::Settings& settings,
+                   const verdict::Observation& seen);
+  void Follow(const scenario::Step& step, const verdict::Observation& seen);
+  // IS_DONE: the server said so.
+  void Follow(const scenario::JetstreamStep& step, bool is_done);
+
+  const scenario::Scenario& scenario_;
+  std::optional<disktruth::JetstreamTruth> truth_;  // none once it has to be silent
+  DiskTree tree_;
+  std::set<std::string> queues_;  // streams that let go of what is acked
+  bool is_running_ = false;
+};
+
+}  // namespace atrest::judge

@@ -1,0 +1,328 @@
+#include "harness/conformance/judge/judge.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/conformance/judge/model/expectation.h"
+#include "harness/conformance/judge/trace.h"
+#include "harness/scenario/kinds.h"
+#include "harness/scenario/verdict/weight.h"
+
+namespace atrest::judge {
+namespace {
+
+using verdict::Kind;
+using verdict::Observation;
+using Speak = Options::Oracles;
+
+// What an outcome that ends every scenario, whatever the step was, amounts to.
+struct Ending {
+  Kind kind;
+  std::string message;
+};
+std::optional<Ending> EndingOf(const verdict::Outcome& outcome) {
+  if (const auto* crash = std::get_if<verdict::Crashed>(&outcome))
+    return Ending{Kind::kCrashed, "the target ended by itself: " + crash->how};
+  if (const auto* undecided = std::get_if<verdict::Undecided>(&outcome))
+    return Ending{Kind::kUndecided, undecided->why};
+  if (const auto* late = std::get_if<verdict::TimedOut>(&outcome))
+    return Ending{Kind::kTimeout, late->why};
+  if (const auto* violated = std::get_if<verdict::Violated>(&outcome))
+    return Ending{Kind::kHarnessError, "the protocol is broken: " + violated->why};
+  if (const auto* lacking = std::get_if<verdict::Unimplemented>(&outcome))
+    return Ending{Kind::kSkipped, "unimplemented: " + lacking->why};
+  return std::nullopt;
+}
+
+// Whether a driver's outcome is one of a step like ACTION; an ending fits any.
+bool Fits(const scenario::Action& action, const verdict::Outcome& outcome) {
+  return EndingOf(outcome) || outcome.index() == scenario::KindOf(action).outcome;
+}
+
+bool NeedsServer(const scenario::Action& action) {
+  return scenario::KindOf(action).server == scenario::StepKind::Server::kRunning;
+}
+
+// "" for the target as a whole.
+std::string OfNode(const Observation& seen) {
+  return seen.node.empty() ? "" : "node " + seen.node + ": ";
+}
+
+}  // namespace
+
+Judge::Judge(const scenario::Scenario& scenario, driver::Driver& target, const Options& options,
+             OnReference on_reference)
+    : scenario_(scenario),
+      target_(target),
+      options_(options),
+      oracles_(scenario, target, options.disk && options.oracles != Speak::kNone,
+               std::move(on_reference)) {
+  verdict_.scenario = scenario.id;
+  verdict_.title = scenario.title;
+  verdict_.suite = scenario.suite;
+  verdict_.level = scenario.level;
+  verdict_.requirements = scenario.requirements;
+  verdict_.self = target.Info().is_reference;
+}
+
+void Judge::ObserveTrouble(const Observation& trouble) {
+  NoteLog(trouble);
+  if (const auto ending = EndingOf(trouble.outcome)) {
+    End(ending->kind, ending->message);
+  } else {
+    End(Kind::kHarnessError, "the driver is in a trouble that it does not name");
+  }
+}
+
+bool Judge::CanDo(size_t index, const scenario::Step& step) {
+  now_ = index;
+  missed_kill_ = missed_kill_ || NeverCameToItsKill(step.action);
+  if (!was_refused_ || !NeedsServer(step.action)) return true;
+  is_unseen_ = is_unseen_ || !oracles_.FoundReasonToRefuse();
+  if (options_.trace)
+    verdict_.trace.push_back(scenario::Describe(step.action) + ": (the server does not run)");
+  noted_ = now_ + 1;
+  return false;
+}
+
+// A kill that no operation of the target has brought on proves nothing of how it survives one.
+bool Judge::NeverCameToItsKill(const scenario::Action& action) {
+  if (const auto* interrupt = std::get_if<scenario::Interrupt>(&action))
+    awaits_kill_ = interrupt->how == scenario::Interrupt::How::kKill;
+  if (!awaits_kill_ || !std::holds_alternative<scenario::Kill>(action)) return false;
+  awaits_kill_ = false;
+  return options_.oracles == Speak::kOfSuite && !target_.InterruptCame();
+}
+
+Result<bool> Judge::Observe(const scenario::Step& step, const std::vector<Observation>& seen) {
+  for (const Observation& one : seen) {
+    if (!Fits(step.action, one.outcome))
+      return Status(Code::kInvalid, "the driver gave an outcome of another kind of step");
+  }
+  NoteReports(step.action, seen);
+  if (options_.trace) Note(step, seen);
+  if (options_.oracles != Speak::kNone) {
+    const bool is_ending = std::ranges::any_of(
+        seen, [](const auto& one) { return EndingOf(one.outcome).has_value(); });
+    auto found = oracles_.Observe(now_, step, seen, is_ending);
+    if (!found.ok()) return found.status();
+    if (Weigh(std::move(found).value(), is_ending)) return true;
+  }
+  // What is expected of the step must hold of each node that it is done to.
+  for (const Observation& one : seen) {
+    if (const auto ending = EndingOf(one.outcome))
+      return End(ending->kind, OfNode(one) + ending->message);
+    if (options_.oracles == Speak::kOfSuite ? EndsByExpectation(step, one) : PassesOver(one))
+      return true;
+  }
+  return false;
+}
+
+void Judge::Note(const scenario::Step& step, const std::vector<Observation>& seen) {
+  noted_ = now_ + 1;
+  for (const Observation& one : seen) {
+    verdict_.trace.push_back((one.node.empty() ? "" : one.node + ": ") +
+                             scenario::Describe(step.action) + ": " + Summarise(one));
+    NoteLog(one);
+  }
+}
+
+void Judge::NoteLog(const Observation& seen) {
+  for (const verdict::LogLine& line : seen.log)
+    verdict_.log.push_back("[" + line.level + "] " + line.text);
+}
+
+// Whether anybody was told that something is wrong, since the last start or tampering.
+void Judge::NoteReports(const scenario::Action& action, const std::vector<Observation>& seen) {
+  const bool afresh = scenario::Is<scenario::Start, scenario::Tamper>(action);
+  if (afresh) reported_ = false;
+  for (const Observation& one : seen) {
+    for (const verdict::LogLine& line : one.log) {
+      if (line.level == "WRN" || line.level == "ERR" || line.level == "FTL") reported_ = true;
+    }
+  }
+}
+
+// Whether what the oracles found ends the scenario.
+bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
+  must_start_ = false;
+  for (Found& found : all) {
+    must_start_ = must_start_ || (found.by_model && found.about_start);
+    if (!IsAskedFor(found.finding)) continue;
+    if (options_.oracles == Speak::kAll) {
+      Gather(std::move(found));
+      continue;
+    }
+    if (!Counts(found)) continue;
+    if (found.finding.oracle == "disk" && !found.by_model) {
+      if (!on_disk_) on_disk_ = std::move(found);
+    } else if (!is_ending) {
+      if (!found.disputed) return Fail(std::move(found));
+      // It blames nobody, and so hides nothing that comes later.
+      if (!disputed_) disputed_ = std::move(found);
+    }
+  }
+  return false;
+}
+
+bool Judge::IsAskedFor(const oracle::Finding& finding) const {
+  const std::set<std::string>& asked = options_.requirements;
+  return asked.empty() || finding.requirement.empty() || asked.contains(finding.requirement);
+}
+
+bool Judge::Counts(const Found& found) const {
+  const oracle::Finding& finding = found.finding;
+  const auto& about = scenario_.requirements;
+  const verdict::Asked asked{scenario_.suite,
+                             std::ranges::find(about, finding.requirement) != about.end(),
+                             JudgesItself(scenario_)};
+  return finding.oracle == "disk" && !found.by_model
+             ? verdict::CountsOnDisk(finding.requirement, finding.level, asked)
+             : verdict::CountsAmongAnswers(found.suite, finding.level, asked);
+}
+
+// The first of each kind.
+void Judge::Gather(Found found) {
+  const verdict::Level level = found.finding.level;
+  if (level != verdict::Level::kMust && level != verdict::Level::kShould) return;
+  const bool is_known = std::ranges::any_of(found_, [&](const Found& other) {
+    return other.finding.oracle == found.finding.oracle &&
+           other.finding.requirement == found.finding.requirement &&
+           other.disputed == found.disputed;
+  });
+  if (!is_known) found_.push_back(std::move(found));
+}
+
+// Whether the scenario is over after this step, by its expectations, with the verdict set.
+bool Judge::EndsByExpectation(const scenario::Step& step, const Observation& seen) {
+  bool start_is_expected = false;  // or its refusal: somebody speaks of it
+  for (const scenario::Expectation& expectation : scenario_.expectations) {
+    if (step.label.empty() || expectation.step != step.label) continue;
+    start_is_expected =
+        start_is_expected || expectation.started || expectation.refusal || expectation.exit_code;
+    auto findings = oracle::Judge(expectation, step.action, seen, {oracles_.history(), reported_});
+    if (findings.empty()) continue;
+    findings.front().message = OfNode(seen) + findings.front().message;
+    return Fail({now_, scenario_.suite, std::move(findings.front())});
+  }
+  return JudgesItself(scenario_) ? PassesOver(seen)
+                                 : EndsWithARefusal(step, seen, start_is_expected);
+}
+
+// Where oracles alone judge, what a refused server cannot do is passed over, to the next start. Of
+// a node that is refused nobody knows whether the others go on without it.
+bool Judge::PassesOver(const Observation& seen) {
+  const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+  if (started == nullptr || !seen.node.empty()) return false;
+  was_refused_ = !started->ok;
+  is_unseen_ = false;
+  refusal_ = started->refusal;
+  return false;
+}
+
+// A refused start leaves nothing to act on. Where an expectation spoke of it, it held; otherwise it
+// is right in conformance (the model allowed it) and in hardening (to refuse is the best way to
+// notice), and a difference in compatibility. Of a node, others go on: somebody has to speak of it.
+bool Judge::EndsWithARefusal(const scenario::Step& step, const Observation& seen,
+                             bool is_expected) {
+  const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+  if (started == nullptr || started->ok) return false;
+  const std::string unexpected =
+      OfNode(seen) + "a start is expected, but it refused: " + started->refusal;
+  if (!seen.node.empty()) return !is_expected && FailExpected(unexpected);
+  if (is_expected && &step != &scenario_.steps.back()) return false;
+  if (!is_expected && scenario_.suite == verdict::Suite::kCompatibility)
+    return FailExpected(unexpected);
+  // Who starts never can be made to deliver nothing false: that shows nothing.
+  if (must_start_ && !is_expected) {
+    return End(Kind::kUndecided,
+               "the target refused a start that nothing speaks against: " + started->refusal);
+  }
+  is_unseen_ = !is_expected && IsAwaitedBehind() && !oracles_.FoundReasonToRefuse();
+  return EndUnseen(started->refusal);
+}
+
+// At a refused start. For its settings alone it may be refused, but then nothing was seen of what
+// the scenario is about; where oracles alone judge hardening, the refusal is what they ask for.
+bool Judge::EndUnseen(const std::string& refusal) {
+  const bool is_asked_for =
+      JudgesItself(scenario_) && scenario_.suite != verdict::Suite::kConformance;
+  if (!is_unseen_ || is_asked_for || options_.oracles != Speak::kOfSuite)
+    return End(Kind::kRejectedAsExpected, refusal);
+  return End(Kind::kUndecided,
+             "the target refused a start, and what the scenario asks for behind it was not seen: " +
+                 refusal);
+}
+
+// Whether an expectation is about a step behind this one.
+bool Judge::IsAwaitedBehind() const {
+  const auto behind = scenario_.steps.begin() + static_cast<std::ptrdiff_t>(now_) + 1;
+  return std::any_of(behind, scenario_.steps.end(), [&](const scenario::Step& later) {
+    return !later.label.empty() &&
+           std::ranges::find(scenario_.expectations, later.label, &scenario::Expectation::step) !=
+               scenario_.expectations.end();
+  });
+}
+
+Judged Judge::Conclude() {
+  const bool is_unseen = verdict_.kind == Kind::kUndecided && is_unseen_;
+  if (verdict_.kind == Kind::kPass || verdict_.kind == Kind::kRejectedAsExpected || is_unseen)
+    ConcludeWhatPassed();
+  return {std::move(verdict_), std::move(found_), now_};
+}
+
+// The scenario's own question is answered first: what else is wrong on disk fails only what would
+// pass otherwise.
+void Judge::ConcludeWhatPassed() {
+  if (on_disk_) {
+    Fail(std::move(*on_disk_));
+  } else if (disputed_) {
+    Fail(std::move(*disputed_));
+  } else if (missed_kill_) {
+    End(Kind::kSkipped,
+        "the target does not do as many writes or syncs as the interrupt waits for");
+  } else if (JudgesItself(scenario_) && oracles_.has_missed()) {
+    End(Kind::kUndecided,
+        "what clients saw behind steps that name a node was judged by nobody: a list in \"expect\" "
+        "has to say what is right");
+  } else if (was_refused_) {
+    EndUnseen(refusal_);
+  }
+  if (options_.oracles != Speak::kAll || verdict_.kind == Kind::kFail) return;
+  const auto blames = std::ranges::find_if(found_, [](const Found& found) {
+    return found.suite == verdict::Suite::kConformance && !found.disputed;
+  });
+  if (blames != found_.end()) Blame(blames->finding);
+}
+
+bool Judge::Fail(Found found) {
+  Blame(found.finding);
+  if (found.disputed) verdict_.kind = Kind::kDisputed;
+  found_ = {std::move(found)};
+  return true;
+}
+
+bool Judge::FailExpected(const std::string& message) {
+  return Fail({now_, scenario_.suite, {"expectation", "", verdict::Level::kMust, message}});
+}
+
+void Judge::Blame(const oracle::Finding& finding) {
+  verdict_.oracle = finding.oracle;
+  verdict_.requirement =
+      finding.requirement.empty() ? scenario_.requirements.front() : finding.requirement;
+  End(Kind::kFail, finding.message);
+}
+
+bool Judge::End(Kind kind, const std::string& message) {
+  verdict_.kind = kind;
+  verdict_.message = message;
+  return true;
+}
+
+bool Judge::BreakOff(const std::string& why) {
+  if (options_.trace && noted_ <= now_)
+    verdict_.trace.push_back(scenario::Describe(scenario_.steps[now_].action));
+  return End(Kind::kHarnessError, why);
+}
+
+}  // namespace atrest::judge

@@ -1,0 +1,113 @@
+// Judges one scenario while it is done: takes what each step showed, on a server or on each node of
+// a cluster, to the expectations and oracles, and says when it is over and what it comes to.
+// Does nothing to the target; it looks at the target's files.
+// Ownership: the scenario and the target are borrowed.
+// Errors: the target's are in the verdict; a Status is the harness's own.
+// Threads: none shared.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/judge/found.h"
+#include "harness/conformance/judge/oracles.h"
+#include "harness/drivers/server/driver.h"
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/observation.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::judge {
+
+struct Options {
+  enum class Oracles {
+    kNone,     // steps are done, and only the target's own end is judged
+    kOfSuite,  // those that speak in the scenario's suite; the first finding ends it
+    kAll,      // all, whatever the suite; findings are gathered and end nothing
+  };
+  Oracles oracles = Oracles::kOfSuite;
+  bool disk = true;   // the disk oracle looks behind every step
+  bool trace = true;  // the verdict has a line a step, and the log
+  // Findings of other requirements do not count; empty: all do.
+  std::set<std::string> requirements = {};
+};
+
+struct Judged {
+  verdict::Verdict verdict;
+  // With Oracles::kAll the first of each oracle and requirement; else the one that the verdict is
+  // about, if there is one.
+  std::vector<Found> findings;
+  size_t last = 0;  // the step that the scenario ended with, an index
+};
+
+// No expectation of SCENARIO says what is right: oracles alone do.
+inline bool JudgesItself(const scenario::Scenario& scenario) {
+  return scenario.expectations.empty();
+}
+
+class Judge {
+ public:
+  Judge(const scenario::Scenario& scenario, driver::Driver& target, const Options& options,
+        OnReference on_reference);
+
+  // The target begins with a golden store that holds MESSAGES.
+  void Adopt(const std::vector<scenario::KnownMessage>& messages) { oracles_.Adopt(messages); }
+  // What an inspection has to search for, whatever it was asked.
+  std::vector<std::string> Canaries() const { return oracles_.Canaries(); }
+
+  // Before each step: false if nothing runs that could do it.
+  bool CanDo(size_t index, const scenario::Step& step);
+  // After each: SEEN is of every node that it was done to, or of the target as a whole. Whether the
+  // scenario is over.
+  Result<bool> Observe(const scenario::Step& step, const std::vector<verdict::Observation>& seen);
+  // What kept the target from any step.
+  void ObserveTrouble(const verdict::Observation& trouble);
+  // Something else ends the scenario, WHY the harness's own failure in this step. Always true.
+  bool End(verdict::Kind kind, const std::string& message);
+  bool BreakOff(const std::string& why);
+
+  // After the last step.
+  Judged Conclude();
+
+ private:
+  bool NeverCameToItsKill(const scenario::Action& action);
+  void Note(const scenario::Step& step, const std::vector<verdict::Observation>& seen);
+  void NoteLog(const verdict::Observation& seen);
+  void NoteReports(const scenario::Action& action, const std::vector<verdict::Observation>& seen);
+  bool Weigh(std::vector<Found> all, bool is_ending);
+  bool IsAskedFor(const oracle::Finding& finding) const;
+  bool Counts(const Found& found) const;
+  void Gather(Found found);
+  bool EndsByExpectation(const scenario::Step& step, const verdict::Observation& seen);
+  bool PassesOver(const verdict::Observation& seen);
+  bool EndsWithARefusal(const scenario::Step& step, const verdict::Observation& seen,
+                        bool is_expected);
+  bool EndUnseen(const std::string& refusal);
+  bool IsAwaitedBehind() const;
+  void ConcludeWhatPassed();
+  bool Fail(Found found);
+  bool FailExpected(const std::string& message);
+  void Blame(const oracle::Finding& finding);
+
+  const scenario::Scenario& scenario_;
+  driver::Driver& target_;
+  const Options& options_;
+  Oracles oracles_;
+  size_t now_ = 0;    // the step that is done, an index
+  size_t noted_ = 0;  // steps that the trace tells of
+  std::vector<Found> found_;
+  std::optional<Found> on_disk_;   // the first of the disk oracle that counts
+  std::optional<Found> disputed_;  // the first that counts and that the reference shows, too
+  bool must_start_ = false;        // by the model, in the step that is judged
+  bool awaits_kill_ = false;       // by an interrupt of this run
+  bool missed_kill_ = false;       // in some run
+  bool reported_ = false;          // a warning or worse, since the last start or tampering
+  bool was_refused_ = false;       // the last start, where oracles alone judge
+  std::string refusal_;
+  bool is_unseen_ = false;  // steps behind a start that was refused for its settings alone
+  verdict::Verdict verdict_;
+};
+
+}  // namespace atrest::judge

@@ -1,0 +1,110 @@
+#include "harness/conformance/judge/oracles.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/scenario/kinds.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/verdict/weight.h"
+#include "reference/base/assign.h"
+
+namespace atrest::judge {
+
+using verdict::Observation;
+
+Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, bool disk,
+                 OnReference on_reference)
+    : model_(scenario.keys, target.Info().platform),
+      ideal_(scenario.keys),
+      is_clustered_(scenario.cluster) {
+  if (disk) disk_.emplace(scenario, target);
+  if (scenario::IsOfJetstream(scenario)) {
+    jetstream_.emplace(scenario.keys);
+    return;
+  }
+  if (disk && scenario.cluster) nodes_.emplace(scenario, target);
+  if (on_reference) reference_.emplace(scenario.keys, std::move(on_reference));
+}
+
+void Oracles::Adopt(const std::vector<scenario::KnownMessage>& messages) {
+  model_.Adopt(messages);
+  ideal_.Adopt(messages);
+  if (reference_) reference_->Adopt(messages);
+}
+
+Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& step,
+                                            const std::vector<Observation>& seen, bool is_ending) {
+  std::vector<Found> found;
+  const scenario::StepKind& kind = scenario::KindOf(step.action);
+  if (!step.node.empty()) {
+    // What is done to one node and leaves its files to it changes nothing for clients.
+    is_lost_ = is_lost_ || kind.on != scenario::StepKind::On::kNode || kind.changes_files;
+    if (disk_) ATREST_TRY(AskDisk(index, step, seen, found));
+    return found;
+  }
+  const bool is_of_clients = kind.on == scenario::StepKind::On::kService &&
+                             kind.server == scenario::StepKind::Server::kRunning;
+  has_missed_ = has_missed_ || (is_lost_ && is_of_clients);
+  if (!is_lost_ && !is_ending) ATREST_TRY(AskClients(index, step.action, seen.front(), found));
+  if (disk_) ATREST_TRY(AskDisk(index, step, seen, found));
+  return found;
+}
+
+Status Oracles::AskClients(size_t index, const scenario::Action& action, const Observation& seen,
+                           std::vector<Found>& found) {
+  if (jetstream_) {
+    const bool is_start = std::holds_alternative<scenario::Start>(action);
+    for (oracle::Finding& finding : jetstream_->Observe(action, seen))
+      found.push_back(
+          {index, verdict::Suite::kConformance, std::move(finding), false, true, is_start});
+    return {};
+  }
+  std::string differs;
+  if (reference_) {
+    ATREST_ASSIGN(differs, reference_->Observe(action, seen));
+  }
+  const auto* start = std::get_if<scenario::Start>(&action);
+  const bool of_start = start != nullptr;
+  const bool may_refuse = std::ranges::any_of(
+      starts_, [&](const auto& other) { return of_start && other != start->settings; });
+  if (of_start && is_clustered_) starts_.push_back(start->settings);
+  for (oracle::Finding& finding : model_.Observe(action, seen)) {
+    if (may_refuse) continue;
+    const bool disputed = reference_ && reference_->BreaksToo(finding);
+    const verdict::Suite asks = verdict::SuiteOf(finding.requirement);
+    found.push_back({index, asks, std::move(finding), disputed, true, of_start});
+  }
+  for (oracle::Finding& finding : ideal_.Observe(action, seen))
+    found.push_back({index, verdict::Suite::kHardening, std::move(finding)});
+  if (!differs.empty()) {
+    found.push_back({index,
+                     verdict::Suite::kCompatibility,
+                     {"reference", "", verdict::Level::kMust, std::move(differs)}});
+  }
+  return {};
+}
+
+Status Oracles::AskDisk(size_t index, const scenario::Step& step,
+                        const std::vector<Observation>& seen, std::vector<Found>& found) {
+  ATREST_ASSIGN(auto on_disk, disk_->Observe(step, seen.front()));
+  if (nodes_) {
+    for (oracle::Finding& finding : nodes_->Observe(index, seen))
+      on_disk.push_back(std::move(finding));
+  }
+  tampered_ = tampered_ || std::holds_alternative<scenario::Tamper>(step.action);
+  for (oracle::Finding& finding : on_disk) {
+    // What is lost behind damage is for those who ask what damage may do.
+    const bool is_loss =
+        finding.level == verdict::Level::kMust &&
+        (finding.requirement.empty() || verdict::IsOfAnyStore(finding.requirement));
+    if (tampered_ && is_loss) {
+      finding.requirement = "H-loss-reported";
+      finding.level = verdict::Level::kShould;
+    }
+    const verdict::Suite asks = verdict::SuiteOf(finding.requirement);
+    found.push_back({index, asks, std::move(finding)});
+  }
+  return {};
+}
+
+}  // namespace atrest::judge

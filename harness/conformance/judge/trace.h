@@ -1,0 +1,12 @@
+// One line on what a step brought, for the trace of a verdict.
+#pragma once
+
+#include <string>
+
+#include "harness/scenario/verdict/observation.h"
+
+namespace atrest::judge {
+
+std::string Summarise(const verdict::Observation& seen);
+
+}  // namespace atrest::judge

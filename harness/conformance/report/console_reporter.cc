@@ -1,0 +1,237 @@
+#include "harness/conformance/report/console_reporter.h"
+
+#include <algorithm>
+#include <iomanip>
+#include <vector>
+
+#include "harness/base/printable.h"
+#include "harness/conformance/report/console_text.h"
+#include "harness/conformance/report/contrast.h"
+#include "harness/conformance/report/explanation.h"
+#include "harness/scenario/verdict/causes.h"
+
+namespace atrest::report {
+namespace {
+
+using verdict::Cause;
+using verdict::RunSummary;
+using verdict::Verdict;
+
+constexpr int kKindWidth = 21;       // of "rejected-as-expected", and a space
+constexpr size_t kFew = 20;          // so many scenarios are told one by one
+constexpr size_t kCausesInFull = 8;  // the next ones have a line each
+constexpr size_t kCausesMax = 20;    // so many are told at all
+constexpr size_t kStepsMax = 12;     // the latest, since the last one failed
+constexpr size_t kStepColumnsMax = 240;
+constexpr size_t kReasonsMax = 5;      // for skipped scenarios
+constexpr size_t kDeparturesMax = 20;  // beside failures
+constexpr size_t kLabelWidth = 14;     // of the lines below a cause
+constexpr double kQuietSeconds = 60;   // between two lines of progress in a log
+constexpr double kGuessAfterSeconds = 2;
+
+// What is behind the id of a scenario in its line.
+std::string Aside(const Verdict& verdict) {
+  if (!verdict.known.empty()) return "  (known: " + verdict.known + ')';
+  if (verdict.kind == verdict::Kind::kSkipped) return "  (" + Printable(verdict.message) + ')';
+  if (verdict.kind == verdict::Kind::kDisputed)
+    return "  (" + verdict.dispute + ": " + Printable(verdict.message) + ')';
+  return "";
+}
+
+Colour ColourOf(const Verdict& verdict) {
+  const bool is_bad =
+      verdict.kind == verdict::Kind::kHarnessError || verdict.kind == verdict::Kind::kCrashed ||
+      (verdict.kind == verdict::Kind::kFail && verdict.suite == verdict::Suite::kConformance);
+  return is_bad ? Colour::kRed : Colour::kYellow;
+}
+
+// "crypto/a, and in 3 more: crypto/b, crypto/c, ...".
+std::string PlacesOf(const Cause& cause, const RunSummary& summary) {
+  constexpr size_t kNamedMax = 3;
+  std::string text = summary.verdicts[cause.members[0]].scenario;
+  const size_t more = cause.members.size() - 1;
+  if (more == 0) return text;
+  text += ", and in " + std::to_string(more) + " more: ";
+  for (size_t i = 1; i <= std::min(more, kNamedMax); ++i)
+    text += (i > 1 ? ", " : "") + summary.verdicts[cause.members[i]].scenario;
+  return text + (more > kNamedMax ? ", ..." : "");
+}
+
+class CausePrinter {
+ public:
+  CausePrinter(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out)
+      : summary_(summary), style_(style), width_(style.is_terminal ? style.width : 0), out_(out) {}
+
+  void InFull(const Cause& cause) const {
+    const Verdict& verdict = summary_.verdicts[cause.members[0]];
+    out_ << '\n';
+    Head(verdict, PlacesOf(cause, summary_));
+    if (!verdict.title.empty()) Line("about", verdict.title);
+    const auto claim = summary_.claims.find(verdict.requirement);
+    if (!verdict.requirement.empty()) {
+      Line("required",
+           verdict.requirement + (claim == summary_.claims.end() ? "" : ": " + claim->second));
+    }
+    const Contrast contrast = ContrastOf(verdict.message);
+    if (!contrast.where.empty()) Line("where", contrast.where);
+    if (!contrast.expected.empty()) Line("expected", contrast.expected);
+    Line(contrast.expected.empty() ? "why" : "seen", contrast.seen);
+    const size_t first =
+        verdict.trace.size() > kStepsMax ? verdict.trace.size() - kStepsMax : size_t{0};
+    if (first > 0) Line("", "(" + CountOf(first, "step") + " before these)");
+    for (size_t i = first; i < verdict.trace.size(); ++i)
+      Line("step " + std::to_string(i + 1), Shortened(verdict.trace[i], kStepColumnsMax));
+    for (const std::string& line : LogWorthReading(verdict)) Line("log", line);
+    // Somebody copies it: never wrapped.
+    if (!verdict.replay.empty()) out_ << Label("again") << Printable(verdict.replay) << '\n';
+  }
+
+  void InALine(const Cause& cause) const {
+    const Verdict& verdict = summary_.verdicts[cause.members[0]];
+    const size_t more = cause.members.size() - 1;
+    Head(verdict, verdict.scenario + (more > 0 ? " and " + std::to_string(more) + " more" : "") +
+                      ": " + Printable(cause.text));
+  }
+
+ private:
+  void Head(const Verdict& verdict, const std::string& text) const {
+    const std::string kind = verdict::ShownKind(verdict);
+    out_ << Paragraph(Painted(kind, ColourOf(verdict), style_.has_colours) + "  ", text,
+                      kind.size() + 2, width_);
+  }
+  std::string Label(const std::string& label) const {
+    std::string head = "  " + label;
+    head.resize(std::max(kLabelWidth, head.size() + 1), ' ');
+    return Painted(head, Colour::kFaint, style_.has_colours);
+  }
+  void Line(const std::string& label, const std::string& text) const {
+    out_ << Paragraph(Label(label), Printable(text), kLabelWidth, width_);
+  }
+
+  const RunSummary& summary_;
+  const ConsoleStyle& style_;
+  const size_t width_;
+  std::ostream& out_;
+};
+
+void PrintList(const std::vector<std::string>& lines, size_t lines_max, std::ostream& out) {
+  for (size_t i = 0; i < std::min(lines.size(), lines_max); ++i)
+    out << "  " << Printable(lines[i]) << '\n';
+  if (lines.size() > lines_max) out << "  and " << lines.size() - lines_max << " more\n";
+}
+
+// What fails the run in full. The rest has a line each where nothing worse is told.
+void PrintCauses(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
+  const auto causes = verdict::CausesOf(summary);
+  const CausePrinter printer(summary, style, out);
+  const auto counts = [&](const Cause& cause) {
+    return FailsTheRun(summary.verdicts[cause.members[0]], summary);
+  };
+  const bool has_grave = std::ranges::any_of(causes, counts);
+  const bool are_few = summary.verdicts.size() <= kFew;
+  size_t in_full = 0;
+  std::vector<Cause> rest;
+  for (const Cause& cause : causes) {
+    if (in_full < kCausesInFull && (are_few || counts(cause))) {
+      printer.InFull(cause);
+      ++in_full;
+    } else if (!has_grave || counts(cause)) {
+      rest.push_back(cause);
+    }
+  }
+  if (!rest.empty()) out << '\n';
+  for (size_t i = 0; i < std::min(rest.size(), kCausesMax); ++i) printer.InALine(rest[i]);
+  if (rest.size() > kCausesMax)
+    out << "and " << CountOf(rest.size() - kCausesMax, "more cause") << '\n';
+  if (in_full < causes.size())
+    out << "\n--html shows each of the " << causes.size() << " causes in full\n";
+}
+
+std::string WordOf(const RunSummary& summary, const ConsoleStyle& style) {
+  const Headline headline = HeadlineOf(summary);
+  const Colour colour = headline.mood == Headline::Mood::kGood     ? Colour::kGreen
+                        : headline.mood == Headline::Mood::kUnsure ? Colour::kYellow
+                                                                   : Colour::kRed;
+  return Painted(headline.word, colour, style.has_colours);
+}
+
+void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
+  const size_t width = style.is_terminal ? style.width : 0;
+  const auto reasons = SkipReasons(summary);
+  if (!reasons.empty()) {
+    out << "\nskipped:\n";
+    PrintList(reasons, kReasonsMax, out);
+  }
+  const auto others = OtherDepartures(summary);
+  if (!others.empty()) {
+    out << "\nnot as in " << summary.known_failures << ":\n";
+    PrintList(others, kDeparturesMax, out);
+  }
+  if (std::ranges::any_of(summary.verdicts, &Verdict::self))
+    out << Paragraph("\n",
+                     "The target is the reference itself: this shows that it agrees with the model "
+                     "and with what was measured.",
+                     0, width);
+  out << Paragraph("\n", CountsLine(summary), 0, width);
+  // Again, since the first line may have left the screen.
+  out << WordOf(summary, style) << ", exit " << static_cast<int>(verdict::ExitCodeOf(summary))
+      << " in " << std::fixed << std::setprecision(2) << summary.seconds << " s\n";
+}
+
+}  // namespace
+
+void ConsoleReporter::RunStarting(const RunSummary& summary) {
+  tells_each_ = style_.each || summary.planned <= kFew;
+  out_ << "atrest " << summary.harness_version << ", target " << Printable(summary.target) << " "
+       << Printable(summary.target_version);
+  for (const auto& [name, value] : summary.configuration) out_ << ", " << name << ' ' << value;
+  out_ << '\n';
+  if (!summary.calibration.empty()) out_ << summary.calibration << '\n';
+  out_.flush();
+}
+
+void ConsoleReporter::ScenarioEnded(const Verdict& verdict) {
+  if (!verdict::CauseKeyOf(verdict).empty()) ++failed_;
+  if (!tells_each_) return;
+  ClearProgress();
+  out_ << std::left << std::setw(kKindWidth) << verdict::ShownKind(verdict) << verdict.scenario
+       << Aside(verdict) << '\n';
+  out_.flush();
+}
+
+void ConsoleReporter::Progressed(const verdict::Progress& progress) {
+  const bool is_due = style_.is_terminal || progress.seconds - told_at_ >= kQuietSeconds;
+  if (!is_due || progress.done >= progress.planned) return;
+  told_at_ = progress.seconds;
+  std::string line = std::to_string(progress.done) + " of " + CountOf(progress.planned, "scenario");
+  if (failed_ > 0) line += ", " + std::to_string(failed_) + " to look at";
+  if (progress.seconds >= kGuessAfterSeconds) {
+    const auto done = static_cast<double>(progress.done);
+    const double left = static_cast<double>(progress.planned) - done;
+    line += ", about " + DurationText(progress.seconds / done * left) + " left";
+  }
+  if (style_.is_terminal) {
+    out_ << "\r\x1b[K" << line.substr(0, style_.width - 1);
+    has_progress_ = true;
+  } else {
+    out_ << line << '\n';
+  }
+  out_.flush();
+}
+
+void ConsoleReporter::ClearProgress() {
+  if (has_progress_) out_ << "\r\x1b[K";
+  has_progress_ = false;
+}
+
+void ConsoleReporter::RunEnded(const RunSummary& summary) {
+  ClearProgress();
+  const Headline headline = HeadlineOf(summary);
+  out_ << '\n'
+       << Paragraph(WordOf(summary, style_) + ": ", headline.text, headline.word.size() + 2,
+                    style_.is_terminal ? style_.width : 0);
+  PrintCauses(summary, style_, out_);
+  PrintNumbers(summary, style_, out_);
+}
+
+}  // namespace atrest::report

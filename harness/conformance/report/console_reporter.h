@@ -1,0 +1,39 @@
+// What a person reads while a run goes on and when it is over: how far it is, then what it came to,
+// each cause of failures once, and the numbers. Where the output is no terminal, as in the log of a
+// CI job, it says how far it is once a minute.
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+#include "harness/conformance/report/reporter.h"
+
+namespace atrest::report {
+
+struct ConsoleStyle {
+  bool is_terminal = false;  // one line of progress, written over; long lines are wrapped
+  bool has_colours = false;
+  size_t width = 80;  // columns of the terminal
+  bool each = false;  // a line for each scenario, however many there are
+};
+
+class ConsoleReporter : public Reporter {
+ public:
+  explicit ConsoleReporter(std::ostream& out, ConsoleStyle style = {}) : out_(out), style_(style) {}
+  void RunStarting(const verdict::RunSummary& summary) override;
+  void ScenarioEnded(const verdict::Verdict& verdict) override;
+  void Progressed(const verdict::Progress& progress) override;
+  void RunEnded(const verdict::RunSummary& summary) override;
+
+ private:
+  void ClearProgress();
+
+  std::ostream& out_;
+  const ConsoleStyle style_;
+  bool tells_each_ = false;
+  bool has_progress_ = false;  // the line that the cursor is in is one of progress
+  size_t failed_ = 0;
+  double told_at_ = 0;  // seconds of the run
+};
+
+}  // namespace atrest::report

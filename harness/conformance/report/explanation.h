@@ -1,0 +1,42 @@
+// What reports for people say of a verdict and of a run, whatever they look like.
+// Threads: pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::report {
+
+// "1 scenario", "2 scenarios". For regular nouns.
+std::string CountOf(size_t count, const std::string& noun);
+
+// Of VERDICT's log the latest lines that warn or report errors; of one that crashed, and warned of
+// nothing, the latest lines of all. What every start writes is left out.
+std::vector<std::string> LogWorthReading(const verdict::Verdict& verdict);
+
+// Whether VERDICT, a failure that is not known, makes the run fail. What a list of known failures
+// does not have does so in every suite.
+bool FailsTheRun(const verdict::Verdict& verdict, const verdict::RunSummary& summary);
+
+// What a run came to in one line: "FAILED: 2 scenarios break what the documentation promises".
+struct Headline {
+  enum class Mood { kGood, kUnsure, kBad };
+  Mood mood = Mood::kGood;
+  std::string word;  // "passed"
+  std::string text;
+};
+Headline HeadlineOf(const verdict::RunSummary& summary);
+
+// "560 scenarios: 308 passed, 0 failed, 39 known failures"; what is 0 else is left out.
+std::string CountsLine(const verdict::RunSummary& summary);
+
+// The departures that no failure of SUMMARY explains: a failure that is not on the list of known
+// ones is told as itself.
+std::vector<std::string> OtherDepartures(const verdict::RunSummary& summary);
+
+// Why scenarios were skipped, the most frequent reason first: "the target lacks X (45)".
+std::vector<std::string> SkipReasons(const verdict::RunSummary& summary);
+
+}  // namespace atrest::report

@@ -1,0 +1,18 @@
+// The scenarios of a report in HTML as its page's script reads them: one JSON object.
+// Threads: pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::report {
+
+// {"targets": [name], "kinds": [name], "suites": [name], "requirements": [id], "rows": [...],
+//  "details": [HTML]}. A row is [id, title, suite, [requirement], [cell]], a cell [kind, seconds,
+// detail] or [kind, seconds], and null for a scenario that a run did not come to; suites,
+// requirements, kinds and details by index. Safe within <script>.
+std::string ScenarioData(const std::vector<verdict::RunSummary>& runs);
+
+}  // namespace atrest::report

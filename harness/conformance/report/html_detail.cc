@@ -1,0 +1,122 @@
+#include "harness/conformance/report/html_detail.h"
+
+#include <algorithm>
+#include <ostream>
+#include <vector>
+
+#include "harness/base/printable.h"
+#include "harness/conformance/report/contrast.h"
+#include "harness/conformance/report/explanation.h"
+
+namespace atrest::report {
+namespace {
+
+using verdict::RecordPart;
+using verdict::RunSummary;
+using verdict::Verdict;
+
+std::string Hex(const std::string& bytes) {
+  constexpr char kDigits[] = "0123456789abcdef";
+  std::string text;
+  for (const char c : bytes) {
+    const auto byte = static_cast<uint8_t>(c);
+    if (!text.empty()) text += ' ';
+    text += {kDigits[byte >> 4], kDigits[byte & 15]};
+  }
+  return text;
+}
+
+std::string NameOf(const RecordPart& part) {
+  if (part.kind == "clear") return "data in clear";
+  return part.kind;
+}
+
+void AddRecord(pugi::xml_node parent, const verdict::ShownRecord& record) {
+  pugi::xml_node figure = AddElement(parent, "figure", "record");
+  AddElement(figure, "figcaption", "",
+             record.name + ", in " + record.file + " at " + std::to_string(record.offset));
+  pugi::xml_node bytes = AddElement(figure, "div", "bytes");
+  for (const RecordPart& part : record.parts) {
+    const uint64_t size = part.bytes.size() + part.left_out;
+    pugi::xml_node span = AddElement(bytes, "span", part.kind);
+    AddElement(span, "b", "", NameOf(part) + ", " + CountOf(size, "byte"));
+    std::string text = Hex(part.bytes);
+    if (part.left_out > 0)
+      text += part.bytes.empty() ? "not shown" : " and " + std::to_string(part.left_out) + " more";
+    AddElement(span, "code", "", text);
+  }
+}
+
+void AddContrast(pugi::xml_node parent, const Verdict& verdict, const RunSummary& summary) {
+  const Contrast contrast = ContrastOf(verdict.message);
+  const auto found = summary.claims.find(verdict.requirement);
+  const std::string claim = found == summary.claims.end() ? "" : found->second;
+  const bool is_told = !contrast.expected.empty();
+  if (!verdict.requirement.empty()) {
+    pugi::xml_node line = AddElement(parent, "p", "claim");
+    AddElement(line, "b", "", verdict.requirement);
+    if (is_told) AddElement(line, "span", "", claim);
+  }
+  if (!contrast.where.empty()) AddElement(parent, "p", "where", contrast.where);
+  pugi::xml_node sides = AddElement(parent, "div", "contrast");
+  if (is_told || !claim.empty()) {
+    pugi::xml_node expected = AddElement(sides, "div", "expected");
+    AddElement(expected, "h4", "", "Expected");
+    AddElement(expected, "p", "", is_told ? contrast.expected : claim);
+  }
+  pugi::xml_node seen = AddElement(sides, "div", "seen");
+  AddElement(seen, "h4", "", "Seen");
+  AddElement(seen, "p", "", contrast.seen);
+}
+
+void AddLog(pugi::xml_node parent, const Verdict& verdict) {
+  if (verdict.log.empty()) return;
+  const auto lines = [](const std::vector<std::string>& log) {
+    std::string text;
+    for (const std::string& line : log) text += line + '\n';
+    return text;
+  };
+  const auto worth_reading = LogWorthReading(verdict);
+  if (!worth_reading.empty()) {
+    AddElement(parent, "h4", "", "What the target warned of");
+    AddElement(parent, "pre", "", lines(worth_reading));
+  }
+  if (worth_reading.size() == verdict.log.size()) return;
+  pugi::xml_node whole = AddElement(parent, "details");
+  AddElement(whole, "summary", "", "The whole log, " + CountOf(verdict.log.size(), "line"));
+  AddElement(whole, "pre", "", lines(verdict.log));
+}
+
+}  // namespace
+
+pugi::xml_node AddElement(pugi::xml_node parent, const char* name, const std::string& kind,
+                          const std::string& text) {
+  pugi::xml_node node = parent.append_child(name);
+  if (!kind.empty()) node.append_attribute("class") = kind.c_str();
+  if (!text.empty()) node.append_child(pugi::node_pcdata).set_value(Printable(text, true).c_str());
+  return node;
+}
+
+void AddDetail(pugi::xml_node parent, const Verdict& verdict, const RunSummary& summary) {
+  AddElement(parent, "p", "title", verdict.title);
+  if (!verdict.known.empty()) AddElement(parent, "p", "known", "Known: " + verdict.known);
+  if (!verdict.dispute.empty())
+    AddElement(parent, "p", "known", "Documentation and server disagree: " + verdict.dispute);
+  if (!verdict.message.empty()) AddContrast(parent, verdict, summary);
+  if (!verdict.trace.empty()) {
+    AddElement(parent, "h4", "", "Steps");
+    pugi::xml_node steps = AddElement(parent, "ol", "steps");
+    for (const std::string& line : verdict.trace) AddElement(steps, "li", "", line);
+  }
+  for (const verdict::ShownRecord& record : verdict.records) AddRecord(parent, record);
+  AddLog(parent, verdict);
+  if (verdict.replay.empty()) return;
+  AddElement(parent, "h4", "", "Run it again");
+  AddElement(AddElement(parent, "div", "command"), "code", "", verdict.replay);
+}
+
+void Print(pugi::xml_node node, std::ostream& out) {
+  node.print(out, "", pugi::format_raw | pugi::format_no_empty_element_tags, pugi::encoding_utf8);
+}
+
+}  // namespace atrest::report

@@ -1,0 +1,235 @@
+#include "harness/conformance/report/html_reporter.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <map>
+#include <string>
+
+#include "harness/base/page_assets.h"
+#include "harness/base/printable.h"
+#include "harness/conformance/report/explanation.h"
+#include "harness/conformance/report/html_data.h"
+#include "harness/conformance/report/html_detail.h"
+#include "harness/scenario/verdict/causes.h"
+
+namespace atrest::report {
+namespace {
+
+using verdict::RunSummary;
+using verdict::Suite;
+using verdict::Verdict;
+
+constexpr size_t kCausesMax = 200;
+constexpr size_t kMembersMax = 20;
+
+const char* MoodOf(const Headline& headline) {
+  switch (headline.mood) {
+    case Headline::Mood::kGood:
+      return "good";
+    case Headline::Mood::kUnsure:
+      return "unsure";
+    case Headline::Mood::kBad:
+      return "bad";
+  }
+  return "";
+}
+
+std::string Named(const RunSummary& summary) {
+  return summary.target + " " + summary.target_version;
+}
+
+// A link that searches the list of scenarios for TEXT.
+void AddSearch(pugi::xml_node parent, const std::string& text) {
+  std::string link = "#q=";
+  for (const char c : text) {
+    char escaped[4];
+    std::snprintf(escaped, sizeof escaped, "%%%02X", static_cast<unsigned char>(c));
+    link += escaped;
+  }
+  AddElement(parent, "a", "", text).append_attribute("href") = link.c_str();
+}
+
+void AddRun(pugi::xml_node parent, const RunSummary& summary) {
+  const Headline headline = HeadlineOf(summary);
+  pugi::xml_node section = AddElement(parent, "section", std::string("run ") + MoodOf(headline));
+  AddElement(section, "h2", "", Named(summary));
+  pugi::xml_node line = AddElement(section, "p", "headline");
+  AddElement(line, "b", "", headline.word);
+  AddElement(line, "span", "", headline.text);
+  AddElement(section, "p", "", CountsLine(summary));
+  char seconds[32];
+  std::snprintf(seconds, sizeof seconds, "%.1f s", summary.seconds);
+  std::string about = "atrest " + summary.harness_version + ", " + summary.started_at + ", " +
+                      seconds + ", exit " +
+                      std::to_string(static_cast<int>(verdict::ExitCodeOf(summary)));
+  for (const auto& [name, value] : summary.configuration) about += ", " + name + " " + value;
+  AddElement(section, "p", "about", about);
+}
+
+void AddMembers(pugi::xml_node parent, const verdict::Cause& cause, const RunSummary& summary) {
+  if (cause.members.size() < 2) return;
+  pugi::xml_node others = AddElement(parent, "p", "members", "The same in: ");
+  for (size_t i = 1; i < std::min(cause.members.size(), kMembersMax); ++i) {
+    AddSearch(others, summary.verdicts[cause.members[i]].scenario);
+    others.append_child(pugi::node_pcdata).set_value(" ");
+  }
+  if (cause.members.size() > kMembersMax)
+    AddElement(others, "span", "",
+               "and " + std::to_string(cause.members.size() - kMembersMax) + " more");
+}
+
+void AddCause(pugi::xml_node parent, const verdict::Cause& cause, const RunSummary& summary) {
+  const Verdict& first = summary.verdicts[cause.members[0]];
+  pugi::xml_node head = AddElement(parent, "summary");
+  AddElement(head, "span", std::string("kind ") + verdict::ShownKind(first),
+             verdict::ShownKind(first));
+  AddElement(head, "span", "message", cause.text);
+  AddElement(head, "span", "count", first.requirement);
+  AddElement(head, "span", "count", CountOf(cause.members.size(), "scenario"));
+  pugi::xml_node body = AddElement(parent, "div", "detail");
+  AddSearch(AddElement(body, "p", "scenario"), first.scenario);
+  AddDetail(body, first, summary);
+  AddMembers(body, cause, summary);
+}
+
+void AddCauses(pugi::xml_node parent, const std::string& title,
+               const std::vector<verdict::Cause>& causes, const RunSummary& summary) {
+  if (causes.empty()) return;
+  pugi::xml_node section = AddElement(parent, "section", "causes");
+  AddElement(section, "h2", "", title);
+  for (size_t i = 0; i < std::min(causes.size(), kCausesMax); ++i)
+    AddCause(AddElement(section, "details"), causes[i], summary);
+  if (causes.size() > kCausesMax)
+    AddElement(section, "p", "", "and " + CountOf(causes.size() - kCausesMax, "more cause"));
+}
+
+void AddFailures(pugi::xml_node parent, const RunSummary& summary, bool is_one_of_several) {
+  std::vector<verdict::Cause> grave;
+  std::vector<verdict::Cause> others;
+  for (const verdict::Cause& cause : verdict::CausesOf(summary))
+    (FailsTheRun(summary.verdicts[cause.members[0]], summary) ? grave : others).push_back(cause);
+  const std::string where = is_one_of_several ? " in " + Named(summary) : "";
+  AddCauses(parent, "What is wrong" + where, grave, summary);
+  if (pugi::xml_node first = parent.last_child().child("details"); !grave.empty())
+    first.append_attribute("open") = "";
+  const auto departures = OtherDepartures(summary);
+  if (!departures.empty()) {
+    pugi::xml_node section = AddElement(parent, "section");
+    AddElement(section, "h2", "", "Not as in " + summary.known_failures);
+    pugi::xml_node list = AddElement(section, "ul");
+    for (const std::string& line : departures) AddElement(list, "li", "", line);
+  }
+  AddCauses(parent, "What was noticed, and fails only a strict run" + where, others, summary);
+}
+
+// What the scenarios of a suite showed of one requirement.
+struct Tally {
+  size_t passed = 0;
+  size_t broken = 0;
+  size_t known = 0;
+  size_t other = 0;
+};
+
+std::map<std::string, Tally> TalliesOf(const RunSummary& summary, Suite suite) {
+  std::map<std::string, Tally> tallies;
+  for (const Verdict& verdict : summary.verdicts) {
+    if (verdict.suite != suite) continue;
+    const bool is_right =
+        verdict.kind == verdict::Kind::kPass || verdict.kind == verdict::Kind::kRejectedAsExpected;
+    const bool is_blamed = verdict.kind == verdict::Kind::kFail && !verdict.requirement.empty();
+    for (const std::string& id : verdict.requirements) {
+      if (is_blamed && id == verdict.requirement) continue;
+      ++(is_right ? tallies[id].passed : tallies[id].other);
+    }
+    if (!is_blamed) continue;
+    Tally& tally = tallies[verdict.requirement];
+    ++(verdict.known.empty() ? tally.broken : tally.known);
+  }
+  return tallies;
+}
+
+void AddTally(pugi::xml_node row, const Tally& tally) {
+  std::string text;
+  const auto add = [&](size_t count, const char* word) {
+    if (count > 0) text += (text.empty() ? "" : ", ") + std::to_string(count) + " " + word;
+  };
+  add(tally.broken, "broken");
+  add(tally.known, "known");
+  add(tally.passed, "passed");
+  if (text.empty()) text = "not shown";
+  const char* kind = tally.broken > 0 ? "bad" : tally.known > 0 ? "unsure" : "good";
+  AddElement(row, "td", tally.passed + tally.broken + tally.known == 0 ? "none" : kind, text);
+}
+
+void AddRequirements(pugi::xml_node parent, const std::vector<RunSummary>& runs) {
+  pugi::xml_node section = AddElement(parent, "section", "requirements");
+  AddElement(section, "h2", "", "Requirements");
+  for (const Suite suite : {Suite::kConformance, Suite::kCompatibility, Suite::kHardening}) {
+    std::map<std::string, std::vector<Tally>> rows;
+    size_t broken = 0;
+    for (size_t run = 0; run < runs.size(); ++run) {
+      for (const auto& [id, tally] : TalliesOf(runs[run], suite)) {
+        auto& row = rows.try_emplace(id, runs.size()).first->second;
+        row[run] = tally;
+        broken += tally.broken > 0 ? 1 : 0;
+      }
+    }
+    if (rows.empty()) continue;
+    pugi::xml_node part = AddElement(section, "details");
+    pugi::xml_node head = AddElement(part, "summary");
+    AddElement(head, "span", "message", verdict::NameOf(suite));
+    AddElement(head, "span", "count",
+               CountOf(rows.size(), "requirement") +
+                   (broken > 0 ? ", " + std::to_string(broken) + " broken" : std::string()));
+    pugi::xml_node table = AddElement(AddElement(part, "div", "wide"), "table");
+    pugi::xml_node names = AddElement(AddElement(table, "thead"), "tr");
+    AddElement(names, "th", "", "Id");
+    AddElement(names, "th", "", "What it says");
+    for (const RunSummary& run : runs) AddElement(names, "th", "", run.target);
+    pugi::xml_node body = AddElement(table, "tbody");
+    for (const auto& [id, tallies] : rows) {
+      pugi::xml_node row = AddElement(body, "tr");
+      AddSearch(AddElement(row, "td"), id);
+      const auto claim = runs[0].claims.find(id);
+      AddElement(row, "td", "", claim == runs[0].claims.end() ? "" : claim->second);
+      for (const Tally& tally : tallies) AddTally(row, tally);
+    }
+  }
+}
+
+void AddScenarios(pugi::xml_node parent) {
+  pugi::xml_node section = AddElement(parent, "section", "scenarios");
+  section.append_attribute("id") = "scenarios";
+  AddElement(section, "h2", "", "Scenarios");
+  AddElement(section, "noscript", "", "This list needs JavaScript.");
+}
+
+}  // namespace
+
+void HtmlReporter::RunEnded(const RunSummary& summary) { WriteHtml({summary}, out_); }
+
+void WriteHtml(const std::vector<RunSummary>& runs, std::ostream& out) {
+  std::string title = "atrest:";
+  for (const RunSummary& run : runs) title += " " + run.target + " " + HeadlineOf(run).word;
+  pugi::xml_document document;
+  pugi::xml_node main = AddElement(document, "main");
+  AddElement(main, "h1", "", "Encryption at rest");
+  pugi::xml_node summaries = AddElement(main, "div", "runs");
+  for (const RunSummary& run : runs) AddRun(summaries, run);
+  for (const RunSummary& run : runs) AddFailures(main, run, runs.size() > 1);
+  if (!runs.empty()) AddRequirements(main, runs);
+  AddScenarios(main);
+  pugi::xml_document head;
+  AddElement(head, "title", "", title);
+  out << "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+         "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
+         "<meta name=\"color-scheme\" content=\"light dark\">\n";
+  Print(head, out);
+  out << "\n<style>\n" << kPageStyle << "</style>\n</head>\n<body>\n";
+  Print(document, out);
+  out << "\n<script type=\"application/json\" id=\"data\">" << ScenarioData(runs)
+      << "</script>\n<script>\n"
+      << kPageScript << "</script>\n</body>\n</html>\n";
+}
+
+}  // namespace atrest::report

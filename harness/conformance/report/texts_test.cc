@@ -1,0 +1,142 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <sstream>
+
+#include "harness/conformance/report/console_reporter.h"
+#include "harness/conformance/report/console_text.h"
+#include "harness/conformance/report/contrast.h"
+#include "harness/conformance/report/explanation.h"
+#include "harness/conformance/report/github_reporter.h"
+
+namespace atrest::report {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+using verdict::Kind;
+
+verdict::Verdict Of(const std::string& id, Kind kind, const std::string& message = "") {
+  verdict::Verdict verdict;
+  verdict.scenario = id;
+  verdict.kind = kind;
+  verdict.message = message;
+  return verdict;
+}
+
+std::string Split(const std::string& message) {
+  const Contrast contrast = ContrastOf(message);
+  return contrast.where + "|" + contrast.expected + "|" + contrast.seen;
+}
+
+TEST(ContrastTest, SetsExpectedAndSeenApart) {
+  EXPECT_EQ(Split("step \"all\": sequence 3 as \"a, but b\" is expected, but nothing more came"),
+            "step \"all\"|sequence 3 as \"a, but b\"|nothing more came");
+  EXPECT_EQ(Split("structure (K-index) foo/msgs.1.idx at 36: expected 74 bytes, seen 64 bytes"),
+            "structure (K-index) foo/msgs.1.idx at 36|74 bytes|64 bytes");
+  EXPECT_EQ(Split("foo:1 must be acked, but was not: \"no\""),
+            "|foo:1 must be acked|it was not: \"no\"");
+  EXPECT_EQ(Split("2 snapshots are expected, but there are 3"), "|2 snapshots|there are 3");
+}
+
+TEST(ContrastTest, TellsTheRestAsSeen) {
+  for (const char* message :
+       {"data lost: a message is missing", "was lost, but nobody said so",
+        "ERR lines are expected to say a, but say b", "", "\"", "\\", "step \""})
+    EXPECT_EQ(Split(message), std::string("||") + message);
+}
+
+TEST(ExplanationTest, OfALogTheWarningsAreWorthReading) {
+  auto verdict = Of("a", Kind::kFail);
+  verdict.log = {"[INF] Starting", "[ERR] no", "[INF] Ready", "[WRN] odd"};
+  EXPECT_THAT(LogWorthReading(verdict), ElementsAre("[ERR] no", "[WRN] odd"));
+  verdict.log = {"[INF] Starting"};
+  EXPECT_TRUE(LogWorthReading(verdict).empty());
+  verdict.kind = Kind::kCrashed;
+  EXPECT_THAT(LogWorthReading(verdict), ElementsAre("[INF] Starting"));
+}
+
+TEST(ExplanationTest, TheHeadlineSaysWhyTheRunFailed) {
+  const auto headline = [](verdict::RunSummary summary) {
+    const Headline line = HeadlineOf(summary);
+    return line.word + ": " + line.text;
+  };
+  verdict::RunSummary summary;
+  summary.verdicts = {Of("a", Kind::kPass)};
+  EXPECT_EQ(headline(summary), "passed: 1 scenario as expected");
+  summary.departures = {"a: listed, but its verdict is pass"};
+  EXPECT_EQ(headline(summary), "FAILED: 1 verdict is not as the list of known failures says");
+  summary.verdicts.push_back(Of("b", Kind::kFail));
+  EXPECT_EQ(headline(summary), "FAILED: 1 scenario breaks what the documentation promises");
+  summary.planned = 7;
+  summary.interrupted = 2;
+  EXPECT_EQ(headline(summary), "INTERRUPTED: 2 of 7 scenarios were done, 1 failed");
+}
+
+TEST(ExplanationTest, AFailureThatIsNotListedIsToldOnce) {
+  verdict::RunSummary summary;
+  summary.verdicts = {Of("a", Kind::kFail, "lost"), Of("b", Kind::kPass)};
+  summary.departures = {"a: fail, but not listed: lost", "b: listed, but its verdict is pass"};
+  EXPECT_THAT(OtherDepartures(summary), ElementsAre("b: listed, but its verdict is pass"));
+}
+
+TEST(ConsoleTextTest, WrapsBetweenWordsAndCountsCharacters) {
+  EXPECT_EQ(Paragraph("ab  ", "one two three", 4, 12), "ab  one two\n    three\n");
+  EXPECT_EQ(Paragraph("ab  ", "one two three", 4, 0), "ab  one two three\n");
+  EXPECT_EQ(Paragraph("", "éé éé", 0, 5), "éé éé\n");
+  EXPECT_EQ(Paragraph("", "a longerthanaline b", 0, 8), "a\nlongerth\nanaline\nb\n");
+  EXPECT_EQ(Shortened("ééé", 3), "ééé");
+  EXPECT_EQ(Shortened("éééé", 3), "ééé...");
+}
+
+std::string Progress(const ConsoleStyle& style) {
+  std::ostringstream out;
+  ConsoleReporter reporter(out, style);
+  verdict::RunSummary summary;
+  summary.planned = 100;
+  reporter.RunStarting(summary);
+  out.str("");
+  reporter.ScenarioEnded(Of("a", Kind::kFail, "lost"));
+  reporter.Progressed({1, 100, 1});
+  reporter.Progressed({50, 100, 61});
+  reporter.Progressed({51, 100, 62});
+  return out.str();
+}
+
+TEST(ConsoleTest, ProgressIsOneLineOnATerminalAndRareInALog) {
+  EXPECT_EQ(Progress({.is_terminal = true}),
+            "\r\x1b[K1 of 100 scenarios, 1 to look at"
+            "\r\x1b[K50 of 100 scenarios, 1 to look at, about 61 s left"
+            "\r\x1b[K51 of 100 scenarios, 1 to look at, about 60 s left");
+  EXPECT_EQ(Progress({}), "50 of 100 scenarios, 1 to look at, about 61 s left\n");
+  EXPECT_THAT(Progress({.each = true}), HasSubstr("fail                 a\n"));
+}
+
+TEST(ConsoleTest, ACauseIsToldOnce) {
+  std::ostringstream out;
+  ConsoleReporter reporter(out, {.has_colours = true});
+  verdict::RunSummary summary;
+  summary.verdicts = {Of("a", Kind::kFail, "foo:1 is lost"), Of("b", Kind::kFail, "foo:2 is lost")};
+  reporter.RunEnded(summary);
+  EXPECT_THAT(out.str(), HasSubstr("\x1b[31mfail\x1b[0m  a, and in 1 more: b\n"));
+  EXPECT_THAT(out.str(), HasSubstr("foo:1 is lost\n"));
+  EXPECT_THAT(out.str(), Not(HasSubstr("foo:2 is lost\n")));
+}
+
+TEST(GithubTest, AnnotatesWhatFailsAndLetsNoTargetCommand) {
+  std::ostringstream out;
+  GithubReporter reporter(out, "secret", std::make_unique<ConsoleReporter>(out));
+  verdict::RunSummary summary;
+  summary.target_version = "1\n::add-mask::x";
+  summary.verdicts = {Of("a/b", Kind::kFail, "100% lost\n::error::no")};
+  reporter.RunStarting(summary);
+  reporter.RunEnded(summary);
+  const std::string text = out.str();
+  EXPECT_TRUE(text.starts_with("::stop-commands::secret\n")) << text;
+  const std::string after = text.substr(text.find("\n::secret::\n"));
+  EXPECT_EQ(after, "\n::secret::\n::error title=fail a/b::100%25 lost%0A::error::no\n");
+}
+
+}  // namespace
+}  // namespace atrest::report

@@ -1,0 +1,121 @@
+#include "harness/conformance/runner/execute.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "harness/conformance/runner/perform.h"
+#include "harness/scenario/needs.h"
+#include "reference/base/assign.h"
+
+namespace atrest::runner {
+namespace {
+
+using verdict::Kind;
+
+class Execution {
+ public:
+  Execution(const scenario::Scenario& scenario, driver::Driver& driver, const Suite& suite,
+            env::FileSystem& fixtures, const ExecuteOptions& options)
+      : scenario_(scenario),
+        driver_(driver),
+        suite_(suite),
+        options_(options),
+        performer_(scenario, driver, suite, fixtures),
+        judge_(scenario, driver, options, OnReference(fixtures)) {}
+
+  Executed Run() {
+    if (!IsInTrouble() && !LacksSomething() && HasNodes()) {
+      for (size_t i = 0; i < scenario_.steps.size() && !EndsWith(i); ++i) {
+      }
+    }
+    return judge_.Conclude();
+  }
+
+ private:
+  judge::OnReference OnReference(env::FileSystem& fixtures) {
+    if (options_.reference == nullptr) return {};
+    beside_.emplace(scenario_, *options_.reference, suite_, fixtures);
+    return [this](const scenario::Action& action) -> Result<verdict::Observation> {
+      ATREST_ASSIGN(auto seen, beside_->Perform({"", action}, {}));
+      return std::move(seen.front());
+    };
+  }
+
+  bool IsInTrouble() {
+    auto trouble = driver_.Trouble();
+    if (!trouble) return false;
+    NameTheStore(driver_, *trouble);
+    judge_.ObserveTrouble(*trouble);
+    return true;
+  }
+
+  bool LacksSomething() {
+    const driver::TargetInfo info = driver_.Info();
+    const bool is_jetstream =
+        std::ranges::find(info.capabilities, "jetstream") != info.capabilities.end();
+    if (is_jetstream && !scenario::IsOfJetstream(scenario_))
+      return judge_.End(Kind::kSkipped,
+                        "the target is a JetStream server, and the scenario is for NATS Streaming");
+    for (const std::string& need : scenario_.needs) {
+      if (std::ranges::find(info.capabilities, need) != info.capabilities.end()) continue;
+      const auto why = info.lacks.find(need);
+      return judge_.End(Kind::kSkipped, "the target lacks the capability \"" + need + "\"" +
+                                            (why == info.lacks.end() ? "" : ": " + why->second));
+    }
+    if (judge::JudgesItself(scenario_) && scenario_.suite == verdict::Suite::kCompatibility &&
+        options_.reference == nullptr)
+      return judge_.End(Kind::kUndecided, "there is no reference to compare with");
+    return false;
+  }
+
+  bool HasNodes() {
+    if (!scenario_.cluster) return true;
+    const Status made = driver_.MakeNodes(*scenario_.cluster);
+    return made.ok() || !judge_.End(Kind::kHarnessError, made.message());
+  }
+
+  // Does step number INDEX and has it judged; whether the scenario is over.
+  bool EndsWith(size_t index) {
+    const scenario::Step& step = scenario_.steps[index];
+    if (!judge_.CanDo(index, step)) return false;
+    const auto is_over = Do(index, step);
+    return is_over.ok() ? is_over.value() : judge_.BreakOff(is_over.status().message());
+  }
+
+  Result<bool> Do(size_t index, const scenario::Step& step) {
+    if (options_.observer != nullptr) ATREST_TRY(options_.observer->Before(index, driver_));
+    const bool inspects = std::holds_alternative<scenario::Inspect>(step.action);
+    ATREST_ASSIGN(const auto seen, performer_.Perform(step, inspects ? judge_.Canaries()
+                                                                     : std::vector<std::string>()));
+    if (options_.observer != nullptr)
+      ATREST_TRY(options_.observer->After(index, step, seen, driver_));
+    if (const auto* golden = std::get_if<scenario::UseGolden>(&step.action);
+        golden != nullptr && options_.oracles != ExecuteOptions::Oracles::kNone) {
+      ATREST_ASSIGN(const auto known, suite_.KnownContents(golden->name));
+      judge_.Adopt(known);
+    }
+    return judge_.Observe(step, seen);
+  }
+
+  const scenario::Scenario& scenario_;
+  driver::Driver& driver_;
+  const Suite& suite_;
+  const ExecuteOptions& options_;
+  Performer performer_;
+  std::optional<Performer> beside_;  // on the reference
+  judge::Judge judge_;
+};
+
+}  // namespace
+
+Executed ExecuteWith(const scenario::Scenario& scenario, driver::Driver& driver, const Suite& suite,
+                     env::FileSystem& fixtures, const ExecuteOptions& options) {
+  return Execution(scenario, driver, suite, fixtures, options).Run();
+}
+
+verdict::Verdict Execute(const scenario::Scenario& scenario, driver::Driver& driver,
+                         const Suite& suite, env::FileSystem& fixtures) {
+  return ExecuteWith(scenario, driver, suite, fixtures, {}).verdict;
+}
+
+}  // namespace atrest::runner

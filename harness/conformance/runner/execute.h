@@ -1,0 +1,51 @@
+// Executes one scenario on one driver: does one step after the other (perform.h), tells observers,
+// and has it judged (harness/judge). A server is a cluster of one node here: there is one way.
+// Errors: the target's are in the verdict; so are the harness's own (Kind::kHarnessError).
+// Threads: none shared.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "harness/conformance/judge/judge.h"
+#include "harness/conformance/suite/suite.h"
+#include "harness/drivers/server/driver.h"
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/observation.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::runner {
+
+using Executed = judge::Judged;
+using judge::Found;
+using suite::Suite;
+
+// Told of each step that is done, by index; a failure ends the scenario as the harness's own.
+class StepObserver {
+ public:
+  virtual ~StepObserver() = default;
+  // The target's files are as the step will find them.
+  virtual Status Before(size_t, driver::Driver&) { return Status(); }
+  // With what it showed on each node that it was done to, or the target as a whole: at least one.
+  virtual Status After(size_t, const scenario::Step&, const std::vector<verdict::Observation>&,
+                       driver::Driver&) {
+    return Status();
+  }
+};
+
+struct ExecuteOptions : judge::Options {
+  // A fresh reference, which does the same steps: the oracle "reference". nullptr: it is not asked.
+  driver::Driver* reference = nullptr;
+  StepObserver* observer = nullptr;
+};
+
+// FIXTURES is the file system that SUITE was opened on. The verdict's replay and seconds are left
+// to the caller.
+Executed ExecuteWith(const scenario::Scenario& scenario, driver::Driver& driver, const Suite& suite,
+                     env::FileSystem& fixtures, const ExecuteOptions& options);
+
+// The verdict alone, with no options.
+verdict::Verdict Execute(const scenario::Scenario& scenario, driver::Driver& driver,
+                         const Suite& suite, env::FileSystem& fixtures);
+
+}  // namespace atrest::runner

@@ -1,0 +1,123 @@
+#include "harness/conformance/runner/perform.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/conformance/runner/disk.h"
+#include "harness/conformance/runner/jetstream/disk.h"
+#include "harness/conformance/runner/workspace.h"
+#include "harness/drivers/tamper/tamper.h"
+#include "harness/scenario/needs.h"
+#include "reference/base/assign.h"
+#include "reference/env/folders.h"
+
+namespace atrest::runner {
+namespace {
+
+using verdict::Observation;
+
+Result<Observation> DoneIf(const Status& status) {
+  if (!status.ok()) return status;
+  return Observation{};
+}
+
+}  // namespace
+
+Result<std::vector<Observation>> Performer::Perform(const scenario::Step& step,
+                                                    const std::vector<std::string>& canaries) {
+  canaries_ = &canaries;
+  Nodes nodes = {""};
+  if (!step.node.empty()) {
+    ATREST_ASSIGN(nodes, driver_.NodesOf(step.node));
+  }
+  auto seen = Act(nodes, step.action);
+  if (!seen.ok()) return seen;
+  if (seen.value().size() != nodes.size())
+    return Status(Code::kInvalid, "the driver did not observe each node once");
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    seen.value()[i].node = nodes[i];
+    NameTheStore(driver_, seen.value()[i]);
+  }
+  seen.value().front().output = driver_.TakeOutput();
+  return seen;
+}
+
+Result<std::vector<Observation>> Performer::Act(const Nodes& nodes,
+                                                const scenario::Action& action) {
+  std::vector<Observation> all;
+  const auto add = [&](Result<Observation> seen) {
+    if (seen.ok()) all.push_back(std::move(seen).value());
+    return seen.status();
+  };
+  const auto add_each = [&](const auto& step) -> Status {
+    for (const std::string& node : nodes) ATREST_TRY(add(ActOnFiles(node, step)));
+    return {};
+  };
+  if (const auto* golden = std::get_if<scenario::UseGolden>(&action)) {
+    ATREST_TRY(add_each(*golden));
+  } else if (const auto* tamper = std::get_if<scenario::Tamper>(&action)) {
+    ATREST_TRY(add_each(*tamper));
+  } else if (const auto* inspect = std::get_if<scenario::Inspect>(&action)) {
+    ATREST_TRY(add_each(*inspect));
+  } else if (nodes.front().empty()) {
+    ATREST_TRY(add(driver::Do(driver_, action, scenario_.keys)));
+  } else {
+    return driver_.ActOn(nodes, action, scenario_.keys);
+  }
+  return all;
+}
+
+Result<Observation> Performer::ActOnFiles(const std::string& node,
+                                          const scenario::UseGolden& golden) {
+  return DoneIf(env::CopyFolder(fixtures_, suite_.GoldenDirectory(golden.name), driver_.files(),
+                                driver_.DirectoryOf(node)));
+}
+
+// A target that never wrote what is to be changed has shown nothing: that is not the harness's
+// failure. Which nodes run is known only now.
+Result<Observation> Performer::ActOnFiles(const std::string& node, const scenario::Tamper& tamper) {
+  const auto stopped = node.empty() ? Nodes{node} : driver_.NodesOf("stopped");
+  if (!stopped.ok() || std::ranges::find(stopped.value(), node) == stopped.value().end())
+    return Status(Code::kInvalid, "files are changed only while node " + node + " is stopped");
+  const Status applied =
+      tamper::Apply(tamper.operations, driver_.DirectoryOf(node), driver_.files());
+  const bool not_there = applied.code() == Code::kNotFound || applied.code() == Code::kInvalid;
+  if (not_there) return Observation{verdict::Undecided{applied.message()}, {}};
+  return DoneIf(applied);
+}
+
+Result<Observation> Performer::ActOnFiles(const std::string& node,
+                                          const scenario::Inspect& inspect) {
+  auto texts = inspect.texts;
+  for (const std::string& canary : *canaries_) {
+    if (std::ranges::find(texts, canary) == texts.end()) texts.push_back(canary);
+  }
+  const std::string directory = driver_.DirectoryOf(node);
+  if (scenario::IsOfJetstream(scenario_)) {
+    ATREST_ASSIGN(auto streams,
+                  LookAtJetstream(driver_.files(), directory, inspect.keys, scenario_.keys, texts));
+    return Observation{std::move(streams), {}};
+  }
+  const std::string ignored = driver_.barrier_channel();
+  ATREST_ASSIGN(
+      auto disk,
+      node.empty()
+          ? LookAtDisk(driver_.files(), directory, inspect.keys, scenario_.keys, texts, ignored)
+          : LookAtNode(driver_.files(), directory, inspect.keys, scenario_.keys, texts, ignored));
+  return Observation{std::move(disk), {}};
+}
+
+void NameTheStore(const driver::Driver& driver, Observation& seen) {
+  const std::string directory = driver.DirectoryOf(seen.node);
+  const auto name = [&](std::string& text) {
+    if (!text.empty()) text = ReplacePath(std::move(text), directory, "<store>");
+  };
+  for (verdict::LogLine& line : seen.log) name(line.text);
+  if (auto* started = std::get_if<verdict::Started>(&seen.outcome)) name(started->refusal);
+  if (auto* published = std::get_if<verdict::Published>(&seen.outcome)) name(published->error);
+  if (auto* read = std::get_if<verdict::Read>(&seen.outcome)) name(read->error);
+  if (auto* answered = std::get_if<verdict::Answered>(&seen.outcome)) name(answered->error);
+  if (auto* crashed = std::get_if<verdict::Crashed>(&seen.outcome)) name(crashed->how);
+}
+
+}  // namespace atrest::runner

@@ -1,0 +1,54 @@
+#include "harness/conformance/runner/profile.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/base/table.h"
+#include "harness/scenario/kinds.h"
+
+namespace atrest::runner {
+namespace {
+
+Profile::Phase PhaseOf(const scenario::Action& action) {
+  using scenario::Is;
+  if (Is<scenario::Start>(action)) return Profile::kStarts;
+  if (Is<scenario::Stop, scenario::Kill>(action)) return Profile::kEnds;
+  if (Is<scenario::Wait, scenario::Await, scenario::Elect>(action)) return Profile::kWaits;
+  if (Is<scenario::UseGolden, scenario::Tamper, scenario::Inspect>(action)) return Profile::kFiles;
+  return Profile::kClients;
+}
+
+}  // namespace
+
+std::string Profile::Text() const {
+  constexpr std::array<const char*, kPhases> kNames = {
+      "setting up and cleaning up", "starts",         "stops and kills", "steps of clients",
+      "waits and elections",        "steps on files", "judging"};
+  int64_t all = 0;
+  for (const auto& phase : ns) all += phase;
+  inspect::Table table(
+      {{"time of all jobs"}, {"ms", inspect::Align::kRight}, {"%", inspect::Align::kRight}});
+  for (size_t i = 0; i < kPhases; ++i) {
+    table.Add({kNames[i], std::to_string(ns[i] / 1'000'000),
+               std::to_string(ns[i] / std::max<int64_t>(all / 100, 1))});
+  }
+  return table.Print(0);
+}
+
+Status Stopwatch::Before(size_t index, driver::Driver&) {
+  Book(index == 0 ? Profile::kSetUp : Profile::kJudging);
+  return {};
+}
+
+Status Stopwatch::After(size_t, const scenario::Step& step,
+                        const std::vector<verdict::Observation>&, driver::Driver&) {
+  Book(PhaseOf(step.action));
+  return {};
+}
+
+void Stopwatch::Book(Profile::Phase phase) {
+  const int64_t now = clock_.NowNs();
+  profile_.ns[phase] += now - std::exchange(last_ns_, now);
+}
+
+}  // namespace atrest::runner

@@ -1,0 +1,87 @@
+// Runs scenarios against a target, a fresh one for each, and gathers the verdicts.
+// Threads: none shared. With jobs, REQUIRES what jobs.h does.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/runner/execute.h"
+#include "harness/conformance/runner/profile.h"
+#include "harness/conformance/suite/suite.h"
+#include "harness/drivers/server/driver.h"
+#include "harness/scenario/verdict/progress.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::runner {
+
+using suite::Suite;
+
+// Asks more of a scenario than its expectations can say. What it finds is not judged again from a
+// run that was kept.
+class AnotherJudge : public StepObserver {
+ public:
+  // The first thing that is not as it should be; "" for none. Behind the last step.
+  virtual std::string Difference() const = 0;
+};
+inline constexpr char kAnotherOracle[] = "measured";  // that verdicts name then
+
+struct RunOptions {
+  std::string target;  // its name, for reports
+  std::string server;  // the program that was given for it, for kept runs; "" for none
+  // More options that name the target, as a shell takes them: " --server 'A B'". For the command
+  // that does it again.
+  std::string details;
+  driver::DriverFactory make_driver;
+  uint64_t seed = 1;  // of the target's entropy
+  uint64_t jobs = 1;  // processes that share the scenarios
+  // Scenarios run in a process of their own even with one job: a crash of the harness takes one of
+  // them, not the run, and the run can be ended early (interruption.h).
+  bool apart = false;
+  // The least time for an answer that make_driver gives the target.
+  int64_t answer_ms = driver::DriverOptions().answer_ms;
+  Profile* profile = nullptr;  // where times are added up, shared with the jobs; null for none
+  bool strict = false;
+  std::string keep;  // directory that keeps the run, to be judged again; "": nothing is kept
+  // Fresh references, for what is judged by comparison; none: such scenarios are undecided.
+  driver::DriverFactory make_reference;
+  // Failures of other requirements do not count; empty: all do.
+  std::set<std::string> requirements;
+  // Makes one who asks more of a scenario than it says. May be empty.
+  std::function<std::unique_ptr<AnotherJudge>(const scenario::Scenario&)> also;
+  // Has the last word on each verdict: disputes, known failures. May be empty.
+  std::function<void(verdict::Verdict&)> settle;
+  std::map<std::string, std::string> configuration;  // more lines for the summary's
+};
+
+// Told of each event in turn; any may be empty.
+struct RunEvents {
+  std::function<void(const verdict::RunSummary&)> starting;
+  std::function<void(const verdict::Verdict&)> ended;
+  // As scenarios end, whatever their order.
+  std::function<void(const verdict::Progress&)> progress = {};
+};
+
+// FILES is the file system that SUITE was opened on; CLOCK measures durations and stamps the run.
+// Verdicts come in the order of SCENARIOS, with jobs too; where Interruption notes a signal, those
+// that were done by then. Fails as options.make_driver does, and
+// where the system gives no processes for jobs; a scenario's own troubles are in its verdict.
+Result<verdict::RunSummary> Run(const Suite& suite,
+                                const std::vector<scenario::Scenario>& scenarios,
+                                const RunOptions& options, const RunEvents& events,
+                                env::FileSystem& files, env::Clock& clock);
+
+// A reference that SCENARIO on the target INFO is to be compared with; null where it is not: the
+// reference cannot do it, or is the target itself and other oracles judge.
+Result<std::unique_ptr<driver::Driver>> ReferenceFor(const scenario::Scenario& scenario,
+                                                     const driver::TargetInfo& info,
+                                                     const driver::DriverFactory& make_reference);
+
+// Seconds since 1970 as "2026-01-02T03:04:05Z".
+std::string Rfc3339(int64_t seconds);
+
+}  // namespace atrest::runner

@@ -1,0 +1,112 @@
+#include "harness/conformance/runner/verdict_json.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "harness/base/packed_json.h"
+
+namespace atrest::runner {
+namespace {
+
+using Json = nlohmann::json;
+using verdict::Kind;
+
+constexpr std::array kKinds = {
+    Kind::kPass,    Kind::kRejectedAsExpected, Kind::kFail,      Kind::kSkipped,     Kind::kTimeout,
+    Kind::kCrashed, Kind::kDisputed,           Kind::kUndecided, Kind::kHarnessError};
+
+bool ParseKind(const std::string& text, Kind& kind) {
+  const auto* const found =
+      std::ranges::find_if(kKinds, [&](Kind each) { return text == verdict::NameOf(each); });
+  if (found == kKinds.end()) return false;
+  kind = *found;
+  return true;
+}
+
+// Bytes as numbers: JSON text may hold no others than UTF-8.
+Json ToJson(const verdict::ShownRecord& record) {
+  Json parts = Json::array();
+  for (const verdict::RecordPart& part : record.parts) {
+    parts.push_back({{"kind", part.kind},
+                     {"bytes", std::vector<uint8_t>(part.bytes.begin(), part.bytes.end())},
+                     {"left_out", part.left_out}});
+  }
+  return {
+      {"name", record.name}, {"file", record.file}, {"offset", record.offset}, {"parts", parts}};
+}
+
+verdict::ShownRecord RecordFrom(const Json& document) {
+  verdict::ShownRecord record{document.at("name"), document.at("file"), document.at("offset"), {}};
+  for (const Json& part : document.at("parts")) {
+    const auto bytes = part.at("bytes").get<std::vector<uint8_t>>();
+    record.parts.push_back(
+        {part.at("kind"), std::string(bytes.begin(), bytes.end()), part.at("left_out")});
+  }
+  return record;
+}
+
+}  // namespace
+
+Json ToJson(const verdict::Verdict& verdict) {
+  Json records = Json::array();
+  for (const verdict::ShownRecord& record : verdict.records) records.push_back(ToJson(record));
+  return {{"records", records},
+          {"scenario", verdict.scenario},
+          {"title", verdict.title},
+          {"suite", verdict::NameOf(verdict.suite)},
+          {"level", verdict::NameOf(verdict.level)},
+          {"requirements", verdict.requirements},
+          {"kind", verdict::NameOf(verdict.kind)},
+          {"oracle", verdict.oracle},
+          {"requirement", verdict.requirement},
+          {"message", verdict.message},
+          {"dispute", verdict.dispute},
+          {"known", verdict.known},
+          {"trace", verdict.trace},
+          {"log", verdict.log},
+          {"replay", verdict.replay},
+          {"self", verdict.self},
+          {"seconds", verdict.seconds}};
+}
+
+Result<verdict::Verdict> VerdictFrom(const Json& document) {
+  verdict::Verdict verdict;
+  try {
+    verdict.scenario = document.at("scenario");
+    verdict.title = document.at("title");
+    verdict.requirements = document.at("requirements").get<std::vector<std::string>>();
+    verdict.oracle = document.at("oracle");
+    verdict.requirement = document.at("requirement");
+    verdict.message = document.at("message");
+    verdict.dispute = document.at("dispute");
+    verdict.known = document.at("known");
+    verdict.trace = document.at("trace").get<std::vector<std::string>>();
+    verdict.log = document.at("log").get<std::vector<std::string>>();
+    // A run that an older release kept has none.
+    for (const Json& record : document.value("records", Json::array()))
+      verdict.records.push_back(RecordFrom(record));
+    verdict.replay = document.at("replay");
+    verdict.self = document.at("self");
+    verdict.seconds = document.at("seconds");
+    if (verdict::Parse(document.at("suite"), verdict.suite) &&
+        verdict::Parse(document.at("level"), verdict.level) &&
+        ParseKind(document.at("kind"), verdict.kind))
+      return verdict;
+  } catch (const Json::exception& error) {
+    return Status(Code::kInvalid, std::string("not a verdict: ") + error.what());
+  }
+  return Status(Code::kInvalid, "not a verdict: an unknown suite, level or kind");
+}
+
+std::string Packed(const verdict::Verdict& verdict) { return PackedJson(ToJson(verdict)); }
+
+Result<verdict::Verdict> Unpacked(const std::string& bytes) {
+  const Json document = UnpackedJson(bytes);
+  if (document.is_discarded()) return Status(Code::kInvalid, "not a verdict: cut short");
+  return VerdictFrom(document);
+}
+
+}  // namespace atrest::runner

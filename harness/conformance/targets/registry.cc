@@ -1,0 +1,341 @@
+#include "harness/conformance/targets/registry.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+
+#include "harness/conformance/targets/inproc/canary.h"
+#include "harness/conformance/targets/inproc/cluster_driver.h"
+#include "harness/conformance/targets/inproc/driver.h"
+#include "harness/conformance/targets/inproc/nothing_driver.h"
+#include "harness/drivers/jetstream/cluster_driver.h"
+#include "harness/drivers/jetstream/driver.h"
+#include "harness/drivers/server/fill_in.h"
+#include "harness/drivers/server/server_or_cluster.h"
+#include "harness/drivers/server/target_file.h"
+#include "harness/drivers/stan/attach_server.h"
+#include "harness/drivers/stan/process_cluster_driver.h"
+#include "harness/drivers/stan/process_driver.h"
+#include "harness/drivers/stdio/driver.h"
+#include "reference/base/nearest.h"
+#include "reference/env/mem_file_system.h"
+#include "reference/env/posix_env.h"
+#include "reference/env/posix_threads.h"
+
+namespace atrest::driver {
+namespace {
+
+constexpr char kInproc[] = "inproc";
+constexpr uint64_t kTargetFileMax = 1u << 20;
+const std::string kSystem = "/usr/sbin/";
+
+struct MadePlace {
+  std::unique_ptr<env::FileSystem> files;
+  std::string directory;
+};
+
+MadePlace PlaceFor(const DriverOptions& options) {
+  if (options.directory.empty()) return {std::make_unique<env::MemFileSystem>(), "/store"};
+  return {std::make_unique<env::PosixFileSystem>(), options.directory};
+}
+
+std::unique_ptr<Driver> MakeInproc(const DriverOptions& options) {
+  MadePlace place = PlaceFor(options);
+  return std::make_unique<InprocDriver>(std::move(place.files), place.directory,
+                                        InprocDriver::Options{options.seed});
+}
+
+Result<std::unique_ptr<Driver>> MakeFaulty(const DriverOptions& options) {
+  const fault::Row* row = fault::Find(options.fault);
+  if (row == nullptr) return Status(Code::kNotFound, "no fault is named \"" + options.fault + "\"");
+  if (row->place != fault::Place::kStore)
+    return Status(Code::kUnsupported, "the fault " + options.fault + " is in the " +
+                                          fault::NameOf(row->place) + " only");
+  MadePlace place = PlaceFor(options);
+  return std::unique_ptr<Driver>(std::make_unique<InprocDriver>(
+      std::move(place.files), place.directory,
+      InprocDriver::Options{.seed = options.seed, .fault = row->fault}));
+}
+
+std::unique_ptr<Driver> MakePlain(const DriverOptions& options) {
+  MadePlace place = PlaceFor(options);
+  return std::make_unique<InprocDriver>(
+      std::move(place.files), place.directory,
+      InprocDriver::Options{.seed = options.seed, .never_encrypt = true, .name = "canary:plain"});
+}
+
+std::unique_ptr<Driver> MakeCanary(const DriverOptions& options, const char* name, Defect defect) {
+  MadePlace place = PlaceFor(options);
+  return std::make_unique<InprocCanary>(
+      std::move(place.files), place.directory,
+      InprocDriver::Options{.seed = options.seed, .is_reference = false, .name = name}, defect);
+}
+
+std::unique_ptr<Driver> MakeCluster(const DriverOptions& options) {
+  return std::make_unique<InprocClusterDriver>(options.seed);
+}
+
+std::unique_ptr<Driver> MakeNothing(const DriverOptions& options) {
+  MadePlace place = PlaceFor(options);
+  return std::make_unique<NothingDriver>(std::move(place.files), place.directory);
+}
+
+struct Row {
+  TargetRow row;
+  std::unique_ptr<Driver> (*make)(const DriverOptions&);
+};
+
+// Whether the system would run PROGRAM, a path or a name in PATH.
+Status CanRun(const std::string& program) {
+  const std::string file = FileOf(program);
+  if (file.find('/') == std::string::npos) return Status(Code::kIo, "no such program in PATH");
+  if (::access(file.c_str(), X_OK) != 0) return Status(Code::kIo, std::strerror(errno));
+  std::error_code ignored;
+  if (std::filesystem::is_directory(file, ignored)) return Status(Code::kIo, "it is a directory");
+  return Status();
+}
+
+// Programs of a target file may stand beside this one.
+void FindPrograms(const DriverOptions& options, TargetFile& target) {
+  const std::map<std::string, std::string> values = {{"executables", options.executables}};
+  target.program =
+      options.server.empty() ? FillIn({target.program}, values).front() : options.server;
+  // Where Debian puts servers, and where PATH leads nobody but root.
+  if (FileOf(target.program).find('/') == std::string::npos &&
+      CanRun(kSystem + target.program).ok())
+    target.program = kSystem + target.program;
+  if (target.cluster) target.cluster->nats = FillIn(target.cluster->nats, values);
+}
+
+Status NoFaults(const std::string& target) {
+  return Status(Code::kUnsupported, "the target " + target + " cannot be given a fault");
+}
+
+Status AddFault(const DriverOptions& options, TargetFile& target) {
+  if (options.fault.empty()) return Status();
+  if (target.fault.empty()) return NoFaults(target.name);
+  const auto more =
+      FillIn(target.fault, {{"fault", options.fault}, {"fault_trace", options.fault_trace}});
+  target.arguments.insert(target.arguments.end(), more.begin(), more.end());
+  target.is_reference = false;
+  return Status();
+}
+
+// The target file at PATH, with the program that OPTIONS ask for.
+Result<TargetFile> ReadTargetFile(const std::string& path, const DriverOptions& options) {
+  env::PosixFileSystem files;
+  const auto json = env::ReadWhole(files, path, kTargetFileMax);
+  auto target = json.ok() ? ParseTargetFile(path, AsText(json.value())) : json.status();
+  if (!target.ok() && !path.ends_with(".json") && CanRun(path).ok()) {
+    return Status(Code::kInvalid,
+                  path + " is a program, not a target file; an adapter is named with stdio:" +
+                      path + ", a server with --target nats-streaming-server --server " + path);
+  }
+  if (target.ok()) FindPrograms(options, target.value());
+  return target;
+}
+
+Result<std::unique_ptr<Driver>> MakeJetstream(const TargetFile& target,
+                                              const DriverOptions& options) {
+  auto server =
+      JetstreamDriver::Make(target, options.older_server, options.directory, options.patience);
+  if (!server.ok()) return server;
+  return std::unique_ptr<Driver>(
+      std::make_unique<ServerOrCluster>(std::move(server).value(), [target, options] {
+        return JetstreamClusterDriver::Make(target, options.older_server, options.directory,
+                                            options.patience);
+      }));
+}
+
+Result<std::unique_ptr<Driver>> MakeFromFile(const std::string& path,
+                                             const DriverOptions& options) {
+  auto target = ReadTargetFile(path, options);
+  if (!target.ok()) return target.status();
+  if (!options.platform.empty()) target.value().platform = options.platform;
+  ATREST_TRY(AddFault(options, target.value()));
+  if (options.wire_only) {
+    target.value().control.clear();
+    std::erase(target.value().capabilities, "clock");
+  }
+  if (IsJetstream(target.value())) return MakeJetstream(target.value(), options);
+  const auto make_cluster = [file = target.value(), options] {
+    return ProcessClusterDriver::Make(file, options.directory, options.seed, options.patience);
+  };
+  const auto& can = target.value().capabilities;
+  const bool stands_alone =
+      std::ranges::find(can, "file") != can.end() || std::ranges::find(can, "memory") != can.end();
+  if (target.value().cluster && !stands_alone) return make_cluster();
+  const bool has_nodes = target.value().cluster.has_value();
+  auto server = ProcessDriver::Make(std::move(target).value(), options.directory, options.seed,
+                                    options.patience);
+  if (!has_nodes || !server.ok()) return server;
+  return std::unique_ptr<Driver>(
+      std::make_unique<ServerOrCluster>(std::move(server).value(), make_cluster));
+}
+
+// To add a target in this process: a row here. Server programs have a file each.
+constexpr Row kRows[] = {
+    {{kInproc, "the reference's store in this process"}, MakeInproc},
+    {{"sim", "a cluster of the reference's nodes, simulated in this process"}, MakeCluster},
+    {{"canary:nothing", "acknowledges and keeps nothing; must fail"}, MakeNothing},
+    {{"canary:plain", "never encrypts; must fail"}, MakePlain},
+};
+// Canaries with one defect: a row here, and one of Defect.
+struct CanaryRow {
+  TargetRow row;
+  Defect defect;
+};
+constexpr CanaryRow kCanaries[] = {
+    {{"canary:lazy-key",
+      "after a restart, publishes before the first read are in clear; must fail"},
+     Defect::kLazyKey},
+    {{"canary:cipher-switch", "the first run's cipher goes on sealing; must fail"},
+     Defect::kCipherSwitch},
+    {{"canary:kill-clear", "after a kill, publishes to a filled channel are in clear; must fail"},
+     Defect::kKillClear},
+    {{"canary:read-leak", "what was read stays behind in clear after a stop; must fail"},
+     Defect::kReadLeak},
+    {{"canary:wrong-key-loss", "after a run under another key nothing is delivered; must fail"},
+     Defect::kWrongKeyLoss},
+};
+// To add a way to reach targets: a row here. What follows the prefix is for MAKE.
+struct SchemeRow {
+  const char* prefix;
+  TargetRow row;
+  Result<std::unique_ptr<Driver>> (*make)(const std::string&, const DriverOptions&);
+};
+constexpr SchemeRow kSchemes[] = {
+    {"stdio:", {"stdio:COMMAND", "an adapter program, see docs/adapters.md"}, StdioDriver::Make},
+    {"attach:",
+     {"attach:HOST:PORT", "a server that hooks start and stop, see docs/test-a-server.md"},
+     MakeAttached},
+};
+constexpr TargetRow kPrograms[] = {
+    {"reference", "atrest-server, over the wire"},
+    {"nats-streaming-server", "the real server, found in PATH or named with --server"},
+    {"jetstream", "nats-server with JetStream, found in PATH or named with --server"},
+};
+
+// The way that TARGET is reached by; null for one that is a name or a file.
+const SchemeRow* SchemeOf(const std::string& target) {
+  const auto* const found = std::ranges::find_if(
+      kSchemes, [&](const SchemeRow& row) { return target.starts_with(row.prefix); });
+  return found == std::end(kSchemes) ? nullptr : found;
+}
+
+// Whether somebody has left out how an adapter's command is told from a name.
+bool LooksLikeACommand(const std::string& target) {
+  const size_t blank = target.find(' ');
+  return blank != std::string::npos && CanRun(target.substr(0, blank)).ok();
+}
+
+// The file that describes TARGET; "" for one that has none.
+std::string TargetFileOf(const std::string& target, const DriverOptions& options) {
+  if (IsTargetFile(target)) return LooksLikeACommand(target) ? "" : target;
+  const auto is_it = [&](const TargetRow& row) { return target == row.name; };
+  if (std::ranges::none_of(kPrograms, is_it)) return "";
+  return options.targets + "/" + target + ".json";
+}
+
+Status NoSuchTarget(const std::string& target) {
+  std::vector<std::string> names;
+  for (const TargetRow& row : Targets()) names.emplace_back(row.name);
+  std::vector<std::string> prefixes;
+  for (const SchemeRow& row : kSchemes) prefixes.emplace_back(row.prefix);
+  const size_t colon = target.find(':');
+  std::string meant = DidYouMean(target, names);
+  if (meant.empty() && colon != std::string::npos)
+    meant = DidYouMean(target.substr(0, colon + 1), prefixes);
+  if (LooksLikeACommand(target)) meant = "; an adapter is named with stdio:" + target;
+  if (meant.empty()) meant = "; `atrest list --targets` shows them";
+  return Status(Code::kNotFound, "no target is named \"" + target + "\"" + meant);
+}
+
+// Else every scenario would blame it for what it never was. One that is slow to answer may be one.
+Status CheckNatsServer(const TargetFile& target) {
+  if (target.version.empty()) return Status();
+  const std::string version = VersionOf(target);
+  if (version.starts_with("nats-server") || version == kUnknownVersion) return Status();
+  return Status(Code::kIo, target.program + " is no nats-server: with " + target.version.front() +
+                               " it does not print \"nats-server: vX\"");
+}
+
+}  // namespace
+
+bool IsTargetFile(const std::string& target) {
+  if (SchemeOf(target) != nullptr) return false;
+  return target.find('/') != std::string::npos || target.ends_with(".json");
+}
+
+std::vector<TargetRow> Targets() {
+  std::vector<TargetRow> targets;
+  for (const Row& row : kRows) targets.push_back(row.row);
+  for (const CanaryRow& row : kCanaries) targets.push_back(row.row);
+  for (const TargetRow& row : kPrograms) targets.push_back(row);
+  for (const SchemeRow& row : kSchemes) targets.push_back(row.row);
+  targets.push_back({"FILE.json", "a server by a target file, see docs/test-a-server.md"});
+  return targets;
+}
+
+Result<std::unique_ptr<Driver>> MakeDriver(const std::string& target,
+                                           const DriverOptions& options) {
+  if (!options.fault.empty() && target == kInproc) return MakeFaulty(options);
+  const std::string file = TargetFileOf(target, options);
+  if (!options.fault.empty() && file.empty()) return NoFaults(target);
+  for (const Row& row : kRows) {
+    if (target == row.row.name) return row.make(options);
+  }
+  for (const CanaryRow& row : kCanaries) {
+    if (target == row.row.name) return MakeCanary(options, row.row.name, row.defect);
+  }
+  if (const SchemeRow* const scheme = SchemeOf(target))
+    return scheme->make(target.substr(std::string_view(scheme->prefix).size()), options);
+  return file.empty() ? NoSuchTarget(target) : MakeFromFile(file, options);
+}
+
+Result<TargetFile> ProgramOf(const std::string& target, const DriverOptions& options) {
+  const std::string path = TargetFileOf(target, options);
+  if (path.empty()) return Status(Code::kInvalid, "the target " + target + " is no server program");
+  return ReadTargetFile(path, options);
+}
+
+// Scenarios on a server mostly wait for it. What users describe themselves may have a port or a
+// folder that cannot be shared, and targets in this process are done in a moment.
+uint64_t DefaultJobs(const std::string& target) {
+  constexpr uint64_t kJobsAProcessor = 3;
+  constexpr uint64_t kDefaultJobsMax = 12;
+  const auto is_it = [&](const TargetRow& row) { return target == row.name; };
+  return std::ranges::any_of(kPrograms, is_it)
+             ? std::min(kJobsAProcessor * env::Processors(), kDefaultJobsMax)
+             : 1;
+}
+
+Status CheckTarget(const std::string& target, const DriverOptions& options) {
+  const std::string path = TargetFileOf(target, options);
+  if (path.empty()) {
+    const auto rows = Targets();
+    const auto is_it = [&](const TargetRow& row) { return target == row.name; };
+    const bool is_there = SchemeOf(target) != nullptr || std::ranges::any_of(rows, is_it);
+    return is_there ? Status() : NoSuchTarget(target);
+  }
+  const auto file = ReadTargetFile(path, options);
+  if (!file.ok()) return Status(Code::kInvalid, file.status().message());
+  if (!options.older_server.empty()) {
+    if (!IsJetstream(file.value()))
+      return Status(Code::kInvalid, "only a JetStream server has an older one beside it");
+    const Status old = CanRun(options.older_server);
+    if (!old.ok())
+      return Status(Code::kIo, "the older server cannot be started: " + options.older_server +
+                                   ": " + old.message());
+    ATREST_TRY(CheckNatsServer(WithProgram(file.value(), options.older_server)));
+  }
+  const Status can = CanRun(file.value().program);
+  if (can.ok()) return IsJetstream(file.value()) ? CheckNatsServer(file.value()) : can;
+  return Status(Code::kIo, "the target " + target + " cannot be started: " + file.value().program +
+                               ": " + can.message() + "; name its program with --server");
+}
+
+}  // namespace atrest::driver

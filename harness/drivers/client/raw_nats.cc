@@ -1,0 +1,195 @@
+#include "harness/drivers/client/raw_nats.h"
+
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/time.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <charconv>
+#include <climits>
+#include <cstring>
+#include <string_view>
+#include <utility>
+
+#include "reference/base/assign.h"
+
+namespace atrest::driver {
+namespace {
+
+constexpr RawNats::Duration kInfoMax(5000);
+constexpr char kReplyTo[] = "_INBOX.atrest.raw";
+constexpr char kLineEnd[] = "\r\n";
+constexpr timeval kBlockedMax{10, 0};             // of a connect and a send
+constexpr size_t kPayloadMax = size_t{64} << 20;  // what a server can be told to allow
+constexpr size_t kUnreadMax = 2 * kPayloadMax;
+
+// The payload size that a "MSG subject sid size" line ends with; nullopt for none that is lawful.
+std::optional<size_t> SizeIn(std::string_view line) {
+  line.remove_suffix(std::min(line.size(), sizeof kLineEnd - 1));
+  const size_t space = line.rfind(' ');
+  const std::string_view digits = line.substr(space == std::string_view::npos ? 0 : space + 1);
+  size_t size = 0;
+  const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), size);
+  if (parsed.ec != std::errc() || parsed.ptr != digits.data() + digits.size()) return std::nullopt;
+  return size <= kPayloadMax ? std::optional(size) : std::nullopt;
+}
+
+// Of a port that nobody listens on the system may connect us with ourselves, if it is one of those
+// that it gives to connections.
+bool IsOurselves(int fd) {
+  sockaddr_in ours{};
+  sockaddr_in theirs{};
+  socklen_t size = sizeof ours;
+  const bool known = ::getsockname(fd, reinterpret_cast<sockaddr*>(&ours), &size) == 0 &&
+                     ::getpeername(fd, reinterpret_cast<sockaddr*>(&theirs), &size) == 0;
+  return known && ours.sin_port == theirs.sin_port &&
+         ours.sin_addr.s_addr == theirs.sin_addr.s_addr;
+}
+
+// Why a connect or a send has failed, by errno.
+std::string Reason() {
+  const bool was_late = errno == EINPROGRESS || errno == EAGAIN;
+  return was_late ? "it does not answer" : std::strerror(errno);
+}
+
+// So that the port is free at once.
+void CloseWithoutTrace(int fd) {
+  const linger none{1, 0};
+  ::setsockopt(fd, SOL_SOCKET, SO_LINGER, &none, sizeof none);
+}
+
+}  // namespace
+
+Result<std::unique_ptr<RawNats>> RawNats::Dial(uint16_t port, const std::string& host) {
+  const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (fd < 0) return Status(Code::kIo, "no socket");
+  std::unique_ptr<RawNats> nats(new RawNats(fd));
+  const int yes = 1;
+  ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
+  ::setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &kBlockedMax, sizeof kBlockedMax);
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(port);
+  if (::inet_pton(AF_INET, host.c_str(), &address.sin_addr) != 1)
+    return Status(Code::kInvalid, host + " is no numeric address");
+  const bool connects =
+      ::connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
+  if (!connects && errno != ECONNREFUSED)
+    return Status(Code::kIo, "cannot connect to the server: " + Reason());
+  if (!connects || IsOurselves(fd)) {
+    CloseWithoutTrace(fd);
+    return Status(Code::kNotFound,
+                  std::string("cannot connect to the server: ") + std::strerror(ECONNREFUSED));
+  }
+  return nats;
+}
+
+Result<std::unique_ptr<RawNats>> RawNats::Open(uint16_t port, const std::string& host) {
+  ATREST_ASSIGN(auto nats, Dial(port, host));
+  const Received info = nats->ReadUntil(kLineEnd, kInfoMax);
+  if (!info.bytes.starts_with("INFO ") || !info.bytes.ends_with(kLineEnd))
+    return Status(Code::kIo, "the server sent no INFO");
+  return nats;
+}
+
+// In HTTP 1.0 a body comes as it is, and ends with the connection.
+Result<std::string> RawNats::Monitored(uint16_t port, const std::string& path, Duration limit) {
+  ATREST_ASSIGN(const auto http, Dial(port, "127.0.0.1"));
+  ATREST_TRY(http->Send("GET " + path + " HTTP/1.0\r\n\r\n"));
+  const std::string status = http->ReadUntil(kLineEnd, limit).bytes;
+  http->ReadUntil("\r\n\r\n", limit);
+  Received body = http->ReadUntil(std::string(1, '\0'), limit);  // no page has this byte
+  if (status.find(" 200 ") == std::string::npos || !body.closed)
+    return Status(Code::kIo, "the server's monitoring does not answer " + path);
+  return std::move(body.bytes);
+}
+
+RawNats::~RawNats() { ::close(fd_); }
+
+Status RawNats::Send(const std::string& bytes) {
+  size_t sent = 0;
+  while (sent < bytes.size()) {
+    const ssize_t n = ::send(fd_, bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
+    if (n < 0 && errno == EINTR) continue;
+    if (n < 0) return Status(Code::kIo, "cannot send: " + Reason());
+    sent += static_cast<size_t>(n);
+  }
+  return Status();
+}
+
+RawNats::Come RawNats::ReadMore(Clock::time_point until, std::string& bytes) {
+  for (;;) {
+    const auto left = std::chrono::ceil<Duration>(until - Clock::now()).count();
+    pollfd readable{fd_, POLLIN, 0};
+    const int ready = ::poll(&readable, 1, static_cast<int>(std::clamp<int64_t>(left, 0, INT_MAX)));
+    if (ready < 0 && errno == EINTR) continue;
+    if (ready <= 0) return Come::kLate;
+    char buffer[65536];
+    const ssize_t n = ::recv(fd_, buffer, sizeof buffer, 0);
+    if (n < 0 && errno == EINTR) continue;
+    // One that never ends is as good as closed.
+    if (n <= 0 || bytes.size() > kUnreadMax) return Come::kEnd;
+    bytes.append(buffer, static_cast<size_t>(n));
+    return Come::kMore;
+  }
+}
+
+RawNats::Received RawNats::ReadUntil(const std::string& text, Duration limit) {
+  const auto until = Clock::now() + limit;
+  std::string bytes = std::exchange(unread_, {});
+  size_t searched = 0;
+  size_t found = bytes.find(text);
+  Come come = Come::kMore;
+  while (found == std::string::npos && come == Come::kMore) {
+    searched = bytes.size() - std::min(bytes.size(), text.size());
+    come = ReadMore(until, bytes);
+    found = bytes.find(text, searched);
+  }
+  const size_t end = found == std::string::npos ? bytes.size() : found + text.size();
+  unread_ = bytes.substr(end);
+  bytes.resize(end);
+  return {std::move(bytes), come == Come::kEnd, come == Come::kLate};
+}
+
+Result<std::optional<std::string>> RawNats::Request(const std::string& subject,
+                                                    const std::string& payload, Duration limit) {
+  std::string bytes =
+      "CONNECT {\"verbose\":false,\"pedantic\":false,\"protocol\":1,\"headers\":true,"
+      "\"no_responders\":true}\r\n";
+  bytes += std::string("SUB ") + kReplyTo + " 1\r\n";
+  bytes += "PUB " + subject + " " + kReplyTo + " " + std::to_string(payload.size()) + "\r\n";
+  bytes += payload + "\r\n";
+  ATREST_TRY(Send(bytes));
+  const auto until = Clock::now() + limit;
+  for (;;) {
+    const Received line =
+        ReadUntil(kLineEnd, std::chrono::duration_cast<Duration>(until - Clock::now()));
+    if (line.closed) return Status(Code::kIo, "the server closed the connection");
+    if (line.timed_out || line.bytes.starts_with("HMSG")) return std::optional<std::string>();
+    if (line.bytes.starts_with("MSG ")) return ReplyOf(line.bytes, until);
+  }
+}
+
+Result<std::optional<std::string>> RawNats::ReplyOf(const std::string& line,
+                                                    Clock::time_point until) {
+  const auto size = SizeIn(line);
+  if (!size) return Status(Code::kIo, "the server announced a reply of no lawful size");
+  std::string reply = std::exchange(unread_, {});
+  Come come = Come::kMore;
+  while (reply.size() < *size && come == Come::kMore) come = ReadMore(until, reply);
+  if (reply.size() < *size) {
+    return Status(Code::kIo,
+                  std::string(come == Come::kLate ? "the server stopped" : "the connection ended") +
+                      " in the middle of a reply, after " + std::to_string(reply.size()) + " of " +
+                      std::to_string(*size) + " bytes");
+  }
+  reply.resize(*size);
+  return std::optional(std::move(reply));
+}
+
+}  // namespace atrest::driver

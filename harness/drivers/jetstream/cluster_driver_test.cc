@@ -1,0 +1,93 @@
+// Three of Debian's nats-servers as one cluster: what happens to nodes, and that all comes to rest.
+#include "harness/drivers/jetstream/cluster_driver.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "harness/conformance/targets/registry.h"
+
+namespace atrest::driver {
+namespace {
+
+using verdict::Observation;
+
+const std::map<std::string, std::string> kKeys = {{"k", "the key"}, {"wrong", "another"}};
+
+class JetstreamClusterTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    auto made = MakeDriver("jetstream", {});
+    ASSERT_TRUE(made.ok()) << made.status().message();
+    driver_ = std::move(made).value();
+    ASSERT_TRUE(driver_->MakeNodes({3, {}, {}}).ok());
+  }
+
+  static scenario::Start With(const std::string& key) {
+    scenario::Start start;
+    start.settings.key_option = key;
+    return start;
+  }
+  void Start() {
+    const Observation seen = Do(With("k"));
+    const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+    ASSERT_NE(started, nullptr);
+    ASSERT_TRUE(started->ok) << started->refusal;
+  }
+  Observation Do(const scenario::Action& action) {
+    auto seen = driver::Do(*driver_, action, kKeys);
+    EXPECT_TRUE(seen.ok()) << seen.status().message();
+    return seen.ok() ? std::move(seen).value() : Observation();
+  }
+  verdict::Outcome DoTo(const std::string& node, const scenario::Action& action) {
+    auto seen = driver_->ActOn({node}, action, kKeys);
+    EXPECT_TRUE(seen.ok()) << seen.status().message();
+    return seen.ok() ? seen.value().front().outcome : verdict::Outcome();
+  }
+  std::vector<std::string> Payloads(const std::string& stream) {
+    const Observation seen = Do(scenario::Read{stream});
+    std::vector<std::string> payloads;
+    const auto* read = std::get_if<verdict::Read>(&seen.outcome);
+    if (read == nullptr || !read->error.empty())
+      return {"not read: " + (read == nullptr ? "" : read->error)};
+    for (const verdict::Delivery& each : read->deliveries) payloads.push_back(each.payload);
+    return payloads;
+  }
+
+  std::unique_ptr<Driver> driver_;
+};
+
+TEST_F(JetstreamClusterTest, AnEmptiedNodeGetsItsReplicaAgainFromTheOthers) {
+  const std::vector<std::string> all = {"one", "two", "three"};
+  Start();
+  scenario::MakeStream stream{"s"};
+  stream.replicas = 3;
+  const Observation made = Do(scenario::JetstreamStep(stream));
+  ASSERT_TRUE(std::holds_alternative<verdict::Answered>(made.outcome));
+  EXPECT_EQ(std::get<verdict::Answered>(made.outcome).error, "");
+  Do(scenario::Publish{"s", {"one", "two"}});
+  const auto leader = driver_->NodesOf("leader");
+  ASSERT_TRUE(leader.ok()) << leader.status().message();
+  const std::string node = driver_->NodesOf("follower").value().front();
+  EXPECT_NE(leader.value().front(), node);
+
+  EXPECT_TRUE(std::holds_alternative<verdict::Done>(DoTo(node, scenario::Kill{})));
+  Do(scenario::Publish{"s", {"three"}});
+  EXPECT_EQ(Payloads("s"), all);
+  const std::string store = driver_->DirectoryOf(node) + "/jetstream";
+  ASSERT_TRUE(driver_->files().Exists(store));
+  ASSERT_TRUE(driver_->files().RemoveAll(store).ok());
+  const auto started = DoTo(node, With("k"));
+  ASSERT_TRUE(std::holds_alternative<verdict::Started>(started));
+  EXPECT_TRUE(std::get<verdict::Started>(started).ok);
+  EXPECT_TRUE(std::holds_alternative<verdict::Done>(DoTo(node, scenario::Await{})));
+  EXPECT_TRUE(driver_->files().Exists(store + "/$G/streams/s/msgs/1.blk"));
+
+  Do(scenario::Stop{});
+  Start();
+  EXPECT_EQ(Payloads("s"), all);
+}
+
+}  // namespace
+}  // namespace atrest::driver

@@ -1,0 +1,179 @@
+#include "harness/drivers/jetstream/driver.h"
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <iterator>
+#include <thread>
+#include <utility>
+
+#include "harness/drivers/jetstream/start.h"
+#include "harness/drivers/server/fill_in.h"
+#include "harness/drivers/stan/process_driver.h"
+
+namespace atrest::driver {
+namespace {
+
+constexpr std::chrono::milliseconds kAnswerMax(10'000);
+// Servers before 2.10.
+constexpr char kNoPreviousKey[] = "unknown field \"prev_key\"";
+constexpr std::chrono::milliseconds kLookEvery(20);
+constexpr char kReloaded[] = "Reloaded server configuration";
+constexpr char kNotReloaded[] = "Failed to reload server configuration";
+constexpr char kNoReload[] = "the server does not say whether it has read its configuration again";
+constexpr size_t kKeyMin = 4;  // shorter ones are in many a word
+constexpr char kOlderServer[] = "older_server";
+
+// The first line of the panic in OUTPUT, "" for none.
+std::string PanicIn(const std::string& output) {
+  for (const char* begin : {"panic: ", "fatal error: "}) {
+    const size_t at = output.starts_with(begin) ? 0 : output.find(std::string("\n") + begin);
+    if (at == std::string::npos) continue;
+    const size_t from = at == 0 ? 0 : at + 1;
+    return output.substr(from, output.find('\n', from) - from);
+  }
+  return "";
+}
+
+}  // namespace
+
+TargetFile WithProgram(TargetFile target, const std::string& program) {
+  target.program = program;
+  return target;
+}
+
+void HideKeys(const std::map<std::string, std::string>& keys, verdict::LogLine& line) {
+  for (const auto& [name, key] : keys) {
+    if (key.size() >= kKeyMin)
+      line.text = Replaced(std::move(line.text), key, "<key " + name + ">");
+  }
+}
+
+TargetInfo JetstreamInfoOf(const TargetFile& target, const std::string& older) {
+  TargetInfo info = InfoOf(target);
+  info.capabilities.emplace_back("format:jetstream");
+  if (older.empty()) {
+    info.lacks[kOlderServer] = "no --older-server is given";
+  } else {
+    info.capabilities.emplace_back(kOlderServer);
+  }
+  return info;
+}
+
+verdict::Outcome WithPanic(verdict::Outcome outcome, const std::string& output,
+                           const std::string& scratch) {
+  const std::string panic = PanicIn(output);
+  auto* const started = std::get_if<verdict::Started>(&outcome);
+  if (auto* const crashed = std::get_if<verdict::Crashed>(&outcome)) {
+    if (!crashed->how.ends_with(panic)) crashed->how += ", " + panic;
+  } else if (started != nullptr && !started->ok && !panic.empty()) {
+    const int code = started->exit_code.value_or(0);
+    return verdict::Crashed{"exit " + std::to_string(code) + ", " + panic};
+  } else if (started != nullptr && started->refusal.ends_with(kNoPreviousKey)) {
+    return verdict::Unimplemented{"the server knows no previous key"};
+  } else if (started != nullptr) {
+    started->refusal = Replaced(std::move(started->refusal), scratch + "/", "");
+  }
+  return outcome;
+}
+
+Result<std::unique_ptr<Driver>> JetstreamDriver::Make(TargetFile target, const std::string& older,
+                                                      const std::string& directory, int patience) {
+  auto made = TemporaryFolder::Make();
+  if (!made.ok()) return made.status();
+  Place place = PlaceIn(made.value(), directory, patience);
+  return std::unique_ptr<Driver>(
+      new JetstreamDriver(std::move(target), older, std::move(made).value(), std::move(place)));
+}
+
+JetstreamDriver::JetstreamDriver(TargetFile target, const std::string& older,
+                                 TemporaryFolder scratch, Place place)
+    : LoneServer(std::move(target), std::move(scratch)),
+      older_(WithProgram(target_, older)),
+      clients_(kAnswerMax * place.patience),
+      node_(target_, place, JetstreamStarter(older_, [] { return std::string(); })) {}
+
+TargetInfo JetstreamDriver::Info() const { return JetstreamInfoOf(target_, older_.program); }
+
+std::string JetstreamDriver::TakeOutput() {
+  output_ += node_.TakeOutput();
+  return std::exchange(output_, {});
+}
+
+verdict::Observation JetstreamDriver::Seen(JetstreamClients::Answer answer) {
+  return Heard(node_.Seen(std::move(answer.outcome), answer.trouble));
+}
+
+verdict::Observation JetstreamDriver::Heard(verdict::Observation seen) {
+  const std::string output = node_.TakeOutput();
+  output_ += output;
+  for (verdict::LogLine& line : seen.log) HideKeys(keys_, line);
+  if (!node_.runs()) clients_.Forget();
+  seen.outcome = WithPanic(std::move(seen.outcome), output, scratch_.path());
+  return seen;
+}
+
+Result<verdict::Observation> JetstreamDriver::Start(
+    const scenario::Settings& settings, const std::map<std::string, std::string>& keys) {
+  settings_ = settings;
+  keys_ = keys;
+  auto seen = node_.Start(settings, keys);
+  if (!seen.ok()) return seen;
+  if (node_.runs()) clients_.Meet(node_.server().port());
+  return Heard(std::move(seen).value());
+}
+
+Result<verdict::Observation> JetstreamDriver::Publish(const scenario::Publish& publish) {
+  return Seen(clients_.Do(publish));
+}
+
+Result<verdict::Observation> JetstreamDriver::Read(const scenario::Read& read) {
+  return Seen(clients_.Do(read));
+}
+
+Result<verdict::Observation> JetstreamDriver::Reload(const scenario::Reload& reload) {
+  scenario::Settings settings = settings_;
+  settings.key_option = reload.key_option;
+  const auto config = JetstreamConfig(settings, node_.store(), target_.key_variable, keys_);
+  if (!config.ok()) return config.status();
+  const std::string file = scratch_.path() + "/" + kConfigFile;
+  ATREST_TRY(env::WriteWhole(files_, file, AsBytes(config.value())));
+  const auto process = this->process();
+  if (!process || node_.HasEnded()) return Seen({verdict::Answered{""}});
+  ::kill(*process, SIGHUP);
+  const auto until = std::chrono::steady_clock::now() + kAnswerMax * node_.patience();
+  std::vector<verdict::LogLine> log;
+  const auto is_read = [&] {
+    return std::ranges::any_of(log, [](const verdict::LogLine& line) {
+      return line.text.starts_with(kReloaded) || line.text.starts_with(kNotReloaded);
+    });
+  };
+  while (!is_read() && !node_.HasEnded(kLookEvery) && std::chrono::steady_clock::now() < until)
+    std::ranges::move(node_.TakeLog(), std::back_inserter(log));
+  auto seen = Seen({verdict::Answered{""}, is_read() ? Status() : Status(Code::kIo, kNoReload)});
+  for (verdict::LogLine& line : log) HideKeys(keys_, line);
+  seen.log.insert(seen.log.begin(), log.begin(), log.end());
+  return seen;
+}
+
+Result<verdict::Observation> JetstreamDriver::ActOnStream(const scenario::JetstreamStep& step) {
+  if (const auto* reload = std::get_if<scenario::Reload>(&step)) return Reload(*reload);
+  return Seen(clients_.Do(step));
+}
+
+Result<verdict::Observation> JetstreamDriver::Stop() {
+  clients_.Forget();
+  return Heard(node_.Stop());
+}
+
+Result<verdict::Observation> JetstreamDriver::Kill() {
+  clients_.Forget();
+  return node_.Kill();
+}
+
+Result<verdict::Observation> JetstreamDriver::Wait(const scenario::Wait& wait) {
+  std::this_thread::sleep_for(std::chrono::milliseconds(wait.ms));
+  return Seen({verdict::Done{}});
+}
+
+}  // namespace atrest::driver

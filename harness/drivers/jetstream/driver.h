@@ -1,0 +1,70 @@
+// One nats-server with JetStream as a target, started from a target file with the capability
+// "jetstream" (jetstream_start.h) and spoken to by its clients (jetstream_clients.h).
+// The store is the server's store_dir: a stream's files are in jetstream/$G/streams/NAME.
+// A panic is a crash, also of a server that was not ready yet.
+// Threads: one, which lives as long as the driver (child_process.h).
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/drivers/jetstream/clients.h"
+#include "harness/drivers/server/lone_server.h"
+
+namespace atrest::driver {
+
+class JetstreamDriver : public LoneServer {
+ public:
+  // OLDER: the program for starts that ask for an older one, "" for none. DIRECTORY: of the store;
+  // "" for one of our own, removed with the driver.
+  static Result<std::unique_ptr<Driver>> Make(TargetFile target, const std::string& older,
+                                              const std::string& directory, int patience);
+
+  TargetInfo Info() const override;
+  Result<verdict::Observation> Start(const scenario::Settings& settings,
+                                     const std::map<std::string, std::string>& keys) override;
+  Result<verdict::Observation> Publish(const scenario::Publish& publish) override;
+  Result<verdict::Observation> Read(const scenario::Read& read) override;
+  Result<verdict::Observation> Stop() override;
+  Result<verdict::Observation> Kill() override;
+  Result<verdict::Observation> Wait(const scenario::Wait& wait) override;
+  Result<verdict::Observation> ActOnStream(const scenario::JetstreamStep& step) override;
+  std::string TakeOutput() override;
+
+ private:
+  const Node& node() const override { return node_; }
+  JetstreamDriver(TargetFile target, const std::string& older, TemporaryFolder scratch,
+                  Place place);
+
+  // Tells the server to read its configuration file again, which has another key by then.
+  Result<verdict::Observation> Reload(const scenario::Reload& reload);
+  // What a client's step came to, or that the server is gone.
+  verdict::Observation Seen(JetstreamClients::Answer answer);
+  // SEEN, after which the server may be gone, with what its output tells.
+  verdict::Observation Heard(verdict::Observation seen);
+
+  const TargetFile older_;
+  JetstreamClients clients_;
+  std::string output_;  // since it was taken
+  // Of the last start.
+  scenario::Settings settings_;
+  std::map<std::string, std::string> keys_;
+  Node node_;
+};
+
+TargetFile WithProgram(TargetFile target, const std::string& program);
+
+// Servers log keys, which are for nobody's eyes: in LINE stands <key NAME> in place of each.
+void HideKeys(const std::map<std::string, std::string>& keys, verdict::LogLine& line);
+
+// What TARGET's program can do, with OLDER beside it or "".
+TargetInfo JetstreamInfoOf(const TargetFile& target, const std::string& older);
+
+// A server that ended by a panic has crashed, whatever it was at: OUTCOME says so, by the panic's
+// own words from OUTPUT, what the server wrote. SCRATCH, a folder's path, is left out of refusals.
+verdict::Outcome WithPanic(verdict::Outcome outcome, const std::string& output,
+                           const std::string& scratch);
+
+}  // namespace atrest::driver

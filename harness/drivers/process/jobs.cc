@@ -1,0 +1,316 @@
+#include "harness/drivers/process/jobs.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/time.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <exception>
+#include <set>
+#include <vector>
+
+#include "harness/drivers/process/orphans.h"
+
+namespace atrest::runner {
+namespace {
+
+constexpr uint64_t kNothing = UINT64_MAX;
+constexpr int kThrewCode = 70;  // of a worker that nobody caught
+constexpr int kInVainMax = 3;
+constexpr int kLookEveryMs = 1'000;
+// How often, and how many times, workers that are to end early are looked at: 3 s.
+constexpr int kLookAtEndMs = 50;
+constexpr size_t kLooksAtEnd = 60;
+
+struct Board {
+  std::atomic<uint64_t> next = 0;                          // the first piece that nobody has taken
+  std::array<std::atomic<uint64_t>, kJobsMax> doing = {};  // by place
+};
+
+// What goes before an answer in a pipe.
+struct Frame {
+  uint64_t piece;
+  uint64_t size;
+  bool has_thrown;  // then the answer is the exception's text
+};
+
+bool WriteAll(int to, const void* data, size_t size) {
+  const char* at = static_cast<const char*>(data);
+  while (size > 0) {
+    const ssize_t n = ::write(to, at, size);
+    if (n < 0 && errno == EINTR) continue;
+    if (n <= 0) return false;
+    at += n;
+    size -= static_cast<size_t>(n);
+  }
+  return true;
+}
+
+std::string EndOf(int how) {
+  if (WIFSIGNALED(how) && WTERMSIG(how) == SIGALRM) return kTookTooLong;
+  if (WIFSIGNALED(how)) return "signal " + std::to_string(WTERMSIG(how));
+  return "exit " + std::to_string(WEXITSTATUS(how));
+}
+
+// The system ends this process when MS have passed; 0 for never.
+void Alarm(int64_t ms) {
+  itimerval timer{};
+  timer.it_value.tv_sec = ms / 1000;
+  timer.it_value.tv_usec = static_cast<suseconds_t>(ms % 1000 * 1000);
+  (void)::setitimer(ITIMER_REAL, &timer, nullptr);
+}
+
+// The pieces that have been told of. They end about in their order, so that little is kept of many.
+class Told {
+ public:
+  bool Has(size_t piece) const { return piece < first_untold_ || beyond_.contains(piece); }
+  void Add(size_t piece) {
+    beyond_.insert(piece);
+    while (beyond_.erase(first_untold_) > 0) ++first_untold_;
+  }
+  size_t first_untold() const { return first_untold_; }
+
+ private:
+  size_t first_untold_ = 0;
+  std::set<size_t> beyond_;
+};
+
+class Pool {
+ public:
+  Pool(const Jobs& jobs, Board& board) : jobs_(jobs), board_(board) {}
+  ~Pool() {
+    for (const Worker& worker : workers_) {
+      if (worker.pid <= 0) continue;
+      ::kill(worker.pid, SIGKILL);
+      ::waitpid(worker.pid, nullptr, 0);
+      ::close(worker.pipe);
+    }
+  }
+  Pool(const Pool&) = delete;
+  Pool& operator=(const Pool&) = delete;
+
+  Status Run() {
+    workers_.resize(std::min<uint64_t>({jobs_.jobs, kJobsMax, jobs_.pieces}));
+    for (size_t place = 0; place < workers_.size(); ++place) ATREST_TRY(Hire(place));
+    while (HasWorkers() && !IsStopped()) ATREST_TRY(Listen(kLookEveryMs));
+    while (told_.first_untold() < jobs_.pieces && !IsStopped() && !IsOver()) {
+      Tell(told_.first_untold(), std::nullopt,
+           in_vain_ < kInVainMax ? "no word" : "no worker that lives");
+    }
+    return IsStopped() ? EndEarly() : Status();
+  }
+
+ private:
+  struct Worker {
+    pid_t pid = 0;  // 0: its place is empty
+    int pipe = -1;
+    std::string unread;
+  };
+
+  bool HasWorkers() const {
+    return std::ranges::any_of(workers_, [](const Worker& worker) { return worker.pid > 0; });
+  }
+  bool IsStopped() const { return jobs_.is_stopped && jobs_.is_stopped(); }
+  bool IsOver() const { return jobs_.is_over && jobs_.is_over(); }
+
+  void Tell(size_t piece, std::optional<std::string> answer, const std::string& how) {
+    told_.Add(piece);
+    jobs_.done(piece, std::move(answer), how);
+  }
+
+  // Those that do not end in time are killed by the destructor.
+  Status EndEarly() {
+    board_.next = jobs_.pieces;
+    Orphans::Adopt();
+    for (const Worker& worker : workers_) {
+      if (worker.pid > 0) ::kill(worker.pid, SIGTERM);
+    }
+    const size_t looks_max = kLooksAtEnd + workers_.size();
+    for (size_t looks = 0; looks < looks_max && HasWorkers(); ++looks) {
+      if (jobs_.is_urgent && jobs_.is_urgent()) break;
+      ATREST_TRY(Listen(kLookAtEndMs));
+    }
+    return {};
+  }
+
+  Status Hire(size_t place) {
+    int ends[2];
+    if (::pipe2(ends, O_CLOEXEC) != 0) return {Code::kIo, "no pipe for a job"};
+    board_.doing[place] = kNothing;
+    const pid_t parent = ::getpid();
+    const pid_t pid = ::fork();
+    if (pid == 0) {
+      ::close(ends[0]);
+      Work(place, ends[1], parent);
+    }
+    ::close(ends[1]);
+    if (pid < 0) {
+      ::close(ends[0]);
+      return {Code::kIo, "no process for a job"};
+    }
+    workers_[place] = {pid, ends[0], ""};
+    return {};
+  }
+
+  // The life of a worker. It ends without the destructors of what it has from its parent.
+  [[noreturn]] void Work(size_t place, int answers, pid_t parent) {
+    EndWith(parent);
+    for (const Worker& other : workers_) {
+      if (other.pid > 0) ::close(other.pipe);
+    }
+    if (jobs_.hired) jobs_.hired();
+    while (!IsOver()) {
+      const uint64_t piece = board_.next++;
+      if (piece >= jobs_.pieces) break;
+      board_.doing[place] = piece;
+      if (jobs_.piece_ms > 0) Alarm(jobs_.piece_ms);
+      Answer(piece, answers);
+      board_.doing[place] = kNothing;
+    }
+    std::_Exit(EXIT_SUCCESS);
+  }
+
+  // What nobody catches must not end in the frames that the worker has from its parent.
+  void Answer(size_t piece, int answers) const {
+    try {
+      const std::string answer = jobs_.work(piece);
+      // What was seen of a target while everything is told to end says nothing of it.
+      if (IsStopped()) std::_Exit(EXIT_SUCCESS);
+      if (!Send({piece, answer.size(), false}, answer, answers)) std::_Exit(EXIT_FAILURE);
+    } catch (const std::exception& error) {
+      Send({piece, std::strlen(error.what()), true}, error.what(), answers);
+      std::_Exit(kThrewCode);
+    } catch (...) {
+      std::_Exit(kThrewCode);
+    }
+  }
+
+  static bool Send(const Frame& frame, const std::string& answer, int answers) {
+    return WriteAll(answers, &frame, sizeof frame) &&
+           WriteAll(answers, answer.data(), answer.size());
+  }
+
+  Status Listen(int limit_ms) {
+    std::vector<pollfd> polled;
+    std::vector<size_t> places;
+    for (size_t place = 0; place < workers_.size(); ++place) {
+      if (workers_[place].pid <= 0) continue;
+      polled.push_back({workers_[place].pipe, POLLIN, 0});
+      places.push_back(place);
+    }
+    const int heard = ::poll(polled.data(), polled.size(), limit_ms);
+    if (heard < 0 && errno != EINTR) return {Code::kIo, "cannot wait for the jobs"};
+    for (size_t i = 0; i < polled.size(); ++i) {
+      if (heard > 0 && polled[i].revents != 0) ATREST_TRY(Hear(places[i]));
+      if (heard == 0) ATREST_TRY(LookAt(places[i]));
+    }
+    return {};
+  }
+
+  // One that has ended although somebody else holds its pipe, which therefore says nothing.
+  Status LookAt(size_t place) {
+    int how = 0;
+    if (::waitpid(workers_[place].pid, &how, WNOHANG) <= 0) return {};
+    Drain(workers_[place]);
+    return Bury(place, how);
+  }
+
+  // What a worker that has ended said before, however long others hold its pipe.
+  void Drain(Worker& worker) {
+    ::fcntl(worker.pipe, F_SETFL, O_NONBLOCK);
+    char bytes[1 << 16];
+    for (;;) {
+      const ssize_t n = ::read(worker.pipe, bytes, sizeof bytes);
+      if (n < 0 && errno == EINTR) continue;
+      if (n <= 0) break;
+      worker.unread.append(bytes, static_cast<size_t>(n));
+    }
+    TakeAnswers(worker);
+  }
+
+  Status Hear(size_t place) {
+    Worker& worker = workers_[place];
+    char bytes[1 << 16];
+    const ssize_t n = ::read(worker.pipe, bytes, sizeof bytes);
+    if (n < 0 && errno == EINTR) return {};
+    if (n > 0) {
+      worker.unread.append(bytes, static_cast<size_t>(n));
+      TakeAnswers(worker);
+      return {};
+    }
+    int how = 0;
+    ::waitpid(worker.pid, &how, 0);
+    return Bury(place, how);
+  }
+
+  Status Bury(size_t place, int how) {
+    ::close(workers_[place].pipe);
+    workers_[place] = {};
+    const uint64_t piece = board_.doing[place];
+    if (IsStopped()) return {};
+    in_vain_ = piece == kNothing && how != 0 ? in_vain_ + 1 : 0;
+    if (piece != kNothing && !told_.Has(piece)) Tell(piece, std::nullopt, EndOf(how));
+    const bool has_more = board_.next < jobs_.pieces && !IsOver() && !IsStopped();
+    return has_more && in_vain_ < kInVainMax ? Hire(place) : Status();
+  }
+
+  void TakeAnswers(Worker& worker) {
+    Frame frame;
+    size_t at = 0;
+    while (worker.unread.size() - at >= sizeof frame) {
+      std::memcpy(&frame, worker.unread.data() + at, sizeof frame);
+      if (worker.unread.size() - at - sizeof frame < frame.size) break;
+      std::string answer = worker.unread.substr(at + sizeof frame, frame.size);
+      at += sizeof frame + frame.size;
+      if (frame.has_thrown) {
+        Tell(frame.piece, std::nullopt, kThrew + answer);
+      } else {
+        Tell(frame.piece, std::move(answer), "");
+      }
+    }
+    worker.unread.erase(0, at);
+  }
+
+  const Jobs& jobs_;
+  Board& board_;
+  Told told_;
+  std::vector<Worker> workers_;
+  int in_vain_ = 0;  // so many ended one after the other without a piece
+};
+
+}  // namespace
+
+void EndWith(pid_t parent) {
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (::getppid() != parent) std::_Exit(EXIT_FAILURE);
+}
+
+void* MapShared(size_t size) {
+  void* const memory =
+      ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  return memory == MAP_FAILED ? nullptr : memory;
+}
+
+void UnmapShared(void* memory, size_t size) { ::munmap(memory, size); }
+
+Status DoInJobs(const Jobs& jobs) {
+  Shared<Board> board;
+  if (board.get() == nullptr) return {Code::kIo, "no memory that jobs can share"};
+  // Those of workers that are killed in the middle of their work.
+  const Orphans orphans;
+  const Status done = Pool(jobs, *board.get()).Run();
+  if (jobs.is_stopped && jobs.is_stopped()) orphans.End();
+  return done;
+}
+
+}  // namespace atrest::runner

@@ -1,0 +1,36 @@
+#include "harness/drivers/process/temporary_folder.h"
+
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <system_error>
+
+namespace atrest::driver {
+
+std::string TemporaryParent() {
+  const char* const given = std::getenv("TMPDIR");
+  return given == nullptr || *given == '\0' ? "/tmp" : given;
+}
+
+Result<std::string> MakeTemporaryFolder(const std::string& parent) {
+  std::string path = parent + "/atrest-XXXXXX";
+  if (::mkdtemp(path.data()) == nullptr)
+    return Status(Code::kIo, "cannot make a directory " + path + ": " + std::strerror(errno));
+  return path;
+}
+
+Result<TemporaryFolder> TemporaryFolder::Make(const std::string& parent) {
+  auto path = MakeTemporaryFolder(parent);
+  if (!path.ok()) return path.status();
+  TemporaryFolder folder;
+  folder.path_ = std::move(path).value();
+  return folder;
+}
+
+TemporaryFolder::~TemporaryFolder() {
+  std::error_code ignored;
+  if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
+}
+
+}  // namespace atrest::driver

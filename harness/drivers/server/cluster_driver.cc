@@ -1,0 +1,241 @@
+#include "harness/drivers/server/cluster_driver.h"
+
+#include <algorithm>
+
+namespace atrest::driver {
+namespace {
+
+// A follower that cannot restore gives up after ten tries of three seconds each.
+constexpr std::chrono::milliseconds kStartMax(60'000);
+constexpr int kElectionsMax = 64;
+constexpr std::chrono::milliseconds kTakeOverMax(3'000);
+
+}  // namespace
+
+Status ClusterDriver::MakeNodes(const scenario::Cluster& cluster) {
+  if (!is_server_) return {Code::kInvalid, "the nodes are made already"};
+  is_server_ = false;
+  cluster_ = cluster;
+  return Make(cluster);
+}
+
+std::string ClusterDriver::directory() const {
+  return is_server_ ? root() + "/" + NameOf(0) + "/store" : root();
+}
+
+std::optional<size_t> ClusterDriver::Leader() {
+  for (size_t node = 0; node < size(); ++node) {
+    if (Leads(node)) return node;
+  }
+  return std::nullopt;
+}
+
+bool ClusterDriver::HasMajority() {
+  size_t up = 0;
+  for (size_t node = 0; node < size(); ++node) up += IsUp(node) ? 1 : 0;
+  return 2 * up > size();
+}
+
+bool ClusterDriver::HaveCaughtUp(const Numbers& nodes) {
+  const auto leader = Leader();
+  return std::ranges::all_of(nodes,
+                             [&](const size_t node) { return leader && HasAllOf(*leader, node); });
+}
+
+void ClusterDriver::AwaitRest(Duration bound) {
+  const auto are_at_rest = [this] { return HaveCaughtUp(Which(/*are_up=*/true)); };
+  if (!HasMajority()) {
+    (void)Await(alone_, are_at_rest);
+    return;
+  }
+  (void)Await(bound, [&] {
+    if (are_at_rest()) return true;
+    if (!Leader()) return false;
+    const std::string before = Progress();
+    const auto moves = [&] { return are_at_rest() || !Leader() || Progress() != before; };
+    if (Await(std::min(StuckAfter(), bound), moves)) return are_at_rest();
+    NoteStuck();
+    return true;
+  });
+}
+
+RaftProgress ClusterDriver::ProgressOf(size_t node) {
+  return ReadRaftProgress(files(), root() + "/" + NameOf(node) + "/raft/" + kClusterOfNodes);
+}
+
+bool ClusterDriver::HaveSnapshots(const Numbers& nodes) {
+  const auto leader = Leader();
+  if (!leader || !HaveCaughtUp(nodes)) return false;
+  const uint64_t last = ProgressOf(*leader).last;
+  const uint64_t trailing = cluster_.trailing_entries.value_or(kTrailingEntries);
+  return std::ranges::all_of(nodes, [&](const size_t node) {
+    const RaftProgress log = ProgressOf(node);
+    const bool is_taken =
+        log.last - log.snapshot < cluster_.snapshot_entries.value_or(kSnapshotEntries);
+    const uint64_t removed = log.last < trailing ? 0 : std::min(log.snapshot, log.last - trailing);
+    return log.last == last && is_taken && (log.first == 0 || log.first > removed);
+  });
+}
+
+Result<std::vector<std::string>> ClusterDriver::NodesOf(const std::string& role) {
+  const bool is_of_leader = role == "leader" || role == "follower" || role == "other";
+  if (is_of_leader) (void)Await(kElectionMax, [this] { return Leader().has_value(); });
+  std::vector<std::string> names;
+  for (size_t node = 0; node < size(); ++node) {
+    const bool follows = IsUp(node) && !Leads(node);
+    const bool has = role == "all" || role == NameOf(node) || (role == "leader" && Leads(node)) ||
+                     (role == "stopped" && !IsUp(node)) ||
+                     (role == "follower" && follows && names.empty()) ||
+                     (role == "other" && follows);
+    if (has && role == "other") names.clear();
+    if (has) names.push_back(NameOf(node));
+  }
+  if (names.empty()) return Status(Code::kInvalid, "no node is " + role + " now");
+  return names;
+}
+
+Result<ClusterDriver::Numbers> ClusterDriver::NumbersOf(
+    const std::vector<std::string>& nodes) const {
+  Numbers numbers;
+  for (const std::string& name : nodes) {
+    const size_t number = name.size() == 1 ? static_cast<size_t>(name[0] - 'a') : size();
+    if (number >= size()) return Status(Code::kInvalid, "there is no node " + name);
+    numbers.push_back(number);
+  }
+  return numbers;
+}
+
+Result<std::vector<verdict::Observation>> ClusterDriver::ActOn(
+    const std::vector<std::string>& nodes, const scenario::Action& action,
+    const std::map<std::string, std::string>& keys) {
+  const auto found = NumbersOf(nodes);
+  if (!found.ok()) return found.status();
+  const Numbers& numbers = found.value();
+  if (std::holds_alternative<scenario::Elect>(action)) {
+    if (numbers.size() != 1) return Status(Code::kInvalid, "only one node can lead");
+    const auto outcome = Elect(numbers.front());
+    return Observed(numbers, outcome);
+  }
+  const auto* start = std::get_if<scenario::Start>(&action);
+  for (const size_t node : numbers) {
+    if (IsUp(node) == (start == nullptr)) continue;
+    return Status(Code::kInvalid,
+                  "node " + NameOf(node) + (start == nullptr ? " does not run" : " runs already"));
+  }
+  if (start != nullptr) {
+    ATREST_TRY(Begin(numbers, start->settings, keys));
+    AwaitRest(kStartMax);
+    return Observed(numbers, std::nullopt);
+  }
+  if (const auto* await = std::get_if<scenario::Await>(&action)) return AwaitNodes(numbers, *await);
+  std::vector<Status> ended;
+  for (const size_t node : numbers)
+    ended.push_back(End(node, std::get_if<scenario::Kill>(&action)));
+  auto seen = Observed(numbers, verdict::Done{});
+  for (size_t i = 0; i < seen.size(); ++i) {
+    if (!ended[i].ok()) seen[i].outcome = verdict::TimedOut{ended[i].message()};
+  }
+  return seen;
+}
+
+std::vector<verdict::Observation> ClusterDriver::AwaitNodes(const Numbers& nodes,
+                                                            const scenario::Await& step) {
+  const auto have = [&](const Numbers& those) {
+    return step.snapshot ? HaveSnapshots(those) : HaveCaughtUp(those);
+  };
+  const std::string late = " after " + std::to_string(step.ms) + " ms";
+  (void)Await(Duration(step.ms), [&] { return have(nodes); });
+  std::vector<verdict::Observation> seen;
+  for (const size_t node : nodes) {
+    verdict::Outcome outcome = verdict::Done{};
+    if (!HaveCaughtUp({node})) {
+      outcome = verdict::TimedOut{"it has not applied what the leader has" + late};
+    } else if (!have({node})) {
+      outcome = verdict::TimedOut{"it has not taken the snapshot that is due" + late};
+    }
+    seen.push_back(SeenOf(node, std::move(outcome)));
+  }
+  if (HasCrashed()) seen.front() = Seen(verdict::Done{});
+  return seen;
+}
+
+verdict::Outcome ClusterDriver::Elect(size_t node) {
+  for (int i = 0; i < kElectionsMax && IsUp(node); ++i) {
+    AwaitRest(kElectionMax);
+    const auto leader = Leader();
+    if (!leader) break;
+    if (leader == node) return verdict::Done{};
+    const auto has_taken_over = [&] { return Leads(node) && !Leads(*leader); };
+    if (i == 0 && AskToLead(node) && Await(kTakeOverMax, has_taken_over)) continue;
+    StepDown(*leader);
+  }
+  return verdict::Undecided{"node " + NameOf(node) + " does not come to lead"};
+}
+
+// Where nobody can be asked: it is stopped, and started again when another leads.
+void ClusterDriver::StepDown(size_t leader) {
+  if (!End(leader, nullptr).ok()) return;
+  AwaitLeader();
+  (void)BeginAgain(leader);
+}
+
+std::vector<verdict::Observation> ClusterDriver::Observed(
+    const Numbers& nodes, const std::optional<verdict::Outcome>& outcome) {
+  std::vector<verdict::Observation> seen;
+  for (const size_t node : nodes) seen.push_back(SeenOf(node, outcome ? *outcome : StartOf(node)));
+  if (HasCrashed()) seen.front() = Seen(verdict::Done{});
+  return seen;
+}
+
+// The cluster as a whole
+
+ClusterDriver::Numbers ClusterDriver::Which(bool are_up) {
+  Numbers numbers;
+  for (size_t node = 0; node < size(); ++node) {
+    if (IsUp(node) == are_up) numbers.push_back(node);
+  }
+  return numbers;
+}
+
+Result<verdict::Observation> ClusterDriver::Start(const scenario::Settings& settings,
+                                                  const std::map<std::string, std::string>& keys) {
+  const Numbers nodes = Which(/*are_up=*/false);
+  const Status begun = Begin(nodes, settings, keys);
+  if (begun.code() == Code::kUnsupported) return Seen(verdict::Unimplemented{begun.message()});
+  ATREST_TRY(begun);
+  AwaitRest(kStartMax);
+  std::optional<verdict::Outcome> refused;
+  for (const size_t node : nodes) {
+    const verdict::Outcome one = StartOf(node);
+    const auto* const started = std::get_if<verdict::Started>(&one);
+    // A node that refuses must not hide another that crashed.
+    const bool has_worse = refused && !std::holds_alternative<verdict::Started>(*refused);
+    if (started == nullptr ? !has_worse : !refused && !started->ok) refused = one;
+  }
+  if (!refused) return Seen(verdict::Started{true, "", {}});
+  for (const size_t node : Which(/*are_up=*/true)) ATREST_TRY(End(node, nullptr));
+  return Seen(*refused);
+}
+
+Result<verdict::Observation> ClusterDriver::EndAll(const scenario::Kill* kill) {
+  verdict::Outcome outcome = verdict::Done{};
+  for (const size_t node : Which(/*are_up=*/true)) {
+    const Status ended = End(node, kill);
+    if (!ended.ok()) outcome = verdict::TimedOut{"node " + NameOf(node) + ": " + ended.message()};
+  }
+  return Seen(std::move(outcome));
+}
+
+Result<verdict::Observation> ClusterDriver::Stop() { return EndAll(nullptr); }
+
+Result<verdict::Observation> ClusterDriver::Kill() {
+  const scenario::Kill kill;
+  return EndAll(&kill);
+}
+
+Result<verdict::Observation> ClusterDriver::LosePower() {
+  const scenario::Kill kill{true};
+  return EndAll(&kill);
+}
+
+}  // namespace atrest::driver

@@ -1,0 +1,42 @@
+#include "harness/drivers/server/driver.h"
+
+#include "harness/scenario/kinds.h"
+
+namespace atrest::driver {
+
+verdict::Outcome OutcomeOfNobody(const scenario::ClientStep& step) {
+  if (std::holds_alternative<scenario::Receive>(step)) return verdict::Read{{}, kInterrupted};
+  return scenario::IsRaw(step) ? verdict::Outcome(verdict::Reply{})
+                               : verdict::Outcome(verdict::Answered{kInterrupted});
+}
+
+namespace {
+
+using Keys = std::map<std::string, std::string>;
+using Seen = Result<verdict::Observation>;
+
+Seen Act(Driver& d, const scenario::Start& s, const Keys& keys) {
+  return d.Start(s.settings, keys);
+}
+Seen Act(Driver& d, const scenario::Publish& s, const Keys&) { return d.Publish(s); }
+Seen Act(Driver& d, const scenario::Read& s, const Keys&) { return d.Read(s); }
+Seen Act(Driver& d, const scenario::Stop&, const Keys&) { return d.Stop(); }
+Seen Act(Driver& d, const scenario::Kill& s, const Keys&) {
+  return s.power ? d.LosePower() : d.Kill();
+}
+Seen Act(Driver& d, const scenario::Wait& s, const Keys&) { return d.Wait(s); }
+Seen Act(Driver& d, const scenario::Interrupt& s, const Keys&) { return d.Interrupt(s); }
+Seen Act(Driver& d, const scenario::ClientStep& s, const Keys&) { return d.Act(s); }
+Seen Act(Driver& d, const scenario::JetstreamStep& s, const Keys&) { return d.ActOnStream(s); }
+template <typename Other>
+Seen Act(Driver&, const Other&, const Keys&) {
+  return Status(Code::kInvalid, "that is nothing for a target as a whole");
+}
+
+}  // namespace
+
+Seen Do(Driver& driver, const scenario::Action& action, const Keys& keys) {
+  return std::visit([&](const auto& step) { return Act(driver, step, keys); }, action);
+}
+
+}  // namespace atrest::driver

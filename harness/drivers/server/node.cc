@@ -1,0 +1,149 @@
+#include "harness/drivers/server/node.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/drivers/server/driver.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::driver {
+namespace {
+
+constexpr uint64_t kSeedStep = 1'000'003;
+constexpr ChildProcess::Duration kEndMax(500);
+
+// What is asked of a server that an interrupt has ended fails by that.
+void NoteInterrupt(const std::string& why, verdict::Outcome& outcome) {
+  if (auto* published = std::get_if<verdict::Published>(&outcome)) published->error = why;
+  if (auto* read = std::get_if<verdict::Read>(&outcome)) read->error = why;
+  if (auto* answered = std::get_if<verdict::Answered>(&outcome)) answered->error = why;
+}
+
+}  // namespace
+
+Node::~Node() {
+  if (!server_) return;
+  server_->Kill();
+  Forget();
+}
+
+Result<verdict::Observation> Node::Start(const scenario::Settings& settings,
+                                         const std::map<std::string, std::string>& keys) {
+  // Entropy that came again at every start would be worse than the system's.
+  Place place = place_;
+  place.seed = place_.seed + kSeedStep * starts_++;
+  auto started = start_(target_, place, settings, keys);
+  disk_is_full_ = place_.interrupt && place_.interrupt->how == scenario::Interrupt::How::kFull;
+  place_.interrupt.reset();
+  if (!started.ok() && started.status().message().ends_with(kLate))
+    return verdict::Observation{verdict::TimedOut{started.status().message()}, {}};
+  if (started.status().code() == Code::kUnsupported)
+    return verdict::Observation{verdict::Unimplemented{started.status().message()}, {}};
+  if (!started.ok()) return started.status();
+  server_ = std::move(started).value();
+  if (server_->WasInterrupted()) return Seen(verdict::Started{true, ""});
+  if (const auto refusal = server_->refusal()) return Refused(*refusal);
+  if (!server_->control_path().empty()) {
+    auto control = ControlChannel::Open(server_->control_path());
+    if (!control.ok()) return control.status();
+    control_ = std::move(control).value();
+  }
+  return Seen(verdict::Started{true, ""});
+}
+
+verdict::Observation Node::Refused(const ProcessEnd& end) {
+  verdict::Observation seen;
+  seen.log = TakeLog();
+  seen.outcome = verdict::Started{false, server_->RefusalText(), end.code};
+  if (end.signal) seen.outcome = verdict::Crashed{Describe(end)};
+  Forget();
+  return seen;
+}
+
+std::optional<verdict::Observation> Node::RefusedByNow() {
+  const auto end = server_ ? server_->End() : std::nullopt;
+  if (!end) return std::nullopt;
+  return Refused(*end);
+}
+
+verdict::Observation Node::Stop() {
+  if (EndInterruptedRun()) return {};
+  if (HasEnded()) {
+    auto seen = Seen(verdict::Done{});
+    (void)EndInterruptedRun();
+    return seen;
+  }
+  const auto end = server_->Stop();
+  verdict::Observation seen;
+  seen.log = TakeLog();
+  if (!end) seen.outcome = verdict::TimedOut{"the server did not end when it was told to"};
+  Forget();
+  return seen;
+}
+
+verdict::Observation Node::Kill() {
+  if (EndInterruptedRun()) return {};
+  server_->Kill();
+  verdict::Observation seen;
+  seen.log = TakeLog();
+  Forget();
+  return seen;
+}
+
+Status Node::Interrupt(const scenario::Interrupt& interrupt) {
+  if (!server_) {
+    place_.interrupt = interrupt;
+    return {};
+  }
+  ATREST_TRY(server_->Interrupt(interrupt));
+  disk_is_full_ = interrupt.how == scenario::Interrupt::How::kFull;
+  return {};
+}
+
+verdict::Observation Node::Seen(verdict::Outcome outcome, const Status& status) {
+  verdict::Observation seen;
+  seen.outcome = std::move(outcome);
+  if (server_ && server_->WasInterrupted()) {
+    why_gone_ = kInterrupted;
+    server_->Kill();
+  }
+  const auto limit = status.ok() ? ChildProcess::Duration(0) : kEndMax * place_.patience;
+  const auto end = server_ ? server_->End(limit) : std::nullopt;
+  if (server_) seen.log = TakeLog();
+  if (end && disk_is_full_ && why_gone_.empty()) why_gone_ = kGaveUp + (": " + Describe(*end));
+  if (!why_gone_.empty()) {
+    NoteInterrupt(why_gone_, seen.outcome);
+    Forget();
+  } else if (end) {
+    seen.outcome = verdict::Crashed{Describe(*end)};
+    Forget();
+  } else if (!status.ok()) {
+    seen.outcome = verdict::Undecided{status.message()};
+  }
+  return seen;
+}
+
+std::vector<verdict::LogLine> Node::TakeLog() {
+  auto log = server_->TakeLog();
+  output_ += server_->TakeOutput();
+  std::erase_if(log, [&](const verdict::LogLine& line) {
+    return line.level == "INF" && !place_.uncounted.empty() &&
+           line.text.find(place_.uncounted) != std::string::npos;
+  });
+  return log;
+}
+
+bool Node::EndInterruptedRun() {
+  disk_is_full_ = disk_is_full_ && why_gone_.empty();
+  return !std::exchange(why_gone_, "").empty();
+}
+
+void Node::Forget() {
+  control_.reset();
+  server_.reset();
+  env::PosixFileSystem files;
+  if (!place_.uncounted.empty() && !place_.keeps_uncounted)
+    (void)files.RemoveAll(place_.store + "/" + place_.uncounted);
+}
+
+}  // namespace atrest::driver

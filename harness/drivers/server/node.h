@@ -1,0 +1,94 @@
+// One server of a target, alone or a node of a cluster: its starts, its ends, its log, and what an
+// interrupt does to it. Knows nothing of clients (wire_clients.h).
+// What is asked of a server that an interrupt has ended is answered without it, until Kill or Stop.
+// What the harness itself keeps in a running server's store (Place::uncounted) is removed when the
+// server has ended, unless other nodes have it, too.
+// Ownership: the server, which ends with this.
+// Errors: a Status where the harness could not act.
+// Threads: one, which lives as long as this (child_process.h).
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/drivers/client/control_channel.h"
+#include "harness/drivers/server/server_process.h"
+#include "harness/drivers/server/target_file.h"
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/observation.h"
+
+namespace atrest::driver {
+
+class Node {
+ public:
+  // TARGET is borrowed. PLACE: of each start; its seed changes from one to the next.
+  Node(const TargetFile& target, Place place, ServerStarter start)
+      : target_(target), place_(std::move(place)), start_(std::move(start)) {}
+  ~Node();
+  Node(const Node&) = delete;
+  Node& operator=(const Node&) = delete;
+
+  // Started, or what came instead.
+  Result<verdict::Observation> Start(const scenario::Settings& settings,
+                                     const std::map<std::string, std::string>& keys);
+  // Whether there is a server, which may have ended by itself a moment ago.
+  bool runs() const { return server_ != nullptr; }
+  // REQUIRES: runs().
+  const Server& server() const { return *server_; }
+  ControlChannel* control() { return control_.get(); }  // null for none
+  bool HasEnded(ChildProcess::Duration limit = ChildProcess::Duration(0)) {
+    return !server_ || server_->End(limit).has_value();
+  }
+
+  // REQUIRES, of both: it was started, and neither stopped nor killed since.
+  verdict::Observation Stop();
+  verdict::Observation Kill();
+
+  // How it refused to start although it was ready before, as a node of a cluster may; nullopt for
+  // one that runs on.
+  std::optional<verdict::Observation> RefusedByNow();
+  // REQUIRES: runs().
+  std::vector<verdict::LogLine> TakeLog();
+
+  // OUTCOME with what was logged; if the server has ended meanwhile, that is the outcome, unless by
+  // an interrupt; a STATUS that is not ok leaves it undecided.
+  verdict::Observation Seen(verdict::Outcome outcome, const Status& status = Status());
+  // What it wrote since the last call, as it is.
+  std::string TakeOutput() { return std::exchange(output_, {}); }
+
+  // Armed at once, or from the next start on.
+  Status Interrupt(const scenario::Interrupt& interrupt);
+  bool InterruptCame() const {
+    return disk_is_full_ || WasInterrupted() || (server_ && server_->WasInterrupted());
+  }
+  // Whether this run's server is gone by an interrupt.
+  bool WasInterrupted() const { return !why_gone_.empty(); }
+  // Whether this run's disk is to be full.
+  bool disk_is_full() const { return disk_is_full_; }
+
+  const std::string& store() const { return place_.store; }
+  int patience() const { return place_.patience; }
+  // The virtual clock of the next start begins so much later.
+  void PassTime(int64_t ns) { place_.now_ns += ns; }
+
+ private:
+  verdict::Observation Refused(const ProcessEnd& end);
+  void Forget();
+  // Whether the run that ends now was over already.
+  bool EndInterruptedRun();
+
+  const TargetFile& target_;
+  Place place_;
+  ServerStarter start_;
+  uint64_t starts_ = 0;
+  std::unique_ptr<Server> server_;  // null while stopped, and once interrupted
+  std::unique_ptr<ControlChannel> control_;
+  std::string output_;    // since it was taken
+  std::string why_gone_;  // of an interrupted run's server; "" while it is there
+  bool disk_is_full_ = false;
+};
+
+}  // namespace atrest::driver

@@ -1,0 +1,115 @@
+#include "harness/drivers/server/server_nodes.h"
+
+#include <algorithm>
+#include <iterator>
+#include <thread>
+
+#include "harness/drivers/server/fill_in.h"
+
+namespace atrest::driver {
+namespace {
+
+constexpr std::chrono::milliseconds kLookEvery(10);
+
+}  // namespace
+
+std::unique_ptr<ServerNodes::Member> ServerNodes::MakeMember(size_t node,
+                                                             const std::string& scratch,
+                                                             const TargetFile& target) {
+  auto made = std::make_unique<Member>(
+      Member{directory_ + "/" + NameOf(node) + "/", scratch + "/" + NameOf(node), target});
+  (void)files_.MakeDirectories(made->scratch);
+  (void)files_.MakeDirectories(directory_ + "/" + NameOf(node));
+  return made;
+}
+
+void ServerNodes::Hear(Member& member, std::vector<verdict::LogLine> log) {
+  for (verdict::LogLine& line : log) {
+    line.text = Replaced(std::move(line.text), member.directory, "");
+    Learn(member, line);
+    member.log.push_back(std::move(line));
+  }
+  const std::string output = member.node->TakeOutput();
+  member.output += output;
+  output_ += output;
+}
+
+bool ServerNodes::Leads(size_t node) {
+  Member& member = *members_[node];
+  if (member.node->runs()) Hear(member, member.node->TakeLog());
+  return member.leads && IsUp(node);
+}
+
+bool ServerNodes::Await(Duration bound, const std::function<bool()>& done) {
+  const auto until = std::chrono::steady_clock::now() + bound * patience_;
+  while (!done()) {
+    if (std::chrono::steady_clock::now() >= until) return false;
+    std::this_thread::sleep_for(kLookEvery);
+  }
+  return true;
+}
+
+Status ServerNodes::BeginAgain(size_t node) {
+  Member& member = *members_[node];
+  member.leads = false;
+  member.output.clear();
+  auto seen = member.node->Start(member.settings, member.keys);
+  if (!seen.ok()) return seen.status();
+  Hear(member, std::move(seen.value().log));
+  member.started = std::move(seen.value().outcome);
+  return {};
+}
+
+Status ServerNodes::End(size_t node, const scenario::Kill* kill) {
+  Member& member = *members_[node];
+  auto seen = kill == nullptr ? member.node->Stop() : member.node->Kill();
+  Hear(member, std::move(seen.log));
+  member.leads = false;
+  const auto* late = std::get_if<verdict::TimedOut>(&seen.outcome);
+  return late == nullptr ? Status() : Status(Code::kIo, late->why);
+}
+
+verdict::Outcome ServerNodes::StartOf(size_t node) {
+  Member& member = *members_[node];
+  if (auto refused = member.node->RefusedByNow()) {
+    Hear(member, std::move(refused->log));
+    member.started = std::move(refused->outcome);
+  }
+  member.started = Told(member, std::move(member.started));
+  return member.started;
+}
+
+verdict::Observation ServerNodes::SeenOf(size_t node, verdict::Outcome outcome) {
+  Member& member = *members_[node];
+  if (member.node->runs()) Hear(member, member.node->TakeLog());
+  return {std::move(outcome), std::exchange(member.log, {})};
+}
+
+bool ServerNodes::HasCrashed() {
+  return std::ranges::any_of(members_, [](const auto& member) {
+    return member->node->runs() && member->node->HasEnded();
+  });
+}
+
+verdict::Observation ServerNodes::Seen(verdict::Outcome outcome) {
+  verdict::Observation all{std::move(outcome), {}};
+  for (size_t node = 0; node < size(); ++node) {
+    Member& member = *members_[node];
+    if (member.node->runs()) {
+      auto seen = member.node->Seen(verdict::Done{});
+      Hear(member, std::move(seen.log));
+      const auto told = Told(member, std::move(seen.outcome));
+      if (const auto* crashed = std::get_if<verdict::Crashed>(&told))
+        all.outcome = verdict::Crashed{"node " + NameOf(node) + ": " + crashed->how};
+    }
+    std::ranges::move(std::exchange(member.log, {}), std::back_inserter(all.log));
+  }
+  return all;
+}
+
+Result<verdict::Observation> ServerNodes::Wait(const scenario::Wait& wait) {
+  std::this_thread::sleep_for(std::chrono::milliseconds(wait.ms));
+  return Seen(verdict::Done{});
+}
+
+}  // namespace atrest::driver

@@ -1,0 +1,77 @@
+// A cluster whose nodes are server programs (node.h): their starts and ends, what their logs tell
+// of them, and what was seen of all. Who derives from this makes the nodes, speaks to them, and
+// knows when they are at rest. A node that ends by itself outside of its start is a crash.
+// Errors: as driver.h.
+// Threads: one, which lives as long as the driver (child_process.h).
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/drivers/server/cluster_driver.h"
+#include "harness/drivers/server/node.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::driver {
+
+class ServerNodes : public ClusterDriver {
+ public:
+  Result<verdict::Observation> Wait(const scenario::Wait& wait) override;
+  env::FileSystem& files() override { return files_; }
+  std::string TakeOutput() override { return std::exchange(output_, {}); }
+
+ protected:
+  struct Member {
+    std::string directory;  // with a slash behind it
+    std::string scratch;
+    TargetFile target;  // as it is started, with what is this node's own
+    std::unique_ptr<Node> node = nullptr;
+    bool leads = false;
+    std::vector<verdict::LogLine> log = {};  // since the last step
+    // Of the last start.
+    scenario::Settings settings = {};
+    std::map<std::string, std::string> keys = {};
+    verdict::Outcome started = {};
+    std::string output = {};
+  };
+
+  ServerNodes(Duration alone, Duration stuck, std::string directory, int patience)
+      : ClusterDriver(alone, stuck), directory_(std::move(directory)), patience_(patience) {}
+
+  // What a line of MEMBER's log tells of it.
+  virtual void Learn(Member& member, verdict::LogLine& line) = 0;
+  // OUTCOME, of a start or a crash of MEMBER, in words that do not depend on where it runs.
+  virtual verdict::Outcome Told(const Member& member, verdict::Outcome outcome) = 0;
+
+  // The member of NODE, with the folders that it needs and nothing else.
+  std::unique_ptr<Member> MakeMember(size_t node, const std::string& scratch,
+                                     const TargetFile& target);
+  Member& member(size_t node) { return *members_[node]; }
+  void Hear(Member& member, std::vector<verdict::LogLine> log);
+
+  std::string root() const override { return directory_; }
+  size_t size() const override { return members_.size(); }
+  bool IsUp(size_t node) override { return !members_[node]->node->HasEnded(); }
+  bool Leads(size_t node) override;
+  bool Await(Duration bound, const std::function<bool()>& done) override;
+  Status BeginAgain(size_t node) override;
+  Status End(size_t node, const scenario::Kill* kill) override;
+  verdict::Outcome StartOf(size_t node) override;
+  verdict::Observation SeenOf(size_t node, verdict::Outcome outcome) override;
+  bool HasCrashed() override;
+  verdict::Observation Seen(verdict::Outcome outcome) override;
+
+  const std::string directory_;
+  const int patience_;
+  mutable env::PosixFileSystem files_;
+  std::vector<std::unique_ptr<Member>> members_;
+
+ private:
+  std::string output_;  // of all, since it was taken
+};
+
+}  // namespace atrest::driver

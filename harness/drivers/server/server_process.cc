@@ -1,0 +1,260 @@
+#include "harness/drivers/server/server_process.h"
+
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <random>
+#include <utility>
+
+#include "harness/drivers/server/fill_in.h"
+#include "harness/scenario/settings.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::driver {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+using Duration = ChildProcess::Duration;
+using Keys = std::map<std::string, std::string>;
+
+constexpr Duration kReadyMax(30'000);
+constexpr Duration kStopMax(10'000);
+constexpr Duration kVersionMax(5'000);
+constexpr int kPortTries = 5;
+constexpr size_t kOutMax = 1 << 16;
+
+// The socket of a control channel. Its path may have 107 bytes, and TMPDIR alone may have more.
+std::string ControlIn(const std::string& scratch) {
+  std::string path = scratch + "/control";
+  if (path.size() < sizeof(sockaddr_un::sun_path)) return path;
+  return "/tmp/" + scratch.substr(scratch.rfind('/') + 1) + ".control";
+}
+
+// Builds the arguments of one start, option after option.
+class CommandLine {
+ public:
+  CommandLine(const TargetFile& target, std::map<std::string, std::string> values)
+      : target_(target), values_(std::move(values)) {
+    Add(target.arguments);
+  }
+
+  void Add(const std::vector<std::string>& templates) {
+    for (std::string& text : FillIn(templates, values_)) arguments_.push_back(std::move(text));
+  }
+  void Option(const char* name, const std::string& value) {
+    const auto spelling = target_.options.find(name);
+    if (spelling == target_.options.end()) {
+      missing_ = name;
+      return;
+    }
+    values_["value"] = value;
+    Add(spelling->second);
+  }
+  void Append(const std::string& argument) { arguments_.push_back(argument); }
+
+  Result<std::vector<std::string>> Take() {
+    if (missing_.empty()) return std::move(arguments_);
+    return Status(Code::kUnsupported, "the target has no option \"" + missing_ + "\"");
+  }
+
+ private:
+  const TargetFile& target_;
+  std::map<std::string, std::string> values_;
+  std::vector<std::string> arguments_;
+  std::string missing_;
+};
+
+// The configuration file's section with the limits of channels.
+std::string ConfigOf(const std::map<std::string, scenario::ChannelLimits>& channels) {
+  std::string text = "streaming: {\n store_limits: {\n  channels: {\n";
+  for (const auto& [name, limits] : channels) {
+    text += "   \"" + name + "\": {";
+    for (const scenario::Limit& limit : scenario::AllLimits()) {
+      if (!limits.contains(limit.name)) continue;
+      const std::string value = std::to_string(limits.at(limit.name));
+      text += std::string(" ") + limit.config_name + ": " +
+              (limit.is_time ? "\"" + value + "ms\"" : value) + ",";
+    }
+    text += " }\n";
+  }
+  return text + "  }\n }\n}\n";
+}
+
+Status AddConfig(const scenario::Settings& settings, const Keys& keys, const std::string& path,
+                 CommandLine& line, const TargetFile& target) {
+  if (!settings.config && settings.channels.empty()) return Status();
+  if (settings.config && !settings.channels.empty())
+    return Status(Code::kInvalid, "limits of channels beside a configuration: write them there");
+  if (target.config.empty())
+    return Status(Code::kUnsupported, "the target takes no configuration file");
+  const std::string text =
+      settings.config ? WithKeys(*settings.config, keys) : ConfigOf(settings.channels);
+  env::PosixFileSystem files;
+  ATREST_TRY(env::WriteWhole(files, path, AsBytes(text)));
+  line.Add(target.config);
+  return Status();
+}
+
+Result<std::vector<std::string>> ArgumentsOf(const TargetFile& target, const Place& place,
+                                             uint16_t port, const std::string& control,
+                                             const scenario::Settings& s, const Keys& keys) {
+  if (s.key_variable && target.key_variable.empty())
+    return Status(Code::kUnsupported, "the target has no variable for a key");
+  const std::string config = place.scratch + "/" + kConfigFile;
+  CommandLine line(target, {{"port", std::to_string(port)},
+                            {"store", place.store},
+                            {"scratch", place.scratch},
+                            {"control", control},
+                            {"config", config},
+                            {"seed", std::to_string(place.seed)},
+                            {"now_ns", std::to_string(place.now_ns)}});
+  line.Add(s.store == "memory" ? target.memory_store : target.file_store);
+  line.Add(target.control);
+  for (const scenario::Setting& setting : scenario::AllSettings()) {
+    const auto value = scenario::ValueOf(s, setting);
+    if (!setting.has_option || !value) continue;
+    const std::string text = scenario::TextOf(*value);
+    line.Option(setting.name, setting.form == scenario::Setting::Form::kKey ? keys.at(text) : text);
+  }
+  ATREST_TRY(AddConfig(s, keys, config, line, target));
+  for (const std::string& argument : s.arguments) {
+    line.Append(WithKeys(Replaced(argument, "{store}", place.store), keys));
+  }
+  return line.Take();
+}
+
+std::vector<std::string> EnvironmentOf(const TargetFile& target, const scenario::Settings& settings,
+                                       const Keys& keys) {
+  std::vector<std::string> own = {target.key_variable};
+  for (const auto& [name, unused] : target.environment) own.push_back(name);
+  auto environment = EnvironmentWithout(own);
+  for (const auto& [name, value] : target.environment) environment.push_back(name + "=" + value);
+  if (settings.key_variable)
+    environment.push_back(target.key_variable + "=" + keys.at(*settings.key_variable));
+  return environment;
+}
+
+std::string FirstLine(const std::string& text) { return text.substr(0, text.find('\n')); }
+
+}  // namespace
+
+bool IsFreePort(uint16_t port) {
+  const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  address.sin_port = htons(port);
+  // As servers do: what is left of ended connections is in nobody's way.
+  const int on = 1;
+  (void)::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  // Some ports can be bound and yet not be listened on, since a connection has them.
+  const bool is_free = ::bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0 &&
+                       ::listen(fd, 1) == 0;
+  ::close(fd);
+  return is_free;
+}
+
+// Above those that the system gives to clients, one of which could take it in between.
+uint16_t FreePort() {
+  constexpr uint32_t kFirst = 61'001;
+  constexpr uint32_t kCount = 65'536 - kFirst;
+  const uint32_t begin = std::random_device()() % kCount;
+  for (uint32_t i = 0; i < kCount; ++i) {
+    const auto port = static_cast<uint16_t>(kFirst + (begin + i) % kCount);
+    if (IsFreePort(port)) return port;
+  }
+  return 0;
+}
+
+Result<std::unique_ptr<Server>> ServerProcess::Start(const TargetFile& target, const Place& place,
+                                                     const scenario::Settings& settings,
+                                                     const Keys& keys) {
+  for (int attempt = 1;; ++attempt) {
+    std::unique_ptr<ServerProcess> server(new ServerProcess(target, FreePort()));
+    server->patience_ = place.patience;
+    server->control_path_ = target.control.empty() ? "" : ControlIn(place.scratch);
+    auto arguments =
+        ArgumentsOf(target, place, server->port_, server->control_path_, settings, keys);
+    if (!arguments.ok()) return arguments.status();
+    ChildProcess::Command command{target.program, std::move(arguments).value(),
+                                  EnvironmentOf(target, settings, keys)};
+    command.files = {place.store, place.uncounted};
+    command.interrupt = place.interrupt;
+    auto child = ChildProcess::Start(command);
+    if (!child.ok()) return child.status();
+    server->child_ = std::move(child).value();
+    ATREST_TRY(server->WaitUntilReady());
+    // Somebody else may have taken the port in between.
+    const bool port_taken = server->refusal_ && server->log_.Saw("address already in use");
+    if (!port_taken || attempt == kPortTries) return std::unique_ptr<Server>(std::move(server));
+  }
+}
+
+// All that a JetStream server logs is its own.
+ServerProcess::ServerProcess(const TargetFile& target, uint16_t port)
+    : target_(target), port_(port), log_(IsJetstream(target) ? ServerLog("") : ServerLog()) {}
+
+ServerProcess::~ServerProcess() {
+  if (child_) child_->Kill();
+  if (!control_path_.empty()) ::unlink(control_path_.c_str());
+}
+
+void ServerProcess::ReadOutput() {
+  const ChildProcess::Output output = child_->TakeOutput();
+  log_.Append(output.err);
+  if (!refusal_ && out_.size() < kOutMax) out_ += output.out;
+  raw_ += output.err;
+  raw_ += output.out;
+}
+
+Status ServerProcess::WaitUntilReady() {
+  const auto until = Clock::now() + kReadyMax * patience_;
+  while (Clock::now() < until) {
+    const auto end = child_->WaitFor(Duration(0));
+    ReadOutput();
+    if (end) {
+      refusal_ = end;
+      return Status();
+    }
+    if (log_.Saw(target_.ready_line)) return Status();
+    child_->WaitForOutput(Duration(1000));
+  }
+  child_->Kill();
+  return Status(Code::kIo, target_.program + " " + kLate);
+}
+
+std::string ServerProcess::RefusalText() const {
+  std::string text = log_.Complaint();
+  if (text.empty()) text = FirstLine(out_);
+  if (text.starts_with(target_.refusal_prefix)) text.erase(0, target_.refusal_prefix.size());
+  return text;
+}
+
+std::vector<verdict::LogLine> ServerProcess::TakeLog() {
+  ReadOutput();
+  return log_.Take();
+}
+
+std::string ServerProcess::TakeOutput() { return std::exchange(raw_, {}); }
+
+std::optional<ProcessEnd> ServerProcess::Stop() {
+  child_->Signal(SIGTERM);
+  const auto end = child_->WaitFor(kStopMax * patience_);
+  if (!end) child_->Kill();
+  return end;
+}
+
+std::string VersionOf(const TargetFile& target) {
+  if (target.version.empty()) return kUnknownVersion;
+  const auto child = ChildProcess::Start({target.program, target.version, EnvironmentWithout({})});
+  if (!child.ok()) return child.status().message();
+  if (!child.value()->WaitFor(kVersionMax)) return kUnknownVersion;
+  const auto output = child.value()->TakeOutput();
+  return FirstLine(output.out.empty() ? output.err : output.out);
+}
+
+}  // namespace atrest::driver

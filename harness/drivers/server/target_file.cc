@@ -1,0 +1,122 @@
+#include "harness/drivers/server/target_file.h"
+
+#include <algorithm>
+
+#include "harness/drivers/process/platform.h"
+#include "harness/scenario/json_cursor.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/settings.h"
+#include "reference/base/nearest.h"
+
+namespace atrest::driver {
+namespace {
+
+using scenario::JsonCursor;
+
+// NAME, which stands AT, must be one of KNOWN.
+void CheckName(const JsonCursor& at, const std::string& name, const std::vector<std::string>& known,
+               const std::string& otherwise) {
+  if (std::ranges::find(known, name) == known.end()) at.Fail(otherwise + DidYouMean(name, known));
+}
+
+std::string TextIn(JsonCursor& cursor, const char* name, const char* without = "") {
+  const auto member = cursor.Find(name);
+  return member ? member->Text() : without;
+}
+
+std::vector<std::string> Texts(const JsonCursor& list) {
+  std::vector<std::string> texts;
+  for (const JsonCursor& item : list.Items()) texts.push_back(item.Text());
+  return texts;
+}
+std::vector<std::string> TextsIn(JsonCursor& cursor, const char* name) {
+  const auto member = cursor.Find(name);
+  return member ? Texts(*member) : std::vector<std::string>();
+}
+
+std::map<std::string, std::vector<std::string>> OptionsIn(JsonCursor& cursor) {
+  std::vector<std::string> known;
+  for (const scenario::Setting& setting : scenario::AllSettings()) {
+    if (setting.has_option) known.emplace_back(setting.name);
+  }
+  std::map<std::string, std::vector<std::string>> spellings;
+  auto options = cursor.Find("options");
+  for (const std::string& name : options ? options->Names() : std::vector<std::string>()) {
+    const JsonCursor option = options->Need(name);
+    CheckName(option, name, known, "no scenario has such a setting");
+    spellings[name] = Texts(option);
+  }
+  return spellings;
+}
+
+ClusterFile TakenCluster(JsonCursor cursor) {
+  ClusterFile cluster;
+  cluster.nats = TextsIn(cursor, "nats");
+  cluster.arguments = TextsIn(cursor, "arguments");
+  cluster.peers = TextsIn(cursor, "peers");
+  cluster.alone = TextsIn(cursor, "alone");
+  cluster.sync = TextsIn(cursor, "sync");
+  cluster.snapshots = TextsIn(cursor, "snapshots");
+  cluster.ready_line = TextIn(cursor, "ready_line");
+  cluster.config = TextIn(cursor, "config");
+  cluster.leads = TextIn(cursor, "leads");
+  cluster.follows = TextIn(cursor, "follows");
+  cursor.Finish();
+  if (cluster.nats.empty() || cluster.leads.empty() || cluster.follows.empty())
+    cursor.Fail("\"nats\", \"leads\" and \"follows\" are needed");
+  return cluster;
+}
+
+TargetFile Taken(JsonCursor cursor) {
+  TargetFile target;
+  target.name = TextIn(cursor, "name");
+  target.program = TextIn(cursor, "program");
+  target.version = TextsIn(cursor, "version");
+  target.arguments = TextsIn(cursor, "arguments");
+  target.file_store = TextsIn(cursor, "file_store");
+  target.memory_store = TextsIn(cursor, "memory_store");
+  target.key_variable = TextIn(cursor, "key_variable");
+  target.ready_line = TextIn(cursor, "ready_line", "Streaming Server is ready");
+  target.refusal_prefix = TextIn(cursor, "refusal_prefix", "Failed to start: ");
+  target.control = TextsIn(cursor, "control");
+  target.capabilities = TextsIn(cursor, "capabilities");
+  for (const std::string& name : target.capabilities) {
+    CheckName(cursor.Need("capabilities"), name, scenario::Capabilities(),
+              "no scenario needs a capability \"" + name + "\"");
+  }
+  if (const auto is_reference = cursor.Find("is_reference"))
+    target.is_reference = is_reference->Bool();
+  target.config = TextsIn(cursor, "config");
+  target.fault = TextsIn(cursor, "fault");
+  if (const auto cluster = cursor.Find("cluster")) target.cluster = TakenCluster(*cluster);
+  if (const auto platform = cursor.Find("platform"); platform && !platform->Text().empty()) {
+    target.platform = PlatformNamed(platform->Text());
+    if (target.platform.empty()) platform->Fail("one like \"amd64\" or \"arm64\" is expected");
+  }
+  if (auto variables = cursor.Find("environment")) {
+    for (const std::string& name : variables->Names())
+      target.environment[name] = variables->Need(name).Text();
+  }
+  target.options = OptionsIn(cursor);
+  cursor.Finish();
+  if (target.name.empty() || target.program.empty())
+    cursor.Fail("\"name\" and \"program\" are needed");
+  return target;
+}
+
+}  // namespace
+
+bool IsJetstream(const TargetFile& target) {
+  return std::ranges::find(target.capabilities, "jetstream") != target.capabilities.end();
+}
+
+Result<TargetFile> ParseTargetFile(const std::string& file, std::string_view json) {
+  try {
+    const auto document = scenario::ParseJson(file, json);
+    return Taken(JsonCursor(file, document));
+  } catch (const scenario::LoadError& error) {
+    return Status(Code::kInvalid, error.message);
+  }
+}
+
+}  // namespace atrest::driver

@@ -1,0 +1,244 @@
+#include "harness/drivers/stan/attach_server.h"
+
+#include <arpa/inet.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <unistd.h>
+
+#include <charconv>
+#include <memory>
+#include <thread>
+
+#include "harness/base/print_json.h"
+#include "harness/drivers/client/raw_nats.h"
+#include "harness/drivers/client/stan/client.h"
+#include "harness/drivers/process/temporary_folder.h"
+#include "harness/drivers/server/server_process.h"
+#include "harness/drivers/stan/process_driver.h"
+#include "harness/drivers/stdio/messages.h"
+
+namespace atrest::driver {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+using Duration = ChildProcess::Duration;
+using Environment = std::vector<std::string>;
+
+constexpr Duration kHookMax(60'000);
+constexpr Duration kReadyMax(30'000);
+constexpr Duration kBetweenTries(20);
+constexpr Duration kPingMax(1'000);
+constexpr char kNobody[] = "\x0a\x06nobody";  // the ping of a client that was never connected
+constexpr char kClient[] = "atrest-start";
+constexpr uint64_t kLogMax = 64u << 20;
+
+struct Address {
+  std::string host;  // numeric
+  uint16_t port = 0;
+};
+
+Result<Address> Resolve(const std::string& text) {
+  const size_t colon = text.rfind(':');
+  Address address;
+  const char* const end = text.data() + text.size();
+  const char* const digits = colon == std::string::npos ? end : text.data() + colon + 1;
+  const auto parsed = std::from_chars(digits, end, address.port);
+  if (digits == end || parsed.ec != std::errc() || parsed.ptr != end || address.port == 0)
+    return Status(Code::kInvalid, "attach: HOST:PORT is expected, not \"" + text + "\"");
+  addrinfo wanted{};
+  wanted.ai_family = AF_INET;
+  wanted.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  const std::string host = text.substr(0, colon);
+  if (::getaddrinfo(host.c_str(), nullptr, &wanted, &found) != 0)
+    return Status(Code::kInvalid, "attach: there is no host \"" + host + "\"");
+  char numeric[INET_ADDRSTRLEN] = "";
+  ::inet_ntop(AF_INET, &reinterpret_cast<sockaddr_in*>(found->ai_addr)->sin_addr, numeric,
+              sizeof numeric);
+  ::freeaddrinfo(found);
+  address.host = numeric;
+  return address;
+}
+
+struct HookEnd {
+  ProcessEnd end;
+  std::string errors;
+};
+
+// COMMAND run by the shell, ENVIRONMENT added to ours. What it leaves behind in its own process
+// group is killed: a server that is to stay needs a session of its own.
+Result<HookEnd> RunHook(const std::string& command, const Environment& environment) {
+  ChildProcess::Command shell{"/bin/sh", {"-c", command}, EnvironmentWithout({})};
+  shell.environment.insert(shell.environment.end(), environment.begin(), environment.end());
+  const auto child = ChildProcess::Start(shell);
+  if (!child.ok()) return child.status();
+  const auto end = child.value()->WaitFor(kHookMax);
+  if (!end) return Status(Code::kIo, "the hook does not end: " + command);
+  return HookEnd{*end, child.value()->TakeOutput().err};
+}
+
+std::string LogIn(const Place& place) { return place.scratch + "/server.log"; }
+std::string SettingsIn(const Place& place) { return place.scratch + "/settings.json"; }
+
+// What a hook is told, as environment variables.
+// Settings go by a file: a key may be longer than a variable.
+Environment ToldTo(const Address& address, const Place& place) {
+  return {"ATREST_HOST=" + address.host, "ATREST_PORT=" + std::to_string(address.port),
+          "ATREST_DIRECTORY=" + place.store, "ATREST_LOG=" + LogIn(place),
+          "ATREST_SETTINGS=" + SettingsIn(place)};
+}
+
+class AttachedServer : public Server {
+ public:
+  AttachedServer(Address address, DriverOptions::Hooks hooks, const Place& place)
+      : address_(std::move(address)),
+        hooks_(std::move(hooks)),
+        told_(ToldTo(address_, place)),
+        log_path_(LogIn(place)),
+        settings_path_(SettingsIn(place)),
+        patience_(place.patience) {}
+
+  // SETTINGS: for the hook.
+  Status Start(const TargetFile& target, const std::string& settings,
+               const std::string& cluster_id) {
+    env::PosixFileSystem files;
+    ATREST_TRY(env::WriteWhole(files, log_path_, {}));
+    ATREST_TRY(env::WriteWhole(files, settings_path_, AsBytes(settings)));
+    const auto hook = RunHook(hooks_.start, told_);
+    if (!hook.ok()) return hook.status();
+    if (hook.value().end == ProcessEnd{0, {}}) {
+      ATREST_TRY(WaitUntilReady(target.name, cluster_id));
+      if (!refusal_) return Status();
+    } else {
+      refusal_ = hook.value().end;
+    }
+    ReadLog();
+    log_.Append(hook.value().errors);
+    refusal_text_ = log_.Complaint();
+    if (refusal_text_.starts_with(target.refusal_prefix))
+      refusal_text_.erase(0, target.refusal_prefix.size());
+    return Status();
+  }
+
+  const std::optional<ProcessEnd>& refusal() const override { return refusal_; }
+  std::string RefusalText() const override { return refusal_text_; }
+  const std::string& host() const override { return address_.host; }
+  uint16_t port() const override { return address_.port; }
+  const std::string& control_path() const override { return no_control_; }
+  std::vector<verdict::LogLine> TakeLog() override {
+    ReadLog();
+    return log_.Take();
+  }
+  std::optional<ProcessEnd> End(Duration) override { return std::nullopt; }
+  std::optional<ProcessEnd> Stop() override {
+    const auto hook = RunHook(hooks_.stop, told_);
+    if (!hook.ok() || hook.value().end.code != 0) return std::nullopt;
+    return hook.value().end;
+  }
+  void Kill() override { (void)RunHook(hooks_.kill.empty() ? hooks_.stop : hooks_.kill, told_); }
+
+ private:
+  // A streaming server opens its port before it recovers its store, and may refuse to start after
+  // that: then the port is closed again.
+  Status WaitUntilReady(const std::string& name, const std::string& cluster_id) {
+    const auto until = Clock::now() + kReadyMax * patience_;
+    bool was_open = false;
+    Status status;
+    while (Clock::now() < until) {
+      const auto nats = RawNats::Open(address_.port, address_.host);
+      status = nats.status();
+      was_open = was_open || nats.ok();
+      if (nats.ok() && Serves(*nats.value(), cluster_id)) return Status();
+      ReadLog();
+      if (status.code() == Code::kNotFound && (was_open || log_.HasFatal())) {
+        refusal_ = ProcessEnd{};
+        return Status();
+      }
+      std::this_thread::sleep_for(kBetweenTries);
+    }
+    Kill();
+    if (!was_open) return status;
+    return Status(Code::kIo, name + ", where no streaming server with the cluster id \"" +
+                                 cluster_id + "\" answers, " + kLate);
+  }
+
+  // Whether the streaming server behind NATS answers. A ping changes nothing there; one that knows
+  // none must take a client.
+  bool Serves(RawNats& nats, const std::string& cluster_id) const {
+    const auto answer = nats.Request("_STAN.discover." + cluster_id + ".pings", kNobody, kPingMax);
+    if (answer.ok() && answer.value()) return true;
+    const auto client = StanClient::Connect({address_.port, cluster_id, address_.host}, kClient);
+    if (client.ok()) (void)client.value()->Disconnect();
+    return client.ok() || client.status().code() == Code::kInvalid;
+  }
+
+  // What the log file holds beyond what was read before.
+  void ReadLog() {
+    env::PosixFileSystem files;
+    const auto all = env::ReadWhole(files, log_path_, kLogMax);
+    if (!all.ok() || all.value().size() <= log_read_) return;
+    log_.Append(std::string(AsText(all.value()).substr(log_read_)));
+    log_read_ = all.value().size();
+  }
+
+  const Address address_;
+  const DriverOptions::Hooks hooks_;
+  const Environment told_;
+  const std::string log_path_;
+  const std::string settings_path_;
+  const int patience_;
+  const std::string no_control_;
+  size_t log_read_ = 0;
+  ServerLog log_;
+  std::optional<ProcessEnd> refusal_;
+  std::string refusal_text_;
+};
+
+// Of a server at HOST of which nobody has said it.
+std::string PlatformAt(const std::string& host) {
+  return host.starts_with("127.") ? HostPlatform() : kUnknownPlatform;
+}
+
+TargetFile Described(const std::string& address, const std::string& host,
+                     const DriverOptions& options) {
+  const DriverOptions::Hooks& hooks = options.hooks;
+  TargetFile target;
+  target.name = "attach:" + address;
+  target.platform = options.platform.empty() ? PlatformAt(host) : options.platform;
+  target.refusal_prefix = "Failed to start: ";
+  if (hooks.start.empty() || hooks.stop.empty()) return target;
+  target.capabilities = {"file", "memory", "client", "raw", "explicit_empty"};
+  if (!hooks.kill.empty()) target.capabilities.emplace_back("kill");
+  if (!hooks.directory.empty()) target.capabilities.emplace_back("format:stan-file-1");
+  return target;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Driver>> MakeAttached(const std::string& address,
+                                             const DriverOptions& options) {
+  auto resolved = Resolve(address);
+  if (!resolved.ok()) return resolved.status();
+  std::string store = options.directory;
+  const auto parent = std::make_shared<TemporaryFolder>();  // of one scenario's store
+  if (store.empty() && !options.hooks.directory.empty()) {
+    auto made = TemporaryFolder::Make(options.hooks.directory);
+    if (!made.ok()) return made.status();
+    *parent = std::move(made).value();
+    store = parent->path() + "/store";
+  }
+  const auto start =
+      [parent, address = resolved.value(), hooks = options.hooks](
+          const TargetFile& target, const Place& place, const scenario::Settings& settings,
+          const std::map<std::string, std::string>& keys) -> Result<std::unique_ptr<Server>> {
+    auto server = std::make_unique<AttachedServer>(address, hooks, place);
+    const auto request = StartRequest(settings, keys, place.store, place.seed);
+    ATREST_TRY(server->Start(target, JsonText(request.at("settings")),
+                             settings.cluster_id.value_or(kClusterId)));
+    return std::unique_ptr<Server>(std::move(server));
+  };
+  return ProcessDriver::Make(Described(address, resolved.value().host, options), store,
+                             options.seed, options.patience, start);
+}
+
+}  // namespace atrest::driver

@@ -1,0 +1,271 @@
+#include "harness/drivers/stan/process_cluster_driver.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <system_error>
+#include <thread>
+#include <utility>
+
+#include "harness/drivers/client/raw_nats.h"
+#include "harness/drivers/client/timeout_now.h"
+#include "harness/drivers/server/fill_in.h"
+#include "harness/drivers/stan/process_driver.h"
+
+namespace atrest::driver {
+namespace {
+
+constexpr std::chrono::milliseconds kLookEvery(10);
+constexpr std::chrono::milliseconds kAlone(1'000);
+// A leader tries a node that did not answer more and more seldom, at last every ten seconds.
+constexpr std::chrono::milliseconds kStuck(12'000);
+// A node that has the entries asks for the messages that it lacks every three seconds.
+constexpr std::chrono::milliseconds kApplying(4'000);
+constexpr std::chrono::milliseconds kNatsMax(10'000);
+constexpr int kPortTries = 5;
+constexpr uint64_t kSeedStep = 7'919;
+
+// How long the indexes of STORE's message files are, by channel. An index has as many bytes for
+// each message, whatever the message, its key and its cipher are.
+std::map<std::string, uint64_t> IndexesIn(const std::string& store) {
+  namespace fs = std::filesystem;
+  std::map<std::string, uint64_t> sizes;
+  std::error_code error;
+  for (fs::directory_iterator channel(store, error), end; !error && channel != end;
+       channel.increment(error)) {
+    const std::string name = channel->path().filename();
+    std::error_code gone;  // a file may go while it is looked at
+    if (!channel->is_directory(gone)) continue;
+    for (fs::directory_iterator file(channel->path(), gone); !gone && file != end;
+         file.increment(gone)) {
+      std::error_code ignored;
+      const auto size = file->path().extension() == ".idx" ? file->file_size(ignored) : 0;
+      if (!ignored) sizes[name] += size;
+    }
+  }
+  return sizes;
+}
+
+// TEXT without what a program that ends by a panic adds to it.
+std::string WithoutPanic(std::string text) {
+  constexpr std::string_view kPanic = "panic: ";
+  constexpr std::string_view kRecovered = " [recovered]";
+  if (!text.starts_with(kPanic)) return text;
+  text.erase(0, kPanic.size());
+  if (text.ends_with(kRecovered)) text.resize(text.size() - kRecovered.size());
+  return text;
+}
+
+// The NATS server between the nodes knows that none of them listens, and says so at once.
+void NameNoConnection(verdict::Outcome& outcome) {
+  constexpr std::string_view kNobody = "no streaming server was listening";
+  const auto name = [&](std::string& error) {
+    if (error.starts_with(kNobody)) error = kNoConnection;
+  };
+  if (auto* published = std::get_if<verdict::Published>(&outcome)) name(published->error);
+  if (auto* read = std::get_if<verdict::Read>(&outcome)) name(read->error);
+  if (auto* answered = std::get_if<verdict::Answered>(&outcome)) name(answered->error);
+}
+
+std::string NamesOf(size_t count) {
+  std::string names;
+  for (size_t i = 0; i < count; ++i)
+    names += (i == 0 ? "" : ",") + std::string(1, static_cast<char>('a' + i));
+  return names;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Driver>> ProcessClusterDriver::Make(TargetFile target,
+                                                           const std::string& directory,
+                                                           uint64_t seed, int patience) {
+  auto scratch = TemporaryFolder::Make();
+  if (!scratch.ok()) return scratch.status();
+  return std::unique_ptr<Driver>(new ProcessClusterDriver(
+      std::move(target), std::move(scratch).value(), directory, seed, patience));
+}
+
+ProcessClusterDriver::ProcessClusterDriver(TargetFile target, TemporaryFolder scratch,
+                                           const std::string& directory, uint64_t seed,
+                                           int patience)
+    : ServerNodes(kAlone, kStuck, directory.empty() ? scratch.path() + "/nodes" : directory,
+                  patience),
+      target_(std::move(target)),
+      scratch_(std::move(scratch)),
+      seed_(seed),
+      clients_(patience) {}
+
+TargetInfo ProcessClusterDriver::Info() const {
+  TargetInfo info = InfoOf(target_);
+  // What a server can do alone.
+  std::erase_if(info.capabilities, [](const std::string& name) {
+    return name == "memory" || name == "clock" || name == "interrupt";
+  });
+  return info;
+}
+
+Status ProcessClusterDriver::Make(const scenario::Cluster& cluster) {
+  ATREST_TRY(StartNats());
+  for (size_t node = 0; node < cluster.nodes; ++node) members_.push_back(MakeNode(node, cluster));
+  clients_.Meet({nats_port_, kClusterOfNodes}, nullptr);
+  return {};
+}
+
+Result<verdict::Observation> ProcessClusterDriver::Start(
+    const scenario::Settings& settings, const std::map<std::string, std::string>& keys) {
+  if (members_.empty()) ATREST_TRY(Make({1, {}, {}}));
+  return ClusterDriver::Start(settings, keys);
+}
+
+Status ProcessClusterDriver::StartNats() {
+  for (int i = 0; i < kPortTries; ++i) {
+    nats_port_ = FreePort();
+    auto line = FillIn(target_.cluster->nats, {{"port", std::to_string(nats_port_)}});
+    const std::string program = line.front();
+    line.erase(line.begin());
+    auto child = ChildProcess::Start({program, std::move(line), EnvironmentWithout({})});
+    if (!child.ok()) return child.status();
+    nats_ = std::move(child).value();
+    const auto until = std::chrono::steady_clock::now() + kNatsMax * patience_;
+    // Who has ended may have met another on its port.
+    while (!nats_->WaitFor(kLookEvery) && std::chrono::steady_clock::now() < until) {
+      if (RawNats::Open(nats_port_).ok()) return {};
+    }
+  }
+  return {Code::kIo,
+          "the NATS server between the nodes does not start: " + target_.cluster->nats.front()};
+}
+
+std::unique_ptr<ServerNodes::Member> ProcessClusterDriver::MakeNode(
+    size_t node, const scenario::Cluster& cluster) {
+  auto member = MakeMember(node, scratch_.path(), target_);
+  const std::string directory = directory_ + "/" + NameOf(node);
+  ClusterFile& own = *member->target.cluster;
+  const std::map<std::string, std::string> values = {
+      {"node", NameOf(node)},
+      {"peers", NamesOf(cluster.nodes)},
+      {"raft", directory + "/raft"},
+      {"nats_port", std::to_string(nats_port_)},
+      {"entries", std::to_string(cluster.snapshot_entries.value_or(kSnapshotEntries))},
+      {"trailing", std::to_string(cluster.trailing_entries.value_or(kTrailingEntries))}};
+  if (cluster.nodes == 1) own.peers = own.alone;
+  if (cluster.snapshot_entries || cluster.trailing_entries)
+    own.arguments.insert(own.arguments.end(), own.snapshots.begin(), own.snapshots.end());
+  for (auto* arguments : {&own.arguments, &own.peers, &own.sync})
+    *arguments = FillIn(*arguments, values);
+  auto& always = member->target.arguments;
+  always.insert(always.end(), own.arguments.begin(), own.arguments.end());
+  if (!own.ready_line.empty()) member->target.ready_line = own.ready_line;
+  member->target.control.clear();  // its clock is of one server
+  Place place{directory + "/store", member->scratch, seed_ + kSeedStep * node};
+  place.uncounted = WireClients::kBarrierChannel;
+  place.keeps_uncounted = true;  // logs and snapshots speak of it, and nodes would want it back
+  place.patience = patience_;
+  member->node = std::make_unique<Node>(member->target, std::move(place), ServerProcess::Start);
+  return member;
+}
+
+// Nodes
+
+void ProcessClusterDriver::Learn(Member& member, verdict::LogLine& line) {
+  const ClusterFile& cluster = *member.target.cluster;
+  if (line.text.find(cluster.leads) != std::string::npos) member.leads = true;
+  if (line.text.find(cluster.follows) == std::string::npos) return;
+  member.leads = false;
+  if (member.node->runs() && HasMajority()) ++leaders_lost_;
+}
+
+verdict::Outcome ProcessClusterDriver::Told(const Member& member, verdict::Outcome outcome) {
+  if (auto* const started = std::get_if<verdict::Started>(&outcome))
+    started->refusal = WithoutPanic(Replaced(std::move(started->refusal), member.directory, ""));
+  return outcome;
+}
+
+bool ProcessClusterDriver::HasAllOf(size_t leader, size_t node) {
+  return leader == node ||
+         (IndexesIn(members_[leader]->node->store()) == IndexesIn(members_[node]->node->store()) &&
+          ProgressOf(leader).last == ProgressOf(node).last);
+}
+
+std::string ProcessClusterDriver::Progress() {
+  std::string progress;
+  for (size_t node = 0; node < size(); ++node) {
+    const RaftProgress log = ProgressOf(node);
+    progress += (IsUp(node) ? "up " : "down ") + std::to_string(members_[node]->log.size());
+    for (const uint64_t number : {log.first, log.last, log.snapshot})
+      progress += " " + std::to_string(number);
+    for (const auto& [channel, size] : IndexesIn(members_[node]->node->store()))
+      progress += " " + channel + ":" + std::to_string(size);
+  }
+  return progress;
+}
+
+std::string ProcessClusterDriver::LogsBehind() {
+  const auto leader = Leader();
+  std::string behind;
+  for (size_t node = 0; leader && node < size(); ++node) {
+    const uint64_t last = ProgressOf(node).last;
+    if (IsUp(node) && last != ProgressOf(*leader).last)
+      behind += NameOf(*leader) + NameOf(node) + std::to_string(last);
+  }
+  return behind;
+}
+
+// The leader's longest pause has to be waited out only for a log, and only once.
+ClusterDriver::Duration ProcessClusterDriver::StuckAfter() {
+  const std::string behind = LogsBehind();
+  return behind.empty() || behind == given_up_ ? kApplying : kStuck;
+}
+
+bool ProcessClusterDriver::AskToLead(size_t node) {
+  ++takeovers_asked_;
+  return SendTimeoutNow(nats_port_, kClusterOfNodes, NameOf(node), kNatsMax * patience_);
+}
+
+Status ProcessClusterDriver::Begin(const Numbers& nodes, const scenario::Settings& settings,
+                                   const std::map<std::string, std::string>& keys) {
+  given_up_.clear();
+  for (const size_t node : nodes) {
+    Member& member = *members_[node];
+    const ClusterFile& cluster = *member.target.cluster;
+    member.settings = settings;
+    member.settings.cluster_id = kClusterOfNodes;
+    if (!settings.config && settings.channels.empty() && !cluster.config.empty())
+      member.settings.config = cluster.config;
+    auto& arguments = member.settings.arguments;
+    if (settings.cluster_peers.value_or(true))
+      arguments.insert(arguments.end(), cluster.peers.begin(), cluster.peers.end());
+    if (settings.cluster_sync.value_or(false))
+      arguments.insert(arguments.end(), cluster.sync.begin(), cluster.sync.end());
+    member.keys = keys;
+    ATREST_TRY(BeginAgain(node));
+  }
+  return {};
+}
+
+// Clients
+
+verdict::Observation ProcessClusterDriver::AtRest(WireClients::Answer answer) {
+  clients_.DisconnectOwn();  // so that no node waits for it while others are stopped
+  AwaitRest(kRestMax);
+  if (!answer.trouble.ok()) return Seen(verdict::Undecided{answer.trouble.message()});
+  NameNoConnection(answer.outcome);
+  return Seen(std::move(answer.outcome));
+}
+
+Result<verdict::Observation> ProcessClusterDriver::Publish(const scenario::Publish& publish) {
+  // That no answer comes is what a client sees of a cluster where nobody leads.
+  AwaitLeader();
+  return AtRest({clients_.Publish(publish).outcome});
+}
+
+Result<verdict::Observation> ProcessClusterDriver::Read(const scenario::Read& read) {
+  AwaitLeader();
+  return AtRest(clients_.Read(read, /*may_fail=*/true));
+}
+
+Result<verdict::Observation> ProcessClusterDriver::Act(const scenario::ClientStep& step) {
+  AwaitLeader();
+  return AtRest(clients_.Act(step));
+}
+
+}  // namespace atrest::driver

@@ -1,0 +1,142 @@
+#include "harness/drivers/stan/process_driver.h"
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+namespace atrest::driver {
+namespace {
+
+using std::chrono::milliseconds;
+
+// 2030-01-01: behind every golden store, so that nothing is stored before what is already there.
+constexpr int64_t kVirtualStartNs = 1'893'456'000'000'000'000;
+constexpr int64_t kNsPerMs = 1'000'000;
+constexpr milliseconds kEndMax(500);
+// By how much a virtual clock moves at once while clients must answer heartbeats in between; more
+// where somebody waits for hours.
+constexpr milliseconds kAdvanceMax(100);
+// What a client's own thread gets to answer a heartbeat, in real time, before the clock moves on.
+constexpr milliseconds kAnswerGrace(5);
+constexpr milliseconds kGraceWait(60'000);  // longer waits go without
+constexpr milliseconds kLongAdvanceMax(5'000);
+constexpr milliseconds kLongWait(600'000);
+
+// The first line that TARGET's program prints for its version, asked once a process.
+std::string KnownVersion(const TargetFile& target) {
+  static std::map<std::string, std::string> known;
+  const auto found = known.find(target.program);
+  if (found != known.end()) return found->second;
+  return known[target.program] = VersionOf(target);
+}
+
+}  // namespace
+
+TargetInfo InfoOf(const TargetFile& target) {
+  TargetInfo info{target.name, KnownVersion(target), target.capabilities, target.is_reference};
+  info.platform = target.platform.empty() ? PlatformOfProgram(target.program) : target.platform;
+  const bool has_other_calls =
+      (info.platform == "386" || info.platform == "arm") && info.platform != HostPlatform();
+  const Status traceable = has_other_calls
+                               ? Status(Code::kUnsupported, "its system calls are 32-bit ones")
+                               : SyscallTracer::Availability();
+  if (!traceable.ok() && std::erase(info.capabilities, "interrupt") > 0)
+    info.lacks["interrupt"] = traceable.message();
+  return info;
+}
+
+Result<std::unique_ptr<Driver>> ProcessDriver::Make(TargetFile target, const std::string& directory,
+                                                    uint64_t seed, int patience,
+                                                    ServerStarter start) {
+  auto made = TemporaryFolder::Make();
+  if (!made.ok()) return made.status();
+  TemporaryFolder scratch = std::move(made).value();
+  Place place = PlaceIn(scratch, directory, patience);
+  place.seed = seed;
+  place.now_ns = kVirtualStartNs;
+  place.uncounted = WireClients::kBarrierChannel;
+  return std::unique_ptr<Driver>(
+      new ProcessDriver(std::move(target), std::move(scratch), std::move(place), std::move(start)));
+}
+
+ProcessDriver::ProcessDriver(TargetFile target, TemporaryFolder scratch, Place place,
+                             ServerStarter start)
+    : LoneServer(std::move(target), std::move(scratch)),
+      clients_(place.patience),
+      node_(target_, place, std::move(start)) {}
+
+TargetInfo ProcessDriver::Info() const { return InfoOf(target_); }
+
+Result<verdict::Observation> ProcessDriver::Start(const scenario::Settings& settings,
+                                                  const std::map<std::string, std::string>& keys) {
+  auto seen = node_.Start(settings, keys);
+  if (!seen.ok() || !node_.runs()) return seen;
+  clients_.Meet(
+      {node_.server().port(), settings.cluster_id.value_or(kClusterId), node_.server().host()},
+      node_.control());
+  return seen;
+}
+
+verdict::Observation ProcessDriver::Cut(verdict::Observation seen) {
+  if (!node_.runs()) clients_.Forget();
+  return seen;
+}
+
+Result<verdict::Observation> ProcessDriver::Publish(const scenario::Publish& publish) {
+  if (node_.WasInterrupted()) return Seen(verdict::Published{});
+  auto answer = clients_.Publish(publish);
+  // A connection may break a moment before it can be seen that the server is gone.
+  if (!answer.trouble.ok()) (void)node_.HasEnded(kEndMax * node_.patience());
+  return Seen(std::move(answer.outcome));
+}
+
+Result<verdict::Observation> ProcessDriver::Read(const scenario::Read& read) {
+  if (node_.WasInterrupted()) return Seen(verdict::Read{});
+  auto answer = clients_.Read(read, node_.disk_is_full());
+  return Seen(std::move(answer.outcome), answer.trouble);
+}
+
+Result<verdict::Observation> ProcessDriver::Act(const scenario::ClientStep& step) {
+  if (node_.WasInterrupted()) return Seen(OutcomeOfNobody(step));
+  auto answer = clients_.Act(step);
+  return Seen(std::move(answer.outcome), answer.trouble);
+}
+
+Result<verdict::Observation> ProcessDriver::Interrupt(const scenario::Interrupt& interrupt) {
+  if (node_.runs()) ATREST_TRY(clients_.ConnectOwn());
+  ATREST_TRY(node_.Interrupt(interrupt));
+  return Seen(verdict::Done{});
+}
+
+Result<verdict::Observation> ProcessDriver::Stop() {
+  if (!node_.HasEnded()) clients_.DisconnectOwn();
+  return Cut(node_.Stop());
+}
+
+Result<verdict::Observation> ProcessDriver::Kill() { return Cut(node_.Kill()); }
+
+Result<verdict::Observation> ProcessDriver::Wait(const scenario::Wait& wait) {
+  const milliseconds time(wait.ms);
+  if (target_.control.empty()) {
+    std::this_thread::sleep_for(time);
+    return Seen(verdict::Done{});
+  }
+  node_.PassTime(wait.ms * kNsPerMs);
+  return Seen(verdict::Done{}, node_.control() == nullptr ? Status() : AdvanceClock(time));
+}
+
+// By the virtual clock of the running server.
+Status ProcessDriver::AdvanceClock(milliseconds time) {
+  const bool must_answer = clients_.any();
+  const milliseconds most = time > kLongWait ? kLongAdvanceMax : kAdvanceMax;
+  for (milliseconds left = time; left.count() > 0;) {
+    const milliseconds part = must_answer ? std::min(left, most) : left;
+    ATREST_TRY(node_.control()->Advance(part));
+    if (must_answer) ATREST_TRY(clients_.Settle());
+    if (must_answer && time <= kGraceWait) std::this_thread::sleep_for(kAnswerGrace);
+    left -= part;
+  }
+  return {};
+}
+
+}  // namespace atrest::driver

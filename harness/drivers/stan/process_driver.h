@@ -1,0 +1,61 @@
+// One server program as a target, started from a target file (node.h) and spoken to over the wire
+// (wire_clients.h).
+//
+// What only time brings (redelivery, expiry) comes by Wait: at once by a virtual clock, in earnest
+// otherwise.
+//
+// Stop ends the connection of our own client in order; named ones are cut when the server is gone.
+// An interrupt of a running server is armed when our own client is connected, so that what the
+// server writes for that client does not count.
+// Threads: one, which lives as long as the driver (child_process.h).
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "harness/drivers/server/lone_server.h"
+#include "harness/drivers/stan/wire_clients.h"
+
+namespace atrest::driver {
+
+class ProcessDriver : public LoneServer {
+ public:
+  // DIRECTORY: of the store; "" for one of our own, removed with the driver.
+  static Result<std::unique_ptr<Driver>> Make(TargetFile target, const std::string& directory,
+                                              uint64_t seed, int patience,
+                                              ServerStarter start = ServerProcess::Start);
+
+  TargetInfo Info() const override;
+  Result<verdict::Observation> Start(const scenario::Settings& settings,
+                                     const std::map<std::string, std::string>& keys) override;
+  Result<verdict::Observation> Publish(const scenario::Publish& publish) override;
+  Result<verdict::Observation> Read(const scenario::Read& read) override;
+  Result<verdict::Observation> Stop() override;
+  Result<verdict::Observation> Kill() override;
+  Result<verdict::Observation> Wait(const scenario::Wait& wait) override;
+  Result<verdict::Observation> Interrupt(const scenario::Interrupt& interrupt) override;
+  bool InterruptCame() const override { return node_.InterruptCame(); }
+  Result<verdict::Observation> Act(const scenario::ClientStep& step) override;
+  std::string TakeOutput() override { return node_.TakeOutput(); }
+  std::string barrier_channel() const override { return WireClients::kBarrierChannel; }
+
+ private:
+  const Node& node() const override { return node_; }
+  ProcessDriver(TargetFile target, TemporaryFolder scratch, Place place, ServerStarter start);
+
+  Status AdvanceClock(std::chrono::milliseconds time);
+  // SEEN; if the server is gone by now, the clients are cut.
+  verdict::Observation Cut(verdict::Observation seen);
+  verdict::Observation Seen(verdict::Outcome outcome, const Status& status = Status()) {
+    return Cut(node_.Seen(std::move(outcome), status));
+  }
+
+  WireClients clients_;
+  Node node_;  // goes before the clients, which a server then need not see off
+};
+
+// What TARGET's program can do here, by its file and by what this machine permits.
+TargetInfo InfoOf(const TargetFile& target);
+
+}  // namespace atrest::driver

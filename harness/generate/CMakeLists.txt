@@ -1,8 +1,0 @@
-atrest_library(harness_generate
-  SOURCES coverage.cc focus_clients.cc focus_everything.cc focus_faults.cc focus_jetstream.cc
-          focus_keys.cc
-          focus_options.cc focus_pairs.cc focus_payloads.cc focus_plain.cc focus_tamper.cc
-          nasty.cc nasty_request.cc nasty_tamper.cc pair_settings.cc phrases.cc properties.cc
-          properties_table.cc story.cc
-  TESTS coverage_test.cc generate_scenarios_test.cc
-  DEPS harness_verdict harness_scenario reference_base rapidcheck)

@@ -1,0 +1,87 @@
+#include "harness/scenario/verdict/causes.h"
+
+#include <algorithm>
+#include <cctype>
+#include <map>
+#include <utility>
+
+#include "harness/scenario/verdict/difference.h"
+
+namespace atrest::verdict {
+namespace {
+
+bool IsToBeExplained(const Verdict& verdict) {
+  return verdict.known.empty() && (IsFailure(verdict) || verdict.kind == Kind::kHarnessError);
+}
+
+int RankOf(const Verdict& verdict) {
+  const bool fails = verdict.kind == Kind::kFail || verdict.kind == Kind::kCrashed;
+  if (fails && verdict.suite == Suite::kConformance) return 0;
+  if (verdict.kind == Kind::kHarnessError) return 1;
+  if (!fails) return 2;
+  return verdict.suite == Suite::kCompatibility ? 3 : 4;
+}
+
+// MESSAGE without the label of the step that it begins with.
+std::string WithoutStep(const std::string& message) {
+  if (!message.starts_with("step \"")) return message;
+  const size_t end = message.find("\": ");
+  return end == std::string::npos ? message : message.substr(end + 3);
+}
+
+bool IsWordPart(char c) {
+  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '.' || c == '-' ||
+         c == '/' || c == ':';
+}
+
+// What two messages share that say the same of other messages, files and numbers: quoted texts and
+// words with a digit become one sign each.
+std::string PatternOf(const std::string& text) {
+  std::string pattern;
+  for (size_t at = 0; at < text.size();) {
+    if (text[at] == '"') {
+      const size_t end = std::min(text.find('"', at + 1), text.size() - 1);
+      pattern += '"';
+      at = end + 1;
+      continue;
+    }
+    size_t end = at;
+    while (end < text.size() && IsWordPart(text[end])) ++end;
+    const std::string word = text.substr(at, std::max<size_t>(end - at, 1));
+    pattern += word.find_first_of("0123456789") == std::string::npos ? word : "#";
+    at += word.size();
+  }
+  return pattern;
+}
+
+}  // namespace
+
+std::string CauseKeyOf(const Verdict& verdict) {
+  if (!IsToBeExplained(verdict)) return "";
+  const std::string difference = DifferenceIn(verdict.message);
+  if (!difference.empty()) return std::string(ShownKind(verdict)) + '\n' + difference;
+  return std::string(ShownKind(verdict)) + '\n' + verdict.oracle + '\n' + verdict.requirement +
+         '\n' + PatternOf(WithoutStep(verdict.message));
+}
+
+std::vector<Cause> CausesOf(const RunSummary& summary) {
+  std::vector<std::pair<int, Cause>> causes;
+  std::map<std::string, size_t> by_key;
+  for (size_t i = 0; i < summary.verdicts.size(); ++i) {
+    const Verdict& verdict = summary.verdicts[i];
+    const std::string key = CauseKeyOf(verdict);
+    if (key.empty()) continue;
+    const auto [found, is_new] = by_key.emplace(key, causes.size());
+    if (is_new) causes.push_back({RankOf(verdict), {WithoutStep(verdict.message), {}}});
+    causes[found->second].second.members.push_back(i);
+  }
+  std::ranges::stable_sort(causes, [](const auto& a, const auto& b) {
+    if (a.first != b.first) return a.first < b.first;
+    return a.second.members.size() > b.second.members.size();
+  });
+  std::vector<Cause> ordered;
+  for (auto& [rank, cause] : causes) ordered.push_back(std::move(cause));
+  return ordered;
+}
+
+}  // namespace atrest::verdict

@@ -1,0 +1,115 @@
+#include "harness/scenario/verdict/verdict.h"
+
+#include <csignal>
+
+#include "harness/scenario/verdict/enum_names.h"
+
+namespace atrest::verdict {
+namespace {
+
+constexpr Named<Suite> kSuites[] = {
+    {Suite::kConformance, "conformance"},
+    {Suite::kCompatibility, "compatibility"},
+    {Suite::kHardening, "hardening"},
+};
+constexpr Named<Level> kLevels[] = {
+    {Level::kMust, "MUST"},
+    {Level::kShould, "SHOULD"},
+    {Level::kMay, "MAY"},
+    {Level::kInfo, "INFO"},
+};
+constexpr Named<Kind> kKinds[] = {
+    {Kind::kPass, "pass"},
+    {Kind::kRejectedAsExpected, "rejected-as-expected"},
+    {Kind::kFail, "fail"},
+    {Kind::kSkipped, "skipped"},
+    {Kind::kTimeout, "timeout"},
+    {Kind::kCrashed, "crashed"},
+    {Kind::kDisputed, "disputed"},
+    {Kind::kUndecided, "undecided"},
+    {Kind::kHarnessError, "harness-error"},
+};
+// A kFail.
+constexpr Named<Suite> kFailures[] = {
+    {Suite::kConformance, "fail"},
+    {Suite::kCompatibility, "differs"},
+    {Suite::kHardening, "finding"},
+};
+
+void Count(const Verdict& verdict, Counts& counts) {
+  if (!verdict.known.empty()) {
+    ++counts.known;
+    return;
+  }
+  switch (verdict.kind) {
+    case Kind::kPass:
+    case Kind::kRejectedAsExpected:
+      ++counts.passed;
+      return;
+    case Kind::kFail:
+      if (verdict.suite == Suite::kCompatibility) {
+        ++counts.differs;
+      } else if (verdict.suite == Suite::kHardening) {
+        ++counts.findings;
+      } else {
+        ++counts.failed;
+      }
+      return;
+    case Kind::kCrashed:
+      ++(verdict.suite == Suite::kHardening ? counts.findings : counts.failed);
+      return;
+    case Kind::kSkipped:
+      ++counts.skipped;
+      return;
+    case Kind::kTimeout:
+    case Kind::kUndecided:
+      ++counts.undecided;
+      return;
+    case Kind::kDisputed:
+      ++counts.disputed;
+      return;
+    case Kind::kHarnessError:
+      ++counts.errors;
+      return;
+  }
+}
+
+}  // namespace
+
+bool IsFailure(const Verdict& verdict) {
+  return verdict.kind == Kind::kFail || verdict.kind == Kind::kCrashed ||
+         verdict.kind == Kind::kTimeout || verdict.kind == Kind::kUndecided;
+}
+
+Counts CountsOf(const RunSummary& summary) {
+  Counts counts;
+  for (const Verdict& verdict : summary.verdicts) Count(verdict, counts);
+  return counts;
+}
+
+ExitCode ExitCodeOf(const RunSummary& summary) {
+  if (summary.interrupted == SIGHUP) return ExitCode::kHungUp;
+  if (summary.interrupted == SIGTERM) return ExitCode::kTerminated;
+  if (summary.interrupted != 0) return ExitCode::kInterrupted;
+  const Counts counts = CountsOf(summary);
+  if (counts.errors > 0) return ExitCode::kHarnessFailed;
+  if (counts.failed > 0 || !summary.departures.empty()) return ExitCode::kConformanceFailed;
+  if (counts.undecided > 0) return ExitCode::kUndecided;
+  if (counts.skipped == summary.verdicts.size()) return ExitCode::kNothingRun;
+  if (summary.strict && counts.differs > 0) return ExitCode::kCompatibilityDiffers;
+  if (summary.strict && counts.findings > 0) return ExitCode::kHardeningFindings;
+  return ExitCode::kAsExpected;
+}
+
+const char* NameOf(Suite suite) { return NameIn(kSuites, suite); }
+const char* NameOf(Level level) { return NameIn(kLevels, level); }
+const char* NameOf(Kind kind) { return NameIn(kKinds, kind); }
+
+const char* ShownKind(const Verdict& verdict) {
+  return verdict.kind == Kind::kFail ? NameIn(kFailures, verdict.suite) : NameOf(verdict.kind);
+}
+
+bool Parse(const std::string& text, Suite& suite) { return FindIn(kSuites, text, suite); }
+bool Parse(const std::string& text, Level& level) { return FindIn(kLevels, text, level); }
+
+}  // namespace atrest::verdict

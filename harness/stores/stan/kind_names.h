@@ -1,0 +1,12 @@
+// The words of docs/inspect-json.md for what is an enum in inspection.h.
+// Threads: pure functions.
+#pragma once
+
+#include "harness/stores/stan/inspection.h"
+
+namespace atrest::inspect {
+
+const char* NameOf(DamageKind kind);
+const char* NameOf(IndexState state);
+
+}  // namespace atrest::inspect

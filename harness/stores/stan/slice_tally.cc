@@ -1,0 +1,104 @@
+#include "harness/stores/stan/slice_tally.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace atrest::inspect {
+namespace {
+
+std::pair<uint64_t, uint64_t> BeginOf(const NumberRun& run) { return {run.series, run.first}; }
+
+// REQUIRES: MESSAGE is sealed.
+NumberRun NonceRunOf(const stores::StoredMessage& message) {
+  const uint64_t counter = LoadBe64(message.nonce.data() + 4);
+  return {static_cast<uint64_t>(*message.cipher) << 32 | LoadLe32(message.nonce.data()), counter,
+          counter};
+}
+
+// 0 is no time.
+int64_t Earlier(int64_t a, int64_t b) { return a == 0 || b == 0 ? a + b : std::min(a, b); }
+
+// The union. OVERLAPS gets what a run shares with those before it.
+NumberRuns Sweep(NumberRuns runs, NumberRuns& overlaps) {
+  std::ranges::sort(runs, {}, BeginOf);
+  NumberRuns all;
+  for (const NumberRun& run : runs) {
+    if (all.empty() || all.back().series != run.series || all.back().last < run.first) {
+      AppendRun(all, run);
+      continue;
+    }
+    overlaps.push_back({run.series, run.first, std::min(run.last, all.back().last)});
+    all.back().last = std::max(run.last, all.back().last);
+  }
+  return all;
+}
+
+}  // namespace
+
+void AppendRun(NumberRuns& runs, const NumberRun& run) {
+  const bool follows = !runs.empty() && runs.back().series == run.series && run.first > 0 &&
+                       runs.back().last == run.first - 1;
+  if (follows) {
+    runs.back().last = run.last;
+  } else {
+    runs.push_back(run);
+  }
+}
+
+NumberRuns UnionOf(NumberRuns runs) {
+  NumberRuns overlaps;
+  return Sweep(std::move(runs), overlaps);
+}
+
+NumberRuns OverlapsOf(NumberRuns runs) {
+  NumberRuns overlaps;
+  Sweep(std::move(runs), overlaps);
+  return UnionOf(std::move(overlaps));
+}
+
+uint64_t CountOf(const NumberRuns& sorted) {
+  uint64_t count = 0;
+  for (const NumberRun& run : sorted) count += run.last - run.first + 1;
+  return count;
+}
+
+bool HasNonceOf(const NumberRuns& sorted, const stores::StoredMessage& message) {
+  if (!message.cipher) return false;
+  const NumberRun nonce = NonceRunOf(message);
+  const auto behind = std::ranges::upper_bound(sorted, BeginOf(nonce), {}, BeginOf);
+  return behind != sorted.begin() && std::prev(behind)->series == nonce.series &&
+         std::prev(behind)->last >= nonce.first;
+}
+
+void Tally::Add(const stores::StoredMessage& message) {
+  ++messages;
+  AppendRun(sequences, {0, message.place.sequence, message.place.sequence});
+  if (message.index != stores::IndexState::kAgrees) ++unindexed;
+  if (message.cipher) {
+    ++sealed;
+    AppendRun(nonces, NonceRunOf(message));
+    if (!message.opened_by.empty()) ++opened;
+    for (const stores::KeyNumber key : message.opened_by) ++opened_by[key - 1];
+  } else if (message.data_size.value_or(0) > 0) {
+    ++in_clear;
+  }
+  if (!message.crc_ok) return;  // its time may be what is damaged
+  first_ns = Earlier(first_ns, message.timestamp_ns);
+  last_ns = std::max(last_ns, message.timestamp_ns);
+}
+
+void Tally::Add(const Tally& next) {
+  messages += next.messages;
+  sealed += next.sealed;
+  opened += next.opened;
+  in_clear += next.in_clear;
+  unindexed += next.unindexed;
+  for (size_t i = 0; i < opened_by.size(); ++i) opened_by[i] += next.opened_by[i];
+  first_ns = Earlier(first_ns, next.first_ns);
+  last_ns = std::max(last_ns, next.last_ns);
+  for (const NumberRun& run : next.sequences) AppendRun(sequences, run);
+  for (const NumberRun& run : next.nonces) AppendRun(nonces, run);
+}
+
+}  // namespace atrest::inspect

@@ -1,0 +1,98 @@
+#include "harness/tools/common/jetstream/index_writer.h"
+
+#include <algorithm>
+
+#include "harness/stores/encode.h"
+
+namespace atrest::rescue {
+namespace {
+
+using stores::AppendVarint;
+
+constexpr uint8_t kIndexMagic = 11;
+constexpr uint8_t kSetMagic = 22;
+constexpr uint8_t kSetVersion = 2;
+constexpr uint64_t kNodeBits = 2048;
+
+// As Go's encoding/binary writes them.
+void AppendSigned(Bytes& to, int64_t value) {
+  AppendVarint(to, static_cast<uint64_t>(value) << 1 ^ static_cast<uint64_t>(value >> 63));
+}
+
+struct SetNode {
+  uint64_t base = 0;
+  Bytes bits = Bytes(kNodeBits / 8);
+};
+
+// The nodes of a balanced tree, each before those below it, and its height.
+uint16_t AppendTree(const std::vector<SetNode>& nodes, size_t from, size_t to, Bytes& out) {
+  if (from == to) return 0;
+  const size_t middle = from + (to - from) / 2;
+  AppendLe(out, nodes[middle].base, 8);
+  Append(out, nodes[middle].bits);
+  const size_t height_at = out.size();
+  AppendLe(out, 0, 2);
+  const uint16_t left = AppendTree(nodes, from, middle, out);
+  const uint16_t right = AppendTree(nodes, middle + 1, to, out);
+  const auto height = static_cast<uint16_t>(std::max(left, right) + 1);
+  out[height_at] = static_cast<uint8_t>(height);
+  out[height_at + 1] = static_cast<uint8_t>(height >> 8);
+  return height;
+}
+
+void AppendSet(Bytes& to, const std::vector<uint64_t>& sequences) {
+  std::vector<SetNode> nodes;
+  for (const uint64_t sequence : sequences) {
+    const uint64_t base = sequence / kNodeBits * kNodeBits;
+    if (nodes.empty() || nodes.back().base != base) nodes.push_back({base});
+    const uint64_t bit = sequence - base;
+    nodes.back().bits[bit / 8] |= static_cast<uint8_t>(1 << bit % 8);
+  }
+  to.push_back(kSetMagic);
+  to.push_back(kSetVersion);
+  AppendLe(to, nodes.size(), 4);
+  AppendLe(to, sequences.size(), 4);
+  AppendTree(nodes, 0, nodes.size(), to);
+}
+
+}  // namespace
+
+void AppendLe(Bytes& to, uint64_t value, size_t size) {
+  for (size_t i = 0; i < size; ++i) to.push_back(static_cast<uint8_t>(value >> 8 * i));
+}
+
+Bytes EncodeIndex(const IndexOfStream& index) {
+  Bytes to = {kIndexMagic, index.version};
+  AppendVarint(to, index.messages);
+  AppendVarint(to, index.bytes);
+  AppendVarint(to, index.first.sequence);
+  AppendSigned(to, index.first.timestamp_ns);
+  AppendVarint(to, index.last.sequence);
+  AppendSigned(to, index.last.timestamp_ns);
+  AppendVarint(to, index.subjects.size());
+  for (const auto& [name, subject] : index.subjects) {
+    AppendVarint(to, name.size());
+    Append(to, AsBytes(name));
+    AppendVarint(to, subject.messages);
+    AppendVarint(to, subject.first_block);
+    if (index.version >= 4 || subject.messages > 1) AppendVarint(to, subject.last_block);
+  }
+  AppendVarint(to, index.blocks.size());
+  for (const IndexedBlock& block : index.blocks) {
+    AppendVarint(to, block.number);
+    AppendVarint(to, block.bytes);
+    AppendVarint(to, block.first.sequence);
+    AppendSigned(to, block.first.timestamp_ns - index.first.timestamp_ns);
+    AppendVarint(to, block.last.sequence);
+    AppendSigned(to, block.last.timestamp_ns - index.first.timestamp_ns);
+    AppendVarint(to, block.deleted.size());
+    if (index.version >= 2) AppendVarint(to, block.with_ttl);
+    if (index.version >= 3) AppendVarint(to, block.scheduled);
+    if (!block.deleted.empty()) AppendSet(to, block.deleted);
+  }
+  AppendVarint(to, index.blocks.back().number);
+  Append(to, index.last_hash);
+  return to;
+}
+
+}  // namespace atrest::rescue

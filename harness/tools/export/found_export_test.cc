@@ -1,0 +1,99 @@
+// The messages out of a golden JetStream store.
+#include "harness/tools/export/found_export.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/stores/formats/store_formats.h"
+
+namespace atrest::exporting {
+namespace {
+
+using testing::ElementsAre;
+
+class Kept : public Sink {
+ public:
+  Status Write(const ExportedMessage& message) override {
+    sequences.push_back(message.stored.place.sequence);
+    payloads.emplace_back(AsText(message.payload));
+    if (!message.header.empty()) ++with_header;
+    return Status();
+  }
+  Status Write(const Unreadable& unreadable) override {
+    errors.push_back(unreadable.why);
+    return Status();
+  }
+  Status Finish() override {
+    is_finished = true;
+    return Status();
+  }
+
+  std::vector<uint64_t> sequences;
+  std::vector<std::string> payloads;
+  std::vector<std::string> errors;
+  size_t with_header = 0;
+  bool is_finished = false;
+};
+
+class FoundExportTest : public testing::Test {
+ protected:
+  // Of a golden store that was written with "golden-key-1".
+  ExportSummary Export(const std::string& store, const std::string& key,
+                       const ExportOptions& options = {}) {
+    stores::PosixTree tree("fixtures/jetstream/" + store + "/store");
+    stores::StoreToRead read{tree, tree.List().value()};
+    if (!key.empty()) read.keys = {{"the key", stores::Secret(AsBytes(key)), true}};
+    const stores::Format& format = *stores::FormatOf(read.files);
+    streams_ = StreamsOf(format, read).value();
+    return ExportFound(format, read, options, kept_).value();
+  }
+
+  Kept kept_;
+  std::vector<std::string> streams_;
+};
+
+TEST_F(FoundExportTest, LiveMessagesOfTheStreamsThatAreWanted) {
+  ExportOptions options;
+  options.channels = {"$G/ORDERS"};
+  const ExportSummary summary = Export("2.10.27/plain", "", options);
+  EXPECT_THAT(streams_, ElementsAre("$G/ORDERS", "$G/WORK"));
+  EXPECT_THAT(kept_.sequences, ElementsAre(1, 2, 3, 5, 6, 8, 9, 10, 11, 12));
+  EXPECT_EQ(kept_.payloads[0], "canary-plain-1");
+  EXPECT_EQ(kept_.with_header, 3U);
+  EXPECT_TRUE(kept_.is_finished);
+  EXPECT_EQ(summary.channels, 1U);
+  EXPECT_EQ(summary.written, 10U);
+}
+
+TEST_F(FoundExportTest, EncryptedAndCompressed) {
+  const ExportSummary summary = Export("2.15.1/s2-aes", "golden-key-1");
+  EXPECT_THAT(kept_.sequences, ElementsAre(3, 7, 8, 9, 11, 12));
+  EXPECT_THAT(kept_.errors, testing::IsEmpty());
+  EXPECT_EQ(summary.opened_by.at("the key"), 6U);
+}
+
+TEST_F(FoundExportTest, ReplicasOfAStreamAreOneStream) {
+  ExportSummary summary = Export("2.15.1/cluster-aes", "golden-key-1");
+  EXPECT_THAT(kept_.sequences, ElementsAre(1, 2, 4, 5, 6, 7, 8, 9, 10, 11));
+  EXPECT_EQ(summary.channels, 1U);
+  EXPECT_EQ(streams_[0], "$G/CANARYSTREAM");
+  // The one of a node can be asked for by its folder.
+  kept_ = Kept();
+  ExportOptions options;
+  options.channels = {streams_[2]};
+  summary = Export("2.15.1/cluster-aes", "golden-key-1", options);
+  EXPECT_EQ(options.channels[0], "n2/jetstream/$G/streams/CANARYSTREAM");
+  EXPECT_EQ(summary.written, 10U);
+}
+
+TEST_F(FoundExportTest, WhatNoKeyOpensIsALine) {
+  const ExportSummary summary = Export("2.10.27/aes", "another");
+  EXPECT_EQ(summary.written, 0U);
+  EXPECT_EQ(summary.locked_files, 2U);
+  EXPECT_EQ(summary.damaged, 0U);
+  ASSERT_EQ(kept_.errors.size(), 2U);
+  EXPECT_THAT(kept_.errors[0], testing::HasSubstr("no given key opens 1.key"));
+}
+
+}  // namespace
+}  // namespace atrest::exporting

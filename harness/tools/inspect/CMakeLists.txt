@@ -1,0 +1,17 @@
+atrest_library(harness_tools_inspect
+  SOURCES found_messages.cc json_parts.cc survey_text.cc surveys.cc jetstream/advice.cc
+          jetstream/survey.cc jetstream/survey_json.cc raftlog/json.cc raftlog/text.cc stan/json.cc
+          stan/text.cc
+  TESTS found_messages_test.cc jetstream/advice_test.cc jetstream/copies_test.cc
+        jetstream/damage_ladder_test.cc jetstream/golden_streams_test.cc raftlog/inspect_test.cc
+        stan/damage_test.cc stan/golden_test.cc stan/inspect_test.cc stan/readers_agree_test.cc
+  DEPS harness_base harness_stores harness_stores_jetstream harness_stores_raftlog
+       harness_stores_stan reference_base nlohmann_json::nlohmann_json
+  TEST_DEPS harness_stores_formats reference_crypto reference_env reference_raftlog reference_store
+            reference_wire
+  TESTS_APART  # the test own_stores needs them without sanitizers, too
+  LABELS codec)
+atrest_fuzzer(harness_stores_jetstream_fuzz
+  SOURCES jetstream/store_fuzz.cc
+  DEPS harness_tools_inspect
+  LABELS codec)

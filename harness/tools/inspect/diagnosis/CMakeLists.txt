@@ -1,0 +1,6 @@
+atrest_library(harness_tools_inspect_diagnosis
+  SOURCES damage_text.cc diagnosis.cc diagnosis_text.cc next_steps.cc remedies.cc
+  TESTS diagnosis_measured_test.cc diagnosis_test.cc
+  DEPS harness_base harness_stores_keys harness_stores_stan harness_tools_common_dry_run
+       reference_base
+  TEST_DEPS reference_env)

@@ -1,0 +1,225 @@
+#include "harness/tools/inspect/diagnosis/diagnosis_text.h"
+
+#include <algorithm>
+#include <map>
+
+#include "harness/base/paragraphs.h"
+#include "harness/base/table.h"
+#include "harness/base/text_parts.h"
+#include "harness/tools/inspect/diagnosis/damage_text.h"
+#include "harness/tools/inspect/diagnosis/next_steps.h"
+#include "harness/tools/inspect/diagnosis/share.h"
+#include "reference/base/go_quote.h"
+
+namespace atrest::diagnosis {
+namespace {
+
+using inspect::Counted;
+using std::to_string;
+
+constexpr size_t kFailuresShown = 5;
+constexpr size_t kPathMax = 30;
+constexpr char kServer[] = "Server";
+constexpr char kKeys[] = "Keys";
+
+std::string SealedShare(uint64_t part, uint64_t whole) {
+  return Share(part, whole, "sealed message", "sealed messages");
+}
+
+void PrintHead(const Diagnosis& diagnosis, Paragraphs& out) {
+  const auto& server = diagnosis.summary.found.server;
+  std::string what = "is a file store of NATS Streaming";
+  if (server) what += ", cluster " + GoQuote(server->cluster_id);
+  if (server && !server->node_id.empty()) what += ", node " + GoQuote(server->node_id);
+  // A path is never broken.
+  if (diagnosis.directory.size() > kPathMax) {
+    out.AddLine("Store", diagnosis.directory);
+    out.Add("Store", what + ".");
+  } else {
+    out.Add("Store", diagnosis.directory + " " + what + ".");
+  }
+}
+
+// "2026-11-21 19:09:13", to the second.
+std::string Moment(int64_t timestamp_ns) {
+  std::string text = inspect::Utc(timestamp_ns).substr(0, 19);
+  std::ranges::replace(text, 'T', ' ');
+  return text;
+}
+
+std::string SealedOrNot(const Diagnosis& diagnosis) {
+  const StoreSummary& summary = diagnosis.summary;
+  const uint64_t sealed = summary.sealed();
+  const uint64_t clear = summary.in_clear();
+  const uint64_t read = summary.stored() - summary.lost();
+  const uint64_t empty = read > sealed + clear ? read - sealed - clear : 0;
+  if (read == 0) return "";
+  if (sealed == 0) return " No payload is sealed.";
+  if (diagnosis.may_be_in_clear()) {
+    return " The payloads are in clear, though " + to_string(sealed) +
+           " begin like sealed ones, as some binary ones do.";
+  }
+  if (clear + empty == 0) return " Every payload is sealed.";
+  std::string text = " " + Counted(sealed, "payload is", "payloads are") + " sealed";
+  if (clear > 0) text += ", " + to_string(clear) + " in clear";
+  if (empty > 0) text += ", " + to_string(empty) + " empty";
+  return text + ".";
+}
+
+void PrintMessages(const Diagnosis& diagnosis, Paragraphs& out) {
+  const StoreSummary& summary = diagnosis.summary;
+  int64_t first_ns = 0;
+  int64_t last_ns = 0;
+  for (const ChannelSummary& channel : summary.channels) {
+    if (channel.first_ns != 0 && (first_ns == 0 || channel.first_ns < first_ns)) {
+      first_ns = channel.first_ns;
+    }
+    last_ns = std::max(last_ns, channel.last_ns);
+  }
+  std::string text = Counted(summary.stored(), "message", "messages") + " in " +
+                     Counted(summary.channels.size(), "channel", "channels");
+  if (last_ns != 0) {
+    const std::string first = Moment(first_ns);
+    const std::string last = Moment(last_ns);
+    text += ", stored " + (first == last ? first : first + " to " + last) + " UTC";
+  }
+  out.Add("Messages", text + "." + SealedOrNot(diagnosis));
+}
+
+// One key: what it opens, and in which reading more.
+void PrintKey(const KeyFinding& key, size_t number, const Diagnosis& diagnosis, Paragraphs& out) {
+  const uint64_t sealed = diagnosis.summary.sealed();
+  std::string text =
+      diagnosis.keys.size() > 1 ? "Key " + to_string(number) : std::string("The key");
+  text += " (" + key.source + ")";
+  if (key.is_empty) {
+    out.Add(kKeys, text + " is empty. A server that is to encrypt refuses it.");
+    return;
+  }
+  if (sealed == 0) {
+    out.Add(kKeys, text + " is not needed: nothing here is sealed.");
+    return;
+  }
+  text += " opens " + SealedShare(key.opens, sealed) + ".";
+  if (!key.reading.empty()) {
+    const std::string opens = key.reading_opens == sealed && sealed > 1
+                                  ? "all of them"
+                                  : SealedShare(key.reading_opens, sealed);
+    text += " But it opens " + opens + " " + key.reading + ".";
+  }
+  out.Add(kKeys, text);
+}
+
+void PrintKeys(const Diagnosis& diagnosis, Paragraphs& out) {
+  const uint64_t sealed = diagnosis.summary.sealed();
+  for (size_t i = 0; i < diagnosis.keys.size(); ++i) {
+    PrintKey(diagnosis.keys[i], i + 1, diagnosis, out);
+  }
+  if (diagnosis.keys.empty() && sealed > 0 && !diagnosis.may_be_in_clear()) {
+    out.Add(kKeys, "None was given, so none of " +
+                       Counted(sealed, "sealed message", "sealed messages") +
+                       " can be opened here.");
+  }
+}
+
+// "A server with -encrypt and the key (without its line end)"
+std::string ServerSubject(const Diagnosis& diagnosis) {
+  std::string text = "A server";
+  for (size_t i = 0; i < diagnosis.arguments.size() && !diagnosis.has_arguments; ++i) {
+    text += (i == 0 ? " with " : " ") + diagnosis.arguments[i];
+  }
+  if (diagnosis.has_arguments) text += " with the given options";
+  if (!diagnosis.used_key || diagnosis.has_key_in_arguments) {
+    return diagnosis.has_arguments || diagnosis.summary.sealed() == 0 ? text
+                                                                      : text + " without -encrypt";
+  }
+  const KeyFinding& key = diagnosis.keys[*diagnosis.used_key];
+  text +=
+      diagnosis.keys.size() > 1 ? " and key " + to_string(*diagnosis.used_key + 1) : " and the key";
+  return key.reading.empty() ? text : text + " " + key.reading;
+}
+
+void PrintFailures(const Diagnosis& diagnosis, Paragraphs& out) {
+  size_t shown = 0;
+  std::string first;
+  for (const forecast::ChannelForecast& channel : diagnosis.forecast.channels) {
+    for (const forecast::Failures& failures : channel.failures) {
+      std::string at = GoQuote(channel.name) + " " + to_string(failures.from);
+      if (first.empty()) first = at;
+      if (failures.to != failures.from) at += " to " + to_string(failures.to);
+      if (++shown <= kFailuresShown) out.Add(kServer, "  " + at + ": " + failures.why);
+    }
+  }
+  if (shown > kFailuresShown) out.Add(kServer, "  and more (--messages shows each message)");
+  if (!first.empty()) {
+    out.Add(kServer, "A subscription that reaches such a message waits there for good: " + first +
+                         " is the first. One that starts behind it goes on.");
+  }
+}
+
+void PrintServer(const Diagnosis& diagnosis, Paragraphs& out) {
+  const forecast::Forecast& forecast = diagnosis.forecast;
+  const uint64_t stored = diagnosis.stored();
+  const std::string subject = ServerSubject(diagnosis);
+  const auto share = [&](uint64_t part) { return Share(part, stored, "message", "messages"); };
+  if (!forecast.starts) {
+    out.Add(kServer, subject + " does not start. It says:");
+    out.Add(kServer, "  " + forecast.refusal);
+  } else if (stored == 0) {
+    out.Add(kServer, subject + " starts.");
+  } else if (forecast.given_sealed() > 0 && !diagnosis.may_be_in_clear()) {
+    out.Add(kServer, subject + " starts, and gives clients " + share(forecast.given()) + ", but " +
+                         to_string(forecast.given_sealed()) +
+                         " of them as they are stored, sealed.");
+  } else {
+    const char* but =
+        diagnosis.gives_all() ? " starts and gives clients " : " starts, but gives clients ";
+    out.Add(kServer, subject + but + share(forecast.given()) + ".");
+  }
+  PrintFailures(diagnosis, out);
+  const uint64_t known = forecast.given() + forecast.failed();
+  if (forecast.starts && known < stored) {
+    out.Add(kServer, "Of " + Counted(stored - known, "stored message", "stored messages") +
+                         " it knows nothing, and logs nothing.");
+  }
+  if (forecast.left_out.empty()) return;
+  std::string names;
+  for (const std::string& name : forecast.left_out) names += (names.empty() ? "" : ", ") + name;
+  out.Add(kServer, "This is foretold without " + names + ".");
+}
+
+std::string ChannelsText(const Diagnosis& diagnosis) {
+  using inspect::Align;
+  std::map<std::string, uint64_t> given;
+  for (const auto& channel : diagnosis.forecast.channels) given[channel.name] = channel.given;
+  inspect::Table table({{"channel"},
+                        {"messages", Align::kRight},
+                        {"sequences"},
+                        {"sealed", Align::kRight},
+                        {"opened", Align::kRight},
+                        {"server gives", Align::kRight},
+                        {"subscriptions", Align::kRight}});
+  for (const ChannelSummary& it : diagnosis.summary.channels) {
+    const std::string sequences =
+        it.stored == 0 ? "" : to_string(it.first) + " to " + to_string(it.last);
+    table.Add({GoQuote(it.name), to_string(it.stored), sequences, to_string(it.sealed),
+               to_string(it.opened), diagnosis.forecast.starts ? to_string(given[it.name]) : "-",
+               to_string(it.subscriptions)});
+  }
+  return table.empty() ? "" : "\n" + table.Print(0);
+}
+
+}  // namespace
+
+std::string PrintDiagnosis(const Diagnosis& diagnosis) {
+  Paragraphs out;
+  PrintHead(diagnosis, out);
+  PrintMessages(diagnosis, out);
+  for (const std::string& line : DamageLines(diagnosis.summary)) out.Add("Damage", line);
+  PrintKeys(diagnosis, out);
+  PrintServer(diagnosis, out);
+  PrintNext(diagnosis, out);
+  return out.text() + ChannelsText(diagnosis);
+}
+
+}  // namespace atrest::diagnosis

@@ -1,0 +1,16 @@
+// A diagnosis in plain words: what the folder is, what is wrong, which key opens how much, what a
+// server does with it, what to do next; then a line for each channel. The words may change between
+// versions; programs read the exit code of `inspect --check`, or JSON (docs/inspect-json.md).
+// Strings of the store are quoted and escaped. No key is printed.
+// Threads: a pure function.
+#pragma once
+
+#include <string>
+
+#include "harness/tools/inspect/diagnosis/diagnosis.h"
+
+namespace atrest::diagnosis {
+
+std::string PrintDiagnosis(const Diagnosis& diagnosis);
+
+}  // namespace atrest::diagnosis

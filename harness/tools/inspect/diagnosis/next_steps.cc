@@ -1,0 +1,142 @@
+#include "harness/tools/inspect/diagnosis/next_steps.h"
+
+#include <algorithm>
+#include <cctype>
+#include <string>
+#include <string_view>
+
+#include "harness/tools/inspect/diagnosis/damage_text.h"
+#include "harness/tools/inspect/diagnosis/share.h"
+
+namespace atrest::diagnosis {
+namespace {
+
+constexpr char kNext[] = "Next";
+
+std::string Listed(const std::vector<std::string>& words) {
+  std::string text;
+  for (const std::string& word : words) text += (text.empty() ? "" : " ") + word;
+  return text;
+}
+
+void PrintRemedy(const Diagnosis& diagnosis, Paragraphs& out) {
+  const Remedy& remedy = *diagnosis.remedy;
+  const uint64_t stored = std::max(diagnosis.stored(), remedy.given);
+  out.Add(kNext, "Work on a copy of the folder: a server changes what it repairs.");
+  if (!remedy.removed.empty()) {
+    out.Add(kNext, "Take out of the copy:");
+    for (const std::string& file : remedy.removed) {
+      out.AddLine(kNext, "  " + PrintableFile(file) + WithoutIt(file));
+    }
+  }
+  const std::string share = Share(remedy.given, stored, "message", "messages");
+  const std::string outcome = stored == 0 ? ": it starts, and has no message."
+                              : remedy.given == stored
+                                  ? ": " + share + (stored == 1 ? " is" : " are") + " back."
+                                  : ": " + share + " are back.";
+  if (remedy.options.empty()) {
+    out.Add(kNext, "Start the server on it as before" + outcome);
+    return;
+  }
+  out.Add(kNext, "Start the server on it with " + Listed(remedy.options) + outcome);
+  const auto& options = remedy.options;
+  if (std::ranges::find(options, "-file_truncate_bad_eof") != options.end()) {
+    out.Add(kNext,
+            "Leave -file_truncate_bad_eof out at the next start: twice in a row is refused.");
+  }
+  if (std::ranges::find(options, "-file_crc=false") != options.end()) {
+    out.Add(kNext, "Without checksums a damaged payload in clear comes as it is.");
+  }
+}
+
+// The advice that concerns keys. Returns whether there was any.
+bool PrintKeyAdvice(const Diagnosis& diagnosis, Paragraphs& out) {
+  const StoreSummary& summary = diagnosis.summary;
+  if (summary.sealed() == 0) return false;
+  if (diagnosis.keys.empty() && diagnosis.may_be_in_clear()) return false;
+  if (diagnosis.keys.empty()) {
+    out.Add(kNext,
+            "Say which key the server had: --key-file FILE, or --key-env "
+            "NATS_STREAMING_ENCRYPTION_KEY.");
+    return true;
+  }
+  const KeyFinding& best = diagnosis.keys[*diagnosis.used_key];
+  if (best.best_opens() == 0) {
+    out.Add(kNext,
+            "Look for the key that the server had when it wrote this, in its unit, its "
+            "container or a backup. Several can be tried at once: --key-file A --key-file B.");
+    if (diagnosis.forecast.starts) {
+      out.Add(kNext,
+              "Run no server on this store with the wrong key: it starts, and seals new messages "
+              "with that key.");
+    }
+    return true;
+  }
+  if (!best.reading.empty()) {
+    out.Add(kNext, "Give the server the key " + best.reading +
+                       ". It takes every byte of a key as it is, a line end too.");
+  }
+  if (best.best_opens() < summary.sealed() && diagnosis.forecast.failed() > 0) {
+    out.Add(kNext,
+            "What this key does not open was sealed with another one, or is damaged. A server "
+            "takes one key; atrest export takes several.");
+  }
+  return !best.reading.empty() || best.best_opens() < summary.sealed();
+}
+
+// "atrest export store --key-file k --out messages.jsonl", to be typed as it is where that can be.
+std::string ExportCommand(const Diagnosis& diagnosis) {
+  const auto is_plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           std::string_view("/._-+=,:@%").find(c) != std::string_view::npos;
+  };
+  const bool is_plain_folder = std::ranges::all_of(diagnosis.directory, is_plain);
+  std::string command = "atrest export " + (is_plain_folder ? diagnosis.directory : "STORE");
+  for (const KeyFinding& key : diagnosis.keys) {
+    const size_t blank = key.source.find(' ');
+    const bool is_option = key.source.starts_with("--key-") && blank != std::string::npos &&
+                           std::ranges::all_of(key.source.substr(blank + 1), is_plain);
+    command += is_option ? " " + key.source : " --key-file FILE";
+  }
+  return command + " --out messages.jsonl";
+}
+
+void PrintExport(const Diagnosis& diagnosis, Paragraphs& out) {
+  const StoreSummary& summary = diagnosis.summary;
+  const bool opens_some =
+      diagnosis.used_key && diagnosis.keys[*diagnosis.used_key].best_opens() > 0;
+  if (summary.in_clear() == 0 && !opens_some) return;
+  out.Add(kNext, "Every message that can still be read comes out without a server by");
+  out.AddLine(kNext, "  " + ExportCommand(diagnosis));
+}
+
+// Whether something is not there that the original of a copy may have.
+bool LooksHalfCopied(const StoreSummary& summary) {
+  return summary.has_missing_files() ||
+         std::ranges::any_of(summary.found.damage, [](const inspect::Damage& damage) {
+           return damage.kind == inspect::DamageKind::kTruncated;
+         });
+}
+
+}  // namespace
+
+void PrintNext(const Diagnosis& diagnosis, Paragraphs& out) {
+  const bool is_half_copied = LooksHalfCopied(diagnosis.summary);
+  if (is_half_copied) {
+    out.Add(kNext,
+            "If this folder is a copy already, make it again, with the server stopped: the "
+            "original may be whole.");
+  }
+  const bool has_key_advice = PrintKeyAdvice(diagnosis, out);
+  if (diagnosis.remedy) PrintRemedy(diagnosis, out);
+  const uint64_t given = diagnosis.remedy ? diagnosis.remedy->given : diagnosis.forecast.given();
+  if (given < diagnosis.stored() || (!diagnosis.forecast.starts && !diagnosis.remedy)) {
+    PrintExport(diagnosis, out);
+  } else if (diagnosis.gives_all() && !diagnosis.is_damaged() && !has_key_advice) {
+    out.Add(kNext, "Nothing has to be done.");
+  } else if (!diagnosis.remedy && !has_key_advice && !is_half_copied) {
+    out.Add(kNext, "--messages shows each message.");
+  }
+}
+
+}  // namespace atrest::diagnosis

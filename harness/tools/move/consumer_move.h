@@ -1,0 +1,57 @@
+// Durable subscriptions as consumers of a stream. A reader of one gets first what its durable had
+// not acknowledged, then what it was never sent; nothing that was acknowledged.
+// The server's description of a consumer says how far its durable was, so that another run does
+// anew what has changed, and leaves alone what readers have begun to use.
+// Errors: as jetstream_api.h.
+// Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/drivers/client/jetstream/api.h"
+#include "harness/tools/move/durables.h"
+#include "harness/tools/move/sequence_ranges.h"
+
+namespace atrest::moving {
+
+struct MovedDurable {
+  std::string channel;
+  Durable durable;
+  std::string stream;
+  std::string consumer;
+  uint64_t owed = 0;       // messages of the stream that were not acknowledged
+  bool is_in_use = false;  // its consumer is left as it is
+};
+
+class ConsumerMove {
+ public:
+  // PRESENT: the sequences that STREAM has.
+  static Result<ConsumerMove> Open(Connection& connection, const std::string& stream,
+                                   const SequenceRanges& present);
+
+  // ALL: the durables of the channel, DURABLE among them.
+  Result<MovedDurable> Move(const Durable& durable, const std::vector<Durable>& all);
+
+ private:
+  struct Known {
+    std::string description;
+    uint64_t deliveries = 0;
+  };
+  ConsumerMove(Connection& connection, std::string stream, const SequenceRanges& present)
+      : connection_(connection), stream_(std::move(stream)), present_(present) {}
+  std::string NameFor(const Durable& durable, const std::vector<Durable>& all) const;
+  Status Make(const Durable& durable, const std::string& name);
+  // The deliveries that it took.
+  Result<uint64_t> PassAcknowledged(const Durable& durable, const std::string& name);
+  Status WaitForPending(const std::string& name, uint64_t pending);
+
+  Connection& connection_;
+  const std::string stream_;
+  const SequenceRanges& present_;
+  std::map<std::string, Known> known_;  // by name
+};
+
+}  // namespace atrest::moving

@@ -1,0 +1,80 @@
+#include "harness/tools/rehearse/config_text.h"
+
+#include <charconv>
+#include <cstdint>
+#include <cstdlib>
+#include <optional>
+#include <variant>
+
+#include "harness/drivers/jetstream/start.h"
+#include "reference/base/assign.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::rehearse {
+namespace {
+
+using driver::QuotedForNats;
+using server::ConfigMap;
+using server::ConfigMember;
+using server::ConfigValue;
+
+constexpr uint64_t kFileMax = 16u << 20;
+
+std::string ValueText(const ConfigValue& value);
+
+std::string TextOfMembers(const ConfigMap& members) {
+  std::string text;
+  for (const ConfigMember& member : members) {
+    // Keys know no escapes.
+    const char quote = member.key.find('"') == std::string::npos ? '"' : '\'';
+    text += quote + member.key + quote + ": " + ValueText(member.value) + "\n";
+  }
+  return text;
+}
+
+struct Printer {
+  std::string operator()(bool value) const { return value ? "true" : "false"; }
+  std::string operator()(int64_t value) const { return std::to_string(value); }
+  std::string operator()(double value) const {
+    char text[64];
+    const auto end = std::to_chars(text, text + sizeof text, value, std::chars_format::fixed, 9);
+    return std::string(text, end.ptr);
+  }
+  std::string operator()(const std::string& value) const { return QuotedForNats(value); }
+  std::string operator()(const server::ConfigTime& value) const { return value.text; }
+  std::string operator()(const server::ConfigArray& values) const {
+    std::string text = "[\n";
+    for (const ConfigValue& value : values) text += ValueText(value) + "\n";
+    return text + "]";
+  }
+  std::string operator()(const ConfigMap& members) const {
+    return "{\n" + TextOfMembers(members) + "}";
+  }
+};
+
+std::string ValueText(const ConfigValue& value) { return std::visit(Printer(), value.data); }
+
+Result<std::string> TextOfFile(const std::string& path) {
+  env::PosixFileSystem files;
+  ATREST_ASSIGN(const Bytes bytes, env::ReadWhole(files, path, kFileMax));
+  return std::string(AsText(bytes));
+}
+
+}  // namespace
+
+server::ConfigSource OutsideOf(const std::string& file) {
+  const auto environment = [](const std::string& name) -> std::optional<std::string> {
+    const char* value = std::getenv(name.c_str());
+    return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+  };
+  return {file, environment, TextOfFile};
+}
+
+Result<ConfigMap> ReadConfigFile(const std::string& file) {
+  ATREST_ASSIGN(const std::string text, TextOfFile(file));
+  return server::ParseConfig(text, OutsideOf(file));
+}
+
+std::string MembersText(const ConfigMap& members) { return TextOfMembers(members); }
+
+}  // namespace atrest::rehearse

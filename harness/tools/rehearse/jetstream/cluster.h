@@ -1,0 +1,39 @@
+// What a rehearsal of several nats-servers needs beyond that of one: the names under which the
+// stores know each other, routes on this machine, and the wait for leaders.
+// Errors: kInvalid where the given nodes are not the cluster of their stores. Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/tools/rehearse/jetstream/config.h"
+#include "harness/tools/rehearse/node_group.h"
+#include "harness/tools/rehearse/store_contents.h"
+
+namespace atrest::rehearse {
+
+// Under other names, or without one of them, the nodes would be another cluster than the planned
+// one. PEERS: their ids, as the stores have them.
+Status CheckNodeNames(const std::vector<std::string>& names, const std::set<std::string>& peers);
+
+struct Routes {
+  std::string cluster;
+  std::string password;
+  std::vector<uint16_t> ports;  // one for each node
+};
+std::vector<uint16_t> FreePorts(size_t count);
+// For the configuration of node number NODE.
+std::string RoutesText(const Routes& routes, size_t node, const std::string& name);
+
+// Waits, within a bound, until the streams and consumers of STORED have leaders and their replicas
+// have caught up. Returns the streams that got no leader: clients get no answer about them.
+std::set<std::string> AwaitLeaders(NodeGroup& nodes, const Logins& logins, const Contents& stored,
+                                   int patience);
+
+// Whether SEEN has each stream of STORED that AwaitLeaders found a leader of.
+bool HasAllLed(const Contents& seen, const Logins& logins, const Contents& stored,
+               const std::set<std::string>& leaderless);
+
+}  // namespace atrest::rehearse

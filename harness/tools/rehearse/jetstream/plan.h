@@ -1,0 +1,74 @@
+// A planned nats-server with JetStream, or a cluster of them: the program, and each node's
+// configuration as far as that decides what becomes of the store (jetstream_config.h). They listen
+// on this machine alone, with a password, and reach nobody but each other.
+// Errors and threads: as plan.h.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/drivers/process/temporary_folder.h"
+#include "harness/drivers/server/server_process.h"
+#include "harness/drivers/server/target_file.h"
+#include "harness/tools/rehearse/jetstream/config.h"
+#include "harness/tools/rehearse/jetstream/contents.h"
+#include "harness/tools/rehearse/node_group.h"
+#include "harness/tools/rehearse/plan.h"
+
+namespace atrest::rehearse {
+
+class JetstreamPlan : public Plan {
+ public:
+  struct Node {
+    std::string config_file;  // "" for a server without one
+    std::string name;         // in a cluster; "" for the one in its configuration
+  };
+  struct Planned {
+    std::string program;
+    std::vector<Node> nodes;  // beside the stores
+    stores::NamedKeys keys;   // by which the store may be sealed now
+    std::string password;     // of the clients of the rehearsal
+  };
+  static Result<std::unique_ptr<Plan>> Make(Planned planned);
+
+  Result<Contents> Read(const Folders& copies) override;
+  std::string server() const override { return server_; }
+  std::vector<std::string> Notes() const override;
+  Result<Seen> Start(const Folders& copies, std::optional<size_t> trial) override;
+  std::vector<Trial> Trials() const override;
+  Evidence Look() const override;
+  Result<Use> TryUse(const Folders& copies, const std::vector<std::string>& absent) override;
+
+ private:
+  explicit JetstreamPlan(Planned planned) : planned_(std::move(planned)) {}
+  bool is_cluster() const { return configs_.size() > 1; }
+  bool HasAnyKey() const;
+  Status Configure(const Node& node);
+  void FindTrials();
+  Result<NodeGroup> StartNodes(const Folders& copies, std::optional<size_t> trial);
+  // Of the streams that got no leader.
+  std::set<std::string> Settle(NodeGroup& nodes) const;
+  // What clients would get if each node led: SERVED, with the messages that its files have.
+  Status AddReplicas(const Folders& copies, const Contents& served, Seen& seen) const;
+  // What is in clear in COPIES that was not before, or ought not to be.
+  Status SeeClear(const Folders& copies, const std::vector<std::string>& absent, Use& use) const;
+
+  const Planned planned_;
+  std::string server_;
+  std::string refused_config_;  // why the program refuses its configuration; "" if it does not
+  driver::TargetFile target_;
+  driver::TemporaryFolder scratch_;
+  std::vector<JetstreamConfig> configs_;  // of each node
+  stores::NamedKeys keys_;                // the planned ones, and those given
+  JetstreamStored stored_;
+  std::vector<Sealing> present_;  // of each node's store, as far as the keys tell
+  Logins logins_;
+  int patience_ = 1;
+  std::vector<Trial> trials_;
+  std::vector<std::vector<Sealing>> tried_;  // beside them, for each node
+};
+
+}  // namespace atrest::rehearse

@@ -1,0 +1,100 @@
+#include "harness/tools/rehearse/jetstream/use.h"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <system_error>
+
+#include "harness/base/parse_json.h"
+#include "harness/base/print_json.h"
+#include "harness/drivers/client/jetstream/connection.h"
+#include "harness/tools/rehearse/canary.h"
+#include "reference/base/assign.h"
+
+namespace atrest::rehearse {
+namespace {
+
+namespace fs = std::filesystem;
+using driver::JetstreamConnection;
+
+constexpr std::chrono::milliseconds kUseMax(10'000);
+
+Result<bool> MakeStream(JetstreamConnection& connection, const std::string& stream, size_t nodes) {
+  constexpr size_t kReplicasMax = 5;
+  const nlohmann::json config = {{"name", stream},
+                                 {"subjects", {kOwnStream + ("." + stream)}},
+                                 {"storage", "file"},
+                                 {"retention", "limits"},
+                                 {"num_replicas", std::min(nodes, kReplicasMax)}};
+  const auto answer = connection.Ask("$JS.API.STREAM.CREATE." + stream, JsonText(config));
+  if (answer.status().code() == Code::kNotFound) return false;  // no JetStream here
+  ATREST_TRY(answer.status());
+  const auto json = ParseJsonMessage(answer.value());
+  return json.ok() && json.value().is_object() && !json.value().contains("error");
+}
+
+std::string FolderOf(const std::string& account, const std::string& stream) {
+  return "/jetstream/" + account + "/streams/" + stream + "/msgs";
+}
+
+}  // namespace
+
+Status JetstreamUse::Publish() {
+  for (const auto& [account, login] : logins_) {
+    ATREST_ASSIGN(const auto connection,
+                  JetstreamConnection::Open(port_, kUseMax * patience_, login));
+    ATREST_ASSIGN(const bool is_made, MakeStream(*connection, kOwnStream, stores_.size()));
+    if (!is_made) continue;
+    const auto acked = connection->Ask(std::string(kOwnStream) + "." + kOwnStream, kCanary);
+    ATREST_TRY(acked.status());
+    marked_ = FolderOf(account, kOwnStream);
+    return Status();
+  }
+  return Status();
+}
+
+Status JetstreamUse::Create(const std::vector<std::string>& streams) {
+  for (const std::string& stream : streams) {
+    had_[stream] = BytesOf(stream);
+    const size_t slash = stream.find('/');
+    const auto login = logins_.find(stream.substr(0, slash));
+    if (login == logins_.end()) continue;
+    ATREST_ASSIGN(const auto connection,
+                  JetstreamConnection::Open(port_, kUseMax * patience_, login->second));
+    // Whether it is refused makes no difference to what may be destroyed.
+    ATREST_TRY(MakeStream(*connection, stream.substr(slash + 1), stores_.size()).status());
+  }
+  return Status();
+}
+
+uint64_t JetstreamUse::BytesOf(const std::string& stream) const {
+  const size_t slash = stream.find('/');
+  uint64_t bytes = 0;
+  for (const std::string& store : stores_) {
+    std::error_code error;
+    fs::directory_iterator entry(
+        store + FolderOf(stream.substr(0, slash), stream.substr(slash + 1)), error);
+    for (const fs::directory_iterator end; !error && entry != end; entry.increment(error)) {
+      if (entry->path().extension() == ".blk") bytes += entry->file_size(error);
+    }
+  }
+  return bytes;
+}
+
+bool JetstreamUse::IsInClear() const {
+  return has_published() && std::ranges::any_of(stores_, [&](const std::string& store) {
+           return HasCanary(store + marked_);
+         });
+}
+
+std::vector<std::string> JetstreamUse::Destroyed() const {
+  std::vector<std::string> destroyed;
+  for (const auto& [stream, bytes] : had_) {
+    if (BytesOf(stream) < bytes) destroyed.push_back(stream);
+  }
+  return destroyed;
+}
+
+}  // namespace atrest::rehearse

@@ -1,0 +1,28 @@
+// What a server that was started for a rehearsal says.
+// Threads: none shared.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/drivers/server/server_process.h"
+#include "reference/base/status.h"
+
+namespace atrest::rehearse {
+
+// To whoever has not given the key that opens the store.
+inline constexpr char kGiveKey[] =
+    " Give the key that the store has now with --key-file: then what would be lost is counted, and "
+    "the cause proved.";
+
+// Why a server that has ended did so, in its words.
+std::string LastWordsOf(driver::Server& server);
+
+// The warnings and errors of a log, each once. kIo where they say that the disk is full:
+// what came of that is no fault of the plan's.
+Result<std::vector<std::string>> WarningsIn(const std::vector<verdict::LogLine>& log);
+
+// How long a server with so many files is waited for, as a factor. FOLDERS: with its stores.
+int PatienceFor(const std::vector<std::string>& folders);
+
+}  // namespace atrest::rehearse

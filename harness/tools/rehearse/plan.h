@@ -1,0 +1,68 @@
+// What is planned to open a store: a server program with its settings. Each kind of server derives
+// from this; rehearsal.h starts it on copies and weighs what clients get.
+// Errors: a Status for what keeps a rehearsal from being one: files that cannot be read, a program
+// that cannot be run. What the planned server does wrong is data.
+// Threads: one.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/tools/rehearse/store_contents.h"
+#include "reference/base/status.h"
+
+namespace atrest::rehearse {
+
+using Folders = std::vector<std::string>;
+
+// One start, and what clients got.
+struct Seen {
+  std::string refusal;  // why it did not start, or how it ended while it was read; else ""
+  // Of a cluster, one for each node that clients may be served by.
+  std::vector<Contents> views;
+  std::vector<std::string> log;  // warnings and errors, each once, the first ones
+  int64_t now_ns = 0;            // when it was read
+};
+
+// A setting that is as the store has it, in place of the planned one.
+struct Trial {
+  std::string setting;  // "the cipher"
+  std::string instead;  // "cipher: aes, which the store has"
+};
+
+// What comes when clients use the server after its last start.
+struct Use {
+  std::vector<std::string> in_clear;   // what is stored in clear from then on
+  std::vector<std::string> destroyed;  // streams whose messages are gone when one creates them
+  std::vector<std::string> notes;
+};
+
+// What the files alone say of the planned settings.
+struct Evidence {
+  std::string text;
+  bool blames_key = false;  // the planned key, or the lack of one
+};
+
+class Plan {
+ public:
+  virtual ~Plan() = default;
+
+  // What is in COPIES, which no server has opened yet. Called once, before all that follows.
+  virtual Result<Contents> Read(const Folders& copies) = 0;
+  // Who is started: "nats-server 2.10.27".
+  virtual std::string server() const = 0;
+  // What of its configuration was left out, and all else that has to be known.
+  virtual std::vector<std::string> Notes() const = 0;
+
+  // Starts the server on COPIES, reads all that clients can, and ends it. TRIAL: of Trials().
+  virtual Result<Seen> Start(const Folders& copies, std::optional<size_t> trial) = 0;
+  // Settings that differ from those of the store, the likeliest cause first.
+  virtual std::vector<Trial> Trials() const = 0;
+  virtual Evidence Look() const = 0;
+  // ABSENT: streams that it did not show.
+  virtual Result<Use> TryUse(const Folders& copies, const std::vector<std::string>& absent) = 0;
+};
+
+}  // namespace atrest::rehearse

@@ -1,0 +1,232 @@
+#include "harness/tools/rehearse/rehearsal_report.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "harness/base/paragraphs.h"
+#include "harness/base/print_json.h"
+
+namespace atrest::rehearse {
+namespace {
+
+using diagnosis::Paragraphs;
+using std::to_string;
+
+constexpr size_t kLinesMax = 20;  // of one kind; JSON has all
+
+std::string Counted(uint64_t count, const char* one) {
+  return to_string(count) + " " + one + (count == 1 ? "" : "s");
+}
+
+std::string Joined(const std::vector<std::string>& names) {
+  std::string text;
+  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
+  return text;
+}
+
+class Lines {
+ public:
+  Lines(Paragraphs& text, const char* label) : text_(text), label_(label) {}
+  ~Lines() {
+    if (count_ > kLinesMax)
+      text_.Add(label_, "and " + to_string(count_ - kLinesMax) + " more: see --json.");
+  }
+  Lines(const Lines&) = delete;
+  Lines& operator=(const Lines&) = delete;
+  void Add(const std::string& line) {
+    if (++count_ <= kLinesMax) text_.Add(label_, line);
+  }
+
+ private:
+  Paragraphs& text_;
+  const char* label_;
+  size_t count_ = 0;
+};
+
+// "the first start", from which on something is so; "" where it is so from the beginning.
+std::string Since(size_t start) {
+  if (start < 2) return "";
+  return ", from start " + to_string(start) + " on";
+}
+
+std::string WhatIsLost(const Difference& difference) {
+  std::string text;
+  const bool is_all = difference.lost.count == difference.stored;
+  if (difference.lost.count > 0) {
+    text =
+        (is_all ? "all " : "") + Counted(difference.lost.count, "message") +
+        (is_all ? "" : " of " + to_string(difference.stored) + " (" + difference.lost.Text() + ")");
+  }
+  if (difference.is_absent) return (text.empty() ? "the stream" : text) + ": it is not shown";
+  if (!difference.lost_consumers.empty()) {
+    const size_t count = difference.lost_consumers.size();
+    text += (text.empty() ? "" : "; ") +
+            std::string(count == 1 ? "the consumer " : "the consumers ") +
+            Joined(difference.lost_consumers);
+  }
+  return text;
+}
+
+void AddDifferences(const Outcome& outcome, Paragraphs& text) {
+  const auto each = [&](const char* label, const auto& say) {
+    Lines lines(text, label);
+    for (size_t i = 0; i < outcome.differences.size(); ++i) {
+      const Difference& difference = outcome.differences[i];
+      const auto add = [&](const std::string& what) {
+        lines.Add(difference.stream + ": " + what + Since(outcome.since[i]) + ".");
+      };
+      say(difference, add);
+    }
+  };
+  each("Lost", [](const Difference& difference, const auto& add) {
+    if (difference.HasLoss()) add(WhatIsLost(difference));
+    if (difference.stalls_at > 0) {
+      add("who reads from the beginning gets nothing from message " +
+          to_string(difference.stalls_at) + " on, and waits for good");
+    }
+  });
+  each("Wrong", [](const Difference& difference, const auto& add) {
+    if (difference.returned.count > 0) {
+      add(Counted(difference.returned.count, "deleted message") + " (" +
+          difference.returned.Text() + ") would be delivered again");
+    }
+    if (difference.more > 0) {
+      add(Counted(difference.more, "message") +
+          " more would appear, with sequences that were never published");
+    }
+    if (difference.sealed.count > 0) {
+      add(Counted(difference.sealed.count, "message") + " (" + difference.sealed.Text() +
+          ") would be delivered encrypted, as on the disk: no client can read them");
+    }
+    if (difference.changed.count > 0) {
+      add(Counted(difference.changed.count, "message") + " (" + difference.changed.Text() +
+          ") would be delivered with other contents");
+    }
+    for (const std::string& consumer : difference.wrong_consumers) add("consumer " + consumer);
+  });
+}
+
+void AddUse(const Use& use, Paragraphs& text) {
+  Lines lines(text, "In clear");
+  for (const std::string& what : use.in_clear) lines.Add("Readable on the disk: " + what + ".");
+}
+
+void AddCause(const Rehearsal& rehearsal, Paragraphs& text) {
+  const Cause& cause = *rehearsal.cause;
+  if (!cause.setting.empty()) {
+    text.Add("Cause",
+             "It is " + cause.setting + ": tried " + cause.instead + ", " +
+                 (cause.is_whole ? "nothing of this happens." : "less is lost, but not nothing."));
+  } else if (!cause.evidence.blames_key) {
+    text.Add("Cause", "It is neither key nor cipher, but " + rehearsal.server +
+                          " itself, or another of its settings.");
+  }
+  if (!cause.evidence.text.empty()) text.Add("Cause", cause.evidence.text);
+  Lines lines(text, "Log");
+  for (const std::string& line : rehearsal.outcome.log) lines.Add(line);
+}
+
+std::string ResultOf(const Rehearsal& rehearsal) {
+  const Outcome& outcome = rehearsal.outcome;
+  const std::string all = Counted(rehearsal.messages(), "message") + " of " +
+                          Counted(rehearsal.stored.size(), "stream");
+  if (!outcome.refusal.empty()) {
+    return "THE SERVER DOES NOT START" +
+           (outcome.refused_at < 2
+                ? std::string()
+                : " the " + std::string(outcome.refused_at == 2 ? "second" : "third") + " time") +
+           ": " + outcome.refusal;
+  }
+  const bool has_loss = std::ranges::any_of(outcome.differences, &Difference::HasLoss);
+  if (has_loss) return "NOT SAFE: messages or consumers would be lost.";
+  if (outcome.IsBad()) return "NOT SAFE: clients would get what they should not.";
+  if (!rehearsal.use.destroyed.empty()) return "NOT SAFE.";
+  if (rehearsal.unread() > 0) {
+    return "NOT KNOWN: parts of the store could not be read before, so nobody can say whether all "
+           "of it comes back.";
+  }
+  if (!rehearsal.use.in_clear.empty())
+    return "All " + all + " come back, but see what is IN CLEAR.";
+  const bool has_consumers = std::ranges::any_of(
+      rehearsal.stored, [](const auto& stream) { return !stream.second.consumers.empty(); });
+  return "All " + all + " come back" + (has_consumers ? ", and so do all consumers." : ".");
+}
+
+nlohmann::ordered_json DifferenceJson(const Difference& difference, size_t since) {
+  const auto sequences = [](const Sequences& some) {
+    return nlohmann::ordered_json{{"count", some.count}, {"sequences", some.Text()}};
+  };
+  return {{"name", difference.stream},
+          {"messages", difference.stored},
+          {"shown", !difference.is_absent},
+          {"since_start", since},
+          {"lost", sequences(difference.lost)},
+          {"returned", sequences(difference.returned)},
+          {"changed", sequences(difference.changed)},
+          {"invented", difference.more},
+          {"delivered_sealed", sequences(difference.sealed)},
+          {"removed_by_its_rules", sequences(difference.passed)},
+          {"lost_consumers", difference.lost_consumers},
+          {"wrong_consumers", difference.wrong_consumers}};
+}
+
+}  // namespace
+
+std::string PrintReport(const Rehearsal& rehearsal) {
+  Paragraphs text;
+  text.Add("Rehearsed", rehearsal.server + ", started " + to_string(kStarts) +
+                            " times on a copy. The store itself was only read.");
+  text.Add("Result", ResultOf(rehearsal));
+  AddDifferences(rehearsal.outcome, text);
+  for (const std::string& stream : rehearsal.use.destroyed) {
+    text.Add("Lost",
+             stream +
+                 ": if a client creates this stream, as applications do at their start, the "
+                 "server DELETES its messages from the disk.");
+  }
+  AddUse(rehearsal.use, text);
+  if (rehearsal.cause) AddCause(rehearsal, text);
+  Lines notes(text, "Note");
+  for (const auto& [name, stream] : rehearsal.stored) {
+    if (stream.unread > 0) {
+      notes.Add(name + ": " + Counted(stream.unread, "place") + " could not be read. " +
+                stream.unread_why + ".");
+    }
+  }
+  for (const Difference& difference : rehearsal.outcome.differences) {
+    if (difference.passed.count > 0) {
+      notes.Add(difference.stream + ": " + Counted(difference.passed.count, "message") +
+                " went by the stream's own rules, such as its max_age. No setting is to blame.");
+    }
+  }
+  for (const std::string& note : rehearsal.use.notes) notes.Add(note);
+  for (const std::string& note : rehearsal.notes) notes.Add(note);
+  return text.text();
+}
+
+std::string ReportJson(const Rehearsal& rehearsal) {
+  nlohmann::ordered_json json = {{"server", rehearsal.server},
+                                 {"safe", rehearsal.IsSafe()},
+                                 {"starts", rehearsal.outcome.refusal.empty()},
+                                 {"refusal", rehearsal.outcome.refusal},
+                                 {"messages", rehearsal.messages()},
+                                 {"unread", rehearsal.unread()}};
+  json["streams"] = nlohmann::ordered_json::array();
+  for (size_t i = 0; i < rehearsal.outcome.differences.size(); ++i)
+    json["streams"].push_back(
+        DifferenceJson(rehearsal.outcome.differences[i], rehearsal.outcome.since[i]));
+  json["in_clear"] = rehearsal.use.in_clear;
+  json["destroyed_when_created"] = rehearsal.use.destroyed;
+  json["cause"] = nullptr;
+  if (rehearsal.cause) {
+    json["cause"] = {{"setting", rehearsal.cause->setting},
+                     {"instead", rehearsal.cause->instead},
+                     {"explains_all", rehearsal.cause->is_whole},
+                     {"evidence", rehearsal.cause->evidence.text}};
+  }
+  json["log"] = rehearsal.outcome.log;
+  json["notes"] = rehearsal.notes;
+  return JsonText(json, 2) + "\n";
+}
+
+}  // namespace atrest::rehearse

@@ -1,0 +1,69 @@
+#include "harness/tools/rehearse/stan/cluster.h"
+
+#include <algorithm>
+#include <set>
+
+#include "harness/drivers/client/timeout_now.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::rehearse {
+namespace {
+
+// Each times the patience.
+constexpr std::chrono::milliseconds kElectionMax(15'000);
+constexpr std::chrono::milliseconds kTakeOverMax(1'000);
+// A node that is behind loses its election, until it has caught up.
+constexpr int kTakeOversMax = 10;
+
+bool Leads(NodeGroup& running, size_t node) {
+  bool leads = false;
+  for (const verdict::LogLine& line : running.LogOf(node)) {
+    if (line.text.find("finished leader promotion actions") != std::string::npos) leads = true;
+    if (line.text.find("server lost leadership") != std::string::npos) leads = false;
+  }
+  return leads;
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> StanCluster::ArgumentsOf(size_t node, const std::string& log,
+                                                          uint16_t nats_port) const {
+  env::PosixFileSystem files;
+  const std::string copied = log + "/" + kCopiedLog;
+  if (id.find_first_of("./") != std::string::npos)
+    return Status(Code::kInvalid, "the id of the cluster is no name of a folder");
+  if (files.Exists(copied)) ATREST_TRY(files.Rename(copied, log + "/" + id));
+  return std::vector<std::string>{"-ns=nats://127.0.0.1:" + std::to_string(nats_port), "-clustered",
+                                  "-cluster_node_id=" + nodes[node], "-cluster_log_path=" + log};
+}
+
+Status StanCluster::Elect(NodeGroup& running, size_t node, uint16_t nats_port, int patience) const {
+  const auto has_one_leader = [&] {
+    size_t leaders = 0;
+    for (size_t i = 0; i < nodes.size(); ++i) leaders += Leads(running, i) ? 1 : 0;
+    return leaders == 1;
+  };
+  for (int i = 0; i < kTakeOversMax; ++i) {
+    if (!running.Await(kElectionMax * patience, has_one_leader))
+      return {Code::kIo, "no node comes to lead: were the stores of all nodes given?"};
+    if (Leads(running, node)) return {};
+    driver::SendTimeoutNow(nats_port, id, nodes[node], kTakeOverMax * patience);
+    running.Await(kTakeOverMax * patience, [&] { return Leads(running, node); });
+  }
+  return {Code::kIo, "node " + nodes[node] + " does not come to lead"};
+}
+
+Status CheckStanNodes(const std::vector<std::string>& nodes, size_t logs) {
+  if (std::ranges::any_of(nodes, &std::string::empty)) {
+    if (nodes.size() == 1 && logs == 0) return {};
+    return {Code::kInvalid, "a store is not that of a cluster's node: rehearse it by itself"};
+  }
+  if (std::set(nodes.begin(), nodes.end()).size() != nodes.size())
+    return {Code::kInvalid, "two stores are of the same node"};
+  if (logs == nodes.size()) return {};
+  return {Code::kInvalid,
+          "this is a cluster: give the store of each node, and in the same order the folder with "
+          "its raft.log, each with --raft-log"};
+}
+
+}  // namespace atrest::rehearse

@@ -1,0 +1,149 @@
+#include "harness/tools/rehearse/stan/config.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <string_view>
+#include <utility>
+
+#include "harness/tools/common/dry_run/server_choice.h"
+#include "harness/tools/rehearse/config_text.h"
+#include "reference/base/assign.h"
+#include "reference/base/utf8.h"
+#include "reference/options/option_table.h"
+#include "reference/options/options.h"
+
+namespace atrest::rehearse {
+namespace {
+
+using server::ConfigMap;
+using server::ConfigMember;
+using server::OptionKind;
+using server::OptionRow;
+using server::OptionSection;
+using Words = std::vector<std::string>;
+
+bool HasAnyWord(std::string_view words, const std::vector<std::string_view>& wanted) {
+  return std::ranges::any_of(wanted,
+                             [&](std::string_view word) { return server::HasWord(words, word); });
+}
+
+// What a rehearsal has its own of, and what would reach others.
+bool IsLeftOut(const OptionRow& row) {
+  const bool is_of_others =
+      row.section == OptionSection::kNats || row.section == OptionSection::kAuthorization ||
+      server::IsForClusters(row) || row.support == server::OptionSupport::kRefused;
+  return is_of_others ||
+         HasAnyWord(row.flags, {"st", "dir", "ns", "c", "sc", "routes", "cluster", "cluster_name",
+                                "ft_group", "P", "l", "t", "sl", "file_slice_archive_script"}) ||
+         HasAnyWord(row.keys, {"username", "password", "token", "syslog_name"});
+}
+
+// What is told of the user's options only where somebody might miss it.
+bool IsTold(const OptionRow& row) {
+  return !HasAnyWord(row.flags,
+                     {"st", "dir", "c", "sc", "a", "p", "l", "P", "D", "V", "DV", "T", "s"});
+}
+
+const OptionRow* RowOf(const std::string& argument) {
+  const size_t dashes = std::min<size_t>(argument.find_first_not_of('-'), 2);
+  if (!argument.starts_with('-') || dashes >= argument.size()) return nullptr;
+  return server::FindFlag(std::string_view(argument).substr(dashes, argument.find('=') - dashes));
+}
+
+template <typename IsDropped>
+Words ArgumentsWithout(const Words& arguments, const IsDropped& is_dropped) {
+  Words kept;
+  for (size_t i = 0; i < arguments.size(); ++i) {
+    const OptionRow* row = RowOf(arguments[i]);
+    const bool has_value = row != nullptr && row->kind != OptionKind::kBool &&
+                           arguments[i].find('=') == std::string::npos && i + 1 < arguments.size();
+    if (row == nullptr || !is_dropped(*row)) {
+      kept.push_back(arguments[i]);
+      if (has_value) kept.push_back(arguments[i + 1]);
+    }
+    if (has_value) ++i;
+  }
+  return kept;
+}
+
+ConfigMap StreamingPart(const ConfigMap& config) {
+  for (const ConfigMember& member : config) {
+    const auto* section = std::get_if<ConfigMap>(&member.value.data);
+    if (section != nullptr && ToLower(member.key) == "streaming") return *section;
+  }
+  return config;
+}
+
+template <typename IsDropped>
+ConfigMap MembersWithout(const ConfigMap& members, const IsDropped& is_dropped) {
+  ConfigMap kept;
+  for (const ConfigMember& member : members) {
+    const OptionRow* row = server::FindKey(OptionSection::kStreaming, ToLower(member.key));
+    if (row != nullptr && !is_dropped(*row)) kept.push_back(member);
+  }
+  return kept;
+}
+
+bool IsOfEncryption(const OptionRow& row) {
+  return HasAnyWord(row.flags, {"encrypt", "encryption_cipher", "encryption_key"});
+}
+
+bool IsOfLimits(const OptionRow& row) {
+  return HasAnyWord(row.flags, {"mm", "mb", "ma", "mi"}) ||
+         server::HasWord(row.keys, "store_limits");
+}
+
+}  // namespace
+
+std::string StanConfig::Text() const {
+  return members.empty() ? "" : "streaming {\n" + MembersText(members) + "}\n";
+}
+
+StanConfig StanConfig::WithoutEncryption() const {
+  StanConfig config = *this;
+  config.arguments = ArgumentsWithout(arguments, IsOfEncryption);
+  config.members = MembersWithout(members, IsOfEncryption);
+  config.key.reset();
+  return config;
+}
+
+StanConfig StanConfig::WithoutLimits() const {
+  StanConfig config = *this;
+  config.arguments = ArgumentsWithout(arguments, IsOfLimits);
+  config.members = MembersWithout(members, IsOfLimits);
+  for (const char* argument : {"-mm", "0", "-mb", "0", "-ma", "0"})
+    config.arguments.emplace_back(argument);
+  return config;
+}
+
+Result<StanConfig> ReadStanConfig(const Words& arguments) {
+  const server::ConfigSource outside = OutsideOf("");
+  const std::string key = outside.environment(kStanKeyVariable).value_or("");
+  forecast::Settings settings;
+  settings.arguments = arguments;
+  settings.key = crypto::Secret(AsBytes(key));
+  settings.read_file = outside.read_file;
+  settings.environment = outside.environment;
+  const forecast::Choice choice = forecast::ChooseServer("store", settings);
+  StanConfig config;
+  config.cluster_id = choice.options.cluster_id;
+  const auto sealing = server::Resolve(choice.options, key);
+  if (sealing.ok() && sealing.value())
+    config.key = std::string(AsText(sealing.value()->key.view()));
+  const auto drop = [&](const OptionRow& row) {
+    const bool is_dropped = IsLeftOut(row);
+    const std::string name(row.flags.empty() ? row.keys : row.flags);
+    if (is_dropped && IsTold(row)) config.left_out.push_back(name.substr(0, name.find(' ')));
+    return is_dropped;
+  };
+  config.arguments = ArgumentsWithout(arguments, drop);
+  const std::string& file = choice.options.stan_config_file.empty()
+                                ? choice.options.config_file
+                                : choice.options.stan_config_file;
+  if (file.empty()) return config;
+  ATREST_ASSIGN(const ConfigMap whole, ReadConfigFile(file));
+  config.members = MembersWithout(StreamingPart(whole), drop);
+  return config;
+}
+
+}  // namespace atrest::rehearse

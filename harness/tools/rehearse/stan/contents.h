@@ -1,0 +1,35 @@
+// What is in the files of a NATS Streaming store before a server opens it: what clients should get,
+// and how it lies on the disk.
+// Memory: the messages of one channel, and 40 bytes for each of the others.
+// Errors: those of reading files. Threads: none shared.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/stores/format.h"
+#include "harness/tools/rehearse/store_contents.h"
+#include "reference/base/status.h"
+
+namespace atrest::rehearse {
+
+struct StanStored {
+  Contents contents;
+  std::vector<std::string> nodes;          // of each store the id of its node; "" where it is none
+  std::vector<std::string> main_keys;      // of each store the key that opens most; "" for none
+  uint64_t sealed = 0;                     // messages, as they look
+  uint64_t in_clear = 0;                   // messages that have something to seal
+  std::map<std::string, uint64_t> opened;  // by the name of the key
+
+  std::string MainKey() const;  // the one that opens most; "" for none
+};
+
+// Of several nodes, what any of them has.
+Result<StanStored> ReadStan(const std::vector<std::string>& stores, const stores::NamedKeys& keys);
+// Gives each channel of SEEN the durable subscriptions that STORE has now. A client that asked the
+// server for one would move it on.
+void AddDurables(const std::string& store, Contents& seen);
+
+}  // namespace atrest::rehearse

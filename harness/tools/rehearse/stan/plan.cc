@@ -1,0 +1,263 @@
+#include "harness/tools/rehearse/stan/plan.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "harness/drivers/stan/wire_clients.h"
+#include "harness/tools/rehearse/canary.h"
+#include "harness/tools/rehearse/last_words.h"
+#include "harness/tools/rehearse/stan/durables.h"
+#include "harness/tools/rehearse/stan/reader.h"
+#include "reference/base/assign.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::rehearse {
+namespace {
+
+constexpr std::chrono::milliseconds kEndMax(2'000);
+constexpr char kOwnKey[] = "the planned key";
+constexpr char kOwnChannel[] = "atrest.rehearsal";
+
+driver::TargetFile StanTarget(const std::string& program) {
+  driver::TargetFile target;
+  target.name = "nats-streaming-server";
+  target.program = program;
+  target.version = {"-version"};
+  target.arguments = {"-a", "127.0.0.1", "-p", "{port}"};
+  target.file_store = {"-store", "file", "-dir", "{store}"};
+  target.memory_store = {"-store", "memory"};
+  target.config = {"-sc", "{config}"};
+  target.ready_line = "Streaming Server is ready";
+  target.refusal_prefix = "Failed to start: ";
+  return target;
+}
+
+// "nats-streaming-server version 0.25.6, nats-server: v2.9.24" without what is the same everywhere.
+std::string NameIn(std::string version) {
+  version = version.substr(0, version.find(','));
+  const std::string word = " version";
+  if (const size_t at = version.find(word); at != std::string::npos) version.erase(at, word.size());
+  return version;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Plan>> StanPlan::Make(Planned planned) {
+  std::unique_ptr<StanPlan> plan(new StanPlan(std::move(planned)));
+  plan->nats_target_ = plan->target_ = StanTarget(plan->planned_.program);
+  ATREST_ASSIGN(plan->scratch_, driver::TemporaryFolder::Make());
+  plan->server_ = NameIn(driver::VersionOf(plan->target_));
+  for (const auto& arguments : plan->planned_.arguments) {
+    ATREST_ASSIGN(const StanConfig config, ReadStanConfig(arguments));
+    const size_t node = plan->configs_.size();
+    const std::string whose = node == 0 ? "" : " of node " + std::to_string(node + 1);
+    if (config.key)
+      plan->keys_.push_back({kOwnKey + whose, stores::Secret(AsBytes(*config.key)), true});
+    plan->configs_.push_back(config);
+  }
+  plan->keys_.insert(plan->keys_.end(), plan->planned_.keys.begin(), plan->planned_.keys.end());
+  return std::unique_ptr<Plan>(std::move(plan));
+}
+
+Result<Contents> StanPlan::Read(const Folders& copies) {
+  const auto logs = copies.begin() + std::ssize(configs_);
+  ATREST_ASSIGN(stored_, ReadStan({copies.begin(), logs}, keys_));
+  ATREST_TRY(CheckStanNodes(stored_.nodes, copies.size() - configs_.size()));
+  if (logs != copies.end()) {
+    cluster_ = StanCluster{configs_.front().cluster_id, stored_.nodes};
+    durables_read_ = AddLoggedDurables({logs, copies.end()}, keys_, stored_.contents);
+    target_.ready_line = "Store location";  // a node may need the others to get any further
+  }
+  patience_ = PatienceFor(copies);
+  FindTrials();
+  return stored_.contents;
+}
+
+bool StanPlan::HasAnyKey() const {
+  return std::ranges::any_of(configs_,
+                             [](const StanConfig& config) { return config.key.has_value(); });
+}
+
+StanPlan::Variants StanPlan::AsPlanned() const {
+  Variants variants;
+  for (const StanConfig& config : configs_) variants.push_back({config, std::nullopt});
+  return variants;
+}
+
+void StanPlan::FindTrials() {
+  Variants with_key = AsPlanned();
+  Variants in_clear;
+  Variants unlimited;
+  std::optional<Trial> of_key;
+  for (size_t i = 0; i < configs_.size(); ++i) {
+    const StanConfig& config = configs_[i];
+    in_clear.push_back({config.WithoutEncryption(), std::nullopt, true});
+    unlimited.push_back({config.WithoutLimits(), std::nullopt});
+    const auto main = std::ranges::find(keys_, stored_.main_keys[i], &stores::NamedKey::name);
+    if (main == keys_.end() || config.key == AsText(main->key.view())) continue;
+    with_key[i] = {config.WithoutEncryption(), std::string(AsText(main->key.view()))};
+    of_key = {config.key ? "the key" : "the missing key",
+              "with the key that most messages are sealed with, " + main->name};
+  }
+  const auto add = [&](const Trial& trial, const Variants& variants) {
+    trials_.push_back(trial);
+    variants_.push_back(variants);
+  };
+  if (of_key) add(*of_key, with_key);
+  if (HasAnyKey() && stored_.in_clear > 0)
+    add({"the key, over messages in clear", "without a key"}, in_clear);
+  add({"a limit", "without limits of messages, bytes and age"}, unlimited);
+}
+
+Evidence StanPlan::Look() const {
+  if (stored_.sealed == 0) return {};
+  const std::string all = std::to_string(stored_.sealed) + " messages look encrypted, and ";
+  const std::string hint = stored_.opened.empty() ? kGiveKey : "";
+  if (!HasAnyKey()) return {all + "no key is planned." + hint, true};
+  uint64_t count = 0;
+  for (const auto& [key, opened] : stored_.opened) count += key.starts_with(kOwnKey) ? opened : 0;
+  return {all + "the planned key opens " + (count == 0 ? "none" : std::to_string(count)) +
+              " of them." + hint,
+          count < stored_.sealed};
+}
+
+std::vector<std::string> StanPlan::Notes() const {
+  std::vector<std::string> notes;
+  if (!configs_.front().left_out.empty()) {
+    std::string names;
+    for (const std::string& name : configs_.front().left_out)
+      names += (names.empty() ? "" : ", ") + name;
+    notes.push_back(
+        "The copy's server was reached by nobody and reached nobody. Left out of its "
+        "options: " +
+        names + ".");
+  }
+  if (cluster_) {
+    notes.push_back("Each node served the messages in turn. Durable subscriptions " +
+                    (durables_read_.ok() ? "were compared by name, not by how far they are."
+                                         : "were not compared: " + durables_read_.message() + "."));
+  }
+  return notes;
+}
+
+Result<StanPlan::Running> StanPlan::StartNodes(const Folders& copies, const Variants& variants) {
+  Running running;
+  if (cluster_) {
+    scenario::Settings settings;
+    settings.store = "memory";
+    settings.arguments = {"-cluster_id", "between-the-nodes"};
+    ATREST_ASSIGN(running.nats,
+                  driver::ServerProcess::Start(nats_target_, {"", scratch_.path()}, settings, {}));
+    if (running.nats->refusal()) return Status(Code::kIo, LastWordsOf(*running.nats));
+  }
+  for (size_t i = 0; i < variants.size(); ++i) {
+    std::vector<std::string> arguments;
+    if (cluster_) {
+      ATREST_ASSIGN(arguments,
+                    cluster_->ArgumentsOf(i, copies[variants.size() + i], running.port()));
+      running.monitoring.push_back(driver::FreePort());
+      arguments.push_back("-m=" + std::to_string(running.monitoring.back()));
+    }
+    ATREST_ASSIGN(auto server, StartServer(copies[i], variants[i], std::move(arguments)));
+    running.nodes.Add(stored_.nodes[i], std::move(server));
+  }
+  return running;
+}
+
+Result<std::unique_ptr<driver::Server>> StanPlan::StartServer(const std::string& store,
+                                                              const Variant& variant,
+                                                              std::vector<std::string> arguments) {
+  driver::Place place{store, scratch_.path()};
+  place.patience = patience_;
+  driver::TargetFile& target = target_;
+  target.key_variable = variant.key || variant.is_clear ? kStanKeyVariable : "";
+  scenario::Settings settings;
+  settings.arguments = std::move(arguments);
+  std::ranges::copy(variant.config.arguments, std::back_inserter(settings.arguments));
+  std::map<std::string, std::string> keys;
+  if (variant.key) {
+    settings.arguments.emplace_back("-encrypt");
+    settings.key_variable = "other";
+    keys["other"] = *variant.key;
+  }
+  const std::string text = variant.config.Text();
+  if (!text.empty()) settings.config = text;
+  return driver::ServerProcess::Start(target, place, settings, keys);
+}
+
+Result<Contents> StanPlan::ReadNode(Running& running, size_t node) const {
+  if (cluster_) ATREST_TRY(cluster_->Elect(running.nodes, node, running.port(), patience_));
+  driver::WireClients clients(patience_);
+  clients.Meet({running.port(), configs_.front().cluster_id}, nullptr);
+  ATREST_ASSIGN(Contents served, ReadStanServer(clients, stored_.contents));
+  clients.DisconnectOwn();
+  clients.Forget();
+  if (!cluster_) return served;
+  ATREST_TRY(AddMonitoredDurables(running.monitoring[node], patience_, served));
+  // A Raft log may have messages that had not reached any store yet.
+  for (auto& [channel, stream] : served) {
+    const auto& stored = stored_.contents.at(channel).messages;
+    std::erase_if(stream.messages, [&](const Message& message) {
+      return stored.empty() || message.sequence > stored.back().sequence;
+    });
+  }
+  return served;
+}
+
+Result<Seen> StanPlan::Start(const Folders& copies, std::optional<size_t> trial) {
+  Seen seen;
+  ATREST_ASSIGN(Running running, StartNodes(copies, trial ? variants_[*trial] : AsPlanned()));
+  for (size_t i = 0; i < configs_.size() && running.nodes.Refusal().empty(); ++i) {
+    auto served = ReadNode(running, i);
+    if (served.ok()) {
+      seen.views.push_back(std::move(served).value());
+    } else if (running.nodes.Refusal(kEndMax).empty()) {
+      return served.status();
+    }
+  }
+  seen.refusal = running.nodes.Refusal();
+  if (!seen.refusal.empty()) return seen;
+  seen.now_ns = env::SystemClock().NowNs();
+  ATREST_ASSIGN(seen.log, running.nodes.Stop());
+  for (size_t i = 0; i < configs_.size(); ++i) AddDurables(copies[i], seen.views[i]);
+  return seen;
+}
+
+Result<Use> StanPlan::TryUse(const Folders& copies, const std::vector<std::string>&) {
+  Use use;
+  ATREST_ASSIGN(Running running, StartNodes(copies, AsPlanned()));
+  if (!running.nodes.Refusal().empty())
+    return Status(Code::kIo, "the server did not start a fourth time: " + running.nodes.Refusal());
+  // The leader has stored a message before it is acked: so let one lead that has no key.
+  const auto keyless =
+      std::ranges::find_if(configs_, [](const StanConfig& config) { return !config.key; });
+  const size_t leader =
+      keyless == configs_.end() ? 0 : static_cast<size_t>(keyless - configs_.begin());
+  if (cluster_) ATREST_TRY(cluster_->Elect(running.nodes, leader, running.port(), patience_));
+  driver::WireClients clients(patience_);
+  clients.Meet({running.port(), configs_.front().cluster_id}, nullptr);
+  scenario::Publish publish;
+  publish.channel = kOwnChannel;
+  publish.payloads = {kCanary};
+  ATREST_TRY(clients.Publish(publish).trouble);
+  clients.DisconnectOwn();
+  clients.Forget();
+  ATREST_TRY(running.nodes.Stop().status());
+  const bool is_clear = HasCanary(copies[leader] + "/" + kOwnChannel);
+  if (is_clear && stored_.sealed > 0) {
+    use.in_clear.push_back("every message that is published from then on");
+  } else if (is_clear) {
+    use.notes.push_back("The store is not encrypted, and stays so.");
+  } else if (stored_.in_clear > 0) {
+    const std::string what =
+        std::to_string(stored_.in_clear) + " messages that are there now: only new ones are sealed";
+    if (stored_.sealed > 0) {
+      use.notes.push_back("In clear, as before: " + what + ".");
+    } else {
+      use.in_clear.push_back(what);
+    }
+  }
+  return use;
+}
+
+}  // namespace atrest::rehearse

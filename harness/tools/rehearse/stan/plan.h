@@ -1,0 +1,83 @@
+// A planned NATS Streaming server, or any program that takes its options (stan_config.h), alone or
+// as a cluster (stan_cluster.h). It listens on this machine alone.
+// The copies of a cluster are the stores of all nodes, then their Raft logs.
+// Errors and threads: as plan.h.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/drivers/process/temporary_folder.h"
+#include "harness/drivers/server/server_process.h"
+#include "harness/drivers/server/target_file.h"
+#include "harness/tools/rehearse/plan.h"
+#include "harness/tools/rehearse/stan/cluster.h"
+#include "harness/tools/rehearse/stan/config.h"
+#include "harness/tools/rehearse/stan/contents.h"
+
+namespace atrest::rehearse {
+
+class StanPlan : public Plan {
+ public:
+  struct Planned {
+    std::string program;
+    std::vector<std::vector<std::string>> arguments;  // of each node
+    stores::NamedKeys keys;                           // by which messages may be sealed now
+  };
+  static Result<std::unique_ptr<Plan>> Make(Planned planned);
+
+  Result<Contents> Read(const Folders& copies) override;
+  std::string server() const override { return server_; }
+  std::vector<std::string> Notes() const override;
+  Result<Seen> Start(const Folders& copies, std::optional<size_t> trial) override;
+  std::vector<Trial> Trials() const override { return trials_; }
+  Evidence Look() const override;
+  Result<Use> TryUse(const Folders& copies, const std::vector<std::string>& absent) override;
+
+ private:
+  // A start with other settings than the planned ones.
+  struct Variant {
+    StanConfig config;
+    std::optional<std::string> key;  // in place of the planned one
+    bool is_clear = false;           // no key at all
+  };
+
+  explicit StanPlan(Planned planned) : planned_(std::move(planned)) {}
+  using Variants = std::vector<Variant>;  // for each node
+  struct Running {
+    std::unique_ptr<driver::Server> nats;  // between the nodes of a cluster
+    NodeGroup nodes;
+    std::vector<uint16_t> monitoring;  // ports, of the nodes of a cluster
+
+    uint16_t port() const { return nats ? nats->port() : nodes.port(); }
+  };
+
+  bool HasAnyKey() const;
+  Variants AsPlanned() const;
+  void FindTrials();
+  Result<Running> StartNodes(const Folders& copies, const Variants& variants);
+  Result<std::unique_ptr<driver::Server>> StartServer(const std::string& store,
+                                                      const Variant& variant,
+                                                      std::vector<std::string> arguments);
+  // What clients get where this node serves them.
+  Result<Contents> ReadNode(Running& running, size_t node) const;
+
+  const Planned planned_;
+  std::string server_;
+  driver::TemporaryFolder scratch_;
+  std::vector<StanConfig> configs_;  // of each node
+  std::optional<StanCluster> cluster_;
+  driver::TargetFile nats_target_;
+  driver::TargetFile target_;
+  stores::NamedKeys keys_;  // the planned one, and those given
+  StanStored stored_;
+  Status durables_read_;  // of a cluster
+  int patience_ = 1;
+  std::vector<Trial> trials_;
+  std::vector<Variants> variants_;  // beside them
+};
+
+}  // namespace atrest::rehearse

@@ -1,0 +1,199 @@
+#include "harness/tools/rehearse/store_copies.h"
+
+#include <fcntl.h>
+#include <linux/fs.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <map>
+#include <system_error>
+
+#include "reference/base/assign.h"
+
+namespace atrest::rehearse {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr int kTries = 3;
+// A server that opens a store writes, too.
+constexpr uint64_t kRoomBeside = 64u << 20;
+constexpr uint64_t kShareBeside = 10;  // of the copy, a tenth
+
+struct FileState {
+  uint64_t size = 0;
+  fs::file_time_type written;
+  bool operator==(const FileState&) const = default;
+};
+struct Listing {
+  std::vector<std::string> folders;  // each behind the one that it is in
+  std::map<std::string, FileState> files;
+  bool operator==(const Listing&) const = default;
+};
+
+Status Trouble(const std::string& what, const std::string& path, const std::error_code& error) {
+  return Status(Code::kIo, "cannot " + what + " " + path + ": " + error.message());
+}
+
+Result<Listing> ListAll(const std::string& store) {
+  Listing listing;
+  std::error_code error;
+  fs::recursive_directory_iterator entry(store, error);
+  for (const fs::recursive_directory_iterator end; !error && entry != end; entry.increment(error)) {
+    const std::string path = entry->path().string().substr(store.size() + 1);
+    std::error_code gone;  // a server may remove files meanwhile
+    if (entry->is_symlink(gone)) {
+      return Status(Code::kInvalid, entry->path().string() +
+                                        " is a link, and links are not followed: copy the store "
+                                        "with `cp -rL`, and give the copy");
+    }
+    if (entry->is_directory(gone)) {
+      listing.folders.push_back(path);
+    } else if (entry->is_regular_file(gone)) {
+      FileState state;
+      state.size = entry->file_size(gone);
+      state.written = entry->last_write_time(gone);
+      if (!gone) listing.files[path] = state;
+    }
+  }
+  if (error) return Trouble("read", store, error);
+  return listing;
+}
+
+class OpenFile {
+ public:
+  OpenFile(const std::string& path, int flags)
+      : file_(::open(path.c_str(), flags | O_CLOEXEC, 0600)) {}
+  ~OpenFile() {
+    if (file_ >= 0) ::close(file_);
+  }
+  OpenFile(const OpenFile&) = delete;
+  OpenFile& operator=(const OpenFile&) = delete;
+  int get() const { return file_; }
+
+ private:
+  const int file_;
+};
+
+std::error_code LastError() { return {errno, std::generic_category()}; }
+
+// TO is new, and shares the blocks of FROM. False where the file system cannot do that.
+bool ShareBlocks(const std::string& from, const std::string& to) {
+  const OpenFile source(from, O_RDONLY);
+  const OpenFile target(to, O_WRONLY | O_CREAT | O_TRUNC);
+  return source.get() >= 0 && target.get() >= 0 &&
+         ::ioctl(target.get(), FICLONE, source.get()) == 0;
+}
+
+Status CopyBytes(const std::string& from, const std::string& to) {
+  const OpenFile source(from, O_RDONLY);
+  // What a server removed meanwhile is missed in the listing.
+  if (source.get() < 0 && errno == ENOENT) return Status();
+  if (source.get() < 0) return Trouble("read", from, LastError());
+  const OpenFile target(to, O_WRONLY | O_CREAT | O_TRUNC);
+  if (target.get() < 0) return Trouble("write", to, LastError());
+  constexpr size_t kPiece = 64u << 20;
+  for (ssize_t copied = 1; copied != 0;) {
+    copied = ::copy_file_range(source.get(), nullptr, target.get(), nullptr, kPiece, 0);
+    if (copied >= 0 || errno == EINTR) continue;
+    if (errno == ENOSPC || errno == EIO) return Trouble("write", to, LastError());
+    // Between some file systems the kernel does not copy by itself.
+    std::error_code error;
+    fs::copy_file(from, to, fs::copy_options::overwrite_existing, error);
+    return error ? Trouble("copy", from, error) : Status();
+  }
+  return Status();
+}
+
+std::string Size(uint64_t bytes) {
+  constexpr uint64_t kMega = 1u << 20;
+  return std::to_string((bytes + kMega - 1) / kMega) + " MB";
+}
+
+// Whether the files of STORE can share their blocks with copies in FOLDER.
+bool CanShare(const std::string& store, const Listing& listing, const std::string& folder) {
+  const auto largest = std::ranges::max_element(listing.files, {},
+                                                [](const auto& file) { return file.second.size; });
+  if (largest == listing.files.end() || largest->second.size == 0) return false;
+  const std::string probe = folder + "/probe";
+  const bool is_shared = ShareBlocks(store + "/" + largest->first, probe);
+  std::error_code ignored;
+  fs::remove(probe, ignored);
+  return is_shared;
+}
+
+Status CopyAll(const std::string& store, const Listing& listing, const std::string& copy,
+               bool shares_blocks) {
+  std::error_code error;
+  fs::create_directories(copy, error);
+  for (const std::string& folder : listing.folders) {
+    if (!error) fs::create_directories(copy + "/" + folder, error);
+  }
+  if (error) return Trouble("write", copy, error);
+  for (const auto& [file, state] : listing.files) {
+    const std::string from = store + "/" + file;
+    const std::string to = copy + "/" + file;
+    if (!shares_blocks || !ShareBlocks(from, to)) ATREST_TRY(CopyBytes(from, to));
+  }
+  return Status();
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> StoreCopies::Make() {
+  for (int i = 0; i < kTries; ++i) {
+    bool has_changed = false;
+    auto copies = CopyOnce(has_changed);
+    if (!copies.ok() || !has_changed) return copies;
+  }
+  return Status(Code::kInvalid,
+                "the store changes while it is copied: end its server first, or give a snapshot");
+}
+
+Status StoreCopies::CheckRoom(uint64_t needed) const {
+  std::error_code error;
+  const auto room = fs::space(folder_.path(), error);
+  if (error) return Trouble("look at", folder_.path(), error);
+  const uint64_t wanted = needed + needed / kShareBeside + kRoomBeside;
+  if (room.available >= wanted) return Status();
+  return Status(Code::kInvalid,
+                "a copy needs " + Size(wanted) + ", and " + driver::TemporaryParent() + " has " +
+                    Size(room.available) +
+                    " left: set TMPDIR to a folder on a larger disk. On the store's own file "
+                    "system it takes no room if that is btrfs, or xfs with reflinks");
+}
+
+Result<std::vector<std::string>> StoreCopies::CopyOnce(bool& has_changed) {
+  folder_ = driver::TemporaryFolder();
+  ATREST_ASSIGN(folder_, driver::TemporaryFolder::Make());
+  std::vector<Listing> listings;
+  uint64_t needed = 0;
+  bytes_ = 0;
+  std::vector<bool> shares;
+  for (const Wanted& store : stores_) {
+    ATREST_ASSIGN(Listing listing, ListAll(store.from));
+    uint64_t size = 0;
+    for (const auto& [path, state] : listing.files) size += state.size;
+    shares.push_back(CanShare(store.from, listing, folder_.path()));
+    if (!shares.back()) needed += size;
+    bytes_ += size;
+    listings.push_back(std::move(listing));
+  }
+  ATREST_TRY(CheckRoom(needed));
+  std::vector<std::string> copies;
+  for (size_t i = 0; i < stores_.size(); ++i) {
+    const Wanted& store = stores_[i];
+    copies.push_back(folder_.path() + "/store" + std::to_string(i + 1));
+    const std::string within = store.within.empty() ? "" : "/" + store.within;
+    ATREST_TRY(CopyAll(store.from, listings[i], copies.back() + within, shares[i]));
+    ATREST_ASSIGN(const Listing now, ListAll(store.from));
+    has_changed = has_changed || !(now == listings[i]);
+  }
+  return copies;
+}
+
+}  // namespace atrest::rehearse

@@ -1,0 +1,386 @@
+// Stores that real servers left and no server opens any more, rescued and read again with the one
+// key that is to stand.
+#include "harness/tools/rescue/jetstream/rescue.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+
+#include "harness/stores/jetstream/testing/golden_jetstream.h"
+#include "harness/tools/common/jetstream/stream_writer.h"
+#include "harness/tools/inspect/surveys.h"
+#include "reference/env/posix_env.h"
+#include "reference/env/temporary_directory.h"
+
+namespace atrest::rescue {
+namespace {
+
+using stores::FoundConsumer;
+using stores::FoundMessage;
+using stores::MemoryTree;
+using stores::NamedKeys;
+using stores::jetstream::GoldenJson;
+using stores::jetstream::KeyOf;
+using stores::jetstream::KeysOf;
+using stores::jetstream::kFirstKey;
+using stores::jetstream::kGolden;
+using testing::AnyOf;
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::SizeIs;
+
+using Sequences = std::map<std::string, std::vector<uint64_t>>;
+
+class Live : public stores::MessageVisitor {
+ public:
+  Status See(const FoundMessage& message) override {
+    if (message.kind == stores::FoundKind::kMessage && !message.is_deleted)
+      sequences[message.stream].push_back(message.sequence);
+    return Status();
+  }
+  Status See(const stores::Unread& unread) override {
+    ADD_FAILURE() << unread.file << ": " << unread.why;
+    return Status();
+  }
+  Sequences sequences;
+};
+
+std::string PositionOf(const FoundConsumer& consumer) {
+  return consumer.stream + " " + consumer.name + " " + std::to_string(consumer.acknowledged) + " " +
+         std::to_string(consumer.delivered) + " " + std::to_string(consumer.pending) + " " +
+         consumer.remark;
+}
+
+// What the server had, as it told clients.
+Sequences Truth(const std::string& store) {
+  Sequences truth;
+  const auto accounts = GoldenJson(store, "expect.json").at("accounts");
+  for (const auto& [account, streams] : accounts.items()) {
+    for (const auto& [name, stream] : streams.items()) {
+      if (stream.at("config").at("storage") != "file") continue;
+      for (const auto& message : stream.at("messages"))
+        truth[account + "/" + name].push_back(message.at("seq"));
+    }
+  }
+  return truth;
+}
+
+class JetstreamRescueTest : public testing::Test {
+ protected:
+  using Change = std::function<void(MemoryTree&)>;
+
+  // Another copy of a golden store, from which CHANGE takes what is to be lost.
+  void Give(
+      const std::string& store, const Change& change = [](MemoryTree&) {}) {
+    stores::PosixTree disk(kGolden + store + "/store");
+    auto tree = std::make_unique<MemoryTree>();
+    for (const auto& entry : disk.List().value()) {
+      if (entry.kind == stores::TreeEntry::Kind::kStored)
+        tree->Put(entry.path, disk.Read(entry, 0).value());
+    }
+    change(*tree);
+    trees_.push_back(std::move(tree));
+  }
+
+  Report Rescue(const NamedKeys& keys) {
+    JetstreamRequest request;
+    for (const auto& tree : trees_) {
+      request.stores.push_back({*tree, tree->List().value(), "", keys});
+      request.names.push_back("copy " + std::to_string(request.names.size() + 1));
+    }
+    if (!keys.empty()) request.standing = {keys.back()};
+    request.configurations = configurations_;
+    out_ = OutFolder::Make(files_, folder_.path() + "/new").value();
+    auto report = JetstreamRescue(request, *out_, entropy_).Run();
+    EXPECT_TRUE(report.ok()) << report.status().message();
+    if (!report.ok()) return {};
+    Read(request.standing);
+    return std::move(report).value();
+  }
+
+  // As a server with this key sees it.
+  void Read(const NamedKeys& keys) {
+    stores::PosixTree tree(out_->path());
+    const stores::StoreToRead store{tree, tree.List().value(), "", keys};
+    if (store.files.empty()) return;
+    Live live;
+    const stores::Format* format = stores::FormatOf(store.files);
+    ASSERT_NE(format, nullptr);
+    ASSERT_TRUE(format->read(store, live).ok());
+    sequences_ = live.sequences;
+    const auto survey = stores::SurveyOf(*format, store).value();
+    is_served_ = survey.is_served;
+    for (const auto& consumer : survey.consumers) positions_.push_back(PositionOf(consumer));
+  }
+
+  env::TemporaryDirectory folder_;
+  env::PosixFileSystem files_;
+  env::SystemEntropy entropy_;
+  std::unique_ptr<OutFolder> out_;
+  std::vector<std::unique_ptr<MemoryTree>> trees_;
+  std::vector<GivenConfiguration> configurations_;
+  Sequences sequences_;
+  std::vector<std::string> positions_;
+  bool is_served_ = false;
+};
+
+const char kOrders[] = "jetstream/$G/streams/ORDERS/";
+
+class RotatedStores : public JetstreamRescueTest,
+                      public testing::WithParamInterface<const char*> {};
+
+TEST_P(RotatedStores, HaveTheirConsumersBackUnderTheNewKey) {
+  Give(GetParam());
+  const Report report = Rescue({KeyOf(kFirstKey), KeysOf(GetParam())[0]});
+  EXPECT_TRUE(report.is_all()) << PrintReport(report, "new");
+  EXPECT_TRUE(is_served_);
+  EXPECT_EQ(sequences_, Truth(GetParam()));
+  EXPECT_THAT(positions_, ElementsAre("$G/ORDERS DONE 5 5 0 ", "$G/ORDERS IDLE 0 0 0 ",
+                                      "$G/ORDERS PEND 1 6 3 ", "$G/WORK W 2 3 1 "));
+}
+
+TEST_P(RotatedStores, CanGoBackToTheOldKey) {
+  Give(GetParam());
+  const Report report = Rescue({KeysOf(GetParam())[0], KeyOf(kFirstKey)});
+  EXPECT_TRUE(report.is_all()) << PrintReport(report, "new");
+  EXPECT_TRUE(is_served_);
+  EXPECT_EQ(sequences_, Truth(GetParam()));
+  EXPECT_THAT(positions_, SizeIs(4));
+}
+
+INSTANTIATE_TEST_SUITE_P(Golden, RotatedStores,
+                         testing::Values("2.10.27/rotated", "2.15.1/rotated"));
+
+// The key in meta.key is not the one that the configuration was sealed with.
+class OverwrittenKeys : public JetstreamRescueTest,
+                        public testing::WithParamInterface<const char*> {};
+
+TEST_P(OverwrittenKeys, TakeTheConfigurationThatIsGiven) {
+  Give(GetParam());
+  const auto streams = GoldenJson(GetParam(), "expect.json").at("accounts").at("$G");
+  for (const char* const name : {"ORDERS", "WORK"}) {
+    configurations_.push_back(ReadConfiguration("given.json", streams.at(name).dump()).value());
+  }
+  const Report report = Rescue(KeysOf(GetParam()));
+  EXPECT_TRUE(report.is_all()) << PrintReport(report, "new");
+  EXPECT_TRUE(is_served_);
+  EXPECT_EQ(sequences_, Truth(GetParam()));
+  EXPECT_THAT(positions_, SizeIs(4));
+}
+
+TEST_P(OverwrittenKeys, AreGuessedFromTheMessagesOtherwise) {
+  Give(GetParam());
+  const Report report = Rescue(KeysOf(GetParam()));
+  EXPECT_FALSE(report.is_all());
+  EXPECT_EQ(sequences_, Truth(GetParam()));
+  ASSERT_THAT(report.streams, SizeIs(2));
+  EXPECT_THAT(report.streams[0].to_check,
+              ElementsAre(HasSubstr("its length is that of the lost one")));
+  EXPECT_THAT(report.streams[1].to_check, ElementsAre(HasSubstr("`retention: workqueue`")));
+  EXPECT_THAT(positions_, SizeIs(4));
+}
+
+INSTANTIATE_TEST_SUITE_P(Golden, OverwrittenKeys,
+                         testing::Values("2.10.27/upgraded-aes", "2.10.27/killed-early-aes"));
+
+TEST_F(JetstreamRescueTest, WritesNothingWithoutTheRightKey) {
+  Give("2.10.27/aes");
+  const Report report = Rescue({KeyOf("another")});
+  EXPECT_FALSE(report.has_any());
+  EXPECT_THAT(report.streams, SizeIs(2));
+  EXPECT_THAT(report.streams[0].lost, Contains(HasSubstr("no given key opens 1.key")));
+  EXPECT_THAT(sequences_, IsEmpty());
+}
+
+TEST_F(JetstreamRescueTest, SaysWhichConfigurationsWereNotUsed) {
+  Give("2.10.27/plain");
+  for (const char* const text : {R"({"name": "ORDERS"})", R"({"name": "orders"})"})
+    configurations_.push_back(ReadConfiguration("given.json", text).value());
+  const Report report = Rescue({});
+  EXPECT_TRUE(report.is_all());
+  EXPECT_THAT(report.next, Contains(HasSubstr("the store still has the configuration of ORDERS")));
+  EXPECT_THAT(report.next, Contains(HasSubstr("the store has no stream of its name, orders")));
+}
+
+TEST_F(JetstreamRescueTest, CutsATornEndAndMakesTheIndexAnew) {
+  for (const std::string store : {"2.10.27/aes", "2.15.1/plain", "2.9.10/aes"}) {
+    trees_.clear();
+    Give(store, [](MemoryTree& tree) {
+      const std::string block = std::string(kOrders) + "msgs/1.blk";
+      Bytes bytes = tree.At(block);
+      bytes.resize(600);
+      tree.Put(block, bytes);
+      tree.Remove(std::string(kOrders) + "msgs/index.db");
+      tree.Remove(std::string(kOrders) + "msgs/1.idx");
+    });
+    const Report report = Rescue(KeysOf(store));
+    EXPECT_TRUE(is_served_) << store;
+    const auto& lost = report.streams.at(0).lost;
+    EXPECT_THAT(lost, Contains(HasSubstr("1.blk at byte "))) << store;
+    EXPECT_THAT(sequences_["$G/ORDERS"], ElementsAre(1, 2, 3, 4, 5)) << store;
+    EXPECT_THAT(report.streams.at(0).to_check, Contains(HasSubstr("some may be back")));
+    EXPECT_EQ(sequences_["$G/WORK"], Truth(store)["$G/WORK"]);
+  }
+}
+
+TEST_F(JetstreamRescueTest, TurnsBackASingleWrongBitOfWhatIsSealed) {
+  for (const std::string store : {"2.10.27/aes", "2.15.1/chacha"}) {
+    for (const char* const file :
+         {"meta.key", "meta.inf", "msgs/1.key", "obs/PEND/meta.key", "obs/PEND/o.dat"}) {
+      trees_.clear();
+      positions_.clear();
+      Give(store, [&](MemoryTree& tree) {
+        Bytes bytes = tree.At(std::string(kOrders) + file);
+        bytes.at(33) ^= 0x10;
+        tree.Put(std::string(kOrders) + file, bytes);
+      });
+      const Report report = Rescue(KeysOf(store));
+      EXPECT_TRUE(report.is_all()) << store << " " << file << "\n" << PrintReport(report, "new");
+      EXPECT_THAT(report.streams.at(0).mended, Contains(HasSubstr("had one wrong bit")));
+      EXPECT_EQ(sequences_, Truth(store));
+      EXPECT_THAT(positions_, Contains("$G/ORDERS PEND 1 6 3 "));
+    }
+  }
+}
+
+TEST_F(JetstreamRescueTest, NamesBlocksWhoseKeyIsLost) {
+  const std::string store = "2.10.27/blocks-aes";
+  const auto truth = Truth(store);
+  std::string folder;
+  Give(store, [&](MemoryTree& tree) {
+    for (const auto& entry : tree.List().value()) {
+      if (entry.path.ends_with("/msgs/2.key") || entry.path.ends_with("/msgs/3.key"))
+        folder = entry.path;
+    }
+    tree.Put(folder, Bytes(10));
+  });
+  ASSERT_FALSE(folder.empty());
+  const Report report = Rescue(KeysOf(store));
+  EXPECT_FALSE(report.is_all());
+  EXPECT_TRUE(is_served_);
+  EXPECT_THAT(report.streams.at(0).lost,
+              Contains(HasSubstr("its key file " + folder.substr(folder.size() - 5))));
+  EXPECT_LT(sequences_.begin()->second.size(), truth.begin()->second.size());
+  EXPECT_FALSE(sequences_.begin()->second.empty());
+}
+
+// As a crash or a full disk leaves them: nothing in the file is wrong, it is only too short.
+TEST_F(JetstreamRescueTest, SaysWhatAnEmptyBlockHad) {
+  for (const std::string store : {"2.10.27/blocks-aes", "2.10.27/blocks-plain", "2.9.10/plain"}) {
+    trees_.clear();
+    sequences_.clear();
+    Give(store, [&](MemoryTree& tree) {
+      for (const auto& entry : tree.List().value()) {
+        if (entry.path.ends_with("/msgs/1.blk")) tree.Put(entry.path, Bytes());
+      }
+    });
+    const Report report = Rescue(KeysOf(store));
+    EXPECT_FALSE(report.is_all()) << PrintReport(report, "new");
+    EXPECT_THAT(report.streams.at(0).lost, Contains(HasSubstr("sequence ")));
+    EXPECT_THAT(report.streams.at(0).lost, Contains(HasSubstr("that its index has")));
+    // A whole copy beside it has them.
+    Give(store);
+    const Report both = Rescue(KeysOf(store));
+    EXPECT_TRUE(both.is_all()) << PrintReport(both, "new");
+    EXPECT_EQ(sequences_, Truth(store));
+  }
+}
+
+TEST_F(JetstreamRescueTest, SaysThatTheFirstBlockIsNotThere) {
+  for (const std::string store : {"2.10.27/blocks-plain", "2.9.10/blocks-plain"}) {
+    trees_.clear();
+    Give(store, [&](MemoryTree& tree) { tree.Remove("jetstream/$G/streams/BLK/msgs/1.blk"); });
+    const Report report = Rescue(KeysOf(store));
+    EXPECT_FALSE(report.is_all()) << PrintReport(report, "new");
+    const auto& stream = report.streams.at(0);
+    EXPECT_THAT(store.starts_with("2.9") ? stream.lost : stream.to_check,
+                Contains(AnyOf(HasSubstr("the first 1 message"), HasSubstr("file is missing"))));
+  }
+}
+
+TEST_F(JetstreamRescueTest, JoinsWhatDamagedCopiesStillHave) {
+  for (const std::string store : {"2.10.27/aes", "2.15.1/chacha", "2.9.10/plain"}) {
+    trees_.clear();
+    for (const size_t at : {20U, 700U, 1650U}) {
+      Give(store, [&](MemoryTree& tree) {
+        const std::string block = std::string(kOrders) + "msgs/1.blk";
+        Bytes bytes = tree.At(block);
+        for (size_t i = at; i < at + 30 && i < bytes.size(); ++i) bytes[i] ^= 0x55;
+        tree.Put(block, bytes);
+      });
+    }
+    const Report report = Rescue(KeysOf(store));
+    EXPECT_TRUE(report.is_all()) << PrintReport(report, "new");
+    EXPECT_TRUE(is_served_) << store;
+    EXPECT_EQ(sequences_, Truth(store)) << store;
+  }
+}
+
+TEST_F(JetstreamRescueTest, BringsNoMessageBackThatANewerCopyHasDeleted) {
+  const std::string store = "2.10.27/aes";
+  Give(store);
+  Give(store, [](MemoryTree& tree) {
+    // As it was before anything was deleted.
+    const std::string block = std::string(kOrders) + "msgs/1.blk";
+    Bytes bytes = tree.At(block);
+    bytes.resize(600);
+    tree.Put(block, bytes);
+    tree.Remove(std::string(kOrders) + "msgs/index.db");
+  });
+  const Report report = Rescue(KeysOf(store));
+  EXPECT_THAT(report.streams.at(0).lost, IsEmpty()) << PrintReport(report, "new");
+  EXPECT_EQ(sequences_, Truth(store));
+}
+
+TEST_F(JetstreamRescueTest, PutsALongGapBetweenTwoBlocks) {
+  out_ = OutFolder::Make(files_, folder_.path() + "/new").value();
+  StreamWriter writer(*out_, {kOrders, "$G", "ORDERS"}, nullptr, stores::Cipher::kAes, 1);
+  const std::vector<uint64_t> wanted = {1, 4, 500'000'000'000, 500'000'000'001};
+  for (const uint64_t sequence : wanted) {
+    FoundMessage message;
+    message.sequence = sequence;
+    message.subject = "orders.new";
+    ASSERT_TRUE(writer.Add(message).ok());
+  }
+  ASSERT_TRUE(writer.Finish({500'000'000'003, 7}, std::nullopt).ok());
+  ASSERT_TRUE(PutMetafile(*out_, kOrders, "ORDERS", AsBytes(R"({"name":"ORDERS"})")).ok());
+  Read({});
+  EXPECT_EQ(sequences_["$G/ORDERS"], wanted);
+  EXPECT_TRUE(is_served_);
+  EXPECT_TRUE(files_.Exists(out_->path() + "/" + kOrders + "msgs/2.blk"));
+  EXPECT_FALSE(files_.Exists(out_->path() + "/" + kOrders + "msgs/3.blk"));
+}
+
+TEST_F(JetstreamRescueTest, MakesOneStoreOfTheNodesOfACluster) {
+  for (const std::string store : {"2.10.27/cluster-aes", "2.15.1/cluster-plain"}) {
+    trees_.clear();
+    Give(store);
+    const Report report = Rescue(KeysOf(store));
+    EXPECT_TRUE(report.is_all()) << PrintReport(report, "new");
+    EXPECT_TRUE(is_served_) << store;
+    EXPECT_THAT(sequences_, SizeIs(1));
+    EXPECT_EQ(sequences_, Truth(store)) << store;
+    EXPECT_FALSE(files_.Exists(out_->path() + "/jetstream/$SYS"));
+  }
+}
+
+TEST_F(JetstreamRescueTest, KeepsWhatIsWholeByteForByte) {
+  const std::string store = "2.15.1/s2-aes";
+  Give(store);
+  const Report report = Rescue(KeysOf(store));
+  EXPECT_TRUE(report.is_all()) << PrintReport(report, "new");
+  size_t blocks = 0;
+  for (const auto& entry : trees_[0]->List().value()) {
+    if (!entry.path.ends_with(".blk")) continue;
+    ++blocks;
+    EXPECT_EQ(env::ReadWhole(files_, out_->path() + "/" + entry.path, 1 << 20).value(),
+              trees_[0]->At(entry.path));
+  }
+  EXPECT_GT(blocks, 1);
+}
+
+}  // namespace
+}  // namespace atrest::rescue

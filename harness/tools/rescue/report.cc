@@ -1,0 +1,141 @@
+#include "harness/tools/rescue/report.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "harness/base/paragraphs.h"
+#include "harness/base/print_json.h"
+
+namespace atrest::rescue {
+namespace {
+
+constexpr size_t kLinesMax = 20;  // of one kind for a stream; JSON has all
+
+std::string Count(uint64_t count, const std::string& one, const std::string& many) {
+  return std::to_string(count) + " " + (count == 1 ? one : many);
+}
+
+void AddLines(diagnosis::Paragraphs& text, const std::string& label,
+              const std::vector<std::string>& lines) {
+  for (size_t i = 0; i < std::min(lines.size(), kLinesMax); ++i) {
+    text.Add("", "  " + label + lines[i] + ".");
+  }
+  if (lines.size() > kLinesMax) {
+    text.Add("", "  and " + std::to_string(lines.size() - kLinesMax) + " more: see --json.");
+  }
+}
+
+std::string Position(const stores::FoundConsumer& consumer) {
+  if (!consumer.remark.empty()) return consumer.name + ": " + consumer.remark;
+  return consumer.name + ": acknowledged up to " + std::to_string(consumer.acknowledged) +
+         ", delivered up to " + std::to_string(consumer.delivered) + ", " +
+         std::to_string(consumer.pending) + " pending";
+}
+
+void AddStream(diagnosis::Paragraphs& text, const Rescued& stream) {
+  text.Add("Back", stream.name + ": " +
+                       (stream.is_written ? Count(stream.messages, "message", "messages") + "."
+                                          : std::string("nothing.")));
+  AddLines(text, "mended: ", stream.mended);
+  AddLines(text, "CHECK: ", stream.to_check);
+  AddLines(text, "LOST: ", stream.lost);
+  std::vector<std::string> consumers;
+  for (const stores::FoundConsumer& consumer : stream.consumers)
+    consumers.push_back(Position(consumer));
+  AddLines(text, "consumer ", consumers);
+}
+
+}  // namespace
+
+uint64_t Report::messages() const {
+  uint64_t sum = 0;
+  for (const Rescued& stream : streams) sum += stream.messages;
+  return sum;
+}
+
+bool Report::has_any() const { return std::ranges::any_of(streams, &Rescued::is_written); }
+
+bool Report::is_all() const {
+  return std::ranges::all_of(streams, [](const Rescued& stream) {
+    return stream.is_written && stream.lost.empty() && stream.to_check.empty();
+  });
+}
+
+std::vector<KeyUse> UsesOf(const stores::NamedKeys& keys,
+                           const std::map<std::string, uint64_t>& opened) {
+  std::vector<KeyUse> uses;
+  for (const stores::NamedKey& key : keys) {
+    const auto found = opened.find(key.name);
+    const bool is_useful = found != opened.end() && found->second > 0;
+    const bool has_reading = std::ranges::any_of(opened, [&](const auto& other) {
+      return other.second > 0 && other.first.starts_with(key.name + ", ");
+    });
+    if (is_useful) {
+      uses.push_back({key.name, found->second});
+    } else if (key.is_exact && !has_reading) {
+      uses.push_back({key.name, 0});
+    }
+  }
+  return uses;
+}
+
+std::string PrintReport(const Report& report, const std::string& out) {
+  diagnosis::Paragraphs text;
+  text.AddLine("Rescued", report.has_any() ? out : "nothing, and nothing was written");
+  text.Add("Rescued",
+           "from " + report.what + ": " + Count(report.messages(), "message", "messages") + " of " +
+               Count(report.streams.size(), "stream", "streams") + "." +
+               (report.is_all() ? " All that the files tell of is there."
+                                : " Not all is there, or a part is a guess: see below."));
+  for (const KeyUse& key : report.keys) {
+    text.Add("Keys", key.name + " opens " + std::to_string(key.opened) + " " + report.opened + ".");
+  }
+  if (report.locked > 0 && report.keys.empty()) {
+    text.Add("Keys", "None was given, and " + std::to_string(report.locked) + " " + report.opened +
+                         " need one: --key-file FILE.");
+  } else if (report.locked > 0) {
+    text.Add("Keys",
+             "No given key opens " + std::to_string(report.locked) + " " + report.opened + ".");
+  }
+  for (const Rescued& stream : report.streams) AddStream(text, stream);
+  for (const std::string& next : report.next) text.Add("Next", next);
+  return text.text();
+}
+
+std::string ReportJson(const Report& report, const std::string& out) {
+  using Json = nlohmann::ordered_json;
+  Json json = {{"rescued_from", report.what},
+               {"out", report.has_any() ? Json(out) : Json(nullptr)},
+               {"complete", report.is_all()},
+               {"messages", report.messages()}};
+  json["keys"] = Json::array();
+  for (const KeyUse& key : report.keys)
+    json["keys"].push_back({{"key", key.name}, {"opened", key.opened}});
+  json["locked"] = report.locked;
+  json["streams"] = Json::array();
+  for (const Rescued& stream : report.streams) {
+    Json consumers = Json::array();
+    for (const stores::FoundConsumer& consumer : stream.consumers) {
+      Json one = {{"name", consumer.name}};
+      if (consumer.remark.empty()) {
+        one["acknowledged"] = consumer.acknowledged;
+        one["delivered"] = consumer.delivered;
+        one["pending"] = consumer.pending;
+      } else {
+        one["remark"] = consumer.remark;
+      }
+      consumers.push_back(std::move(one));
+    }
+    json["streams"].push_back({{"name", stream.name},
+                               {"written", stream.is_written},
+                               {"messages", stream.messages},
+                               {"mended", stream.mended},
+                               {"to_check", stream.to_check},
+                               {"lost", stream.lost},
+                               {"consumers", std::move(consumers)}});
+  }
+  json["next"] = report.next;
+  return JsonText(json, 2) + "\n";
+}
+
+}  // namespace atrest::rescue

@@ -1,0 +1,66 @@
+#include "harness/tools/reseal/reseal.h"
+
+#include <algorithm>
+#include <array>
+
+#include "harness/stores/jetstream/stream_folders.h"
+#include "harness/tools/reseal/jetstream/reseal.h"
+#include "harness/tools/reseal/stan/reseal.h"
+#include "reference/base/assign.h"
+
+namespace atrest::reseal {
+namespace {
+
+using stores::TreeEntry;
+
+bool IsUnchanged(const TreeEntry& before, const TreeEntry& now) {
+  const bool has_stamps = before.stamp != 0 && now.stamp != 0;
+  return before.path == now.path && before.size == now.size &&
+         (!has_stamps || before.stamp == now.stamp);
+}
+
+// Nobody knows whether such a file has messages in clear, or under the old key.
+void NameUnknownFiles(Work& work) {
+  for (const TreeEntry& entry : work.request.store.files) {
+    const bool has_bytes = entry.kind == TreeEntry::Kind::kStored && entry.size > 0;
+    if (!has_bytes || work.known.contains(entry.path)) continue;
+    work.summary.to_check.push_back(entry.path +
+                                    " is not in the copy: atrest does not know such a file.");
+  }
+}
+
+}  // namespace
+
+void Digest::Add(ByteView name, ByteView contents) {
+  std::array<uint8_t, sizeof(uint64_t)> size{};
+  StoreLe64(size.data(), name.size());
+  sum_ = stores::Sha256({sum_, size, name, contents});
+}
+
+Status Damaged(const std::string& file, const std::string& why) {
+  return {Code::kCorrupt, file + " is damaged: " + why +
+                              ". Mend the store with `atrest rescue`, and reseal what that writes"};
+}
+
+Status NotAsWritten(const std::string& what) {
+  return {Code::kIo, what + " does not read back as it was written"};
+}
+
+bool HasStore(const std::vector<TreeEntry>& files) {
+  return stores::jetstream::IsStore(files) || HasStanFiles(files);
+}
+
+Result<Summary> Reseal(const Request& request, const env::Env& env, rescue::OutFolder& out) {
+  const std::vector<TreeEntry>& files = request.store.files;
+  Work work{request, env, out};
+  const Status done = stores::jetstream::IsStore(files) ? ResealJetstream(work) : ResealStan(work);
+  // What a running server is writing looks like damage.
+  ATREST_ASSIGN(const auto now, request.store.tree.List());
+  if (!std::ranges::equal(files, now, IsUnchanged))
+    return Status(Code::kInvalid, "the store changed while it was read: stop its server first");
+  ATREST_TRY(done);
+  NameUnknownFiles(work);
+  return std::move(work.summary);
+}
+
+}  // namespace atrest::reseal

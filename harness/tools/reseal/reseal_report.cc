@@ -1,0 +1,58 @@
+#include "harness/tools/reseal/reseal_report.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "harness/base/paragraphs.h"
+#include "harness/base/print_json.h"
+#include "harness/base/text_parts.h"
+
+namespace atrest::reseal {
+namespace {
+
+constexpr size_t kChecksMax = 20;  // JSON has all
+
+uint64_t Total(const std::map<std::string, uint64_t>& counts) {
+  uint64_t total = 0;
+  for (const auto& [name, count] : counts) total += count;
+  return total;
+}
+
+}  // namespace
+
+std::string PrintSummary(const Request& request, const Summary& summary, const std::string& out) {
+  using inspect::Counted;
+  std::string what = Counted(Total(summary.messages), "message", "messages");
+  if (!summary.log_entries.empty())
+    what += " and " + Counted(Total(summary.log_entries), "Raft entry", "Raft entries");
+  diagnosis::Paragraphs text;
+  text.AddLine("Resealed", out);
+  text.Add("Resealed", what + ", read back and found equal to the store's.");
+  for (const std::string& key : summary.opened_by) text.Add("Before", "Sealed with " + key + ".");
+  if (summary.opened_by.empty()) text.Add("Before", "In clear.");
+  text.Add("Now", request.key ? "Sealed with " + request.key->name + "." : "In clear.");
+  for (size_t i = 0; i < std::min(summary.to_check.size(), kChecksMax); ++i)
+    text.Add("CHECK", summary.to_check[i]);
+  if (summary.to_check.size() > kChecksMax)
+    text.Add("CHECK", std::to_string(summary.to_check.size() - kChecksMax) + " more: see --json.");
+  for (const std::string& note : summary.notes) text.Add("Note", note);
+  text.Add("Next",
+           "Put the copy in the store's place, owned by the server's user. Start the server " +
+               summary.start + (request.key ? ", under the new key." : ".") +
+               " The old store is unchanged: delete it when all works.");
+  return text.text();
+}
+
+std::string SummaryJson(const Request& request, const Summary& summary, const std::string& out) {
+  nlohmann::ordered_json json = {{"out", out}, {"messages", Total(summary.messages)}};
+  json["streams"] = summary.messages;
+  json["raft_logs"] = summary.log_entries;
+  json["opened_by"] = summary.opened_by;
+  json["sealed_with"] = nullptr;
+  if (request.key) json["sealed_with"] = request.key->name;
+  json["to_check"] = summary.to_check;
+  json["notes"] = summary.notes;
+  return JsonText(json, 2) + "\n";
+}
+
+}  // namespace atrest::reseal
