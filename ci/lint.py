@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""flake8, mypy, clang-format and clang-tidy on the files that were added since these checks came.
+"""Runs flake8, mypy, clang-format and clang-tidy on every file not listed in ci/lint_exempt.txt.
 
-Tests need no types. C++ is held to version 14 of the clang tools, and checked where that is
-installed: other versions break lines differently, and have other checks.
+Tests need no type annotations. C++ is held to version 14 of the clang tools, and checked where that
+is installed: other versions break lines differently, and have other checks.
 """
 import os
 import pathlib
@@ -11,23 +11,21 @@ import subprocess
 import sys
 
 import lint_cpp
+import tidy
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-BEFORE_THE_CHECKS = "d19e20f"
-
-
-def git(*arguments: str) -> list[str]:
-    return subprocess.run(["git", *arguments], cwd=ROOT, check=True, capture_output=True,
-                          text=True).stdout.splitlines()
+EXEMPT = "ci/lint_exempt.txt"
 
 
 def main() -> int:
-    try:
-        added = git("diff", "--name-only", "--diff-filter=A", BEFORE_THE_CHECKS)
-    except (OSError, subprocess.CalledProcessError):
-        print("nothing is linted: without the history nobody knows which files are new")
-        return 0
-    added += git("ls-files", "--others", "--exclude-standard")
+    present = {name for name in tidy.file_names(ROOT) if (ROOT / name).is_file()}
+    exempt = {line for line in (ROOT / EXEMPT).read_text().splitlines()
+              if line and not line.startswith("#")}
+    for name in sorted(exempt - present):
+        print(f"{EXEMPT}: {name} does not exist; correct its path or delete the line")
+    if exempt - present:
+        return 1
+    added = sorted(present - exempt)
     python = [name for name in added if name.endswith(".py")]
     commands = [["flake8", "--max-line-length=100", *python],
                 ["mypy", "--disallow-untyped-defs", "--follow-imports=silent",

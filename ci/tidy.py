@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Checks of the tree itself, run as the CTest test `tidy`: prints `file:line: error: why`.
 
-The tables below are the rules; CONTRIBUTING.md explains them. A tree is a dict of file name (from
-the root of the checkout) to text, so that ci/tidy_test.py can give every check a small bad one.
+The rules are the tables below and in ci/layers.py; CONTRIBUTING.md explains them. A tree is a dict
+of file name (from the root of the checkout) to text, so that ci/tidy_test.py can give every check a
+small bad one.
 """
 import os
 import pathlib
@@ -10,137 +11,13 @@ import re
 import subprocess
 import sys
 
+import layers
+
 LINE_MAX = 100
 FILE_LINES_MAX = 600
 TEST_LINES_MAX = 800
 ROOT_CMAKE_LINES_MAX = 120
 SCRIPT_TESTS = "cmake/script_tests.cmake"
-
-REFERENCE = {f"reference/{name}" for name in (
-    "base", "env", "wire", "crypto", "store", "raftlog", "raft", "stan", "node", "transport",
-    "broker", "tls", "monitor", "options", "server")}
-HARNESS = {f"harness/{name}" for name in (
-    "json", "verdict", "scenario", "stores", "tamper", "driver", "oracle", "judge", "inspect",
-    "disktruth", "cluster", "sim", "suite", "runner", "generate", "shrink", "capture", "campaign",
-    "prove", "compare", "report", "load", "options", "cli", "keys", "forecast", "diagnosis",
-    "export", "rehearse", "rescue", "rescue/jetstream", "rescue/stan", "reseal", "move", "bench")}
-
-
-def reference(names):
-    return {f"reference/{name}" for name in names.split()}
-
-
-def harness(names):
-    return {f"harness/{name}" for name in names.split()}
-
-
-STORES = harness("stores stores/formats stores/jetstream stores/raftlog stores/stan")
-
-
-# Folder -> the folders that its files may include and that its library may link. A folder may
-# always include itself.
-LAYERS = {
-    "reference/base": set(),
-    "reference/env": reference("base"),
-    "reference/wire": reference("base"),
-    "reference/crypto": reference("base"),
-    "reference/tls": reference("base"),
-    "reference/raft": reference("base"),
-    "reference/store": reference("base env crypto wire"),
-    "reference/raftlog": reference("base env crypto wire store"),
-    "reference/stan": reference("base wire store raftlog raft"),
-    "reference/node": reference("base env crypto store raftlog raft stan"),
-    "reference/transport": reference("base env wire raftlog raft stan"),
-    "reference/broker": reference("base env wire tls"),
-    "reference/monitor": reference("base store stan broker"),
-    # What a server is told, and the store that it asks for; the program is reference/server.
-    "reference/options": reference("base env crypto wire store"),
-    "reference/server": REFERENCE,
-    "harness/json": reference("base"),
-    "harness/verdict": reference("base"),
-    "harness/scenario": reference("base") | harness("json verdict"),
-    # Status and Bytes, nothing more: what is judged is read by another reader.
-    **{folder: reference("base") | harness("json") | STORES for folder in sorted(STORES)},
-    "harness/tamper": reference("base env") | harness("verdict scenario") | STORES,
-    "harness/driver": reference("base env") | harness("json verdict scenario"),
-    "harness/oracle": harness("verdict scenario"),  # the model shares nothing with reference/
-    "harness/inspect": reference("base env") | harness("json") | STORES,
-    "harness/keys": reference("base options") | STORES,
-    # By a server's rules; the inspector is a reader with rules of its own.
-    "harness/forecast": reference("base env crypto wire store stan options"),
-    "harness/diagnosis": reference("base env crypto") | harness(
-        "verdict inspect forecast keys") | STORES,
-    "harness/export": reference("base env") | harness("json verdict inspect keys") | STORES,
-    "harness/rescue": reference("base env") | harness("json diagnosis") | STORES,
-    "harness/rescue/jetstream": reference("base env") | harness("json rescue") | STORES,
-    "harness/rescue/stan": reference("base env") | harness("inspect rescue") | STORES,
-    # The reference's database writes Raft logs; harness/stores reads them back.
-    "harness/reseal": reference("base env raftlog") | harness(
-        "json inspect diagnosis rescue rescue/jetstream rescue/stan") | STORES,
-    "harness/move": reference("base env") | harness("json inspect keys export") | STORES,
-    # Configurations are read by the parser that the reference has: it judges none of them.
-    "harness/rehearse": reference("base env options") | harness(
-        "json verdict scenario driver forecast inspect diagnosis") | STORES,
-    "harness/disktruth": reference("base") | harness("verdict") | STORES,
-    # What happened to a cluster, simulated or of real servers, and what judges it.
-    "harness/cluster": reference("base env") | harness("verdict disktruth") | STORES,
-    "harness/sim": reference("base env wire crypto store raftlog raft stan node") | harness(
-        "cluster"),
-    "harness/suite": reference("base env") | harness("json verdict scenario report") | STORES,
-    "harness/judge": reference("base env") | harness(
-        "verdict scenario driver oracle disktruth") | STORES,
-    "harness/runner": reference("base env") | harness(
-        "json verdict scenario suite tamper driver judge inspect disktruth report") | STORES,
-    "harness/generate": reference("base") | harness("verdict scenario"),
-    "harness/compare": reference("base env") | harness(
-        "json verdict scenario driver generate suite runner shrink") | STORES,
-    "harness/campaign": reference("base env") | harness(
-        "json verdict scenario driver oracle suite runner generate shrink"),
-    "harness/shrink": reference("base env") | harness(
-        "verdict scenario driver oracle suite runner"),
-    "harness/capture": reference("base env") | harness(
-        "verdict scenario driver suite runner inspect") | STORES,
-    "harness/prove": reference("base env") | harness(
-        "json verdict scenario driver oracle suite runner generate campaign"),
-    "harness/report": reference("base") | harness("json verdict"),
-    "harness/options": reference("base"),
-    "harness/load": reference("base wire"),  # a client of any server, so nothing of ours
-    "harness/bench": reference("base") | harness("json driver inspect load report stores"),
-    "harness/cli": reference("base crypto env") | HARNESS - harness("load") | STORES,
-}
-# Files that may include more than their folder: of the drivers only the one whose target runs in
-# this process sees the reference.
-MORE_EDGES = [
-    (r"harness/driver/inproc_\w+\.(h|cc)",
-     reference("crypto store raftlog stan") | harness("cluster sim")),
-    (r"harness/judge/nodes_follower\.(h|cc)", harness("cluster")),
-    # How far a node's log has come is no judgement.
-    (r"harness/driver/raft_progress\.cc", harness("stores/raftlog")),
-    (r"harness/driver/\w+_test\.cc", reference("crypto store wire") | harness("tamper")),
-    (r"harness/(forecast|diagnosis)/(\w+_test\.cc|measured_stores\.h)",
-     harness("tamper scenario")),
-    (r"harness/disktruth/\w+_test\.cc", reference("env") | harness("tamper")),
-    (r"harness/inspect/(\w+_test\.cc|test_store\.h)", reference("crypto wire store raftlog")),
-    (r"harness/capture/\w+_test\.cc", reference("store")),
-    (r"harness/rescue/stan/\w+_test\.cc", harness("tamper")),
-    (r"harness/prove/sim_\w+\.(h|cc)", harness("cluster sim")),
-    (r"harness/bench/parts_main\.cc", reference("env crypto wire store") | STORES),
-    (r"harness/load/load_main\.cc", harness("options")),
-    (r"harness/load/start_stop\.cc", harness("driver")),
-    (r"harness/shrink/\w+_test\.cc", harness("generate")),
-    (r"harness/compare/\w+_test\.cc", reference("crypto")),
-    (r"reference/stan/(\w+_test|\w+_fuzz)\.cc|reference/stan/(stan|cluster)_fixture\.h",
-     reference("env crypto")),
-]
-# Edges that end at one header, the folder's interface. Tests may go behind it.
-INTERFACES = {
-    ("harness/judge", "harness/driver"): "harness/driver/driver.h",
-    ("harness/runner", "harness/driver"): "harness/driver/driver.h",
-    ("harness/runner", "harness/report"): "harness/report/printable.h",
-    ("harness/compare", "harness/driver"): "harness/driver/driver.h",
-    # Snapshots name clients and subscriptions as the store's records do.
-    ("reference/raftlog", "reference/store"): "reference/store/journal.h",
-}
 
 TEST = r".*_test\.cc"
 HELPED = rf"{TEST}|reference/wire/any_message\.h"  # which is for tests alone
@@ -153,25 +30,26 @@ LIBRARIES = [
      "HighwayHash stays in harness/stores/jetstream"),
     (r"libdeflate", r"reference/base/crc32\.cc", "libdeflate is the checksum of the reference"),
     (r"isa-l", r"harness/stores/checksum\.cc", "ISA-L is the checksum of harness/stores"),
-    (r"zlib", r"harness/disktruth/.*", "zlib stays in harness/disktruth"),
-    (r"boost/process", r"harness/driver/child_process.*",
-     "Boost.Process stays in harness/driver/child_process"),
+    (r"zlib", r"harness/conformance/judge/disk/.*", "zlib stays in the disk oracle"),
+    (r"boost/process", r"harness/drivers/process/child_process.*",
+     "Boost.Process stays in harness/drivers/process/child_process"),
     (r"boost/asio|boost/beast", r"reference/(broker|monitor|server)/.*",
      "Boost.Asio stays in reference/broker, reference/monitor and reference/server"),
-    (r"nlohmann/", rf"harness/(?!verdict/|oracle/).*|reference/monitor/answers\.cc|{TEST}",
-     "JSON stays in harness (not verdict, not oracle), in the answers of monitoring and in tests"),
-    (r"CLI/", r"harness/(cli|options)/.*|harness/load/load_main\.cc",
+    (r"nlohmann/", r"harness/(?!scenario/verdict/|conformance/judge/model/).*"
+                   rf"|reference/monitor/answers\.cc|{TEST}",
+     "JSON stays in harness (not verdict, not model), in the answers of monitoring and in tests"),
+    (r"CLI/", r"harness/(cli|base/options)/.*|harness/conformance/bench/load/load_main\.cc",
      "CLI11 stays in the command lines of programs"),
-    (r"pugixml", r"harness/report/.*", "pugixml stays in harness/report"),
+    (r"pugixml", r"harness/conformance/report/.*", "pugixml stays in harness/conformance/report"),
     (r"google/protobuf|(.*/)?\w+\.pb\.h", HELPED, "protobuf is the independent check in tests"),
-    (r"(nats/)?nats\.h", r"harness/(driver/.*|move/connection\.cc)",
-     "libnats stays in harness/driver and harness/move/connection.cc"),
-    (r"rapidcheck", rf"harness/generate/.*|{HELPED}",
-     "RapidCheck stays in harness/generate and in tests"),
+    (r"(nats/)?nats\.h", r"harness/drivers/.*", "libnats stays in harness/drivers"),
+    (r"rapidcheck", rf"harness/conformance/fuzz/generate/.*|{HELPED}",
+     "RapidCheck stays in the scenario generator and in tests"),
     (r"gtest/|gmock/", TEST, "GoogleTest stays in tests"),
 ]
 
-OUTSIDE_WORLD = r"reference/env/posix_.*|harness/driver/.*|harness/load/event_loop.*"
+OUTSIDE_WORLD = (r"reference/env/posix_.*|harness/(drivers|conformance/targets)/.*"
+                 r"|harness/conformance/bench/load/event_loop.*")
 # (regular expression, the files that may use it, what to use instead)
 BANNED_IN_CODE = [
     (r"\b(system|steady|high_resolution|utc|file)_clock\b|\bclock_gettime\b|\bgettimeofday\b"
@@ -221,8 +99,18 @@ def is_ours(name):
 
 
 def is_test(name):
-    """Headers named golden_ give tests what the real servers wrote."""
-    return re.search(r"_test\.(cc|py)$|/golden_\w+\.h$", name) is not None
+    """Folders named testing and headers named golden_ hold what only tests use."""
+    return re.search(r"_test\.(cc|py)$|/testing/|/golden_\w+\.h$", name) is not None
+
+
+def library_of(name, tree):
+    """The nearest folder above a file that has a CMakeLists.txt; its own folder if none has."""
+    folder = folder_of(name)
+    while "/" in folder:
+        if f"{folder}/CMakeLists.txt" in tree:
+            return folder
+        folder = folder_of(folder)
+    return folder_of(name)
 
 
 def code_lines(tree):
@@ -248,43 +136,49 @@ def without_comments(line):
 
 def check_layers(tree):
     for name, number, quote, included in includes(tree):
-        folder, target = folder_of(name), folder_of(included)
-        if folder not in LAYERS:
-            yield name, number, f"{folder} is not in the layer table of ci/tidy.py"
+        library, target = library_of(name, tree), library_of(included, tree)
+        if layers.layer_of(name) is None:
+            yield name, number, f"{library} is in no layer of ci/layers.py"
         elif not is_ours(included):
             if quote == '"' and not included.endswith(".pb.h"):
                 yield name, number, f'"{included}" must be written from the root of the checkout'
-        elif target != folder and target not in edges_of(name):
-            yield name, number, f"{folder} must not include {target}"
-        elif not is_test(name) and INTERFACES.get((folder, target), included) != included:
+        elif not layers.may_use(name, target):
+            yield name, number, f"{library} must not include {target}"
+        elif is_test(name):
+            continue
+        elif "/testing/" in included:
+            yield name, number, f"{included} is for tests only"
+        elif layers.INTERFACES.get((library, target), included) != included:
             yield (name, number,
-                   f"{folder} may include only {INTERFACES[folder, target]} of {target}")
+                   f"{library} may include only {layers.INTERFACES[library, target]} of {target}")
 
 
-def edges_of(name):
-    edges = set(LAYERS[folder_of(name)])
-    for pattern, more in MORE_EDGES:
-        if re.fullmatch(pattern, name):
-            edges |= more
-    return edges
+def check_cycles(tree):
+    """No library includes one that includes it in turn. Tests do not count."""
+    edges = [(name, number, library_of(name, tree), library_of(included, tree))
+             for name, number, _, included in includes(tree)
+             if is_ours(included) and not is_test(name)]
+    direct = {}
+    for _, _, library, target in edges:
+        direct.setdefault(library, set()).add(target)
+    for name, number, library, target in edges:
+        if target != library and library in reached(target, direct):
+            yield name, number, f"{library} and {target} include each other"
 
 
 def check_links(tree):
-    """A library may link only the folders that some file of it may include."""
-    for name, text in tree.items():
+    """A library may link only the libraries that some file of it may include."""
+    lists = [name for name in tree if is_ours(name) and name.endswith("/CMakeLists.txt")]
+    folders = {folder.replace("/", "_"): folder
+               for folder in [*layers.REFERENCE, *map(folder_of, lists)]}
+    for name in lists:
         folder = folder_of(name)
-        if folder not in LAYERS or not name.endswith("CMakeLists.txt"):
+        if layers.layer_of(folder) is None:
             continue
-        allowed = {folder} | LAYERS[folder]
-        files = [other for other in tree if folder_of(other) == folder]
-        for pattern, more in MORE_EDGES:
-            if any(re.fullmatch(pattern, other) for other in files):
-                allowed |= more
-        for number, line in enumerate(text.splitlines(), 1):
-            code = line.partition("#")[0]
-            for part, rest in re.findall(r"\b(reference|harness)_([a-z_]+)\b", code):
-                target = f"{part}/{rest.replace('_', '/')}"
-                if target in LAYERS and target not in allowed:
+        files = [other for other in tree if other.startswith(f"{folder}/")]
+        for number, line in enumerate(tree[name].splitlines(), 1):
+            for target in filter(None, map(folders.get, cmake_words(line))):
+                if not any(layers.may_use(file, target) for file in files):
                     yield name, number, f"{folder} must not link {target}"
 
 
@@ -370,21 +264,19 @@ def check_unbuilt(tree):
             listed[folder_of(name)] = cmake_words(text)
     scripts = listed.get("", []) + cmake_words(tree.get(SCRIPT_TESTS, ""))
     for name in tree:
-        folder, _, base = name.rpartition("/")
+        folder = library_of(name, tree)
+        base = name.removeprefix(f"{folder}/")
         if is_ours(name) and name.endswith(".cc") and base not in listed.get(folder, []):
             yield name, 1, f"is not built: {folder}/CMakeLists.txt does not name it"
         if name.endswith("_test.py") and name not in scripts:
             yield name, 1, f"is not run: {SCRIPT_TESTS} does not name it"
 
 
-def check_duplicate_names(tree):
-    seen = {}
-    for name in sorted(tree):
-        if is_ours(name) and name.endswith((".h", ".cc", ".py")):
-            base = name.rpartition("/")[2]
-            if base in seen:
-                yield name, 1, f"has the same name as {seen[base]}"
-            seen.setdefault(base, name)
+def check_format_prefixes(tree):
+    for name in tree:
+        match = re.fullmatch(r"harness/.*/(jetstream|stan|raft_?log|sql)_\w+\.(h|cc)", name)
+        if match:
+            yield name, 1, f"code for one format belongs in a folder, not behind {match[1]}_"
 
 
 def check_unfinished(tree):
@@ -405,8 +297,8 @@ def check_machine_paths(tree):
 
 
 CHECKS = [
-    check_layers, check_links, check_libraries, check_own_includes, check_banned,
-    check_skipped_tests, check_sizes, check_headers, check_unbuilt, check_duplicate_names,
+    check_layers, check_cycles, check_links, check_libraries, check_own_includes, check_banned,
+    check_skipped_tests, check_sizes, check_headers, check_unbuilt, check_format_prefixes,
     check_unfinished, check_machine_paths,
 ]
 

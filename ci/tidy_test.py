@@ -2,6 +2,7 @@
 """Every check of tidy.py finds what it is for, and nothing in a tree that keeps the rules."""
 import unittest
 
+import layers
 import tidy
 
 HEADER = "// What this is.\n#pragma once\n"
@@ -31,39 +32,73 @@ class TidyTest(unittest.TestCase):
             folder("reference/base", bytes__h=HEADER, bytes__cc=include("reference/base/bytes.h"))
             | folder("reference/crypto", envelope__cc="#include <botan/aead.h>\n")
             | folder("reference/env", posix_env__cc="auto t = std::chrono::system_clock::now();\n")
-            | folder("harness/oracle", model__cc=include("harness/verdict/verdict.h"))
+            | folder("harness/conformance/judge/model",
+                     model__cc=include("harness/scenario/verdict/verdict.h"))
             | {"CMakeLists.txt": "project(atrest)\n", "README.md": "x" * 200 + "\n"})
 
 
 class LayerTest(TidyTest):
     def test_reference_never_includes_harness(self):
         self.assertError(
-            folder("reference/base", status__cc="\n" + include("harness/verdict/verdict.h")),
-            "reference/base/status.cc", 2, "reference/base must not include harness/verdict")
+            folder("reference/base",
+            status__cc="\n" + include("harness/scenario/verdict/verdict.h")),
+            "reference/base/status.cc", 2,
+            "reference/base must not include harness/scenario/verdict")
 
     def test_the_oracle_sees_nothing_of_the_reference(self):
         self.assertError(
-            folder("harness/oracle", model__cc=include("reference/base/status.h")),
-            "harness/oracle/model.cc", 1, "harness/oracle must not include reference/base")
+            folder("harness/conformance/judge/model", model__cc=include("reference/base/status.h")),
+            "harness/conformance/judge/model/model.cc", 1,
+            "harness/conformance/judge/model must not include reference/base")
 
     def test_only_the_inproc_driver_sees_the_store(self):
         store = include("reference/store/store.h")
-        self.assertClean(folder("harness/driver", inproc_driver__cc=store))
+        self.assertClean(folder("harness/conformance/targets/inproc", driver__cc=store))
         self.assertError(
-            folder("harness/driver", wire_driver__cc=store),
-            "harness/driver/wire_driver.cc", 1, "harness/driver must not include reference/store")
+            folder("harness/drivers/stan", driver__cc=store), "harness/drivers/stan/driver.cc", 1,
+            "harness/drivers/stan must not include reference/store")
 
     def test_the_simulator_has_no_broker(self):
         self.assertError(
-            folder("harness/sim", world__cc=include("reference/broker/broker.h")),
-            "harness/sim/world.cc", 1, "harness/sim must not include reference/broker")
+            folder("harness/conformance/sim", world__cc=include("reference/broker/broker.h")),
+            "harness/conformance/sim/world.cc", 1,
+            "harness/conformance/sim must not include reference/broker")
 
     def test_the_runner_knows_the_driver_interface_only(self):
-        self.assertClean(folder("harness/runner", runner__cc=include("harness/driver/driver.h")))
-        self.assertError(
-            folder("harness/runner", runner__cc=include("harness/driver/inproc_driver.h")),
-            "harness/runner/runner.cc", 1,
-            "harness/runner may include only harness/driver/driver.h of harness/driver")
+        runner, server = "harness/conformance/runner", "harness/drivers/server"
+        self.assertClean(folder(runner, run__cc=include(f"{server}/driver.h")))
+        self.assertError(folder(runner, run__cc=include(f"{server}/node.h")), f"{runner}/run.cc", 1,
+                         f"{runner} may include only {server}/driver.h of {server}")
+
+    def test_the_products_never_include_each_other(self):
+        for one, other in (("tools/export", "conformance/runner"),
+                           ("conformance/runner", "tools/export"),
+                           ("cli/tools", "conformance/runner"), ("cli/tools", "cli/conformance"),
+                           ("cli/conformance", "tools/export"), ("cli", "tools/export"),
+                           ("stores", "tools/export"), ("drivers/stan", "conformance/runner")):
+            self.assertError(folder(f"harness/{one}", a__cc=include(f"harness/{other}/b.h")),
+                             f"harness/{one}/a.cc", 1,
+                             f"harness/{one} must not include harness/{other}")
+
+    def test_libraries_of_one_layer_form_no_cycle(self):
+        one, other = "harness/tools/export", "harness/tools/move"
+        tree = folder(one, a__cc=include(f"{other}/b.h"))
+        self.assertClean(tree | folder(other, b_test__cc=include(f"{one}/a.h")))
+        self.assertEqual(tidy.errors_in(tree | folder(other, b__cc=include(f"{one}/a.h"))),
+                         [(f"{one}/a.cc", 1, f"{one} and {other} include each other"),
+                          (f"{other}/b.cc", 1, f"{other} and {one} include each other")])
+
+    def test_a_subfolder_without_a_list_belongs_to_the_library_above(self):
+        move = "harness/tools/move"
+        self.assertClean({f"{move}/CMakeLists.txt": "atrest_library(x SOURCES a.cc stan/a.cc)\n",
+                          f"{move}/a.cc": include(f"{move}/stan/a.h"),
+                          f"{move}/stan/a.cc": include(f"{move}/a.h")})
+
+    def test_only_tests_include_test_support(self):
+        fake = "harness/drivers/client/testing/fake.h"
+        self.assertClean(folder("harness/drivers/stan", a_test__cc=include(fake)))
+        self.assertError(folder("harness/drivers/stan", a__cc=include(fake)),
+                         "harness/drivers/stan/a.cc", 1, f"{fake} is for tests only")
 
     def test_includes_are_written_from_the_root(self):
         self.assertError(
@@ -73,11 +108,12 @@ class LayerTest(TidyTest):
     def test_a_folder_that_the_table_does_not_know(self):
         self.assertError(
             folder("reference/extra", new__cc="#include <map>\n"), "reference/extra/new.cc", 1,
-            "reference/extra is not in the layer table of ci/tidy.py")
+            "reference/extra is in no layer of ci/layers.py")
 
     def test_every_edge_names_a_folder_of_the_table(self):
-        for name, edges in tidy.LAYERS.items():
-            self.assertLessEqual(edges, set(tidy.LAYERS), name)
+        for table in (layers.REFERENCE, layers.HARNESS):
+            for name, edges in table.items():
+                self.assertLessEqual(edges, set(table), name)
 
     def test_libraries_are_linked_along_the_same_edges(self):
         tree = {"reference/raft/CMakeLists.txt":
@@ -106,40 +142,42 @@ class LibraryTest(TidyTest):
                    "OpenSSL is the cipher of harness/stores, and of nothing that is judged")
 
     def test_boost_process(self):
-        self.check("boost/process.hpp", "harness/driver/child_process.cc",
-                   "harness/driver/wire_driver.cc",
-                   "Boost.Process stays in harness/driver/child_process")
+        self.check("boost/process.hpp", "harness/drivers/process/child_process.cc",
+                   "harness/drivers/process/wire_driver.cc",
+                   "Boost.Process stays in harness/drivers/process/child_process")
 
     def test_boost_asio(self):
         self.check("boost/asio.hpp", "reference/broker/listener.cc", "reference/stan/server.cc",
                    "Boost.Asio stays in reference/broker, reference/monitor and reference/server")
 
     def test_json(self):
-        why = ("JSON stays in harness (not verdict, not oracle), in the answers of monitoring and "
+        why = ("JSON stays in harness (not verdict, not model), in the answers of monitoring and "
                "in tests")
         self.check("nlohmann/json.hpp", "harness/scenario/load.cc", "reference/store/msgs.cc", why)
-        self.check("nlohmann/json.hpp", "reference/store/golden_test.cc", "harness/oracle/model.cc",
+        self.check("nlohmann/json.hpp", "reference/store/golden_test.cc",
+                   "harness/conformance/judge/model/model.cc",
                    why)
 
     def test_cli11(self):
-        self.check("CLI/CLI.hpp", "harness/cli/options.cc", "harness/runner/runner.cc",
+        self.check("CLI/CLI.hpp", "harness/cli/options.cc", "harness/conformance/runner/runner.cc",
                    "CLI11 stays in the command lines of programs")
 
     def test_pugixml(self):
-        self.check("pugixml.hpp", "harness/report/junit.cc", "harness/cli/main.cc",
-                   "pugixml stays in harness/report")
+        self.check("pugixml.hpp", "harness/conformance/report/junit.cc", "harness/cli/main.cc",
+                   "pugixml stays in harness/conformance/report")
 
     def test_protobuf(self):
         self.check("google/protobuf/message.h", "reference/wire/proto_test.cc",
                    "reference/wire/proto.cc", "protobuf is the independent check in tests")
 
     def test_libnats(self):
-        self.check("nats/nats.h", "harness/driver/wire_driver.cc", "harness/cli/main.cc",
-                   "libnats stays in harness/driver and harness/move/connection.cc")
+        self.check("nats/nats.h", "harness/drivers/process/wire_driver.cc", "harness/cli/main.cc",
+                   "libnats stays in harness/drivers")
 
     def test_rapidcheck(self):
-        self.check("rapidcheck.h", "harness/generate/steps.cc", "harness/runner/runner.cc",
-                   "RapidCheck stays in harness/generate and in tests")
+        self.check("rapidcheck.h", "harness/conformance/fuzz/generate/steps.cc",
+                   "harness/conformance/runner/runner.cc",
+                   "RapidCheck stays in the scenario generator and in tests")
 
     def test_googletest(self):
         self.check("gtest/gtest.h", "reference/base/status_test.cc", "reference/base/status.cc",
@@ -157,7 +195,8 @@ class BannedTest(TidyTest):
     def test_clocks(self):
         self.check("auto t = std::chrono::steady_clock::now();", "steady_clock", "the Env's clock")
         self.check("auto t = time(nullptr);", "time(nullptr", "the Env's clock")
-        self.check("std::time(&t);", "std::time(", "the Env's clock", "harness/report/junit.cc")
+        self.check("std::time(&t);", "std::time(", "the Env's clock",
+                   "harness/conformance/report/junit.cc")
 
     def test_entropy(self):
         self.check("std::random_device d;", "random_device", "the Env's entropy")
@@ -188,7 +227,7 @@ class BannedTest(TidyTest):
 
     def test_the_outside_world_has_its_places(self):
         clock = "auto t = std::chrono::steady_clock::now();\n"
-        self.assertClean(folder("harness/driver", child_process__cc=clock)
+        self.assertClean(folder("harness/drivers/process", child_process__cc=clock)
                          | folder("reference/env", posix_clock__cc=clock))
 
 
@@ -242,11 +281,11 @@ class FileTest(TidyTest):
         self.assertError(tree, "reference/base/status.cc", 1,
                          "is not built: reference/base/CMakeLists.txt does not name it")
 
-    def test_duplicate_names(self):
-        tree = folder("reference/base", names__cc="") | folder("harness/cli", names__cc="")
-        self.assertError(tree, "reference/base/names.cc", 1,
-                         "has the same name as harness/cli/names.cc")
-        self.assertClean({"reference/store/FORMAT.md": "", "reference/raftlog/FORMAT.md": ""})
+    def test_a_format_has_a_folder_and_no_prefix(self):
+        self.assertClean(folder("harness/tools/move/jetstream", plan__cc=""))
+        self.assertError(folder("harness/tools/move", jetstream_plan__cc=""),
+                         "harness/tools/move/jetstream_plan.cc", 1,
+                         "code for one format belongs in a folder, not behind jetstream_")
 
     def test_skipped_tests(self):
         skip = 'GTEST_SKIP() << "no disk";\n'
