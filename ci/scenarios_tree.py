@@ -19,7 +19,7 @@ REGISTER = "scenarios/requirements.json"
 CLAUSES = "scenarios/clauses.json"
 CLAIM_PREFIX = "D-"
 # Where the checkers of simulated clusters are, which name what they judge.
-CHECKERS = ("harness/cluster/*.cc", "harness/sim/*.cc")
+CHECKERS = ("harness/conformance/judge/cluster/*.cc", "harness/conformance/sim/*.cc")
 # Requirements that are in the register before their first scenario. Empty at a release; one that
 # has a scenario must not be here.
 AWAITED = set()
