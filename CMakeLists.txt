@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(atrest VERSION 0.1.0 LANGUAGES NONE)
+project(atrest VERSION 0.2.0 LANGUAGES NONE)
 
 # A project that has this one as a part gets atrest_add_conformance_test and nothing else: no
 # target, option or test of ours. What the call needs is built apart.

@@ -107,6 +107,13 @@ class Installed(unittest.TestCase):
         run(CTEST, "--test-dir", folder / "build", "--output-on-failure", cwd=folder)
         self.assertTrue((folder / "build/conformance/conformance.xml").exists())
 
+    def test_the_package_has_the_version_of_the_program_and_satisfies_older_ones(self):
+        version = run(self.atrest, "--version", cwd=self.folder).split()[-1]
+        found = f"find_package(atrest {version} EXACT REQUIRED)\nfind_package(atrest 0.1 REQUIRED)"
+        folder = self.project("versions", found, "TARGET reference")
+        run(CMAKE, "-S", folder, "-B", folder / "build", f"-DCMAKE_PREFIX_PATH={self.prefix}",
+            cwd=folder)
+
     def test_the_example_adapter_is_a_target(self):
         folder = self.project("adapter", "find_package(atrest REQUIRED)",
                               "TARGET adapter.py SCENARIOS crypto/round_trip/binary_payloads")

@@ -1,8 +1,8 @@
-// The version of the harness, as reports name it.
+// The version of the harness, as reports name it. CMakeLists.txt has the same for packages.
 #pragma once
 
 namespace atrest::suite {
 
-inline constexpr char kVersion[] = "0.1.0";
+inline constexpr char kVersion[] = "0.2.0";
 
 }  // namespace atrest::suite

@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/base/version.h"
 #include "harness/conformance/targets/inproc/settings.h"
 
 namespace atrest::driver {
 namespace {
 
 constexpr char kName[] = "sim";
-constexpr char kVersion[] = "0.1.0 (a model of 0.25.6)";
+constexpr char kModel[] = " (a model of 0.25.6)";
 constexpr char kNoAck[] = "stan: publish ack timeout";
 constexpr char kPanic[] = "panic: ";
 constexpr char kUnknownSettings[] = "nodes of the simulator know encryption and no other settings";
@@ -90,7 +91,7 @@ InprocClusterDriver::~InprocClusterDriver() = default;
 
 TargetInfo InprocClusterDriver::Info() const {
   return {kName,
-          kVersion,
+          std::string(suite::kVersion) + kModel,
           {"nodes", "snapshots", "kill", "power", "client", "clock", "format:stan-file-1"},
           /*is_reference=*/true};
 }

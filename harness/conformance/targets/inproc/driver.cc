@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/base/version.h"
 #include "harness/conformance/targets/inproc/settings.h"
 #include "reference/store/crypto_store.h"
 #include "reference/store/file_store.h"
@@ -12,7 +13,7 @@ namespace {
 
 // 2027-01-01, behind every golden store, so that nothing is stored before what is already there.
 constexpr int64_t kStartNs = 1'798'761'600'000'000'000;
-constexpr char kVersion[] = "0.1.0 (a model of 0.25.6)";
+constexpr char kModel[] = " (a model of 0.25.6)";
 constexpr int64_t kPublishTakesNs = 1'000'000;
 constexpr int64_t kNsPerMs = 1'000'000;
 constexpr char kClientId[] = "atrest";
@@ -58,7 +59,7 @@ InprocDriver::~InprocDriver() {
 
 TargetInfo InprocDriver::Info() const {
   return {options_.name,
-          kVersion,
+          std::string(suite::kVersion) + kModel,
           {"file", "memory", "kill", "format:stan-file-1", "interrupt", "explicit_empty"},
           options_.is_reference && !options_.never_encrypt && options_.fault == Fault::kNone};
 }
