@@ -68,9 +68,9 @@ def front(kept: Record) -> str:
     """The lines of the README."""
     figures = kept["figures"]
     blamed = figures["variants"] - figures["lawful"]
-    return (f"Of {figures['faults']} servers that were broken on purpose, each by one realistic "
-            f"fault, atrest fails {figures['killed']}.\nOf {figures['variants']} correct ones that "
-            f"only do things differently, it fails {blamed} (`atrest list --kills`, "
+    return (f"Of {figures['faults']} servers that each have one deliberate, realistic bug, it "
+            f"detects the bug in {figures['killed']}.\nOf {figures['variants']} servers that "
+            f"behave differently but correctly, it fails {blamed} (`atrest list --kills`, "
             f"{kept['date']}).")
 
 
