@@ -3,8 +3,8 @@
 
     ci/jetstream_page.py [build/reports/jetstream-versions.json]
 
-Rows are the titles of scenarios, and each cell is what one of them came to on one version. What
-holds on every version that could be asked has no row. Only Python's standard library is used.
+Each row is a scenario, and each cell is its result on one version. Scenarios that pass on every
+version that can run them are omitted. Only Python's standard library is used.
 """
 import json
 import pathlib
@@ -16,34 +16,72 @@ RESULTS = ROOT / "build" / "reports" / "jetstream-versions.json"
 PAGE = ROOT / "docs" / "jetstream-versions.md"
 
 INTRODUCTION = """\
-# JetStream: which version keeps encrypted data
+# JetStream: which versions lose encrypted data
 
-What [scenarios](../scenarios/jetstream) saw of the `nats-server` of each Debian release.
-"yes": it holds; "–": the version cannot do it; all else is what went wrong. {others} more scenarios
-hold on every version.
+The tables show how the `nats-server` of each Debian release handles an upgrade or a change to its
+encryption settings. Each row is a [test scenario](../scenarios/jetstream). "yes" means that the
+statement is true for that version, "–" means that the version lacks the feature, and bold text says
+what went wrong. {others} more scenarios pass on every version and are not shown.
 """
 CLOSING = """
-Before such a step, stop the server, copy its store and keep applications away: many make their
-streams when they begin. Then start it twice, and compare. Absent streams
-[may be there still](store-does-not-open.md#jetstream).
+## Precautions
+
+1. [Rehearse the change](change-a-store.md) on a copy of the store.
+2. Stop the server and back up its store.
+3. Keep applications disconnected. Many create their streams at startup, which can destroy a stream
+   that the server has failed to decrypt.
+4. Make the change, and start the server twice. Some losses appear only at the second start.
+5. Check the streams and consumers. A missing stream may still be on disk, where
+   [`atrest rescue`](store-does-not-open.md#jetstream) can recover it.
 """
 SECTIONS = {
     "Upgrade": r"upgrade/",
-    "Another key, with `prev_key`": r"keys/rotation",
-    "Another cipher": r"ciphers/",
-    "Encryption switched on or off": r"later/",
-    "Started with a wrong key, or without": r"keys/(no|wrong)_key",
+    "Key change with `prev_key`": r"keys/rotation",
+    "Cipher change": r"ciphers/",
+    "Enabling or disabling encryption": r"later/",
+    "Start with a wrong or missing key": r"keys/(no|wrong)_key",
     "Clusters": r"cluster/",
+}
+# Row labels, by scenario. A scenario that is not listed here is shown with its title.
+LABELS = {
+    "upgrade/and_other_cipher":
+        "Upgrading and changing the cipher at the same time preserves all data",
+    "upgrade/empty_stream": "An empty stream survives the upgrade and later restarts",
+    "upgrade/three_starts": "Encrypted streams survive the upgrade and later restarts",
+    "keys/rotation_keeps_consumers": "Consumers keep their positions",
+    "keys/rotation_of_compressed": "Compressed streams keep their messages",
+    "keys/rotation_of_empty_stream": "An empty stream survives",
+    "ciphers/aes_to_chacha_keeps_deletes": "Deleted messages stay deleted (AES to ChaCha)",
+    "ciphers/chacha_to_aes_keeps_deletes": "Deleted messages stay deleted (ChaCha to AES)",
+    "ciphers/empty_stream": "A stream that never had a message survives",
+    "ciphers/finished_work_queue": "A fully acknowledged work queue and its consumer survive",
+    "ciphers/keeps_acks": "A work queue does not redeliver acknowledged messages",
+    "ciphers/keeps_compressed": "Compressed streams keep their messages",
+    "ciphers/keeps_purges": "Purged messages stay deleted",
+    "later/and_off_again": "Enabling encryption and then disabling it destroys no data",
+    "later/compressed": "Compressed streams keep their messages when encryption is enabled",
+    "later/empty_stream": "A stream that never had a message survives when encryption is enabled",
+    "keys/no_key_and_bucket_opened": "No key: a key-value bucket survives when a client opens it",
+    "keys/no_key_and_stream_made":
+        "No key: a stream survives when a client tries to create it again",
+    "keys/wrong_key_and_bucket_opened":
+        "Wrong key: a key-value bucket survives when a client opens it",
+    "keys/wrong_key_and_stream_made":
+        "Wrong key: a stream survives when a client tries to create it again",
+    "cluster/later": "Enabling encryption on all nodes and then disabling it destroys no data",
+    "cluster/no_key": "Starting all nodes without the key destroys no data",
+    "cluster/rotation": "After a key change with `prev_key`, consumers keep their positions",
+    "cluster/wrong_key": "Starting all nodes with a wrong key destroys no data",
 }
 # What a verdict's message begins with, and what it means for data. In the order of its weight.
 OUTCOMES = {
     r"acked and lost": "messages lost",
     r"the stream \S+ is lost": "stream lost",
     r"the consumer \S+ of \S+ is lost": "consumer lost",
-    r"removed and back": "deleted ones return",
+    r"removed and back": "deleted messages return",
     r"the server must start, and refused": "does not start",
     r"the target ended by itself": "server crashes",
-    r"cipher \(J-key-files\)": "key files do not fit",
+    r"cipher \(J-key-files\)": "key files have the wrong cipher",
 }
 
 # Verdicts that say nothing of the server.
@@ -82,7 +120,8 @@ def section(heading: str, pattern: str, columns: dict[str, Run]) -> tuple[str, i
         if set(cells) <= {"yes", "–"}:
             others += 1
         else:
-            rows.append(f"| {title} | " + " | ".join(cells) + " |\n")
+            label = LABELS.get(scenario.removeprefix("jetstream/"), title)
+            rows.append(f"| {label} | " + " | ".join(cells) + " |\n")
     if not rows:
         return "", others
     head = f"\n| {heading} | " + " | ".join(found) + " |\n|---" + "|---" * len(found) + "|\n"

@@ -24,7 +24,7 @@ class PageTest(unittest.TestCase):
         page, rows = self.rows(run("1", ciphers__a=lost, ciphers__b="pass"),
                                run("2", ciphers__a="pass", ciphers__b="pass"),
                                run("3", ciphers__a="skipped", ciphers__b="skipped"))
-        self.assertEqual(rows, ["| Another cipher | 1 (sid) | 2 (sid) | 3 (sid) |",
+        self.assertEqual(rows, ["| Cipher change | 1 (sid) | 2 (sid) | 3 (sid) |",
                                 "| Ciphers__A | **messages lost** | yes | – |"])
         self.assertIn(" 1 more scenarios", page)
 
