@@ -78,6 +78,7 @@ class BrokerImpl : public Broker, public Link, private RouteUser {
   Link& local() override { return *this; }
   bool DeliverLocal(LinkHandler& handler, size_t max_messages) override;
   size_t waiting() const override { return queue_.size(); }
+  bool HasWaitingRequest() const override { return queue_.HasRequest(); }
   void Shutdown(int64_t now) override;
 
   Status Publish(std::string_view subject, std::string_view reply, ByteView payload) override;

@@ -102,6 +102,7 @@ class ExternalImpl : public ExternalNats, public Link {
                           [this](uint64_t handle) { return subscriptions_.contains(handle); });
   }
   size_t waiting() const override { return queue_.size(); }
+  bool HasWaitingRequest() const override { return queue_.HasRequest(); }
 
  private:
   Session* Find(ConnectionId id) { return session_ && session_->id == id ? &*session_ : nullptr; }

@@ -1,5 +1,7 @@
 #include "reference/broker/local_queue.h"
 
+#include <algorithm>
+#include <span>
 #include <utility>
 
 #include "reference/base/appender.h"
@@ -51,6 +53,12 @@ void LocalQueue::Batch::Clear() {
     handler.OnMessage({item.handle, AsText(subject), AsText(reply), payload, item.no_responders});
   }
   return !empty();
+}
+
+bool LocalQueue::HasRequest() const {
+  const auto is_request = [](const Item& item) { return item.reply_size > 0; };
+  return std::ranges::any_of(std::span(draining_.items).subspan(next_), is_request) ||
+         std::ranges::any_of(filling_.items, is_request);
 }
 
 void LocalQueue::Clear() {

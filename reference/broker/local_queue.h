@@ -26,6 +26,8 @@ class LocalQueue {
   void Clear();
   size_t size() const { return draining_.items.size() - next_ + filling_.items.size(); }
   bool empty() const { return size() == 0; }
+  // Whether one of the messages has a reply subject.
+  bool HasRequest() const;
 
  private:
   struct Item {

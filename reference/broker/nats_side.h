@@ -44,6 +44,8 @@ class NatsSide {
   virtual bool DeliverLocal(LinkHandler& handler, size_t max_messages) = 0;
   // How many messages the queue has.
   virtual size_t waiting() const = 0;
+  // Whether one of them has a reply subject.
+  virtual bool HasWaitingRequest() const = 0;
 
   // Closes everything for good, with what is to be sent written first.
   virtual void Shutdown(int64_t now) = 0;

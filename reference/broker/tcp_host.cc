@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <boost/asio/connect.hpp>
+#include <boost/asio/post.hpp>
 #include <chrono>
 #include <deque>
 #include <utility>
@@ -30,6 +31,20 @@ std::string AddressText(const asio::ip::address& address) {
   return address.to_string();
 }
 
+// The addresses of HOST, IPv4 first as Go prefers it. Empty if the name cannot be resolved.
+std::vector<tcp::endpoint> EndpointsOf(asio::io_context& io, const std::string& host,
+                                       uint16_t port) {
+  Error error;
+  const auto address = asio::ip::make_address(host, error);
+  if (!error) return {{address, port}};
+  std::vector<tcp::endpoint> endpoints;
+  for (const auto& entry : tcp::resolver(io).resolve(host, std::to_string(port), error))
+    endpoints.push_back(entry.endpoint());
+  std::ranges::stable_partition(
+      endpoints, [](const tcp::endpoint& endpoint) { return endpoint.protocol() == tcp::v4(); });
+  return endpoints;
+}
+
 }  // namespace
 
 struct TcpHost::Connection {
@@ -51,7 +66,6 @@ TcpHost::TcpHost(TcpEvents& events, const TcpLimits& limits)
       limits_(limits),
       work_(asio::make_work_guard(io_)),
       accept_timer_(io_),
-      resolver_(io_),
       incoming_(io_),
       buffer_(limits.read_bytes_max) {}
 
@@ -157,27 +171,15 @@ void TcpHost::Prepare(Connection& connection) {
 ConnectionId TcpHost::Dial(const std::string& host, uint16_t port) {
   const auto connection = std::make_shared<Connection>(next_id_++, tcp::socket(io_));
   connections_[connection->id] = connection;
-  const std::string name = JoinHostPort(host, port);
+  const std::vector<tcp::endpoint> endpoints = EndpointsOf(io_, host, port);
   StartTimer(connection, limits_.dial_timeout_ns);
-  Error error;
-  const auto address = asio::ip::make_address(host, error);
-  if (!error) {
-    Connect(connection, {{address, port}}, name);
-    return connection->id;
+  if (endpoints.empty()) {
+    asio::post(io_, [this, connection, host] {
+      if (!connection->dead) FailDial(connection, "dial tcp: lookup " + host + ": no such host");
+    });
+  } else {
+    Connect(connection, endpoints, JoinHostPort(host, port));
   }
-  resolver_.async_resolve(
-      host, std::to_string(port),
-      [this, connection, host, name](const Error& failed,
-                                     const tcp::resolver::results_type& found) {
-        if (connection->dead) return;
-        if (failed) return FailDial(connection, "dial tcp: lookup " + host + ": no such host");
-        std::vector<tcp::endpoint> endpoints;
-        for (const auto& entry : found) endpoints.push_back(entry.endpoint());
-        std::stable_partition(
-            endpoints.begin(), endpoints.end(),
-            [](const tcp::endpoint& endpoint) { return endpoint.protocol() == tcp::v4(); });
-        Connect(connection, endpoints, name);
-      });
   return connection->id;
 }
 

@@ -76,7 +76,8 @@ class TcpHost {
   Result<uint16_t> ListenForRoutes(const std::string& host, int64_t port);
   void StopListening();  // on both
 
-  // Begins to connect; OnDialed or OnDialFailed follows in a later Poll.
+  // Begins to connect; OnDialed or OnDialFailed follows in a later Poll. A host name is resolved
+  // before this returns, because Asio's asynchronous resolver starts a thread.
   ConnectionId Dial(const std::string& host, uint16_t port);
 
   // These ignore an id that is closed.
@@ -126,7 +127,6 @@ class TcpHost {
   std::optional<Tcp::acceptor> route_acceptor_;
   std::string listen_name_;
   boost::asio::steady_timer accept_timer_;
-  Tcp::resolver resolver_;
   Tcp::socket incoming_;
   Tcp::endpoint incoming_endpoint_;
   int64_t accept_retry_ns_ = 0;

@@ -217,6 +217,22 @@ TEST_F(TcpHostTest, DialSaysWhatGoSays) {
   EXPECT_EQ(client.host.connections(), 0u);
 }
 
+TEST_F(TcpHostTest, DialsAHostName) {
+  client.host.Dial("localhost", Listen());
+  EXPECT_TRUE(Until([&] { return server.accepted.size() == 1; }));
+}
+
+// The C library rejects a name with an empty label without asking a name server.
+TEST_F(TcpHostTest, ReportsAnUnresolvableNameInALaterPollUnlessAborted) {
+  client.host.Abort(client.host.Dial("a..b", 1));
+  const ConnectionId id = client.host.Dial("a..b", 1);
+  EXPECT_TRUE(client.failed.empty());
+  ASSERT_TRUE(Until([&] { return client.failed.contains(id); }));
+  EXPECT_EQ(client.failed[id], "dial tcp: lookup a..b: no such host");
+  EXPECT_EQ(client.failed.size(), 1u);
+  EXPECT_EQ(client.host.connections(), 0u);
+}
+
 TEST_F(TcpHostTest, ManyThatComeAndVanish) {
   const uint16_t port = Listen();
   constexpr size_t kCount = 500;

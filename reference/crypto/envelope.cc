@@ -30,9 +30,8 @@ bool HasCode(ByteView stored) {
                              stored[0] == static_cast<uint8_t>(Cipher::kChaCha));
 }
 
-Bytes SealUnder(const Nonce& nonce, KeyedCiphers& ciphers, Cipher cipher, ByteView plaintext,
-                Bytes memory) {
-  Bytes sealed = std::move(memory);
+Bytes SealUnder(const Nonce& nonce, KeyedCiphers& ciphers, Cipher cipher, ByteView plaintext) {
+  Bytes sealed;
   sealed.reserve(plaintext.size() + kOverhead);
   sealed.push_back(static_cast<uint8_t>(cipher));
   Append(sealed, nonce);
@@ -40,7 +39,7 @@ Bytes SealUnder(const Nonce& nonce, KeyedCiphers& ciphers, Cipher cipher, ByteVi
   return sealed;
 }
 
-Result<Bytes> OpenWith(KeyedCiphers& ciphers, ByteView stored, Bytes memory) {
+Result<Bytes> OpenWith(KeyedCiphers& ciphers, ByteView stored) {
   const bool is_plain = !stored.empty() && !HasCode(stored);  // stored while encryption was off
   if (is_plain) return Bytes(stored.begin(), stored.end());
   if (stored.size() <= kHeaderSize) return NotSealed(stored.size());
@@ -48,7 +47,7 @@ Result<Bytes> OpenWith(KeyedCiphers& ciphers, ByteView stored, Bytes memory) {
   if (stored.size() < kOverhead) return NotAuthentic(cipher);
   Nonce nonce;
   std::ranges::copy(stored.subspan(1, kNonceSize), nonce.begin());
-  Bytes plaintext = std::move(memory);
+  Bytes plaintext;
   Aead& opener = ciphers.For(Aead::Direction::kOpen, cipher);
   if (!opener.Open(nonce, stored.subspan(kHeaderSize), plaintext)) return NotAuthentic(cipher);
   return plaintext;

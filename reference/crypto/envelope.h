@@ -22,11 +22,10 @@ inline constexpr size_t kOverhead = 1 + kNonceSize + kTagSize;
 
 // Whether STORED begins with one of the two code bytes.
 bool HasCode(ByteView stored);
-// The envelope of one payload, kOverhead bytes longer than PLAINTEXT, made in the empty MEMORY.
-Bytes SealUnder(const Nonce& nonce, KeyedCiphers& ciphers, Cipher cipher, ByteView plaintext,
-                Bytes memory = {});
-// As Envelope::Open; MEMORY likewise.
-Result<Bytes> OpenWith(KeyedCiphers& ciphers, ByteView stored, Bytes memory = {});
+// The envelope of one payload, kOverhead bytes longer than PLAINTEXT.
+Bytes SealUnder(const Nonce& nonce, KeyedCiphers& ciphers, Cipher cipher, ByteView plaintext);
+// As Envelope::Open.
+Result<Bytes> OpenWith(KeyedCiphers& ciphers, ByteView stored);
 
 class Envelope {
  public:
@@ -37,9 +36,6 @@ class Envelope {
   // The sealed form of PLAINTEXT under the next nonce. Any length, 0 included.
   Bytes Seal(ByteView plaintext);
 
-  // To seal in another place, as with SealUnder on a second thread.
-  Cipher cipher() const { return cipher_; }
-  const Secret& key() const { return ciphers_->key(); }
   NonceSequence& nonces() { return nonces_; }
 
   // What a reader with this key gets for STORED. Data whose first byte is neither 01 nor 02 is

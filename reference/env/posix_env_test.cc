@@ -13,7 +13,6 @@
 #include <set>
 
 #include "reference/env/os_error.h"
-#include "reference/env/posix_file.h"
 #include "reference/env/temporary_directory.h"
 
 namespace atrest::env {
@@ -47,17 +46,6 @@ TEST(PosixEnvTest, PiecesThatFitInPartAreAFailure) {
   std::signal(SIGXFSZ, handler);
   EXPECT_EQ(status.message(), "write " + path + ": file too large");
   EXPECT_EQ(ReadWhole(files, path, 100).value(), ToBytes("1234"));
-}
-
-TEST(PosixEnvTest, OnlySyncsCountAsTimeInSync) {
-  const TemporaryDirectory directory;
-  PosixFileSystem files;
-  const auto file = files.Open(directory.path() + "/a", Mode::kCreate);
-  const int64_t before_ns = TimeInSyncNs();
-  ASSERT_TRUE(file.value()->Append(AsBytes("x")).ok());
-  EXPECT_EQ(TimeInSyncNs(), before_ns);
-  ASSERT_TRUE(file.value()->Sync().ok());
-  EXPECT_GT(TimeInSyncNs(), before_ns);
 }
 
 TEST(PosixEnvTest, OffsetsThatTheSystemDoesNotHave) {

@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <chrono>
 #include <climits>
 #include <utility>
 #include <vector>
@@ -17,8 +16,6 @@
 
 namespace atrest::env {
 namespace {
-
-thread_local std::chrono::nanoseconds time_in_sync{};
 
 class PosixFile : public File {
  public:
@@ -139,11 +136,8 @@ Status PosixFile::Truncate(uint64_t size) {
 }
 
 Status PosixFile::Sync() {
-  const auto began = std::chrono::steady_clock::now();
   const int result = Uninterrupted([&] { return ::fsync(descriptor_); });
-  const int error = errno;
-  time_in_sync += std::chrono::steady_clock::now() - began;
-  return result == 0 ? Status() : SystemError("sync", path_, error);
+  return result == 0 ? Status() : SystemError("sync", path_, errno);
 }
 
 Result<bool> PosixFile::TryLock() {
@@ -170,8 +164,6 @@ Result<uint64_t> PosixFile::Size() const {
 }
 
 }  // namespace
-
-int64_t TimeInSyncNs() { return time_in_sync.count(); }
 
 Result<std::unique_ptr<File>> OpenPosixFile(const std::string& path, int flags, mode_t permissions,
                                             int* error) {

@@ -1,11 +1,10 @@
-// An open file of the operating system, for posix_env.cc, and the time its syncs take.
+// An open file of the operating system, for posix_env.cc.
 // Ownership: the file owns its descriptor. Errors and threads: posix_env.h.
 #pragma once
 
 #include <sys/types.h>
 
 #include <cerrno>
-#include <cstdint>
 #include <memory>
 #include <string>
 
@@ -25,8 +24,5 @@ auto Uninterrupted(Call call) {
 // mode until WriteAt. *ERROR, if given, becomes the errno value of a failure.
 Result<std::unique_ptr<File>> OpenPosixFile(const std::string& path, int flags, mode_t permissions,
                                             int* error = nullptr);
-
-// How long the calling thread has waited for Sync of such files, since it began.
-int64_t TimeInSyncNs();
 
 }  // namespace atrest::env

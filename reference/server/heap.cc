@@ -4,7 +4,6 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
@@ -33,17 +32,6 @@ void Heap::FollowGrowth() {
   char* const before = std::exchange(end_, end);
   if (end <= before || end <= huge_from_) return;
   ::madvise(huge_from_, static_cast<size_t>(end - huge_from_), MADV_HUGEPAGE);
-  // The first step is taken at the start, and may never be used.
-  if (before > huge_from_ && helper_.has_processor()) Populate(std::max(before, end - kStep), end);
-}
-
-// This changes no byte, and fails without harm: on an old kernel, or where the heap has shrunk.
-void Heap::Populate(char* from, char* to) {
-  from -= reinterpret_cast<uintptr_t>(from) % kHugePage;
-  const size_t pages = static_cast<size_t>(to - from) / kHugePage;
-  populating_.emplace(helper_, pages, [from](size_t page, env::WorkAhead::Worker) {
-    ::madvise(from + page * kHugePage, kHugePage, MADV_POPULATE_WRITE);
-  });
 }
 
 }  // namespace atrest::server

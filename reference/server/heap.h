@@ -1,12 +1,8 @@
 // The heap of a server's process. Payloads come and go by the megabyte, and to get fresh memory
 // from the system in small pages takes as long as to encrypt them.
 // Errors: none; another allocator than glibc's is left as it is.
-// Threads: one object, of one thread. A second thread has the system clear what the heap grows by.
+// Threads: one object, of one thread.
 #pragma once
-
-#include <optional>
-
-#include "reference/env/posix_threads.h"
 
 namespace atrest::server {
 
@@ -18,12 +14,8 @@ class Heap {
   void FollowGrowth();
 
  private:
-  void Populate(char* from, char* to);
-
   char* huge_from_ = nullptr;
   char* end_ = nullptr;
-  env::Helper helper_;
-  std::optional<env::WorkAhead> populating_;
 };
 
 }  // namespace atrest::server

@@ -76,6 +76,8 @@ class Machine : private stan::Bus, private broker::LinkHandler {
 
   // How many messages kPart could act on: none but in a single server that is ready.
   size_t waiting() const;
+  // Whether one of them asks for a reply. A publish does; a subscriber's acknowledgement does not.
+  bool HasWaitingRequest() const { return waiting() > 0 && nats().HasWaitingRequest(); }
 
   // To be asked after kPart, kRound and kStop, and nowhere else.
   std::vector<Output> TakeOutputs();

@@ -83,6 +83,24 @@ TEST_F(Machines, APartAnswersTheFirstMessagesAndLeavesTheRestToTheRound) {
   EXPECT_EQ(answered_by({.kind = Kind::kRound}), "c");
 }
 
+TEST_F(Machines, TellsRequestsFromMessagesThatNeedNoReply) {
+  Make({});
+  Start();
+  ASSERT_TRUE(Happen({.kind = Kind::kAccepted, .connection = 1, .bytes = AsBytes("::1")}).ok());
+  const auto send = [this](std::string_view text) {
+    ASSERT_TRUE(Happen({.kind = Kind::kReceived, .connection = 1, .bytes = AsBytes(text)}).ok());
+  };
+  const std::string notice = "PUB _STAN.close.test-cluster 0\r\n\r\n";
+  send("CONNECT {\"verbose\":false}\r\n" + notice);
+  EXPECT_FALSE(machine_->HasWaitingRequest());
+  send("PUB _STAN.close.test-cluster reply 0\r\n\r\n" + notice);
+  for (const bool is_request_left : {true, true, false}) {
+    ASSERT_GT(machine_->waiting(), 0U);
+    EXPECT_EQ(machine_->HasWaitingRequest(), is_request_left);
+    ASSERT_TRUE(Happen({.kind = Kind::kPart, .number = 1}).ok());
+  }
+}
+
 TEST_F(Machines, ANodeTalksToOthersByAConnectionOfItsOwn) {
   Options options;
   options.nats_url = "nats://127.0.0.1:61001";

@@ -16,7 +16,6 @@
 #include "reference/base/host_port.h"
 #include "reference/broker/tcp_host.h"
 #include "reference/env/posix_env.h"
-#include "reference/env/posix_file.h"
 #include "reference/options/go_values.h"
 #include "reference/server/control_socket.h"
 #include "reference/server/heap.h"
@@ -140,7 +139,6 @@ class Server : private broker::TcpEvents {
   const std::string environment_key_;
   const std::string program_name_;
   Heap heap_;
-  RoundParts parts_;
   env::PosixFileSystem files_;
   std::optional<ServerClock> clock_;
   std::unique_ptr<env::Entropy> source_;
@@ -157,6 +155,7 @@ class Server : private broker::TcpEvents {
   bool nats_starts_ = false;  // a failure is the NATS part's
   bool happened_ = false;     // something for the next round
   bool watching_ = false;
+  bool syncs_to_disk_ = false;
   bool recording_failed_ = false;
   std::optional<int> exit_code_;
 };
@@ -170,8 +169,6 @@ int Server::Run() {
   const Status started = StartMachine();
   const bool is_panic = machine_ && machine_->exit_code() == kExitPanic;
   const int code = started.ok() ? Serve() : is_panic ? Panic(started) : Fail(started);
-  // A store that was not closed may have a thread at the cipher, whose library ends with main.
-  if (!exit_code_) machine_.reset();
   control_.reset();
   ports_file_.Remove();
   return code;
@@ -343,6 +340,8 @@ int Server::Fail(const Status& status) {
 }
 
 int Server::Serve() {
+  syncs_to_disk_ =
+      options_.store_type == "FILE" && options_.file_sync && !IsInMemory(options_.directory);
   happened_ = true;
   while (!exit_code_) {
     if (happened_ || RoundIsDue()) Round();
@@ -381,7 +380,8 @@ void Server::Round() {
   heap_.FollowGrowth();
   // What the parts make the server send to itself is left to the round.
   size_t left = machine_->waiting();
-  for (size_t part = parts_.Next(left); part > 0; part = parts_.Next(left)) {
+  if (syncs_to_disk_ && NextPart(left) > 0 && machine_->HasWaitingRequest()) left = 0;
+  for (size_t part = NextPart(left); part > 0; part = NextPart(left)) {
     Act({.kind = Kind::kPart, .number = part});
     left -= part;
   }
@@ -392,9 +392,7 @@ void Server::Round() {
 }
 
 void Server::Act(const Event& event) {
-  const int64_t before_ns = env::TimeInSyncNs();
   Happen(event);
-  parts_.Synced(env::TimeInSyncNs() - before_ns);
   Write(machine_->TakeOutputs());
 }
 

@@ -1,19 +1,18 @@
 #include "reference/server/round_parts.h"
 
-#include <algorithm>
+#include <linux/magic.h>
+#include <sys/vfs.h>
 
 namespace atrest::server {
 
-size_t RoundParts::Next(size_t waiting) const {
-  const size_t least = std::max(kMessagesMin, static_cast<size_t>(sync_ns_ / kSyncNsPerMessage));
-  const size_t parts = waiting / least;
+size_t NextPart(size_t waiting) {
+  const size_t parts = waiting / kPartMessagesMin;
   return parts < 2 ? 0 : waiting / parts;
 }
 
-// Rounds without a sync lie between those with one, so a long one is forgotten slowly.
-void RoundParts::Synced(int64_t duration_ns) {
-  constexpr int64_t kForgottenShare = 8;
-  sync_ns_ = std::max(duration_ns, sync_ns_ - sync_ns_ / kForgottenShare);
+bool IsInMemory(const std::string& path) {
+  struct statfs file_system = {};
+  return ::statfs(path.c_str(), &file_system) == 0 && file_system.f_type == TMPFS_MAGIC;
 }
 
 }  // namespace atrest::server

@@ -1,28 +1,23 @@
-// Into which parts the messages of a round are cut. A client that has sent all that it may waits
-// for answers; when those to a first part go out early, it works while the server does the rest.
-// But each part with publishes is synced, so the slower the disk, the larger the parts.
-// Threads: a value.
+// Splits a round with many waiting messages into parts. A client that has filled its window waits
+// for answers. If the answers to the first part go out early, the client works while the server
+// handles the rest.
+// Each part that contains a publish is synced, so a server whose syncs reach a disk splits only
+// rounds without requests, such as those that hold a subscriber's acknowledgements.
+// Threads: pure functions, except that IsInMemory asks for the type of a file system.
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
+#include <string>
 
 namespace atrest::server {
 
-class RoundParts {
- public:
-  // With fewer, the calls to the system for a part cost more than it gains.
-  static constexpr size_t kMessagesMin = 192;
-  // A part has so many messages that each bears no more than this of its sync.
-  static constexpr int64_t kSyncNsPerMessage = 100;
+// In a smaller part, the system calls cost more than the overlap gains.
+inline constexpr size_t kPartMessagesMin = 192;
 
-  // How many of WAITING messages are the next part. 0: they are the last, the round itself.
-  size_t Next(size_t waiting) const;
-  // A part or a round has waited so long for syncs.
-  void Synced(int64_t duration_ns);
+// How many of the WAITING messages form the next part; 0 if the round itself should take them all.
+size_t NextPart(size_t waiting);
 
- private:
-  int64_t sync_ns_ = 0;  // the longest of late
-};
+// Whether the existing directory PATH is on a file system in memory, where a sync costs nothing.
+bool IsInMemory(const std::string& path);
 
 }  // namespace atrest::server

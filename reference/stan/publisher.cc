@@ -86,20 +86,10 @@ void Publisher::FlushBatch(size_t from, size_t to) {
 size_t Publisher::StoreRun(size_t from, size_t to) {
   const std::string_view name = ChannelOf(from);
   const Result<Channel*> found = channels_.FindOrCreate(name);
-  const auto is_of_run = [&](size_t i) { return i < to && ChannelOf(i) == name; };
-  if (!found.ok() || !is_of_run(from + 1)) {
-    Store(from, found);
-    return from + 1;
-  }
-  std::vector<ByteView> payloads;
   size_t end = from;
-  for (; is_of_run(end); ++end) {
-    const std::optional<Bytes>& data = queue_.data(end);
-    if (data && !data->empty()) payloads.emplace_back(*data);
-  }
-  found.value()->store->messages->Expecting(payloads, [&] {
-    for (size_t i = from; i < end; ++i) Store(i, found);
-  });
+  do {
+    Store(end++, found);
+  } while (found.ok() && end < to && ChannelOf(end) == name);
   return end;
 }
 

@@ -6,7 +6,6 @@ atrest_library(reference_store
   SOURCES
     bad_record.cc
     buffered_writer.cc
-    cipher_run.cc
     client_log.cc
     crypto_store.cc
     file_context.cc
@@ -22,9 +21,7 @@ atrest_library(reference_store
     message_log_limits.cc
     message_log_read.cc
     message_log_recovery.cc
-    open_ahead.cc
     record.cc
-    seal_ahead.cc
     slice.cc
     slice_recovery.cc
     slice_recovery_faults.cc
@@ -46,10 +43,8 @@ atrest_library(reference_store
     message_cache_test.cc
     message_log_edges_test.cc
     message_log_test.cc
-    open_ahead_test.cc
     open_files_test.cc
     record_test.cc
-    seal_ahead_test.cc
     slice_recovery_test.cc
     slice_test.cc
     store_rules_test.cc

@@ -11,7 +11,6 @@
 #include "reference/store/crypto_store.h"
 #include "reference/store/fresh_messages.h"
 #include "reference/store/layered_store.h"
-#include "reference/store/open_ahead.h"
 
 namespace atrest::store {
 
@@ -51,10 +50,8 @@ class CryptoStore : public LayeredStore {
   const EncryptionOptions options_;
 
  private:
-  env::Helper helper_;
-  // These hold plaintexts until the next Tick, or Close.
+  // Holds plaintexts until the next Tick, or Close.
   FreshMessages fresh_;
-  OpenAhead open_ahead_{helper_};
 };
 
 // A message as STORED with other DATA.

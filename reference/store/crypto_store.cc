@@ -6,29 +6,21 @@
 #include "reference/base/fault.h"
 #include "reference/store/crypto_layers.h"
 #include "reference/store/crypto_store_faults.h"
-#include "reference/store/open_ahead.h"
-#include "reference/store/seal_ahead.h"
 
 namespace atrest::store {
 namespace {
 
 static_assert(kRoomToSeal == crypto::kOverhead);
 
-// While a reader follows the end of the channel, what is sealed is also kept for it. Runs of
-// payloads are sealed and opened with the help of a second processor.
+// While a reader follows the end of the channel, what is sealed is also kept for it.
 class FollowedMessageStore : public CryptoMessageStore {
  public:
-  FollowedMessageStore(MessageStore& below, crypto::Envelope envelope, env::Helper& helper,
-                       FreshMessages& fresh, OpenAhead& open_ahead)
-      : CryptoMessageStore(below, std::move(envelope)),
-        helper_(helper),
-        fresh_(fresh),
-        open_ahead_(open_ahead),
-        reader_{below, std::make_shared<RunCiphers>(envelope_.key())} {}
+  FollowedMessageStore(MessageStore& below, crypto::Envelope envelope, FreshMessages& fresh)
+      : CryptoMessageStore(below, std::move(envelope)), fresh_(fresh) {}
 
   Status Store(Message message) override {
     if (message.payload().empty()) return below_.Store(std::move(message));
-    Bytes plaintext = std::exchange(*message.data, Seal(*message.data));
+    Bytes plaintext = std::exchange(*message.data, envelope_.Seal(*message.data));
     if (!is_followed_ || message.sequence <= below_.LastSequence())
       return below_.Store(std::move(message));
     ATREST_TRY(below_.Store(std::move(message)));
@@ -38,33 +30,16 @@ class FollowedMessageStore : public CryptoMessageStore {
     return Status();
   }
 
-  void Expecting(const std::vector<ByteView>& payloads,
-                 const std::function<void()>& store_them) override {
-    if (helper_.has_processor() && SealAhead::Pays(payloads))
-      seal_ahead_ = std::make_unique<SealAhead>(helper_, reader_.ciphers, envelope_, payloads);
-    store_them();
-    seal_ahead_.reset();
-  }
-
   Result<MessagePtr> Lookup(uint64_t sequence) override {
     ATREST_ASSIGN(MessagePtr sealed, below_.Lookup(sequence));
     std::optional<Bytes> plaintext = fresh_.Take(below_, sealed);
     is_followed_ = is_followed_ || plaintext || sequence >= below_.LastSequence();
-    if (!plaintext) plaintext = open_ahead_.PlaintextOf(reader_, sequence, sealed);
     if (!plaintext) return Open(std::move(sealed));
     return std::make_shared<const Message>(WithData(*sealed, *std::move(plaintext)));
   }
 
  private:
-  Bytes Seal(ByteView payload) {
-    return seal_ahead_ ? seal_ahead_->Seal(payload) : envelope_.Seal(payload);
-  }
-
-  env::Helper& helper_;
   FreshMessages& fresh_;
-  OpenAhead& open_ahead_;
-  OpenAhead::Reader reader_;
-  std::unique_ptr<SealAhead> seal_ahead_;  // within Expecting
   bool is_followed_ = false;
 };
 
@@ -97,13 +72,11 @@ Result<MessagePtr> CryptoMessageStore::Open(Result<MessagePtr> found) {
 
 void CryptoStore::Tick() {
   fresh_.Clear();
-  open_ahead_.Clear();
   LayeredStore::Tick();
 }
 
 Status CryptoStore::Close() {
   fresh_.Clear();
-  open_ahead_.Clear();
   return LayeredStore::Close();
 }
 
@@ -117,8 +90,7 @@ std::array<uint8_t, 4> CryptoStore::NonceRandom() {
 Channel CryptoStore::Wrapped(const std::string& name, Channel& below, bool) {
   crypto::NonceSequence nonces(NonceRandom(), below.messages->LastSequence() + 1);
   crypto::Envelope envelope(options_.cipher, crypto::DeriveChannelKey(options_.key, name), nonces);
-  return {std::make_unique<FollowedMessageStore>(*below.messages, std::move(envelope), helper_,
-                                                 fresh_, open_ahead_),
+  return {std::make_unique<FollowedMessageStore>(*below.messages, std::move(envelope), fresh_),
           std::make_unique<BorrowedSubscriptionStore>(*below.subscriptions)};
 }
 

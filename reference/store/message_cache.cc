@@ -53,11 +53,6 @@ MessagePtr MessageCache::Get(uint64_t sequence, int64_t now_ns) {
   return entry->message;
 }
 
-MessagePtr MessageCache::Peek(uint64_t sequence) {
-  const Entry* const entry = Find(sequence);
-  return entry == nullptr ? nullptr : entry->message;
-}
-
 void MessageCache::Used(uint64_t sequence) {
   Entry* const entry = Find(sequence);
   if (entry == nullptr || entry->message == nullptr) return;

@@ -29,8 +29,6 @@ class MessageCache {
   void Add(uint64_t sequence, MessagePtr message, int64_t since_ns);
   // The message, for another second; null if it is not cached.
   MessagePtr Get(uint64_t sequence, int64_t now_ns);
-  // The same, but its time is not renewed.
-  MessagePtr Peek(uint64_t sequence);
   // A reader got it. Of such messages that are large only the last kUsedBytesMax stay. What was
   // stored or read ahead, and is not used yet, stays: so readers do not push each other out.
   void Used(uint64_t sequence);

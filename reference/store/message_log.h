@@ -35,7 +35,6 @@ class MessageLog : public MessageStore {
 
   Status Store(Message message) override;
   Result<MessagePtr> Lookup(uint64_t sequence) override;
-  MessagePtr Cached(uint64_t sequence) override { return cache_.Peek(sequence); }
   Result<MessagePtr> FirstMessage() override;
   Result<MessagePtr> LastMessage() override;
   uint64_t FirstSequence() const override { return first_; }

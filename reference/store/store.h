@@ -10,8 +10,7 @@
 // the store's end. Destroying a store without Close leaves on disk what a killed process would:
 // buffered bytes are lost.
 // Errors: Status. A failed write leaves the store usable, as far as the real one is.
-// Threads: a store and all it owns belong to one thread. A second one may help with the cipher
-// (cipher_run.h); no result depends on it.
+// Threads: a store and all it owns belong to one thread.
 #pragma once
 
 #include <cstdint>
@@ -49,18 +48,9 @@ class MessageStore {
   // Stores MESSAGE behind the last one. That times never decrease is the caller's duty.
   // A sequence that is not greater than the last one's is ignored: ok, no effect.
   virtual Status Store(Message message) = 0;
-  // Calls STORE_THEM, which is likely to store messages with these very PAYLOADS, in this order. A
-  // store may begin its work on them; the outcome is the same. REQUIRES: each payload stays as it
-  // is until it is given to Store, or until this returns.
-  virtual void Expecting(const std::vector<ByteView>& /*payloads*/,
-                         const std::function<void()>& store_them) {
-    store_them();
-  }
   // The message, or null if SEQUENCE is outside first..last or in a gap. The message is as stored
   // (the file and memory store) or with its payload opened (the crypto store).
   virtual Result<MessagePtr> Lookup(uint64_t sequence) = 0;
-  // What Lookup would find in a cache; else null. This has no effect.
-  virtual MessagePtr Cached(uint64_t /*sequence*/) { return nullptr; }
   virtual Result<MessagePtr> FirstMessage() = 0;
   virtual Result<MessagePtr> LastMessage() = 0;
   // 0 if nothing was ever stored; first > last when all messages have been removed.
