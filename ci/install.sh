@@ -41,8 +41,7 @@ for group in "${@:-build}"; do
   case "$group" in
     build)
       packages+=("${programs[@]}" python3-cryptography python3-yaml libgtest-dev libgmock-dev
-                 libprotobuf-dev protobuf-compiler libbenchmark-dev nats-server
-                 "python3-clang-$clang") ;;
+                 libprotobuf-dev protobuf-compiler nats-server) ;;
     programs) packages+=("${programs[@]}") ;;
     clang) packages+=(clang "libclang-rt-$clang-dev") ;;
     checks)

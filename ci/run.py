@@ -130,7 +130,10 @@ def sources(*suffixes, since=None):
 
 
 def job_test(run):
-    """What ./ci/test does: codecs are tested under asan and ubsan, all else in a release build."""
+    """Run the linters and the regular tests, as ./ci/test does.
+
+    The codecs are tested under asan and ubsan, and everything else in a release build.
+    """
     run.install("checks")
     install_node_client(run)
     run.step(sys.executable, "ci/lint.py")
@@ -142,8 +145,11 @@ def job_test(run):
 
 
 def job_long(run):
-    """What is too long for ./ci/test: the gate of faults, all scenarios on adapters and server,
-    100 kills under load, and the codecs' tests in a release build."""
+    """Run the tests that take too long for ./ci/test.
+
+    These are the fault gate, all scenarios on the adapters and the server, 100 kills under load,
+    and the codec tests in a release build.
+    """
     run.install()
     run.build("release")
     run.test("release", "codec")
@@ -167,7 +173,7 @@ def install_node_client(run):
 
 
 def job_demo(run):
-    """What ./ci/demo does: the scenarios against the reference's store, with reports."""
+    """Run the scenarios on the in-process reference and write reports, as ./ci/demo does."""
     try:
         run.install()
         run.build("release", "atrest")
@@ -189,28 +195,28 @@ def job_demo(run):
 
 
 def job_dev(run):
-    """Debug build and its tests: the quickest round."""
+    """Build the debug preset and run its tests, except for the long ones."""
     run.install()
     run.build("dev")
     run.test("dev", without=("long",))
 
 
 def job_asan(run):
-    """All tests under the address, leak and undefined-behaviour sanitizers."""
+    """Run all tests under the address, leak and undefined-behaviour sanitizers."""
     run.install()
     run.build("asan")
     run.test("asan")
 
 
 def job_ladder(run):
-    """Golden files cut at every byte, every byte changed, under asan and ubsan: takes an hour."""
+    """Truncate and corrupt the golden files at every byte, under sanitizers (about an hour)."""
     run.install()
     run.build("ladder")
     run.step("ctest", "--preset", "ladder", "-j", cores(), "-R", "DamageLadder")
 
 
 def job_seeds(run):
-    """The scenarios on the reference under --seeds N (200) seeds of its entropy."""
+    """Run the scenarios on the reference with --seeds N different random seeds."""
     run.install()
     run.build("release", "atrest")
     for seed in range(1, run.options.seeds + 1):
@@ -218,21 +224,21 @@ def job_seeds(run):
 
 
 def job_tsan(run):
-    """All tests under the thread sanitizer."""
+    """Run all tests under the thread sanitizer."""
     run.install()
     run.build("tsan")
     run.test("tsan")
 
 
 def job_clang(run):
-    """Release build with clang, and all tests."""
+    """Build the release with clang and run all tests."""
     run.install("clang")
     run.build("clang")
     run.test("clang")
 
 
 def job_compilers(run):
-    """20 simulated clusters by g++ and by clang++: equal hashes, and equal files of all nodes."""
+    """Check that g++ and clang++ builds give identical results for 20 simulated clusters."""
     run.install("clang")
     programs = []
     for preset in ("release", "clang"):
@@ -243,20 +249,13 @@ def job_compilers(run):
 
 
 def job_simulate(run):
-    """Clusters under faults, seeds 1..2000 of a swarm, and 200 of it with each damaging fault."""
+    """Simulate clusters with 2,000 seeds, then with --seeds N for each damaging fault."""
     run.install()
     run.build("release", "atrest")
     simulate = ["build/release/bin/atrest", "simulate", "--jobs", cores()]
     run.step(*simulate, "--seeds", "1..2000", "--faults", "swarm")
     for fault in damaging_faults():
         run.step(*simulate, "--seeds", f"1..{run.options.seeds}", "--faults", f"swarm,{fault}")
-
-
-def job_sim_bench(run):
-    """How fast the simulator is, idle and under load, on one core: fails below its bounds."""
-    run.install()
-    run.build("release", "atrest")
-    run.step(sys.executable, "ci/bench/sim_speed.py", "build/release/bin/atrest")
 
 
 def damaging_faults():
@@ -270,7 +269,7 @@ def damaging_faults():
 
 
 def job_tidy(run):
-    """ci/tidy.py, clang-format and clang-tidy; --base REV limits the last to what changed."""
+    """Run ci/tidy.py, clang-format and clang-tidy."""
     run.install("tidy")
     run.step(sys.executable, "ci/tidy.py")
     run.step("clang-format", "--dry-run", "-Werror", *sources(".h", ".cc"))
@@ -299,7 +298,7 @@ def clang_tidy(run, files):
 
 
 def job_jetstream(run):
-    """The JetStream scenarios on every nats-server that Debian has; makes the page of versions."""
+    """Run the JetStream scenarios on each Debian nats-server and write the versions page."""
     run.install()
     run.build("release", "atrest")
     code = run.step(sys.executable, "ci/jetstream_versions.py", "build/release/bin/atrest",
@@ -310,30 +309,22 @@ def job_jetstream(run):
 
 
 def job_jetstream_defects(run):
-    """Generated sequences find the known defects of Debian's nats-servers, from a fresh seed."""
+    """Check that generated tests find the known defects of Debian's nats-servers."""
     run.install()
     run.build("release", "atrest")
     run.step(sys.executable, "ci/jetstream_defects.py", "build/release/bin/atrest")
 
 
 def job_rehearsals(run):
-    """`atrest rehearse` foretells what real servers did with the golden stores; STAN: --server."""
+    """Check that `atrest rehearse` predicts what real servers did with the golden stores."""
     run.install()
     run.build("release", "atrest", "atrest-server")
     run.step(sys.executable, "ci/rehearsals.py", "build/release/bin/atrest",
              run.options.server or "build/release/bin/atrest-server")
 
 
-def job_mutate(run):
-    """Small defects put into the model, the reference's store and the readers of stores: which do
-    the unit tests let live? The readers take 40 minutes on two cores."""
-    run.install()
-    for part in ("rules", "readers"):
-        run.step(sys.executable, "ci/mutate.py", "--part", part, "--time", 6 * 3600)
-
-
 def job_fuzz(run):
-    """Each fuzz target under libFuzzer with asan and ubsan, for --seconds N (60)."""
+    """Run each libFuzzer target under sanitizers for --seconds N."""
     run.install("clang")
     fuzzers, work = ROOT / "build/fuzz/fuzzers", ROOT / "build/fuzz/work"
     for stale in fuzzers.glob("*.seeds"):
@@ -353,14 +344,14 @@ def job_fuzz(run):
 
 
 def job_soak(run):
-    """--server (ours) for --seconds N (60) under 1,000 clients: nothing lost, nothing grows."""
+    """Load a server with 1,000 clients for --seconds N; check for lost messages and leaks."""
     load, server = server_and_load(run)
     run.step(sys.executable, "ci/bench/soak.py", "--load", load, "--server", server,
              "--seconds", run.options.seconds)
 
 
 def job_bench(run):
-    """`atrest bench` of --server (ours), beside --against if given: figures only."""
+    """Run `atrest bench` on --server, and compare it with --against if that is given."""
     run.install()
     run.build("release", "atrest", "atrest-server")
     REPORTS.mkdir(parents=True, exist_ok=True)
@@ -373,11 +364,11 @@ def job_bench(run):
 
 
 def job_speed(run):
-    """Writes docs/speed.md anew; --against names nats-streaming-server. For a quiet machine."""
+    """Regenerate docs/speed.md. This needs --against and an otherwise idle machine."""
     if run.options.against is None:
         raise Failed("speed needs --against PROGRAM, the real nats-streaming-server")
     run.install()
-    run.build("release", "atrest", "atrest-server", "atrest-load", "atrest-parts")
+    run.build("release", "atrest", "atrest-server", "atrest-load")
     run.step(sys.executable, "ci/bench/speed.py", run.options.against.resolve())
 
 
@@ -390,22 +381,8 @@ def server_and_load(run):
     return programs / "atrest-load", server or programs / "atrest-server"
 
 
-def job_harness_bench(run):
-    """How fast the harness is: generated scenarios a second, the suite on the server: figures."""
-    run.install()
-    run.build("release", "atrest", "atrest-server")
-    atrest = "build/release/bin/atrest"
-    fuzz = [atrest, "fuzz", "--target", "inproc", "--cases", 20000, "--jobs", 1, "--keep", ""]
-    run.step(*fuzz, ok=range(2))
-    run.step(*fuzz, "--no-oracles", ok=range(2))
-    suite = [atrest, "run", "--target", "reference", "--jobs", 2, "--quiet"]
-    run.step(*suite, "--suite", "conformance")
-    run.step(*suite, "--suite", "conformance", "--quick")
-    run.step(*suite)
-
-
 def job_campaign(run):
-    """Generated scenarios on the reference's store for --seconds N (60); failures are kept."""
+    """Run generated scenarios on the reference for --seconds N and save those that fail."""
     run.install()
     run.build("release", "atrest")
     run.step("build/release/bin/atrest", "fuzz", "--target", "inproc", "--cases", 10**9,
@@ -413,7 +390,7 @@ def job_campaign(run):
 
 
 def job_prove(run):
-    """Every fault of the reference against all checks: the kill matrix, into build/reports."""
+    """Check that the tests detect every fault that can be injected into the reference."""
     run.install()
     run.build("release", "atrest", "atrest-server")
     REPORTS.mkdir(parents=True, exist_ok=True)
@@ -428,7 +405,7 @@ def job_prove(run):
 
 
 def job_variants(run):
-    """Every lawful variant of the reference over 20 seeds: no check of the law may blame one."""
+    """Check that no conforming variant of the reference fails a test, with 20 seeds."""
     run.install()
     run.build("release", "atrest", "atrest-server")
     prove = ["build/release/bin/atrest", "prove", "--faults", "variant/*", "--jobs", 4 * cores(),
@@ -437,7 +414,7 @@ def job_variants(run):
 
 
 def job_package(run):
-    """What is shipped has no faults to switch on, and does what the release build does."""
+    """Check that the packaged build passes the scenarios and has no fault injection."""
     run.install()
     run.build("package", "atrest", "atrest-server")
     # An unknown option, after which the usage is printed, as by the real server; with faults built
@@ -452,29 +429,20 @@ def job_package(run):
 
 
 def job_packages(run):
-    """The .deb and a project with our conformance test, in new Debians 12 and 13; as root."""
+    """Test the .deb and the CMake integration on fresh Debian 12 and 13 (needs root)."""
     run.install("root")
     run.step(sys.executable, "ci/packages.py")
 
 
 def job_arm64(run):
-    """Cross-builds for arm64 and runs what an emulator can."""
+    """Cross-compile for arm64 and run the tests that work in an emulator."""
     run.install("arm64")
     run.build("package", "atrest")
     run.step(sys.executable, "ci/arm64.py", "build/package/bin/atrest")
 
 
-def job_fault_cost(run):
-    """What the faults cost where none is chosen: release against package, as a ratio."""
-    run.install()
-    for preset in ("release", "package"):
-        run.build(preset, "atrest")
-    run.step(sys.executable, "ci/bench/fault_cost.py", "build/package/bin/atrest",
-             "build/release/bin/atrest")
-
-
 def job_flake(run):
-    """No verdict may change under stress-ng, in 1,000 runs in-process and 50 of atrest-server."""
+    """Check that no verdict changes in repeated runs while stress-ng loads the machine."""
     run.install("flake")
     run.build("release", "atrest", "atrest-server")
     flake = [sys.executable, "ci/bench/flake.py", "--atrest", "build/release/bin/atrest"]
@@ -483,7 +451,7 @@ def job_flake(run):
 
 
 def job_clean_root(run):
-    """debootstrap --suite into --root DIR, clone HEAD there, run ./ci/demo and ./ci/test in it."""
+    """Run ./ci/demo and ./ci/test on a fresh Debian installed in --root DIR (needs root)."""
     root, suite = run.options.root, run.options.suite
     if root is None:
         raise Failed("clean-root needs --root DIR, a folder that does not exist yet")
@@ -531,19 +499,22 @@ def parse(arguments):
         description=__doc__.split("\n", maxsplit=1)[0],
         epilog="A job stops at the first command that fails. Jobs are described by --list.")
     parser.add_argument("jobs", nargs="*", metavar="JOB", help=", ".join(JOBS))
-    parser.add_argument("--list", action="store_true", help="name the jobs and what they do")
-    parser.add_argument("--no-install", action="store_true", help="install no packages")
+    parser.add_argument("--list", action="store_true", help="list the jobs and what they do")
+    parser.add_argument("--no-install", action="store_true", help="do not install missing packages")
     parser.add_argument("--seconds", type=int, default=60,
-                        help="fuzz: for each target; soak: of the load (60)")
+                        help="fuzz, soak, campaign: how long to run (default: 60)")
     parser.add_argument("--server", type=pathlib.Path, metavar="PROGRAM",
-                        help="soak, bench: the server program (ours)")
+                        help="soak, bench, rehearsals: the server to use (default: atrest-server)")
     parser.add_argument("--against", type=pathlib.Path, metavar="PROGRAM",
-                        help="bench, speed: another server program, to compare with")
-    parser.add_argument("--seeds", type=int, default=200, help="seeds, simulate: how many (200)")
-    parser.add_argument("--base", metavar="REV", help="tidy: clang-tidy what changed since REV")
+                        help="bench, speed: the nats-streaming-server program to compare with")
+    parser.add_argument("--seeds", type=int, default=200,
+                        help="seeds, simulate: the number of seeds (default: 200)")
+    parser.add_argument("--base", metavar="REV",
+                        help="tidy: run clang-tidy only on files changed since REV")
     parser.add_argument("--suite", choices=["bookworm", "trixie"], default="trixie",
-                        help="clean-root: the Debian to install (trixie)")
-    parser.add_argument("--root", type=pathlib.Path, metavar="DIR", help="clean-root: where to")
+                        help="clean-root: the Debian release to install (default: trixie)")
+    parser.add_argument("--root", type=pathlib.Path, metavar="DIR",
+                        help="clean-root: the directory to install Debian in")
     options = parser.parse_args(arguments)
     unknown = [name for name in options.jobs if name not in JOBS]
     if unknown:

@@ -1,66 +1,87 @@
 #!/usr/bin/env python3
-"""Measures the programs beside nats-streaming-server, and writes docs/speed.md. Figures only.
+"""Measures atrest and the reference server beside nats-streaming-server, and writes docs/speed.md.
 
-It needs a quiet machine, ten minutes, and room in TMPDIR for the largest channel.
+It needs an otherwise idle machine, about seven minutes, and room in TMPDIR for the largest store.
 """
 import argparse
 import contextlib
 import json
 import os
 import pathlib
+import platform
 import shutil
 import subprocess
 import sys
 import tempfile
 import time
 from statistics import median
-from typing import Any, Iterator
+from typing import Any, Callable, Iterator
 
-import bare_parts
-from server_process import free_port, temporary_folder
+from server_process import Server, free_port, temporary_folder
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAMS = ROOT / "build/release/bin"
-ATREST, PARTS = PROGRAMS / "atrest", PROGRAMS / "atrest-parts"
+ATREST, SERVER, LOAD = (PROGRAMS / name for name in ("atrest", "atrest-server", "atrest-load"))
 ROUNDS = 5
+STARTS = 21
 SIZES = {128: "128 B", 1024: "1 KiB", 16384: "16 KiB", 262144: "256 KiB"}
-PHASES = ("publish_per_s", "replay_per_s", "both_per_s")
-SMALL_ON_DISK = 194  # bytes of a sealed message of 100, with its index record
+CIPHERS = {"off": "none", "AES": "AES-GCM", "CHACHA": "ChaCha20"}
+RATIOS = ("publish_per_s", "replay_per_s", "both_per_s", "cpu_us_per_message")
+CACHED_STORES = ((16384, 57_600), (100, 3_000_000))  # payload size and number of messages
+SMALL_ON_DISK = 200  # approximate size of an encrypted 100-byte message and its index record
+KEY = "bench"
+UNLIMITED = ("-mm=0", "-mb=0")
 PAGE = """\
 # Speed
 
-`atrest bench` measures what encryption costs your server on your machine. `atrest run --profile`
-says where the time of a test run goes.
+This page shows how fast the reference server, `atrest inspect` and `atrest run` are. To measure
+what encryption costs your own server, use `atrest bench`. To see where a test run spends its time,
+use `atrest run --profile`.
 
-This page is written by `ci/run.py speed --against PROGRAM`; the program is nats-streaming-server
-0.25.6. Measured on {date}, on {machine}.
-Figures are medians of {rounds} rounds, but test runs and the largest channels are timed once.
+All figures were measured on {date} on one machine:
+{machine}.
+The following command measures them and writes this page. PROGRAM is nats-streaming-server 0.25.6,
+called the real server below.
+
+    ci/run.py speed --against PROGRAM
+
+## The reference server
+
+The reference server runs on one thread, while the real server may use every core. One run of
+`atrest bench` measures both in alternating order, with a client on the same machine. Both keep a
+file store in `{stores}`. Each trial has three phases: the client publishes messages, then
+replays them, and then publishes and receives at the same time.
+
+Each figure is the reference server's value divided by the real server's, as the median of {rounds}
+rounds. A message rate above 1 and a CPU time below 1 mean that the reference server does better.
+
+| Payload | Cipher | Publish rate | Replay rate | Rate of both at once | CPU time per message |
+|---|---|---:|---:|---:|---:|
+{server}
+
+Replaying large ChaCha20 messages is limited by the speed of that cipher in Botan on one core.
+
+The reference server is ready {start_ms:.1f} ms after it is started (median of {starts} starts).
 
 ## Reading stores
 
-`atrest inspect` with the key, on one encrypted channel of NATS Streaming. "Bare" is decryption and
-checksum alone, of the same records in memory, on all processors.
+These figures are for `atrest inspect --check` on an AES-encrypted NATS Streaming store with two
+channels. It has the key, so it decrypts every message and verifies every checksum, using all cores.
+The first two stores fit in the page cache, and their figures are medians of {rounds} runs. Larger
+stores are read once.
 
-| messages | rate | memory |
-|---|---|---|
+| Messages | Payload | Store size | Messages per second | Payload per second | Peak memory |
+|---:|---:|---:|---:|---:|---:|
 {reading}
 
 ## Test runs
 
-`atrest run` with its default number of jobs. Clusters mostly wait for Raft's timeouts.
+Each figure is the elapsed time of one `atrest run` with the default number of parallel jobs. The
+scenarios in `cluster/nodes` spend most of their time waiting for Raft timeouts.
 
-| target | all scenarios | without `cluster/nodes` |
-|---|---|---|
+| Target | All scenarios | Without `cluster/nodes` |
+|---|---:|---:|
 {runs}
-
-## The reference server
-
-It answers {start_ms:.1f} ms after its start. Below, each three figures are for publish/replay/both,
-with stores in `/dev/shm`. The bare parts are cipher, checksum, one copy, write and sync.
-
-| payload | rate / real server's | CPU / real server's | time / bare parts' | CPU / bare parts' |
-|---|---|---|---|---|
-{server}
 """
 
 
@@ -69,116 +90,114 @@ def run(*command: object, **options: Any) -> str:
 
 
 def timed(*command: object) -> tuple[float, float]:
-    """Seconds, and the most megabytes that it had."""
+    """Runs a command and returns its elapsed seconds and its peak memory in megabytes."""
     words = list(map(str, command))
-    print(*words[:5], flush=True)
     began = time.perf_counter()
     with subprocess.Popen(words, stdout=subprocess.DEVNULL) as process:
         _, status, usage = os.wait4(process.pid, 0)
     if status != 0:
-        sys.exit(f"speed.py: that ended with {os.waitstatus_to_exitcode(status)}")
+        sys.exit(f"speed.py: `{' '.join(words[:5])}` ended with exit code "
+                 f"{os.waitstatus_to_exitcode(status)}")
     return time.perf_counter() - began, usage.ru_maxrss * 1024 / 1e6
 
 
 def row(*cells: str) -> str:
-    return f"| {' | '.join(cells)} |"
+    """Formats a table row, and prints it so that a later failure does not lose the figures."""
+    line = f"| {' | '.join(cells)} |"
+    print(line, flush=True)
+    return line
 
 
 @contextlib.contextmanager
-def filled(size: int, count: int) -> Iterator[pathlib.Path]:
-    with tempfile.TemporaryDirectory() as folder:
-        store = pathlib.Path(folder)
-        (store / "bench").mkdir()
-        for name in ("server.dat", "clients.dat"):
-            shutil.copy(ROOT / "fixtures/stores/aes/store" / name, store)
-        run(PARTS, "fill", store, size, count)
+def filled_store(size: int, count: int) -> Iterator[pathlib.Path]:
+    """An encrypted store with an even COUNT of messages, written by the reference server."""
+    with tempfile.TemporaryDirectory() as store:
+        with Server(SERVER, ["-st", "file", "-dir", store, "-file_sync=false", *UNLIMITED,
+                             "-encryption_cipher", "AES", "-encryption_key", KEY]) as server:
+            # Two of the three phases publish, each to a channel of its own.
+            run(LOAD, "--port", server.port, "--throughput", "--size", size,
+                "--messages", count // 2)
+            server.stop()
         os.sync()
-        yield store
+        yield pathlib.Path(store)
 
 
-def inspected(store: pathlib.Path) -> tuple[float, float]:
-    return timed(ATREST, "inspect", store, "--key", "bench", "--check", "--", "-encrypt", "-mm=0",
-                 "-mb=0")
+def reading_row(size: int, count: int, rounds: int) -> str:
+    with filled_store(size, count) as store:
+        on_disk = sum(path.stat().st_size for path in store.rglob("*") if path.is_file())
+        runs = [timed(ATREST, "inspect", store, "--key", KEY, "--check", "--", "-encrypt",
+                      *UNLIMITED) for _ in range(rounds)]
+    seconds, memory = map(median, zip(*runs))
+    return row(f"{count:,}", f"{size:,} B", f"{on_disk / 1e9:.1f} GB", f"{count / seconds:,.0f}",
+               f"{size * count / seconds / 1e6:,.0f} MB", f"{memory:.0f} MB")
 
 
-def reading_rows(gigabytes: list[int]) -> Iterator[str]:
-    for size, count in ((16384, 57_600), (100, 3_000_000)):
-        with filled(size, count) as store:
-            rounds = [(*inspected(store), float(run(PARTS, "open", store))) for _ in range(ROUNDS)]
-        seconds, memory = median(it[0] for it in rounds), median(it[1] for it in rounds)
-        share = median(bare / ours for ours, _, bare in rounds)
-        yield row(f"{count:,} of {size:,} bytes, cached",
-                  f"{count / seconds:,.0f}/s, {size * count / seconds / 1e6:,.0f} MB/s, "
-                  f"{share:.0%} of bare", f"{memory:.0f} MB")
-    for size in gigabytes:
-        count = size * 10**9 // SMALL_ON_DISK
-        with filled(100, count) as store:
-            seconds, memory = inspected(store)
-        yield row(f"{size} GB, of 100 bytes", f"{count / seconds:,.0f}/s", f"{memory:.0f} MB")
+def measure_reading(options: argparse.Namespace) -> dict[str, object]:
+    rows = [reading_row(size, count, ROUNDS) for size, count in CACHED_STORES]
+    rows += [reading_row(100, size * 10**9 // SMALL_ON_DISK, 1) for size in options.gigabytes]
+    return {"reading": "\n".join(rows)}
 
 
-def run_rows(real: pathlib.Path) -> Iterator[str]:
+def measure_test_runs(options: argparse.Namespace) -> dict[str, object]:
     scenarios = ROOT / "scenarios"
     ids = [str(path.relative_to(scenarios).with_suffix(""))
            for path in scenarios.glob("*/**/*.json")]
     single = [it for it in ids if not it.startswith(("cluster/nodes/", "suites/"))]
+    rows = []
     for name, target in (("`reference`", ["reference"]),
                          ("`reference --quick`", ["reference", "--quick"]),
-                         ("the real server", ["nats-streaming-server", f"--server={real}"])):
+                         ("The real server", ["nats-streaming-server", "--server", options.real])):
         command = [ATREST, "run", "--target", *target]
-        yield row(name, f"{timed(*command)[0]:.1f} s", f"{timed(*command, *single)[0]:.1f} s")
-
-
-def benched(real: pathlib.Path, folder: pathlib.Path, size: int) -> dict[str, Any]:
-    report = folder / "bench.json"
-    run(ATREST, "bench", "--target=reference", "--against=nats-streaming-server",
-        "--against-server", real, "--size", size, "--rounds", ROUNDS, "--json", report,
-        env={**os.environ, "TMPDIR": str(folder)})
-    bare = [bare_parts.seconds_per_message(PARTS, folder, size) for _ in range(ROUNDS)]
-    return {**json.loads(report.read_text()), "bare": bare}
-
-
-def server_rows(report: dict[str, Any]) -> Iterator[str]:
-    values = {it["cipher"]: it for it in report["values"] if it["target"] == "reference"}
-    for ratios in report["ratios_to_other"]:
-        cipher = ratios["cipher"]
-        bare = list(map(median, zip(*(one[cipher] for one in report["bare"]))))
-        cpu_seconds = values[cipher]["cpu_us_per_message"]["median"] / 1e6 * len(PHASES)
-        yield row(f"{SIZES[ratios['size']]}, {'clear' if cipher == 'off' else cipher}",
-                  "/".join(f"{ratios[phase]['median']:.2f}" for phase in PHASES),
-                  f"{ratios['cpu_us_per_message']['median']:.2f}",
-                  "/".join(f"{1 / values[cipher][phase]['median'] / seconds:.1f}"
-                           for phase, seconds in zip(PHASES, bare)),
-                  f"{cpu_seconds / sum(bare):.1f}")
+        rows.append(row(name, *(f"{timed(*command, *only)[0]:.1f} s" for only in ([], single))))
+    return {"runs": "\n".join(rows)}
 
 
 def start_ms(folder: pathlib.Path) -> float:
     port = free_port()
-    said = run(PROGRAMS / "atrest-load", "--port", port, "--start-stop", 21, "--",
-               PROGRAMS / "atrest-server", "-a", "127.0.0.1", "-p", port, "-st", "file", "-dir",
-               folder / "store", "-encryption_key", "bench")
-    return float(json.loads(said)["ready_ms"]["median"])
+    result = run(LOAD, "--port", port, "--start-stop", STARTS, "--", SERVER, "-a", "127.0.0.1",
+                 "-p", port, "-st", "file", "-dir", folder / "store", "-encryption_key", KEY)
+    return float(json.loads(result)["ready_ms"]["median"])
+
+
+def describe_machine(processors: str) -> str:
+    memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
+    system = platform.freedesktop_os_release()["PRETTY_NAME"]
+    return f"{processors.replace(' x ', ' cores of ', 1)}, {memory:.0f} GiB of memory, {system}"
+
+
+def measure_server(options: argparse.Namespace) -> dict[str, object]:
+    folder = temporary_folder()
+    try:
+        start = start_ms(folder)
+        run(ATREST, "bench", "--target=reference", "--against=nats-streaming-server",
+            "--against-server", options.real, *(f"--size={size}" for size in SIZES),
+            "--rounds", ROUNDS, "--json", folder / "bench.json",
+            env={**os.environ, "TMPDIR": str(folder)})
+        report = json.loads((folder / "bench.json").read_text())
+    finally:
+        shutil.rmtree(folder)
+    rows = [row(SIZES[ratios["size"]], CIPHERS[ratios["cipher"]],
+                *(f"{ratios[name]['median']:.2f}" for name in RATIOS))
+            for ratios in report["ratios_to_other"]]
+    return {"server": "\n".join(rows), "start_ms": start, "stores": folder.parent,
+            "date": report["about"]["date"][:10],
+            "machine": describe_machine(report["about"]["machine"])}
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("real", type=pathlib.Path, help="the program nats-streaming-server")
-    parser.add_argument("--gigabytes", type=int, nargs="*", default=[10, 20],
-                        help="of the largest channels (10 20)")
+    parser.add_argument("--gigabytes", type=int, nargs="*", default=[4],
+                        help="sizes of the large stores to read (default: 4)")
     options = parser.parse_args()
-    runs = "\n".join(run_rows(options.real))
-    folder = temporary_folder()
-    try:
-        start = start_ms(folder)
-        reports = [benched(options.real, folder, size) for size in SIZES]
-    finally:
-        shutil.rmtree(folder)
-    about = reports[0]["about"]
-    page = PAGE.format(date=about["date"][:10], machine=about["machine"], rounds=ROUNDS, runs=runs,
-                       server="\n".join(line for it in reports for line in server_rows(it)),
-                       start_ms=start, reading="\n".join(reading_rows(options.gigabytes)))
-    (ROOT / "docs/speed.md").write_text(page)
-    print(page)
+    parts: list[Callable[[argparse.Namespace], dict[str, object]]] = [
+        measure_server, measure_reading, measure_test_runs]
+    figures: dict[str, object] = {"rounds": ROUNDS, "starts": STARTS}
+    for measure in parts:
+        began = time.monotonic()
+        figures |= measure(options)
+        print(f"{measure.__name__} took {time.monotonic() - began:.0f} s\n", flush=True)
+    (ROOT / "docs/speed.md").write_text(PAGE.format(**figures))
 
 
 if __name__ == "__main__":
