@@ -75,7 +75,6 @@ EXCEPTIONS = [
     (r"harness/cli/tools/.*", reference("crypto")),
     # The reference's database writes the new Raft log, and harness/stores reads it back.
     (r"harness/tools/reseal/raftlog/.*", reference("raftlog")),
-    (r"harness/conformance/bench/parts_main\.cc", reference("crypto wire store")),
     # Tests may use the reference to make their input.
     (rf"harness/(drivers|conformance/(targets|runner|fuzz/compare)|tools)/{TEST}",
      reference("crypto wire store raftlog")),

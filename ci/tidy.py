@@ -60,7 +60,11 @@ BANNED_IN_CODE = [
      "reference/base/random.h: the library's differ between compilers"),
     (r"\bstd::unordered_", r"$^", "std::map or a sorted vector: iteration order leaks"),
     (r"\bstd::(jthread|thread|async)\b|\bstd::this_thread\b",
-     rf"reference/(broker|server)/.*|{OUTSIDE_WORLD}|{TEST}", "events and ticks"),
+     rf"reference/.*|harness/base/threads\.cc|{OUTSIDE_WORLD}|{TEST}", "events and ticks"),
+    # The reference is single-threaded. Asio's asynchronous resolver starts a thread of its own.
+    (r"\b(std|boost)::(j?thread|async|execution)\b|\b(pthread|thrd)_create\b|\basync_resolve\b"
+     r"|\b(static_)?thread_(pool|group)\b|\bsystem_(executor|context)\b|\bgetaddrinfo_a\b",
+     rf"harness/.*|{TEST}", "the one thread of the reference"),
     (r"\bgetenv\b", r"reference/server/.*|harness/.*", "an option that the program passes in"),
     (r"\busing namespace std\b", r"$^", "qualified names"),
     (r"\bstd::(ranges::)?views::|\bstd::ranges::(subrange|unique|remove|remove_if|rotate|partition"

@@ -211,7 +211,18 @@ class BannedTest(TidyTest):
                    "std::map or a sorted vector: iteration order leaks")
 
     def test_threads(self):
-        self.check("std::thread t;", "std::thread", "events and ticks")
+        self.check("std::thread t;", "std::thread", "events and ticks", "harness/base/table.cc")
+        self.assertClean(folder("harness/base", threads__cc="std::jthread t;\n"))
+
+    def test_no_part_of_the_reference_starts_a_thread(self):
+        lines = {"std::thread t;": "std::thread", "std::jthread t;": "std::jthread",
+                 "std::async(f);": "std::async", "::pthread_create(&t);": "pthread_create",
+                 "asio::thread_pool pool;": "thread_pool",
+                 "asio::post(asio::system_executor(), f);": "system_executor",
+                 "resolver.async_resolve(host, f);": "async_resolve"}
+        for place in ("store/msgs.cc", "env/posix_env.cc", "broker/host.cc", "server/heap.cc"):
+            for line, found in lines.items():
+                self.check(line, found, "the one thread of the reference", f"reference/{place}")
 
     def test_environment(self):
         self.check('getenv("KEY");', "getenv", "an option that the program passes in")

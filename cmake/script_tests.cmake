@@ -65,6 +65,8 @@ atrest_python_test(server_process SCRIPT reference/server/server_test.py
   ARGS "$<TARGET_FILE:atrest-server>")
 atrest_python_test(server_recording SCRIPT reference/server/recording_test.py
   ARGS "$<TARGET_FILE:atrest-server>")
+atrest_python_test(server_threads SCRIPT reference/server/threads_test.py
+  ARGS "$<TARGET_FILE:atrest-server>")
 atrest_python_test(server_kills SCRIPT reference/server/kills_test.py
   ARGS "$<TARGET_FILE:atrest-server>" LABELS long)
 atrest_python_test(server_monitoring SCRIPT reference/monitor/answers_test.py

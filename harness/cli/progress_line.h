@@ -10,9 +10,9 @@
 #include <string>
 #include <utility>
 
+#include "harness/base/threads.h"
 #include "harness/stores/workers.h"
 #include "reference/env/posix_env.h"
-#include "reference/env/posix_threads.h"
 
 namespace atrest::cli {
 
@@ -49,7 +49,7 @@ class ProgressLine {
 // A thread for each processor. IS_STREAMED: results go to stdout as they come; on a terminal they
 // then take the place of LINE, which is borrowed.
 inline stores::Workers AllProcessors(ProgressLine& line, bool is_streamed = false) {
-  stores::Workers workers{env::Processors(), env::ParallelFor};
+  stores::Workers workers{Processors(), ParallelFor};
   if (is_streamed && ::isatty(STDOUT_FILENO) == 1) return workers;
   workers.on_progress = [&line](size_t done, size_t all, uint64_t bytes) {
     line.Show(done, all, "files", bytes);

@@ -171,6 +171,16 @@ class Stan:
         ack = decode(self.nats.request(f"{self.subjects[1]}.{channel}", message))
         return ack.get(2, b"").decode()
 
+    def publish_burst(self, channel, payloads):
+        """Sends all payloads in one write, then returns the error of each ack, "" for none."""
+        inbox = f"_INBOX.acks.{self.name}.{self.nats.next_sid}"
+        acks = self.nats.subscribe(inbox)
+        head = f"PUB {self.subjects[1]}.{channel} {inbox}".encode()
+        messages = [encode({1: self.name, 2: str(number), 3: channel, 5: payload})
+                    for number, payload in enumerate(payloads)]
+        self.nats.send(b"".join(b"%s %d\r\n%s\r\n" % (head, len(it), it) for it in messages))
+        return [decode(self.nats.next(acks)[2]).get(2, b"").decode() for _ in messages]
+
     def subscribe(self, channel, start=4, sequence=0, durable="", group="", in_flight=1024,
                   ack_wait=30):
         """(sid of the deliveries, ack inbox); start 4 is the first message, 0 new ones only."""

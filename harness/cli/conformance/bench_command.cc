@@ -1,6 +1,7 @@
 #include <iostream>
 #include <memory>
 
+#include "harness/base/threads.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/output_file.h"
@@ -12,7 +13,6 @@
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/process_usage.h"
 #include "harness/drivers/server/server_process.h"
-#include "reference/env/posix_threads.h"
 
 namespace atrest::cli {
 namespace {
@@ -95,7 +95,7 @@ ExitCode RunBench(const BenchArguments& arguments) {
   OutputFile html(arguments.html);
   bench::Report report;
   report.about = {{"date", runner::Rfc3339(env::SystemClock().NowNs() / 1'000'000'000)},
-                  {"machine", std::to_string(env::Processors()) + " x " + driver::ProcessorName()},
+                  {"machine", std::to_string(Processors()) + " x " + driver::ProcessorName()},
                   {"again", CommandOf(arguments, plan)}};
   std::vector<std::string> names;
   for (const driver::TargetFile& target : plan.targets) {

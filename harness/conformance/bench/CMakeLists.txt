@@ -3,6 +3,3 @@ atrest_library(harness_conformance_bench
   TESTS figures_test.cc
   DEPS harness_base harness_conformance_bench_load harness_drivers_process harness_drivers_server
        harness_stores reference_base nlohmann_json::nlohmann_json)
-if(ATREST_TESTS)
-  atrest_executable(atrest-parts SOURCES parts_main.cc DEPS harness_stores_stan reference_store)
-endif()

@@ -7,6 +7,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "harness/base/threads.h"
 #include "harness/conformance/targets/inproc/canary.h"
 #include "harness/conformance/targets/inproc/cluster_driver.h"
 #include "harness/conformance/targets/inproc/driver.h"
@@ -23,7 +24,6 @@
 #include "reference/base/nearest.h"
 #include "reference/env/mem_file_system.h"
 #include "reference/env/posix_env.h"
-#include "reference/env/posix_threads.h"
 
 namespace atrest::driver {
 namespace {
@@ -309,7 +309,7 @@ uint64_t DefaultJobs(const std::string& target) {
   constexpr uint64_t kDefaultJobsMax = 12;
   const auto is_it = [&](const TargetRow& row) { return target == row.name; };
   return std::ranges::any_of(kPrograms, is_it)
-             ? std::min(kJobsAProcessor * env::Processors(), kDefaultJobsMax)
+             ? std::min(kJobsAProcessor * Processors(), kDefaultJobsMax)
              : 1;
 }
 

@@ -1,10 +1,10 @@
-#include "reference/env/posix_threads.h"
+#include "harness/base/threads.h"
 
 #include <gtest/gtest.h>
 
 #include <vector>
 
-namespace atrest::env {
+namespace atrest {
 namespace {
 
 TEST(ParallelForTest, CallsTheWorkOnceForEachIndex) {
@@ -18,4 +18,4 @@ TEST(ParallelForTest, CallsTheWorkOnceForEachIndex) {
 }
 
 }  // namespace
-}  // namespace atrest::env
+}  // namespace atrest

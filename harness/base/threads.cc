@@ -1,4 +1,4 @@
-#include "reference/env/posix_threads.h"
+#include "harness/base/threads.h"
 
 #include <sched.h>
 
@@ -8,7 +8,7 @@
 #include <thread>
 #include <vector>
 
-namespace atrest::env {
+namespace atrest {
 
 size_t Processors() {
   cpu_set_t allowed;
@@ -30,4 +30,4 @@ void ParallelFor(size_t count, size_t threads, const std::function<void(size_t)>
   take_all();
 }
 
-}  // namespace atrest::env
+}  // namespace atrest
