@@ -1,14 +1,18 @@
 #!/usr/bin/env python3
 """Sessions of atrest-server, recorded and replayed: recording_test.py PATH-TO-ATREST-SERVER."""
+import hashlib
+import lzma
 import pathlib
 import shutil
 import signal
+import subprocess
 import unittest
 
 import raw_stan
 from server_test import KEY, VirtualTimeCase, run
 
 PART = 18  # a kind of event
+RECORDINGS = pathlib.Path(__file__).resolve().parents[2] / "fixtures/recordings"
 
 
 def record_bounds(session):
@@ -17,6 +21,10 @@ def record_bounds(session):
     while (at := bounds[-1]) + 29 <= len(session):
         bounds.append(at + 29 + int.from_bytes(session[at + 25:at + 29], "little"))
     return bounds
+
+
+def kinds_in(session):
+    return [session[at] for at in record_bounds(session)[:-1]]
 
 
 class RecordingTest(VirtualTimeCase):
@@ -86,9 +94,31 @@ class RecordingTest(VirtualTimeCase):
                          [{1: b"%d" % n} for n in range(3000)])
         server.end()
         record = pathlib.Path("session").read_bytes()
-        self.assertIn(PART, [record[at] for at in record_bounds(record)[:-1]])
+        self.assertIn(PART, kinds_in(record))
         done = run("-a", "127.0.0.1", "-p", "-1", "-replay-events", "session", cwd=self.folder)
         self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_publishes_are_not_split_where_each_part_would_sync_to_a_disk(self):
+        file_system = subprocess.check_output(["stat", "-f", "-c", "%T", "."], text=True).strip()
+        for sync, is_split in (("true", file_system == "tmpfs"), ("false", True)):
+            server = self.start("-record-events", f"session-{sync}", "-st", "FILE", "-dir", sync,
+                                f"-file_sync={sync}")
+            errors = self.client(server, "a").publish_burst("foo", [b"x"] * 3000)
+            self.assertEqual(set(errors), {""})
+            server.end()
+            kinds = kinds_in(pathlib.Path(f"session-{sync}").read_bytes())
+            self.assertEqual(PART in kinds, is_split, f"-file_sync={sync} on {file_system}")
+
+    def test_a_recording_of_a_release_under_load_replays_to_the_same_store(self):
+        record = lzma.decompress((RECORDINGS / "parts.events.xz").read_bytes())
+        self.assertIn(PART, kinds_in(record))
+        pathlib.Path("session").write_bytes(record)
+        done = run("-a", "127.0.0.1", "-p", "-1", "-st", "FILE", "-dir", "store", "-encrypt",
+                   "-encryption_cipher", "AES", "-replay-events", "session", key=KEY)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual([f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path}"
+                          for path in sorted(pathlib.Path("store").rglob("*.*"))],
+                         (RECORDINGS / "parts.sha256").read_text().splitlines())
 
     def test_a_record_cut_short_by_a_kill_replays(self):
         server = self.start("-record-events", "session", "-st", "FILE", "-dir", "store", "-encrypt",
