@@ -127,7 +127,7 @@ def reading_row(size: int, count: int, rounds: int) -> str:
         on_disk = sum(path.stat().st_size for path in store.rglob("*") if path.is_file())
         runs = [timed(ATREST, "inspect", store, "--key", KEY, "--check", "--", "-encrypt",
                       *UNLIMITED) for _ in range(rounds)]
-    seconds, memory = map(median, zip(*runs))
+    seconds, memory = median(it[0] for it in runs), median(it[1] for it in runs)
     return row(f"{count:,}", f"{size:,} B", f"{on_disk / 1e9:.1f} GB", f"{count / seconds:,.0f}",
                f"{size * count / seconds / 1e6:,.0f} MB", f"{memory:.0f} MB")
 
@@ -148,7 +148,8 @@ def measure_test_runs(options: argparse.Namespace) -> dict[str, object]:
                          ("`reference --quick`", ["reference", "--quick"]),
                          ("The real server", ["nats-streaming-server", "--server", options.real])):
         command = [ATREST, "run", "--target", *target]
-        rows.append(row(name, *(f"{timed(*command, *only)[0]:.1f} s" for only in ([], single))))
+        whole, without_clusters = timed(*command)[0], timed(*command, *single)[0]
+        rows.append(row(name, f"{whole:.1f} s", f"{without_clusters:.1f} s"))
     return {"runs": "\n".join(rows)}
 
 
