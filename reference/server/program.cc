@@ -36,7 +36,7 @@ using Kind = Event::Kind;
 constexpr int kDefaultPort = 4222;
 constexpr int64_t kNsPerMs = 1'000'000;
 constexpr int64_t kIdleWaitNs = 3600 * int64_t{1'000'000'000};
-// A port that the last server has not left yet is tried again for about a second (clients.md 1).
+// A busy port is retried for about a second: clients' tests start a server as they stop the last.
 constexpr int kListenTries = 50;
 constexpr int64_t kListenWaitNs = 20 * kNsPerMs;
 constexpr int kSettlePollsMax = 100'000;

@@ -1,6 +1,6 @@
 // A server process: the machine (machine.h) joined to sockets, signals, the clock, its log and pid
 // file; or a recorded session replayed. Not for reading options (options.h).
-// Specification: options.md sections 4 to 6, wire.md 3.2, clients.md 1.
+// Specification: options.md sections 4 to 6, wire.md 3.2.
 // Smaller differences from the real server than docs/reference-server.md names:
 //  - in a file, an integer out of range given as encryption key reads <hidden> in the error;
 //  - -ports_file_dir has 127.0.0.1 where the server listens on 0.0.0.0, not every address;

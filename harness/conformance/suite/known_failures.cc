@@ -66,8 +66,8 @@ std::string InOneLine(std::string text) {
   return text;
 }
 
-// The measured specification of the server that this project was built from; docs/test-a-server.md
-// has what they are.
+// Pages of reference/spec, which a list may cite by name alone, and three names that are not pages
+// there but that released versions accept.
 constexpr std::array<std::string_view, 7> kSpecification = {
     "bug-catalogue.md", "clients.md",    "cluster.md", "documentation.md",
     "options.md",       "standalone.md", "wire.md"};

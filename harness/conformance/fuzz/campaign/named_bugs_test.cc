@@ -36,7 +36,7 @@ TEST_F(NamedBugsTest, ComeOutOfAllProperties) {
                          "H-looks-sealed",
                          "H-head-of-line",  // N3
                          "H-empty-key",     // N16
-                         "H-key-unused",    // D8
+                         "H-key-unused",    // standalone.md 3.6
                          "H-wrong-key-noticed",
                          "H-mixed-keys",  // standalone.md 3.4
                          "H-off-noticed",

@@ -1,5 +1,5 @@
 // The changes that make what steps share canonical, in all steps at once, and then what is left of
-// them singly. README.md has the order.
+// them singly. minimise.h has the order.
 // Private to harness/shrink.
 // Threads: pure functions.
 #pragma once

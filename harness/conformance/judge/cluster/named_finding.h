@@ -2,8 +2,8 @@
 // reference has them because the real server does. A run whose faults allow for one is expected to
 // find it.
 //
-// N1                   the Raft log is in clear while the store is sealed (bug-catalogue.md N1)
-// N15                  a node without encryption takes part in an encrypted cluster (N15)
+// N1                   the Raft log is in clear while the store is sealed (cluster.md 1.6)
+// N15                  a node without encryption takes part in an encrypted cluster (3b, 3f)
 // forged-operation     an operation in clear that nobody sent was accepted (cluster.md 3g)
 // plaintext-residue    operations in clear linger in free pages of an encrypted node (3k)
 // double-encryption    ciphertext was sealed again, passed on by a leader without a key (3f)

@@ -1,5 +1,5 @@
 // The few messages of the streaming protocol that a driver makes or reads itself, since no client
-// library does it that way. Specification: clients.md (PubMsg, PubAck).
+// library does it that way. Specification: wire.md 2.1 (PubMsg, PubAck).
 // Threads: pure functions.
 #pragma once
 
