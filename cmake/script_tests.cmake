@@ -15,8 +15,10 @@ atrest_python_test(scenarios_tree_test SCRIPT ci/scenarios_tree_test.py)
 atrest_python_test(fixtures_manifest SCRIPT fixtures/verify.py)
 atrest_python_test(fixtures_manifest_test SCRIPT fixtures/verify_test.py)
 atrest_python_test(fixtures_transcripts SCRIPT fixtures/transcripts_test.py)
-atrest_python_test(promises SCRIPT ci/compat/promises_test.py
-  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
+set(promises_test SCRIPT ci/compat/promises_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>")
+atrest_python_test(promises ${promises_test} PromisesTest BrokenProgramTest LossTest)
+atrest_python_test(promises_long ${promises_test} LongTest LABELS long)
 set(own_stores_test SCRIPT harness/tools/inspect/own_stores_test.py
   ARGS "$<TARGET_FILE:harness_tools_inspect_test>" "$<TARGET_FILE:atrest>")
 atrest_label_target(harness_tools_inspect_test)

@@ -1,98 +1,37 @@
-"""What programs of earlier releases did and wrote, in fixtures/promises/VERSION, and how it is held
-against a program of today.
+"""What the programs of earlier releases did and wrote, in fixtures/promises/VERSION, and how that
+is compared with the current programs.
 
-record_promises.py fills such a folder with the programs of its release; promises_test.py reads it.
-A document may gain members later and never loses or changes one: that is `loss`. Of a report,
-`shape` says what is promised: what its members are called and hold, and the verdicts.
+record_promises.py fills such a folder using the programs of its release; promises_test.py reads it.
+A JSON document may gain members later, but never loses or changes one: `loss` finds the first that
+did. Of the report of a run, the names and types of its members and the verdicts are promised
+(`shape`). Of a document about a store, all values are promised except text for people (`values`).
 """
 import functools
 import hashlib
 import json
 import lzma
-import os
 import pathlib
-import re
-import shlex
 import shutil
 import subprocess
-import tarfile
 import tempfile
-from typing import Any, Iterable, Iterator, NamedTuple
+from typing import Any, Iterable, NamedTuple
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROMISES = ROOT / "fixtures" / "promises"
 SECOND_OPINION = ROOT / "fixtures" / "inspect" / "second_opinion.json.xz"
 TIMEOUT_S = 120
 IEEE = 0xEDB88320  # the CRC polynomial that is taken unless another is given
-UNRECORDED = "?"
 ANY = "any "  # "any text" stands for whatever text is there
 EACH = "each"  # {"each": X} stands for a list of one item or more, each of which has what X has
 KINDS = {str: "text", int: "number", float: "number", bool: "truth", list: "list", dict: "object"}
 # What scripts decide by, and what lists of known failures hold word for word.
 KEPT_VALUES = {"format", "exit", "id", "suite", "verdict", "oracle", "requirement", "message"}
-
-
-class Programs(NamedTuple):
-    """The two that are held to their promises."""
-    atrest: str
-    server: str
-
-
-class Call(NamedTuple):
-    """A line of calls.txt."""
-    exit: str  # or UNRECORDED
-    words: str
-
-
-class Done(NamedTuple):
-    """What came of a call."""
-    exit: int
-    output: str
-    document: Any  # the JSON that it wrote to {json}, or None
-
-
-def calls_in(text: str) -> Iterator[Call]:
-    for line in text.splitlines():
-        if line and not line.startswith("#"):
-            code, _, words = line.partition(" ")
-            yield Call(code, words)
-
-
-def perform(words: str, programs: Programs, here: pathlib.Path) -> Done:
-    """Does what a line of calls.txt says, in the root of the checkout, as its head describes."""
-    with tempfile.TemporaryDirectory(prefix="atrest.") as folder:
-        written = pathlib.Path(folder, "written.json")
-        places = {"{tmp}": folder, "{here}": str(here.relative_to(ROOT)), "{json}": str(written),
-                  "{server}": programs.server}
-        parts = shlex.split(words)
-        for place, path in places.items():
-            parts = [part.replace(place, path) for part in parts]
-        parts = [unpacked(part, here, pathlib.Path(folder)) for part in parts]
-        environment = dict(os.environ)
-        while "=" in parts[0]:
-            name, _, value = parts.pop(0).partition("=")
-            environment[name] = value
-        parts[0] = programs.atrest if parts[0] == "atrest" else programs.server
-        to_json = parts[-2:] == [">", str(written)]
-        done = subprocess.run(parts[:-2] if to_json else parts, cwd=ROOT, env=environment,
-                              check=False, capture_output=True, text=True, timeout=TIMEOUT_S)
-        if to_json:
-            written.write_text(done.stdout, encoding="utf-8")
-        document = json.loads(written.read_text(encoding="utf-8")) if written.exists() else None
-        return Done(done.returncode, done.stdout + done.stderr, document)
-
-
-def unpacked(word: str, here: pathlib.Path, to: pathlib.Path) -> str:
-    """WORD with the folder NAME that NAME.tar.xz holds in the place of "{NAME.tar.xz}"."""
-    found = re.search(r"{(\w+)\.tar\.xz}", word)
-    if not found:
-        return word
-    if not (to / found[1]).exists():
-        with tarfile.open(here / found[0].strip("{}")) as packed:
-            # Not every Python 3.11 knows filters; 3.12 warns where none is given.
-            safe: dict = {"filter": "data"} if hasattr(tarfile, "data_filter") else {}
-            packed.extractall(to, **safe)
-    return word.replace(found[0], str(to / found[1]))
+# Members of documents about stores that hold text for people, which may be reworded.
+PROSE = {"why", "error", "doubt", "remark", "rescued_from", "out", "key", "opened_by",
+         "sealed_with", "written_by", "server", "refusal", "setting", "instead", "evidence"}
+# Lists of such texts. Whether they are empty is promised of PROBLEMS, but not of REMARKS.
+PROBLEMS = {"lost", "to_check", "in_clear", "wrong_consumers"}
+REMARKS = {"mended", "next", "notes", "log", "opened_by"}
 
 
 def shape(document: Any, name: str = "") -> Any:
@@ -104,6 +43,27 @@ def shape(document: Any, name: str = "") -> Any:
     if isinstance(document, list) and all(isinstance(one, dict) for one in document) and document:
         return {EACH: functools.reduce(what_both_have, map(shape, document))}
     return document if name in KEPT_VALUES else ANY + KINDS.get(type(document), "value")
+
+
+def values(document: Any, name: str = "") -> Any:
+    """What is promised of a document about a store, which is the value of the member NAME."""
+    if isinstance(document, dict):
+        return {name: values(value, name) for name, value in document.items()}
+    if isinstance(document, list) and all(isinstance(one, str) for one in document):
+        if name in REMARKS:
+            return ANY + "list"
+        return {EACH: ANY + "text"} if name in PROBLEMS and document else document
+    if isinstance(document, list):
+        return [values(one) for one in document]
+    return ANY + "text" if name in PROSE and isinstance(document, str) and document else document
+
+
+def without_why(document: Any) -> Any:
+    """What is promised of `inspect --json`: everything but the wording of the members `why`."""
+    if isinstance(document, dict):
+        return {name: ANY + "text" if name == "why" else without_why(value)
+                for name, value in document.items()}
+    return [without_why(one) for one in document] if isinstance(document, list) else document
 
 
 def have_ids(items: list) -> bool:

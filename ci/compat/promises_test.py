@@ -1,20 +1,24 @@
 #!/usr/bin/env python3
-"""What earlier releases promised by doing it: promises_test.py ATREST SERVER.
+"""What earlier releases promised by doing it: promises_test.py ATREST SERVER LOAD [CLASS...].
 
 fixtures/promises/VERSION holds calls with their exit codes and documents, and files that were made
 by the programs of that release. A failure here means that somebody's script, list or kept run
-breaks: mend the program, not the fixture.
+breaks: repair the program, not the fixture.
 """
 import concurrent.futures
+import contextlib
 import json
 import os
+import pathlib
 import sys
+import tempfile
 import unittest
 
+import calls
 import promises
 
-PROGRAMS = promises.Programs(*map(os.path.abspath, sys.argv[1:3]))
-del sys.argv[1:3]
+PROGRAMS = calls.Programs(*map(os.path.abspath, sys.argv[1:4]))
+del sys.argv[1:4]
 RELEASES = sorted(path for path in promises.PROMISES.iterdir() if path.is_dir())
 
 
@@ -23,6 +27,30 @@ def in_parallel(function, items):
     items = list(items)
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         return list(zip(items, pool.map(function, items)))
+
+
+def broken_promise(session, here, documents, programs=PROGRAMS):
+    """How the first call of a session that does not behave as recorded differs; "" if none does."""
+    with contextlib.closing(calls.perform(session, programs, here)) as results:
+        for call, done in zip(session, results):
+            if str(done.exit) != call.exit:
+                return f"{call.words}: exit {done.exit}, not {call.exit}\n{done.output[-3000:]}"
+            if call.key in documents and (
+                    lost := promises.loss(documents[call.key], done.document)):
+                return f"{call.words}: {lost}"
+    return ""
+
+
+def check_calls(test, name):
+    """Replays the file of calls NAME of each release, with one subtest for each session."""
+    with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        for here in RELEASES:
+            documents = promises.load_packed(here / "documents.json.xz")
+            for session, future in [(one, pool.submit(broken_promise, one, here, documents))
+                                    for one in calls.sessions_in(here / name)]:
+                with test.subTest(release=here.name, line=session[0].line + 1):
+                    if broken := future.result():
+                        test.fail(broken)
 
 
 class PromisesTest(unittest.TestCase):
@@ -37,18 +65,12 @@ class PromisesTest(unittest.TestCase):
             self.assertEqual(promises.checksums(here), manifest)
 
     def test_calls_end_as_they_did_and_their_documents_lose_nothing(self):
-        for here in RELEASES:
-            documents = promises.load_packed(here / "documents.json.xz")
-            calls = promises.calls_in((here / "calls.txt").read_text(encoding="utf-8"))
-            for call, done in in_parallel(
-                    lambda call, here=here: promises.perform(call.words, PROGRAMS, here), calls):
-                with self.subTest(call=call.words):
-                    self.assertEqual(str(done.exit), call.exit, done.output[-3000:])
-                    if call.words in documents:
-                        self.assertIsNone(promises.loss(documents[call.words], done.document))
+        check_calls(self, "calls.txt")
 
     def test_inspect_says_what_it_did_and_what_another_reader_did(self):
-        promised = [promises.load_packed(here / "inspect.json.xz") for here in RELEASES]
+        promised = [promises.load_packed(path)
+                    for path in promises.PROMISES.glob("*/inspect.json.xz")]
+        self.assertTrue(promised)
         subjects = promises.subjects()
         for told in promised:
             self.assertLessEqual(told.keys(), {subject.name for subject in subjects})
@@ -60,7 +82,49 @@ class PromisesTest(unittest.TestCase):
                 self.assertIsNone(promises.loss(subject.report, found))
                 for told in promised:
                     if subject.name in told:
-                        self.assertIsNone(promises.loss(json.loads(told[subject.name]), found))
+                        recorded = promises.without_why(json.loads(told[subject.name]))
+                        self.assertIsNone(promises.loss(recorded, found))
+
+
+class LongTest(unittest.TestCase):
+    def test_long_calls_end_as_they_did_and_their_documents_lose_nothing(self):
+        check_calls(self, "long_calls.txt")
+
+
+class BrokenProgramTest(unittest.TestCase):
+    """The replay notices a program that breaks a promise, and accepts one that rewords a text."""
+
+    def broken(self, words, script):
+        """What the session that begins with WORDS says of an atrest that is this shell script. In
+        the script, `atrest` runs the real program with the arguments of the call."""
+        here = promises.PROMISES / "0.2.0"
+        session = next(one for one in calls.sessions_in(here / "calls.txt")
+                       if one[0].words.startswith(words))
+        with tempfile.TemporaryDirectory(prefix="atrest.") as folder:
+            program = pathlib.Path(folder, "atrest")
+            script = script.replace("atrest", '"$REAL" "$@"')
+            program.write_text(
+                f"#!/bin/bash\nset -o pipefail\nREAL='{PROGRAMS.atrest}'\n{script}\n")
+            program.chmod(0o755)
+            return broken_promise(session, here, promises.load_packed(here / "documents.json.xz"),
+                                  PROGRAMS._replace(atrest=str(program)))
+
+    def test_changes_of_an_export(self):
+        export = "atrest export fixtures/stores/two-keys/store --key 'first key' >"
+        for script, text in (("atrest; exit 0", "exit 0, not 1"),
+                             ("atrest | sed s/payload/data/", "payload is gone"),
+                             ("atrest | sed s/one/eno/", "'eno', it was 'one'"),
+                             ("atrest | sed 1d", "3 items, there were 4")):
+            self.assertIn(text, self.broken(export, script))
+        self.assertEqual(self.broken(export, """atrest | sed 's/"error":"/&Reworded: /'"""), "")
+
+    def test_an_option_that_is_gone(self):
+        self.assertIn("--tls-ca is gone",
+                      self.broken("options atrest", "atrest | sed s/--tls-ca/--ca/"))
+
+    def test_a_move_that_does_not_continue(self):
+        text = self.broken("serve {nats-server} {interrupted.tar.xz}", "exit 0")
+        self.assertIn("streams: $['copying']['last']: 7, it was 12", text)
 
 
 class LossTest(unittest.TestCase):
@@ -88,6 +152,16 @@ class LossTest(unittest.TestCase):
         for changed in ({"seconds": "2"}, {"counts": {}}, {"scenarios": [{"id": "w"}]},
                         {"scenarios": [{"id": "x", "verdict": "fail"}]}, {"failures": []},
                         {"failures": [{"count": 4}, {}]}):
+            self.assertIsNotNone(promises.loss(promised, found | changed), changed)
+
+    def test_a_document_about_a_store_keeps_its_values_but_not_its_wording(self):
+        found = {"messages": 3, "name": "a", "why": "text", "lost": ["a text"], "to_check": [],
+                 "notes": []}
+        promised = promises.values(found)
+        self.assertIsNone(promises.loss(
+            promised, found | {"why": "other", "lost": ["two", "texts"], "notes": ["new"]}))
+        for changed in ({"messages": 4}, {"name": "b"}, {"why": None}, {"lost": []},
+                        {"to_check": ["a text"]}):
             self.assertIsNotNone(promises.loss(promised, found | changed), changed)
 
 

@@ -1,14 +1,19 @@
 #!/usr/bin/env python3
 """Records what a release does, to hold later ones to it.
 
-Usage: record_promises.py VERSION COMMIT ATREST SERVER
+Usage: record_promises.py VERSION COMMIT ATREST SERVER LOAD
 
-ATREST and SERVER are the programs of that release, the checkout is at COMMIT. What is not yet in
-fixtures/promises/VERSION is made with them: files first, then the exit codes of the calls that
-calls.txt has with "?", and their documents. What is there stays; where a program does otherwise,
-that is an error. MANIFEST.json says how each file was made.
+ATREST, SERVER and LOAD are the programs of that release, and the checkout is at COMMIT. Debian's
+nats-server must be installed. What is not yet in fixtures/promises/VERSION is made with them: first
+the files, then the exit codes of the calls that have "?" (see calls.py), and their documents. What
+is there stays; if a program behaves differently, that is an error. MANIFEST.json says how each file
+was made.
+
+A recorded result binds all later releases. Before committing one, check that it is right: compare
+it with what the real servers did in fixtures/.
 """
 import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
@@ -18,21 +23,23 @@ import subprocess
 import sys
 import tarfile
 import tempfile
-import time
-from typing import Any, Callable
+from typing import Any, Callable, Iterator
 
+import calls
+import interrupted_move
+import nats_server
 import promises
-from promises import ROOT, UNRECORDED, Programs
-
-sys.path.insert(0, str(ROOT / "reference" / "server"))
-import raw_stan  # noqa: E402  pylint: disable=wrong-import-position
+from calls import UNRECORDED, Programs
+from nats_server import raw_stan
+from promises import ROOT
 
 KEY_VARIABLE = "NATS_STREAMING_ENCRYPTION_KEY"
 SESSION_KEY = "the key of a session"
-WAIT_S = 60
-USAGE = 64
-VERBS = ("run compare prove judge fuzz measured smoke list inspect replay minimise record capture "
-         "simulate").split()
+USAGE = "64"
+PART_OF_ROUND = 18  # a kind of event
+# A successful call with these options needs a server with TLS or an operator. That they are still
+# accepted is checked by the command `options` alone.
+WITHOUT_CALL = {"move --creds", "move --tls-ca", "move --tls-cert", "move --tls-key"}
 
 
 class Recorder:
@@ -50,16 +57,20 @@ class Recorder:
 
     def pack(self, name: str, folder: pathlib.Path) -> None:
         with tarfile.open(self.here / f"{name}.tar.xz", "w:xz") as packed:
-            packed.add(folder, name)
+            packed.add(folder, name, filter=anonymous)
 
     def kept(self, name: str, *words: object) -> None:
         self.atrest("run", *words, "--keep", self.folder / name, ok=(0, 1, 5))
+        # The log lines of servers name temporary folders of the machine that records.
+        temporary = re.compile(re.escape(tempfile.gettempdir()) + r"/atrest[.-]\w+")
+        for path in (self.folder / name).rglob("kept.json"):
+            path.write_text(temporary.sub("TMPDIR", path.read_text("utf-8")), "utf-8")
         self.pack(name, self.folder / name)
 
     def make_kept_inproc(self) -> None:
         """atrest run --keep: what passes, is a finding of hardening, or is refused"""
-        self.kept("kept_inproc", "crypto/round_trip/aes_restart", "crypto/tampering/detect_swap",
-                  "crypto/options/no_key", "crypto/wrong_key/aes_not_delivered",
+        self.kept("kept_inproc", "crypto/round_trip/aes_restart", "crypto/options/no_key",
+                  "crypto/wrong_key/refused_at_start", "crypto/wrong_key/aes_not_delivered",
                   "store/limits/latest_are_kept", "--target", "inproc")
 
     def make_kept_plain(self) -> None:
@@ -71,6 +82,36 @@ class Recorder:
         """atrest run --keep of atrest-server, with its output and what clients saw"""
         self.kept("kept_server", "crypto/round_trip/aes_restart", "crypto/secrets/debug_log",
                   "stan/durables/*", "--target", "reference")
+
+    def make_kept_sim(self) -> None:
+        """atrest run --keep of a simulated cluster"""
+        self.kept("kept_sim", "cluster/nodes/keys/raft_log_sealed", "cluster/nodes/kill/leader",
+                  "--target", "sim")
+
+    def make_kept_cluster(self) -> None:
+        """atrest run --keep of a cluster of atrest-server processes"""
+        self.kept("kept_cluster", "cluster/nodes/keys/raft_log_sealed", "--target", "reference")
+
+    def make_kept_jetstream(self) -> None:
+        """atrest run --keep of Debian's nats-server, alone and as a cluster: scenarios that
+        pass, and one that fails because of a known defect of 2.9.10"""
+        self.kept("kept_jetstream", "jetstream/restart/consumer_goes_on",
+                  "jetstream/disk/encrypted", "jetstream/cluster/restart",
+                  "jetstream/ciphers/aes_to_chacha_keeps_deletes",
+                  "--target", "jetstream")
+
+    def make_interrupted(self) -> None:
+        """atrest move into nats-server 2.9.10, killed in each phase (interrupted_move.py): the
+        store of NATS Streaming, and the store of JetStream as the move left it"""
+        interrupted_move.make(self.folder / "interrupted", self.programs.atrest, debian_server())
+        self.pack("interrupted", self.folder / "interrupted")
+
+    def make_truncated(self) -> None:
+        """a copy of fixtures/stores/killed whose message file ends within its last record"""
+        shutil.copytree(ROOT / "fixtures/stores/killed/store", self.folder / "truncated")
+        messages = self.folder / "truncated" / "k" / "msgs.1.dat"
+        os.truncate(messages, messages.stat().st_size - 5)
+        self.pack("truncated", self.folder / "truncated")
 
     def make_fuzzed(self) -> None:
         """atrest fuzz --keep: a minimal scenario and the store before it fails"""
@@ -91,10 +132,11 @@ class Recorder:
                     "second key", "--out", out)
         self.pack("captured", out)
 
-    def make_session(self) -> None:
-        """atrest-server --record-events over a new store, with a client that publishes, reads with
-        a durable subscription and acknowledges; the store is as it was at the start"""
-        folder = self.folder / "session"
+    @contextlib.contextmanager
+    def recorded_client(self, name: str) -> Iterator[raw_stan.Stan]:
+        """A client of an atrest-server that records its events. The archive NAME gets the events
+        and the store as it was at the start."""
+        folder = self.folder / name
         (folder / "store").mkdir(parents=True)
         log = self.folder / "server.log"
         with open(log, "wb") as output, subprocess.Popen(
@@ -102,23 +144,39 @@ class Recorder:
                  self.folder / "served", "-encrypt", "--record-events", folder / "events"],
                 stdout=output, stderr=output,
                 env={**os.environ, KEY_VARIABLE: SESSION_KEY}) as server:
-            deadline = time.monotonic() + WAIT_S
-            while "Streaming Server is ready" not in log.read_text("utf-8"):
-                if time.monotonic() > deadline or server.poll() is not None:
-                    raise RuntimeError(log.read_text("utf-8"))
-                time.sleep(0.01)
-            port = re.search(r"client connections on 127\.0\.0\.1:(\d+)", log.read_text("utf-8"))
-            assert port
-            client = raw_stan.Stan(int(port[1]), "a")
+            try:
+                port = nats_server.port_when_ready(server, log, "Streaming Server is ready")
+                with contextlib.closing(raw_stan.Stan(port, "a")) as client:
+                    yield client
+                    client.nats.flush()
+            finally:
+                server.terminate()
+        self.pack(name, folder)
+
+    def make_session(self) -> None:
+        """atrest-server --record-events over a new store, with a client that publishes, reads with
+        a durable subscription and acknowledges; the store is as it was at the start"""
+        with self.recorded_client("session") as client:
             for payload in (b"one", b"", b"three"):
                 client.publish("foo", payload)
             sid, inbox = client.subscribe("foo", durable="d")
             client.receive(sid)
             client.ack(inbox, "foo", 1)
-            client.nats.flush()
-            client.close()
-            server.terminate()
-        self.pack("session", folder)
+
+    def make_burst(self) -> None:
+        """atrest-server --record-events with a client that sends 600 messages at once, which the
+        server answers in parts (events of kind 18); the store is as it was at the start"""
+        with self.recorded_client("burst") as client:
+            acks = client.nats.subscribe("_INBOX.acks")
+            head = f"PUB {client.subjects[1]}.foo _INBOX.acks".encode()
+            messages = [raw_stan.encode({1: "a", 2: str(n), 3: "foo", 5: str(n)})
+                        for n in range(600)]
+            client.nats.send(b"".join(b"%s %d\r\n%s\r\n" % (head, len(it), it) for it in messages))
+            for _ in messages:
+                client.nats.next(acks)
+        if PART_OF_ROUND not in event_kinds((self.folder / "burst" / "events").read_bytes()):
+            (self.here / "burst.tar.xz").unlink()
+            raise RuntimeError("the server has not answered the burst in parts")
 
     def make_compare_plain(self) -> None:
         """atrest compare inproc canary:plain: a case that differs, without an exchange of stores"""
@@ -139,73 +197,92 @@ class Recorder:
         raise RuntimeError("no case is as wanted")
 
     def make_known_lists(self) -> None:
-        """copies of scenarios/known_failures; known_citing.txt has the entries of crypto/tampering,
-        each with another document of this release in its reason"""
+        """copies of scenarios/known_failures"""
         for path in sorted((ROOT / "scenarios" / "known_failures").glob("*.txt")):
             shutil.copy(path, self.here / f"known_{path.name}")
-        listed = subprocess.run(["git", "ls-files", "*.md"], cwd=ROOT, check=True,
-                                capture_output=True, text=True).stdout.split()
-        inproc = (self.here / "known_inproc.txt").read_text("utf-8")
-        entries = re.findall(r"^crypto/.* # .*$", inproc, re.MULTILINE)
-        lines = [f"# See {document}, 2\n{entry}\n" for document, entry
-                 in zip(listed * (len(entries) // len(listed) + 1), entries)]
-        if len(entries) < len(listed):
-            raise RuntimeError("not every document is cited")
-        (self.here / "known_citing.txt").write_text("\n".join(lines), encoding="utf-8")
 
     def make_inspect(self) -> None:
         """atrest inspect --json --payloads of each store and Raft directory in fixtures/, with its
-        keys and without, and of each copy that fixtures/damage changes"""
+        keys and without, and of each copy that fixtures/damage changes; output that an earlier
+        release has recorded is left out"""
         with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-            subjects = list(promises.subjects())
+            subjects = [one for one in promises.subjects() if "sample " not in one.name]
             texts = pool.map(lambda one: promises.inspected(self.programs.atrest, one), subjects)
             found = {subject.name: text for subject, text in zip(subjects, texts)}
         empty = [name for name, text in found.items() if not text]
         if empty or len(found) != len(subjects):
             raise RuntimeError(f"nothing was printed, or two have one name: {empty}")
-        promises.save_packed(self.here / "inspect.json.xz", found)
+        for path in promises.PROMISES.glob("*/inspect.json.xz"):
+            earlier = promises.load_packed(path)
+            found = {name: text for name, text in found.items()
+                     if json.loads(earlier.get(name, "null")) != json.loads(text)}
+        if found:
+            promises.save_packed(self.here / "inspect.json.xz", found)
 
 
-def record_calls(here: pathlib.Path, programs: Programs) -> None:
-    """Fills in calls.txt and documents.json.xz."""
-    path, written = here / "calls.txt", here / "documents.json.xz"
-    text = path.read_text(encoding="utf-8")
+def debian_server() -> str:
+    program = nats_server.installed("2.9.10")
+    if not program:
+        raise RuntimeError("nats-server 2.9.10 is not installed")
+    return program
+
+
+def anonymous(entry: tarfile.TarInfo) -> tarfile.TarInfo:
+    """An entry of an archive without the user who recorded it."""
+    entry.uid = entry.gid = 0
+    entry.uname = entry.gname = ""
+    return entry
+
+
+def event_kinds(events: bytes) -> Iterator[int]:
+    """The kinds of the records in a file of --record-events."""
+    at = events.index(b"\n") + 1
+    while at < len(events):
+        yield events[at]
+        at += 29 + int.from_bytes(events[at + 25:at + 29], "little")
+
+
+def record_calls(path: pathlib.Path, programs: Programs) -> None:
+    """Fills in the exit codes in a file of calls, and adds its documents to documents.json.xz."""
+    sessions, written = calls.sessions_in(path), path.with_name("documents.json.xz")
+    lines = path.read_text(encoding="utf-8").splitlines(keepends=True)
     documents = promises.load_packed(written) if written.exists() else {}
-
-    calls = list(promises.calls_in(text))
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        all_done = list(pool.map(lambda call: promises.perform(call.words, programs, here), calls))
-    for call, done in zip(calls, all_done):
-        if call.exit not in (UNRECORDED, str(done.exit)):
-            raise RuntimeError(f"{call}: exit {done.exit}\n{done.output}")
-        text = text.replace(f"\n{UNRECORDED} {call.words}\n", f"\n{done.exit} {call.words}\n")
-        if done.document is not None and call.words not in documents:
-            documents[call.words] = promises.shape(done.document)
-    path.write_text(text, encoding="utf-8")
+        results = list(pool.map(lambda one: list(calls.perform(one, programs, path.parent)),
+                                sessions))
+    for call, done in zip(sum(sessions, []), sum(results, [])):
+        if call.exit == UNRECORDED:
+            lines[call.line] = lines[call.line].replace(UNRECORDED, str(done.exit), 1)
+        elif call.exit != str(done.exit):
+            raise RuntimeError(f"{call.words}: exit {done.exit}, not {call.exit}\n{done.output}")
+        has_document = isinstance(done.document, (dict, list))
+        if not has_document and re.search(r"^read |{json}|{lines}", call.words):
+            raise RuntimeError(f"{call.words}: there is no document\n{done.output}")
+        if has_document:
+            documents.setdefault(call.key, calls.promised(call, done.document))
+    path.write_text("".join(lines), encoding="utf-8")
     promises.save_packed(written, documents)
-    check_options(programs.atrest,
-                  [call.words for call, done in zip(calls, all_done) if done.exit != USAGE])
 
 
-def check_options(atrest: str, accepted: list[str]) -> None:
-    """Each option that a verb's help names must be in a call that was accepted."""
-    missing = []
-    for verb in VERBS:
-        told = subprocess.run([atrest, verb, "--help"], check=True, capture_output=True,
-                              text=True).stdout
-        of_verb = [words for words in accepted if re.search(rf"\batrest {verb}\b", words)]
-        for option in re.findall(r"^ +(?:-\w,)?(--[\w-]+)", told, re.MULTILINE):
-            if not any(re.search(rf"{option}(?![\w-])", words) for words in of_verb):
-                missing.append(f"{verb} {option}")
-    if missing:
-        raise RuntimeError(f"no accepted call has {', '.join(missing)}")
+def check_options(atrest: str) -> None:
+    """Each option of each verb must be in an accepted call of this or an earlier release."""
+    accepted = [call.words for name in calls.FILES for path in promises.PROMISES.glob(f"*/{name}")
+                for session in calls.sessions_in(path) for call in session if call.exit != USAGE]
+    missing = {f"{verb} {option}" for verb, options in calls.options_of(atrest).items() if verb
+               for option in options if option.startswith("--")
+               and not any(re.search(rf"\batrest {verb}\b.* {option}(?![\w-])", words)
+                           for words in accepted)}
+    if missing - WITHOUT_CALL:
+        raise RuntimeError(f"no accepted call has {', '.join(sorted(missing - WITHOUT_CALL))}")
 
 
 def write_manifest(here: pathlib.Path, version: str, commit: str) -> None:
     how = {name.removeprefix("make_"): " ".join((method.__doc__ or "").split())
            for name, method in vars(Recorder).items() if name.startswith("make_")}
-    how["calls"] = ("Each line of calls.txt was run in the root of the checkout; documents.json.xz "
-                    "has what is promised of the JSON that it wrote.")
+    how["calls"] = ("Each line of calls.txt and long_calls.txt was run in the root of the "
+                    "checkout; documents.json.xz has what is promised of the JSON that it wrote.")
+    how["saved runs"] = "In each kept.json, temporary folders were replaced by the word TMPDIR."
+    how["other files"] = "Inputs of the calls, as a user of this release would write them."
     manifest = {"what": "What the programs of one release did and wrote: later ones keep to it. "
                         "These files are never written anew; ci/compat reads them.",
                 "writer": {"program": "atrest", "version": version, "commit": commit},
@@ -214,21 +291,23 @@ def write_manifest(here: pathlib.Path, version: str, commit: str) -> None:
 
 
 def main() -> int:
-    if len(sys.argv) != 5:
+    if len(sys.argv) != 6:
         print(__doc__, file=sys.stderr)
         return 64
-    version, commit, atrest, server = sys.argv[1:]
+    version, commit, *paths = sys.argv[1:]
     here = promises.PROMISES / version
-    programs = Programs(os.path.abspath(atrest), os.path.abspath(server))
+    programs = Programs(*(os.path.abspath(path) for path in paths))
     before = set(here.iterdir())
     for name in [name for name in vars(Recorder) if name.startswith("make_")]:
-        stem = name.removeprefix("make_").replace("known_lists", "known_citing")
+        stem = name.removeprefix("make_").replace("known_lists", "known_inproc")
         if any(path.name.split(".")[0] == stem for path in before):
             continue
         with tempfile.TemporaryDirectory(prefix="atrest.") as folder:
             getattr(Recorder(here, programs, pathlib.Path(folder)), name)()
         print(name)
-    record_calls(here, programs)
+    for name in calls.FILES:
+        record_calls(here / name, programs)
+    check_options(programs.atrest)
     write_manifest(here, version, commit)
     return 0
 
