@@ -68,10 +68,10 @@ def front(kept: Record) -> str:
     """The lines of the README."""
     figures = kept["figures"]
     blamed = figures["variants"] - figures["lawful"]
-    return (f"Of {figures['faults']} servers that each have one deliberate, realistic bug, it "
-            f"detects the bug in {figures['killed']}.\nOf {figures['variants']} servers that "
-            f"behave differently but correctly, it fails {blamed} (`atrest list --kills`, "
-            f"{kept['date']}).")
+    return (f"The harness detects {figures['killed']} of {figures['faults']} realistic bugs that "
+            f"were introduced on purpose, one at a time.\nIt wrongly rejects {blamed} of "
+            f"{figures['variants']} versions that behave differently but are correct "
+            f"(`atrest list --kills`, {kept['date']}).")
 
 
 def with_front(readme: str, lines: str) -> str:

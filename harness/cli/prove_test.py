@@ -166,8 +166,8 @@ class FigureTest(unittest.TestCase):
         kept = kill_figure.record(self.REPORT)
         empty = f"before\n{kill_figure.BEGIN}\n{kill_figure.END}\nbehind\n"
         readme = kill_figure.with_front(empty, kill_figure.front(kept))
-        self.assertIn("Of 1 servers", readme)
-        self.assertIn("it fails 1 (", readme)
+        self.assertIn("detects 1 of 1 ", readme)
+        self.assertIn("rejects 1 of 3 ", readme)
         self.assertEqual(kill_figure.check(kept, readme, {"key/a"}), [])
         self.assertEqual(len(kill_figure.check(kept, empty, {"key/b"})), 3)
 
