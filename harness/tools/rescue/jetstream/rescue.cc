@@ -157,7 +157,8 @@ Status JetstreamRescue::WriteRaftGroup(const StreamCopy& group) {
     return Status();
   }
   for (const auto& [path, entry] : group.folder.files) {
-    const std::string to = "jetstream/$SYS/_js_/" + name + "/" + path;
+    const std::string account = group.folder.account.empty() ? "$SYS" : group.folder.account;
+    const std::string to = "jetstream/" + account + "/_js_/" + name + "/" + path;
     const auto key = std::ranges::find(keys, entry.path, &KeyFile::path);
     if (key == keys.end()) {
       ATREST_TRY(out_.Copy(group.store->tree, entry, to));

@@ -367,6 +367,23 @@ TEST_F(JetstreamRescueTest, MakesOneStoreOfTheNodesOfACluster) {
   }
 }
 
+TEST_F(JetstreamRescueTest, KeepsRaftGroupsInTheDirectoryOfTheSystemAccount) {
+  const std::string store = "2.10.27/cluster-aes";
+  Give(store, [](MemoryTree& tree) {
+    for (const auto& entry : tree.List().value()) {
+      if (entry.kind != stores::TreeEntry::Kind::kStored) continue;
+      std::string path = entry.path.substr(sizeof "n1");
+      if (const size_t at = path.find("$SYS"); at != std::string::npos) path.replace(at, 4, "OPS");
+      if (entry.path.starts_with("n1/")) tree.Put(path, tree.At(entry.path));
+      tree.Remove(entry.path);
+    }
+  });
+  const Report report = Rescue(KeysOf(store));
+  EXPECT_TRUE(report.is_all()) << PrintReport(report, "new");
+  EXPECT_TRUE(files_.Exists(out_->path() + "/jetstream/OPS/_js_/_meta_/peers.idx"));
+  EXPECT_FALSE(files_.Exists(out_->path() + "/jetstream/$SYS"));
+}
+
 TEST_F(JetstreamRescueTest, KeepsWhatIsWholeByteForByte) {
   const std::string store = "2.15.1/s2-aes";
   Give(store);
