@@ -128,8 +128,9 @@ std::optional<AppendEntry> ReadAppendEntry(ByteView payload) {
   for (uint64_t i = 0; i < count && !from.failed(); ++i) {
     const uint64_t size = from.Le(4);
     // The type is counted as a part of the data.
-    if (size > 0) entry.types.push_back(static_cast<uint8_t>(from.Le(1)));
-    from.Take(size == 0 ? 0 : size - 1);
+    if (size == 0) continue;
+    entry.types.push_back(static_cast<uint8_t>(from.Le(1)));
+    entry.data.push_back(from.Take(size - 1));
   }
   if (from.failed()) return std::nullopt;
   return entry;

@@ -23,6 +23,7 @@ struct AppendEntry {
   uint64_t previous_term = 0;
   uint64_t previous_index = 0;
   std::vector<uint8_t> types;  // of its entries
+  std::vector<ByteView> data;  // of the same entries; views into the payload
 };
 std::optional<AppendEntry> ReadAppendEntry(ByteView payload);
 

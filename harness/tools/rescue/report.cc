@@ -56,6 +56,7 @@ uint64_t Report::messages() const {
 bool Report::has_any() const { return std::ranges::any_of(streams, &Rescued::is_written); }
 
 bool Report::is_all() const {
+  if (!cluster.to_check.empty()) return false;
   return std::ranges::all_of(streams, [](const Rescued& stream) {
     return stream.is_written && stream.lost.empty() && stream.to_check.empty();
   });
@@ -98,6 +99,10 @@ std::string PrintReport(const Report& report, const std::string& out) {
              "No given key opens " + std::to_string(report.locked) + " " + report.opened + ".");
   }
   for (const Rescued& stream : report.streams) AddStream(text, stream);
+  for (const std::string& repair : report.cluster.repaired)
+    text.Add("Cluster", "repaired: " + repair + ".");
+  for (const std::string& problem : report.cluster.to_check)
+    text.Add("Cluster", "CHECK: " + problem + ".");
   for (const std::string& next : report.next) text.Add("Next", next);
   return text.text();
 }
@@ -134,6 +139,7 @@ std::string ReportJson(const Report& report, const std::string& out) {
                                {"lost", stream.lost},
                                {"consumers", std::move(consumers)}});
   }
+  json["cluster"] = {{"mended", report.cluster.repaired}, {"to_check", report.cluster.to_check}};
   json["next"] = report.next;
   return JsonText(json, 2) + "\n";
 }

@@ -23,6 +23,12 @@ struct Rescued {
   std::vector<stores::FoundConsumer> consumers;
 };
 
+// What concerns the Raft groups of a cluster node rather than one stream.
+struct ClusterFindings {
+  std::vector<std::string> repaired;
+  std::vector<std::string> to_check;  // reasons why a cluster could lose data
+};
+
 struct KeyUse {
   std::string name;  // as people know it; never the key
   uint64_t opened = 0;
@@ -34,6 +40,7 @@ struct Report {
   std::vector<KeyUse> keys;  // in the order given
   uint64_t locked = 0;       // what no given key opens
   std::vector<Rescued> streams;
+  ClusterFindings cluster;
   std::vector<std::string> next;  // what to do now
 
   uint64_t messages() const;

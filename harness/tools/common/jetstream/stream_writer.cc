@@ -97,6 +97,7 @@ Status StreamWriter::Add(const FoundMessage& message) {
   ++index_.messages;
   if (HasHeader(message, "Nats-TTL:")) ++block.with_ttl;
   if (HasHeader(message, "Nats-Schedule:")) ++block.scheduled;
+  if (message.subject.empty()) return Status();  // an entry of a Raft log
   IndexedSubject& subject = index_.subjects[message.subject];
   if (subject.messages++ == 0) subject.first_block = block.number;
   subject.last_block = block.number;

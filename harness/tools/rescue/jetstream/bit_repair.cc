@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "harness/stores/jetstream/keyring.h"
+#include "harness/stores/jetstream/named_hash.h"
 
 namespace atrest::rescue {
 namespace {
@@ -15,8 +16,9 @@ using stores::jetstream::Metafile;
 using stores::jetstream::StreamFiles;
 using stores::jetstream::StreamFolder;
 
-constexpr size_t kBytesMax = 4096;  // of a file: the tries grow with the square
-constexpr size_t kFilesMax = 1000;  // of a folder
+constexpr size_t kBytesMax = 4096;              // of a file: the tries grow with the square
+constexpr size_t kSnapshotBytesMax = 16 << 10;  // a hash is much faster than a cipher
+constexpr size_t kFilesMax = 1000;              // of a folder
 
 class Repairer {
  public:
@@ -34,6 +36,22 @@ class Repairer {
       TryMeta(folder, "." + consumer.name, consumer.meta);
       const auto& key = consumer.meta.key;
       if (!consumer.state && key && key->opened) TrySealed(folder + "o.dat", key->opened->seed);
+    }
+    return std::move(repaired_);
+  }
+
+  std::vector<std::string> RunOnSnapshots() {
+    constexpr size_t kHashBytes = 8;
+    const stores::jetstream::NamedHash hash(folder_.name);
+    const auto is_intact = [&](const Bytes& file) {
+      const size_t size = file.size() - kHashBytes;
+      return hash(ByteView(file).first(size)) == LoadLe64(file.data() + size);
+    };
+    for (const auto& [path, entry] : folder_.files) {
+      if (!path.starts_with("snapshots/") || entry.size > kSnapshotBytesMax) continue;
+      const auto file = tree_.Read(entry, 0);
+      if (file.ok() && file.value().size() > kHashBytes && !is_intact(file.value()))
+        Try(path, is_intact, kSnapshotBytesMax);
     }
     return std::move(repaired_);
   }
@@ -56,9 +74,9 @@ class Repairer {
     Try(path, [&](const Bytes& file) { return OpenWithNonce(seed, file).has_value(); });
   }
 
-  void Try(const std::string& path, const Opens& opens) {
+  void Try(const std::string& path, const Opens& opens, size_t bytes_max = kBytesMax) {
     const auto* entry = folder_.Find(path);
-    if (entry == nullptr || entry->size > kBytesMax || ++tried_ > kFilesMax) return;
+    if (entry == nullptr || entry->size > bytes_max || ++tried_ > kFilesMax) return;
     auto read = tree_.Read(*entry, 0);
     if (!read.ok()) return;
     Bytes bytes = std::move(read).value();
@@ -96,6 +114,11 @@ Result<Bytes> RepairedTree::Read(const stores::TreeEntry& entry, uint64_t from) 
 std::vector<std::string> RepairBits(const StreamFolder& folder, const StreamFiles& files,
                                     const stores::NamedKeys& keys, RepairedTree& tree) {
   return Repairer(folder, keys, tree).Run(files);
+}
+
+std::vector<std::string> RepairSnapshotBits(const StreamFolder& folder, RepairedTree& tree) {
+  const stores::NamedKeys no_keys;
+  return Repairer(folder, no_keys, tree).RunOnSnapshots();
 }
 
 }  // namespace atrest::rescue

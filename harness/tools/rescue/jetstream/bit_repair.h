@@ -34,4 +34,8 @@ std::vector<std::string> RepairBits(const stores::jetstream::StreamFolder& folde
                                     const stores::jetstream::StreamFiles& files,
                                     const stores::NamedKeys& keys, RepairedTree& tree);
 
+// The same for the snapshots of a Raft group, which have a checksum and need no key.
+std::vector<std::string> RepairSnapshotBits(const stores::jetstream::StreamFolder& folder,
+                                            RepairedTree& tree);
+
 }  // namespace atrest::rescue

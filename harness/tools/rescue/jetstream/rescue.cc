@@ -1,9 +1,12 @@
 #include "harness/tools/rescue/jetstream/rescue.h"
 
 #include <algorithm>
+#include <set>
 
 #include "harness/stores/jetstream/keyring.h"
+#include "harness/tools/common/jetstream/cluster_check.h"
 #include "harness/tools/common/new_key.h"
+#include "harness/tools/rescue/jetstream/raft_rescue.h"
 #include "harness/tools/rescue/jetstream/stream_rescue.h"
 
 namespace atrest::rescue {
@@ -14,6 +17,13 @@ using stores::NamedKeys;
 using stores::StoreToRead;
 using stores::jetstream::KeyFile;
 using stores::jetstream::Keyring;
+
+constexpr char kUnsafeMetadataAdvice[] =
+    "Do not start this node in a cluster yet: the cluster could delete its streams about 30 "
+    "seconds later. Rescue the other nodes first. If more than half of all nodes have intact "
+    "metadata, start those, check that they list every stream, and only then start this node. "
+    "Otherwise, pass all nodes to one `atrest rescue` command and run the result as a single "
+    "server, without a cluster configuration.";
 
 std::vector<const KeyFile*> KeyFilesOf(const StreamCopy& copy) {
   std::vector<const KeyFile*> keys;
@@ -45,6 +55,7 @@ Status JetstreamRescue::ReadAll() {
       copy.store_name = request_.names[i];
       copy.files = stores::jetstream::ReadStreamFiles(tree, folder, keys);
       copy.folder = std::move(folder);
+      if (copy.folder.is_raft) copy.repaired = RepairSnapshotBits(copy.folder, tree);
     }
     RepairStore(first, tree, keys);
     for (size_t at = first; at < copies_.size(); ++at) {
@@ -52,8 +63,10 @@ Status JetstreamRescue::ReadAll() {
       CountKeys(copies_[at]);
     }
   }
+  std::set<Group> raft_names;
   for (const StreamCopy& copy : copies_) {
     if (copy.folder.is_raft) {
+      raft_names.emplace(copy.folder.account, copy.folder.name);
       raft_groups_.push_back(&copy);
     } else {
       streams_[{AccountOf(copy), copy.folder.stream}].push_back(&copy);
@@ -61,7 +74,8 @@ Status JetstreamRescue::ReadAll() {
   }
   const bool has_several =
       std::ranges::any_of(streams_, [](const auto& stream) { return stream.second.size() > 1; });
-  is_single_server_ = request_.stores.size() > 1 || has_several || raft_groups_.empty();
+  is_merged_ = request_.stores.size() > 1 || has_several || raft_names.size() < raft_groups_.size();
+  is_single_server_ = is_merged_ || raft_groups_.empty();
   return Status();
 }
 
@@ -144,31 +158,21 @@ Status JetstreamRescue::WriteStreams() {
   return Status();
 }
 
-// As it is, but for its key files. What a group lacks the other nodes bring back.
-Status JetstreamRescue::WriteRaftGroup(const StreamCopy& group) {
-  const std::string& name = group.folder.name;
-  const auto keys = KeyFilesOf(group);
-  const bool is_open =
-      std::ranges::all_of(keys, [](const KeyFile* key) { return key->opened.has_value(); });
-  if (!is_open) {
-    report_.next.push_back("The Raft group " + name +
-                           " was left out, since no given key opens all of it: the other nodes "
-                           "bring it back.");
-    return Status();
+Status JetstreamRescue::WriteRaftGroups() {
+  RaftRescue raft(out_, sealer_ ? &*sealer_ : nullptr, standing_, report_.cluster);
+  for (const StreamCopy* group : raft_groups_) ATREST_TRY(raft.Write(*group));
+  if (raft.reencrypted() > 0) {
+    report_.cluster.repaired.push_back("re-encrypted " + std::to_string(raft.reencrypted()) +
+                                       " key files of Raft groups with the target key");
   }
-  for (const auto& [path, entry] : group.folder.files) {
-    const std::string account = group.folder.account.empty() ? "$SYS" : group.folder.account;
-    const std::string to = "jetstream/" + account + "/_js_/" + name + "/" + path;
-    const auto key = std::ranges::find(keys, entry.path, &KeyFile::path);
-    if (key == keys.end()) {
-      ATREST_TRY(out_.Copy(group.store->tree, entry, to));
-      continue;
-    }
-    const auto& opened = *(*key)->opened;
-    if (!(opened.by->key == standing_->key)) ++resealed_;
-    const std::string of = path == "meta.key" ? "" : ":" + path.substr(5, path.size() - 5 - 4);
-    ATREST_TRY(out_.Put(to, sealer_->KeyFile(opened.seed, name, name + of)));
-  }
+  return Status();
+}
+
+Status JetstreamRescue::CheckCluster() {
+  ClusterCheck check;
+  for (const StreamCopy& copy : copies_) ATREST_TRY(check.Add(copy));
+  report_.cluster.to_check = check.Problems();
+  is_metadata_unsafe_ = !report_.cluster.to_check.empty();
   return Status();
 }
 
@@ -183,12 +187,15 @@ Status JetstreamRescue::Verify() {
       request_.stores.front().workers};
   Keyring keys(store.keys);
   size_t found = 0;
+  ClusterCheck cluster;
   for (auto& folder : stores::jetstream::FoldersOf(store)) {
-    if (folder.is_raft) continue;
+    if (folder.is_raft && folder.name != stores::jetstream::kMetaGroupName) continue;
     StreamCopy copy;
     copy.store = &store;
     copy.files = stores::jetstream::ReadStreamFiles(tree, folder, keys);
     copy.folder = std::move(folder);
+    ATREST_TRY(cluster.Add(copy));
+    if (copy.folder.is_raft) continue;
     ATREST_TRY(Look(copy));
     const auto wanted = written_.find(copy.folder.path);
     const bool is_same = wanted != written_.end() && wanted->second == copy.live &&
@@ -203,6 +210,13 @@ Status JetstreamRescue::Verify() {
                                         "), and was removed again");
     }
     ++found;
+  }
+  if (!is_single_server_ && !is_metadata_unsafe_) {
+    // The new store must pass the check that the input passed.
+    for (std::string& problem : cluster.Problems()) {
+      report_.cluster.to_check.push_back(std::move(problem));
+      is_metadata_unsafe_ = true;
+    }
   }
   return found == written_.size()
              ? Status()
@@ -232,7 +246,9 @@ void JetstreamRescue::SayUnused() {
 void JetstreamRescue::SayNext() {
   if (!report_.has_any()) return;
   SayUnused();
-  std::string start = "Start the server with this folder as its store_dir";
+  if (is_metadata_unsafe_) report_.next.emplace_back(kUnsafeMetadataAdvice);
+  std::string start = is_metadata_unsafe_ ? "When it is safe to start, run" : "Start";
+  start += " the server with this folder as its store_dir";
   if (is_sealed_) {
     start += " and the cipher that it had. Its key is " + standing_->name;
   } else if (standing_ != nullptr) {
@@ -245,11 +261,16 @@ void JetstreamRescue::SayNext() {
         "That key is new to the store: it opened nothing in what was given. If the server's "
         "configuration has another, begin again with --seal-with and a file with that one.");
   }
-  if (!is_single_server_) {
-    report_.next.push_back(
-        "This is one node of a cluster: rescue the others in the same way, each into its own "
-        "folder, before any is started. Or give all of them at once: that makes a store for a "
-        "single server.");
+  if (is_metadata_unsafe_) return;
+  if (is_single_server_) {
+    report_.next.emplace_back(
+        "This store is for a single server. Do not add a cluster configuration: a cluster would "
+        "delete these streams, because its metadata does not list them.");
+  } else {
+    report_.next.emplace_back(
+        "This is one node of a cluster. Keep its server name and system account, and rescue every "
+        "other node into its own directory before you start any of them. To get one store for a "
+        "single server instead, pass all nodes to one `atrest rescue` command.");
   }
 }
 
@@ -263,13 +284,8 @@ Result<Report> JetstreamRescue::Run() {
   ChooseStanding();
   report_.keys = UsesOf(request_.stores.front().keys, opened_);
   ATREST_TRY(WriteStreams());
-  if (!is_single_server_) {
-    for (const StreamCopy* group : raft_groups_) ATREST_TRY(WriteRaftGroup(*group));
-  }
-  if (resealed_ > 0) {
-    report_.next.push_back("Of the node's Raft groups, " + std::to_string(resealed_) +
-                           " key files were sealed with another key, and are now with this one.");
-  }
+  if (!is_merged_ && report_.has_any()) ATREST_TRY(CheckCluster());
+  if (!is_single_server_) ATREST_TRY(WriteRaftGroups());
   if (report_.has_any()) ATREST_TRY(Verify());
   SayNext();
   return std::move(report_);

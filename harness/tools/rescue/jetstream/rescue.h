@@ -52,7 +52,8 @@ class JetstreamRescue {
   bool HasOpened(const stores::NamedKey& key) const;
   void ChooseStanding();
   Status WriteStreams();
-  Status WriteRaftGroup(const StreamCopy& group);
+  Status CheckCluster();
+  Status WriteRaftGroups();
   std::vector<std::string> TakenIn(const Group& but) const;
   Status Verify();
   void SayUnused();
@@ -70,9 +71,10 @@ class JetstreamRescue {
   const stores::NamedKey* standing_ = nullptr;
   std::optional<JetstreamSealer> sealer_;
   std::map<std::string, ContentSum> written_;  // by the folder in the new store
+  bool is_merged_ = false;                     // the input holds several nodes or copies
   bool is_single_server_ = false;
-  bool is_sealed_ = false;  // something in the new store is
-  uint64_t resealed_ = 0;   // key files of Raft groups
+  bool is_metadata_unsafe_ = false;  // a cluster that relied on this node could delete streams
+  bool is_sealed_ = false;           // something in the new store is
   Report report_;
 };
 
