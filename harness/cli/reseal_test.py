@@ -162,6 +162,18 @@ class JetstreamTest(ResealTest):
         self.assertIn("atrest rescue", self.reseal(64, JETSTREAM / "2.10.27/upgraded-aes/store",
                                                    "--key", OLD_KEY, *self.seal))
 
+    def test_a_node_whose_cluster_would_delete_its_streams(self):
+        node = self.copied(JETSTREAM / "2.10.27/cluster-plain/store/n1")
+        system = (node / "jetstream/$SYS").rename(node / "jetstream/OPS")
+        self.reseal(0, node, *self.seal)
+        self.assertTrue((self.out / "jetstream/OPS/_js_/_meta_/meta.key").exists())
+        os.truncate(system / "_js_/_meta_/snapshots/snap.1.6", 0)
+        self.assertIn("snap.1.6 is damaged", self.reseal(1, node, *self.seal))
+        shutil.rmtree(system / "_js_/_meta_")
+        said = self.reseal(1, node, *self.seal)
+        self.assertIn("(_js_/_meta_) is missing", said)
+        self.assertIn("Do not start a cluster", said)
+
     @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
     def test_a_server_has_all_messages_and_consumers_under_another_key_and_cipher(self):
         self.reseal(0, golden_stores() / "aes/store", "--key", OLD_KEY, *self.seal,

@@ -36,7 +36,8 @@ struct Summary {
   std::set<std::string> opened_by;              // names of keys
   std::vector<std::string> to_check;            // what can cost messages
   std::vector<std::string> notes;
-  std::string start;  // how a server is started on the copy, but for its key
+  std::string start;                // how a server is started on the copy, but for its key
+  bool is_unsafe_to_start = false;  // a cluster could delete streams of the store and of the copy
 };
 
 // What the part for each kind of store works with.

@@ -36,6 +36,12 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
   if (summary.to_check.size() > kChecksMax)
     text.Add("CHECK", std::to_string(summary.to_check.size() - kChecksMax) + " more: see --json.");
   for (const std::string& note : summary.notes) text.Add("Note", note);
+  if (summary.is_unsafe_to_start) {
+    text.Add("Next",
+             "Do not start a cluster on the copy or on the original store: it could delete "
+             "streams. Run `atrest rescue` on the original store and follow its advice.");
+    return text.text();
+  }
   text.Add("Next",
            "Put the copy in the store's place, owned by the server's user. Start the server " +
                summary.start + (request.key ? ", under the new key." : ".") +

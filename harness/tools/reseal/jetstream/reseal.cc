@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/stores/jetstream/named_hash.h"
+#include "harness/tools/common/jetstream/cluster_check.h"
 #include "harness/tools/common/jetstream/index_writer.h"
 #include "harness/tools/common/jetstream/sealer.h"
 #include "harness/tools/common/jetstream/stream_copy.h"
@@ -207,6 +208,7 @@ class JetstreamReseal {
   Status Run() {
     for (const StreamFolder& folder : folders_) ATREST_TRY(Write(folder));
     ATREST_TRY(Verify());
+    WarnOfClusterProblems();
     work_.summary.start = "without `key` and `prev_key`";
     if (request_.key) SayOfSealed();
     return {};
@@ -231,7 +233,14 @@ class JetstreamReseal {
     ATREST_ASSIGN(const auto digests, ReadParts(copy, std::bind_front(&PartWriter::Put, &writer)));
     written_[folder.path] = {digests, copy.live};
     Count(copy);
-    return {};
+    return cluster_.Add(copy);
+  }
+
+  void WarnOfClusterProblems() {
+    const std::vector<std::string> problems = cluster_.Problems();
+    if (problems.empty()) return;
+    for (const std::string& problem : problems) work_.summary.to_check.push_back(problem + ".");
+    work_.summary.is_unsafe_to_start = true;
   }
 
   void Count(const StreamCopy& copy) {
@@ -292,7 +301,8 @@ class JetstreamReseal {
   const std::vector<StreamFolder> folders_;
   const Cipher cipher_;
   std::map<std::string, Contents> written_;  // by folder
-  std::string without_index_;                // one such stream
+  rescue::ClusterCheck cluster_;
+  std::string without_index_;  // one such stream
   bool has_clear_names_ = false;
   bool is_before_2_10_ = false;
 };
