@@ -108,6 +108,22 @@ class JetstreamTest(RehearsalTest):
                                 config)
         self.assertFalse(any(stream["shown"] for stream in report["streams"]))
 
+    def test_a_single_server_that_is_planned_to_join_a_cluster(self):
+        config = self.configured("jetstream {}\nserver_name: n0")
+        report = self.rehearsed(1, golden_stores() / "plain/store", NATS_SERVER, "--", "-c", config,
+                                "--cluster_name", "C", "--cluster", "nats://127.0.0.1:6222")
+        self.assertEqual([10, 3], [stream["lost"]["count"] for stream in report["streams"]])
+        self.assertEqual("the cluster", report["cause"]["setting"])
+        self.assertTrue(report["cause"]["explains_all"])
+
+    def test_nodes_that_are_planned_to_get_other_names(self):
+        arguments = ["rehearse", "--server", NATS_SERVER]
+        for node in ("n1", "n2", "n3"):
+            config = self.write(node, f"jetstream {{}}\nserver_name: new-{node}")
+            arguments += [golden_stores() / "cluster-plain/store" / node, "--config", config,
+                          "--node", node]
+        self.assertIn("renamed nodes", self.ended(64, *arguments).stderr)
+
     def test_a_cluster_that_does_not_list_its_streams_at_first(self):
         first, *others = sorted((golden_stores() / "cluster-aes/store").iterdir())
         config = ("--config", self.configured(f"jetstream {{ key: {KEY}, cipher: aes }}\n"
@@ -147,6 +163,11 @@ class StanTest(RehearsalTest):
                              key="mixkey")
         self.assertEqual("3-7", report["streams"][0]["lost"]["sequences"])
         self.assertEqual("the key", report["cause"]["setting"])
+
+    def test_a_single_server_that_is_planned_to_be_clustered(self):
+        report = self.rehearsed(2, STAN / "plaintext/store", STAN_SERVER, "--", "-clustered")
+        self.assertIn("not previously clustered", report["refusal"])
+        self.assertEqual("the cluster", report["cause"]["setting"])
 
     def test_a_server_that_forgets_durable_subscriptions(self):
         forgetful = self.write("server", '#!/bin/sh\nrm -f "$TMPDIR"/*/store1/*/subs.dat '

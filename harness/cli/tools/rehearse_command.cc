@@ -77,8 +77,7 @@ std::string NewPassword() {
   return ToHex(bytes);
 }
 
-// The configuration file that the options of a nats-server name; the others say where it listens
-// and what it logs.
+// The configuration file that the options of a nats-server name.
 std::string ConfigIn(const std::vector<std::string>& options) {
   std::string config;
   for (size_t i = 0; i < options.size(); ++i) {
@@ -134,8 +133,9 @@ std::unique_ptr<rehearse::Plan> JetstreamPlanOf(const RehearseArguments& argumen
       nodes[i].name = std::filesystem::path(PlaceOf(arguments.directories[i])).filename();
     }
   }
-  return ValueOr(rehearse::JetstreamPlan::Make(
-      {arguments.server, nodes, exporting::AllReadings(arguments.keys), NewPassword()}));
+  return ValueOr(rehearse::JetstreamPlan::Make({arguments.server, nodes,
+                                                exporting::AllReadings(arguments.keys),
+                                                NewPassword(), arguments.options}));
 }
 
 std::unique_ptr<rehearse::Plan> StanPlanOf(const RehearseArguments& arguments) {

@@ -1,9 +1,11 @@
 atrest_library(harness_tools_rehearse
   SOURCES config_text.cc last_words.cc node_group.cc rehearsal.cc rehearsal_report.cc
-          store_contents.cc store_copies.cc stream_difference.cc jetstream/cluster.cc
+          server_options.cc store_contents.cc store_copies.cc stream_difference.cc
+          jetstream/cluster.cc
           jetstream/config.cc jetstream/contents.cc jetstream/plan.cc jetstream/reader.cc
           jetstream/use.cc stan/cluster.cc stan/config.cc stan/contents.cc stan/durables.cc
           stan/plan.cc stan/reader.cc
+  TESTS planned_settings_test.cc
   DEPS harness_base harness_drivers_client harness_drivers_jetstream harness_drivers_process
        harness_drivers_server harness_drivers_stan harness_drivers_stdio harness_stores
        harness_stores_jetstream harness_stores_raftlog harness_stores_stan

@@ -92,6 +92,18 @@ Status CheckNodeNames(const std::vector<std::string>& names, const std::set<std:
   return {};
 }
 
+Status CheckPlannedNames(const std::vector<std::string>& names,
+                         const std::set<std::string>& peers) {
+  for (const std::string& name : names) {
+    if (peers.empty() || peers.contains(PeerId(name))) continue;
+    return {Code::kInvalid,
+            "the cluster has no node \"" + name +
+                "\", which is a planned server_name. A cluster identifies its nodes by name, and "
+                "renamed nodes can delete their streams: keep the current names"};
+  }
+  return {};
+}
+
 std::vector<uint16_t> FreePorts(size_t count) {
   constexpr size_t kTriesEach = 10;
   std::set<uint16_t> ports;

@@ -6,8 +6,10 @@
 
 #include "harness/drivers/jetstream/start.h"
 #include "harness/tools/rehearse/config_text.h"
+#include "harness/tools/rehearse/server_options.h"
 #include "reference/base/assign.h"
 #include "reference/base/utf8.h"
+#include "reference/options/option_table.h"
 
 namespace atrest::rehearse {
 namespace {
@@ -26,6 +28,39 @@ const std::string* TextIn(const ConfigMember& member) {
   return std::get_if<std::string>(&member.value.data);
 }
 
+// Whether an address such as "host:6222" or "nats://host:6222" makes a server listen.
+bool NamesPort(const std::string& address) {
+  return address.find_first_not_of("0/", address.rfind(':') + 1) != std::string::npos;
+}
+
+// A server ignores a cluster or gateway section that has no port.
+bool HasPort(const ConfigValue& section) {
+  const auto* members = std::get_if<ConfigMap>(&section.data);
+  return members != nullptr && std::ranges::any_of(*members, [](const ConfigMember& member) {
+           if (!Is(member, {"listen", "port"})) return false;
+           const auto* number = std::get_if<int64_t>(&member.value.data);
+           if (number != nullptr) return *number != 0;
+           return TextIn(member) != nullptr && NamesPort(*TextIn(member));
+         });
+}
+
+void TakeLeafRemotes(const ConfigValue& section, JetstreamConfig& config) {
+  const auto* members = std::get_if<ConfigMap>(&section.data);
+  if (members == nullptr) return;
+  for (const ConfigMember& member : *members) {
+    const auto* remotes = std::get_if<server::ConfigArray>(&member.value.data);
+    if (remotes == nullptr || !Is(member, {"remotes"})) continue;
+    for (const ConfigValue& remote : *remotes) {
+      const auto* settings = std::get_if<ConfigMap>(&remote.data);
+      if (settings == nullptr) continue;
+      for (const ConfigMember& setting : *settings) {
+        if (Is(setting, {"account", "local"}) && TextIn(setting) != nullptr)
+          config.leaf_accounts.push_back(*TextIn(setting));
+      }
+    }
+  }
+}
+
 void TakeJetstream(const ConfigValue& section, JetstreamConfig& config) {
   const auto* members = std::get_if<ConfigMap>(&section.data);
   const auto* is_on = std::get_if<bool>(&section.data);
@@ -35,6 +70,8 @@ void TakeJetstream(const ConfigValue& section, JetstreamConfig& config) {
   if (members == nullptr) return;
   for (const ConfigMember& member : *members) {
     const std::string* text = TextIn(member);
+    if (Is(member, {"extension_hint"}) && text != nullptr)
+      config.extends_domain = ToLower(*text) == "will_extend";
     if (Is(member, {"key", "ek", "encryption_key"}) && text != nullptr) {
       config.sealing.key = *text;
     } else if (Is(member, {"prev_key", "prev_ek", "prev_encryption_key"}) && text != nullptr) {
@@ -69,6 +106,7 @@ void TakeAccounts(const ConfigValue& section, JetstreamConfig& config) {
 
 void TakeCluster(const ConfigValue& section, JetstreamConfig& config) {
   config.left_out.emplace_back("the cluster's own routes");
+  config.has_cluster_port = config.has_cluster_port || HasPort(section);
   const auto* members = std::get_if<ConfigMap>(&section.data);
   if (members == nullptr) return;
   for (const ConfigMember& member : *members) {
@@ -93,6 +131,8 @@ void Take(const ConfigMember& member, JetstreamConfig& config) {
     TakeCluster(member.value, config);
   } else if (!Is(member, silent)) {
     config.has_operator = config.has_operator || Is(member, {"operator", "operators"});
+    if (Is(member, {"gateway"}) && HasPort(member.value)) config.has_gateway_port = true;
+    if (Is(member, {"leaf", "leafnodes"})) TakeLeafRemotes(member.value, config);
     config.left_out.push_back(member.key);
   }
 }
@@ -104,8 +144,31 @@ std::string UsersText(const driver::JetstreamConnection::Login& login) {
 
 }  // namespace
 
+std::string JetstreamConfig::ClusteredBy() const {
+  if (has_cluster_port) return "the cluster";
+  if (has_gateway_port) return "the gateway";
+  const std::string system = system_account.empty() ? "$SYS" : system_account;
+  const bool shares_system = std::ranges::find(leaf_accounts, system) != leaf_accounts.end();
+  return extends_domain && shares_system ? "the leaf node connection of the system account" : "";
+}
+
+void ApplyOptions(const Words& options, JetstreamConfig& config) {
+  for (const ServerOption& option : SplitOptions(options)) {
+    if (option.row == nullptr) continue;
+    const auto is = [&](const char* flag) { return server::HasWord(option.row->flags, flag); };
+    if (is("cluster")) config.has_cluster_port = NamesPort(option.value);
+    if (is("cluster_name")) config.cluster_name = option.value;
+    if (is("server_name")) config.server_name = option.value;
+    if (is("js")) config.is_on = option.is_true();
+  }
+}
+
 Result<JetstreamConfig> ReadJetstreamConfig(const std::string& file) {
   ATREST_ASSIGN(const ConfigMap members, ReadConfigFile(file));
+  return JetstreamConfigOf(members);
+}
+
+JetstreamConfig JetstreamConfigOf(const ConfigMap& members) {
   JetstreamConfig config;
   for (const ConfigMember& member : members) Take(member, config);
   // The Raft logs of a cluster lie under that account's name.

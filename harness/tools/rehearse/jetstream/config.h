@@ -36,11 +36,22 @@ struct JetstreamConfig {
   bool has_operator = false;          // which says elsewhere what accounts there are
   bool is_on = false;                 // it has a section "jetstream"
   std::vector<std::string> left_out;  // by their names
+  bool has_cluster_port = false;
+  bool has_gateway_port = false;
+  bool extends_domain = false;             // it has `extension_hint: will_extend`
+  std::vector<std::string> leaf_accounts;  // the local accounts of its leaf node remotes
+
+  // The setting that puts JetStream into clustered mode, such as "the gateway"; "" if none does.
+  std::string ClusteredBy() const;
 };
 
 inline constexpr char kOnlyAccount[] = "$G";
 
 Result<JetstreamConfig> ReadJetstreamConfig(const std::string& file);
+JetstreamConfig JetstreamConfigOf(const server::ConfigMap& members);
+
+// Applies the command-line OPTIONS of a nats-server, which override its configuration file.
+void ApplyOptions(const std::vector<std::string>& options, JetstreamConfig& config);
 
 // The logins that Text writes, by account. PASSWORD: of all of them.
 using Logins = std::map<std::string, driver::JetstreamConnection::Login>;

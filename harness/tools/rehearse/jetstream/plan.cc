@@ -23,6 +23,11 @@ constexpr std::chrono::milliseconds kPlacementMax(5'000);
 constexpr std::chrono::milliseconds kListedMax(5'000);
 constexpr int kPortAttempts = 5;
 constexpr char kPlannedKey[] = "the planned key";
+constexpr char kOrphansText[] =
+    "The planned server runs in clustered mode, but the store has no cluster metadata. A cluster "
+    "does not serve streams that its metadata does not list, and deletes them about 30 seconds "
+    "after it starts. To move streams into a cluster, back them up with `nats stream backup` and "
+    "restore them there.";
 
 driver::TargetFile TargetOf(const std::string& program) {
   driver::TargetFile target;
@@ -110,7 +115,14 @@ Status JetstreamPlan::Configure(const Node& node) {
     if (!refused_config_.empty()) return {};
     ATREST_ASSIGN(config, ReadJetstreamConfig(node.config_file));
   }
-  if (!node.name.empty()) config.server_name = node.name;
+  const std::string name_in_file = config.server_name;
+  ApplyOptions(planned_.options, config);
+  if (!config.server_name.empty()) planned_names_.push_back(config.server_name);
+  // A name in a configuration that several nodes share is that of only one of them.
+  const bool has_own_name =
+      !name_in_file.empty() && config.server_name == name_in_file &&
+      std::ranges::count(planned_.nodes, node.config_file, &Node::config_file) == 1;
+  if (!node.name.empty() && !has_own_name) config.server_name = node.name;
   const std::string whose = configs_.size() == 1 ? "" : " of " + config.server_name;
   const auto add = [&](const std::string& name, const std::optional<std::string>& text) {
     if (!text || text->empty()) return;
@@ -131,7 +143,15 @@ Result<Contents> JetstreamPlan::Read(const Folders& copies) {
   ATREST_ASSIGN(stored_, ReadJetstream(copies, keys_));
   std::vector<std::string> names;
   for (const JetstreamConfig& config : configs_) names.push_back(config.server_name);
-  if (refused_config_.empty()) ATREST_TRY(CheckNodeNames(names, stored_.peers));
+  if (refused_config_.empty()) {
+    if (is_cluster()) ATREST_TRY(CheckPlannedNames(planned_names_, stored_.peers));
+    ATREST_TRY(CheckNodeNames(names, stored_.peers));
+  }
+  if (joins_cluster() && !stored_.peers.empty()) {
+    return Status(Code::kInvalid,
+                  "the store knows no other node of its cluster, so the planned cluster cannot be "
+                  "rehearsed");
+  }
   if (!is_cluster()) present_ = {SealingOf(stored_, keys_)};
   for (size_t i = present_.size(); i < copies.size(); ++i) {
     ATREST_ASSIGN(const JetstreamStored own, ReadJetstream({copies[i]}, keys_));
@@ -145,6 +165,11 @@ Result<Contents> JetstreamPlan::Read(const Folders& copies) {
 }
 
 void JetstreamPlan::FindTrials() {
+  if (joins_cluster()) {
+    trials_.push_back({configs_.front().ClusteredBy(), "as a single server"});
+    tried_.push_back({configs_.front().sealing});
+    return;
+  }
   const auto with = [&](bool key, bool cipher) {
     std::vector<Sealing> sealings;
     for (size_t i = 0; i < configs_.size(); ++i)
@@ -174,6 +199,13 @@ void JetstreamPlan::FindTrials() {
 std::vector<Trial> JetstreamPlan::Trials() const { return trials_; }
 
 Evidence JetstreamPlan::Look() const {
+  Evidence evidence = LookAtKeys();
+  if (!joins_cluster()) return evidence;
+  evidence.text = kOrphansText + (evidence.blames_key ? " " + evidence.text : "");
+  return evidence;
+}
+
+Evidence JetstreamPlan::LookAtKeys() const {
   uint64_t count = 0;
   for (const auto& [key, opened] : stored_.opened)
     count += key.starts_with(kPlannedKey) ? opened : 0;
@@ -198,6 +230,11 @@ std::vector<std::string> JetstreamPlan::Notes() const {
         "The copy's server was reached by nobody and reached nobody. Left out of its "
         "configuration: " +
         names + ".");
+  }
+  if (joins_cluster()) {
+    notes.emplace_back(
+        "The planned cluster was not started. The loss of the streams follows from the "
+        "configuration and the store.");
   }
   for (size_t i = 0; is_cluster() && i < configs_.size(); ++i) {
     const Sealing& planned = configs_[i].sealing;
@@ -261,6 +298,8 @@ Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> t
   ATREST_TRY(contents.status());
   ATREST_ASSIGN(seen.log, nodes.Stop());
   seen.now_ns = env::SystemClock().NowNs();
+  // The rehearsal server runs alone. The planned cluster would delete all streams as orphans.
+  if (joins_cluster() && !trial) contents = Contents();
   if (is_cluster()) ATREST_TRY(AddReplicas(copies, contents.value(), seen));
   seen.views.push_back(std::move(contents).value());
   return seen;
@@ -279,6 +318,7 @@ Status JetstreamPlan::AddReplicas(const Folders& copies, const Contents& served,
 
 Result<Use> JetstreamPlan::TryUse(const Folders& copies, const std::vector<std::string>& absent) {
   Use use;
+  if (joins_cluster()) return use;
   ATREST_ASSIGN(NodeGroup nodes, StartNodes(copies, std::nullopt));
   Settle(nodes);
   if (!nodes.Refusal().empty())

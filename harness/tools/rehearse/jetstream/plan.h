@@ -28,9 +28,10 @@ class JetstreamPlan : public Plan {
   };
   struct Planned {
     std::string program;
-    std::vector<Node> nodes;  // beside the stores
-    stores::NamedKeys keys;   // by which the store may be sealed now
-    std::string password;     // of the clients of the rehearsal
+    std::vector<Node> nodes;           // beside the stores
+    stores::NamedKeys keys;            // by which the store may be sealed now
+    std::string password;              // of the clients of the rehearsal
+    std::vector<std::string> options;  // the command line that is planned for each node
   };
   static Result<std::unique_ptr<Plan>> Make(Planned planned);
 
@@ -45,7 +46,10 @@ class JetstreamPlan : public Plan {
  private:
   explicit JetstreamPlan(Planned planned) : planned_(std::move(planned)) {}
   bool is_cluster() const { return configs_.size() > 1; }
+  // Whether the store of a single server is planned to run in clustered mode.
+  bool joins_cluster() const { return !is_cluster() && !configs_.front().ClusteredBy().empty(); }
   bool HasAnyKey() const;
+  Evidence LookAtKeys() const;
   Status Configure(const Node& node);
   void FindTrials();
   Result<NodeGroup> StartNodes(const Folders& copies, std::optional<size_t> trial);
@@ -61,8 +65,9 @@ class JetstreamPlan : public Plan {
   std::string refused_config_;  // why the program refuses its configuration; "" if it does not
   driver::TargetFile target_;
   driver::TemporaryFolder scratch_;
-  std::vector<JetstreamConfig> configs_;  // of each node
-  stores::NamedKeys keys_;                // the planned ones, and those given
+  std::vector<JetstreamConfig> configs_;    // of each node
+  std::vector<std::string> planned_names_;  // the server names that the plan itself states
+  stores::NamedKeys keys_;                  // the planned ones, and those given
   JetstreamStored stored_;
   std::vector<Sealing> present_;  // of each node's store, as far as the keys tell
   Logins logins_;

@@ -7,6 +7,7 @@
 
 #include "harness/tools/common/dry_run/server_choice.h"
 #include "harness/tools/rehearse/config_text.h"
+#include "harness/tools/rehearse/server_options.h"
 #include "reference/base/assign.h"
 #include "reference/base/utf8.h"
 #include "reference/options/option_table.h"
@@ -17,7 +18,6 @@ namespace {
 
 using server::ConfigMap;
 using server::ConfigMember;
-using server::OptionKind;
 using server::OptionRow;
 using server::OptionSection;
 using Words = std::vector<std::string>;
@@ -44,26 +44,24 @@ bool IsTold(const OptionRow& row) {
                      {"st", "dir", "c", "sc", "a", "p", "l", "P", "D", "V", "DV", "T", "s"});
 }
 
-const OptionRow* RowOf(const std::string& argument) {
-  const size_t dashes = std::min<size_t>(argument.find_first_not_of('-'), 2);
-  if (!argument.starts_with('-') || dashes >= argument.size()) return nullptr;
-  return server::FindFlag(std::string_view(argument).substr(dashes, argument.find('=') - dashes));
-}
-
 template <typename IsDropped>
 Words ArgumentsWithout(const Words& arguments, const IsDropped& is_dropped) {
   Words kept;
-  for (size_t i = 0; i < arguments.size(); ++i) {
-    const OptionRow* row = RowOf(arguments[i]);
-    const bool has_value = row != nullptr && row->kind != OptionKind::kBool &&
-                           arguments[i].find('=') == std::string::npos && i + 1 < arguments.size();
-    if (row == nullptr || !is_dropped(*row)) {
-      kept.push_back(arguments[i]);
-      if (has_value) kept.push_back(arguments[i + 1]);
-    }
-    if (has_value) ++i;
+  for (const ServerOption& option : SplitOptions(arguments)) {
+    if (option.row == nullptr || !is_dropped(*option.row))
+      kept.insert(kept.end(), option.words.begin(), option.words.end());
   }
   return kept;
+}
+
+// Any `cluster` section turns clustering on, and the option overrides the file.
+bool IsClustered(const Words& arguments, const ConfigMap& streaming) {
+  bool is_clustered = std::ranges::any_of(
+      streaming, [](const ConfigMember& member) { return ToLower(member.key) == "cluster"; });
+  for (const ServerOption& option : SplitOptions(arguments)) {
+    if (option.row != nullptr && option.row->flags == "clustered") is_clustered = option.is_true();
+  }
+  return is_clustered;
 }
 
 ConfigMap StreamingPart(const ConfigMap& config) {
@@ -140,9 +138,13 @@ Result<StanConfig> ReadStanConfig(const Words& arguments) {
   const std::string& file = choice.options.stan_config_file.empty()
                                 ? choice.options.config_file
                                 : choice.options.stan_config_file;
-  if (file.empty()) return config;
-  ATREST_ASSIGN(const ConfigMap whole, ReadConfigFile(file));
-  config.members = MembersWithout(StreamingPart(whole), drop);
+  ConfigMap streaming;
+  if (!file.empty()) {
+    ATREST_ASSIGN(const ConfigMap whole, ReadConfigFile(file));
+    streaming = StreamingPart(whole);
+  }
+  config.members = MembersWithout(streaming, drop);
+  config.is_clustered = IsClustered(arguments, streaming);
   return config;
 }
 

@@ -20,6 +20,7 @@ struct StanConfig {
   std::string cluster_id;
   std::optional<std::string> key;  // with which it encrypts, wherever that comes from
   std::vector<std::string> left_out;
+  bool is_clustered = false;  // by an option or by the configuration file
 
   std::string Text() const;  // of the configuration file; "" for none
   // The same without what it says of encryption.

@@ -103,6 +103,12 @@ void StanPlan::FindTrials() {
     trials_.push_back(trial);
     variants_.push_back(variants);
   };
+  if (!cluster_ && configs_.front().is_clustered) {
+    Variants alone = AsPlanned();
+    alone.front().config.is_clustered = false;
+    add({"the cluster", "as a single server"}, alone);
+    return;
+  }
   if (of_key) add(*of_key, with_key);
   if (HasAnyKey() && stored_.in_clear > 0)
     add({"the key, over messages in clear", "without a key"}, in_clear);
@@ -157,6 +163,10 @@ Result<StanPlan::Running> StanPlan::StartNodes(const Folders& copies, const Vari
                     cluster_->ArgumentsOf(i, copies[variants.size() + i], running.port()));
       running.monitoring.push_back(driver::FreePort());
       arguments.push_back("-m=" + std::to_string(running.monitoring.back()));
+    } else if (variants[i].config.is_clustered) {
+      // The store is a single server's. A cluster of one node shows what any node does with it.
+      arguments = {"-clustered", "-cluster_bootstrap", "-cluster_node_id=rehearsal",
+                   "-cluster_log_path=" + copies[i] + "-raft"};
     }
     ATREST_ASSIGN(auto server, StartServer(copies[i], variants[i], std::move(arguments)));
     running.nodes.Add(stored_.nodes[i], std::move(server));
