@@ -37,9 +37,9 @@ class PlannedSettings : public testing::Test {
 
 TEST_F(PlannedSettings, AClusterPortInTheFileMeansClusteredMode) {
   WriteFile("routes.conf", "cluster { port: 6222 }");
-  for (const char* text : {"cluster { listen: \"0.0.0.0:6222\" }", "CLUSTER = { Listen: 6222 }",
-                           "cluster { port: -1 }", "include routes.conf",
-                           "P: 6222\nC: { port: $P }\ncluster: $C"}) {
+  for (const char* text :
+       {"cluster { listen: \"0.0.0.0:6222\" }", "CLUSTER = { Listen: 6222 }",
+        "cluster { port: -1 }", "include routes.conf", "P: 6222\nC: { port: $P }\ncluster: $C"}) {
     EXPECT_EQ(ClusteredBy(text), "the cluster") << text;
   }
 }
@@ -70,6 +70,39 @@ TEST_F(PlannedSettings, StreamingIsClusteredByOptionOrSection) {
   EXPECT_TRUE(StanConfigOf("streaming { Cluster { node_id: a } }").is_clustered);
   EXPECT_TRUE(StanConfigOf("id: a", {"--clustered"}).is_clustered);
   EXPECT_FALSE(StanConfigOf("cluster { node_id: a }", {"-clustered=false"}).is_clustered);
+}
+
+TEST_F(PlannedSettings, TheArchiveScriptIsRemovedFromTheFile) {
+  WriteFile("script.conf", "slice_script: \"archiver\"");
+  for (const char* text :
+       {"streaming { file { slice_archive_script: \"archiver\", slice_max_msgs: 7 } }",
+        "FILE_OPTIONS { Slice_Archive: \"archiver\", slice_max_msgs: 7 }",
+        "streaming { file { include script.conf\nslice_max_msgs: 7 } }",
+        "F: { slice_script: \"archiver\", slice_max_msgs: 7 }\nstreaming { file: $F }"}) {
+    const StanConfig config = StanConfigOf(text);
+    EXPECT_EQ(config.Text().find("archiver"), std::string::npos) << text;
+    EXPECT_NE(config.Text().find("\"slice_max_msgs\": 7"), std::string::npos) << text;
+    EXPECT_EQ(config.left_out, Arguments{"file_slice_archive_script"}) << text;
+  }
+}
+
+TEST_F(PlannedSettings, OptionsThatRunProgramsOrWriteFilesAreRemoved) {
+  const StanConfig config = StanConfigOf(
+      "", {"-file_slice_archive_script", "a", "--file_slice_archive_script=b", "-mm", "5", "-l=c",
+           "--pid", "d", "-ports_file_dir=e", "--record-events", "f", "--control=g"});
+  EXPECT_EQ(config.arguments, (Arguments{"-mm", "5"}));
+}
+
+TEST_F(PlannedSettings, TheResolverOfTheCheckedFileUsesTheScratchDirectory) {
+  const env::TemporaryDirectory scratch;
+  const std::string plain = WriteFile("plain.conf", "resolver: MEMORY");
+  EXPECT_EQ(FileToCheck(plain, scratch.path()).value(), plain);
+  const std::string file = WriteFile("n.conf", "port: 1\nResolver { type: full, dir: \"/live\" }");
+  const auto checked = ReadConfigFile(FileToCheck(file, scratch.path()).value());
+  const auto expected =
+      ReadConfigFile(WriteFile("expected.conf", "port: 1\nResolver { type: full, dir: \"" +
+                                                    scratch.path() + "/resolver\" }"));
+  EXPECT_EQ(MembersText(checked.value()), MembersText(expected.value()));
 }
 
 }  // namespace

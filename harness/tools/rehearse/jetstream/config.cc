@@ -1,6 +1,7 @@
 #include "harness/tools/rehearse/jetstream/config.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <utility>
 #include <variant>
 
@@ -9,6 +10,7 @@
 #include "harness/tools/rehearse/server_options.h"
 #include "reference/base/assign.h"
 #include "reference/base/utf8.h"
+#include "reference/env/posix_env.h"
 #include "reference/options/option_table.h"
 
 namespace atrest::rehearse {
@@ -165,16 +167,37 @@ void ApplyOptions(const Words& options, JetstreamConfig& config) {
 
 Result<JetstreamConfig> ReadJetstreamConfig(const std::string& file) {
   ATREST_ASSIGN(const ConfigMap members, ReadConfigFile(file));
-  return JetstreamConfigOf(members);
-}
-
-JetstreamConfig JetstreamConfigOf(const ConfigMap& members) {
   JetstreamConfig config;
   for (const ConfigMember& member : members) Take(member, config);
   // The Raft logs of a cluster lie under that account's name.
   if (config.has_operator && !config.system_account.empty())
     config.accounts.try_emplace(config.system_account);
   return config;
+}
+
+Result<std::string> FileToCheck(const std::string& file, const std::string& scratch) {
+  namespace fs = std::filesystem;
+  auto members = ReadConfigFile(file);
+  if (!members.ok()) return file;  // the server reports the syntax error and creates nothing
+  ConfigMap resolvers;
+  for (ConfigMember& member : members.value()) {
+    auto* settings = std::get_if<ConfigMap>(&member.value.data);
+    if (settings == nullptr || !Is(member, {"resolver", "account_resolver", "accounts_resolver"}))
+      continue;
+    for (ConfigMember& setting : *settings) {
+      if (Is(setting, {"dir"})) setting.value.data = scratch + "/resolver";
+    }
+    resolvers.push_back(member);
+  }
+  if (resolvers.empty()) return file;
+  // The path of an included file is always relative, and a later key replaces an earlier one.
+  const fs::path directory = fs::absolute(scratch).lexically_normal();
+  const fs::path included = fs::absolute(file).lexically_normal().lexically_relative(directory);
+  const std::string text = "include \"" + included.string() + "\"\n" + MembersText(resolvers);
+  std::string wrapper = directory / "check.conf";
+  env::PosixFileSystem files;
+  ATREST_TRY(env::WriteWhole(files, wrapper, AsBytes(text)));
+  return wrapper;
 }
 
 Logins LoginsOf(const JetstreamConfig& config, const Words& stored, const std::string& password) {

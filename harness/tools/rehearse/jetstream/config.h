@@ -48,7 +48,11 @@ struct JetstreamConfig {
 inline constexpr char kOnlyAccount[] = "$G";
 
 Result<JetstreamConfig> ReadJetstreamConfig(const std::string& file);
-JetstreamConfig JetstreamConfigOf(const server::ConfigMap& members);
+
+// A server creates the directory of its account resolver even if it only checks its configuration.
+// Returns a file for that check: FILE itself, or a new one in SCRATCH that includes FILE and moves
+// the directory into SCRATCH.
+Result<std::string> FileToCheck(const std::string& file, const std::string& scratch);
 
 // Applies the command-line OPTIONS of a nats-server, which override its configuration file.
 void ApplyOptions(const std::vector<std::string>& options, JetstreamConfig& config);

@@ -111,7 +111,8 @@ Status JetstreamPlan::Configure(const Node& node) {
   JetstreamConfig& config = configs_.emplace_back();
   config.is_on = true;
   if (!node.config_file.empty() && refused_config_.empty()) {
-    ATREST_ASSIGN(refused_config_, RefusalOf(planned_.program, node.config_file));
+    ATREST_ASSIGN(const std::string checked, FileToCheck(node.config_file, scratch_.path()));
+    ATREST_ASSIGN(refused_config_, RefusalOf(planned_.program, checked));
     if (!refused_config_.empty()) return {};
     ATREST_ASSIGN(config, ReadJetstreamConfig(node.config_file));
   }

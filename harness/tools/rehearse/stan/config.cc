@@ -27,14 +27,16 @@ bool HasAnyWord(std::string_view words, const std::vector<std::string_view>& wan
                              [&](std::string_view word) { return server::HasWord(words, word); });
 }
 
-// What a rehearsal has its own of, and what would reach others.
+// What a rehearsal has its own of, what would reach others, and what would run a program or write
+// outside the copy.
 bool IsLeftOut(const OptionRow& row) {
   const bool is_of_others =
       row.section == OptionSection::kNats || row.section == OptionSection::kAuthorization ||
       server::IsForClusters(row) || row.support == server::OptionSupport::kRefused;
   return is_of_others ||
          HasAnyWord(row.flags, {"st", "dir", "ns", "c", "sc", "routes", "cluster", "cluster_name",
-                                "ft_group", "P", "l", "t", "sl", "file_slice_archive_script"}) ||
+                                "ft_group", "P", "l", "t", "sl", "file_slice_archive_script",
+                                "control", "record-events", "replay-events"}) ||
          HasAnyWord(row.keys, {"username", "password", "token", "syslog_name"});
 }
 
@@ -72,12 +74,17 @@ ConfigMap StreamingPart(const ConfigMap& config) {
   return config;
 }
 
+// Keeps only known keys, so that no other spelling of a dropped one can get through.
 template <typename IsDropped>
-ConfigMap MembersWithout(const ConfigMap& members, const IsDropped& is_dropped) {
+ConfigMap MembersWithout(const ConfigMap& members, const IsDropped& is_dropped,
+                         OptionSection section = OptionSection::kStreaming) {
   ConfigMap kept;
   for (const ConfigMember& member : members) {
-    const OptionRow* row = server::FindKey(OptionSection::kStreaming, ToLower(member.key));
-    if (row != nullptr && !is_dropped(*row)) kept.push_back(member);
+    const OptionRow* row = server::FindKey(section, ToLower(member.key));
+    if (row == nullptr || is_dropped(*row)) continue;
+    auto* nested = std::get_if<ConfigMap>(&kept.emplace_back(member).value.data);
+    if (nested != nullptr && server::HasWord(row->keys, "file_options"))
+      *nested = MembersWithout(*nested, is_dropped, OptionSection::kFile);
   }
   return kept;
 }
