@@ -83,7 +83,7 @@ class JetstreamTest(RehearsalTest):
     def test_another_key_where_nobody_has_the_old_one(self):
         report = self.planned(1, "aes", "key: other, cipher: aes")
         self.assertFalse(any(stream["shown"] for stream in report["streams"]))
-        self.assertIn("opens none of 8 key files", report["cause"]["evidence"])
+        self.assertIn("decrypts none of 8 key files", report["cause"]["evidence"])
 
     def test_no_key(self):
         report = self.planned(1, "aes", "max_file: 1G", *self.key_file())
@@ -227,7 +227,7 @@ class RefusedTest(RehearsalTest):
 
     def test_what_is_no_server(self):
         store = JETSTREAM / "2.9.10/plain/store"
-        self.assertIn("is no nats-server",
+        self.assertIn("is not a nats-server",
                       self.ended(64, "rehearse", store, "--server", "true").stderr)
 
     def test_a_copy_that_does_not_fit(self):

@@ -3,20 +3,18 @@
 
 What it says and leaves alone, and that Debian's nats-server opens what it writes, three times.
 """
+import contextlib
 import json
 import os
 import shutil
-import signal
-import socket
-import subprocess
 import unittest
 
 import program
+from jetstream_client import SERVER, Client, Server
 from program import ROOT, contents
 
 STORES = ROOT / "fixtures/jetstream"
 OLD_KEY = "golden-key-1"
-SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/usr/sbin")
 
 
 class OperatorTest(program.ProgramTest):
@@ -38,7 +36,8 @@ class RescueTest(OperatorTest):
         out = self.folder / "rescued"
         said = self.rescue(0, store / "store", "--key-file", self.key_file("old", OLD_KEY),
                            "--key-file", self.key_file("new", new_key), "--out", out)
-        self.assertIn("15 messages of 2 streams. All that the files tell of is there.", said)
+        self.assertIn("15 messages in 2 streams from a JetStream store. Everything that"
+                      " the files record was recovered.", said)
         self.assertIn("key 1 (--key-file", said)
         self.assertIn("consumer PEND: acknowledged up to 1, delivered up to 6, 3 pending.", said)
         self.assertEqual(0, self.ended(0, "inspect", out, "--check", "--key", new_key).returncode)
@@ -63,7 +62,7 @@ class RescueTest(OperatorTest):
         for folder, given, out in ((store, ".", "rescued"), (store, "jetstream", "jetstream/new"),
                                    (account, ".", "../new"), (account, "streams/ORDERS", "new")):
             said = self.ended(64, "rescue", given, "--out", out, cwd=folder).stderr
-            self.assertIn("only read", said)
+            self.assertIn("must not be modified", said)
             self.assertEqual(before, contents(store))
         self.ended(0, "rescue", ".", "--out", "../rescued", cwd=store)
 
@@ -74,7 +73,7 @@ class RescueTest(OperatorTest):
         store = STORES / "2.10.27/plain/store"
         self.rescue(0, store, "--out", self.folder / "link")
         self.assertTrue((self.folder / "empty/jetstream").is_dir())
-        self.assertIn("a link to what does not exist",
+        self.assertIn("whose target does not exist",
                       self.rescue(64, store, "--out", self.folder / "nowhere"))
 
     def test_a_store_with_links_is_refused(self):
@@ -84,7 +83,7 @@ class RescueTest(OperatorTest):
             (store / name).rename(self.folder / "elsewhere")
             (store / name).symlink_to(self.folder / "elsewhere")
             said = self.rescue(64, store, "--out", self.folder / "rescued")
-            self.assertIn("is a link, and links are not followed", said)
+            self.assertIn("is a symbolic link, and links are not followed", said)
             (store / name).unlink()
             (self.folder / "elsewhere").rename(store / name)
         (store / "jetstream/nowhere").symlink_to("missing")
@@ -98,40 +97,40 @@ class RescueTest(OperatorTest):
             for option in ("--key-file", "--seal-with"):
                 said = self.rescue(64, store, "--key-file", old, option, self.folder / "blank",
                                    "--out", self.folder / f"blank{number}")
-                self.assertIn("has no key in it", said)
+                self.assertIn("contains no key", said)
         for name, text in (("mark", b"\xef\xbb\xbfnew key\r\n"),
                            ("wide", "new key\r\n".encode("utf-16"))):
             (self.folder / name).write_bytes(text)
             out = self.folder / ("with-" + name)
             said = self.rescue(0, store, "--key-file", old, "--seal-with", self.folder / name,
                                "--out", out)
-            self.assertIn("That key is new to the store", said)
+            self.assertIn("That key is new", said)
             self.ended(0, "inspect", out, "--check", "--key", "new key")
         said = self.rescue(0, STORES / "2.10.27/plain/store", "--key-file", old, "--out",
                            self.folder / "clear")
-        self.assertIn("without a key: the store is not encrypted", said)
+        self.assertIn("without a key, because the store is not encrypted", said)
 
     def test_a_wrong_key_gives_nothing_and_leaves_nothing(self):
         out = self.folder / "rescued"
         said = self.rescue(3, STORES / "2.15.1/aes/store", "--key-file",
                            self.key_file("key", "wrong"), "--out", out)
         self.assertIn("nothing was written", said)
-        self.assertIn("opens 0 key files", said)
+        self.assertIn("decrypts 0 key files", said)
         self.assertEqual(["key"], os.listdir(self.folder))
 
     def test_what_is_no_store(self):
         self.write("text", "no store")
         self.rescue(64, self.folder, "--out", self.folder.parent / "rescued-from-nothing")
         said = self.rescue(64, self.folder / "missing", "--out", self.folder / "rescued")
-        self.assertNotIn("only read", said)
+        self.assertNotIn("must not be modified", said)
         said = self.rescue(64, STORES / "2.10.27/plain/store", ROOT / "fixtures/stores/aes/store",
                            "--out", self.folder / "rescued")
-        self.assertIn("cannot be joined", said)
+        self.assertIn("cannot be merged", said)
 
     def test_a_file_store_with_two_keys_gets_that_of_its_newest_message(self):
         store, out = ROOT / "fixtures/stores/two-keys/store", self.folder / "rescued"
         keys = ("--key", "second key", "--key", "first key")
-        self.assertIn("That is key 1", self.rescue(0, store, *keys, "--out", out))
+        self.assertIn("The key to use is key 1", self.rescue(0, store, *keys, "--out", out))
         self.ended(0, "inspect", out, "--check", *keys[:2])
         self.assertEqual(self.ended(0, "export", store, *keys).stdout,
                          self.ended(0, "export", out, *keys[:2]).stdout)
@@ -156,67 +155,17 @@ class RescueTest(OperatorTest):
         self.ended(0, "inspect", out, "--check")
 
 
-def free_port():
-    """Above those that the system gives to others."""
-    for port in range(61000 + os.getpid() % 4000, 65536):
-        with socket.socket() as tried:
-            try:
-                tried.bind(("127.0.0.1", port))
-                return port
-            except OSError:
-                continue
-    raise AssertionError("no port is free")
-
-
-class Client:
-    """As much of a NATS client as the requests of JetStream need."""
-
-    def __init__(self, port):
-        self.socket = socket.create_connection(("127.0.0.1", port), program.TIMEOUT_S)
-        self.file = self.socket.makefile("rb")
-        self.socket.sendall(b'CONNECT {"verbose":false,"headers":true}\r\nSUB answer 1\r\n')
-
-    def ask(self, subject, request=b""):
-        self.socket.sendall(b"PUB $JS.API.%s answer %d\r\n%s\r\n"
-                            % (subject.encode(), len(request), request))
-        while True:
-            words = self.file.readline().split()
-            if words[:1] == [b"PING"]:
-                self.socket.sendall(b"PONG\r\n")
-            elif words[:1] == [b"MSG"]:
-                return json.loads(self.file.read(int(words[-1]) + 2))
-            elif not words:
-                raise AssertionError("the server is gone")
-
-    def close(self):
-        self.file.close()
-        self.socket.close()
-
-
 # Debian's nats-server is among the packages that ci/install.sh installs; elsewhere it may lack.
 @unittest.skipUnless(SERVER, "there is no nats-server")
 class ServedTest(OperatorTest):
     def seen_by_clients(self, store, key):
         """Starts the server once: what each stream and consumer is."""
-        port = free_port()
-        configuration = self.write("server.conf", f"""
-            listen: "127.0.0.1:{port}"
-            jetstream {{ store_dir: "{store}", key: "{key}", cipher: aes }}""")
-        log = self.folder / "log"
-        with open(log, "wb") as output:
-            server = subprocess.Popen([SERVER, "-c", configuration], stdout=output, stderr=output)
+        server = Server(store.parent, jetstream=f'key: "{key}", cipher: aes')
         try:
-            program.wait_until(lambda: server.poll() is not None
-                               or "Server is ready" in log.read_text(), "the server does not start")
-            self.assertIsNone(server.poll(), log.read_text())
-            client = Client(port)
-            try:
+            with contextlib.closing(Client(server.port)) as client:
                 return self.streams(client)
-            finally:
-                client.close()
         finally:
-            server.send_signal(signal.SIGINT)
-            server.wait(program.TIMEOUT_S)
+            server.stop()
 
     def streams(self, client):
         seen = {}
@@ -224,7 +173,7 @@ class ServedTest(OperatorTest):
             state = client.ask(f"STREAM.INFO.{name}")["state"]
             found = {}
             for sequence in range(state["first_seq"], state["last_seq"] + 1):
-                answer = client.ask(f"STREAM.MSG.GET.{name}", b'{"seq": %d}' % sequence)
+                answer = client.ask(f"STREAM.MSG.GET.{name}", seq=sequence)
                 if "message" in answer:
                     found[sequence] = answer["message"].get("data", "")
             consumers = {it["name"]: (it["ack_floor"]["stream_seq"], it["num_ack_pending"])
@@ -242,7 +191,7 @@ class ServedTest(OperatorTest):
             data = bytearray(block.read_bytes())
             data[at:at + 20] = bytes(20)
             block.write_bytes(data)
-        out = self.folder / "rescued"
+        out = self.folder / "target"  # where Server expects its store
         self.rescue(0, *copies, "--key-file", self.key_file("key", OLD_KEY), "--out", out)
         first = self.seen_by_clients(out, OLD_KEY)
         truth = json.loads((golden / "expect.json").read_text())["accounts"]["$G"]

@@ -66,7 +66,7 @@ class StanTest(ResealTest):
 
     def test_two_keys_become_one_that_a_server_reads(self):
         store, keys = STAN / "two-keys/store", ("first key", "second key")
-        self.assertIn("no given key opens message 3 of rot",
+        self.assertIn("none of the given keys decrypts message 3 of rot",
                       self.reseal(64, store, "--key", keys[0], *self.seal))
         self.reseal(0, store, *key_options(*keys), *self.seal, "--cipher", "ChaCha")
         self.assertEqual(self.messages(store, *keys), self.messages(self.out, NEW_KEY))
@@ -91,7 +91,7 @@ class StanTest(ResealTest):
         logs = [part for node in "abc" for part in ("--raft-log", self.out / node / "raft/gold")]
         done = self.ended(0, "rehearse", *(self.out / node / "store" for node in "abc"), *logs,
                           "--server", STAN_SERVER, "--", "-cid", "gold", "-encryption_key", NEW_KEY)
-        self.assertIn("All 5 messages", done.stdout)
+        self.assertIn("preserved (5 messages", done.stdout)
         self.assertIn("reseal its Raft log",
                       self.reseal(0, nodes / "a/store", "--key", "first", *self.seal))
 
@@ -106,21 +106,22 @@ class StanTest(ResealTest):
         index = store / "foo/msgs.1.idx"
         os.truncate(index, index.stat().st_size - 32)
         said = self.reseal(1, store, *self.seal)
-        self.assertIn("foo/msgs.1.dat.bak is not in the copy", said)
-        self.assertIn("bytes of foo/msgs.1.dat are not in the copy", said)
+        self.assertIn("foo/msgs.1.dat.bak was not copied", said)
+        self.assertIn("bytes of foo/msgs.1.dat were not copied", said)
 
     def test_a_disk_that_takes_no_more(self):
         def limit():
             signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
             resource.setrlimit(resource.RLIMIT_FSIZE, (400, 400))
-        self.assertIn("make room", self.reseal(70, STAN / "plaintext/store", *self.seal,
-                                               before=limit))
+        self.assertIn("disk space", self.reseal(70, STAN / "plaintext/store", *self.seal,
+                                                before=limit))
 
     def test_calls_that_cannot_be_meant(self):
         store = STAN / "plaintext/store"
         self.assertIn("--decrypt", self.reseal(64, store))
         self.assertIn("AES or CHACHA", self.reseal(64, store, *self.seal, "--cipher", "rot13"))
-        self.assertIn("no key in it", self.reseal(64, store, "--seal-with", self.write("k", "\n")))
+        self.assertIn("contains no key",
+                      self.reseal(64, store, "--seal-with", self.write("k", "\n")))
         self.reseal(64, store, *self.seal, "--decrypt")
         self.reseal(64, store / "foo", *self.seal)
 
@@ -180,7 +181,7 @@ class JetstreamTest(ResealTest):
                     "--cipher", "chacha")
         config = self.write("new.conf", f'jetstream {{ key: "{NEW_KEY}" }}')
         done = self.ended(0, "rehearse", self.out, "--server", NATS_SERVER, "--config", config)
-        self.assertIn("All 13 messages of 2 streams come back, and so do all consumers",
+        self.assertIn("All messages and consumers are preserved (13 messages in 2 streams)",
                       done.stdout)
 
 

@@ -32,9 +32,9 @@ void RefuseOutWithin(const std::string& out, const std::string& store) {
   // What does not exist stays relative unless it is made absolute first.
   const auto path = std::filesystem::weakly_canonical(std::filesystem::absolute(out), error);
   if (!error && std::ranges::mismatch(folder, path).in1 != folder.end()) return;
-  throw CommandError{ExitCode::kUsage, out + " would be in " +
-                                           (folder == given ? store : folder.string()) +
-                                           ", which is only read: name a folder outside"};
+  throw CommandError{ExitCode::kUsage,
+                     out + " is inside " + (folder == given ? store : folder.string()) +
+                         ", which must not be modified; choose an output directory outside it"};
 }
 
 std::string WithoutLink(std::string out) {
@@ -43,16 +43,17 @@ std::string WithoutLink(std::string out) {
   if (!std::filesystem::is_symlink(out, error)) return out;
   const auto target = std::filesystem::canonical(out, error);
   if (!error) return target.string();
-  throw CommandError{ExitCode::kUsage, out + " is a link to what does not exist"};
+  throw CommandError{ExitCode::kUsage, out + " is a symbolic link whose target does not exist"};
 }
 
 void RefuseBlankKey(const keys::GivenKey& key) {
   const bool is_blank =
       std::ranges::all_of(key.key.view(), [](uint8_t byte) { return byte <= ' '; });
   if (!is_blank) return;
-  throw CommandError{ExitCode::kUsage, key.source +
-                                           " has no key in it, and the new store would be sealed "
-                                           "with it; leave it out if the store is not encrypted"};
+  throw CommandError{ExitCode::kUsage,
+                     key.source +
+                         " contains no key, so the new store cannot be encrypted with it; omit the "
+                         "option if the store is not encrypted"};
 }
 
 void RefuseLinks(const std::string& directory) {
@@ -66,8 +67,8 @@ void RefuseLinks(const std::string& directory) {
         std::filesystem::is_directory(target) || std::filesystem::is_regular_file(target);
     if (!std::filesystem::is_symlink(path, error) || !has_files) continue;
     throw CommandError{ExitCode::kUsage, path.string() +
-                                             " is a link, and links are not followed: copy the "
-                                             "store with `cp -rL`, and give the copy"};
+                                             " is a symbolic link, and links are not followed; "
+                                             "copy the store with `cp -rL` and use the copy"};
   }
 }
 
@@ -75,8 +76,8 @@ void MustBeWritten(const Status& written) {
   if (written.ok()) return;
   throw CommandError{
       ExitCode::kHarnessFailed,
-      "the new store could not be written, and nothing of it is left: " + written.message() +
-          ". What was given is unchanged: make room or name another --out, and run this again"};
+      "the new store could not be written and was removed: " + written.message() +
+          ". The input is unchanged. Free some disk space or choose another --out, then try again"};
 }
 
 }  // namespace atrest::cli

@@ -25,17 +25,25 @@ using verdict::ExitCode;
 constexpr char kRehearseFooter[] =
     "Examples:\n"
     "  atrest rehearse /data/nats --server ./nats-server-new --config new.conf\n"
-    "  atrest rehearse /data/nats --server nats-server --config new --key-file old\n"
+    "  atrest rehearse store --server nats-server --config new.conf --key-file key\n"
     "  atrest rehearse n1 n2 n3 --server nats-server --config new.conf\n"
     "  atrest rehearse /data/stan --server ./stan-server -- -encrypt -sc new.conf\n"
     "\n"
-    "The store is only read, and the server runs on a copy in TMPDIR. It listens on\n"
-    "this machine alone. With the key that the store has now, also what another key\n"
-    "would lose is counted, and the cause is proved.\n"
+    "The store is never modified. The server runs on a copy in TMPDIR and listens\n"
+    "only on the loopback interface. Settings that would contact other servers, run\n"
+    "a script or write outside the copy are left out.\n"
     "\n"
-    "Exit codes: 0 all comes back; 1 something would be lost, delivered wrongly or\n"
-    "stored in clear, or nobody can tell; 2 the server does not start; 64 there is\n"
-    "no store, or no room for a copy; 70 the rehearsal itself failed.";
+    "If you plan to change the key, pass the current key with --key-file. atrest\n"
+    "needs it to count the messages that would be lost and to confirm the cause.\n"
+    "\n"
+    "Exit codes:\n"
+    "  0   All messages and consumers are preserved.\n"
+    "  1   Data would be lost, delivered incorrectly or stored in plaintext, or the\n"
+    "      outcome is unknown.\n"
+    "  2   The planned server does not start.\n"
+    "  64  The input is not a store, the plan cannot be rehearsed, or there is not\n"
+    "      enough space for a copy.\n"
+    "  70  The rehearsal itself failed.";
 
 constexpr ExitCode kNotSafe = ExitCode::kConformanceFailed;
 constexpr ExitCode kNoStart = ExitCode::kUndecided;
@@ -65,10 +73,9 @@ rehearse::StoreCopies::Wanted JetstreamStore(const std::string& given) {
   const std::filesystem::path path = std::filesystem::canonical(given, error);
   if (!error && IsFolder(path / "jetstream")) return {path.string(), ""};
   if (!error && path.filename() == "jetstream") return {path.string(), "jetstream"};
-  throw CommandError{ExitCode::kUsage,
-                     given +
-                         " is only a part of a store: name the folder that the server's "
-                         "store_dir names, which has \"jetstream\" in it"};
+  throw CommandError{ExitCode::kUsage, given +
+                                           " is only a part of a store; specify the server's "
+                                           "store_dir, which contains the directory \"jetstream\""};
 }
 
 std::string NewPassword() {
@@ -102,18 +109,20 @@ bool AreStoresOfJetstream(const std::vector<std::string>& directories) {
     others += is_other ? 1 : 0;
   }
   if (others == 0 || others == directories.size()) return others != 0;
-  throw CommandError{ExitCode::kUsage, "the stores are of different kinds of servers"};
+  throw CommandError{ExitCode::kUsage,
+                     "JetStream and NATS Streaming stores cannot be rehearsed together"};
 }
 
 void CheckCounts(const RehearseArguments& arguments, bool is_jetstream) {
   const size_t stores = arguments.directories.size();
   const auto refuse = [](const char* why) { throw CommandError{ExitCode::kUsage, why}; };
   if (arguments.configs.size() > 1 && arguments.configs.size() != stores)
-    refuse("give one --config for all stores, or one for each");
+    refuse("specify either one --config for all stores or one for each store");
   if (!arguments.nodes.empty() && arguments.nodes.size() != stores)
-    refuse("give one --node for each store");
-  if (is_jetstream && !arguments.raft_logs.empty()) refuse("--raft-log is for NATS Streaming");
-  if (!is_jetstream && !arguments.nodes.empty()) refuse("--node is for JetStream");
+    refuse("specify one --node for each store");
+  if (is_jetstream && !arguments.raft_logs.empty())
+    refuse("--raft-log applies only to NATS Streaming");
+  if (!is_jetstream && !arguments.nodes.empty()) refuse("--node applies only to JetStream");
 }
 
 // "" for none.
@@ -187,30 +196,32 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
       "lost, delivered wrongly or stored in clear");
   auto arguments = std::make_shared<RehearseArguments>();
   verb.Take("store", arguments->words,
-            "The store, as the server's store_dir, or -dir, names it; of a cluster, that of each "
-            "node")
+            "The store directory (the server's store_dir or -dir). For a cluster, list the store "
+            "of every node")
       .Required();
   // The parser gives every word to the first list. It reads on behind "--" only because of the
   // second, which is never filled.
   verb.Take("server-options", arguments->unfilled,
-            "Behind --: the options that are planned for the server");
-  verb.Take("--server", arguments->server, "The server program that is planned").Required();
+            "The command-line options of the planned server, after --");
+  verb.Take("--server", arguments->server, "The server program that you plan to run").Required();
   verb.Take("--config", arguments->configs,
-            "The configuration file that is planned for it; of a cluster one for all, or one for "
-            "each store")
+            "The configuration file that you plan to use. For a cluster, specify one file for all "
+            "nodes or repeat the option for each store")
       .Called("FILE")
       .OneEach();
   verb.Take("--node", arguments->nodes,
-            "Of a JetStream cluster, for each store: its server_name, where neither its own "
-            "configuration nor the name of its folder says it")
+            "The server_name of a JetStream cluster node; repeat for each store. The default is "
+            "the name in the node's own configuration file, or the name of the store directory if "
+            "the nodes share one file")
       .Called("NAME")
       .OneEach();
   verb.Take("--raft-log", arguments->raft_logs,
-            "Of a NATS Streaming cluster, for each store: the folder with its raft.log")
+            "The directory that contains the raft.log of a NATS Streaming cluster node; repeat for "
+            "each store")
       .Called("DIR")
       .OneEach();
   AddKeyOptions(verb, arguments->keys);
-  verb.Flag("--json", arguments->json, "Print JSON");
+  verb.Flag("--json", arguments->json, "Print the report as JSON");
   verb.Footer(kRehearseFooter);
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return RehearseStart(*arguments); }; });

@@ -29,12 +29,18 @@ constexpr char kRescueFooter[] =
     "  atrest rescue /data/nats --key-file old.key --key-file new.key --out rescued\n"
     "  atrest rescue node-a node-b backup --key-file nats.key --out rescued\n"
     "\n"
-    "What is given is only read. End the server first.\n"
+    "The input is never modified. Stop the server first.\n"
     "\n"
-    "Exit codes: 0 all that the files tell of is in the new folder; 1 not all, or a\n"
-    "part is a guess: see LOST and CHECK; 3 nothing could be had back, and nothing\n"
-    "was written; 64 there is no store, or the new folder cannot be written there;\n"
-    "70 writing it failed.";
+    "To keep a JetStream cluster, rescue each node with a command of its own. If you\n"
+    "name several JetStream stores in one command, they are merged into one store\n"
+    "for a single server.\n"
+    "\n"
+    "Exit codes:\n"
+    "  0   Everything that the files record was recovered.\n"
+    "  1   Something was lost or needs checking; see LOST and CHECK in the report.\n"
+    "  3   Nothing could be recovered, and nothing was written.\n"
+    "  64  The input is not a store, or the output directory cannot be used.\n"
+    "  70  Writing the new store failed.";
 
 constexpr ExitCode kNotAll = ExitCode::kConformanceFailed;
 
@@ -63,9 +69,9 @@ bool AreOfJetstream(env::FileSystem& files, const RescueArguments& arguments) {
     others += is_other ? 1 : 0;
   }
   if (others != 0 && others != arguments.directories.size()) {
-    throw CommandError{ExitCode::kUsage,
-                       "stores of JetStream and of NATS Streaming cannot be joined: rescue each "
-                       "kind by itself"};
+    throw CommandError{
+        ExitCode::kUsage,
+        "JetStream and NATS Streaming stores cannot be merged; rescue each kind separately"};
   }
   return others != 0;
 }
@@ -131,8 +137,8 @@ Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments&
                                   rescue::OutFolder& out) {
   if (!arguments.standing.empty() || !arguments.configurations.empty()) {
     throw CommandError{ExitCode::kUsage,
-                       "--seal-with and --stream-config are for JetStream: `atrest reseal` "
-                       "gives a NATS Streaming store a new key"};
+                       "--seal-with and --stream-config apply only to JetStream; use `atrest "
+                       "reseal` to change the key of a NATS Streaming store"};
   }
   ProgressLine progress;
   const rescue::StanRequest request{arguments.directories, exporting::AllReadings(arguments.keys),
@@ -159,23 +165,22 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
       "copies: with every message that any of them still holds");
   auto arguments = std::make_shared<RescueArguments>();
   verb.Take("directory", arguments->directories,
-            "The store, as a server's store_dir names it; of several, such as nodes and older "
-            "copies, the best first")
+            "The store directory (the server's store_dir or -dir). If you have several copies, "
+            "such as nodes or backups, list the most reliable one first")
       .Required();
   AddKeyOptions(verb, arguments->keys);
-  verb.Take("--seal-with", arguments->standing,
-            "The file with the key that the server is to have from now on; without it, the last "
-            "key given");
+  verb.Take(
+      "--seal-with", arguments->standing,
+      "Encrypt the new JetStream store with the key in this file (default: the last key given)");
   verb.Take("--stream-config", arguments->configurations,
-            "For a stream whose configuration is lost: what `nats stream info STREAM --json` "
-            "printed once, or the configuration alone; may be repeated")
+            "Restore a lost stream configuration from this file, which holds the saved output of "
+            "`nats stream info STREAM --json` or just the configuration. May be repeated")
       .OneEach();
-  verb.Take("--out", arguments->out, "The folder for the new store, which must not exist")
-      .Required();
+  verb.Take("--out", arguments->out, "Output directory, which must not exist yet").Required();
   verb.Take("--crc-poly", arguments->crc_polynomial,
-            "Polynomial of the checksums of a NATS Streaming store, reversed notation")
+            "CRC polynomial of a NATS Streaming store, in reversed notation")
       .ShowDefault();
-  verb.Flag("--json", arguments->json, "Print JSON");
+  verb.Flag("--json", arguments->json, "Print the report as JSON");
   verb.Footer(kRescueFooter);
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return RescueStores(*arguments); }; });

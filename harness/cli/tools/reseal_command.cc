@@ -20,15 +20,19 @@ using verdict::ExitCode;
 
 constexpr char kResealFooter[] =
     "Examples:\n"
-    "  atrest reseal /data/stan --seal-with new.key --out sealed\n"
+    "  atrest reseal /data/stan --seal-with new.key --out encrypted\n"
     "  atrest reseal /data/nats --key-file old.key --seal-with new.key --out rotated\n"
-    "  atrest reseal /data/nats --key-file old.key --decrypt --out clear\n"
+    "  atrest reseal /data/nats --key-file old.key --decrypt --out plaintext\n"
     "\n"
-    "The store is only read. Stop its server first. Of a cluster, reseal each node.\n"
+    "The input is never modified. Stop the server first. For a cluster, run the\n"
+    "command once for each node.\n"
     "\n"
-    "Exit codes: 0 the copy is complete; 1 it is written, but see CHECK; 64 there is\n"
-    "no store, it is damaged, or a key is missing; 70 writing failed. With 64 and 70\n"
-    "no copy is left.";
+    "Exit codes:\n"
+    "  0   The copy is complete.\n"
+    "  1   The copy was written, but something needs checking; see CHECK.\n"
+    "  64  The input is not a store, it is damaged, or a key is missing.\n"
+    "  70  Writing the copy failed.\n"
+    "After exit code 64 or 70, no copy is left behind.";
 
 struct ResealArguments {
   std::string directory;
@@ -47,15 +51,15 @@ std::optional<stores::Cipher> CipherCalled(const std::string& given) {
   if (name.empty()) return std::nullopt;
   if (name == "aes") return stores::Cipher::kAes;
   if (name == "chacha" || name == "chachapoly") return stores::Cipher::kChaCha;
-  throw CommandError{ExitCode::kUsage, "--cipher is AES or CHACHA"};
+  throw CommandError{ExitCode::kUsage, "--cipher must be AES or CHACHA"};
 }
 
 std::optional<stores::NamedKey> NewKeyOf(const ResealArguments& arguments) {
   if (arguments.decrypt) return std::nullopt;
   if (arguments.new_key_file.empty()) {
     throw CommandError{ExitCode::kUsage,
-                       "say what the copy is to be: --seal-with FILE names its key (the present "
-                       "one, to change only the cipher), --decrypt leaves it in clear"};
+                       "use --seal-with FILE to encrypt the copy, or --decrypt to write it in "
+                       "plaintext. To change only the cipher, pass the current key to --seal-with"};
   }
   const keys::GivenKey given = KeyToSealWith(arguments.new_key_file);
   RefuseBlankKey(given);
@@ -105,28 +109,30 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
       "Encrypt a store, change its key or cipher, or decrypt it: in a copy, without a server");
   auto arguments = std::make_shared<ResealArguments>();
   verb.Take("directory", arguments->directory,
-            "The store, as a server's store_dir or -dir names it; of NATS Streaming also a Raft "
-            "log, or a folder with both")
+            "The store directory (the server's store_dir or -dir). For NATS Streaming, this may "
+            "also be a Raft log directory, or a directory that contains both")
       .Required();
   AddKeyOptions(verb, arguments->keys);
-  const auto decrypt = verb.Flag("--decrypt", arguments->decrypt, "Write the copy in clear");
+  const auto decrypt = verb.Flag("--decrypt", arguments->decrypt, "Write the copy in plaintext");
   verb.Take("--seal-with", arguments->new_key_file,
-            "The file with the key of the copy; a line end behind it is not part of the key")
+            "Encrypt the copy with the key in this file. A trailing newline is ignored")
       .Called("FILE")
       .Excludes(decrypt);
   verb.Take("--cipher", arguments->cipher,
-            "AES or CHACHA; without it the store's, or else the servers' default")
+            "Cipher of the copy: AES or CHACHA (default: the store's current cipher, or the "
+            "server's default if the store is not encrypted)")
       .Called("NAME")
       .Excludes(decrypt);
-  verb.Take("--out", arguments->out, "The folder for the copy, which must not exist")
+  verb.Take("--out", arguments->out, "Output directory, which must not exist yet")
       .Called("DIR")
       .Required();
-  verb.Flag("--as-stored", arguments->as_stored,
-            "Take payloads of NATS Streaming that no key opens for clear ones");
+  verb.Flag(
+      "--as-stored", arguments->as_stored,
+      "Treat a NATS Streaming payload as plaintext if it looks encrypted but no key decrypts it");
   verb.Take("--crc-poly", arguments->crc_polynomial,
-            "Polynomial of the checksums of a NATS Streaming store, reversed notation")
+            "CRC polynomial of a NATS Streaming store, in reversed notation")
       .ShowDefault();
-  verb.Flag("--json", arguments->json, "Print JSON");
+  verb.Flag("--json", arguments->json, "Print the report as JSON");
   verb.Footer(kResealFooter);
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return ResealStore(*arguments); }; });

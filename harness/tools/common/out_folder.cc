@@ -18,19 +18,21 @@ Result<std::unique_ptr<OutFolder>> OutFolder::Make(env::FileSystem& files,
   while (wanted.size() > 1 && wanted.ends_with('/')) wanted.pop_back();
   if (wanted.empty() || wanted == "." || wanted == "/" || wanted.ends_with("/.") ||
       wanted.ends_with("..")) {
-    return Status(Code::kInvalid, "the folder to write needs a name of its own, not " + directory);
+    return Status(Code::kInvalid, "cannot use " + directory +
+                                      " as the output directory; specify a new directory by name");
   }
   if (files.Exists(wanted)) {
     const auto inside = files.List(wanted);
     if (!inside.ok()) return inside.status();
     if (!inside.value().empty()) {
-      return Status(Code::kInvalid, wanted + " is not empty: name a new folder");
+      return Status(Code::kInvalid, wanted + " is not empty; specify a new directory");
     }
     // The new folder takes its place at the end, which a disk's or a container's own refuses.
     if (!files.Remove(wanted).ok()) {
-      return Status(Code::kInvalid, wanted + " cannot be replaced by the new folder, as where a " +
-                                        "disk is mounted: name one in it, such as " + wanted +
-                                        "/rescued");
+      return Status(Code::kInvalid, wanted +
+                                        " cannot be replaced, perhaps because it is a mount point; "
+                                        "specify a directory inside it, such as " +
+                                        wanted + "/rescued");
     }
     ATREST_TRY(files.MakeDirectories(wanted));
   }
@@ -40,7 +42,8 @@ Result<std::unique_ptr<OutFolder>> OutFolder::Make(env::FileSystem& files,
     if (!files.Exists(tried)) path = tried;
   }
   if (path.empty()) {
-    return Status(Code::kInvalid, "remove " + wanted + ".unfinished and those like it first");
+    return Status(Code::kInvalid, "earlier runs left too many directories named " + wanted +
+                                      ".unfinished*; remove them first");
   }
   ATREST_TRY(files.MakeDirectories(path));
   return std::unique_ptr<OutFolder>(new OutFolder(files, wanted, path));
@@ -78,9 +81,8 @@ Status OutFolder::Copy(stores::Tree& from, const stores::TreeEntry& entry,
     const auto piece = from.Read(part, at);
     ATREST_TRY(piece.status());
     if (piece.value().size() != part.size - at) {
-      return Status(Code::kIo, entry.path +
-                                   " became shorter while it was read: is a server using "
-                                   "the store?");
+      return Status(Code::kIo,
+                    entry.path + " shrank while it was being read; is a server using the store?");
     }
     ATREST_TRY(file.value()->Append(piece.value()));
     at = part.size;

@@ -22,7 +22,7 @@ std::string LastWordsOf(driver::Server& server) {
   const std::string output = server.TakeOutput();
   if (const size_t panic = output.find("panic: "); panic != std::string::npos)
     text = output.substr(panic, output.find('\n', panic) - panic);
-  return text.empty() ? "it ended without a word" : text;
+  return text.empty() ? "it exited without an error message" : text;
 }
 
 Result<std::vector<std::string>> WarningsIn(const std::vector<verdict::LogLine>& log) {
@@ -30,8 +30,8 @@ Result<std::vector<std::string>> WarningsIn(const std::vector<verdict::LogLine>&
   for (const verdict::LogLine& line : log) {
     if (line.text.find("no space left on device") != std::string::npos) {
       return Status(Code::kIo,
-                    "the disk with the copy is full, so that this was no rehearsal: set "
-                    "TMPDIR to a folder with more room");
+                    "the rehearsal is invalid because the disk that holds the copy is full; set "
+                    "TMPDIR to a directory with more space");
     }
     const auto begins = [&](const char* words) { return line.text.starts_with(words); };
     if (std::ranges::any_of(kOfRehearsal, begins)) continue;

@@ -12,8 +12,8 @@ namespace atrest::rehearse {
 
 // To whoever has not given the key that opens the store.
 inline constexpr char kGiveKey[] =
-    " Give the key that the store has now with --key-file: then what would be lost is counted, and "
-    "the cause proved.";
+    " Pass the store's current key with --key-file so that atrest can count the losses and confirm "
+    "the cause.";
 
 // Why a server that has ended did so, in its words.
 std::string LastWordsOf(driver::Server& server);

@@ -32,6 +32,9 @@ struct Trial {
   std::string instead;  // "cipher: aes, which the store has"
 };
 
+inline constexpr char kKeyOnPlaintextStore[] = "the key, which encrypts a store in clear";
+inline constexpr char kKeyOnPlaintextMessages[] = "the key, over messages in clear";
+
 // What comes when clients use the server after its last start.
 struct Use {
   std::vector<std::string> in_clear;   // what is stored in clear from then on

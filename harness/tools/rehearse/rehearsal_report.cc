@@ -29,7 +29,8 @@ class Lines {
   Lines(Paragraphs& text, const char* label) : text_(text), label_(label) {}
   ~Lines() {
     if (count_ > kLinesMax)
-      text_.Add(label_, "and " + to_string(count_ - kLinesMax) + " more: see --json.");
+      text_.Add(label_,
+                "and " + to_string(count_ - kLinesMax) + " more; use --json to list them all.");
   }
   Lines(const Lines&) = delete;
   Lines& operator=(const Lines&) = delete;
@@ -43,10 +44,19 @@ class Lines {
   size_t count_ = 0;
 };
 
+std::string Ordinal(size_t start) { return start == 2 ? "second" : "third"; }
+
+// The values of cause.setting are fixed in the JSON report. Two of them read better otherwise.
+std::string DescribeSetting(const std::string& setting) {
+  if (setting == kKeyOnPlaintextStore) return "adding a key to a plaintext store";
+  if (setting == kKeyOnPlaintextMessages) return "using a key while plaintext messages remain";
+  return setting;
+}
+
 // "the first start", from which on something is so; "" where it is so from the beginning.
 std::string Since(size_t start) {
   if (start < 2) return "";
-  return ", from start " + to_string(start) + " on";
+  return " (first seen when the server was started for the " + Ordinal(start) + " time)";
 }
 
 std::string WhatIsLost(const Difference& difference) {
@@ -57,7 +67,8 @@ std::string WhatIsLost(const Difference& difference) {
         (is_all ? "all " : "") + Counted(difference.lost.count, "message") +
         (is_all ? "" : " of " + to_string(difference.stored) + " (" + difference.lost.Text() + ")");
   }
-  if (difference.is_absent) return (text.empty() ? "the stream" : text) + ": it is not shown";
+  if (difference.is_absent)
+    return (text.empty() ? "the stream" : text) + "; the server does not list the stream";
   if (!difference.lost_consumers.empty()) {
     const size_t count = difference.lost_consumers.size();
     text += (text.empty() ? "" : "; ") +
@@ -81,8 +92,8 @@ void AddDifferences(const Outcome& outcome, Paragraphs& text) {
   each("Lost", [](const Difference& difference, const auto& add) {
     if (difference.HasLoss()) add(WhatIsLost(difference));
     if (difference.stalls_at > 0) {
-      add("who reads from the beginning gets nothing from message " +
-          to_string(difference.stalls_at) + " on, and waits for good");
+      add("a subscriber that starts at the beginning would stall at message " +
+          to_string(difference.stalls_at) + " and receive nothing after it");
     }
   });
   each("Wrong", [](const Difference& difference, const auto& add) {
@@ -92,34 +103,38 @@ void AddDifferences(const Outcome& outcome, Paragraphs& text) {
     }
     if (difference.more > 0) {
       add(Counted(difference.more, "message") +
-          " more would appear, with sequences that were never published");
+          " would appear with sequence numbers that were never published");
     }
     if (difference.sealed.count > 0) {
       add(Counted(difference.sealed.count, "message") + " (" + difference.sealed.Text() +
-          ") would be delivered encrypted, as on the disk: no client can read them");
+          ") would be delivered still encrypted, which no client can read");
     }
     if (difference.changed.count > 0) {
       add(Counted(difference.changed.count, "message") + " (" + difference.changed.Text() +
-          ") would be delivered with other contents");
+          ") would be delivered with different contents");
     }
     for (const std::string& consumer : difference.wrong_consumers) add("consumer " + consumer);
   });
 }
 
 void AddUse(const Use& use, Paragraphs& text) {
-  Lines lines(text, "In clear");
-  for (const std::string& what : use.in_clear) lines.Add("Readable on the disk: " + what + ".");
+  Lines lines(text, "Plaintext");
+  for (const std::string& what : use.in_clear)
+    lines.Add("Readable on disk without a key: " + what + ".");
 }
 
 void AddCause(const Rehearsal& rehearsal, Paragraphs& text) {
   const Cause& cause = *rehearsal.cause;
   if (!cause.setting.empty()) {
     text.Add("Cause",
-             "It is " + cause.setting + ": tried " + cause.instead + ", " +
-                 (cause.is_whole ? "nothing of this happens." : "less is lost, but not nothing."));
+             "The cause is " + DescribeSetting(cause.setting) + ". In another rehearsal " +
+                 cause.instead + ", " +
+                 (cause.is_whole ? "none of this happened." : "only some of this happened."));
   } else if (!cause.evidence.blames_key) {
-    text.Add("Cause", "It is neither key nor cipher, but " + rehearsal.server +
-                          " itself, or another of its settings.");
+    text.Add("Cause",
+             "Neither the key nor the cipher is the cause. It may be another setting, the state of "
+             "the store, or " +
+                 rehearsal.server + " itself.");
   }
   if (!cause.evidence.text.empty()) text.Add("Cause", cause.evidence.text);
   Lines lines(text, "Log");
@@ -128,28 +143,28 @@ void AddCause(const Rehearsal& rehearsal, Paragraphs& text) {
 
 std::string ResultOf(const Rehearsal& rehearsal) {
   const Outcome& outcome = rehearsal.outcome;
-  const std::string all = Counted(rehearsal.messages(), "message") + " of " +
-                          Counted(rehearsal.stored.size(), "stream");
+  const std::string all = "(" + Counted(rehearsal.messages(), "message") + " in " +
+                          Counted(rehearsal.stored.size(), "stream") + ")";
   if (!outcome.refusal.empty()) {
     return "THE SERVER DOES NOT START" +
-           (outcome.refused_at < 2
-                ? std::string()
-                : " the " + std::string(outcome.refused_at == 2 ? "second" : "third") + " time") +
+           (outcome.refused_at < 2 ? std::string()
+                                   : " the " + Ordinal(outcome.refused_at) + " time") +
            ": " + outcome.refusal;
   }
   const bool has_loss = std::ranges::any_of(outcome.differences, &Difference::HasLoss);
   if (has_loss) return "NOT SAFE: messages or consumers would be lost.";
-  if (outcome.IsBad()) return "NOT SAFE: clients would get what they should not.";
-  if (!rehearsal.use.destroyed.empty()) return "NOT SAFE.";
+  if (outcome.IsBad()) return "NOT SAFE: clients would receive the wrong messages.";
+  if (!rehearsal.use.destroyed.empty()) return "NOT SAFE: the server could delete messages.";
   if (rehearsal.unread() > 0) {
-    return "NOT KNOWN: parts of the store could not be read before, so nobody can say whether all "
-           "of it comes back.";
+    return "UNKNOWN: parts of the store could not be read before the rehearsal, so atrest cannot "
+           "tell whether all messages are preserved.";
   }
   if (!rehearsal.use.in_clear.empty())
-    return "All " + all + " come back, but see what is IN CLEAR.";
+    return "All messages are preserved " + all + ", but some data would be stored in PLAINTEXT.";
   const bool has_consumers = std::ranges::any_of(
       rehearsal.stored, [](const auto& stream) { return !stream.second.consumers.empty(); });
-  return "All " + all + " come back" + (has_consumers ? ", and so do all consumers." : ".");
+  return std::string(has_consumers ? "All messages and consumers" : "All messages") +
+         " are preserved " + all + ".";
 }
 
 nlohmann::ordered_json DifferenceJson(const Difference& difference, size_t since) {
@@ -174,29 +189,29 @@ nlohmann::ordered_json DifferenceJson(const Difference& difference, size_t since
 
 std::string PrintReport(const Rehearsal& rehearsal) {
   Paragraphs text;
-  text.Add("Rehearsed", rehearsal.server + ", started " + to_string(kStarts) +
-                            " times on a copy. The store itself was only read.");
+  text.Add("Rehearsed", rehearsal.server + " was tested on a copy of the store, with up to " +
+                            to_string(kStarts) + " starts. The original was not modified.");
   text.Add("Result", ResultOf(rehearsal));
   AddDifferences(rehearsal.outcome, text);
   for (const std::string& stream : rehearsal.use.destroyed) {
-    text.Add("Lost",
-             stream +
-                 ": if a client creates this stream, as applications do at their start, the "
-                 "server DELETES its messages from the disk.");
+    text.Add("Lost", stream +
+                         ": if a client creates this stream, as many applications do at startup, "
+                         "the server DELETES its messages from disk.");
   }
   AddUse(rehearsal.use, text);
   if (rehearsal.cause) AddCause(rehearsal, text);
   Lines notes(text, "Note");
   for (const auto& [name, stream] : rehearsal.stored) {
     if (stream.unread > 0) {
-      notes.Add(name + ": " + Counted(stream.unread, "place") + " could not be read. " +
+      notes.Add(name + ": " + Counted(stream.unread, "part") + " could not be read. " +
                 stream.unread_why + ".");
     }
   }
   for (const Difference& difference : rehearsal.outcome.differences) {
     if (difference.passed.count > 0) {
-      notes.Add(difference.stream + ": " + Counted(difference.passed.count, "message") +
-                " went by the stream's own rules, such as its max_age. No setting is to blame.");
+      notes.Add(
+          difference.stream + ": the stream's own retention rules, such as max_age, removed " +
+          Counted(difference.passed.count, "message") + ". The planned change did not cause this.");
     }
   }
   for (const std::string& note : rehearsal.use.notes) notes.Add(note);

@@ -48,8 +48,8 @@ Result<Listing> ListAll(const std::string& store) {
     std::error_code gone;  // a server may remove files meanwhile
     if (entry->is_symlink(gone)) {
       return Status(Code::kInvalid, entry->path().string() +
-                                        " is a link, and links are not followed: copy the store "
-                                        "with `cp -rL`, and give the copy");
+                                        " is a symbolic link, and links are not followed; copy the "
+                                        "store with `cp -rL` and use the copy");
     }
     if (entry->is_directory(gone)) {
       listing.folders.push_back(path);
@@ -151,20 +151,21 @@ Result<std::vector<std::string>> StoreCopies::Make() {
     if (!copies.ok() || !has_changed) return copies;
   }
   return Status(Code::kInvalid,
-                "the store changes while it is copied: end its server first, or give a snapshot");
+                "the store keeps changing while it is being copied; stop its server first, or use "
+                "a snapshot of the file system");
 }
 
 Status StoreCopies::CheckRoom(uint64_t needed) const {
   std::error_code error;
   const auto room = fs::space(folder_.path(), error);
-  if (error) return Trouble("look at", folder_.path(), error);
+  if (error) return Trouble("determine the free space in", folder_.path(), error);
   const uint64_t wanted = needed + needed / kShareBeside + kRoomBeside;
   if (room.available >= wanted) return Status();
   return Status(Code::kInvalid,
-                "a copy needs " + Size(wanted) + ", and " + driver::TemporaryParent() + " has " +
-                    Size(room.available) +
-                    " left: set TMPDIR to a folder on a larger disk. On the store's own file "
-                    "system it takes no room if that is btrfs, or xfs with reflinks");
+                "a copy needs " + Size(wanted) + ", but " + driver::TemporaryParent() +
+                    " has only " + Size(room.available) +
+                    " free; set TMPDIR to a directory on a larger disk. If the store is on Btrfs, "
+                    "or on XFS with reflinks, a copy on the same file system takes no extra space");
 }
 
 Result<std::vector<std::string>> StoreCopies::CopyOnce(bool& has_changed) {

@@ -23,15 +23,16 @@ std::string Messages(uint64_t count) {
 std::string WhatIsWrong(const Stream& stream, const Consumer& stored, const Consumer& seen) {
   if (!stored.is_known || !seen.is_known) return "";
   if (const uint64_t again = CountWithin(stream, seen.acknowledged, stored.acknowledged))
-    return "would get " + Messages(again) + " again that it has acknowledged";
+    return "would again receive " + Messages(again) + " that it has already acknowledged";
   if (const uint64_t skipped = CountWithin(stream, stored.delivered, seen.delivered))
-    return "would never get " + Messages(skipped);
+    return "would never receive " + Messages(skipped);
   if (const uint64_t again = CountWithin(stream, seen.delivered, stored.delivered))
-    return "would get " + Messages(again) + " as new that it has had";
+    return "would receive " + Messages(again) + " a second time, marked as new";
   const uint64_t there = CountWithin(stream, stored.acknowledged, stored.delivered);
   const uint64_t owed = std::min(stored.pending, there);
   if (seen.pending < owed) {
-    return "would not get " + Messages(owed - seen.pending) + " again that it has not acknowledged";
+    return "would miss the redelivery of " + Messages(owed - seen.pending) +
+           " that it has not acknowledged";
   }
   return "";
 }

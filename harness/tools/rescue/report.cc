@@ -21,11 +21,14 @@ void AddLines(diagnosis::Paragraphs& text, const std::string& label,
     text.Add("", "  " + label + lines[i] + ".");
   }
   if (lines.size() > kLinesMax) {
-    text.Add("", "  and " + std::to_string(lines.size() - kLinesMax) + " more: see --json.");
+    text.Add("", "  and " + std::to_string(lines.size() - kLinesMax) +
+                     " more; use --json to list them all.");
   }
 }
 
 std::string Position(const stores::FoundConsumer& consumer) {
+  if (consumer.remark == kStartsOver)
+    return consumer.name + ": starts again from its initial position";
   if (!consumer.remark.empty()) return consumer.name + ": " + consumer.remark;
   return consumer.name + ": acknowledged up to " + std::to_string(consumer.acknowledged) +
          ", delivered up to " + std::to_string(consumer.delivered) + ", " +
@@ -33,10 +36,10 @@ std::string Position(const stores::FoundConsumer& consumer) {
 }
 
 void AddStream(diagnosis::Paragraphs& text, const Rescued& stream) {
-  text.Add("Back", stream.name + ": " +
-                       (stream.is_written ? Count(stream.messages, "message", "messages") + "."
-                                          : std::string("nothing.")));
-  AddLines(text, "mended: ", stream.mended);
+  text.Add("Stream", stream.name + ": " +
+                         (stream.is_written ? Count(stream.messages, "message", "messages") + "."
+                                            : std::string("not recovered.")));
+  AddLines(text, "repaired: ", stream.mended);
   AddLines(text, "CHECK: ", stream.to_check);
   AddLines(text, "LOST: ", stream.lost);
   std::vector<std::string> consumers;
@@ -82,21 +85,28 @@ std::vector<KeyUse> UsesOf(const stores::NamedKeys& keys,
 
 std::string PrintReport(const Report& report, const std::string& out) {
   diagnosis::Paragraphs text;
-  text.AddLine("Rescued", report.has_any() ? out : "nothing, and nothing was written");
-  text.Add("Rescued",
-           "from " + report.what + ": " + Count(report.messages(), "message", "messages") + " of " +
-               Count(report.streams.size(), "stream", "streams") + "." +
-               (report.is_all() ? " All that the files tell of is there."
-                                : " Not all is there, or a part is a guess: see below."));
+  text.AddLine("Rescued", report.has_any()
+                              ? "New store: " + out
+                              : "Nothing could be recovered, and nothing was written.");
+  if (report.has_any()) {
+    text.Add(
+        "Rescued",
+        "Recovered " + Count(report.messages(), "message", "messages") + " in " +
+            Count(report.streams.size(), "stream", "streams") + " from " + report.what + "." +
+            (report.is_all() ? " Everything that the files record was recovered."
+                             : " Something was lost or needs checking; see LOST and CHECK below."));
+  }
+  const auto opened = [&](uint64_t count) {
+    return Count(count, report.opened, report.opened + "s");
+  };
   for (const KeyUse& key : report.keys) {
-    text.Add("Keys", key.name + " opens " + std::to_string(key.opened) + " " + report.opened + ".");
+    text.Add("Keys", key.name + " decrypts " + opened(key.opened) + ".");
   }
   if (report.locked > 0 && report.keys.empty()) {
-    text.Add("Keys", "None was given, and " + std::to_string(report.locked) + " " + report.opened +
-                         " need one: --key-file FILE.");
+    text.Add("Keys", "A key is needed to decrypt " + opened(report.locked) +
+                         ". Pass it with --key-file FILE.");
   } else if (report.locked > 0) {
-    text.Add("Keys",
-             "No given key opens " + std::to_string(report.locked) + " " + report.opened + ".");
+    text.Add("Keys", opened(report.locked) + " could not be decrypted with any of the given keys.");
   }
   for (const Rescued& stream : report.streams) AddStream(text, stream);
   for (const std::string& repair : report.cluster.repaired)

@@ -12,6 +12,9 @@
 
 namespace atrest::rescue {
 
+// The remark on a consumer whose position is lost.
+inline constexpr char kStartsOver[] = "begins anew";
+
 // A stream, or a channel.
 struct Rescued {
   std::string name;
@@ -36,7 +39,7 @@ struct KeyUse {
 
 struct Report {
   std::string what;          // "a JetStream store"
-  std::string opened;        // what the keys open: "key files"
+  std::string opened;        // what the keys decrypt, in the singular: "key file"
   std::vector<KeyUse> keys;  // in the order given
   uint64_t locked = 0;       // what no given key opens
   std::vector<Rescued> streams;

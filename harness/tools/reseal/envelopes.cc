@@ -37,9 +37,10 @@ Result<Bytes> Envelopes::Open(uint64_t number, ByteView stored) {
   const bool is_message = derivation_ == stores::Derivation::kChannel;
   if (is_message && work_.request.as_stored) return Bytes(stored.begin(), stored.end());
   return Status(Code::kInvalid,
-                "no given key opens " + std::string(is_message ? "message " : "entry ") +
-                    std::to_string(number) + " of " + name_ +
-                    ": give each key that the store has had, each with a --key-file of its own" +
+                "none of the given keys decrypts " +
+                    std::string(is_message ? "message " : "entry ") + std::to_string(number) +
+                    " of " + name_ +
+                    "; pass every key that the store has used, each with its own --key-file" +
                     (is_message ? ". If that message was never encrypted, add --as-stored" : ""));
 }
 

@@ -25,7 +25,7 @@ void NameUnknownFiles(Work& work) {
     const bool has_bytes = entry.kind == TreeEntry::Kind::kStored && entry.size > 0;
     if (!has_bytes || work.known.contains(entry.path)) continue;
     work.summary.to_check.push_back(entry.path +
-                                    " is not in the copy: atrest does not know such a file.");
+                                    " was not copied because atrest does not recognize it.");
   }
 }
 
@@ -38,12 +38,13 @@ void Digest::Add(ByteView name, ByteView contents) {
 }
 
 Status Damaged(const std::string& file, const std::string& why) {
-  return {Code::kCorrupt, file + " is damaged: " + why +
-                              ". Mend the store with `atrest rescue`, and reseal what that writes"};
+  return {Code::kCorrupt,
+          file + " is damaged: " + why +
+              ". Repair the store with `atrest rescue`, then reseal the repaired store"};
 }
 
 Status NotAsWritten(const std::string& what) {
-  return {Code::kIo, what + " does not read back as it was written"};
+  return {Code::kIo, "verification of " + what + " failed: the copy differs from the original"};
 }
 
 bool HasStore(const std::vector<TreeEntry>& files) {
@@ -57,7 +58,8 @@ Result<Summary> Reseal(const Request& request, const env::Env& env, rescue::OutF
   // What a running server is writing looks like damage.
   ATREST_ASSIGN(const auto now, request.store.tree.List());
   if (!std::ranges::equal(files, now, IsUnchanged))
-    return Status(Code::kInvalid, "the store changed while it was read: stop its server first");
+    return Status(Code::kInvalid,
+                  "the store changed while it was being read; stop its server first");
   ATREST_TRY(done);
   NameUnknownFiles(work);
   return std::move(work.summary);

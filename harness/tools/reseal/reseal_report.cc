@@ -26,15 +26,17 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
   if (!summary.log_entries.empty())
     what += " and " + Counted(Total(summary.log_entries), "Raft entry", "Raft entries");
   diagnosis::Paragraphs text;
-  text.AddLine("Resealed", out);
-  text.Add("Resealed", what + ", read back and found equal to the store's.");
-  for (const std::string& key : summary.opened_by) text.Add("Before", "Sealed with " + key + ".");
-  if (summary.opened_by.empty()) text.Add("Before", "In clear.");
-  text.Add("Now", request.key ? "Sealed with " + request.key->name + "." : "In clear.");
+  text.AddLine("Resealed", "New store: " + out);
+  text.Add("Resealed", "Copied " + what + " and verified the copy against the original.");
+  for (const std::string& key : summary.opened_by)
+    text.Add("Before", "Encrypted with " + key + ".");
+  if (summary.opened_by.empty()) text.Add("Before", "Not encrypted.");
+  text.Add("After", request.key ? "Encrypted with " + request.key->name + "." : "Not encrypted.");
   for (size_t i = 0; i < std::min(summary.to_check.size(), kChecksMax); ++i)
     text.Add("CHECK", summary.to_check[i]);
   if (summary.to_check.size() > kChecksMax)
-    text.Add("CHECK", std::to_string(summary.to_check.size() - kChecksMax) + " more: see --json.");
+    text.Add("CHECK", std::to_string(summary.to_check.size() - kChecksMax) +
+                          " more; use --json to list them all.");
   for (const std::string& note : summary.notes) text.Add("Note", note);
   if (summary.is_unsafe_to_start) {
     text.Add("Next",
@@ -43,9 +45,10 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
     return text.text();
   }
   text.Add("Next",
-           "Put the copy in the store's place, owned by the server's user. Start the server " +
-               summary.start + (request.key ? ", under the new key." : ".") +
-               " The old store is unchanged: delete it when all works.");
+           "Move the copy to the store's location and make the server's user its owner. Start the "
+           "server " +
+               summary.start + (request.key ? ", using the new key." : ".") +
+               " The original store is unchanged; delete it once the server works with the copy.");
   return text.text();
 }
 

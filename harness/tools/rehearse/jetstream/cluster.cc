@@ -77,17 +77,18 @@ Group::State StateAt(uint16_t port, const JetstreamConnection::Login& login,
 Status CheckNodeNames(const std::vector<std::string>& names, const std::set<std::string>& peers) {
   if (peers.empty() && names.size() == 1) return {};
   if (peers.empty())
-    return {Code::kInvalid, "these stores are not those of a cluster: rehearse each by itself"};
+    return {Code::kInvalid, "these stores have no cluster metadata; rehearse each one separately"};
   if (names.size() != peers.size()) {
     return {Code::kInvalid, "the cluster has " + std::to_string(peers.size()) +
-                                " nodes: give the store of each, one behind the other"};
+                                " nodes; list the store of every node"};
   }
   std::set<std::string> left = peers;
   for (const std::string& name : names) {
     if (left.erase(PeerId(name)) == 1) continue;
-    return {Code::kInvalid, "the cluster has no node \"" + name +
-                                "\", or not twice: give each store its own --config, or its "
-                                "server_name with --node, in the order of the stores"};
+    return {Code::kInvalid,
+            "the cluster has no node \"" + name +
+                "\", or that name is used twice; for each store, in the same order, specify either "
+                "its own --config or its server_name with --node"};
   }
   return {};
 }

@@ -107,7 +107,7 @@ void TakeAccounts(const ConfigValue& section, JetstreamConfig& config) {
 }
 
 void TakeCluster(const ConfigValue& section, JetstreamConfig& config) {
-  config.left_out.emplace_back("the cluster's own routes");
+  config.left_out.emplace_back("the cluster's addresses and routes");
   config.has_cluster_port = config.has_cluster_port || HasPort(section);
   const auto* members = std::get_if<ConfigMap>(&section.data);
   if (members == nullptr) return;

@@ -59,7 +59,10 @@ Result<std::string> RefusalOf(const std::string& program, const std::string& fil
   command.environment = driver::EnvironmentWithout({});
   ATREST_ASSIGN(const auto child, driver::ChildProcess::Start(command));
   const auto end = child->WaitFor(kCheckMax);
-  if (!end) return Status(Code::kIo, program + " does not answer to -t: is it a nats-server?");
+  if (!end)
+    return Status(
+        Code::kIo,
+        program + " did not finish checking the configuration (-t); is it a nats-server?");
   if (end->code == 0) return std::string();
   const auto output = child->TakeOutput();
   const std::string text = output.err.empty() ? output.out : output.err;
@@ -98,8 +101,9 @@ Result<std::unique_ptr<Plan>> JetstreamPlan::Make(Planned planned) {
   ATREST_ASSIGN(plan->scratch_, driver::TemporaryFolder::Make());
   plan->server_ = NameIn(driver::VersionOf(plan->target_));
   if (!plan->server_.starts_with("nats-server")) {
-    return Status(Code::kInvalid, its.program + " is no nats-server: it says \"" + plan->server_ +
-                                      "\" when it is asked for its version");
+    return Status(
+        Code::kInvalid,
+        its.program + " is not a nats-server: it reports its version as \"" + plan->server_ + "\"");
   }
   for (const Node& node : its.nodes) ATREST_TRY(plan->Configure(node));
   if (plan->is_cluster()) plan->target_.ready_line = "Listening for route connections";
@@ -183,11 +187,10 @@ void JetstreamPlan::FindTrials() {
     trials_.push_back(std::move(trial));
     tried_.push_back(std::move(sealings));
   };
-  const std::string the_key = "with the key that the store has now, " + stored_.MainKey();
-  const std::string the_cipher = "with the cipher that the store has now";
+  const std::string the_key = "with the store's current key, " + stored_.MainKey();
+  const std::string the_cipher = "with the store's current cipher";
   if (stored_.key_files == 0) {
-    add({"the key, which encrypts a store in clear", "without a key"},
-        std::vector<Sealing>(configs_.size()));
+    add({kKeyOnPlaintextStore, "without a key"}, std::vector<Sealing>(configs_.size()));
   } else if (!std::ranges::all_of(configs_, HasKey, &JetstreamConfig::sealing)) {
     if (!stored_.opened.empty()) add({"the missing key", the_key}, with(true, true));
   } else {
@@ -212,7 +215,7 @@ Evidence JetstreamPlan::LookAtKeys() const {
     count += key.starts_with(kPlannedKey) ? opened : 0;
   if (count < stored_.key_files) {
     const std::string text =
-        HasAnyKey() ? "The planned key opens " + (count == 0 ? "none" : std::to_string(count)) +
+        HasAnyKey() ? "The planned key decrypts " + (count == 0 ? "none" : std::to_string(count)) +
                           " of " + std::to_string(stored_.key_files) + " key files."
                     : "The store is encrypted, and no key is planned.";
     return {text + (stored_.opened.empty() ? kGiveKey : ""), true};
@@ -228,8 +231,8 @@ std::vector<std::string> JetstreamPlan::Notes() const {
     for (const std::string& name : configs_.front().left_out)
       names += (names.empty() ? "" : ", ") + name;
     notes.push_back(
-        "The copy's server was reached by nobody and reached nobody. Left out of its "
-        "configuration: " +
+        "The rehearsal server was isolated from other servers and clients. These settings were "
+        "left out: " +
         names + ".");
   }
   if (joins_cluster()) {
@@ -241,9 +244,9 @@ std::vector<std::string> JetstreamPlan::Notes() const {
     const Sealing& planned = configs_[i].sealing;
     const auto& key = present_[i].key;
     if (!key || key == planned.key || key == planned.previous_key) continue;
-    notes.push_back(
-        "Node " + configs_[i].server_name +
-        " cannot read its own store as planned: at best it gets all anew from the others.");
+    notes.push_back("Node " + configs_[i].server_name +
+                    " cannot decrypt its own store with the planned key. At best, it copies "
+                    "everything from the other nodes again.");
   }
   return notes;
 }
@@ -293,7 +296,7 @@ Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> t
   };
   if (is_cluster()) nodes.Await(kListedMax * patience_, is_listed);
   if (!nodes.Refusal(contents.ok() ? NodeGroup::Duration(0) : kEndMax).empty()) {
-    seen.refusal = "it crashed while clients read: " + nodes.Refusal();
+    seen.refusal = "it crashed while clients were reading: " + nodes.Refusal();
     return seen;
   }
   ATREST_TRY(contents.status());
@@ -337,12 +340,13 @@ Result<Use> JetstreamPlan::TryUse(const Folders& copies, const std::vector<std::
   ATREST_TRY(nodes.Stop().status());
   if (!clients.has_published())
     use.notes.emplace_back(
-        "The server took no new stream, so new messages were not looked for on the disk.");
+        "The server refused to create a test stream, so atrest could not check whether new "
+        "messages are encrypted.");
   use.destroyed = clients.Destroyed();
   if (clients.IsInClear() && (HasAnyKey() || stored_.key_files > 0)) {
-    use.in_clear.push_back("every message that is published from then on");
+    use.in_clear.push_back("every message that is published after the change");
   } else if (clients.IsInClear()) {
-    use.notes.push_back("The store is not encrypted, and stays so.");
+    use.notes.push_back("The store is not encrypted, either before or after the change.");
   }
   ATREST_TRY(SeeClear(copies, absent, use));
   return use;
@@ -356,7 +360,7 @@ Status JetstreamPlan::SeeClear(const Folders& copies, const std::vector<std::str
     if (where.find(kOwnStream) != std::string::npos) continue;
     const std::string text = where + ": " + what;
     if (stored_.in_clear.contains(where)) {
-      use.notes.push_back("In clear, as before: " + text + ".");
+      use.notes.push_back("Still in plaintext, as before the change: " + text + ".");
     } else {
       use.in_clear.push_back(text);
     }

@@ -31,7 +31,7 @@ Result<std::vector<std::string>> StanCluster::ArgumentsOf(size_t node, const std
   env::PosixFileSystem files;
   const std::string copied = log + "/" + kCopiedLog;
   if (id.find_first_of("./") != std::string::npos)
-    return Status(Code::kInvalid, "the id of the cluster is no name of a folder");
+    return Status(Code::kInvalid, "the cluster ID is not a valid directory name");
   if (files.Exists(copied)) ATREST_TRY(files.Rename(copied, log + "/" + id));
   return std::vector<std::string>{"-ns=nats://127.0.0.1:" + std::to_string(nats_port), "-clustered",
                                   "-cluster_node_id=" + nodes[node], "-cluster_log_path=" + log};
@@ -45,25 +45,26 @@ Status StanCluster::Elect(NodeGroup& running, size_t node, uint16_t nats_port, i
   };
   for (int i = 0; i < kTakeOversMax; ++i) {
     if (!running.Await(kElectionMax * patience, has_one_leader))
-      return {Code::kIo, "no node comes to lead: were the stores of all nodes given?"};
+      return {Code::kIo, "the nodes did not elect a leader; did you list the store of every node?"};
     if (Leads(running, node)) return {};
     driver::SendTimeoutNow(nats_port, id, nodes[node], kTakeOverMax * patience);
     running.Await(kTakeOverMax * patience, [&] { return Leads(running, node); });
   }
-  return {Code::kIo, "node " + nodes[node] + " does not come to lead"};
+  return {Code::kIo, "node " + nodes[node] + " did not become the leader"};
 }
 
 Status CheckStanNodes(const std::vector<std::string>& nodes, size_t logs) {
   if (std::ranges::any_of(nodes, &std::string::empty)) {
     if (nodes.size() == 1 && logs == 0) return {};
-    return {Code::kInvalid, "a store is not that of a cluster's node: rehearse it by itself"};
+    return {Code::kInvalid,
+            "one of the stores does not belong to a cluster node; rehearse it separately"};
   }
   if (std::set(nodes.begin(), nodes.end()).size() != nodes.size())
-    return {Code::kInvalid, "two stores are of the same node"};
+    return {Code::kInvalid, "two stores belong to the same node"};
   if (logs == nodes.size()) return {};
   return {Code::kInvalid,
-          "this is a cluster: give the store of each node, and in the same order the folder with "
-          "its raft.log, each with --raft-log"};
+          "this store belongs to a cluster; list the store of every node and, in the same order, "
+          "pass each node's Raft log directory with --raft-log"};
 }
 
 }  // namespace atrest::rehearse

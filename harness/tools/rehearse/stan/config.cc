@@ -42,8 +42,8 @@ bool IsLeftOut(const OptionRow& row) {
 
 // What is told of the user's options only where somebody might miss it.
 bool IsTold(const OptionRow& row) {
-  return !HasAnyWord(row.flags,
-                     {"st", "dir", "c", "sc", "a", "p", "l", "P", "D", "V", "DV", "T", "s"});
+  return !HasAnyWord(row.flags, {"st", "dir", "c", "sc", "a", "p", "l", "P", "D", "V", "DV", "T",
+                                 "s", "clustered"});
 }
 
 template <typename IsDropped>

@@ -38,7 +38,8 @@ class ChannelTaker {
       stream.messages.push_back(MessageOf(channel.name, message));
     Sort(stream.messages);
     for (const inspect::Slice& slice : channel.slices) stream.unread += slice.lost.size();
-    if (stream.unread > 0) stream.unread_why = "The index knows them, and the data file does not";
+    if (stream.unread > 0)
+      stream.unread_why = "The index lists messages that are missing from the data file";
     for (const stores::Subscription& subscription : channel.subscriptions)
       TakeDurable(subscription, stream);
     channel.messages = {};

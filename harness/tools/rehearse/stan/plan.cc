@@ -97,7 +97,7 @@ void StanPlan::FindTrials() {
     if (main == keys_.end() || config.key == AsText(main->key.view())) continue;
     with_key[i] = {config.WithoutEncryption(), std::string(AsText(main->key.view()))};
     of_key = {config.key ? "the key" : "the missing key",
-              "with the key that most messages are sealed with, " + main->name};
+              "with the key that decrypts most messages, " + main->name};
   }
   const auto add = [&](const Trial& trial, const Variants& variants) {
     trials_.push_back(trial);
@@ -111,8 +111,8 @@ void StanPlan::FindTrials() {
   }
   if (of_key) add(*of_key, with_key);
   if (HasAnyKey() && stored_.in_clear > 0)
-    add({"the key, over messages in clear", "without a key"}, in_clear);
-  add({"a limit", "without limits of messages, bytes and age"}, unlimited);
+    add({kKeyOnPlaintextMessages, "without a key"}, in_clear);
+  add({"a limit", "without limits on message count, size and age"}, unlimited);
 }
 
 Evidence StanPlan::Look() const {
@@ -122,7 +122,7 @@ Evidence StanPlan::Look() const {
   if (!HasAnyKey()) return {all + "no key is planned." + hint, true};
   uint64_t count = 0;
   for (const auto& [key, opened] : stored_.opened) count += key.starts_with(kOwnKey) ? opened : 0;
-  return {all + "the planned key opens " + (count == 0 ? "none" : std::to_string(count)) +
+  return {all + "the planned key decrypts " + (count == 0 ? "none" : std::to_string(count)) +
               " of them." + hint,
           count < stored_.sealed};
 }
@@ -134,13 +134,13 @@ std::vector<std::string> StanPlan::Notes() const {
     for (const std::string& name : configs_.front().left_out)
       names += (names.empty() ? "" : ", ") + name;
     notes.push_back(
-        "The copy's server was reached by nobody and reached nobody. Left out of its "
-        "options: " +
+        "The rehearsal server was isolated from other servers and clients. These settings were "
+        "left out: " +
         names + ".");
   }
   if (cluster_) {
-    notes.push_back("Each node served the messages in turn. Durable subscriptions " +
-                    (durables_read_.ok() ? "were compared by name, not by how far they are."
+    notes.push_back("The messages were read from each node in turn. Durable subscriptions " +
+                    (durables_read_.ok() ? "were compared by name only, not by position."
                                          : "were not compared: " + durables_read_.message() + "."));
   }
   return notes;
@@ -255,14 +255,14 @@ Result<Use> StanPlan::TryUse(const Folders& copies, const std::vector<std::strin
   ATREST_TRY(running.nodes.Stop().status());
   const bool is_clear = HasCanary(copies[leader] + "/" + kOwnChannel);
   if (is_clear && stored_.sealed > 0) {
-    use.in_clear.push_back("every message that is published from then on");
+    use.in_clear.push_back("every message that is published after the change");
   } else if (is_clear) {
-    use.notes.push_back("The store is not encrypted, and stays so.");
+    use.notes.push_back("The store is not encrypted, either before or after the change.");
   } else if (stored_.in_clear > 0) {
-    const std::string what =
-        std::to_string(stored_.in_clear) + " messages that are there now: only new ones are sealed";
+    const std::string what = std::to_string(stored_.in_clear) +
+                             " of the existing messages (the server encrypts only new ones)";
     if (stored_.sealed > 0) {
-      use.notes.push_back("In clear, as before: " + what + ".");
+      use.notes.push_back("Still in plaintext, as before the change: " + what + ".");
     } else {
       use.in_clear.push_back(what);
     }

@@ -184,15 +184,15 @@ NewConfiguration Guess(const KnownOfStream& known) {
   NewConfiguration guess{AsServersWrite(Built(known, best.subjects, "limits", best.form)), "", true,
                          best.subjects};
   if (known.length == 0) {
-    guess.remark = "nothing tells whether it is right";
+    guess.remark = "There is nothing to check this guess against";
   } else if (best.too_long > kZerosMax) {
-    guess.remark = "its length is not that of the lost one, so some setting differs";
+    guess.remark =
+        "Its length differs from that of the lost file, so at least one setting is different";
   } else if (best.retention == "limits") {
-    guess.remark = "its length is that of the lost one";
+    guess.remark = "Its length matches that of the lost file";
   } else {
     guess.remark =
-        "its length is not that of the lost one, but with `retention: " + best.retention +
-        "` it would be";
+        "Its length would match that of the lost file with `retention: " + best.retention + "`";
   }
   return guess;
 }
@@ -233,8 +233,8 @@ Result<GivenConfiguration> ReadConfiguration(const std::string& source, std::str
   const Json config = is_info ? json["config"] : json;
   if (!config.is_object() || !config.contains("name") || !config["name"].is_string()) {
     return Status(Code::kInvalid, source +
-                                      " has no configuration of a stream: it is to be what "
-                                      "`nats stream info STREAM --json` prints");
+                                      " does not contain a stream configuration; expected the "
+                                      "output of `nats stream info STREAM --json`");
   }
   GivenConfiguration given{source, config["name"].get<std::string>(), "", JsonText(config)};
   for (const char* const name : {"created", "Created"}) {
@@ -247,21 +247,22 @@ NewConfiguration MakeConfiguration(const KnownOfStream& known,
                                    const std::optional<GivenConfiguration>& given) {
   if (!given) {
     NewConfiguration guess = Guess(known);
-    guess.remark = "the configuration is lost and was rebuilt: subjects " +
+    guess.remark = "the stream configuration was lost and had to be guessed (subjects: " +
                    (guess.subjects.empty() ? "none" : Joined(guess.subjects)) +
-                   ", `retention: limits`, no limits; " + guess.remark +
-                   ". If you have the right one, begin again with --stream-config";
+                   "; `retention: limits`; no limits set). " + guess.remark +
+                   ". If you have the original, run the command again with --stream-config";
     return guess;
   }
   NewConfiguration made{Stored(*given, known), "", false, SubjectsOf(given->config)};
-  made.remark = "the lost configuration was taken from " + given->source;
+  made.remark = "restored the lost configuration from " + given->source;
   const uint64_t difference = made.json.size() > known.length ? made.json.size() - known.length
                                                               : known.length - made.json.size();
   if (known.length > 0 && difference > kZerosMax) {
     made.is_guess = true;
     made.remark +=
-        ", which may not be what the stream had last, or is by another version: that was " +
-        std::to_string(known.length) + " bytes long, this is " + std::to_string(made.json.size());
+        ". It may be outdated or come from another server version: the lost configuration had " +
+        std::to_string(known.length) + " bytes and this one has " +
+        std::to_string(made.json.size());
   }
   return made;
 }

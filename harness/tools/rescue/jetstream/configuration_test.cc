@@ -25,14 +25,15 @@ TEST(Configuration, IsGuessedAndHeldAgainstTheLengthOfTheLostOne) {
   EXPECT_EQ(guess.json.size(), 461);
   EXPECT_TRUE(guess.is_guess);
   EXPECT_THAT(guess.subjects, ElementsAre("orders.>"));
-  EXPECT_THAT(guess.remark, HasSubstr("its length is that of the lost one"));
+  EXPECT_THAT(guess.remark, HasSubstr("Its length matches that of the lost file"));
   EXPECT_EQ(json::parse(guess.json).at("retention"), "limits");
 }
 
 TEST(Configuration, SaysWhichRetentionWouldFit) {
   const auto guess = MakeConfiguration({"WORK", {"work.q"}, 3, kFirstNs, 455, {}}, std::nullopt);
   EXPECT_EQ(json::parse(guess.json).at("retention"), "limits");
-  EXPECT_THAT(guess.remark, HasSubstr("with `retention: workqueue` it would be"));
+  EXPECT_THAT(guess.remark,
+              HasSubstr("would match that of the lost file with `retention: workqueue`"));
 }
 
 TEST(Configuration, OfABucketKeepsWhatItHas) {

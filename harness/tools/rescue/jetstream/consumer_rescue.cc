@@ -31,9 +31,11 @@ const ConsumerFiles* In(const StreamCopy& copy, const std::string& name) {
 }
 
 std::string WhyLost(const ConsumerFiles& files) {
-  if (files.meta.is_of_other_key) return "its configuration is sealed with a key that is lost";
+  if (files.meta.is_of_other_key)
+    return "its configuration is encrypted with a key that no longer exists";
   const bool is_locked = files.meta.key && files.meta.key->cipher && !files.meta.key->opened;
-  return is_locked ? "no given key opens it" : "its configuration is missing or damaged";
+  return is_locked ? "none of the given keys decrypts it"
+                   : "its configuration is missing or damaged";
 }
 
 // o.dat; null where there is none. The folder can have another name than the consumer: those of
@@ -97,8 +99,9 @@ Status ConsumerRescue::WriteOne(const std::string& name, Rescued& outcome) {
     consumer.delivered = best.files->state->delivered.stream;
     consumer.pending = best.files->state->pending.size();
   } else if (had_state) {
-    consumer.remark = "begins anew";
-    outcome.lost.push_back("the position of consumer " + name + ": its o.dat is damaged");
+    consumer.remark = kStartsOver;
+    outcome.lost.push_back("the position of consumer " + name +
+                           ": its state file o.dat is damaged");
   } else {
     consumer.remark = "nothing was delivered yet";
   }

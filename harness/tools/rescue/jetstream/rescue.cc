@@ -162,8 +162,9 @@ Status JetstreamRescue::WriteRaftGroups() {
   RaftRescue raft(out_, sealer_ ? &*sealer_ : nullptr, standing_, report_.cluster);
   for (const StreamCopy* group : raft_groups_) ATREST_TRY(raft.Write(*group));
   if (raft.reencrypted() > 0) {
-    report_.cluster.repaired.push_back("re-encrypted " + std::to_string(raft.reencrypted()) +
-                                       " key files of Raft groups with the target key");
+    report_.cluster.repaired.push_back(
+        "re-encrypted " + std::to_string(raft.reencrypted()) +
+        " of the Raft groups' key files with the key of the new store");
   }
   return Status();
 }
@@ -205,9 +206,8 @@ Status JetstreamRescue::Verify() {
                               : !copy.files.damage.empty()
                                   ? copy.files.damage[0].file + ": " + copy.files.damage[0].why
                                   : std::to_string(copy.live.count()) + " messages";
-      return Status(Code::kCorrupt, "what was written of " + copy.folder.shown +
-                                        " does not read as it should (" + why +
-                                        "), and was removed again");
+      return Status(Code::kCorrupt, "verification of the new copy of " + copy.folder.shown +
+                                        " failed (" + why + ")");
     }
     ++found;
   }
@@ -220,7 +220,8 @@ Status JetstreamRescue::Verify() {
   }
   return found == written_.size()
              ? Status()
-             : Status(Code::kCorrupt, "not all that was written is found again; it was removed");
+             : Status(Code::kCorrupt,
+                      "verification failed: a stream is missing from the new store");
 }
 
 // Somebody who gives a configuration takes it to be used.
@@ -236,9 +237,9 @@ void JetstreamRescue::SayUnused() {
                 });
     }
     if (is_used) continue;
-    report_.next.push_back(given.source + " was not used: " +
+    report_.next.push_back(given.source + " was not used because " +
                            (is_there ? "the store still has the configuration of "
-                                     : "the store has no stream of its name, ") +
+                                     : "the store has no stream named ") +
                            given.stream + ".");
   }
 }
@@ -248,18 +249,18 @@ void JetstreamRescue::SayNext() {
   SayUnused();
   if (is_metadata_unsafe_) report_.next.emplace_back(kUnsafeMetadataAdvice);
   std::string start = is_metadata_unsafe_ ? "When it is safe to start, run" : "Start";
-  start += " the server with this folder as its store_dir";
+  start += " the server with the new directory as its store_dir";
   if (is_sealed_) {
-    start += " and the cipher that it had. Its key is " + standing_->name;
+    start += ". Keep the same cipher and use " + standing_->name;
   } else if (standing_ != nullptr) {
-    start += ", and without a key: the store is not encrypted";
+    start += " and without a key, because the store is not encrypted";
   }
   start += ".";
   report_.next.push_back(start);
   if (is_sealed_ && !HasOpened(*standing_)) {
     report_.next.push_back(
-        "That key is new to the store: it opened nothing in what was given. If the server's "
-        "configuration has another, begin again with --seal-with and a file with that one.");
+        "That key is new: it decrypted nothing in the input. If the server is configured with a "
+        "different key, run the command again and pass that key with --seal-with.");
   }
   if (is_metadata_unsafe_) return;
   if (is_single_server_) {
@@ -279,7 +280,7 @@ Result<Report> JetstreamRescue::Run() {
   if (request_.stores.size() > 1) {
     report_.what = std::to_string(request_.stores.size()) + " JetStream stores";
   }
-  report_.opened = "key files";
+  report_.opened = "key file";
   ATREST_TRY(ReadAll());
   ChooseStanding();
   report_.keys = UsesOf(request_.stores.front().keys, opened_);

@@ -178,7 +178,7 @@ TEST_P(OverwrittenKeys, AreGuessedFromTheMessagesOtherwise) {
   EXPECT_EQ(sequences_, Truth(GetParam()));
   ASSERT_THAT(report.streams, SizeIs(2));
   EXPECT_THAT(report.streams[0].to_check,
-              ElementsAre(HasSubstr("its length is that of the lost one")));
+              ElementsAre(HasSubstr("Its length matches that of the lost file")));
   EXPECT_THAT(report.streams[1].to_check, ElementsAre(HasSubstr("`retention: workqueue`")));
   EXPECT_THAT(positions_, SizeIs(4));
 }
@@ -202,7 +202,7 @@ TEST_F(JetstreamRescueTest, SaysWhichConfigurationsWereNotUsed) {
   const Report report = Rescue({});
   EXPECT_TRUE(report.is_all());
   EXPECT_THAT(report.next, Contains(HasSubstr("the store still has the configuration of ORDERS")));
-  EXPECT_THAT(report.next, Contains(HasSubstr("the store has no stream of its name, orders")));
+  EXPECT_THAT(report.next, Contains(HasSubstr("the store has no stream named orders")));
 }
 
 TEST_F(JetstreamRescueTest, CutsATornEndAndMakesTheIndexAnew) {
@@ -221,7 +221,7 @@ TEST_F(JetstreamRescueTest, CutsATornEndAndMakesTheIndexAnew) {
     const auto& lost = report.streams.at(0).lost;
     EXPECT_THAT(lost, Contains(HasSubstr("1.blk at byte "))) << store;
     EXPECT_THAT(sequences_["$G/ORDERS"], ElementsAre(1, 2, 3, 4, 5)) << store;
-    EXPECT_THAT(report.streams.at(0).to_check, Contains(HasSubstr("some may be back")));
+    EXPECT_THAT(report.streams.at(0).to_check, Contains(HasSubstr("may have reappeared")));
     EXPECT_EQ(sequences_["$G/WORK"], Truth(store)["$G/WORK"]);
   }
 }
@@ -239,7 +239,7 @@ TEST_F(JetstreamRescueTest, TurnsBackASingleWrongBitOfWhatIsSealed) {
       });
       const Report report = Rescue(KeysOf(store));
       EXPECT_TRUE(report.is_all()) << store << " " << file << "\n" << PrintReport(report, "new");
-      EXPECT_THAT(report.streams.at(0).mended, Contains(HasSubstr("had one wrong bit")));
+      EXPECT_THAT(report.streams.at(0).mended, Contains(HasSubstr("corrected a flipped bit")));
       EXPECT_EQ(sequences_, Truth(store));
       EXPECT_THAT(positions_, Contains("$G/ORDERS PEND 1 6 3 "));
     }
@@ -280,7 +280,7 @@ TEST_F(JetstreamRescueTest, SaysWhatAnEmptyBlockHad) {
     const Report report = Rescue(KeysOf(store));
     EXPECT_FALSE(report.is_all()) << PrintReport(report, "new");
     EXPECT_THAT(report.streams.at(0).lost, Contains(HasSubstr("sequence ")));
-    EXPECT_THAT(report.streams.at(0).lost, Contains(HasSubstr("that its index has")));
+    EXPECT_THAT(report.streams.at(0).lost, Contains(HasSubstr("that the index lists")));
     // A whole copy beside it has them.
     Give(store);
     const Report both = Rescue(KeysOf(store));

@@ -71,7 +71,7 @@ void StreamRescue::SayWhyLocked() {
     for (const stores::Unread& unread : copy->unread)
       outcome_.lost.push_back(unread.file + ": " + unread.why);
   }
-  if (outcome_.lost.empty()) outcome_.lost.push_back("no given key opens any of it");
+  if (outcome_.lost.empty()) outcome_.lost.push_back("none of the given keys decrypts this stream");
 }
 
 uint64_t StreamRescue::LostLength() const {
@@ -114,7 +114,7 @@ std::string StreamRescue::Configuration() {
     if (copy->files.meta.json.empty()) continue;
     const std::string& json = copy->files.meta.json;
     if (copy != &first_)
-      outcome_.mended.push_back("its configuration was taken from " + copy->store_name);
+      outcome_.mended.push_back("took the stream configuration from " + copy->store_name);
     return options_.is_single_server ? ForSingleServer(json) : json;
   }
   std::optional<GivenConfiguration> given;
@@ -141,14 +141,15 @@ Result<Rescued> StreamRescue::Run() {
   }
   for (const StreamCopy* copy : copies_) {
     for (const std::string& path : copy->repaired)
-      outcome_.mended.push_back(path + " had one wrong bit, and is right now");
+      outcome_.mended.push_back("corrected a flipped bit in " + path);
   }
   // Servers delete the first blocks when their messages are gone, and an index can be older.
   const auto fewest = std::ranges::min(copies_, {}, &StreamCopy::dropped)->dropped;
   if (fewest > 0) {
-    outcome_.to_check.push_back("the first " + Count(fewest, "message", "messages") +
-                                " of its index are in no file: the server deleted them when a "
-                                "limit was reached, or the first files are missing");
+    outcome_.to_check.push_back("no file contains the first " +
+                                Count(fewest, "message", "messages") +
+                                " that the index lists. Either the server deleted them to enforce "
+                                "a limit, or the oldest block files are missing");
   }
   const std::string json = Configuration();
   const bool is_kept = copies_.size() == 1 && first_.IsWhole();
@@ -190,8 +191,8 @@ Status StreamRescue::KeepBlocks() {
         options_.sealer->KeyFile(key.opened->seed, place_.account, place_.stream + ":" + number)));
   }
   if (resealed > 0) {
-    outcome_.mended.push_back(Count(resealed, "key file", "key files") +
-                              " of it were sealed with another key than the one that is to stand");
+    outcome_.mended.push_back("re-encrypted " + Count(resealed, "key file", "key files") +
+                              " with the key of the new store");
   }
   return Status();
 }
@@ -254,8 +255,9 @@ Status StreamRescue::Merge(StreamWriter& writer) {
   for (const StreamCopy* copy : copies_) last = std::max(last, copy->last.sequence);
   if (next != 0) CountMissing(next, last + 1);
   if (different > 0) {
-    outcome_.lost.push_back(Count(different, "sequence has", "sequences have") +
-                            " another message in another store: the first store given was taken");
+    outcome_.lost.push_back("the stores disagree on the contents of " +
+                            Count(different, "message", "messages") +
+                            "; the version in the store that was listed first was kept");
   }
   return Status();
 }
@@ -265,8 +267,8 @@ void StreamRescue::SayDamage() {
   for (const StreamCopy* copy : copies_) {
     const std::string in = copies_.size() > 1 ? copy->store_name + ": " : "";
     if (copy->lacking > 0 && copy->unread.empty() && copy->wrong.empty()) {
-      places.push_back(in + "its files lack " + Count(copy->lacking, "message", "messages") +
-                       " that its index has");
+      places.push_back(in + "the block files lack " + Count(copy->lacking, "message", "messages") +
+                       " that the index lists");
     }
     for (const stores::Unread& unread : copy->unread) {
       places.push_back(in + unread.file + " at byte " + std::to_string(unread.offset) + ": " +
@@ -283,7 +285,7 @@ void StreamRescue::SayDamage() {
       text += (i == 0 ? "" : ", ") + std::to_string(first) +
               (last > first ? " to " + std::to_string(last) : "");
     }
-    if (missing_.size() > kRangesMax) text += " and others";
+    if (missing_.size() > kRangesMax) text += " and more";
     outcome_.lost.push_back(text);
   }
   const bool is_lost = is_damaged_ && (missing_count_ > 0 || copies_.size() == 1);
@@ -308,12 +310,13 @@ Status StreamRescue::WriteAnew(const std::string& json, const std::optional<Seed
   const bool had_index = std::ranges::any_of(copies_, [](const auto* copy) {
     return copy->files.index || !copy->files.block_indexes.empty();
   });
-  outcome_.mended.push_back(had_index ? "its messages were written anew, with an index"
-                                      : "its index was missing or damaged, and was made anew");
+  outcome_.mended.push_back(had_index ? "rewrote the message blocks and the index"
+                                      : "rebuilt the index, which was missing or damaged");
   // Records tell of single messages that were deleted, not of all that were purged.
   if (!had_index && written_.count() > 0) {
     outcome_.to_check.push_back(
-        "without the index it is not known which messages were purged: some may be back");
+        "only the index records which messages were purged, so purged messages may have "
+        "reappeared");
   }
   return Status();
 }

@@ -38,7 +38,8 @@ Result<bool> OneKey::Bring(const stores::StoredMessage& message, Bytes& record) 
   size_t by = 0;
   const auto plain = keys_.Open(data, by);
   if (!plain)
-    return Status(Code::kIo, "a file changed while it was read: is a server using the store?");
+    return Status(Code::kIo,
+                  "a file changed while it was being read; is a server using the store?");
   stores::NonceBytes nonce;
   env::SystemEntropy().Fill(nonce);
   // It has the size that it had.

@@ -13,7 +13,7 @@ Result<ByteView> RecordReader::Read(const inspect::StoredMessage& message) {
   const uint64_t offset = message.place.offset + stores::kFrameHeaderBytes;
   if (offset + message.record_size > file_->size()) {
     return Status(Code::kIo, "a file in " + folder_ +
-                                 " became shorter while it was read: is a server using the store?");
+                                 " shrank while it was being read; is a server using the store?");
   }
   const ByteView record = file_->At(offset, message.record_size);
   if (!file_->status().ok()) return file_->status().WithPrefix(folder_ + ": ");

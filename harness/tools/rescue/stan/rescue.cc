@@ -31,7 +31,7 @@ const Channel* Find(const inspect::Inspection& found, const std::string& name) {
 }
 
 Status ReadsOtherwise(const std::string& channel) {
-  return {Code::kCorrupt, "what was written of " + channel + " does not read as it should"};
+  return {Code::kCorrupt, "verification of the new copy of " + channel + " failed"};
 }
 
 bool HasOpened(const Channel& channel) {
@@ -55,7 +55,7 @@ std::string Ranges(const std::vector<uint64_t>& sequences) {
   for (size_t i = 0; i < sequences.size();) {
     size_t end = i + 1;
     while (end < sequences.size() && sequences[end] == sequences[end - 1] + 1) ++end;
-    if (++ranges > kRangesMax) return text + " and others";
+    if (++ranges > kRangesMax) return text + " and more";
     text += (i == 0 ? "" : ", ") + std::to_string(sequences[i]);
     if (end > i + 1) text += " to " + std::to_string(sequences[end - 1]);
     i = end;
@@ -143,8 +143,8 @@ Status StanRescue::WriteJournals() {
   ATREST_TRY(out_.Put(stores::kClientsFile, ClientsFile(all, checksum_)));
   if (server != nullptr) return out_.Put(stores::kServerFile, ServerFile(*server, checksum_));
   report_.next.push_back(
-      "server.dat could not be read: the server makes a new one at its first start. Give it the "
-      "cluster id that it had (-cluster_id), or clients do not find it.");
+      "server.dat could not be read, so the server will create a new one. Start it with its "
+      "previous cluster ID (-cluster_id), or clients will not find it.");
   return Status();
 }
 
@@ -200,15 +200,15 @@ std::map<uint64_t, StanRescue::Candidate> StanRescue::MessagesOf(const std::stri
   }
   std::erase_if(sealed, [&](uint64_t sequence) { return best.contains(sequence); });
   if (!sealed.empty()) {
-    outcome.lost.push_back(std::to_string(sealed.size()) +
-                           " of them are whole, but no given key opens them, and a server would "
-                           "stop there: begin again with their key as well, or read them with "
-                           "`atrest export --as-stored`");
+    outcome.lost.push_back(
+        std::to_string(sealed.size()) +
+        " of these are intact but were left out, because none of the given keys decrypts them and "
+        "a server would stop delivering there. Run the command again with their key as well, or "
+        "read them with `atrest export --as-stored`");
   }
   if (locked > 0) {
-    outcome.to_check.push_back(std::to_string(locked) +
-                               " messages are sealed, and no given key opens them: they are there "
-                               "as they were");
+    outcome.to_check.push_back("none of the given keys decrypts " + std::to_string(locked) +
+                               " of the messages; they were copied unchanged");
   }
   return best;
 }
@@ -218,20 +218,21 @@ void StanRescue::SayDamage(const std::string& name, Rescued& outcome) const {
   for (const Copy& copy : copies_) {
     const std::string folder = copy.FolderOf(name) + "/";
     if (folder != name + "/" && Find(copy.found, name) != nullptr)
-      outcome.mended.push_back("its folder was called " + copy.FolderOf(name));
+      outcome.mended.push_back("restored the name of the channel directory, which was " +
+                               copy.FolderOf(name));
     for (const std::string& file : given_.wrong()) {
       if (file.starts_with(copy.directory + "/" + folder))
-        outcome.mended.push_back(file + " began with a version that there is not");
+        outcome.mended.push_back("corrected the invalid format version in " + file);
     }
     for (const auto& [taken_for, file] : given_.renamed()) {
       if (file.starts_with(copy.directory + "/" + folder))
-        outcome.mended.push_back(file + " was taken for " + taken_for);
+        outcome.mended.push_back("read " + file + " as " + taken_for);
     }
     for (const std::string& other : copy.found.other_files) {
       if (other.starts_with(folder + stores::kSlicePrefix)) {
         outcome.lost.push_back(other +
-                               " was not read, since no server's file is called so: if it "
-                               "is one, give it its name (msgs.NUMBER.dat) and try again");
+                               " was skipped because a server never uses such a file name. If it "
+                               "holds messages, rename it to msgs.NUMBER.dat and try again");
       }
     }
     for (const inspect::Damage& damage : copy.found.damage) {
@@ -255,8 +256,8 @@ void StanRescue::SayOfCutEnd(const std::string& name, uint64_t last, Rescued& ou
       return damage.file == file && damage.kind == stores::DamageKind::kTruncated;
     });
     if (!is_cut || slice.index_records > 0 || own < last) continue;
-    outcome.to_check.push_back("what came after message " + std::to_string(last) +
-                               " is cut off, and no index says how many messages it had");
+    outcome.to_check.push_back("the file is truncated after message " + std::to_string(last) +
+                               ", and there is no index to show how many messages are missing");
     return;
   }
 }
@@ -282,7 +283,8 @@ void StanRescue::SayOfSubscriptions(const std::string& name, Rescued& outcome) c
     }
   }
   if (!why.empty()) {
-    outcome.lost.push_back("what is not told here of subscriptions and their positions: " + why);
+    outcome.lost.push_back("subscriptions may be missing or have outdated positions, because " +
+                           why);
   }
 }
 
@@ -370,7 +372,8 @@ Status StanRescue::WriteChannel(const std::string& name) {
     writer.AddEmpty(sent, messages.empty() ? 0 : messages.at(last).message->timestamp_ns, name);
     ATREST_TRY(writer.Put(out_, name, written_[name].size() + 1).status());
     outcome.lost.push_back("the end of the channel, up to message " + std::to_string(sent) +
-                           ", which is an empty one now, so that its number is not given again");
+                           ". An empty message with that sequence number was added so that the "
+                           "server does not reuse the lost numbers");
   }
   outcome.is_written = true;
   SayDamage(name, outcome);
@@ -396,7 +399,7 @@ Status StanRescue::Verify() const {
   if (!found.value().damage.empty()) {
     const inspect::Damage& damage = found.value().damage.front();
     return Status(Code::kCorrupt,
-                  "what was written is damaged: " + damage.file + ": " + damage.why);
+                  "verification of the new store failed: " + damage.file + ": " + damage.why);
   }
   for (const auto& written : written_) {
     const Channel* channel = Find(found.value(), written.first);
@@ -412,7 +415,7 @@ Result<Report> StanRescue::Run() {
   report_.what = request_.directories.size() == 1
                      ? "a file store of NATS Streaming"
                      : std::to_string(request_.directories.size()) + " stores of NATS Streaming";
-  report_.opened = "messages";
+  report_.opened = "message";
   std::set<std::string> channels;
   for (const std::string& directory : request_.directories) {
     auto found = Look(given_, directory);
@@ -429,12 +432,12 @@ Result<Report> StanRescue::Run() {
   copies_.clear();  // the look at what was written takes as much memory again
   ATREST_TRY(Verify());
   report_.next.push_back(
-      "Start the server with -store file -dir and this folder, and with the "
-      "key and the options that it had.");
+      "Start the server with `-store file` and the new directory as its -dir. Keep the same key "
+      "and options.");
   if (is_sealed_anew_) {
-    report_.next.push_back(
-        "That is " + request_.keys[standing_ - 1].name +
-        ", which opens the newest message. What other keys open is sealed with it now.");
+    report_.next.push_back("The key to use is " + request_.keys[standing_ - 1].name +
+                           ", which decrypts the newest message. Messages that had other keys were "
+                           "re-encrypted with it.");
   }
   return std::move(report_);
 }

@@ -155,7 +155,7 @@ TEST(StanRescue, SaysWhichMessagesNeedAnotherKey) {
   const stores::NamedKey second = {"key 2", stores::Secret(AsBytes("second key")), true};
   const RescuedStore one = Rescue(files, {"store"}, {second});
   EXPECT_EQ(one.report.messages(), 2);
-  EXPECT_THAT(one.report.streams.back().lost, Contains(HasSubstr("2 of them are whole")));
+  EXPECT_THAT(one.report.streams.back().lost, Contains(HasSubstr("2 of these are intact")));
   EXPECT_TRUE(Rescue(files, {"store"}, {first, second}).report.is_all());
 }
 

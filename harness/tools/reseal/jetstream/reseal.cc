@@ -73,16 +73,16 @@ Result<StreamCopy> ReadWholeStream(const stores::StoreToRead& store, const Strea
     return Damaged(copy.files.damage.front().file, copy.files.damage.front().why);
   for (const auto& [path, key] : KeyFilesOf(copy.files)) {
     if (key->opened) continue;
-    return Status(Code::kInvalid, "no given key opens " + path +
-                                      ": give each key that the store has had, each with a "
-                                      "--key-file of its own");
+    return Status(Code::kInvalid,
+                  "none of the given keys decrypts " + path +
+                      "; pass every key that the store has used, each with its own --key-file");
   }
   ATREST_TRY(rescue::Look(copy));
   if (!copy.unread.empty()) return Damaged(copy.unread.front().file, copy.unread.front().why);
   if (!copy.wrong.empty()) return Damaged(folder.shown, "the checksum of a message is wrong");
   // The index of a Raft log is often older than its last compaction.
   if (copy.lacking > 0 && !folder.is_raft)
-    return Damaged(folder.shown, "its index has messages that no block has");
+    return Damaged(folder.shown, "its index lists messages that are in no block file");
   return copy;
 }
 
@@ -109,7 +109,7 @@ Result<Bytes> ReadPart(const StreamCopy& copy, const std::map<std::string, const
   if (plain) return std::move(*plain);
   // Servers replace the key file of a Raft group's configuration, which they never read.
   if (copy.folder.is_raft && part.form == Part::Form::kMetafile) return ToBytes("{}");
-  return Damaged(entry.path, "its key file does not open it");
+  return Damaged(entry.path, "its key file does not decrypt it");
 }
 
 // Each file but those that follow from others, in clear, on several threads. Returns their digests.
@@ -209,7 +209,7 @@ class JetstreamReseal {
     for (const StreamFolder& folder : folders_) ATREST_TRY(Write(folder));
     ATREST_TRY(Verify());
     WarnOfClusterProblems();
-    work_.summary.start = "without `key` and `prev_key`";
+    work_.summary.start = "without `key` or `prev_key`";
     if (request_.key) SayOfSealed();
     return {};
   }
@@ -225,8 +225,7 @@ class JetstreamReseal {
   Status Write(const StreamFolder& folder) {
     // Keys are derived from the account's name, and one key has to open all that a server has.
     if (std::ranges::count(folder.path, '/') < 3 || folder.account.empty()) {
-      return {Code::kInvalid,
-              "this is only a part of a store: name the folder that the server's store_dir names"};
+      return {Code::kInvalid, "this is only a part of a store; specify the server's store_dir"};
     }
     ATREST_ASSIGN(const StreamCopy copy, ReadWholeStream(request_.store, folder));
     PartWriter writer(work_, folder, CipherFor(folder));
@@ -282,18 +281,18 @@ class JetstreamReseal {
   void SayOfSealed() {
     Summary& summary = work_.summary;
     summary.start = std::string("with `cipher: ") + (cipher_ == Cipher::kAes ? "aes" : "chacha") +
-                    "`, and without `prev_key`";
+                    "` and without `prev_key`";
     if (has_clear_names_) {
       summary.notes.emplace_back(
-          "Servers keep some files in clear, with subjects and names but no payloads: so does the "
-          "copy.");
+          "nats-server never encrypts some of its files, so they are in plaintext in the copy too. "
+          "They contain subjects and names but no payloads.");
     }
     if (without_index_.empty()) return;
     auto& said = is_before_2_10_ ? summary.notes : summary.to_check;
     said.push_back(without_index_ +
                    " has no index.db. nats-server 2.10.0 to 2.11.11 and 2.12.0 to 2.12.3 lose such "
-                   "streams at their second start: for these, give the copy to `atrest rescue` "
-                   "first, which writes the indexes.");
+                   "streams at their second start. If you use one of these versions, first run "
+                   "`atrest rescue` on the copy to create the indexes.");
   }
 
   Work& work_;

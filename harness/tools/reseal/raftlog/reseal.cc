@@ -21,7 +21,7 @@ constexpr size_t kPairsAtOnce = 1'000;  // in one transaction
 std::string DamageIn(const stores::BoltFile& bolt) {
   const auto damage = std::ranges::find(bolt.damages, false, &stores::BoltDamage::is_odd);
   if (damage != bolt.damages.end()) return damage->what;
-  return bolt.meta == nullptr ? "it is no database" : "";
+  return bolt.meta == nullptr ? "it is not a BoltDB database" : "";
 }
 
 class RaftLogReseal {
@@ -81,7 +81,8 @@ class RaftLogReseal {
 
   Status Broken(const std::string& why) const {
     return {Code::kCorrupt, file_.path + " is damaged: " + why +
-                                ". Reseal the other nodes, and let this one join them empty"};
+                                ". Reseal the other nodes, then let this node rejoin the cluster "
+                                "with an empty store and log"};
   }
 
   Status WriteBucket(raftlog::BoltDb& database, const std::string& name,

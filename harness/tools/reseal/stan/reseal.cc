@@ -102,17 +102,18 @@ class StanReseal {
     if (request.cipher)
       summary.start += std::string(" -encryption_cipher ") + NameOf(*request.cipher);
     if (!has_store_ || (is_node_ && summary.log_entries.empty())) {
-      summary.notes.push_back(std::string("This is half of a cluster's node: reseal its ") +
-                              (has_store_ ? "Raft log (-cluster_log_path)" : "store (-dir)") +
-                              " in the same way before the node starts.");
+      summary.notes.push_back(
+          std::string(
+              "This is only one of the two directories of a cluster node. Also reseal its ") +
+          (has_store_ ? "Raft log (-cluster_log_path)" : "store (-dir)") +
+          " before you start the node.");
     }
     const bool is_same_size = request.key.has_value() != summary.opened_by.empty();
     if (is_same_size || !has_store_) return;
     summary.notes.emplace_back(
-        "A sealed message counts 29 bytes more towards max_bytes than one in clear. In a channel "
-        "at "
-        "that limit, encrypting pushes the oldest out, and decrypting can bring removed ones "
-        "back.");
+        "An encrypted message counts 29 bytes more toward max_bytes than a plaintext one. If a "
+        "channel is at that limit, encrypting it makes the server remove the oldest messages, and "
+        "decrypting it can make removed messages reappear.");
   }
 
   Work& work_;

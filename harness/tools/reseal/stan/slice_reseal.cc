@@ -88,7 +88,8 @@ Status SliceReseal::Follow(ChannelEnd& end) {
 Status SliceReseal::Write() {
   // Found again: those of all slices would not fit the memory.
   ATREST_ASSIGN(const auto places, PlacesIn(work_.request.store.tree, files_));
-  if (places.size() != messages_) return Damaged(files_.data->path, "two readings of it differ");
+  if (places.size() != messages_)
+    return Damaged(files_.data->path, "two passes over it found different messages");
   stores::TreeSource data(work_.request.store.tree, *files_.data);
   Envelopes envelopes(work_, stores::Derivation::kChannel, folder_.substr(folder_.rfind('/') + 1));
   uint64_t number = slices_before_;
@@ -97,8 +98,8 @@ Status SliceReseal::Write() {
   if (const uint64_t end = stores::ZerosFrom(data); end > taken) {
     work_.summary.to_check.push_back(
         std::to_string(end - taken) + " bytes of " + files_.data->path +
-        " are not in the copy: no server reads them, as after a kill. `atrest export` shows "
-        "whether they hold messages.");
+        " were not copied because a server would not read them. A killed server can leave such "
+        "bytes behind. Use `atrest export` to see whether they contain messages.");
   }
   return data.status();
 }
