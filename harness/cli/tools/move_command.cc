@@ -254,7 +254,7 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
       "sequences, each durable subscription a consumer that goes on where it was");
   auto arguments = std::make_shared<MoveArguments>();
   moving::MoveOptions& options = arguments->options;
-  moving::ServerAddress& server = options.server;
+  client::ServerAddress& server = options.server;
   verb.Take("directory", arguments->words, "The store, as a server's -dir names it").Required();
   // See inspect_command.cc.
   verb.Take("server-options", arguments->unfilled,

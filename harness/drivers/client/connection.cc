@@ -2,13 +2,17 @@
 
 #include <nats/nats.h>
 
+#include <algorithm>
+#include <cstdlib>
 #include <utility>
-#include <vector>
 
-namespace atrest::moving {
+#include "reference/base/assign.h"
+
+namespace atrest::client {
 namespace {
 
-Code CodeOf(natsStatus status) {
+// `rejected` is the code for failures that a retry cannot fix.
+Code CodeOf(natsStatus status, Code rejected) {
   switch (status) {
     case NATS_NO_RESPONDERS:
       return Code::kNotFound;
@@ -19,14 +23,15 @@ Code CodeOf(natsStatus status) {
     case NATS_SECURE_CONNECTION_WANTED:
     case NATS_SECURE_CONNECTION_REQUIRED:
     case NATS_SSL_ERROR:
-      return Code::kInvalid;
+      return rejected;
     default:
       return Code::kIo;
   }
 }
 
-Status Failure(natsStatus status) {
-  return status == NATS_OK ? Status() : Status(CodeOf(status), natsStatus_GetText(status));
+Status Failure(natsStatus status, Code rejected = Code::kInvalid) {
+  if (status == NATS_OK) return Status();
+  return Status(CodeOf(status, rejected), natsStatus_GetText(status));
 }
 
 template <typename T, void (*kDestroy)(T*)>
@@ -43,17 +48,25 @@ using Subscription = Owned<natsSubscription, natsSubscription_Destroy>;
 
 std::string TextOrNone(const char* text) { return text == nullptr ? "" : text; }
 
+std::string PayloadOf(natsMsg* message) {
+  return {natsMsg_GetData(message), static_cast<size_t>(natsMsg_GetDataLength(message))};
+}
+
 class LibraryAnswers : public Answers {
  public:
-  Status Listen(natsConnection* connection) {
+  explicit LibraryAnswers(Code rejected) : rejected_(rejected) {}
+
+  // Subscribes to subject() followed by `suffix`.
+  Status Listen(natsConnection* connection, const std::string& suffix = "") {
     natsInbox* inbox = nullptr;
-    ATREST_TRY(Failure(natsInbox_Create(&inbox)));
+    ATREST_TRY(Failure(natsInbox_Create(&inbox), rejected_));
     const Inbox owned(inbox);
     subject_ = inbox;
     natsSubscription* opened = nullptr;
-    ATREST_TRY(Failure(natsConnection_SubscribeSync(&opened, connection, inbox)));
+    ATREST_TRY(Failure(
+        natsConnection_SubscribeSync(&opened, connection, (subject_ + suffix).c_str()), rejected_));
     subscription_.reset(opened);
-    return Failure(natsSubscription_SetPendingLimits(opened, -1, -1));
+    return Failure(natsSubscription_SetPendingLimits(opened, -1, -1), rejected_);
   }
 
   const std::string& subject() const override { return subject_; }
@@ -62,18 +75,27 @@ class LibraryAnswers : public Answers {
     natsMsg* came = nullptr;
     const natsStatus status = natsSubscription_NextMsg(&came, subscription_.get(), max.count());
     if (status == NATS_TIMEOUT) return std::optional<Received>();
-    ATREST_TRY(Failure(status));
+    ATREST_TRY(Failure(status, rejected_));
     const Message message(came);
     Received received;
+    received.subject = TextOrNone(natsMsg_GetSubject(came));
     received.reply = TextOrNone(natsMsg_GetReply(came));
     const char* text = nullptr;
     if (natsMsgHeader_Get(came, "Status", &text) == NATS_OK) received.status = TextOrNone(text);
-    received.payload.assign(natsMsg_GetData(came),
-                            static_cast<size_t>(natsMsg_GetDataLength(came)));
+    received.payload = PayloadOf(came);
     return std::optional<Received>(std::move(received));
   }
 
+  // Like Next, but a timeout and the status "no responders" are errors.
+  Result<Received> Require(Duration max) {
+    ATREST_ASSIGN(std::optional<Received> received, Next(max));
+    if (!received) return Failure(NATS_TIMEOUT);
+    if (received->status == "503" && received->payload.empty()) return Failure(NATS_NO_RESPONDERS);
+    return *std::move(received);
+  }
+
  private:
+  const Code rejected_;
   std::string subject_;
   Subscription subscription_;
 };
@@ -105,34 +127,39 @@ Status SetTls(const ServerAddress& address, natsOptions* options) {
 
 class LibraryConnection : public Connection {
  public:
-  explicit LibraryConnection(Duration answer_max) : answer_ms_(answer_max.count()) {}
+  LibraryConnection(Duration answer_max, Code rejected)
+      : answer_max_(answer_max), rejected_(rejected) {}
   ~LibraryConnection() override { natsConnection_Destroy(connection_); }
   LibraryConnection(const LibraryConnection&) = delete;
   LibraryConnection& operator=(const LibraryConnection&) = delete;
 
-  Status Connect(const ServerAddress& address) {
+  Status Connect(const ServerAddress& address, const std::string& name, const Login& login) {
     natsOptions* made = nullptr;
-    ATREST_TRY(Failure(natsOptions_Create(&made)));
+    ATREST_TRY(StatusOf(natsOptions_Create(&made)));
     const Options options(made);
     const std::vector<std::string> urls = Split(address.url);
     std::vector<const char*> servers;
     servers.reserve(urls.size());
     for (const std::string& url : urls) servers.push_back(url.c_str());
     ATREST_TRY(
-        Failure(natsOptions_SetServers(made, servers.data(), static_cast<int>(servers.size()))));
+        StatusOf(natsOptions_SetServers(made, servers.data(), static_cast<int>(servers.size()))));
     ATREST_TRY(SetTls(address, made));
     if (!address.credentials.empty()) {
-      ATREST_TRY(Failure(
+      ATREST_TRY(StatusOf(
           natsOptions_SetUserCredentialsFromFiles(made, address.credentials.c_str(), nullptr)));
     }
-    natsOptions_SetName(made, "atrest move");
-    natsOptions_SetTimeout(made, answer_ms_);
-    // Who sends has to ask first how far the stream has come.
+    if (!login.user.empty())
+      natsOptions_SetUserInfo(made, login.user.c_str(), login.password.c_str());
+    if (!name.empty()) natsOptions_SetName(made, name.c_str());
+    natsOptions_SetTimeout(made, answer_max_.count());
+    // After a break, the caller must find out what the server has received before it sends more.
     natsOptions_SetAllowReconnect(made, false);
     natsOptions_SetFailRequestsOnDisconnect(made, true);
     natsOptions_SetIgnoreDiscoveredServers(made, true);
-    return Failure(natsConnection_Connect(&connection_, made));
+    return StatusOf(natsConnection_Connect(&connection_, made));
   }
+
+  bool IsClosed() const override { return natsConnection_IsClosed(connection_); }
 
   uint64_t payload_max() const override {
     return static_cast<uint64_t>(natsConnection_GetMaxPayload(connection_));
@@ -140,14 +167,47 @@ class LibraryConnection : public Connection {
 
   Result<std::string> Ask(const std::string& subject, const std::string& payload) override {
     natsMsg* came = nullptr;
-    ATREST_TRY(Failure(natsConnection_Request(&came, connection_, subject.c_str(), payload.data(),
-                                              static_cast<int>(payload.size()), answer_ms_)));
+    ATREST_TRY(
+        StatusOf(natsConnection_Request(&came, connection_, subject.c_str(), payload.data(),
+                                        static_cast<int>(payload.size()), answer_max_.count())));
     const Message answer(came);
-    return std::string(natsMsg_GetData(came), static_cast<size_t>(natsMsg_GetDataLength(came)));
+    return PayloadOf(came);
+  }
+
+  // The reply subject of each request ends with the index of the request.
+  Result<std::vector<std::string>> AskAll(const std::string& subject,
+                                          const std::vector<std::string>& payloads) override {
+    LibraryAnswers inbox(rejected_);
+    ATREST_TRY(inbox.Listen(connection_, ".*"));
+    const std::string prefix = inbox.subject() + ".";
+    for (size_t i = 0; i < payloads.size(); ++i)
+      ATREST_TRY(Send(subject, prefix + std::to_string(i), {}, AsBytes(payloads[i])));
+    std::vector<std::string> answers(payloads.size());
+    for (size_t left = payloads.size(); left > 0; --left) {
+      ATREST_ASSIGN(Received answer, inbox.Require(answer_max_));
+      if (!answer.subject.starts_with(prefix)) continue;
+      const size_t index = std::strtoull(answer.subject.c_str() + prefix.size(), nullptr, 10);
+      if (index < answers.size()) answers[index] = std::move(answer.payload);
+    }
+    return answers;
+  }
+
+  Result<std::vector<Received>> AskForMessages(const std::string& subject,
+                                               const std::string& payload, size_t max) override {
+    LibraryAnswers inbox(rejected_);
+    ATREST_TRY(inbox.Listen(connection_));
+    ATREST_TRY(Send(subject, inbox.subject(), {}, AsBytes(payload)));
+    std::vector<Received> messages;
+    while (messages.size() < max) {
+      ATREST_ASSIGN(Received message, inbox.Require(answer_max_));
+      if (!message.status.empty()) break;
+      messages.push_back(std::move(message));
+    }
+    return messages;
   }
 
   Result<std::unique_ptr<Answers>> Listen() override {
-    auto answers = std::make_unique<LibraryAnswers>();
+    auto answers = std::make_unique<LibraryAnswers>(rejected_);
     ATREST_TRY(answers->Listen(connection_));
     return std::unique_ptr<Answers>(std::move(answers));
   }
@@ -155,20 +215,25 @@ class LibraryConnection : public Connection {
   Status Send(const std::string& subject, const std::string& reply_to,
               std::span<const Header> headers, ByteView payload) override {
     natsMsg* made = nullptr;
-    ATREST_TRY(Failure(natsMsg_Create(&made, subject.c_str(),
-                                      reply_to.empty() ? nullptr : reply_to.c_str(),
-                                      AsText(payload).data(), static_cast<int>(payload.size()))));
+    ATREST_TRY(StatusOf(natsMsg_Create(&made, subject.c_str(),
+                                       reply_to.empty() ? nullptr : reply_to.c_str(),
+                                       AsText(payload).data(), static_cast<int>(payload.size()))));
     const Message message(made);
     for (const Header& header : headers) {
-      ATREST_TRY(Failure(natsMsgHeader_Set(made, header.name, header.value.c_str())));
+      ATREST_TRY(StatusOf(natsMsgHeader_Set(made, header.name, header.value.c_str())));
     }
-    return Failure(natsConnection_PublishMsg(connection_, made));
+    return StatusOf(natsConnection_PublishMsg(connection_, made));
   }
 
-  Status Flush() override { return Failure(natsConnection_FlushTimeout(connection_, answer_ms_)); }
+  Status Flush() override {
+    return StatusOf(natsConnection_FlushTimeout(connection_, answer_max_.count()));
+  }
 
  private:
-  const int64_t answer_ms_;
+  Status StatusOf(natsStatus status) const { return Failure(status, rejected_); }
+
+  const Duration answer_max_;
+  const Code rejected_;
   natsConnection* connection_ = nullptr;
 };
 
@@ -187,12 +252,22 @@ std::string ServerAddress::Shown() const {
 }
 
 Result<std::unique_ptr<Connection>> Connection::Open(const ServerAddress& address,
+                                                     const std::string& client_name,
                                                      Duration answer_max) {
-  auto connection = std::make_unique<LibraryConnection>(answer_max);
-  ATREST_TRY(connection->Connect(address));
+  auto connection = std::make_unique<LibraryConnection>(answer_max, Code::kInvalid);
+  ATREST_TRY(connection->Connect(address, client_name, {}));
+  return std::unique_ptr<Connection>(std::move(connection));
+}
+
+Result<std::unique_ptr<Connection>> Connection::OpenLocal(uint16_t port, Duration answer_max,
+                                                          const Login& login) {
+  ServerAddress address;
+  address.url = "nats://127.0.0.1:" + std::to_string(port);
+  auto connection = std::make_unique<LibraryConnection>(answer_max, Code::kIo);
+  ATREST_TRY(connection->Connect(address, "", login));
   return std::unique_ptr<Connection>(std::move(connection));
 }
 
 void Pause(Duration duration) { nats_Sleep(duration.count()); }
 
-}  // namespace atrest::moving
+}  // namespace atrest::client

@@ -1,7 +1,8 @@
-// A connection to the server that a store is moved to: libnats, with bounded waits. What the
-// server's answers mean is for jetstream_api.h.
-// Errors: kNotFound where nobody listens to a subject; kInvalid where the address, a file or the
-// server's own rules forbid a connection, so that trying again is no use; kIo for all else.
+// A connection to a NATS server through libnats. Every wait is bounded, and a connection that
+// breaks is never reopened. The JetStream API on top of it is in jetstream/api.h.
+// Errors: kNotFound if nobody listens on a subject. kInvalid if the address, a file or the server's
+// rules forbid the operation, so that a retry cannot help. kIo for everything else. The messages
+// are those of libnats, and lists of known failures match them.
 // Threads: one.
 #pragma once
 
@@ -11,23 +12,30 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "reference/base/bytes.h"
 #include "reference/base/status.h"
 
-namespace atrest::moving {
+namespace atrest::client {
 
 using Duration = std::chrono::milliseconds;
 
 struct ServerAddress {
-  std::string url;          // several are separated by commas
-  std::string credentials;  // a file, as are those of TLS
-  std::string trusted;      // certificates
+  std::string url;  // Several URLs are separated by commas.
+  // The remaining members are paths of files, and may be empty.
+  std::string credentials;
+  std::string trusted;  // The certificates of trusted authorities.
   std::string certificate;
   std::string private_key;
 
-  // The URL without user and password.
+  // Returns the URLs without user names and passwords.
   std::string Shown() const;
+};
+
+struct Login {
+  std::string user;  // Empty if the server requires no login.
+  std::string password;
 };
 
 struct Header {
@@ -36,39 +44,56 @@ struct Header {
 };
 
 struct Received {
+  std::string subject;
   std::string reply;
-  std::string status;  // "404", in place of a payload; "" of a message
+  std::string status;  // Empty for an ordinary message; otherwise a code such as "404".
   std::string payload;
 };
 
-// What comes to a subject of its own.
+// A subscription to a unique reply subject.
 class Answers {
  public:
   virtual ~Answers() = default;
   virtual const std::string& subject() const = 0;
-  // nullopt: nothing came within MAX.
+  // Returns nullopt if nothing arrives within `max`.
   virtual Result<std::optional<Received>> Next(Duration max) = 0;
 };
 
 class Connection {
  public:
-  // ANSWER_MAX: how long each answer is waited for.
+  // Connects to a server that the user has named, which lists the client as `client_name`.
+  // `answer_max` limits the wait for each answer.
   static Result<std::unique_ptr<Connection>> Open(const ServerAddress& address,
+                                                  const std::string& client_name,
                                                   Duration answer_max);
+  // Connects to a server that this program has started on the loopback interface. The user has
+  // supplied nothing that could be invalid, so this connection reports kIo in place of kInvalid.
+  static Result<std::unique_ptr<Connection>> OpenLocal(uint16_t port, Duration answer_max,
+                                                       const Login& login = {});
   virtual ~Connection() = default;
 
-  virtual uint64_t payload_max() const = 0;  // of a message, with its headers
-  // The payload of the answer.
+  virtual bool IsClosed() const = 0;
+  // The size limit of a message, including its headers.
+  virtual uint64_t payload_max() const = 0;
+
+  // Sends a request and returns the payload of the answer.
   virtual Result<std::string> Ask(const std::string& subject, const std::string& payload) = 0;
-  // Must not outlive the connection.
+  // Sends all requests before it waits, and returns the answers in the order of the requests.
+  virtual Result<std::vector<std::string>> AskAll(const std::string& subject,
+                                                  const std::vector<std::string>& payloads) = 0;
+  // Sends a request and collects answers until there are `max` or a status message arrives.
+  virtual Result<std::vector<Received>> AskForMessages(const std::string& subject,
+                                                       const std::string& payload, size_t max) = 0;
+
+  // The subscription must not outlive the connection.
   virtual Result<std::unique_ptr<Answers>> Listen() = 0;
-  // REPLY_TO: where the answer goes; "" for none.
+  // `reply_to` is empty if no answer is wanted.
   virtual Status Send(const std::string& subject, const std::string& reply_to,
                       std::span<const Header> headers, ByteView payload) = 0;
-  // All that was sent has reached the server.
+  // Waits until everything that was sent has reached the server.
   virtual Status Flush() = 0;
 };
 
 void Pause(Duration duration);
 
-}  // namespace atrest::moving
+}  // namespace atrest::client

@@ -5,9 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
-#include "harness/drivers/stdio/base64.h"
+#include "harness/drivers/client/jetstream/api.h"
 
 namespace atrest::driver {
 namespace {
@@ -15,25 +14,10 @@ namespace {
 using Json = nlohmann::json;
 using verdict::Outcome;
 
-constexpr char kApi[] = "$JS.API.";
 constexpr int64_t kNsPerSecond = 1'000'000'000;
-constexpr int kNoStream = 10059;
 // What cannot be read is looked past, but no further.
 constexpr uint64_t kHolesMax = 20'000;
 constexpr char kBucketPrefix[] = "KV_";
-
-// The server's error in ANSWER; its number is 0 for none.
-struct Refusal {
-  int number = 0;
-  std::string text;
-};
-
-Refusal RefusalIn(const Json& answer) {
-  const auto error = answer.find("error");
-  if (error == answer.end() || !error->is_object()) return {};
-  const int number = error->value("err_code", error->value("code", -1));
-  return {number, error->value("description", "") + " (" + std::to_string(number) + ")"};
-}
 
 // What the server refuses, and that nobody listens, is part of the observation; anything else is
 // not its word.
@@ -105,9 +89,9 @@ void JetstreamClients::Meet(uint16_t port) {
 
 void JetstreamClients::Forget() { connection_.reset(); }
 
-Result<JetstreamConnection*> JetstreamClients::Connection() {
+Result<client::Connection*> JetstreamClients::Connection() {
   if (!connection_ || connection_->IsClosed()) {
-    auto opened = JetstreamConnection::Open(port_, answer_max_);
+    auto opened = client::Connection::OpenLocal(port_, answer_max_);
     if (!opened.ok()) return opened.status();
     connection_ = std::move(opened).value();
   }
@@ -117,15 +101,15 @@ Result<JetstreamConnection*> JetstreamClients::Connection() {
 Result<Json> JetstreamClients::Ask(const std::string& subject, const Json& request) {
   const auto connection = Connection();
   if (!connection.ok()) return connection.status();
-  const auto answer =
-      connection.value()->Ask(kApi + subject, request.is_null() ? "" : JsonText(request));
-  if (!answer.ok()) return answer.status();
-  auto json = ParseJsonMessage(answer.value());
-  if (!json.ok()) return Status(Code::kIo, "the answer to " + subject + " is no JSON");
-  if (!json.value().is_object()) return Status(Code::kIo, "the answer to " + subject + " is none");
-  const Refusal refusal = RefusalIn(json.value());
-  if (refusal.number != 0) return Status(Code::kInvalid, refusal.text);
-  return json;
+  auto asked = client::AskApi(*connection.value(), subject, request);
+  if (!asked.ok()) return asked.status();
+  client::Answered& answer = asked.value();
+  if (answer.is_malformed()) {
+    const char* const fault = answer.body.is_discarded() ? " is no JSON" : " is none";
+    return Status(Code::kIo, "the answer to " + subject + fault);
+  }
+  if (!answer.ok()) return Status(Code::kInvalid, answer.error_text());
+  return std::move(answer.body);
 }
 
 Result<Outcome> JetstreamClients::Answered(const std::string& subject, const Json& request) {
@@ -141,16 +125,15 @@ JetstreamClients::Answer JetstreamClients::Do(const scenario::Publish& publish) 
     return {verdict::Published{0, connection.status().message()}, connection.status()};
   for (const std::string& payload : publish.payloads) {
     const auto acked = connection.value()->Ask(publish.channel, payload);
-    const auto json = acked.ok() ? ParseJsonMessage(acked.value()) : acked.status();
     if (!acked.ok()) {
       published.error = acked.status().message();
       return {published, IsAnswer(acked.status()) ? Status() : acked.status()};
     }
-    const Refusal refusal = json.ok() && json.value().is_object()
-                                ? RefusalIn(json.value())
-                                : Refusal{-1, "the answer to a publish is no ack"};
-    published.error = refusal.text;
-    if (refusal.number != 0) return {published};
+    const client::Answered ack = client::ReadAnswer(acked.value());
+    if (!ack.ok()) {
+      published.error = ack.is_malformed() ? "the answer to a publish is no ack" : ack.error_text();
+      return {published};
+    }
     ++published.acked;
   }
   return {published};
@@ -171,8 +154,7 @@ Status JetstreamClients::ReadStream(const scenario::Read& read,
   using From = scenario::From;
   const auto info = Ask("STREAM.INFO." + read.channel, nullptr);
   if (!info.ok()) return info.status();
-  const Json state = info.value().value("state", Json::object());
-  const uint64_t last = state.value("last_seq", uint64_t{0});
+  const uint64_t last = client::StateIn(info.value()).last;
   if (read.from == From::kNew || last == 0) return Status();
   uint64_t next = read.from == From::kSequence ? std::max<uint64_t>(read.sequence, 1) : 1;
   if (read.from == From::kLast) next = last;
@@ -191,12 +173,11 @@ Status JetstreamClients::ReadStream(const scenario::Read& read,
       continue;
     }
     looks_at_each = false;
-    const Json message = answer.value().value("message", Json::object());
-    const auto payload = FromBase64(message.value("data", ""));
-    if (!payload) return Status(Code::kIo, "a message that was read has no payload in Base64");
-    const uint64_t sequence = message.value("seq", uint64_t{0});
+    auto message = client::MessageIn(answer.value());
+    if (!message) return Status(Code::kIo, "a message that was read has no payload in Base64");
+    const uint64_t sequence = message->sequence;
     if (sequence < next) return Status(Code::kIo, "a message came that was not asked for");
-    deliveries.push_back({sequence, *payload, message.value("subject", "")});
+    deliveries.push_back({sequence, std::move(message->payload), std::move(message->subject)});
     next = sequence + 1;
   }
   return Status();
@@ -214,7 +195,8 @@ JetstreamClients::Answer JetstreamClients::Do(const scenario::JetstreamStep& ste
 Result<Outcome> JetstreamClients::Perform(const scenario::MakeStream& step) {
   if (!step.bucket) return MakePlainStream(step);
   const Status there = Ask("STREAM.INFO." + step.stream, nullptr).status();
-  const bool is_missing = there.message().ends_with("(" + std::to_string(kNoStream) + ")");
+  const bool is_missing =
+      there.message().ends_with("(" + std::to_string(client::kStreamNotFound) + ")");
   if (is_missing) return Answered("STREAM.CREATE." + step.stream, BucketOf(step));
   if (!there.ok() && !IsAnswer(there)) return there;
   return Outcome(verdict::Answered{there.message()});
@@ -272,11 +254,11 @@ Result<Outcome> JetstreamClients::Perform(const scenario::Fetch& step) {
   const auto connection = Connection();
   if (!connection.ok()) return connection.status();
   auto came = connection.value()->AskForMessages(
-      std::string(kApi) + "CONSUMER.MSG.NEXT." + step.stream + "." + step.consumer,
+      client::ApiSubject("CONSUMER.MSG.NEXT." + step.stream + "." + step.consumer),
       JsonText(Json{{"batch", step.max}, {"no_wait", true}}), step.max);
   if (!came.ok()) return came.status();
   verdict::Read read;
-  for (JetstreamConnection::Message& message : came.value()) {
+  for (client::Received& message : came.value()) {
     const auto handed = ParseAckSubject(message.reply);
     if (!handed) return Status(Code::kIo, "a message came that cannot be acked");
     acks_[{step.stream, step.consumer}][handed->sequence] = message.reply;

@@ -13,7 +13,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/drivers/client/jetstream/connection.h"
+#include "harness/drivers/client/connection.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
 
@@ -22,7 +22,7 @@ namespace atrest::driver {
 class JetstreamClients {
  public:
   // ANSWER_MAX: how long each answer is waited for.
-  explicit JetstreamClients(JetstreamConnection::Duration answer_max) : answer_max_(answer_max) {}
+  explicit JetstreamClients(client::Duration answer_max) : answer_max_(answer_max) {}
 
   // From now on they speak to PORT of this machine.
   void Meet(uint16_t port);
@@ -43,7 +43,7 @@ class JetstreamClients {
   Result<nlohmann::json> Ask(const std::string& subject, const nlohmann::json& request);
 
  private:
-  Result<JetstreamConnection*> Connection();
+  Result<client::Connection*> Connection();
   // An error of the server's, or of nobody being there, is an answer.
   Result<verdict::Outcome> Answered(const std::string& subject, const nlohmann::json& request);
 
@@ -61,9 +61,9 @@ class JetstreamClients {
 
   Status ReadStream(const scenario::Read& read, std::vector<verdict::Delivery>& deliveries);
 
-  const JetstreamConnection::Duration answer_max_;
+  const client::Duration answer_max_;
   uint16_t port_ = 0;
-  std::unique_ptr<JetstreamConnection> connection_;
+  std::unique_ptr<client::Connection> connection_;
   // Where fetched messages are acked: stream, consumer, sequence. A server that was started again
   // knows them still.
   std::map<std::pair<std::string, std::string>, std::map<uint64_t, std::string>> acks_;

@@ -6,9 +6,9 @@
 
 #include "harness/base/print_json.h"
 #include "harness/drivers/server/fill_in.h"
-#include "harness/drivers/stdio/base64.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/settings.h"
+#include "harness/stores/base64.h"
 
 namespace atrest::driver {
 namespace {
@@ -57,12 +57,14 @@ uint64_t NeedNumber(const Json& object, const char* name) {
 
 std::string NeedBytes(const Json& object, const char* name) {
   const Json* const value = Find(object, name);
-  auto bytes = value != nullptr && value->is_string()
-                   ? FromBase64(value->get_ref<const std::string&>())
-                   : std::nullopt;
+  const auto bytes = value != nullptr && value->is_string()
+                         ? stores::FromBase64(value->get_ref<const std::string&>())
+                         : std::nullopt;
   if (!bytes) Expect(std::string("bytes in base64, with padding, as \"") + name + "\"", object);
-  return *std::move(bytes);
+  return std::string(AsText(*bytes));
 }
+
+std::string ToBase64(std::string_view bytes) { return stores::ToBase64(AsBytes(bytes)); }
 
 void RefuseError(const Json& answer) {
   if (Find(answer, "error") != nullptr)

@@ -10,6 +10,15 @@
 namespace atrest::moving {
 namespace {
 
+using client::Answered;
+using client::ApiSubject;
+using client::AskApi;
+using client::Duration;
+using client::Header;
+using client::MessageOf;
+using client::StateOf;
+using client::StreamMessage;
+
 // Placeholders at the beginning of a stream are thrown away as often as this, so that they take no
 // room to speak of.
 constexpr uint64_t kPurgeEvery = 1'000'000;
@@ -65,7 +74,7 @@ Status ChannelMove::Begin(const StreamState& state) {
   next_ = state.last + 1;
   begins_at_ = state.messages == 0 ? next_ : state.first;
   if (state.messages == 0) return Status();
-  ATREST_ASSIGN(const StoredThere newest,
+  ATREST_ASSIGN(const StreamMessage newest,
                 MessageOf(*connection_, channel_.stream, {{"last_by_subj", channel_.name}}));
   const uint64_t missing = newest.NumberIn(kMissingHeader);
   if (missing == 0 || newest.sequence != state.last) return Status();
@@ -74,8 +83,8 @@ Status ChannelMove::Begin(const StreamState& state) {
     return Status();
   }
   // They are deleted from the highest down: where the lowest is gone, all are.
-  ATREST_ASSIGN(const StoredThere lowest, MessageOf(*connection_, channel_.stream,
-                                                    {{"seq", std::max(missing, state.first)}}));
+  ATREST_ASSIGN(const StreamMessage lowest, MessageOf(*connection_, channel_.stream,
+                                                      {{"seq", std::max(missing, state.first)}}));
   if (!lowest.is_there || lowest.sequence == newest.sequence) return Status();
   return DeletePlaceholders(missing, newest.sequence);
 }
@@ -129,7 +138,7 @@ Status ChannelMove::Purge(uint64_t up_to) {
 Status ChannelMove::DeletePlaceholders(uint64_t first, uint64_t behind) {
   if (first <= begins_at_) return Purge(behind);
   ATREST_ASSIGN(const auto answers, connection_->Listen());
-  const std::string subject = "$JS.API.STREAM.MSG.DELETE." + channel_.stream;
+  const std::string subject = ApiSubject("STREAM.MSG.DELETE." + channel_.stream);
   uint64_t awaited = 0;
   for (uint64_t at = behind; at > first || awaited > 0;) {
     if (at > first && awaited < kDeletesAtOnce) {

@@ -19,6 +19,9 @@
 
 namespace atrest::moving {
 
+using client::Connection;
+using client::StreamState;
+
 struct ChannelToMove {
   std::string name;
   std::string stream;

@@ -12,10 +12,18 @@
 namespace atrest::moving {
 namespace {
 
+using client::Answered;
+using client::ApiSubject;
+using client::AskApi;
+using client::Duration;
+using client::ListAll;
+using client::NumberOf;
+using client::PartOf;
+using client::Pause;
+using client::TextOf;
 using nlohmann::json;
 
 constexpr uint64_t kBatch = 500;
-constexpr int kPagesMax = 10'000;
 constexpr int kAsksMax = 1'000;
 constexpr Duration kAskEvery{20};
 constexpr Duration kDeliveryMax{20'000};
@@ -66,19 +74,12 @@ uint64_t SequenceOf(const std::string& reply) {
 Result<ConsumerMove> ConsumerMove::Open(Connection& connection, const std::string& stream,
                                         const SequenceRanges& present) {
   ConsumerMove move(connection, stream, present);
-  uint64_t seen = 0;
-  for (int page = 0; page < kPagesMax; ++page) {
-    ATREST_ASSIGN(const Answered listed,
-                  AskApi(connection, "CONSUMER.LIST." + stream, {{"offset", seen}}));
-    if (!listed.ok()) return listed.refusal("stream " + stream);
-    const json& consumers = PartOf(listed.body, "consumers");
-    for (const json& consumer : consumers) {
-      move.known_[TextOf(consumer, "name")] = {
-          TextOf(PartOf(consumer, "config"), "description"),
-          NumberOf(PartOf(consumer, "delivered"), "consumer_seq")};
-    }
-    seen += consumers.size();
-    if (consumers.empty() || seen >= NumberOf(listed.body, "total")) break;
+  ATREST_ASSIGN(const Answered listed, ListAll(connection, "CONSUMER.LIST." + stream, "consumers"));
+  if (!listed.ok()) return listed.refusal("stream " + stream);
+  for (const json& consumer : PartOf(listed.body, "consumers")) {
+    move.known_[TextOf(consumer, "name")] = {
+        TextOf(PartOf(consumer, "config"), "description"),
+        NumberOf(PartOf(consumer, "delivered"), "consumer_seq")};
   }
   return move;
 }
@@ -163,7 +164,7 @@ Status ConsumerMove::Make(const Durable& durable, const std::string& name) {
 // acknowledged, the rest is given back, to be delivered again at once.
 Result<uint64_t> ConsumerMove::PassAcknowledged(const Durable& durable, const std::string& name) {
   ATREST_ASSIGN(const auto answers, connection_.Listen());
-  const std::string ask = "$JS.API.CONSUMER.MSG.NEXT." + stream_ + "." + name;
+  const std::string ask = ApiSubject("CONSUMER.MSG.NEXT." + stream_ + "." + name);
   const uint64_t first = *durable.unacknowledged.begin();
   const uint64_t all = present_.CountWithin(first, durable.last_sent);
   std::vector<std::string> owed;

@@ -2,7 +2,7 @@
 // not acknowledged, then what it was never sent; nothing that was acknowledged.
 // The server's description of a consumer says how far its durable was, so that another run does
 // anew what has changed, and leaves alone what readers have begun to use.
-// Errors: as jetstream_api.h.
+// Errors: as client/jetstream/api.h.
 // Threads: one.
 #pragma once
 
@@ -16,6 +16,8 @@
 #include "harness/tools/move/sequence_ranges.h"
 
 namespace atrest::moving {
+
+using client::Connection;
 
 struct MovedDurable {
   std::string channel;

@@ -16,6 +16,10 @@
 
 namespace atrest::moving {
 
+using client::Answers;
+using client::Connection;
+using client::Header;
+
 class MessageWindow {
  public:
   // IS_CAREFUL: the first messages wait for an answer each, which says why it was refused.

@@ -19,6 +19,9 @@
 
 namespace atrest::moving {
 
+using client::Duration;
+using client::ServerAddress;
+
 struct MoveOptions {
   StoreToMove store;
   ServerAddress server;

@@ -5,6 +5,8 @@
 namespace atrest::moving {
 namespace {
 
+using client::Pause;
+
 constexpr Duration kAnswerMax{10'000};
 constexpr Duration kTryEvery{500};
 constexpr int kTriesMax = 5;
@@ -13,7 +15,7 @@ constexpr int64_t kNsInMs = 1'000'000;
 }  // namespace
 
 Status Link::Open() {
-  auto opened = Connection::Open(address_, kAnswerMax);
+  auto opened = Connection::Open(address_, "atrest move", kAnswerMax);
   if (!opened.ok()) return opened.status().WithPrefix(address_.Shown() + ": ");
   connection_ = std::move(opened).value();
   return Status();

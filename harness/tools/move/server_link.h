@@ -12,6 +12,10 @@
 
 namespace atrest::moving {
 
+using client::Connection;
+using client::Duration;
+using client::ServerAddress;
+
 // Whether another try may mend it.
 inline bool IsPassing(const Status& status) {
   return status.code() == Code::kIo || status.code() == Code::kNotFound;

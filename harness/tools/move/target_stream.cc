@@ -6,12 +6,20 @@
 namespace atrest::moving {
 namespace {
 
+using client::Answered;
+using client::AskApi;
+using client::kStreamNameInUse;
+using client::kStreamNotFound;
+using client::MessageOf;
+using client::PartOf;
+using client::StreamMessage;
+using client::TextOf;
 using nlohmann::json;
 
 constexpr int kNamesMax = 100;  // that are tried
 
 // Whether MESSAGE came from CHANNEL, and has kept its sequence.
-bool IsMoved(const StoredThere& message, const std::string& channel) {
+bool IsMoved(const StreamMessage& message, const std::string& channel) {
   if (message.Header(kChannelHeader) != channel) return false;
   const bool is_placeholder =
       message.NumberIn(kMissingHeader) != 0 && message.NumberIn(kSequenceHeader) == 0;
@@ -50,9 +58,10 @@ Result<TargetStream> FindStream(Connection& connection, const std::string& chann
   ATREST_ASSIGN(const Answered info, AskApi(connection, "STREAM.INFO." + name));
   if (!info.ok()) return info.refusal("stream " + name);
   ATREST_TRY(CheckConfiguration(PartOf(info.body, "config"), name, channel));
-  ATREST_ASSIGN(const StoredThere newest, MessageOf(connection, name, {{"last_by_subj", channel}}));
+  ATREST_ASSIGN(const StreamMessage newest,
+                MessageOf(connection, name, {{"last_by_subj", channel}}));
   if (!newest.is_there || IsMoved(newest, channel)) return TargetStream{name, false};
-  ATREST_ASSIGN(const StoredThere moved, MessageOf(connection, name, {{"seq", last}}));
+  ATREST_ASSIGN(const StreamMessage moved, MessageOf(connection, name, {{"seq", last}}));
   if (last != 0 && moved.is_there && IsMoved(moved, channel)) return TargetStream{name, true};
   return Status(Code::kInvalid,
                 "stream " + name + " holds messages that are not of channel " + channel +

@@ -1,7 +1,7 @@
 // The stream that a channel is moved to: one that has the channel as its only subject, whatever its
 // name. It may have been made by its users, with limits and replicas of their own; else it is made
 // here, without limits.
-// Errors: as jetstream_api.h; kInvalid of a stream that holds or would take something else.
+// Errors: as client/jetstream/api.h; kInvalid of a stream that holds or would take something else.
 // Threads: one.
 #pragma once
 
@@ -11,6 +11,8 @@
 #include "harness/drivers/client/jetstream/api.h"
 
 namespace atrest::moving {
+
+using client::Connection;
 
 // Headers of moved messages, those that the public tools of the field use, too.
 inline constexpr char kChannelHeader[] = "Nats-Streaming-Channel";

@@ -8,7 +8,7 @@
 #include "harness/stores/base64.h"
 #include "reference/base/assign.h"
 
-namespace atrest::moving {
+namespace atrest::client {
 
 const nlohmann::json& PartOf(const nlohmann::json& object, const char* name) {
   static const nlohmann::json kNone;
@@ -29,33 +29,50 @@ std::string TextOf(const nlohmann::json& object, const char* name) {
 Answered ReadAnswer(const std::string& payload) {
   Answered answered;
   auto body = ParseJsonMessage(payload);
-  if (!body.ok() || !body.value().is_object()) {
+  answered.body = nlohmann::json::value_t::discarded;
+  if (body.ok()) answered.body = std::move(body).value();
+  if (answered.is_malformed()) {
     answered.error = -1;
     answered.why = "the answer is not JetStream's";
     return answered;
   }
-  answered.body = std::move(body).value();
   const nlohmann::json& error = PartOf(answered.body, "error");
   if (!error.is_object()) return answered;
+  // Some errors have only a general status code, such as 503.
   answered.error = static_cast<int>(NumberOf(error, "err_code"));
+  if (answered.error == 0) answered.error = static_cast<int>(NumberOf(error, "code"));
   if (answered.error == 0) answered.error = -1;
   answered.why = TextOf(error, "description");
   return answered;
 }
 
-Result<Answered> AskApi(Connection& connection, const std::string& what,
+std::string ApiSubject(const std::string& endpoint) { return "$JS.API." + endpoint; }
+
+Result<Answered> AskApi(Connection& connection, const std::string& endpoint,
                         const nlohmann::json& request) {
   ATREST_ASSIGN(const std::string answer,
-                connection.Ask("$JS.API." + what, request.is_null() ? "" : JsonText(request)));
+                connection.Ask(ApiSubject(endpoint), request.is_null() ? "" : JsonText(request)));
   return ReadAnswer(answer);
 }
 
-Result<StreamState> StateOf(Connection& connection, const std::string& stream, bool with_deleted) {
-  nlohmann::json request;
-  if (with_deleted) request["deleted_details"] = true;
-  ATREST_ASSIGN(const Answered answered, AskApi(connection, "STREAM.INFO." + stream, request));
-  if (!answered.ok()) return answered.refusal("stream " + stream);
-  const nlohmann::json& found = PartOf(answered.body, "state");
+Result<Answered> ListAll(Connection& connection, const std::string& endpoint, const char* member) {
+  constexpr int kPagesMax = 10'000;
+  nlohmann::json all = nlohmann::json::array();
+  for (int pages = 0; pages < kPagesMax; ++pages) {
+    ATREST_ASSIGN(Answered page, AskApi(connection, endpoint, {{"offset", all.size()}}));
+    if (!page.ok()) return page;
+    const nlohmann::json& entries = PartOf(page.body, member);
+    const bool has_entries = entries.is_array() && !entries.empty();
+    if (has_entries) all.insert(all.end(), entries.begin(), entries.end());
+    if (has_entries && all.size() < NumberOf(page.body, "total")) continue;
+    page.body[member] = std::move(all);
+    return page;
+  }
+  return Status(Code::kIo, "the answer to " + endpoint + " has too many pages");
+}
+
+StreamState StateIn(const nlohmann::json& info) {
+  const nlohmann::json& found = PartOf(info, "state");
   StreamState state{
       NumberOf(found, "first_seq"), NumberOf(found, "last_seq"), NumberOf(found, "messages"), {}};
   for (const nlohmann::json& sequence : PartOf(found, "deleted")) {
@@ -64,7 +81,15 @@ Result<StreamState> StateOf(Connection& connection, const std::string& stream, b
   return state;
 }
 
-std::string StoredThere::Header(const std::string& name) const {
+Result<StreamState> StateOf(Connection& connection, const std::string& stream, bool with_deleted) {
+  nlohmann::json request;
+  if (with_deleted) request["deleted_details"] = true;
+  ATREST_ASSIGN(const Answered answered, AskApi(connection, "STREAM.INFO." + stream, request));
+  if (!answered.ok()) return answered.refusal("stream " + stream);
+  return StateIn(answered.body);
+}
+
+std::string StreamMessage::Header(const std::string& name) const {
   const std::string begin = "\r\n" + name + ": ";
   const size_t at = headers.find(begin);
   if (at == std::string::npos) return "";
@@ -72,26 +97,30 @@ std::string StoredThere::Header(const std::string& name) const {
   return headers.substr(from, headers.find("\r\n", from) - from);
 }
 
-uint64_t StoredThere::NumberIn(const std::string& name) const {
+uint64_t StreamMessage::NumberIn(const std::string& name) const {
   const std::string text = Header(name);
   uint64_t number = 0;
   std::from_chars(text.data(), text.data() + text.size(), number);
   return number;
 }
 
-Result<StoredThere> MessageOf(Connection& connection, const std::string& stream,
-                              const nlohmann::json& which) {
-  ATREST_ASSIGN(const Answered answered, AskApi(connection, "STREAM.MSG.GET." + stream, which));
-  StoredThere found;
-  constexpr int kNoMessage = 10037;
-  if (answered.error == kNoMessage) return found;
-  if (!answered.ok()) return answered.refusal("stream " + stream);
-  const nlohmann::json& message = PartOf(answered.body, "message");
-  found.is_there = true;
-  found.sequence = NumberOf(message, "seq");
+std::optional<StreamMessage> MessageIn(const nlohmann::json& body) {
+  const nlohmann::json& message = PartOf(body, "message");
   const auto headers = stores::FromBase64(TextOf(message, "hdrs"));
-  if (headers) found.headers = AsText(*headers);
-  return found;
+  const auto payload = stores::FromBase64(TextOf(message, "data"));
+  if (!headers || !payload) return std::nullopt;
+  return StreamMessage{true, NumberOf(message, "seq"), TextOf(message, "subject"),
+                       std::string(AsText(*headers)), std::string(AsText(*payload))};
 }
 
-}  // namespace atrest::moving
+Result<StreamMessage> MessageOf(Connection& connection, const std::string& stream,
+                                const nlohmann::json& which) {
+  ATREST_ASSIGN(const Answered answered, AskApi(connection, "STREAM.MSG.GET." + stream, which));
+  if (answered.error == kMessageNotFound) return StreamMessage();
+  if (!answered.ok()) return answered.refusal("stream " + stream);
+  std::optional<StreamMessage> message = MessageIn(answered.body);
+  if (!message) return Status(Code::kInvalid, "stream " + stream + ": a message is not base64");
+  return *std::move(message);
+}
+
+}  // namespace atrest::client

@@ -1,66 +1,86 @@
-// Requests to JetStream, and what its answers say.
-// Errors: those of the connection, kNotFound of a server without JetStream among them; that it
-// refuses is an Answered.
+// The client of the JetStream API: it sends requests and decodes the answers.
+// Errors: those of the connection, including kNotFound if the server has no JetStream. An error
+// that the server returns, or a malformed answer, is part of an Answered.
 // Threads: one.
 #pragma once
 
 #include <cstdint>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/drivers/client/connection.h"
 
-namespace atrest::moving {
+namespace atrest::client {
 
-// Persisted numbers of the server's errors.
-inline constexpr int kStreamNotFound = 10059;
+// Error codes of the server, which are stable across its versions.
+inline constexpr int kMessageNotFound = 10037;
 inline constexpr int kStreamNameInUse = 10058;
+inline constexpr int kStreamNotFound = 10059;
 inline constexpr int kWrongLastSequence = 10071;
 
-// Members of what the server sent; null, 0 or "" where there is none of that type.
+// These return a member of an answer, or null, 0 or "" if there is no member of that type.
 const nlohmann::json& PartOf(const nlohmann::json& object, const char* name);
 uint64_t NumberOf(const nlohmann::json& object, const char* name);
 std::string TextOf(const nlohmann::json& object, const char* name);
 
+// The answer to an API request or to a publish.
 // NOLINTNEXTLINE(bugprone-exception-escape): making an empty JSON value cannot throw
 struct Answered {
-  nlohmann::json body;
-  int error = 0;    // 0: it was done
-  std::string why;  // in the server's words
+  nlohmann::json body;  // A discarded value if the answer is not JSON.
+  int error = 0;        // 0 for success, the server's error code, or -1 if there is no code.
+  std::string why;      // The server's description of the error.
 
   bool ok() const { return error == 0; }
-  // REQUIRES: !ok().
+  bool is_malformed() const { return !body.is_object(); }
+  // The next two functions require !ok(). An example of the first is "stream not found (10059)".
+  std::string error_text() const { return why + " (" + std::to_string(error) + ")"; }
   Status refusal(const std::string& what) const {
     return Status(Code::kInvalid, what + ": " + why);
   }
 };
 Answered ReadAnswer(const std::string& payload);
 
-// WHAT: the subject behind "$JS.API.".
-Result<Answered> AskApi(Connection& connection, const std::string& what,
+// Returns the subject of an API endpoint such as "STREAM.INFO.orders".
+std::string ApiSubject(const std::string& endpoint);
+
+// A null request is sent as an empty payload.
+Result<Answered> AskApi(Connection& connection, const std::string& endpoint,
                         const nlohmann::json& request = {});
+
+// Reads all pages of a listing. In the result, the array `member` holds the entries of all pages.
+// If a page is an error, that page is returned instead.
+Result<Answered> ListAll(Connection& connection, const std::string& endpoint, const char* member);
 
 struct StreamState {
   uint64_t first = 0;
   uint64_t last = 0;
   uint64_t messages = 0;
-  std::vector<uint64_t> deleted;  // where it was asked for
+  std::vector<uint64_t> deleted;  // Filled only on request.
 };
+// Decodes the body of an answer to STREAM.INFO.
+StreamState StateIn(const nlohmann::json& info);
+// Asks for the state. An error of the server is returned as kInvalid.
 Result<StreamState> StateOf(Connection& connection, const std::string& stream,
                             bool with_deleted = false);
 
-// A message of a stream as far as a move needs it. The headers are "" where it has none.
-struct StoredThere {
+// A message as the server stores it.
+struct StreamMessage {
   bool is_there = false;
   uint64_t sequence = 0;
-  std::string headers;
+  std::string subject;
+  std::string headers;  // In wire format; empty if there are none.
+  std::string payload;
 
-  std::string Header(const std::string& name) const;
-  uint64_t NumberIn(const std::string& name) const;  // 0 if there is none
+  std::string Header(const std::string& name) const;  // Empty if there is no such header.
+  uint64_t NumberIn(const std::string& name) const;   // 0 if there is no such header.
 };
-// WHICH: {"seq": N} or {"last_by_subj": SUBJECT}.
-Result<StoredThere> MessageOf(Connection& connection, const std::string& stream,
-                              const nlohmann::json& which);
+// Decodes the body of an answer to STREAM.MSG.GET. Returns nullopt if its base64 is invalid.
+std::optional<StreamMessage> MessageIn(const nlohmann::json& body);
+// Asks for the message that `which` selects: {"seq": N} or {"last_by_subj": SUBJECT}. A missing
+// message is not an error. Other errors of the server are returned as kInvalid.
+Result<StreamMessage> MessageOf(Connection& connection, const std::string& stream,
+                                const nlohmann::json& which);
 
-}  // namespace atrest::moving
+}  // namespace atrest::client

@@ -3,14 +3,12 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "harness/base/parse_json.h"
+#include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/start.h"
 #include "harness/stores/sealing.h"
 
 namespace atrest::rehearse {
 namespace {
-
-using driver::JetstreamConnection;
 
 // Each times the patience. Restarted nodes elect within ten seconds.
 constexpr std::chrono::milliseconds kLeadersMax(10'000);
@@ -33,7 +31,7 @@ struct Group {
   enum class State { kLeaderless, kCatchingUp, kSettled };
   std::string account;
   std::string stream;   // as people call it; "" for a consumer's group
-  std::string subject;  // that describes it
+  std::string subject;  // the API endpoint that describes it
   State state = State::kLeaderless;
 };
 
@@ -43,27 +41,25 @@ std::vector<Group> GroupsOf(const Contents& stored, const Logins& logins) {
     const std::string account = called.substr(0, called.find('/'));
     const std::string name = called.substr(account.size() + 1);
     if (!logins.contains(account)) continue;
-    groups.push_back({account, called, "$JS.API.STREAM.INFO." + name});
+    groups.push_back({account, called, "STREAM.INFO." + name});
     for (const auto& [consumer, position] : stream.consumers) {
       if (!position.is_passing)
-        groups.push_back({account, "", "$JS.API.CONSUMER.INFO." + name + "." + consumer});
+        groups.push_back({account, "", "CONSUMER.INFO." + name + "." + consumer});
     }
   }
   return groups;
 }
 
-Group::State StateAt(uint16_t port, const JetstreamConnection::Login& login,
-                     const std::string& subject) {
+Group::State StateAt(uint16_t port, const client::Login& login, const std::string& subject) {
   using enum Group::State;
-  const auto connection = JetstreamConnection::Open(port, kInfoMax, login);
+  const auto connection = client::Connection::OpenLocal(port, kInfoMax, login);
   if (!connection.ok()) return kLeaderless;
   // The leader of a stream may be elected before that of the cluster, who lists the streams.
-  const auto names = connection.value()->Ask("$JS.API.STREAM.NAMES", "");
-  if (!names.ok() || names.value().find("\"error\":") != std::string::npos) return kLeaderless;
-  const auto answer = connection.value()->Ask(subject, "");
-  const auto info = ParseJsonMessage(answer.ok() ? answer.value() : "");
-  if (!info.ok() || !info.value().is_object()) return kLeaderless;
-  const nlohmann::json group = info.value().value("cluster", nlohmann::json::object());
+  const auto names = client::AskApi(*connection.value(), "STREAM.NAMES");
+  if (!names.ok() || !names.value().ok()) return kLeaderless;
+  const auto info = client::AskApi(*connection.value(), subject);
+  if (!info.ok() || info.value().is_malformed()) return kLeaderless;
+  const nlohmann::json group = info.value().body.value("cluster", nlohmann::json::object());
   if (group.value("leader", "").empty()) return kLeaderless;
   for (const auto& replica : group.value("replicas", nlohmann::json::array())) {
     if (!replica.value("current", false) || replica.value("lag", uint64_t{0}) != 0)

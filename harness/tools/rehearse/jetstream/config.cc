@@ -139,7 +139,7 @@ void Take(const ConfigMember& member, JetstreamConfig& config) {
   }
 }
 
-std::string UsersText(const driver::JetstreamConnection::Login& login) {
+std::string UsersText(const client::Login& login) {
   return "users: [ { user: " + QuotedForNats(login.user) +
          ", password: " + QuotedForNats(login.password) + " } ]\n";
 }

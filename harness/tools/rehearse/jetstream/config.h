@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/drivers/client/jetstream/connection.h"
+#include "harness/drivers/client/connection.h"
 #include "reference/base/status.h"
 #include "reference/options/nats_config.h"
 
@@ -58,7 +58,7 @@ Result<std::string> FileToCheck(const std::string& file, const std::string& scra
 void ApplyOptions(const std::vector<std::string>& options, JetstreamConfig& config);
 
 // The logins that Text writes, by account. PASSWORD: of all of them.
-using Logins = std::map<std::string, driver::JetstreamConnection::Login>;
+using Logins = std::map<std::string, client::Login>;
 // STORED: the accounts that the store has.
 Logins LoginsOf(const JetstreamConfig& config, const std::vector<std::string>& stored,
                 const std::string& password);

@@ -5,9 +5,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
-#include "harness/drivers/stdio/base64.h"
+#include "harness/drivers/client/jetstream/api.h"
 #include "harness/tools/rehearse/jetstream/contents.h"
 #include "reference/base/assign.h"
 
@@ -15,48 +14,33 @@ namespace atrest::rehearse {
 namespace {
 
 using Json = nlohmann::json;
-using driver::JetstreamConnection;
+using client::Answered;
+using client::Connection;
 
-constexpr char kApi[] = "$JS.API.";
 constexpr std::chrono::milliseconds kAnswerMax(10'000);
 constexpr size_t kAskedMax = 500;           // messages at once
 constexpr size_t kBytesAtOnce = 16u << 20;  // about, of answers
 constexpr uint64_t kOthersMax = 200'000;    // sequences without a message, of a stream
 constexpr uint64_t kBehindMax = 1'000;      // of them behind the last message
 
-std::string ErrorIn(const Json& answer) {
-  const auto error = answer.find("error");
-  if (error == answer.end() || !error->is_object()) return "";
-  return error->value("description", "") + " (" +
-         std::to_string(error->value("err_code", error->value("code", 0))) + ")";
+Status CheckIsJson(const Answered& answer) {
+  return answer.is_malformed() ? Status(Code::kIo, "the server's answer is no JSON") : Status();
 }
 
 class AccountReader {
  public:
-  explicit AccountReader(JetstreamConnection& connection) : connection_(connection) {}
+  explicit AccountReader(Connection& connection) : connection_(connection) {}
 
-  Result<Json> Ask(const std::string& subject, const Json& request) {
-    ATREST_ASSIGN(const std::string answer,
-                  connection_.Ask(kApi + subject, request.is_null() ? "" : JsonText(request)));
-    return Parsed(answer);
-  }
-
-  // All names that the answers to SUBJECT have in MEMBER, a page after the other.
-  Result<std::vector<Json>> List(const std::string& subject, const char* member) {
-    std::vector<Json> all;
-    for (;;) {
-      ATREST_ASSIGN(const Json answer, Ask(subject, {{"offset", all.size()}}));
-      if (const std::string error = ErrorIn(answer); !error.empty())
-        return Status(Code::kInvalid, error);
-      const Json page = answer.value(member, Json());
-      if (!page.is_array() || page.empty()) return all;
-      all.insert(all.end(), page.begin(), page.end());
-      if (all.size() >= answer.value("total", size_t{0})) return all;
-    }
+  // All entries of a listing. An error of the server is returned as kInvalid.
+  Result<Json> List(const std::string& endpoint, const char* member) {
+    ATREST_ASSIGN(Answered listed, client::ListAll(connection_, endpoint, member));
+    ATREST_TRY(CheckIsJson(listed));
+    if (!listed.ok()) return Status(Code::kInvalid, listed.error_text());
+    return std::move(listed.body[member]);
   }
 
   Status Read(const std::string& name, const Stream& stored, Stream& seen) {
-    subject_ = std::string(kApi) + "STREAM.MSG.GET." + name;
+    subject_ = client::ApiSubject("STREAM.MSG.GET." + name);
     seen_ = &seen;
     ATREST_TRY(GetStored(stored));
     ATREST_TRY(GetOthers(name, stored));
@@ -65,26 +49,19 @@ class AccountReader {
   }
 
  private:
-  static Result<Json> Parsed(const std::string& answer) {
-    auto json = ParseJsonMessage(answer);
-    if (json.ok() && json.value().is_object()) return json;
-    return Status(Code::kIo, "the server's answer is no JSON");
-  }
-
   // Adds the message in ANSWER, if there is one.
   Status Take(const std::string& answer) {
-    ATREST_ASSIGN(const Json json, Parsed(answer));
-    if (const std::string error = ErrorIn(json); !error.empty()) {
-      const bool is_plain = error.ends_with("(10037)");  // there is no such message
-      if (!is_plain && seen_->trouble.empty()) seen_->trouble = error;
+    const Answered answered = client::ReadAnswer(answer);
+    ATREST_TRY(CheckIsJson(answered));
+    if (!answered.ok()) {
+      const bool is_plain = answered.error == client::kMessageNotFound;
+      if (!is_plain && seen_->trouble.empty()) seen_->trouble = answered.error_text();
       return Status();
     }
-    const Json message = json.value("message", Json::object());
-    const auto header = driver::FromBase64(message.value("hdrs", ""));
-    const auto payload = driver::FromBase64(message.value("data", ""));
-    if (!header || !payload) return Status(Code::kIo, "a message has no payload in Base64");
-    seen_->messages.push_back({message.value("seq", uint64_t{0}),
-                               SumOf(message.value("subject", ""), *header, *payload)});
+    const auto message = client::MessageIn(answered.body);
+    if (!message) return Status(Code::kIo, "a message has no payload in Base64");
+    seen_->messages.push_back(
+        {message->sequence, SumOf(message->subject, message->headers, message->payload)});
     return Status();
   }
 
@@ -120,12 +97,13 @@ class AccountReader {
   // sequences, one by one: to be asked for the next that there is makes a server search, which
   // never ends where it has taken a mark of 2^62 and more for a sequence.
   Status GetOthers(const std::string& name, const Stream& stored) {
-    ATREST_ASSIGN(const Json info, Ask("STREAM.INFO." + name, nullptr));
-    const Json state = info.value("state", Json::object());
-    const uint64_t counted = state.value("messages", uint64_t{0});
+    ATREST_ASSIGN(const Answered info, client::AskApi(connection_, "STREAM.INFO." + name));
+    ATREST_TRY(CheckIsJson(info));
+    const client::StreamState state = client::StateIn(info.body);
+    const uint64_t counted = state.messages;
     const uint64_t end = stored.messages.empty() ? 0 : stored.messages.back().sequence;
-    const uint64_t last = std::min(state.value("last_seq", uint64_t{0}), end + kBehindMax);
-    uint64_t sequence = std::max<uint64_t>(state.value("first_seq", uint64_t{0}), 1);
+    const uint64_t last = std::min(state.last, end + kBehindMax);
+    uint64_t sequence = std::max<uint64_t>(state.first, 1);
     auto message = stored.messages.begin();
     for (uint64_t asked = 0; sequence <= last && asked < kOthersMax;) {
       if (seen_->messages.size() >= counted) return Status();
@@ -138,7 +116,7 @@ class AccountReader {
       asked += requests.size();
       ATREST_TRY(AskAll(requests));
     }
-    const bool is_cut = sequence <= state.value("last_seq", uint64_t{0});
+    const bool is_cut = sequence <= state.last;
     if (is_cut && counted > seen_->messages.size()) seen_->more = counted - seen_->messages.size();
     return Status();
   }
@@ -163,14 +141,14 @@ class AccountReader {
     return Status();
   }
 
-  JetstreamConnection& connection_;
+  Connection& connection_;
   std::string subject_;
   Stream* seen_ = nullptr;
   size_t at_once_ = 16;
 };
 
-Status ReadAccount(JetstreamConnection& connection, const std::string& account,
-                   const Contents& stored, const std::set<std::string>& silent, Contents& seen) {
+Status ReadAccount(Connection& connection, const std::string& account, const Contents& stored,
+                   const std::set<std::string>& silent, Contents& seen) {
   AccountReader reader(connection);
   const auto names = reader.List("STREAM.NAMES", "streams");
   // An account without JetStream, or a server without it.
@@ -196,8 +174,7 @@ Result<Contents> ReadServer(uint16_t port, const Logins& logins, const Contents&
   Contents seen;
   if (silent.size() == stored.size()) return seen;
   for (const auto& [account, login] : logins) {
-    ATREST_ASSIGN(const auto connection,
-                  JetstreamConnection::Open(port, kAnswerMax * patience, login));
+    ATREST_ASSIGN(const auto connection, Connection::OpenLocal(port, kAnswerMax * patience, login));
     ATREST_TRY(ReadAccount(*connection, account, stored, silent, seen));
   }
   return seen;

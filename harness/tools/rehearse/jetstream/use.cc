@@ -7,9 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <system_error>
 
-#include "harness/base/parse_json.h"
-#include "harness/base/print_json.h"
-#include "harness/drivers/client/jetstream/connection.h"
+#include "harness/drivers/client/jetstream/api.h"
 #include "harness/tools/rehearse/canary.h"
 #include "reference/base/assign.h"
 
@@ -17,22 +15,21 @@ namespace atrest::rehearse {
 namespace {
 
 namespace fs = std::filesystem;
-using driver::JetstreamConnection;
+using client::Connection;
 
 constexpr std::chrono::milliseconds kUseMax(10'000);
 
-Result<bool> MakeStream(JetstreamConnection& connection, const std::string& stream, size_t nodes) {
+Result<bool> MakeStream(Connection& connection, const std::string& stream, size_t nodes) {
   constexpr size_t kReplicasMax = 5;
   const nlohmann::json config = {{"name", stream},
                                  {"subjects", {kOwnStream + ("." + stream)}},
                                  {"storage", "file"},
                                  {"retention", "limits"},
                                  {"num_replicas", std::min(nodes, kReplicasMax)}};
-  const auto answer = connection.Ask("$JS.API.STREAM.CREATE." + stream, JsonText(config));
+  const auto answer = client::AskApi(connection, "STREAM.CREATE." + stream, config);
   if (answer.status().code() == Code::kNotFound) return false;  // no JetStream here
   ATREST_TRY(answer.status());
-  const auto json = ParseJsonMessage(answer.value());
-  return json.ok() && json.value().is_object() && !json.value().contains("error");
+  return answer.value().ok();
 }
 
 std::string FolderOf(const std::string& account, const std::string& stream) {
@@ -43,8 +40,7 @@ std::string FolderOf(const std::string& account, const std::string& stream) {
 
 Status JetstreamUse::Publish() {
   for (const auto& [account, login] : logins_) {
-    ATREST_ASSIGN(const auto connection,
-                  JetstreamConnection::Open(port_, kUseMax * patience_, login));
+    ATREST_ASSIGN(const auto connection, Connection::OpenLocal(port_, kUseMax * patience_, login));
     ATREST_ASSIGN(const bool is_made, MakeStream(*connection, kOwnStream, stores_.size()));
     if (!is_made) continue;
     const auto acked = connection->Ask(std::string(kOwnStream) + "." + kOwnStream, kCanary);
@@ -62,7 +58,7 @@ Status JetstreamUse::Create(const std::vector<std::string>& streams) {
     const auto login = logins_.find(stream.substr(0, slash));
     if (login == logins_.end()) continue;
     ATREST_ASSIGN(const auto connection,
-                  JetstreamConnection::Open(port_, kUseMax * patience_, login->second));
+                  Connection::OpenLocal(port_, kUseMax * patience_, login->second));
     // Whether it is refused makes no difference to what may be destroyed.
     ATREST_TRY(MakeStream(*connection, stream.substr(slash + 1), stores_.size()).status());
   }

@@ -1,0 +1,84 @@
+#include "harness/drivers/client/connection.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/drivers/client/testing/fake_nats.h"
+
+namespace atrest::client {
+namespace {
+
+using driver::FakeNats;
+
+constexpr Duration kLongWait(30'000);
+
+TEST(ClientConnectionTest, AskAllReturnsTheAnswersInTheOrderOfTheRequests) {
+  std::vector<FakeNats::Message> requests;
+  const FakeNats server([&](FakeNats::Client& client, const FakeNats::Message& message) {
+    requests.insert(requests.begin(), message);
+    if (requests.size() < 3) return true;
+    for (const auto& request : requests) client.Deliver(request.reply, "re " + request.payload);
+    return true;
+  });
+  const auto connection = Connection::OpenLocal(server.port(), kLongWait).value();
+  EXPECT_EQ(connection->AskAll("echo", {"a", "", "c"}).value(),
+            (std::vector<std::string>{"re a", "re ", "re c"}));
+}
+
+TEST(ClientConnectionTest, AskForMessagesStopsAtTheLimit) {
+  const FakeNats server([](FakeNats::Client& client, const FakeNats::Message& message) {
+    for (const char* payload : {"1", "2", "3"}) client.Deliver(message.reply, payload);
+    return true;
+  });
+  const auto connection = Connection::OpenLocal(server.port(), kLongWait).value();
+  const std::vector<Received> messages = connection->AskForMessages("next", "", 2).value();
+  ASSERT_EQ(messages.size(), 2U);
+  EXPECT_EQ(messages[1].payload, "2");
+}
+
+// Lists of known failures match the messages in the next two tests.
+TEST(ClientConnectionTest, ASubjectWithoutAListenerIsNotFound) {
+  const FakeNats server;
+  const auto connection = Connection::OpenLocal(server.port(), kLongWait).value();
+  for (const Status& status :
+       {connection->Ask("nobody", "").status(), connection->AskAll("nobody", {""}).status(),
+        connection->AskForMessages("nobody", "", 1).status()}) {
+    EXPECT_EQ(status.code(), Code::kNotFound);
+    EXPECT_EQ(status.message(), "No responders available for request");
+  }
+}
+
+TEST(ClientConnectionTest, ASilentServerCausesATimeout) {
+  const FakeNats server([](FakeNats::Client&, const FakeNats::Message&) { return true; });
+  // The limit also applies to the handshake, which can miss it on a busy machine.
+  auto opened = Connection::OpenLocal(server.port(), Duration(50));
+  for (Duration limit(100); !opened.ok() && limit < kLongWait; limit *= 2)
+    opened = Connection::OpenLocal(server.port(), limit);
+  ASSERT_TRUE(opened.ok()) << opened.status().message();
+  Connection& connection = *opened.value();
+  for (const Status& status :
+       {connection.Ask("silent", "").status(), connection.AskAll("silent", {""}).status(),
+        connection.AskForMessages("silent", "", 1).status()}) {
+    EXPECT_EQ(status.code(), Code::kIo);
+    EXPECT_EQ(status.message(), "Timeout");
+  }
+}
+
+TEST(ClientConnectionTest, OnlyAConnectionToTheUsersServerReportsInvalidInput) {
+  const FakeNats server;
+  ServerAddress address;
+  address.url = "nats://127.0.0.1:" + std::to_string(server.port());
+  const std::vector<Header> nameless = {{"", "value"}};
+  const auto remote = Connection::Open(address, "test", kLongWait).value();
+  EXPECT_EQ(remote->Send("subject", "", nameless, {}).code(), Code::kInvalid);
+  const auto local = Connection::OpenLocal(server.port(), kLongWait).value();
+  EXPECT_EQ(local->Send("subject", "", nameless, {}).code(), Code::kIo);
+}
+
+TEST(ClientConnectionTest, AnAddressIsShownWithoutItsPasswords) {
+  ServerAddress address;
+  address.url = "nats://user:p@ss@one:4222,token@two";
+  EXPECT_EQ(address.Shown(), "nats://one:4222,two");
+}
+
+}  // namespace
+}  // namespace atrest::client
