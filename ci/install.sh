@@ -22,8 +22,8 @@ if [ -r /etc/os-release ]; then
   distribution=$(. /etc/os-release && echo "${ID:-}-${VERSION_ID:-}")
 fi
 case "$distribution" in
-  debian-12) boost=(libboost1.81-dev libboost-filesystem1.81-dev) botan=libbotan-2-dev clang=14 ;;
-  debian-13) boost=(libboost-dev libboost-filesystem-dev) botan=libbotan-3-dev clang=19 ;;
+  debian-12) boost=(libboost1.81-dev) botan=libbotan-2-dev clang=14 ;;
+  debian-13) boost=(libboost-dev) botan=libbotan-3-dev clang=19 ;;
   *) fail "this is $distribution; only Debian 12 and 13 are supported. Elsewhere install what" \
           "CONTRIBUTING.md lists under Libraries and give ci/run.py the option --no-install." ;;
 esac

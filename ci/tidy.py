@@ -21,6 +21,7 @@ SCRIPT_TESTS = "cmake/script_tests.cmake"
 
 TEST = r".*_test\.cc"
 HELPED = rf"{TEST}|reference/wire/any_message\.h"  # which is for tests alone
+LAUNCHER = r"harness/drivers/process/launcher\.cc"
 # (what is included, the files that may, why)
 LIBRARIES = [
     (r"botan/", r"reference/(crypto|tls)/.*", "Botan stays in reference/crypto and reference/tls"),
@@ -31,10 +32,10 @@ LIBRARIES = [
     (r"libdeflate", r"reference/base/crc32\.cc", "libdeflate is the checksum of the reference"),
     (r"isa-l", r"harness/stores/checksum\.cc", "ISA-L is the checksum of harness/stores"),
     (r"zlib", r"harness/conformance/judge/disk/.*", "zlib stays in the disk oracle"),
-    (r"boost/process", r"harness/drivers/process/child_process.*",
-     "Boost.Process stays in harness/drivers/process/child_process"),
-    (r"boost/asio|boost/beast", r"reference/(broker|monitor|server)/.*",
-     "Boost.Asio stays in reference/broker, reference/monitor and reference/server"),
+    (r"boost/process", LAUNCHER,
+     "Boost.Process stays in harness/drivers/process/launcher.cc"),
+    (r"boost/asio|boost/beast", rf"reference/(broker|monitor|server)/.*|{LAUNCHER}",
+     "Boost.Asio stays in the reference's broker, monitor and server, and in the launcher"),
     (r"nlohmann/", r"harness/(?!scenario/verdict/|conformance/judge/model/).*"
                    rf"|reference/monitor/answers\.cc|{TEST}",
      "JSON stays in harness (not verdict, not model), in the answers of monitoring and in tests"),
@@ -66,6 +67,8 @@ BANNED_IN_CODE = [
      r"|\b(static_)?thread_(pool|group)\b|\bsystem_(executor|context)\b|\bgetaddrinfo_a\b",
      rf"harness/.*|{TEST}", "the one thread of the reference"),
     (r"\bgetenv\b", r"reference/server/.*|harness/.*", "an option that the program passes in"),
+    (r"\b(vfork|f?exec[lv]p?e?|posix_spawnp?|popen)\(|::system\(", TEST,
+     "ChildProcess, which starts programs with Boost.Process"),
     (r"\busing namespace std\b", r"$^", "qualified names"),
     (r"\bstd::(ranges::)?views::|\bstd::ranges::(subrange|unique|remove|remove_if|rotate|partition"
      r"|search|find_end|equal_range)\b", r"$^", "iterators: clang 14 rejects libstdc++ 12's views"),

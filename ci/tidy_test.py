@@ -142,13 +142,14 @@ class LibraryTest(TidyTest):
                    "OpenSSL is the cipher of harness/stores, and of nothing that is judged")
 
     def test_boost_process(self):
-        self.check("boost/process.hpp", "harness/drivers/process/child_process.cc",
+        self.check("boost/process.hpp", "harness/drivers/process/launcher.cc",
                    "harness/drivers/process/wire_driver.cc",
-                   "Boost.Process stays in harness/drivers/process/child_process")
+                   "Boost.Process stays in harness/drivers/process/launcher.cc")
 
     def test_boost_asio(self):
         self.check("boost/asio.hpp", "reference/broker/listener.cc", "reference/stan/server.cc",
-                   "Boost.Asio stays in reference/broker, reference/monitor and reference/server")
+                   "Boost.Asio stays in the reference's broker, monitor and server, "
+                   "and in the launcher")
 
     def test_json(self):
         why = ("JSON stays in harness (not verdict, not model), in the answers of monitoring and "
@@ -197,6 +198,11 @@ class BannedTest(TidyTest):
         self.check("auto t = time(nullptr);", "time(nullptr", "the Env's clock")
         self.check("std::time(&t);", "std::time(", "the Env's clock",
                    "harness/conformance/report/junit.cc")
+
+    def test_starting_programs(self):
+        instead = "ChildProcess, which starts programs with Boost.Process"
+        self.check("::execve(file, arguments, environment);", "execve(", instead)
+        self.check("std::system(command);", "::system(", instead, "harness/cli/main.cc")
 
     def test_entropy(self):
         self.check("std::random_device d;", "random_device", "the Env's entropy")

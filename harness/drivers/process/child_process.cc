@@ -13,12 +13,14 @@
 #include <climits>
 #include <condition_variable>
 #include <csignal>
-#include <cstring>
 #include <mutex>
 #include <thread>
 #include <utility>
 
+#include "harness/drivers/process/descriptor.h"
+#include "harness/drivers/process/launcher.h"
 #include "harness/drivers/process/process_guardian.h"
+#include "reference/base/assign.h"
 
 extern char** environ;
 
@@ -26,123 +28,17 @@ namespace atrest::driver {
 namespace {
 
 using Clock = std::chrono::steady_clock;
+using descriptor::ErrnoStatus;
+using descriptor::Fd;
+using descriptor::MakePipe;
+using descriptor::Pipe;
 
 constexpr size_t kPipeMax = 1u << 20;  // what a pipe of ours can hold
 // How often a child is looked at where the kernel cannot tell of its end.
 constexpr int kLookMs = 10;
 
-// The thread sanitizer keeps signal handlers in memory of its own, which a child would reset.
-#ifdef __SANITIZE_THREAD__
-constexpr bool kMayShareMemory = false;
-#else
-constexpr bool kMayShareMemory = true;
-#endif
-
 // What children get back of the limit that we have set for ourselves.
 std::optional<rlimit> addresses_before;
-
-// A file descriptor, closed with its owner.
-class Fd {
- public:
-  explicit Fd(int fd = -1) : fd_(fd) {}
-  Fd(Fd&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-  Fd& operator=(Fd&& other) noexcept {
-    std::swap(fd_, other.fd_);
-    return *this;
-  }
-  ~Fd() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  int get() const { return fd_; }
-  void Close() { *this = Fd(); }
-
- private:
-  int fd_;
-};
-
-struct Pipe {
-  Fd read;
-  Fd write;
-};
-
-Status OsError(const std::string& what) {
-  return Status(Code::kIo, what + ": " + std::strerror(errno));
-}
-
-Result<Pipe> MakePipe() {
-  int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) return OsError("pipe");
-  return Pipe{Fd(ends[0]), Fd(ends[1])};
-}
-
-std::vector<char*> Pointers(const std::vector<std::string>& texts) {
-  std::vector<char*> pointers;
-  pointers.reserve(texts.size() + 1);
-  for (const std::string& text : texts) pointers.push_back(const_cast<char*>(text.c_str()));
-  pointers.push_back(nullptr);
-  return pointers;
-}
-
-// Everything the child needs, made before the fork: behind it only system calls are safe, since
-// other threads may have held any lock.
-struct Launch {
-  std::string file;
-  std::vector<char*> arguments;
-  std::vector<char*> environment;
-  int in;  // -1: nothing to read
-  int out;
-  int err;
-  int failure;  // where the child reports why it could not become the program
-  int gate;     // read from before it becomes the program; -1: it need not wait
-  pid_t parent;
-};
-
-// What we were made to ignore, by whoever started us or by ourselves, is not for the program.
-void ForgetSignals() {
-  for (int signal = 1; signal < NSIG; ++signal) ::signal(signal, SIG_DFL);
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-}
-
-[[noreturn]] void BecomeTheProgram(const Launch& launch) {
-  ::setpgid(0, 0);
-  DieWithTheParent();
-  if (::getppid() == launch.parent) {
-    // Not by the parent, which may be gone before it comes to that.
-    Guard(::getpid());
-    ForgetSignals();
-    if (addresses_before) ::setrlimit(RLIMIT_AS, &*addresses_before);
-    char go = 0;
-    while (launch.gate >= 0 && ::read(launch.gate, &go, 1) < 0 && errno == EINTR) {
-    }
-    const int in = launch.in >= 0 ? launch.in : ::open("/dev/null", O_RDONLY);
-    if (in >= 0 && ::dup2(in, 0) >= 0 && ::dup2(launch.out, 1) >= 0 && ::dup2(launch.err, 2) >= 0) {
-      ::execve(launch.file.c_str(), launch.arguments.data(), launch.environment.data());
-    }
-  }
-  const int error = errno;
-  [[maybe_unused]] const ssize_t told = ::write(launch.failure, &error, sizeof error);
-  ::_exit(127);
-}
-
-// A child that waits at no gate borrows our memory until it has become the program, so no page of
-// ours is copied. Signals stay blocked until it has forgotten our handlers.
-pid_t Spawn(const Launch& launch) {
-  if (launch.gate >= 0 || !kMayShareMemory) {
-    const pid_t pid = ::fork();
-    if (pid == 0) BecomeTheProgram(launch);
-    return pid;
-  }
-  sigset_t all;
-  sigset_t before;
-  ::sigfillset(&all);
-  ::pthread_sigmask(SIG_SETMASK, &all, &before);
-  const pid_t pid = ::vfork();             // NOLINT: posix_spawn has no PR_SET_PDEATHSIG
-  if (pid == 0) BecomeTheProgram(launch);  // NOLINT: system calls alone
-  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  return pid;
-}
 
 // A SIGCHLD that is ignored, which a program inherits from who started it, would make the kernel
 // forget how children end.
@@ -264,7 +160,7 @@ class Child : public ChildProcess {
       const ssize_t n = WriteQuietly(in_.get(), bytes);
       if (n > 0) bytes.remove_prefix(static_cast<size_t>(n));
       if (n >= 0 || errno == EINTR) continue;
-      if (errno != EAGAIN) return OsError("its input");
+      if (errno != EAGAIN) return ErrnoStatus("its input");
       pollfd room{in_.get(), POLLOUT, 0};
       const auto left = std::chrono::duration_cast<Duration>(until - Clock::now()).count();
       if (left <= 0) return Status(Code::kIo, "it does not read its input");
@@ -390,19 +286,8 @@ class Child : public ChildProcess {
   std::thread reader_;
 };
 
-// Why the child could not become the program; 0 if it did.
-int FailureOf(const Fd& report) {
-  int error = 0;
-  ssize_t n = -1;
-  do {
-    n = ::read(report.get(), &error, sizeof error);
-  } while (n < 0 && errno == EINTR);
-  return n == sizeof error ? error : 0;
-}
-
-// None if the child is not to be interrupted from its start on.
+// REQUIRES: the command has an interrupt.
 Result<std::unique_ptr<SyscallTracer>> Watch(pid_t pid, const ChildProcess::Command& command) {
-  if (!command.interrupt) return std::unique_ptr<SyscallTracer>();
   auto tracer = SyscallTracer::Attach(pid, command.files);
   if (tracer.ok()) tracer.value()->Arm(*command.interrupt);
   return tracer;
@@ -419,6 +304,16 @@ void MakeNonBlocking(const Fd& fd) {
   ::fcntl(fd.get(), F_SETFL, ::fcntl(fd.get(), F_GETFL) | O_NONBLOCK);
 }
 
+LaunchOptions OptionsFor(const ChildProcess::Command& command) {
+  LaunchOptions options;
+  options.file = FileOf(command.program);
+  options.arguments = command.arguments;
+  options.arguments.insert(options.arguments.begin(), command.program);
+  options.environment = command.environment;
+  options.address_limit = addresses_before;
+  return options;
+}
+
 }  // namespace
 
 std::string Describe(const ProcessEnd& end) {
@@ -429,50 +324,33 @@ std::string Describe(const ProcessEnd& end) {
 Result<std::unique_ptr<ChildProcess>> ChildProcess::Start(const Command& command) {
   HearOfChildren();
   ATREST_TRY(StartGuardian());
-  auto in = MakePipe();
-  auto out = MakePipe();
-  auto err = MakePipe();
-  auto report = MakePipe();
-  auto gate = MakePipe();
-  Fd wake(::eventfd(0, EFD_CLOEXEC));
-  if (!in.ok() || !out.ok() || !err.ok() || !report.ok() || !gate.ok() || wake.get() < 0)
-    return OsError("pipe");
-  std::vector<std::string> arguments = {command.program};
-  arguments.insert(arguments.end(), command.arguments.begin(), command.arguments.end());
-  const Launch launch = {FileOf(command.program),
-                         Pointers(arguments),
-                         Pointers(command.environment),
-                         command.has_input ? in.value().read.get() : -1,
-                         out.value().write.get(),
-                         err.value().write.get(),
-                         report.value().write.get(),
-                         command.interrupt ? gate.value().read.get() : -1,
-                         ::getpid()};
-  const pid_t pid = Spawn(launch);
-  if (pid < 0) return OsError("fork");
-  ::setpgid(pid, pid);  // whoever is first
-  in.value().read.Close();
-  if (!command.has_input) in.value().write.Close();
-  out.value().write.Close();
-  err.value().write.Close();
-  report.value().write.Close();
-  auto tracer = Watch(pid, command);
-  [[maybe_unused]] const ssize_t opened = ::write(gate.value().write.get(), "", 1);
+  ATREST_ASSIGN(Pipe in, MakePipe());
+  ATREST_ASSIGN(Pipe out, MakePipe());
+  ATREST_ASSIGN(Pipe err, MakePipe());
   Ends ends;
-  ends.in = std::move(in.value().write);
-  ends.out = std::move(out.value().read);
-  ends.err = std::move(err.value().read);
-  ends.wake = std::move(wake);
+  ends.wake = Fd(::eventfd(0, EFD_CLOEXEC));
+  if (ends.wake.get() < 0) return ErrnoStatus("eventfd");
+  LaunchOptions options = OptionsFor(command);
+  if (command.has_input) options.in = in.read.get();
+  options.out = out.write.get();
+  options.err = err.write.get();
+  Result<std::unique_ptr<SyscallTracer>> tracer = std::unique_ptr<SyscallTracer>();
+  if (command.interrupt) options.before_exec = [&](pid_t child) { tracer = Watch(child, command); };
+  ATREST_ASSIGN(const Launched launched, Launch(options));
+  const pid_t pid = launched.pid;
+  for (Fd* of_child : {&in.read, &out.write, &err.write}) of_child->Close();
+  if (command.has_input) ends.in = std::move(in.write);
+  ends.out = std::move(out.read);
+  ends.err = std::move(err.read);
   MakeHandle(pid, ends);
-  const int failure = FailureOf(report.value().read);
-  if (failure != 0 || ends.handle.get() < 0 || !tracer.ok()) {
+  Status started = tracer.ok() ? launched.exec : tracer.status();
+  if (started.ok() && ends.handle.get() < 0) started = ErrnoStatus(command.program);
+  if (!started.ok()) {
     ::kill(-pid, SIGKILL);
     Unguard(pid);
-    const Status untraced = tracer.status();
     if (tracer.ok()) tracer.value().reset();
     ::waitpid(pid, nullptr, 0);
-    errno = failure != 0 ? failure : errno;
-    return untraced.ok() ? OsError(command.program) : untraced;
+    return started;
   }
   for (const Fd* fd : {&ends.in, &ends.out, &ends.err}) MakeNonBlocking(*fd);
   return std::unique_ptr<ChildProcess>(

@@ -19,6 +19,7 @@
 #include <fstream>
 #include <functional>
 #include <string>
+#include <thread>
 #include <vector>
 
 namespace atrest::driver {
@@ -71,6 +72,51 @@ TEST(ChildProcessTest, AProgramThatIsNotThereIsAnError) {
   const auto child = ChildProcess::Start({"/nonexistent/program", {}, {}});
   EXPECT_EQ(child.status().message(), "/nonexistent/program: No such file or directory");
   EXPECT_EQ(ChildProcess::Start({"no-such-program-anywhere", {}, {}}).status().code(), Code::kIo);
+}
+
+TEST(ChildProcessTest, AFailedExecLeavesNoChildBehind) {
+  const auto children = [] {
+    std::string list;
+    std::getline(std::ifstream("/proc/thread-self/children"), list);
+    return list;
+  };
+  Shell("exit 0");  // This starts the guardian, which stays.
+  const std::string before = children();
+  // The list exists only in kernels that were built with CONFIG_PROC_CHILDREN.
+  if (before.empty()) GTEST_SKIP() << "this kernel does not list the children of a thread";
+  EXPECT_EQ(ChildProcess::Start({"/dev/null", {}, {}}).status().message(),
+            "/dev/null: Permission denied");
+  EXPECT_EQ(children(), before);
+}
+
+TEST(ChildProcessTest, TheProgramIsCalledByTheNameThatWasGiven) {
+  EXPECT_EQ(OutputUntil(*Shell("echo $0"), "\n"), "sh\n");
+}
+
+TEST(ChildProcessTest, InheritsOnlyTheStandardStreams) {
+  const int low = ::open("/dev/null", O_RDONLY);
+  const int high = ::fcntl(low, F_DUPFD, 200);
+  ASSERT_GE(high, 200);
+  const bool has_close_range = ::close_range(~0U, ~0U, 0) == 0;
+  const std::string open = OutputUntil(*Shell("ls /proc/$$/fd; echo end"), "end\n");
+  ::close(low);
+  ::close(high);
+  // Without close_range, only the descriptors with FD_CLOEXEC are closed.
+  if (!has_close_range) GTEST_SKIP() << "this kernel has no close_range";
+  EXPECT_EQ(open, "0\n1\n2\nend\n");
+}
+
+TEST(ChildProcessTest, SeveralThreadsStartChildrenAtOnce) {
+  const auto start_children = [](int code) {
+    const std::string script = "exit " + std::to_string(code);
+    for (int i = 0; i < 10; ++i) {
+      EXPECT_EQ(Shell(script)->WaitFor(kLong), (ProcessEnd{code, {}}));
+      EXPECT_FALSE(ChildProcess::Start({"/nonexistent/program", {}, {}}).ok());
+    }
+  };
+  const std::jthread first(start_children, 1);
+  const std::jthread second(start_children, 2);
+  start_children(3);
 }
 
 TEST(ChildProcessTest, KeepsTheStreamsApartAndWhatWasWrittenBeforeTheEnd) {
