@@ -29,7 +29,7 @@ case "$distribution" in
 esac
 
 programs=(g++ cmake ninja-build pkg-config ccache mold python3 "${boost[@]}" "$botan"
-          librapidcheck-dev nlohmann-json3-dev libcli11-dev libhighwayhash-dev libnats-dev
+          nlohmann-json3-dev libcli11-dev libhighwayhash-dev libnats-dev
           libdeflate-dev libisal-dev libpugixml-dev libssl-dev zlib1g-dev)
 list=
 if [ "${1:-}" = --list ]; then
@@ -41,7 +41,7 @@ for group in "${@:-build}"; do
   case "$group" in
     build)
       packages+=("${programs[@]}" python3-cryptography python3-yaml libgtest-dev libgmock-dev
-                 libprotobuf-dev protobuf-compiler nats-server) ;;
+                 librapidcheck-dev libprotobuf-dev protobuf-compiler nats-server) ;;
     programs) packages+=("${programs[@]}") ;;
     clang) packages+=(clang "libclang-rt-$clang-dev") ;;
     checks)

@@ -44,8 +44,7 @@ LIBRARIES = [
     (r"pugixml", r"harness/conformance/report/.*", "pugixml stays in harness/conformance/report"),
     (r"google/protobuf|(.*/)?\w+\.pb\.h", HELPED, "protobuf is the independent check in tests"),
     (r"(nats/)?nats\.h", r"harness/drivers/.*", "libnats stays in harness/drivers"),
-    (r"rapidcheck", rf"harness/conformance/fuzz/generate/.*|{HELPED}",
-     "RapidCheck stays in the scenario generator and in tests"),
+    (r"rapidcheck", HELPED, "RapidCheck stays in tests"),
     (r"gtest/|gmock/", TEST, "GoogleTest stays in tests"),
 ]
 

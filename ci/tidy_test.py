@@ -176,9 +176,8 @@ class LibraryTest(TidyTest):
                    "libnats stays in harness/drivers")
 
     def test_rapidcheck(self):
-        self.check("rapidcheck.h", "harness/conformance/fuzz/generate/steps.cc",
-                   "harness/conformance/runner/runner.cc",
-                   "RapidCheck stays in the scenario generator and in tests")
+        self.check("rapidcheck.h", "harness/conformance/fuzz/generate/steps_test.cc",
+                   "harness/conformance/fuzz/generate/steps.cc", "RapidCheck stays in tests")
 
     def test_googletest(self):
         self.check("gtest/gtest.h", "reference/base/status_test.cc", "reference/base/status.cc",

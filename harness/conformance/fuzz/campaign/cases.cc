@@ -75,10 +75,11 @@ Result<runner::Executed> Cases::Execute(const scenario::Scenario& scenario) cons
   return runner::ExecuteWith(scenario, *driver.value(), suite_, fixtures_, how);
 }
 
-Status Cases::Run(uint64_t seed, Tally& tally) const {
+Status Cases::Run(uint64_t seed, Tally& tally) const { return Run(seed, ScenarioOf(seed), tally); }
+
+Status Cases::Run(uint64_t seed, scenario::Scenario scenario, Tally& tally) const {
   const size_t index = PropertyOf(seed);
   const generate::Property& property = generate::Properties()[index];
-  scenario::Scenario scenario = ScenarioOf(seed);
   // All oracles speak anyway; a comparison alone would need somebody to compare with.
   if (!HasReference(scenario) && scenario.suite == verdict::Suite::kCompatibility)
     scenario.suite = verdict::Suite::kHardening;

@@ -50,6 +50,8 @@ class Cases {
 
   // Executes the case SEED, and notes what it showed.
   Status Run(uint64_t seed, Tally& tally) const;
+  // The same with a given scenario in place of the generated one.
+  Status Run(uint64_t seed, scenario::Scenario scenario, Tally& tally) const;
 
   // What the scenarios are executed with, for reproducing one. The reference compares with itself.
   shrink::Bench BenchFor() const {

@@ -135,16 +135,6 @@ RC_GTEST_PROP(GenerateScenariosProperty, ASeedIsAScenario, (uint64_t seed)) {
             scenario::PrintScenario(Generate(property, seed, options)));
 }
 
-TEST(GenerateScenariosTest, RapidCheckDrawsScenarios) {
-  const Property& everything = Properties().back();
-  const auto scenarios = ScenariosOf(everything, {20, kAll});
-  const auto first = scenarios(rc::Random(7)).value();
-  EXPECT_EQ(scenario::PrintScenario(first),
-            scenario::PrintScenario(scenarios(rc::Random(7)).value()));
-  EXPECT_NE(scenario::PrintScenario(first),
-            scenario::PrintScenario(scenarios(rc::Random(8)).value()));
-}
-
 // A pinned value: the same seed is the same scenario on every machine and compiler.
 TEST(GenerateScenariosTest, ASeedIsTheSameScenarioEverywhere) {
   uint64_t hash = 14695981039346656037u;

@@ -8,22 +8,6 @@
 namespace atrest::generate {
 namespace {
 
-// What a RapidCheck generator is: random numbers to a value. One function over our own random
-// numbers, seeded by RapidCheck's: nested combinators cost more than the execution.
-class ScenarioGenerator {
- public:
-  ScenarioGenerator(const Property& property, GenerateOptions options)
-      : property_(&property), options_(std::move(options)) {}
-
-  rc::Shrinkable<scenario::Scenario> operator()(const rc::Random& random, int) const {
-    return rc::shrinkable::just(Generate(*property_, rc::Random(random).next(), options_));
-  }
-
- private:
-  const Property* property_;
-  GenerateOptions options_;
-};
-
 constexpr char kFile[] = "file";
 constexpr char kNodesNeed[] = "nodes";
 constexpr char kJetstream[] = "jetstream";
@@ -130,10 +114,6 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
   story.MoveInto(scenario);
   if (is_spread) Spread(scenario, random);
   return scenario;
-}
-
-rc::Gen<scenario::Scenario> ScenariosOf(const Property& property, const GenerateOptions& options) {
-  return ScenarioGenerator(property, options);
 }
 
 std::string PropertiesText() {

@@ -7,8 +7,6 @@
 // Threads: pure functions.
 #pragma once
 
-#include <rapidcheck.h>
-
 #include <cstdint>
 #include <set>
 #include <string>
@@ -57,10 +55,6 @@ struct GenerateOptions {
 // REQUIRES: IsFor(property, options.capabilities).
 scenario::Scenario Generate(const Property& property, uint64_t seed,
                             const GenerateOptions& options);
-
-// The same as a generator for RapidCheck. It does not shrink: harness/shrink does, jointly. OPTIONS
-// is copied; PROPERTY must outlive the generator.
-rc::Gen<scenario::Scenario> ScenariosOf(const Property& property, const GenerateOptions& options);
 
 // The table as markdown.
 std::string PropertiesText();

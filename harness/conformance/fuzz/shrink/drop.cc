@@ -1,6 +1,8 @@
 #include <algorithm>
 
+#include "harness/conformance/fuzz/shrink/candidates.h"
 #include "harness/conformance/fuzz/shrink/reduce.h"
+#include "harness/conformance/fuzz/shrink/repair.h"
 #include "harness/conformance/fuzz/shrink/shared_names.h"
 
 namespace atrest::shrink {
@@ -188,6 +190,25 @@ void DropParts(Search& search) {
   search.TryMost(ExpectationDrops(search.best()));
   search.TryMost(MessageDrops(search.best()));
   search.TryMost(PartDrops(search.best()));
+}
+
+std::vector<Change> DropCandidates(const Scenario& scenario) {
+  const size_t size = scenario.steps.size();
+  if (size == 0) return {};
+  // The drops below keep the last step. Unlike Search, the caller may not know which step fails.
+  std::vector<Change> drops;
+  for (size_t tail = size / 2; tail > 0; tail /= 2) drops.push_back(DropRange(size - tail, size));
+  for (const auto drops_of :
+       {SessionDrops, ChannelDrops, StepDrops, ExpectationDrops, MessageDrops, PartDrops}) {
+    for (Change& drop : drops_of(scenario)) drops.push_back(std::move(drop));
+  }
+  for (Change& drop : drops) {
+    drop = [unrepaired = std::move(drop)](Scenario& changed) {
+      unrepaired(changed);
+      Repair(changed);
+    };
+  }
+  return drops;
 }
 
 }  // namespace atrest::shrink
