@@ -81,8 +81,7 @@ atrest_end_union()
 add_subdirectory(harness)
 # The tests of codecs spend their time in these. Their preset has the rest compiled the quick way.
 if(ATREST_CODEC_FLAGS)
-  set_property(TARGET reference_base reference_storing harness_reading
-                      harness_conformance_judge_disk harness_tools_inspect
+  set_property(TARGET reference_base reference_storing harness_reading harness_tools_inspect
                APPEND PROPERTY COMPILE_OPTIONS ${ATREST_CODEC_FLAGS})
 endif()
 add_subdirectory(packaging)

@@ -20,8 +20,7 @@ set(promises_test SCRIPT ci/compat/promises_test.py
 atrest_python_test(promises ${promises_test} PromisesTest BrokenProgramTest LossTest)
 atrest_python_test(promises_long ${promises_test} LongTest LABELS long)
 set(own_stores_test SCRIPT harness/tools/inspect/own_stores_test.py
-  ARGS "$<TARGET_FILE:harness_tools_inspect_test>" "$<TARGET_FILE:atrest>")
-atrest_label_target(harness_tools_inspect_test)
+  ARGS "$<TARGET_FILE:harness_tools_inspect_readers_test>" "$<TARGET_FILE:atrest>")
 atrest_python_test(own_stores ${own_stores_test} inproc)
 atrest_python_test(own_stores_of_server ${own_stores_test} reference
   crypto/round_trip crypto/durable)

@@ -1,8 +1,9 @@
 # The libraries of the harness, from the bottom up. ci/layers.py says which may include which.
 #
 # The conformance harness and the store tools never share a union or a test program, so a change to
-# one recompiles nothing of the other. The libraries that have tests labelled "codec" are also built
-# with sanitizers, and are kept out of the large unions for that reason.
+# one recompiles nothing of the other. Each further union costs compile time, so the shared layers
+# are compiled with the conformance harness. The libraries whose tests are labelled "codec" are
+# built a second time with sanitizers, which is why harness_reading and tools/inspect stand apart.
 
 macro(atrest_add_folders)
   foreach(folder IN ITEMS ${ARGN})
@@ -10,25 +11,20 @@ macro(atrest_add_folders)
   endforeach()
 endmacro()
 
-# Shared layers.
 atrest_begin_union(harness_reading)
 atrest_add_folders(base scenario/verdict scenario stores stores/stan stores/raftlog stores/jetstream
-                   stores/formats drivers/tamper)
+                   stores/formats drivers/tamper conformance/judge/disk)
 atrest_end_union()
-add_subdirectory(base/options)
-atrest_begin_union(harness_driving)
+atrest_add_folders(base/options)
+
+atrest_begin_union(harness_running)
 atrest_add_folders(stores/keys drivers/process drivers/client drivers/server drivers/stdio
                    drivers/stan drivers/jetstream)
-atrest_end_union()
-
-# The conformance harness.
-atrest_add_folders(conformance/judge/disk conformance/bench/load)
-atrest_begin_union(harness_conformance)
 atrest_add_folders(conformance/judge/model conformance/judge/cluster conformance/judge
                    conformance/sim conformance/targets conformance/suite conformance/report
                    conformance/runner conformance/runner/capture conformance/fuzz/generate
                    conformance/fuzz/shrink conformance/fuzz/campaign conformance/fuzz/compare
-                   conformance/prove conformance/bench cli/conformance)
+                   conformance/prove conformance/bench/load conformance/bench cli/conformance)
 atrest_end_union()
 
 # The store tools.

@@ -9,8 +9,11 @@ atrest_library(harness_tools_inspect
        harness_stores_stan reference_base nlohmann_json::nlohmann_json
   TEST_DEPS harness_stores_formats reference_crypto reference_env reference_raftlog reference_store
             reference_wire
-  TESTS_APART  # the test own_stores needs them without sanitizers, too
   LABELS codec)
+# The script own_stores_test.py needs this test in the build without sanitizers, too.
+atrest_library(harness_tools_inspect_readers
+  TESTS stan/readers_agree_test.cc
+  TEST_DEPS harness_stores_stan reference_store nlohmann_json::nlohmann_json)
 atrest_fuzzer(harness_stores_jetstream_fuzz
   SOURCES jetstream/store_fuzz.cc
   DEPS harness_tools_inspect
