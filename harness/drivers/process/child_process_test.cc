@@ -93,17 +93,16 @@ TEST(ChildProcessTest, TheProgramIsCalledByTheNameThatWasGiven) {
   EXPECT_EQ(OutputUntil(*Shell("echo $0"), "\n"), "sh\n");
 }
 
-TEST(ChildProcessTest, InheritsOnlyTheStandardStreams) {
-  const int low = ::open("/dev/null", O_RDONLY);
-  const int high = ::fcntl(low, F_DUPFD, 200);
-  ASSERT_GE(high, 200);
-  const bool has_close_range = ::close_range(~0U, ~0U, 0) == 0;
+TEST(ChildProcessTest, InheritsTheDescriptorsThatAShellWouldPassOn) {
+  const int own = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
+  const int passed = ::fcntl(own, F_DUPFD, 200);
+  const int closed = ::fcntl(own, F_DUPFD_CLOEXEC, 100);
+  ASSERT_GE(passed, 200);
+  ASSERT_GE(closed, 100);
   const std::string open = OutputUntil(*Shell("ls /proc/$$/fd; echo end"), "end\n");
-  ::close(low);
-  ::close(high);
-  // Without close_range, only the descriptors with FD_CLOEXEC are closed.
-  if (!has_close_range) GTEST_SKIP() << "this kernel has no close_range";
-  EXPECT_EQ(open, "0\n1\n2\nend\n");
+  for (const int fd : {own, passed, closed}) ::close(fd);
+  EXPECT_NE(open.find("\n" + std::to_string(passed) + "\n"), std::string::npos) << open;
+  EXPECT_EQ(open.find("\n" + std::to_string(closed) + "\n"), std::string::npos) << open;
 }
 
 TEST(ChildProcessTest, SeveralThreadsStartChildrenAtOnce) {

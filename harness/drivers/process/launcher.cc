@@ -7,11 +7,14 @@
 #include <boost/optional.hpp>
 #include <boost/type_traits.hpp>
 // The remaining headers must follow them.
+#include <dirent.h>
+
 #include <boost/asio/io_context.hpp>
 #include <boost/process/v2/posix/vfork_launcher.hpp>
 #include <boost/process/v2/process.hpp>
 #include <boost/process/v2/stdio.hpp>
 #include <csignal>
+#include <cstdlib>
 #include <thread>
 
 #include "harness/drivers/process/descriptor.h"
@@ -59,6 +62,18 @@ std::vector<const char*> NullTerminated(const std::vector<std::string>& texts) {
   for (const std::string& text : texts) pointers.push_back(text.c_str());
   pointers.push_back(nullptr);
   return pointers;
+}
+
+// The library closes every descriptor that is not on its list. A user may have opened some for the
+// child, as a shell does for `--config <(command)`. Our own descriptors all have FD_CLOEXEC.
+void AddInheritedDescriptors(std::vector<int>& kept) {
+  DIR* const directory = ::opendir("/proc/self/fd");
+  if (directory == nullptr) return;
+  while (const dirent* entry = ::readdir(directory)) {
+    const int fd = static_cast<int>(std::strtol(entry->d_name, nullptr, 10));
+    if (fd > STDERR_FILENO && ::fcntl(fd, F_GETFD) == 0) kept.push_back(fd);
+  }
+  ::closedir(directory);
 }
 
 // Holds the child before exec while a callback runs. The launching thread is suspended until exec,
@@ -122,19 +137,10 @@ struct ChildSetup {
 // Sends the errno of a failed exec through a pipe. The library passes it through shared memory,
 // which loses it where vfork is emulated by fork, as under QEMU and Valgrind.
 struct ExecErrorReport {
-  // The library closes only the descriptors above the highest one that is to be kept, so the pipe
-  // is moved next to the standard streams.
-  static constexpr int kKeptFd = STDERR_FILENO + 1;
   int fd;
 
   bp::error_code on_setup(auto& launcher, const auto& /*file*/, auto& /*arguments*/) const {
-    launcher.fd_whitelist.push_back(kKeptFd);
-    return {};
-  }
-
-  bp::error_code on_exec_setup(auto& /*launcher*/, const auto& /*file*/, auto& /*arguments*/) {
-    if (fd != kKeptFd && ::dup3(fd, kKeptFd, O_CLOEXEC) < 0) return {errno, bp::system_category()};
-    fd = kKeptFd;
+    launcher.fd_whitelist.push_back(fd);
     return {};
   }
 
@@ -167,6 +173,7 @@ Result<pid_t> RunLauncher(const LaunchOptions& options, int in, int report,
   std::vector<const char*> arguments = NullTerminated(options.arguments);
   const std::vector<const char*> environment = NullTerminated(options.environment);
   BoostLauncher launcher;
+  AddInheritedDescriptors(launcher.fd_whitelist);
   bp::error_code error;
   try {
     // A new context has no reactor yet that the library would rebuild in the child.

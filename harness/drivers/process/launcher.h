@@ -3,7 +3,7 @@
 // for the child and ends it.
 // The child leads a new process group that is registered with the guardian (process_guardian.h). It
 // is killed when the calling thread ends, and it starts with default signal handling. It inherits
-// no descriptor besides its three standard streams, provided that the kernel has close_range.
+// the descriptors that do not have FD_CLOEXEC.
 // Errors: kIo if no process could be created. A failed exec is reported in Launched::exec.
 // Threads: any.
 #pragma once
