@@ -67,6 +67,17 @@ class PromisesTest(unittest.TestCase):
     def test_calls_end_as_they_did_and_their_documents_lose_nothing(self):
         check_calls(self, "calls.txt")
 
+    def test_a_saved_run_of_jetstream_gets_the_verdicts_that_it_had(self):
+        # Release 0.2.0 saved such runs but refused to judge them, so no call could be recorded.
+        words = "atrest judge {kept_jetstream.tar.xz} --known-failures none --json {json}"
+        done, = calls.perform([calls.Call(0, "1", words, words)], PROGRAMS,
+                              promises.PROMISES / "0.2.0")
+        self.assertEqual(done.exit, 1, done.output)
+        self.assertEqual({one["id"]: one["verdict"] for one in done.document["scenarios"]},
+                         {"jetstream/ciphers/aes_to_chacha_keeps_deletes": "fail",
+                          "jetstream/cluster/restart": "pass", "jetstream/disk/encrypted": "pass",
+                          "jetstream/restart/consumer_goes_on": "pass"})
+
     def test_inspect_says_what_it_did_and_what_another_reader_did(self):
         promised = [promises.load_packed(path)
                     for path in promises.PROMISES.glob("*/inspect.json.xz")]

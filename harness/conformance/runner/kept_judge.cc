@@ -64,6 +64,7 @@ class KeptDriver : public driver::Driver {
   Result<Observation> Wait(const scenario::Wait&) override { return Replay(); }
   Result<Observation> Interrupt(const scenario::Interrupt&) override { return Replay(); }
   Result<Observation> Act(const scenario::ClientStep&) override { return Replay(); }
+  Result<Observation> ActOnStream(const scenario::JetstreamStep&) override { return Replay(); }
   Status MakeNodes(const scenario::Cluster&) override { return {}; }
   Result<std::vector<std::string>> NodesOf(const std::string&) override {
     ATREST_ASSIGN(const auto kept, Kept());
