@@ -15,7 +15,7 @@ import completion
 import manual_page
 
 SERVER = "atrest-server"
-SERVER_ABOUT = "a reference of NATS Streaming servers with encryption at rest"
+SERVER_ABOUT = "a deterministic NATS Streaming server with encryption at rest"
 
 
 def printed(command: list[str]) -> str:

@@ -19,6 +19,12 @@ def verbatim(text: str) -> str:
     return f".nf\n{escaped(text.strip(chr(10)))}\n.fi\n"
 
 
+def paragraphs(text: str) -> str:
+    """Paragraphs that are separated by empty lines, to be filled by the formatter."""
+    return "".join(f".PP\n{escaped(' '.join(part.split()))}\n"
+                   for part in text.split("\n\n") if part)
+
+
 def title(name: str, version: str, about: str) -> str:
     # A page that is made of the same input is the same page: no date.
     return (f'.TH {escaped(name.upper())} 1 "" "atrest {escaped(version)}" "User Commands"\n'
@@ -33,14 +39,14 @@ def value_of(option: Table) -> str:
     """What stands behind the option on a command line; "" for a flag."""
     if not option["takes"]:
         return ""
-    kind = "NUMBER" if re.match(r"U?INT|FLOAT", option["type"]) else "VALUE"
+    kind = "NUMBER" if re.match(r"U?INT|FLOAT", option["type"]) else option["type"]
     return "|".join(option.get("choices", [])) or kind
 
 
 def option_entry(option: Table) -> str:
     names = ", ".join(f"\\fB{escaped(name)}\\fR" for name in option["names"])
     value = "" if is_argument(option) else value_of(option)
-    text = escaped(option["help"])
+    text = escaped(" ".join(option["help"].split()))
     if option.get("default"):
         text += f" (default: {escaped(option['default'])})"
     if option.get("required"):
@@ -64,15 +70,18 @@ def page(table: Table, version: str) -> str:
     text = title(name, version, re.sub(rf"^{re.escape(name)}: ", "", table["about"]))
     text += ".SH SYNOPSIS\n"
     if table["verbs"]:
-        text += f".B {escaped(name)}\n\\fIVERB\\fR [\\fIOPTION\\fR]...\n"
+        text += f".B {escaped(name)}\n\\fICOMMAND\\fR [\\fIOPTION\\fR]...\n"
     else:
         text += synopsis(name, table)
+    text += ".SH DESCRIPTION\n" + paragraphs(table["details"])
     text += ".SH OPTIONS\n" + "".join(map(option_entry, table["options"]))
-    if table["verbs"]:
-        text += ".SH VERBS\n"
+    group = None
     for verb in table["verbs"]:
-        text += f".SS {escaped(verb['name'])}\n{escaped(verb['about'])}\n.PP\n"
-        text += synopsis(f"{name} {verb['name']}", verb)
+        if verb["group"] != group:
+            group = verb["group"]
+            text += f".SH {escaped(group.upper())}\n"
+        text += f".SS {escaped(verb['name'])}\n{escaped(verb['about'])}.\n.PP\n"
+        text += synopsis(f"{name} {verb['name']}", verb) + paragraphs(verb["details"])
         text += "".join(option_entry(option) for option in verb["options"]
                         if "--help" not in option["names"])
         if verb["footer"] != table["footer"]:

@@ -73,6 +73,7 @@ class Installed(unittest.TestCase):
         self.assertGreater(len(table["verbs"]), 10)
         for verb in table["verbs"]:
             self.assertIn(f"\n.SS {verb['name']}\n", page)
+            self.assertEqual(page.count(f"\n.SH {verb['group'].upper()}\n"), 1)
             for option in verb["options"]:
                 for name in option["names"]:
                     self.assertIn(f"\\fB{name}\\fR", page)

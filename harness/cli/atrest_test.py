@@ -119,7 +119,7 @@ class UsageTest(ProgramTest):
         self.assertIn(expected, done.stderr)
 
     def test_what_was_meant_is_asked(self):
-        self.check('no verb "rnu"; did you mean "run"?', "rnu")
+        self.check('no command "rnu"; did you mean "run"?', "rnu")
         self.check('no option --targt; did you mean "--target"?', "run", "--targt", "inproc")
         self.check('no option -target; did you mean "--target"?', "run", "-target", "inproc")
         self.check('no option --jsn; did you mean "--json"?', "list", "--jsn")
@@ -147,12 +147,22 @@ class UsageTest(ProgramTest):
         self.check("must not be negative", "fuzz", "--seed", "-1")
         self.check('a whole number is expected, not "ten"', "fuzz", "--seed", "ten")
 
+    def test_help_lists_every_verb_in_one_of_three_groups(self):
+        groups = re.findall(r"^(Commands for .*):\n((?:  .*\n)+)", atrest("--help").stdout, re.M)
+        listed = [(heading, line.split()[0]) for heading, rows in groups
+                  for line in rows.splitlines()]
+        verbs = json.loads(atrest("--options-json").stdout)["verbs"]
+        self.assertEqual(len(groups), 3)
+        self.assertEqual(listed, [(verb["group"], verb["name"]) for verb in verbs])
+        self.assertEqual([verb["name"] for verb in verbs if not verb["details"]], [])
+
     def test_help_fits_a_terminal(self):
         verbs = re.findall(r"^  ([a-z]+)  ", atrest("--help").stdout.split("Options:")[0], re.M)
         self.assertIn("inspect", verbs)
         for arguments in ([], *([verb] for verb in verbs)):
             page = atrest(*arguments, "--help").stdout
             self.assertIn("\nExamples:\n  atrest ", page, arguments)
+            self.assertIn("\nExit codes:", page, arguments)
             for line in page.splitlines():
                 self.assertLessEqual(len(line), 80, line)
 

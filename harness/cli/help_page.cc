@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <cctype>
 #include <sstream>
 #include <string_view>
 #include <vector>
@@ -14,6 +15,9 @@ namespace {
 
 constexpr size_t kWidth = 80;
 constexpr size_t kColumn = 24;  // where descriptions begin
+constexpr size_t kVerbColumn = 12;
+constexpr size_t kExitCodeColumn = 6;
+constexpr size_t kExampleColumn = 6;
 constexpr char kRange[] = " in [";
 
 // TEXT in lines that end before kWidth, all but the first indented; the first begins at AT.
@@ -36,12 +40,42 @@ std::string Wrapped(const std::string& text, size_t at, size_t indent) {
 }
 
 // A name and what it means, in two columns.
-std::string Row(const std::string& name, const std::string& what) {
+std::string Row(const std::string& name, const std::string& what, size_t column = kColumn) {
   std::string row = "  " + name;
   if (what.empty()) return row + "\n";
-  if (row.size() + 2 > kColumn) row += "\n";
+  if (row.size() + 2 > column) row += "\n";
   const size_t last = row.size() - (row.rfind('\n') + 1);
-  return row + std::string(kColumn - last, ' ') + Wrapped(what, kColumn, kColumn) + "\n";
+  return row + std::string(column - last, ' ') + Wrapped(what, column, column) + "\n";
+}
+
+// The summary as a sentence, then the other paragraphs of the description.
+std::string Description(const std::string& description) {
+  std::string text;
+  std::istringstream lines(description);
+  for (std::string paragraph; std::getline(lines, paragraph);) {
+    if (paragraph.empty()) continue;
+    text += "\n" + Wrapped(text.empty() ? paragraph + "." : paragraph, 0, 0) + "\n";
+  }
+  return text;
+}
+
+// The verbs with their summaries. The verbs of a group are adjacent in the parser.
+std::string Verbs(const CLI::App& app, const std::string& command) {
+  std::string text;
+  std::string group;
+  for (const CLI::App* verb : app.get_subcommands({})) {
+    if (verb->get_group() != group) text += "\n" + verb->get_group() + ":\n";
+    group = verb->get_group();
+    const std::string description = verb->get_description();
+    text += Row(verb->get_name(), description.substr(0, description.find('\n')), kVerbColumn);
+  }
+  if (text.empty()) return text;
+  return text + "\nRun `" + command + " COMMAND --help` for the details of a command.\n";
+}
+
+std::string UpperCase(std::string text) {
+  for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return text;
 }
 
 bool IsFlag(const CLI::Option& option) { return option.get_items_expected_max() == 0; }
@@ -74,12 +108,12 @@ std::string Options(const CLI::App& app) {
   section("Arguments", IsPositional);
   std::vector<std::string_view> headings;
   for (const CLI::Option* option : app.get_options()) {
-    const std::string_view heading = HeadingOf(option->get_name());
+    const std::string_view heading = option->get_group();
     if (std::ranges::find(headings, heading) == headings.end()) headings.push_back(heading);
   }
   for (const std::string_view heading : headings) {
     section(std::string(heading), [&](const CLI::Option& option) {
-      return !IsPositional(option) && HeadingOf(option.get_name()) == heading;
+      return !IsPositional(option) && option.get_group() == heading;
     });
   }
   return text;
@@ -87,14 +121,15 @@ std::string Options(const CLI::App& app) {
 
 std::string Usage(const CLI::App& app, const std::string& command) {
   std::string usage = "Usage: " + command;
-  if (!app.get_subcommands({}).empty()) return usage + " VERB ...\n";
+  if (!app.get_subcommands({}).empty()) return usage + " COMMAND [OPTIONS] [ARGUMENTS]\n";
   for (const CLI::Option* option : app.get_options()) {
     if (!IsPositional(*option) && option->get_required()) usage += " " + SynopsisOf(*option);
   }
   usage += " [OPTIONS]";
   for (const CLI::Option* option : app.get_options()) {
     if (!IsPositional(*option)) continue;
-    const std::string name = SynopsisOf(*option);
+    const bool follows_dashes = option->get_name(true) == "server-options";
+    const std::string name = follows_dashes ? "-- SERVER-OPTIONS" : SynopsisOf(*option);
     usage += option->get_required() ? " " + name : " [" + name + "]";
   }
   return usage + "\n";
@@ -104,7 +139,7 @@ std::string Usage(const CLI::App& app, const std::string& command) {
 
 std::string SynopsisOf(const CLI::Option& option) {
   const bool is_many = option.get_expected_max() >= CLI::detail::expected_max_vector_size;
-  if (IsPositional(option)) return option.get_name(true) + (is_many ? "..." : "");
+  if (IsPositional(option)) return UpperCase(option.get_name(true)) + (is_many ? "..." : "");
   std::string names;
   for (const std::string& name : option.get_snames()) names += "-" + name + ", ";
   for (const std::string& name : option.get_lnames()) names += "--" + name + ", ";
@@ -120,7 +155,7 @@ std::string DescriptionOf(const CLI::Option& option) {
   std::string notes;
   const auto note = [&](const std::string& text) { notes += (notes.empty() ? "" : "; ") + text; };
   const std::string bounds = IsTime(option) ? "" : BoundsOf(option.get_type_name());
-  if (!bounds.empty()) note(bounds);
+  if (!bounds.empty()) note((bounds.find(" to ") == std::string::npos ? "one of: " : "") + bounds);
   if (const std::string without = option.get_default_str(); !without.empty() && !IsFlag(option))
     note("default: " + without + (without == "0" ? "" : UnitOf(option)));
   const std::string& text = option.get_description();
@@ -128,11 +163,8 @@ std::string DescriptionOf(const CLI::Option& option) {
 }
 
 std::string HelpPage(const CLI::App& app, const std::string& command) {
-  std::string page = Usage(app, command) + "\n" + Wrapped(app.get_description(), 0, 0) + ".\n";
-  const auto verbs = app.get_subcommands({});
-  if (!verbs.empty()) page += "\nVerbs (`" + command + " VERB --help` says more):\n";
-  for (const CLI::App* verb : verbs) page += Row(verb->get_name(), verb->get_description());
-  page += Options(app) + "\n" + app.get_footer();
+  const std::string page = Usage(app, command) + Description(app.get_description()) +
+                           Verbs(app, command) + Options(app) + "\n" + app.get_footer();
   return page.ends_with('\n') ? page : page + "\n";
 }
 
@@ -140,13 +172,12 @@ std::string FooterOf(const std::string& verb) {
   std::string text = "Examples:\n";
   for (const Example& example : ExamplesOf(verb)) {
     text += "  " + std::string(example.command) + "\n";
-    text += "      " + std::string(example.what) + "\n";
+    text += Row("", std::string(example.what), kExampleColumn);
   }
-  if (!verb.empty()) return text + std::string(NotesOf(verb));
   text += "\nExit codes:\n";
-  for (const ExitCodeText& code : ExitCodes())
-    text += Row(std::string(code.codes), std::string(code.what));
-  return text;
+  for (const ExitCodeText& code : ExitCodesOf(verb))
+    text += Row(std::string(code.codes), std::string(code.what), kExitCodeColumn);
+  return text + std::string(NotesOf(verb));
 }
 
 }  // namespace atrest::cli

@@ -15,10 +15,10 @@ namespace atrest::cli {
 // COMMAND: how APP is called, "atrest run".
 std::string HelpPage(const CLI::App& app, const std::string& command);
 
-// What stands below the options: the examples of VERB; of "", the program, the exit codes as well.
+// The text below the options: the examples, exit codes and notes of VERB, or of the program for "".
 std::string FooterOf(const std::string& verb);
 
-// An option as a synopsis shows it: "--json FILE", "--quick", "scenario...".
+// An option as a synopsis shows it: "--json FILE", "--quick", "SCENARIO...".
 std::string SynopsisOf(const CLI::Option& option);
 
 // What is said of an option: its description, what it may be, what it is when left out.

@@ -2,82 +2,342 @@
 
 #include <algorithm>
 #include <iterator>
+#include <string>
 
 namespace atrest::cli {
 namespace {
+
+constexpr std::string_view kNoGroup;
+constexpr std::string_view kOperators = "Commands for operators who have a store";
+constexpr std::string_view kTesters = "Commands for testing a server";
+constexpr std::string_view kDevelopers = "Commands for reproducing a bug or developing atrest";
+
+struct VerbText {
+  std::string_view verb;
+  std::string_view group;
+  std::string_view details;
+};
+constexpr VerbText kVerbs[] = {
+    {"", kNoGroup,
+     "atrest has two parts. The store tools work on a store, the files in which a NATS Streaming "
+     "(STAN) or JetStream server keeps its messages. They never modify the store that they "
+     "read.\n\n"
+     "The conformance harness checks that a server encrypts what it writes to disk and loses no "
+     "messages. Each test is called a scenario, and the server under test is called the target. "
+     "atrest includes a deterministic NATS Streaming server, atrest-server, which is called the "
+     "reference server."},
+    {"inspect", kOperators,
+     "The report lists the contents of the store, any damage, how much each key decrypts, what a "
+     "server would do with the store, and what to do next. The store is never modified, and no "
+     "server is needed.\n\n"
+     "DIRECTORY can be a NATS Streaming file store, a JetStream store, or the Raft directory of a "
+     "clustered NATS Streaming node. If you name several Raft directories, their logs are "
+     "compared.\n\n"
+     "If a key does not work as given, common mistakes are tried, such as a trailing newline, "
+     "surrounding quotes or base64 encoding. The report says which form of the key works."},
+    {"export", kOperators,
+     "Reads a NATS Streaming or JetStream store, decrypts its messages, and writes one line of "
+     "JSON per message or one file per payload. Messages are exported even if a server would no "
+     "longer deliver them, for example because they follow a damaged record. The store is never "
+     "modified, and no server is needed."},
+    {"rescue", kOperators,
+     "Use this command when a NATS Streaming or JetStream server refuses a store or no longer "
+     "delivers its messages. It copies every message that can still be read into a new store, and "
+     "then reads the new store back to verify it.\n\n"
+     "If you name several copies of the store, such as other nodes or backups, their messages are "
+     "merged. Give every key that the server has ever used."},
+    {"rehearse", kOperators,
+     "Use this command before you upgrade a NATS Streaming or JetStream server or change its key "
+     "or configuration. It starts the planned server on a temporary copy of the store, restarts "
+     "it, and reads all messages as a client would. The report says what would be lost, delivered "
+     "incorrectly or stored in plaintext."},
+    {"reseal", kOperators,
+     "Writes a copy of a NATS Streaming or JetStream store with different encryption, and then "
+     "reads the copy back to verify it. No server is needed. If the store is damaged, run `atrest "
+     "rescue` first."},
+    {"move", kOperators,
+     "Reads the files of a NATS Streaming store and publishes its messages to a running JetStream "
+     "server. Each channel becomes a stream with the same sequence numbers. Each durable "
+     "subscription becomes a consumer that resumes where the subscription stopped."},
+    {"run", kTesters,
+     "A scenario is a scripted test: it starts the server under test (the target), publishes and "
+     "reads messages, and may restart the server, kill it or tamper with its files. atrest checks "
+     "both what clients receive and what is written to disk.\n\nEach scenario belongs to one of "
+     "three suites. The conformance suite tests documented behaviour. The compatibility suite "
+     "tests undocumented behaviour that was measured on the real server (nats-streaming-server "
+     "0.25.6). The hardening suite tests whether tampering, corruption and operator mistakes are "
+     "detected. By default, only the conformance suite can fail the run; see --strict and "
+     "--known-failures."},
+    {"smoke", kTesters,
+     "Tries the basic operations that scenarios rely on, such as starting the server, publishing "
+     "and reading, and explains each failure. It takes a few seconds. Run it before `atrest run` "
+     "whenever you write or change a target file (a JSON file that says how to start a server) or "
+     "an adapter (a program that connects atrest to any other system)."},
+    {"list", kTesters,
+     "By default, prints the ID, suite and title of each scenario (a scripted test that `atrest "
+     "run` executes). The options select other lists."},
+    {"fuzz", kTesters,
+     "Generates random scenarios, called cases, and runs them against the server under test (the "
+     "target). Each case tests one property, such as \"acknowledged messages survive a kill\". The "
+     "same seed always generates the same case. With --keep, each kind of failure is reduced to a "
+     "small scenario file that `atrest replay` can run.\n\nThe default target, inproc, is the "
+     "storage layer of the reference server, run inside atrest."},
+    {"compare", kTesters,
+     "Generates random sequences of steps, called cases, and runs each case against two servers "
+     "(the targets). If the targets behave differently, the case is reduced to as few steps as "
+     "possible and the first difference is shown."},
+    {"bench", kTesters,
+     "Measures the throughput, latency and resource use of a NATS Streaming server without "
+     "encryption, with AES and with ChaCha20. With --against, a second server is measured in the "
+     "same run and the two are compared.\n\n"
+     "The test stores are created in TMPDIR. Set TMPDIR to a directory on the disk that you want "
+     "to measure."},
+    {"judge", kTesters,
+     "Reads a run that was saved with `atrest run --keep`, applies the checks to the saved "
+     "observations again, and reports which results have changed. The server that was tested is "
+     "not needed."},
+    {"replay", kDevelopers,
+     "Runs one scenario file, such as a failure saved by `atrest fuzz --keep`, against the server "
+     "under test (the target), and prints its steps and the server's log."},
+    {"minimise", kDevelopers,
+     "Removes and simplifies the steps of a failing scenario for as long as it still fails in the "
+     "same way. Writes the reduced scenario, and a copy of the store as it was before the last "
+     "step."},
+    {"capture", kDevelopers,
+     "Copies a NATS Streaming file store and replaces its payloads, keys and names, so that you "
+     "can attach the copy to a bug report. The structure, sizes, timestamps, ciphers, nonces and "
+     "any damage are preserved. The original store is never modified.\n\n"
+     "The output also contains a scenario that starts a server on the copy and reads every "
+     "channel. Run it with `atrest replay`."},
+    {"record", kDevelopers,
+     "Runs a scenario twice against a server that you trust (the target). Whatever is observed in "
+     "both runs becomes the expected result of the scenario and replaces any existing "
+     "expectations. Review the output before you use it as a test."},
+    {"measured", kDevelopers,
+     "The directory fixtures/ contains stores and client sessions that were recorded from "
+     "nats-streaming-server 0.25.6, together with that server's responses. This command repeats "
+     "each recorded case against the server under test (the target) and reports every response "
+     "that differs."},
+    {"prove", kDevelopers,
+     "Tests atrest itself. The reference server (atrest-server) has deliberate bugs, called "
+     "faults, that can be switched on one at a time. The harness must detect every fault. The "
+     "server also has conforming variants, which behave differently but correctly, and the harness "
+     "must accept all of them. `atrest list --faults` describes both."},
+    {"simulate", kDevelopers,
+     "Runs a cluster of reference servers (atrest-server) in one process, with a simulated clock, "
+     "network and disks. Clients publish and subscribe while faults such as crashes and network "
+     "partitions are injected. The simulator checks that no acknowledged message is lost and that "
+     "the cluster recovers. The same seed and options always produce the same run."},
+};
 
 struct VerbExample {
   std::string_view verb;
   Example example;
 };
 constexpr VerbExample kExamples[] = {
-    {"", {"atrest run --target reference --quick", "a first look, without any server of yours"}},
-    {"", {"atrest run --target nats-streaming-server --server ./my-server", "judge a server"}},
-    {"", {"atrest inspect /var/lib/stan --key-file key", "why does this store not open?"}},
+    {"",
+     {"atrest inspect /var/lib/stan --key-file stan.key",
+      "Find out why a server cannot read a store."}},
+    {"",
+     {"atrest run --target nats-streaming-server --server ./my-server",
+      "Test your own build of a server."}},
+    {"", {"atrest run --target reference --quick", "Try the harness on the reference server."}},
+    {"inspect",
+     {"atrest inspect /var/lib/stan --key-file stan.key",
+      "Check a NATS Streaming store and its key."}},
+    {"inspect",
+     {"atrest inspect /var/lib/stan -- -encrypt -sc /etc/stan.conf",
+      "Predict what a server with these options would do with the store."}},
+    {"inspect",
+     {"atrest inspect /data/nats --key-file old.key --key-file new.key",
+      "Check a JetStream store after a key change."}},
     {"run",
      {"atrest run --target nats-streaming-server --server ./my-server",
-      "all scenarios against a server program"}},
+      "Run all scenarios against your own build of the server."}},
     {"run",
      {"atrest run 'crypto/*' --quick --target 'stdio:python3 adapter.py'",
-      "some scenarios against a store behind an adapter"}},
+      "Run a subset of the scenarios through an adapter."}},
     {"run",
      {"atrest run --target my-server.json --junit r.xml --known-failures known.txt",
-      "as a CI job: only what is new fails"}},
+      "Run in CI, and accept the failures that are listed in known.txt."}},
     {"compare",
      {"atrest compare reference nats-streaming-server --cases 50",
-      "50 random cases, done to both"}},
+      "Compare the reference server with the real server on 50 cases."}},
+    {"bench",
+     {"atrest bench --target nats-streaming-server --size 512 --html bench.html",
+      "Measure with 512-byte payloads and write a report with charts."}},
+    {"bench",
+     {"atrest bench --target my-server.json --against nats-streaming-server",
+      "Compare your server with the real one."}},
     {"prove",
-     {"atrest prove --quick --target inproc", "is each deliberate fault of a store found?"}},
+     {"atrest prove --quick --target inproc",
+      "Check that each fault in the storage layer is detected."}},
     {"judge",
-     {"atrest judge kept-run", "what `atrest run --keep kept-run` left, judged once more"}},
+     {"atrest judge saved-run", "Check the results of `atrest run --keep saved-run` again."}},
     {"fuzz",
-     {"atrest fuzz --target reference --time 10m --jobs 2", "generated scenarios for ten minutes"}},
+     {"atrest fuzz --target reference --cases 1000000 --time 10m --jobs 2",
+      "Run random cases for ten minutes."}},
     {"fuzz",
      {"atrest fuzz --target reference --seed 17 --cases 1 --keep found",
-      "one case again; what fails is made small and kept in found/"}},
+      "Repeat one case. If it fails, save a reduced scenario in found/."}},
     {"measured",
-     {"atrest measured 'stores/*' --target reference", "does it answer as the real server did?"}},
-    {"smoke",
-     {"atrest smoke --target 'stdio:python3 adapter.py'", "the first thing to do to an adapter"}},
-    {"smoke", {"atrest smoke --target ./my-server.json", "and to a target file"}},
-    {"list", {"atrest list 'crypto/*'", "scenarios and what they are about"}},
-    {"list", {"atrest list --targets", "what can be judged"}},
+     {"atrest measured 'stores/*' --target reference",
+      "Check that the target reads the recorded stores as the real server did."}},
+    {"smoke", {"atrest smoke --target 'stdio:python3 adapter.py'", "Check an adapter."}},
+    {"smoke", {"atrest smoke --target ./my-server.json", "Check a target file."}},
+    {"list", {"atrest list 'crypto/*'", "List the scenarios about encryption."}},
+    {"list", {"atrest list --targets", "List the values that --target accepts in other commands."}},
     {"replay",
      {"atrest replay scenarios/crypto/round_trip/aes_restart.json --target reference",
-      "one scenario, step by step"}},
+      "Run one scenario against the reference server."}},
     {"minimise",
      {"atrest minimise failing.json --target reference --time 5m",
-      "the fewest steps that still fail, in failing.minimal.json"}},
+      "Reduce failing.json and write the result to failing.minimal.json."}},
     {"record",
      {"atrest record draft.json --target nats-streaming-server --out scenario.json",
-      "write down what the real server does"}},
+      "Use the behaviour of the real server as the expected result."}},
     {"capture",
-     {"atrest capture /var/lib/stan --key-file key --out shareable",
-      "a store to attach to a bug report"}},
+     {"atrest capture /var/lib/stan --key-file stan.key --out shareable",
+      "Write the anonymised store and its scenario to shareable/."}},
     {"simulate",
-     {"atrest simulate --seeds 1..200 --jobs 2", "200 clusters, each with faults of its own"}},
-    {"simulate", {"atrest simulate --seed 7 --trace", "one of them, event by event"}},
+     {"atrest simulate --seeds 1..200 --jobs 2",
+      "Run 200 simulations, each with different faults."}},
+    {"simulate",
+     {"atrest simulate --seed 7 --trace", "Repeat one simulation and print every event."}},
 };
 
-constexpr ExitCodeText kExitCodes[] = {
-    {"0", "all is as expected"},
-    {"1", "a conformance requirement is broken, or two targets differ"},
-    {"2", "nothing failed, but something could not be decided"},
-    {"3", "nothing was run"},
-    {"4", "with --strict: only compatibility differs"},
-    {"5", "with --strict: only hardening findings"},
-    {"10", "simulator: a safety property is broken"},
-    {"11", "simulator: a cluster did not recover"},
-    {"12", "simulator: a cluster differs after faults that it need not survive"},
-    {"13", "simulator: a simulation ended by itself"},
-    {"64", "wrong usage: an option, a name or a file"},
-    {"70", "atrest itself failed, or the target could not be judged"},
-    {"130", "ended early by Ctrl-C (143: by SIGTERM, 129: by SIGHUP)"},
+struct VerbExitCode {
+  std::string_view verbs;  // separated by spaces
+  ExitCodeText code;
 };
+constexpr VerbExitCode kExitCodes[] = {
+    {"inspect",
+     {"0",
+      "The report was printed. With --check: there is no damage, and a server would start and "
+      "deliver every message."}},
+    {"inspect",
+     {"1", "With --check: something is damaged, or a server would not deliver every message."}},
+    {"inspect", {"2", "With --check: a NATS Streaming server would not start."}},
+    {"inspect",
+     {"64",
+      "The command line is invalid, the directory is not a store, or none of the keys works as "
+      "given."}},
+    {"run judge replay fuzz measured", {"0", "There was no unexpected failure."}},
+    {"run",
+     {"1",
+      "A conformance scenario failed, the results do not match the list of known failures, or "
+      "several targets were given and their results differ."}},
+    {"judge",
+     {"1",
+      "A conformance scenario failed, or the results do not match the list of known failures."}},
+    {"replay fuzz measured", {"1", "A conformance check failed."}},
+    {"run judge replay fuzz measured",
+     {"2",
+      "There was no unexpected failure, but a result was inconclusive, for example because of a "
+      "timeout."}},
+    {"run judge replay fuzz measured", {"3", "Nothing was run."}},
+    {"run judge fuzz", {"4", "With --strict: a compatibility check failed."}},
+    {"measured", {"4", "A response differs from that of the real server."}},
+    {"run judge fuzz", {"5", "With --strict: only hardening checks failed."}},
+    {"smoke", {"0", "All checks passed."}},
+    {"smoke", {"1", "A check failed."}},
+    {"list", {"0", "The list was printed."}},
+    {"list", {"3", "No scenario matches."}},
+    {"compare", {"0", "The targets behaved the same in every case."}},
+    {"compare", {"1", "The targets differ."}},
+    {"compare", {"2", "No difference was found, but a case was inconclusive."}},
+    {"compare", {"3", "No case was run."}},
+    {"bench", {"0", "The measurement was completed."}},
+    {"bench", {"1", "A server lost, changed or rejected a message."}},
+    {"bench",
+     {"64",
+      "The command line is invalid, or a target is not a NATS Streaming server or refuses to "
+      "start."}},
+    {"minimise", {"0", "The reduced scenario was written."}},
+    {"minimise", {"2", "The failure could not be reproduced; try --confirm."}},
+    {"minimise", {"3", "The scenario does not fail on this target."}},
+    {"capture", {"0", "The copy was written."}},
+    {"capture", {"64", "The command line is invalid, or the store could not be copied."}},
+    {"record", {"0", "The scenario was written."}},
+    {"record",
+     {"2", "The target could not complete the scenario, or there was nothing to record."}},
+    {"prove", {"0", "Every fault was detected, and every conforming variant was accepted."}},
+    {"prove", {"1", "A fault was missed, or a conforming variant was rejected."}},
+    {"prove", {"3", "No fault matches."}},
+    {"simulate", {"0", "All checks passed."}},
+    {"simulate",
+     {"2",
+      "A run did not finish its workload, or too few runs covered an important event, such as a "
+      "leader change."}},
+    {"simulate", {"3", "No simulation was run."}},
+    {"simulate", {"10", "A safety check failed; for example, an acknowledged message was lost."}},
+    {"simulate", {"11", "The cluster did not recover after the faults ended."}},
+    {"simulate", {"12", "A check failed in a run with damaging faults (see --list-faults)."}},
+    {"simulate", {"13", "The simulator crashed."}},
+};
+
+// The exit codes of every verb, unless kExitCodes has a more specific text.
+constexpr ExitCodeText kCommonExitCodes[] = {
+    {"0", "Success."},
+    {"64", "The command line or an input file is invalid."},
+    {"70", "atrest itself failed, for example because of an I/O error."},
+};
+
+constexpr std::string_view kProgramNotes = R"(
+Other exit codes depend on the command and are listed in its help. After SIGINT
+(Ctrl-C), SIGTERM or SIGHUP, the exit code is normally 130, 143 or 129.
+)";
+
+constexpr std::string_view kTraceNotes = R"(
+Trace format:
+  Each line of --trace has the event number, the simulated time in seconds, the
+  source, the event name, three numbers and a text. The meanings of the numbers
+  are given in parentheses.
+
+  Events of a node:
+    start       The node starts (start count, encryption on, sync on).
+    stop, kill  The node is stopped or killed.
+    power       The node loses power.
+    wipe        The node's directories are deleted.
+    torn        The node dies during a disk change (disk changes so far).
+    exit        The node exits by itself (exit code, hash of its message).
+    write       Raft requests a disk write.
+    raft        A Raft message arrives (term, message type).
+    role        The Raft role changes (role, term). The roles are 0 follower,
+                1 candidate, 2 leader and 3 shut down.
+    leader      The node starts to serve clients as the leader (term).
+    apply       A committed entry is applied (index, term, hash of its data).
+    snapshot    A snapshot is taken (index, term, size).
+    install     The installation of a snapshot begins (index, term).
+    installed   The installation of a snapshot ends (index, term).
+    restore     A snapshot is restored (index, term).
+    nats        A NATS message arrives (subscription handle, size, hash).
+    log         The node logs a line (level, hash of the line).
+    damage      A damaging fault is injected. The text names the fault.
+  Events of a client:
+    publish     A message is published (message number, attempt, size).
+    acked       A publish is acknowledged (message number).
+    given-up    The client abandons a publish (message number, attempt).
+    subscribed  A subscription is created (subscription).
+    delivery    A message arrives (subscription, sequence, redelivered).
+    connected, reconnect
+                The client has connected, or starts to reconnect.
+    refused, not-subscr, pub-error, no-answer
+                A connect, subscribe or publish request fails, or a request
+                times out.
+  Events of the network (source "net"):
+    partition   The network is split in two.
+    cut         One direction of a link is cut (from node, to node).
+    whole       The network is restored.
+  Events of the simulator (source "sim"):
+    heal        Fault injection ends, and the cluster must recover.
+    miss        The cluster misses a recovery goal. The text names the goal.
+    rest        The final checks begin.
+)";
 
 constexpr std::string_view kOptions = "Options";
-constexpr std::string_view kTheTarget = "The target";
-constexpr std::string_view kReports = "Reports";
+constexpr std::string_view kTargetOptions = "Target options";
+constexpr std::string_view kOutputOptions = "Output options";
 
 struct OptionText {
   std::string_view option;
@@ -85,76 +345,83 @@ struct OptionText {
   std::string_view heading;
 };
 constexpr OptionText kOptionTexts[] = {
-    {"--answer-ms", "", kTheTarget},
+    {"--against", "", kTargetOptions},
+    {"--against-server", "", kTargetOptions},
+    {"--answer-ms", "", kTargetOptions},
+    {"--channel", "NAME", kOptions},
     {"--confirm", "K/N", kOptions},
     {"--crc-poly", "N", kOptions},
-    {"--channel", "NAME", kOptions},
-    {"--dir", "DIR", kTheTarget},
-    {"--fault", "NAME", kTheTarget},
+    {"--creds", "FILE", kOptions},
+    {"--dir", "DIR", kTargetOptions},
+    {"--fault", "NAME", kTargetOptions},
     {"--faults", "NAMES", kOptions},
     {"--files", "DIR", kOptions},
-    {"--html", "FILE", kReports},
-    {"--json", "FILE", kReports},
-    {"--junit", "FILE", kReports},
+    {"--html", "FILE", kOutputOptions},
+    {"--json", "FILE", kOutputOptions},
+    {"--junit", "FILE", kOutputOptions},
     {"--keep", "DIR", kOptions},
+    {"--key", "KEY", kOptions},
     {"--key-env", "VARIABLE", kOptions},
     {"--key-file", "FILE", kOptions},
-    {"--kill-hook", "COMMAND", kTheTarget},
+    {"--kill-hook", "COMMAND", kTargetOptions},
     {"--known-failures", "FILE", kOptions},
-    {"--markdown", "FILE", kReports},
-    {"--older-server", "PROGRAM", kTheTarget},
+    {"--markdown", "FILE", kOutputOptions},
+    {"--older-server", "PROGRAM", kTargetOptions},
     {"--out", "PATH", kOptions},
-    {"--platform", "NAME", kTheTarget},
+    {"--platform", "NAME", kTargetOptions},
     {"--property", "PATTERN", kOptions},
-    {"--quiet", "", kReports},
+    {"--quiet", "", kOutputOptions},
+    {"--raft-log", "DIR", kOptions},
     {"--replay", "FILE", kOptions},
     {"--root", "DIR", kOptions},
     {"--seal-with", "FILE", kOptions},
     {"--seeds", "A..B", kOptions},
-    {"--server", "PROGRAM", kTheTarget},
-    {"--server-a", "PROGRAM", kTheTarget},
-    {"--server-b", "PROGRAM", kTheTarget},
+    {"--server", "PROGRAM", kTargetOptions},
+    {"--server-a", "PROGRAM", kTargetOptions},
+    {"--server-b", "PROGRAM", kTargetOptions},
     {"--shard", "I/N", kOptions},
-    {"--start-hook", "COMMAND", kTheTarget},
-    {"--stop-hook", "COMMAND", kTheTarget},
+    {"--start-hook", "COMMAND", kTargetOptions},
+    {"--stop-hook", "COMMAND", kTargetOptions},
     {"--stream-config", "FILE", kOptions},
     {"--suite", "NAME", kOptions},
-    {"--suite-version", "NAME", kOptions},
-    {"--target", "TARGET", kTheTarget},
+    {"--suite-version", "VERSION", kOptions},
+    {"--target", "TARGET", kTargetOptions},
+    {"--tls-ca", "FILE", kOptions},
+    {"--tls-cert", "FILE", kOptions},
+    {"--tls-key", "FILE", kOptions},
+    {"--to", "URL", kOptions},
+    {"--verbose", "", kOutputOptions},
 };
 
-const OptionText* Find(std::string_view option) {
+const VerbText* FindVerb(std::string_view verb) {
+  const auto* const found = std::ranges::find(kVerbs, verb, &VerbText::verb);
+  return found == std::end(kVerbs) ? nullptr : found;
+}
+
+const OptionText* FindOption(std::string_view option) {
   const auto* const found = std::ranges::find(kOptionTexts, option, &OptionText::option);
   return found == std::end(kOptionTexts) ? nullptr : found;
 }
 
+bool HasWord(std::string_view words, std::string_view word) {
+  return (" " + std::string(words) + " ").find(" " + std::string(word) + " ") != std::string::npos;
+}
+
 }  // namespace
 
+std::string_view GroupOf(std::string_view verb) {
+  const VerbText* const text = FindVerb(verb);
+  return text == nullptr ? kNoGroup : text->group;
+}
+
+std::string_view DetailsOfVerb(std::string_view verb) {
+  const VerbText* const text = FindVerb(verb);
+  return text == nullptr ? std::string_view() : text->details;
+}
+
 std::string_view NotesOf(std::string_view verb) {
-  if (verb != "simulate") return "";
-  return R"(
-A line of --trace: number, seconds, who, what, a, b, c, text.
-  Of a node:
-    start            which start; whether it encrypts; whether it syncs
-    kill, stop, power, wipe
-    torn             changes of its disk so far: the process ended inside one
-    exit             exit code; hash of the text
-    write            one write that consensus asked for
-    raft             a message came: its term; its kind, as in raft_message.h
-    role             0 follower, 1 candidate, 2 leader, 3 shut down; the term
-    leader           the term: clients are served
-    apply            index, term and hash of the data of a committed entry
-    snapshot, install, installed, restore     index and term; size
-    nats             a message came: handle, size, hash
-    log              level; hash of the line
-    damage           the text names the fault
-  Of a client:
-    publish, acked, given-up     number of the publish; attempt; size
-    subscribed, delivery         subscription; sequence; whether redelivered
-    connected, reconnect, refused, no-answer, not-subscr, pub-error
-  Of the network (net): partition, cut, whole     from, to
-  Of the run (sim): heal, rest, miss     phases; what the liveness phase missed
-)";
+  if (verb.empty()) return kProgramNotes;
+  return verb == "simulate" ? kTraceNotes : std::string_view();
 }
 
 std::vector<Example> ExamplesOf(std::string_view verb) {
@@ -165,16 +432,27 @@ std::vector<Example> ExamplesOf(std::string_view verb) {
   return examples;
 }
 
-std::vector<ExitCodeText> ExitCodes() { return {std::begin(kExitCodes), std::end(kExitCodes)}; }
+std::vector<ExitCodeText> ExitCodesOf(std::string_view verb) {
+  std::vector<ExitCodeText> codes;
+  for (const VerbExitCode& one : kExitCodes) {
+    if (HasWord(one.verbs, verb)) codes.push_back(one.code);
+  }
+  for (const ExitCodeText& common : kCommonExitCodes) {
+    if (std::ranges::find(codes, common.codes, &ExitCodeText::codes) == codes.end())
+      codes.push_back(common);
+  }
+  return codes;
+}
 
 std::string_view ValueNameOf(std::string_view option) {
-  const OptionText* const text = Find(option);
+  const OptionText* const text = FindOption(option);
   return text == nullptr ? std::string_view() : text->value;
 }
 
-std::string_view HeadingOf(std::string_view option) {
-  const OptionText* const text = Find(option);
-  return text == nullptr ? kOptions : text->heading;
+std::string_view HeadingOf(std::string_view verb, std::string_view option) {
+  const OptionText* const text = FindOption(option);
+  const bool has_one_list = GroupOf(verb) == kOperators || verb == "simulate";  // no target
+  return text == nullptr || has_one_list ? kOptions : text->heading;
 }
 
 }  // namespace atrest::cli

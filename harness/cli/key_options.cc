@@ -16,7 +16,7 @@ stores::Secret KeyFromEnvironment(const std::string& name) {
   const char* value = std::getenv(name.c_str());
   if (value == nullptr) {
     // Its name is not repeated: somebody may have given the key itself.
-    throw CommandError{ExitCode::kUsage, "the environment variable of --key-env is not set"};
+    throw CommandError{ExitCode::kUsage, "the environment variable named by --key-env is not set"};
   }
   return stores::Secret(AsBytes(value));
 }
@@ -42,11 +42,18 @@ void AddKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& keys) {
     };
     verb.Each(name, take_it, help);
   };
-  add_key("--key-env", "Take a key from this environment variable", true, KeyFromEnvironment);
-  add_key("--key-file", "Take a key from this file: its bytes exactly, a line end included", true,
-          KeyFromFile);
-  add_key("--key", "A key; other users of this machine can see it while this runs", false,
-          [](const std::string& value) { return stores::Secret(AsBytes(value)); });
+  add_key("--key-env",
+          "Read an encryption key from an environment variable. The key options may be repeated "
+          "and combined to supply several keys",
+          true, KeyFromEnvironment);
+  add_key("--key-file",
+          "Read an encryption key from FILE. Every byte is part of the key, including a trailing "
+          "newline",
+          true, KeyFromFile);
+  add_key("--key",
+          "Use KEY as an encryption key. Other users of this machine can see it in the process "
+          "list, so prefer --key-file",
+          false, [](const std::string& value) { return stores::Secret(AsBytes(value)); });
 }
 
 }  // namespace atrest::cli

@@ -39,52 +39,56 @@ std::vector<std::string> OptionsOf(const CLI::App& verb) {
 void Describe(CLI::App& app, const std::string& verb) {
   // A verb with exit codes of its own says them there.
   if (app.get_footer().empty()) app.footer(FooterOf(verb));
+  app.description(app.get_description() + "\n\n" + std::string(DetailsOfVerb(verb)));
+  if (!GroupOf(verb).empty()) app.group(std::string(GroupOf(verb)));
   for (CLI::Option* option : app.get_options()) {
     const std::string_view value = ValueNameOf(option->get_name());
     const bool is_text = option->get_type_name().starts_with("TEXT");
     if (is_text && !value.empty()) option->type_name(std::string(value));
+    option->group(std::string(HeadingOf(verb, option->get_name())));
   }
 }
 
 std::string WhyExtra(const std::string& given, const CLI::App& verb) {
   const std::string name = given.substr(0, given.find('='));
   if (name.starts_with('-')) {
-    if (!LooksLikeAnOption(name)) return "there is an unknown option";
+    if (!LooksLikeAnOption(name)) return "an option is not recognised";
     const std::string doubled = name.starts_with("--") ? name : "-" + name;
     return "there is no option " + name + DidYouMean(doubled, OptionsOf(verb));
   }
-  return "there is an argument too many";
+  return "too many arguments";
 }
 
 std::unique_ptr<CLI::App> MakeParser(RunVerb& chosen) {
   auto parser = std::make_unique<CLI::App>(
-      "Test encryption at rest in NATS Streaming servers and stores, and look into their files",
-      "atrest");
+      "Test encryption at rest in NATS Streaming and JetStream, and recover stores", "atrest");
   CLI::App& app = *parser;
-  app.set_version_flag("--version", std::string("atrest ") + suite::kVersion, "Print the version");
-  app.set_help_flag("-h,--help", "Print this help");
+  app.set_version_flag("--version", std::string("atrest ") + suite::kVersion,
+                       "Print the version and exit");
+  app.set_help_flag("-h,--help", "Print this help and exit");
   app.require_subcommand(1);
   app.formatter_fn([](const CLI::App* of, const std::string& command, CLI::AppFormatMode) {
     return HelpPage(*of, command);
   });
   const options::Verb program(&app);
-  AddRunCommand(program, chosen);
-  AddSmokeCommand(program, chosen);
-  AddListCommand(program, chosen);
+  // In the order of the help, which lists them by the groups of help_texts.cc.
   AddInspectCommand(program, chosen);
   AddExportCommand(program, chosen);
   AddRescueCommand(program, chosen);
   AddRehearseCommand(program, chosen);
   AddResealCommand(program, chosen);
   AddMoveCommand(program, chosen);
-  AddReplayCommand(program, chosen);
-  AddJudgeCommand(program, chosen);
+  AddRunCommand(program, chosen);
+  AddSmokeCommand(program, chosen);
+  AddListCommand(program, chosen);
   AddFuzzCommand(program, chosen);
   AddCompareCommand(program, chosen);
   AddBenchCommand(program, chosen);
+  AddJudgeCommand(program, chosen);
+  AddReplayCommand(program, chosen);
   AddMinimiseCommand(program, chosen);
-  AddRecordCommand(program, chosen);
   AddCaptureCommand(program, chosen);
+  AddRecordCommand(program, chosen);
   AddMeasuredCommand(program, chosen);
   AddProveCommand(program, chosen);
   AddSimulateCommand(program, chosen);
@@ -109,15 +113,15 @@ std::string WhyRefused(const CLI::App& parser, const std::string& first,
           extra, [](const std::string& word) { return word.starts_with('-'); });
       why = WhyExtra(option == extra.end() ? extra.front() : *option, verb);
     }
-    return why + "\n(`atrest " + verb.get_name() + " --help` shows what there is)";
+    return why + "\nRun `atrest " + verb.get_name() + " --help` for usage.";
   }
   std::vector<std::string> names;
   for (const CLI::App* verb : parser.get_subcommands({})) names.push_back(verb->get_name());
-  std::string why = "a verb is needed, as in `atrest run --target reference`";
+  std::string why = "a command is required, for example `atrest run --target reference`";
   if (first.starts_with('-')) why = WhyExtra(first, parser);
   if (!first.empty() && !first.starts_with('-'))
-    why = "there is no verb \"" + first + "\"" + DidYouMean(first, names);
-  return why + "\n(`atrest --help` shows what there is)";
+    why = "there is no command \"" + first + "\"" + DidYouMean(first, names);
+  return why + "\nRun `atrest --help` for a list of commands.";
 }
 
 bool StartsTargets(const CLI::App& parser) {

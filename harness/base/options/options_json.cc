@@ -50,8 +50,12 @@ Json ToJson(const CLI::App& app) {
   for (const CLI::App* verb : app.get_subcommands([](const CLI::App*) { return true; })) {
     if (!verb->get_group().empty()) verbs.push_back(ToJson(*verb));
   }
+  const std::string description = app.get_description();
+  const size_t gap = description.find("\n\n");
   return {{"name", app.get_name()},
-          {"about", app.get_description()},
+          {"about", description.substr(0, gap)},
+          {"details", gap == std::string::npos ? "" : description.substr(gap + 2)},
+          {"group", app.get_group()},
           {"footer", app.get_footer()},
           {"options", options},
           {"verbs", verbs}};

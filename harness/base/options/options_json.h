@@ -12,7 +12,8 @@ namespace atrest::options {
 // APP must live until it has parsed.
 void AddOptionsJson(CLI::App& app);
 
-// An object: "name", "about", "footer", "options" and "verbs", the latter objects of the same kind.
+// An object: "name", "about" (the first paragraph of the description), "details" (the others),
+// "group" (the heading of a verb), "footer", "options" and "verbs" (objects of the same kind).
 // An option has "names" ("-p", "--port"; one without dashes is an argument), "help", "takes" (how
 // many values at most, a huge number where there is no limit; a flag takes 0), "type", "choices"
 // where only these are valid, "default" where it has one, "required". Hidden ones are left out.

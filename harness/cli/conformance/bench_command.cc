@@ -19,16 +19,6 @@ namespace {
 
 using verdict::ExitCode;
 
-constexpr char kBenchFooter[] =
-    "Examples:\n"
-    "  atrest bench --target nats-streaming-server --size 512 --html bench.html\n"
-    "  atrest bench --target my-server.json --against nats-streaming-server\n"
-    "\n"
-    "Stores are written in TMPDIR: let it name the disk that you care about.\n"
-    "\n"
-    "Exit codes: 0 it was measured; 1 a server lost, changed or refused a message;\n"
-    "64 a target is no server of NATS Streaming, or does not start.";
-
 struct BenchArguments {
   TargetArguments target;
   TargetArguments against;
@@ -112,32 +102,36 @@ ExitCode RunBench(const BenchArguments& arguments) {
 }  // namespace
 
 void AddBenchCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "bench", "Measure what encryption costs a server on this machine, or compare two servers");
+  const options::Verb verb =
+      program.Add("bench", "Measure what encryption costs a server, or compare two servers");
   auto arguments = std::make_shared<BenchArguments>();
   verb.Take("--target", arguments->target.name,
-            "reference, nats-streaming-server, or a target file")
+            "The server to measure: nats-streaming-server, reference (the server included in "
+            "atrest) or FILE.json (a target file, which says how to start a server)")
       .Required();
   verb.Take("--server", arguments->target.server,
-            "The program to run in place of the target's own");
-  verb.Take("--against", arguments->against.name, "Another target, measured in the same rounds")
+            "Server executable to run instead of the target's default");
+  verb.Take("--against", arguments->against.name, "A second target to compare with the first")
       .Called("TARGET");
-  verb.Take("--against-server", arguments->against.server, "The program of the other target")
+  verb.Take("--against-server", arguments->against.server,
+            "Server executable for the second target")
       .Called("PROGRAM");
   verb.Take("--size", arguments->sizes,
-            "Bytes of a payload; may be repeated. Without it: 128, 1024 and 16384")
+            "Payload size in bytes; may be repeated. The default sizes are 128, 1024 and 16384")
       .OneEach()
       .Within(24, 1'000'000);
-  verb.Take("--rounds", arguments->plan.rounds, "How often each is measured")
+  verb.Take("--rounds", arguments->plan.rounds, "Number of times to repeat each measurement")
       .ShowDefault()
       .Within(1, 1'000);
-  verb.Take("--messages", arguments->plan.messages, "Of each phase, as far as they fit 128 MiB")
+  verb.Take("--messages", arguments->plan.messages,
+            "Number of messages per measurement; reduced if their payloads would exceed 128 MiB")
       .ShowDefault()
       .Within(1, 10'000'000);
-  verb.Take("--json", arguments->json, "Write the figures to this file, as JSON");
-  verb.Take("--html", arguments->html, "Write a page with plots to this file");
-  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
-  verb.Footer(kBenchFooter);
+  verb.Take("--json", arguments->json, "Write the results to FILE as JSON");
+  verb.Take("--html", arguments->html, "Write an HTML report with charts to FILE");
+  verb.Take("--root", arguments->root,
+            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
+            "checkout, or else the installed files)");
   verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return RunBench(*arguments); }; });
 }
 

@@ -63,16 +63,19 @@ ExitCode CaptureStore(const CaptureArguments& arguments) {
 }  // namespace
 
 void AddCaptureCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "capture", "Make a shareable scenario of a datastore: payloads, keys and names replaced");
+  const options::Verb verb =
+      program.Add("capture", "Make an anonymised copy of a store for a bug report");
   auto arguments = std::make_shared<CaptureArguments>();
-  verb.Take("directory", arguments->directory, "The store, as a server's -dir names it").Required();
+  verb.Take("directory", arguments->directory, "The store (the server's -dir)").Required();
   AddKeyOptions(verb, arguments->keys);
-  verb.Take("--out", arguments->out, "The directory to write, which must not exist").ShowDefault();
+  verb.Take("--out", arguments->out, "Output directory, which must not exist yet").ShowDefault();
   verb.Take("--crc-poly", arguments->options.crc_polynomial,
-            "Polynomial of the checksums, reversed notation")
+            "CRC-32 polynomial of a NATS Streaming store, in reversed notation. Needed only if the "
+            "server ran with -file_crc_poly")
       .ShowDefault();
-  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
+  verb.Take("--root", arguments->root,
+            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
+            "checkout, or else the installed files)");
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return CaptureStore(*arguments); }; });
 }

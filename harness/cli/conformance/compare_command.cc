@@ -212,29 +212,32 @@ ExitCode RunCompare(const CompareArguments& arguments, bool keep) {
 }  // namespace
 
 void AddCompareCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "compare", "Do the same random steps to two targets and show the first difference");
+  const options::Verb verb =
+      program.Add("compare", "Run the same random steps on two servers and show any difference");
   auto arguments = std::make_shared<CompareArguments>();
-  verb.Take("left", arguments->left, "A target, as of `atrest run --target`").Required();
-  verb.Take("right", arguments->right, "The other target").Required();
-  verb.Take("--seed", arguments->seed, "Of the first case; the next has the next").ShowDefault();
-  verb.Take("--cases", arguments->cases, "How many cases").ShowDefault();
-  verb.Take("--steps", arguments->steps, "About how many steps a case has")
+  verb.Take("left", arguments->left, "The first target (see `atrest list --targets`)").Required();
+  verb.Take("right", arguments->right, "The second target").Required();
+  verb.Take("--seed", arguments->seed, "Seed of the first case; each later case adds 1")
+      .ShowDefault();
+  verb.Take("--cases", arguments->cases, "Number of cases to run").ShowDefault();
+  verb.Take("--steps", arguments->steps, "Approximate number of steps per case")
       .ShowDefault()
       .Within(1, 10'000);
-  verb.Take("--server-a", arguments->left_program, "Program of the left target");
-  verb.Take("--server-b", arguments->right_program, "Program of the right target");
+  verb.Take("--server-a", arguments->left_program, "Server executable for the first target");
+  verb.Take("--server-b", arguments->right_program, "Server executable for the second target");
   const options::Option keep =
       verb.Take("--keep", arguments->keep,
-                "Keep the cases that differ here, made small, to be replayed; with --replay "
-                "the two stores");
-  AddJobsOption(verb, arguments->jobs, "Processes that share the cases");
+                "Save each case that shows a difference in DIR, for use with --replay. Together "
+                "with --replay, save the stores of the two targets instead");
+  AddJobsOption(verb, arguments->jobs, "Number of cases to run in parallel");
   verb.Take("--shrink-runs", arguments->shrink_runs_max,
-            "How often a case that differs is performed to shrink it")
+            "Maximum number of runs spent on reducing one case")
       .ShowDefault();
-  verb.Take("--replay", arguments->replay, "Perform the case of this file instead");
-  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
-  verb.Flag("--verbose", arguments->verbose, "Show what each step brought");
+  verb.Take("--replay", arguments->replay, "Run the case saved in FILE instead of random cases");
+  verb.Take("--root", arguments->root,
+            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
+            "checkout, or else the installed files)");
+  verb.Flag("--verbose", arguments->verbose, "Print the result of each step");
   verb.WhenChosen([arguments, keep, &chosen] {
     const bool keeps = keep.IsGiven();
     chosen = [arguments, keeps] { return RunCompare(*arguments, keeps); };

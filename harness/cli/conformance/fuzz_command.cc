@@ -45,7 +45,8 @@ void ParseShard(const std::string& text, campaign::JobOptions& jobs) {
   const bool first_ok = slash != std::string::npos && end == text.c_str() + slash && slash > 0;
   jobs.shards = first_ok ? std::strtoull(text.c_str() + slash + 1, &end, 10) : 0;
   if (!first_ok || *end != '\0' || jobs.shard >= jobs.shards)
-    throw CommandError{ExitCode::kUsage, "--shard is I/N, I from 0 and below N"};
+    throw CommandError{ExitCode::kUsage,
+                       "--shard must have the form I/N, where I is from 0 to N-1"};
 }
 
 // What the commands that repeat a failure need.
@@ -188,46 +189,55 @@ ExitCode RunFuzz(const FuzzArguments& arguments) {
 }  // namespace
 
 void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "fuzz", "Hold a target to the properties by generated scenarios, and minimise what fails");
+  const options::Verb verb = program.Add("fuzz", "Test a server with randomly generated scenarios");
   auto arguments = std::make_shared<FuzzArguments>();
   arguments->target.name = "inproc";
   AddTargetOptions(verb, arguments->target);
   verb.Of("--target").Required(false).ShowDefault();
-  verb.Take("--seed", arguments->jobs.seed, "Of the first case; the next has the next")
+  verb.Take("--seed", arguments->jobs.seed, "Seed of the first case; each later case adds 1")
       .ShowDefault();
-  verb.Take("--cases", arguments->jobs.cases, "How many cases, of all shards").ShowDefault();
-  verb.Take("--steps", arguments->steps, "About how many steps a case has")
+  verb.Take("--cases", arguments->jobs.cases,
+            "Number of cases to run; with --shard, the total for all shards")
+      .ShowDefault();
+  verb.Take("--steps", arguments->steps, "Approximate number of steps per case")
       .ShowDefault()
       .Within(1, 1000);
-  verb.Take("--time", arguments->time_s, "After so long no case begins; 0 for no limit")
+  verb.Take("--time", arguments->time_s,
+            "Start no new case after this time, such as 90s or 10m; 0 means no limit")
       .Called(kSeconds)
       .ShowDefault()
       .Within(0, 1'000'000);
-  AddJobsOption(verb, arguments->jobs.jobs, "Processes that share the cases");
-  verb.Take("--shard", arguments->shard, "I/N: only every N-th case, from the I-th").ShowDefault();
+  AddJobsOption(verb, arguments->jobs.jobs, "Number of cases to run in parallel");
+  verb.Take("--shard", arguments->shard,
+            "Split the cases into N shards and run only shard I, counting from 0")
+      .ShowDefault();
   verb.Take("--property", arguments->patterns,
-            "Only properties whose id matches ('*' any characters); repeatable");
+            "Test only the properties whose ID matches PATTERN, in which * matches any text; may "
+            "be repeated");
   verb.Take("--keep", arguments->keep,
-            "Make failures small, and keep their scenarios and the stores before they fail "
-            "here");
+            "Reduce each kind of failure to a small scenario, and save it in DIR with the store as "
+            "it was before the failure");
   verb.Take("--shrink-time", arguments->shrink_s,
-            "For making failures small, of all together; 0 for none")
+            "Total time limit for reducing failures with --keep; 0 turns reduction off")
       .Called(kSeconds)
       .ShowDefault()
       .Within(0, 1'000'000);
   verb.Take("--case-time", arguments->jobs.case_ms,
-            "What a case may take; of JetStream ten times the default")
+            "Time limit for one case; for JetStream, the default is ten times as long")
       .Called(kMilliseconds)
       .ShowDefault()
       .Within(1, 10'000'000);
-  verb.Take("--driver-seed", arguments->driver_seed, "Of the target's entropy").ShowDefault();
-  verb.Take("--json", arguments->json, "Write the report to this file, as JSON");
-  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
-  verb.Flag("--strict", arguments->strict, "Hardening and compatibility count too");
+  verb.Take("--driver-seed", arguments->driver_seed,
+            "Seed for the target's random number generator, if the target accepts one")
+      .ShowDefault();
+  verb.Take("--json", arguments->json, "Write a JSON report to FILE");
+  verb.Take("--root", arguments->root,
+            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
+            "checkout, or else the installed files)");
+  verb.Flag("--strict", arguments->strict, "Also fail if a compatibility or hardening check fails");
   verb.Flag("--no-oracles", arguments->no_oracles,
-            "Only do the steps: what the oracles cost is the difference");
-  verb.Flag("--list", arguments->list, "Print the table of properties");
+            "Run the steps without checking the results, to measure how much time the checks take");
+  verb.Flag("--list", arguments->list, "List the properties and exit");
   verb.WhenChosen([verb, arguments, &chosen] {
     arguments->has_case_time = verb.Of("--case-time").IsGiven();
     chosen = [arguments] { return RunFuzz(*arguments); };

@@ -95,14 +95,18 @@ ExitCode JudgeKept(const JudgeArguments& arguments) {
 }  // namespace
 
 void AddJudgeCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "judge", "Judge a run that was kept with `atrest run --keep` again, without its target");
+  const options::Verb verb = program.Add("judge", "Check a saved run again, without the server");
   auto arguments = std::make_shared<JudgeArguments>();
-  verb.Take("directory", arguments->directory, "Where the run was kept").Required();
+  verb.Take("directory", arguments->directory, "Directory that contains the saved run").Required();
   AddReportOptions(verb, arguments->reports);
-  verb.Take("--known-failures", arguments->known, "As of `atrest run`");
-  verb.Flag("--strict", arguments->strict, "As of `atrest run`");
-  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
+  verb.Take("--known-failures", arguments->known,
+            "Compare the results with the list of known failures in FILE, and fail on any "
+            "difference. Use \"none\" for no list (default: the target's list in "
+            "scenarios/known_failures, if it has one)");
+  verb.Flag("--strict", arguments->strict, "Also fail if a compatibility or hardening check fails");
+  verb.Take("--root", arguments->root,
+            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
+            "checkout, or else the installed files)");
   verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return JudgeKept(*arguments); }; });
 }
 

@@ -166,23 +166,28 @@ ExitCode List(const ListArguments& arguments) {
 }  // namespace
 
 void AddListCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "list", "List scenarios, requirements with the scenarios that cite them, or disputes");
+  const options::Verb verb =
+      program.Add("list", "List scenarios, requirements, targets and other test data");
   auto arguments = std::make_shared<ListArguments>();
   verb.Take("scenario", arguments->patterns,
-            "Ids of scenarios, folders, or patterns with * and ?; none: all");
-  verb.Flag("--json", arguments->json, "Print JSON");
-  verb.Flag("--requirements", arguments->requirements, "List requirements instead");
+            "Scenario IDs, directories such as crypto/round_trip, or patterns with * and ? "
+            "(default: all scenarios)");
+  verb.Flag("--json", arguments->json, "Print the list as JSON (not available with --faults)");
+  verb.Flag("--requirements", arguments->requirements,
+            "List the requirements that the scenarios test");
   verb.Flag("--disputes", arguments->disputes,
-            "List where documentation and real server disagree instead");
+            "List the cases in which the real server contradicts its documentation");
   verb.Flag("--faults", arguments->faults,
-            "List the faults that the reference can be given instead, as a page");
-  verb.Flag("--targets", arguments->targets, "List what can be judged instead");
+            "List the deliberate bugs (faults) that can be switched on in the reference server, as "
+            "Markdown");
+  verb.Flag("--targets", arguments->targets, "List the targets that can be tested");
   verb.Flag("--checks", arguments->checks,
-            "List known bugs, and which scenarios look for them, instead");
+            "List published bugs and known weaknesses, with the scenarios that test for them");
   verb.Flag("--kills", arguments->kills,
-            "List which checks notice which fault instead: the last result of atrest prove");
-  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
+            "List which checks detected each fault in the last recorded run of `atrest prove`");
+  verb.Take("--root", arguments->root,
+            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
+            "checkout, or else the installed files)");
   verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return List(*arguments); }; });
 }
 

@@ -46,20 +46,23 @@ ExitCode PlayMeasured(const MeasuredArguments& arguments) {
 }  // namespace
 
 void AddMeasuredCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "measured", "Ask a target what the real server was asked when fixtures/ was measured");
+  const options::Verb verb =
+      program.Add("measured", "Check a server against recordings of the real server");
   auto arguments = std::make_shared<MeasuredArguments>();
   verb.Take("case", arguments->patterns,
-            "Ids of cases (stores/NAME/N, damage/NAME, transcripts/NAME), folders, or "
-            "patterns with * and ?; none: all");
+            "Case IDs (stores/NAME/N, damage/NAME or transcripts/NAME), directories, or patterns "
+            "with * and ? (default: all cases)");
   AddTargetOptions(verb, arguments->target);
   AddReportOptions(verb, arguments->reports);
-  verb.Take("--seed", arguments->options.seed, "Seed of the target's entropy, where it takes one")
+  verb.Take("--seed", arguments->options.seed,
+            "Seed for the target's random number generator, if the target accepts one")
       .ShowDefault();
-  AddJobsOption(verb, arguments->options.jobs, "Processes that share the cases");
+  AddJobsOption(verb, arguments->options.jobs, "Number of cases to run in parallel");
   verb.Take("--keep", arguments->options.keep,
-            "Keep each case and what was seen here, for `atrest judge` and `atrest minimise`");
-  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
+            "Save each case and its results in DIR, for `atrest judge` and `atrest minimise`");
+  verb.Take("--root", arguments->root,
+            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
+            "checkout, or else the installed files)");
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return PlayMeasured(*arguments); }; });
 }

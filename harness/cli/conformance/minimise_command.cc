@@ -30,7 +30,8 @@ void ParseConfirm(const std::string& text, shrink::Limits& limits) {
   limits.confirm_needed = number(text.substr(0, slash));
   limits.confirm_of = number(text.substr(std::min(slash + 1, text.size())));
   if (limits.confirm_needed == 0 || limits.confirm_of < limits.confirm_needed) {
-    throw CommandError{ExitCode::kUsage, "--confirm takes K/N: failed K times within N executions"};
+    throw CommandError{ExitCode::kUsage,
+                       "--confirm must have the form K/N, where K is from 1 to N"};
   }
 }
 
@@ -79,18 +80,20 @@ ExitCode Minimise(const MinimiseArguments& arguments) {
 
 void AddMinimiseCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
-      program.Add("minimise", "Make a failing scenario as small as it can be");
+      program.Add("minimise", "Reduce a failing scenario to as few steps as possible");
   auto arguments = std::make_shared<MinimiseArguments>();
   AddFileOptions(verb, arguments->file);
-  verb.Take("--out", arguments->out, "The file to write; else FILE's, as .minimal.json");
+  verb.Take("--out", arguments->out,
+            "Output file (default: the input file name, ending in .minimal.json)");
   verb.Take("--confirm", arguments->confirm,
-            "K/N: what fails K times within N executions fails, for flaky failures")
+            "For intermittent failures: run each candidate up to N times, and treat it as failing "
+            "if it fails K times")
       .ShowDefault();
-  verb.Take("--time", arguments->time_s, "What it may take")
+  verb.Take("--time", arguments->time_s, "Time limit for the reduction, such as 90s or 5m")
       .Called(kSeconds)
       .ShowDefault()
       .Within(1, 86'400);
-  verb.Take("--executions", arguments->executions, "Executions that it may take").ShowDefault();
+  verb.Take("--executions", arguments->executions, "Maximum number of scenario runs").ShowDefault();
   verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return Minimise(*arguments); }; });
 }
 

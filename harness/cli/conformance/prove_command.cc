@@ -260,28 +260,34 @@ ExitCode ProveAll(ProveArguments arguments) {
 }  // namespace
 
 void AddProveCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "prove", "Try the checks on broken references that they must fail, and on lawful ones");
+  const options::Verb verb = program.Add("prove", "Check that the harness detects deliberate bugs");
   auto arguments = std::make_shared<ProveArguments>();
   verb.Take("--faults", arguments->patterns,
-            "Only faults whose name matches ('*' any characters); repeatable");
+            "Test only the faults whose name matches this pattern, in which * matches any text; "
+            "may be repeated");
   verb.Take("--target", arguments->targets,
-            "inproc, reference (atrest-server) or sim (clusters); all: each fault where it runs "
-            "quickest")
+            "Where to test the faults: inproc (the reference server's storage layer, inside "
+            "atrest), reference (atrest-server) or sim (a simulated cluster); may be repeated. By "
+            "default, each fault is tested on the fastest target that has it")
       .OneEach();
-  AddJobsOption(verb, arguments->jobs, "Faults tried at once");
-  verb.Take("--seed", arguments->seed, "Of the first generated case, and of the target")
+  AddJobsOption(verb, arguments->jobs, "Number of faults to test in parallel");
+  verb.Take("--seed", arguments->seed,
+            "Seed of the first random test case, and of the target's random number generator")
       .ShowDefault();
-  verb.Take("--seeds", arguments->seeds, "How many rounds, each with its own cases")
+  verb.Take("--seeds", arguments->seeds, "Number of rounds, each with different random test cases")
       .ShowDefault()
       .Within(1, 10'000);
-  verb.Take("--cases", arguments->cases, "Generated cases for each fault");
+  verb.Take("--cases", arguments->cases,
+            "Number of random test cases per fault (default: depends on the target)");
   verb.Flag("--quick", arguments->quick,
-            "Each fault only until it is killed, by the scenarios of run --quick first");
-  verb.Flag("--quiet", arguments->quiet, "Do not say what is being done");
-  verb.Take("--json", arguments->json, "Write the matrix to this file, as JSON");
-  verb.Take("--markdown", arguments->markdown, "Write it to this file, as a page");
-  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
+            "Stop testing a fault as soon as it is detected, and try the scenarios of `atrest run "
+            "--quick` first");
+  verb.Flag("--quiet", arguments->quiet, "Do not print progress");
+  verb.Take("--json", arguments->json, "Write the results to FILE as JSON");
+  verb.Take("--markdown", arguments->markdown, "Write the results to FILE as Markdown");
+  verb.Take("--root", arguments->root,
+            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
+            "checkout, or else the installed files)");
   verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return ProveAll(*arguments); }; });
 }
 

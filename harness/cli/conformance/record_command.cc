@@ -37,10 +37,10 @@ ExitCode RecordFile(const RecordArguments& arguments) {
 
 void AddRecordCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
-      program.Add("record", "Complete a scenario's expectations from a trusted target, for review");
+      program.Add("record", "Fill in the expected results of a scenario from a trusted server");
   auto arguments = std::make_shared<RecordArguments>();
   AddFileOptions(verb, arguments->file);
-  verb.Take("--out", arguments->out, "The file to write; else the standard output");
+  verb.Take("--out", arguments->out, "Output file (default: standard output)");
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return RecordFile(*arguments); }; });
 }

@@ -32,7 +32,7 @@ void PrintAnswer(const Json& row, std::ostream& out) {
 void PrintCell(const char* title, const Json& cell, std::ostream& out) {
   out << "    " << title << ": ";
   if (cell.contains("why_not")) {
-    out << "no such case, " << cell["why_not"].get<std::string>() << '\n';
+    out << "not applicable, " << cell["why_not"].get<std::string>() << '\n';
   } else {
     out << cell.at("outcome").get<std::string>() << "  (" << cell.at("scenario").get<std::string>()
         << ")\n";
@@ -41,7 +41,7 @@ void PrintCell(const char* title, const Json& cell, std::ostream& out) {
 
 std::string PrintedChecks(const Json& register_) {
   std::ostringstream out;
-  out << "BUGS THAT SHIPPED, and what finds such a bug here\n";
+  out << "PUBLISHED BUGS, and the scenarios that would detect them\n";
   for (const Json& row : register_.at("shipped")) {
     out << "\n  " << row.at("bug").get<std::string>() << "  ("
         << row.at("source").get<std::string>() << ")\n";
@@ -58,9 +58,9 @@ std::string PrintedChecks(const Json& register_) {
         << '\n';
     PrintAnswer(row, out);
   }
-  out << "\nTAMPERING: what is changed on disk while the server is stopped, and what 0.25.6 makes "
-         "of\n"
-         "it, with the record's checksum repaired (an attacker) and left wrong (an accident)\n";
+  out << "\nTAMPERING: how 0.25.6 reacts to files that were changed while it was stopped, both "
+         "with the\nrecord's checksum repaired (an attack) and with the checksum left wrong (an "
+         "accident)\n";
   for (const Json& row : register_.at("matrix")) {
     out << "\n  " << row.at("kind").get<std::string>() << "  ["
         << row.at("requirement").get<std::string>() << "]\n";
@@ -84,18 +84,20 @@ void PrintKilled(const Json& fault, std::ostream& out) {
 std::string PrintedKills(const Json& matrix) {
   std::ostringstream out;
   const Json& figures = matrix.at("figures");
-  out << "What `atrest prove` " << matrix.at("version").get<std::string>() << " found on "
+  out << "Results of `atrest prove` " << matrix.at("version").get<std::string>() << " on "
       << matrix.at("date").get<std::string>()
-      << ". `atrest list --faults` says what each fault is.\n\n"
+      << ". `atrest list --faults` describes each fault.\n\n"
       << figures.at("killed") << " of " << figures.at("faults")
-      << " faults killed for the stated reason, " << figures.at("quick")
+      << " faults were detected for the expected reason, " << figures.at("quick")
       << " of them by scenarios of --quick\n"
-      << figures.at("lawful") << " of " << figures.at("variants") << " lawful variants pass\n"
-      << figures.at("solid") << " killed by two oracles or for two requirements, "
+      << figures.at("lawful") << " of " << figures.at("variants")
+      << " conforming variants were accepted\n"
+      << figures.at("solid")
+      << " faults were detected by two independent checks or for two requirements, "
       << figures.at("thin") << " by one check only\n"
-      << figures.at("unseen_by_clients") << " cannot be seen by clients\n";
+      << figures.at("unseen_by_clients") << " faults are invisible to clients\n";
   for (const Json& fault : matrix.at("faults")) PrintKilled(fault, out);
-  out << "\nChecks that noticed no fault:\n";
+  out << "\nChecks that detected no fault:\n";
   for (const Json& check : matrix.at("toothless"))
     out << "    " << check.get<std::string>() << '\n';
   return out.str();

@@ -65,8 +65,7 @@ ExitCode Replay(const ReplayArguments& arguments) {
 }  // namespace
 
 void AddReplayCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb =
-      program.Add("replay", "Run the scenario of one file and show all of it");
+  const options::Verb verb = program.Add("replay", "Run one scenario file and show each step");
   auto arguments = std::make_shared<ReplayArguments>();
   AddFileOptions(verb, arguments->file);
   AddReportOptions(verb, arguments->reports);

@@ -219,37 +219,46 @@ ExitCode RunScenarios(const RunArguments& given) {
 }  // namespace
 
 void AddRunCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add("run", "Run scenarios against a target and judge it");
+  const options::Verb verb =
+      program.Add("run", "Run the test scenarios against a server and report the results");
   auto arguments = std::make_shared<RunArguments>();
   verb.Take("scenario", arguments->patterns,
-            "Ids of scenarios, folders, or patterns with * and ?; none: all");
-  verb.Take("--suite", arguments->suites, "Only scenarios of this suite; may be repeated")
+            "Scenario IDs, directories such as crypto/round_trip, or patterns with * and ? "
+            "(default: all scenarios)");
+  verb.Take("--suite", arguments->suites, "Run only the scenarios of this suite; may be repeated")
       .OneOf({"conformance", "compatibility", "hardening"})
       .OneEach();
-  verb.Flag("--quick", arguments->quick,
-            "Few scenarios, which touch every requirement that the chosen ones touch");
-  verb.Take("--shuffle", arguments->shuffle, "Run in an order that this seed decides");
+  verb.Flag(
+      "--quick", arguments->quick,
+      "Run a small subset of the selected scenarios that still covers all of their requirements");
+  verb.Take("--shuffle", arguments->shuffle,
+            "Run the scenarios in random order, with N as the seed");
   verb.Take("--jobs", arguments->jobs,
-            "Processes that share the scenarios. Without it: for reference, nats-streaming-server "
-            "and jetstream three a processor, 12 at most; else 1")
+            "Number of scenarios to run in parallel. The default is three per CPU, up to 12, for "
+            "the targets reference, nats-streaming-server and jetstream, and 1 for other targets")
       .Within(1, runner::kJobsMax);
-  verb.Flag("--profile", arguments->profile, "Print where the time went, on stderr");
+  verb.Flag("--profile", arguments->profile, "Print a timing breakdown to standard error");
   AddTargetOptions(verb, arguments->target, arguments->targets);
   AddReportOptions(verb, arguments->reports);
-  verb.Take("--suite-version", arguments->version, "Judge by this frozen suite (scenarios/suites)");
+  verb.Take(
+      "--suite-version", arguments->version,
+      "Run the scenarios as they were in an earlier release, such as 0.1 (see scenarios/suites)");
   verb.Take("--known-failures", arguments->known,
-            "The list of failures that are known; \"none\" for none; left out: that of the "
-            "target in scenarios/known_failures, if there is one");
-  verb.Flag("--update", arguments->update,
-            "Write the list of known failures as this run would have it");
+            "Compare the results with the list of known failures in FILE, and fail on any "
+            "difference. Use \"none\" for no list (default: the target's list in "
+            "scenarios/known_failures, if it has one)");
+  verb.Flag("--update", arguments->update, "Rewrite the list of known failures to match this run");
   verb.Take("--keep", arguments->options.keep,
-            "Keep the run in this directory: each scenario's store, and what `atrest judge` "
-            "needs to judge it again");
-  verb.Take("--seed", arguments->options.seed, "Seed of the target's entropy, where it takes one")
+            "Save the run in DIR, including the store of each scenario. `atrest judge` can check "
+            "it again later");
+  verb.Take("--seed", arguments->options.seed,
+            "Seed for the target's random number generator, if the target accepts one")
       .ShowDefault();
   verb.Flag("--strict", arguments->options.strict,
-            "Exit 4 or 5 where only compatibility differs or hardening finds");
-  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
+            "Also fail if a compatibility or hardening check fails");
+  verb.Take("--root", arguments->root,
+            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
+            "checkout, or else the installed files)");
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return RunScenarios(*arguments); }; });
 }

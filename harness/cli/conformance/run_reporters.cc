@@ -29,32 +29,33 @@ constexpr size_t kColumnsMin = 40;  // of a terminal, to be believed
 constexpr size_t kTokenSize = 16;
 
 constexpr char kTargetHelp[] =
-    "What is judged: reference (the server that comes with atrest), nats-streaming-server, "
-    "my-server.json (a target file), \"stdio:COMMAND\" (an adapter), or another of `atrest list "
-    "--targets`";
+    "The server to test: nats-streaming-server, jetstream, reference (the server included in "
+    "atrest), FILE.json (a target file, which says how to start a server) or stdio:COMMAND (an "
+    "adapter program for any other system). `atrest list --targets` shows all choices";
 
 void AddDetailOptions(options::Verb verb, TargetArguments& target) {
-  verb.Take("--server", target.server,
-            "The program to be run for a target that is a server program");
+  verb.Take("--server", target.server, "Server executable to run instead of the target's default");
   verb.Take("--older-server", target.older_server,
-            "For jetstream: an older program, for scenarios that upgrade or go back");
+            "With the jetstream target: an older nats-server executable, for the upgrade and "
+            "downgrade scenarios");
   verb.Take("--fault", target.fault,
-            "For the reference: the deliberate defect it is to have (list --faults)");
+            "Switch on a deliberate bug in the reference server (see `atrest list --faults`)");
   verb.Take("--start-hook", target.hooks.start,
-            "For attach: the command that starts the server for a scenario");
-  verb.Take("--stop-hook", target.hooks.stop, "For attach: the command that stops it");
-  verb.Take("--kill-hook", target.hooks.kill, "For attach: the command that kills it");
+            "Shell command that starts the server, for a target of the form attach:HOST:PORT");
+  verb.Take("--stop-hook", target.hooks.stop, "Shell command that stops an attach: target");
+  verb.Take("--kill-hook", target.hooks.kill, "Shell command that kills an attach: target");
   verb.Take("--dir", target.hooks.directory,
-            "For attach: where stores are made, seen by the server and by this program");
+            "Directory for the stores of an attach: target. Both the server and atrest must be "
+            "able to access it");
   verb.Take("--platform", target.platform,
-            "Where the target runs, if it is not seen: amd64, arm64, ... or unknown; the "
-            "default cipher depends on it")
+            "CPU architecture of the server, such as amd64, arm64 or unknown, if atrest cannot "
+            "detect it. The server's default cipher depends on the architecture")
       .Converted([](const std::string& name) -> Result<std::string> {
         std::string platform = driver::PlatformNamed(name);
         if (platform.empty()) return Status(Code::kInvalid, "no platform is named " + name);
         return platform;
       });
-  verb.Take("--answer-ms", target.answer_ms, "The least time that an adapter has for an answer")
+  verb.Take("--answer-ms", target.answer_ms, "Minimum time to wait for each reply from an adapter")
       .Called(kMilliseconds)
       .ShowDefault()
       .Within(1, kAnswerMsMax);
@@ -146,7 +147,8 @@ void AddTargetOptions(options::Verb verb, TargetArguments& target) {
 
 void AddTargetOptions(options::Verb verb, TargetArguments& target,
                       std::vector<std::string>& names) {
-  verb.Take("--target", names, std::string(kTargetHelp) + ". Several are compared")
+  verb.Take("--target", names,
+            std::string(kTargetHelp) + ". Repeat the option to compare several targets")
       .Required()
       .OneEach();
   AddDetailOptions(verb, target);
@@ -192,12 +194,11 @@ void AddJobsOption(options::Verb verb, uint64_t& jobs, const std::string& what) 
 }
 
 void AddReportOptions(options::Verb verb, ReportArguments& reports) {
-  verb.Take("--junit", reports.junit, "Write a JUnit report to this file");
-  verb.Take("--json", reports.json, "Write a JSON report to this file");
-  verb.Take("--html", reports.html,
-            "Write a report for people to this file: one page, for any browser");
-  verb.Flag("--verbose", reports.each, "Print a line for each scenario");
-  verb.Flag("--quiet", reports.quiet, "Print nothing but errors");
+  verb.Take("--junit", reports.junit, "Write a JUnit XML report to FILE");
+  verb.Take("--json", reports.json, "Write a JSON report to FILE");
+  verb.Take("--html", reports.html, "Write a self-contained HTML report to FILE");
+  verb.Flag("--verbose", reports.each, "Print one line per scenario");
+  verb.Flag("--quiet", reports.quiet, "Print only errors");
 }
 
 void RequireTarget(const std::string& name, const driver::DriverOptions& options) {

@@ -35,11 +35,14 @@ bool NeedsAProgram(const scenario::Scenario& scenario) {
 }  // namespace
 
 void AddFileOptions(options::Verb verb, FileArguments& arguments) {
-  verb.Take("file", arguments.file, "A scenario, wherever it lies").Required();
+  verb.Take("file", arguments.file, "Path of the scenario file").Required();
   AddTargetOptions(verb, arguments.target);
-  verb.Take("--seed", arguments.seed, "Seed of the target's entropy, where it takes one")
+  verb.Take("--seed", arguments.seed,
+            "Seed for the target's random number generator, if the target accepts one")
       .ShowDefault();
-  verb.Take("--root", arguments.root, "Directory with scenarios/ and fixtures/");
+  verb.Take("--root", arguments.root,
+            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
+            "checkout, or else the installed files)");
 }
 
 ScenarioFile::ScenarioFile(const FileArguments& arguments)

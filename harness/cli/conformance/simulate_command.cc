@@ -65,14 +65,18 @@ SeedRange RangeOf(const SimulateArguments& arguments) {
   const auto number = [](const std::string& text) {
     if (text.empty() || text.size() > 18 ||
         !std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; })) {
-      Usage("--seeds is A..B, two numbers");
+      Usage("--seeds must have the form A..B, where A and B are numbers");
     }
     return std::stoull(text);
   };
-  if (dots == std::string::npos) Usage("--seeds is A..B, two numbers");
+  if (dots == std::string::npos)
+    Usage("--seeds must have the form A..B, where A and B are numbers");
   const uint64_t first = number(arguments.seeds.substr(0, dots));
   const uint64_t last = number(arguments.seeds.substr(dots + 2));
-  if (last < first || last - first >= kSeedsMax) Usage("--seeds is A..B, A not behind B");
+  if (last < first || last - first >= kSeedsMax)
+    Usage(
+        "in --seeds A..B, A must not be greater than B, and the range is limited to 10000000 "
+        "seeds");
   return {first, last - first + 1};
 }
 
@@ -385,41 +389,48 @@ ExitCode ListFaults() {
 }  // namespace
 
 void AddSimulateCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "simulate", "Run clusters of the reference from seeds, with faults, and check them");
+  const options::Verb verb =
+      program.Add("simulate", "Test a simulated cluster with injected faults");
   auto arguments = std::make_shared<SimulateArguments>();
   const options::Option seed =
-      verb.Take("--seed", arguments->options.seed, "Of the one run").ShowDefault();
-  verb.Take("--seeds", arguments->seeds, "A..B: a run for each of these seeds").Excludes(seed);
-  verb.Take("--nodes", arguments->options.nodes, "Of the cluster").ShowDefault();
-  verb.Take("--ops", arguments->options.ops, "What clients do, mostly publish").ShowDefault();
+      verb.Take("--seed", arguments->options.seed, "Run one simulation with this seed")
+          .ShowDefault();
+  verb.Take("--seeds", arguments->seeds, "Run one simulation for each seed from A to B")
+      .Excludes(seed);
+  verb.Take("--nodes", arguments->options.nodes, "Number of nodes in the cluster").ShowDefault();
+  verb.Take("--ops", arguments->options.ops,
+            "Number of client operations, most of which are publishes")
+      .ShowDefault();
   verb.Take("--faults", arguments->faults,
-            "Names of the fault atlas with commas between, none, or swarm: what the seed "
-            "draws of those that a cluster survives")
+            "Faults to inject: a comma-separated list of names from --list-faults, \"none\", or "
+            "\"swarm\". With swarm, each seed selects a random set of the faults that a cluster "
+            "must survive")
       .ShowDefault();
   verb.Take("--fault", arguments->fault,
-            "Break the reference on purpose: a name of `atrest list --faults`");
-  verb.Take("--idle", arguments->idle_s, "Virtual time before clients come")
+            "Switch on a deliberate bug in the reference server (see `atrest list --faults`)");
+  verb.Take("--idle", arguments->idle_s, "Simulated time before the clients start")
       .Called(kSeconds)
       .ShowDefault()
       .Within(0, 10'000'000);
   verb.Take("--op-gap", arguments->gap_us,
-            "Virtual time between two ops on average; 0 for the default, or what the seed draws")
+            "Average simulated time between client operations; 0 lets the simulator choose")
       .Called(kMicroseconds)
       .ShowDefault()
       .Within(0, 1'000'000'000);
-  AddJobsOption(verb, arguments->jobs, "Processes that share the seeds");
+  AddJobsOption(verb, arguments->jobs, "Number of simulations to run in parallel");
   verb.Take("--keep", arguments->keep,
-            "Directory for the nodes' files: of the one seed, or of those that fail");
-  verb.Take("--time", arguments->time_s, "After so long no seed begins; 0 for no limit")
+            "Save the files of the nodes in DIR. With --seeds, only failed runs are saved");
+  verb.Take("--time", arguments->time_s,
+            "Start no new simulation after this much real time; 0 means no limit")
       .Called(kSeconds)
       .ShowDefault()
       .Within(0, 1'000'000);
-  verb.Take("--json", arguments->json_file, "Write the report to this file, as JSON");
+  verb.Take("--json", arguments->json_file, "Write a JSON report to FILE");
   verb.Flag("--no-checks", arguments->no_checks,
-            "Only run: what the checkers cost is the difference");
-  verb.Flag("--trace", arguments->trace, "A line for each event");
-  verb.Flag("--list-faults", arguments->lists_faults, "Print the fault atlas, and run nothing");
+            "Run without checking the results, to measure how much time the checks take");
+  verb.Flag("--trace", arguments->trace, "Print one line per event (see below)");
+  verb.Flag("--list-faults", arguments->lists_faults,
+            "List the faults that --faults accepts and exit");
   verb.WhenChosen([arguments, &chosen] {
     chosen = [arguments] {
       return arguments->lists_faults ? ListFaults() : SimulateRun(*arguments).Run();

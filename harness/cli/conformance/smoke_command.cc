@@ -477,11 +477,13 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
 
 void AddSmokeCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
-      program.Add("smoke", "Tell the author of an adapter or a target file what is wrong with it");
+      program.Add("smoke", "Check quickly that atrest can start and control a server");
   auto arguments = std::make_shared<SmokeArguments>();
   arguments->target.answer_ms = kAnswerMs;
   AddTargetOptions(verb, arguments->target);
-  verb.Take("--root", arguments->root, "Directory with scenarios/ and fixtures/");
+  verb.Take("--root", arguments->root,
+            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
+            "checkout, or else the installed files)");
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return SmokeTarget(*arguments); }; });
 }

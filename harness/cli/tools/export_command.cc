@@ -167,9 +167,8 @@ ExitCode ExportStore(ExportArguments arguments) {
 }  // namespace
 
 void AddExportCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "export",
-      "Write the messages out of a store, without a server: JSON lines, or a file for each");
+  const options::Verb verb =
+      program.Add("export", "Decrypt the messages of a store and write them as JSON or files");
   auto arguments = std::make_shared<ExportArguments>();
   verb.Take("directory", arguments->directory, "The store, as a server's -dir names it").Required();
   AddKeyOptions(verb, arguments->keys);

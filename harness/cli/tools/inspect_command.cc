@@ -35,15 +35,6 @@ namespace {
 using diagnosis::FolderKind;
 using verdict::ExitCode;
 
-constexpr char kInspectFooter[] =
-    "Examples:\n"
-    "  atrest inspect /var/lib/stan --key-file stan.key\n"
-    "  atrest inspect /var/lib/stan -- -encrypt -sc /etc/stan.conf\n"
-    "\n"
-    "Exit codes: 0 it was printed, whatever it says; 64 there is no store, or no key\n"
-    "opens anything. With --check: 0 a server starts and gives every message, and\n"
-    "nothing is damaged; 1 a server starts; 2 it does not.";
-
 // Of --check.
 constexpr ExitCode kStartsWithLoss = ExitCode::kConformanceFailed;
 constexpr ExitCode kDoesNotStart = ExitCode::kUndecided;
@@ -252,29 +243,30 @@ ExitCode InspectDirectory(InspectArguments& arguments) {
 }  // namespace
 
 void AddInspectCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "inspect",
-      "Say what a store holds, what is wrong with it, which key opens how much and what a server "
-      "would do with it; nothing is changed. Also of a clustered node's Raft directory; of "
-      "several, how their logs differ");
+  const options::Verb verb =
+      program.Add("inspect", "Report what a store contains and what is wrong with it");
   auto arguments = std::make_shared<InspectArguments>();
   verb.Take("directory", arguments->words,
-            "The store, as a server's -dir names it, or directories with a raft.log")
+            "The store (the server's -dir or store_dir), or one or more directories that contain a "
+            "raft.log")
       .Required();
   // The parser gives every word to the first list. It reads on behind "--" only because of the
   // second, which is never filled.
   verb.Take("server-options", arguments->unfilled,
-            "Behind --: the options of the server that is to open the store");
+            "After --: the command-line options of your NATS Streaming server, which are used to "
+            "predict what it would do");
   AddKeyOptions(verb, arguments->keys);
   verb.Take("--crc-poly", arguments->options.crc_polynomial,
-            "Polynomial of the checksums, reversed notation")
+            "CRC-32 polynomial of a NATS Streaming store, in reversed notation. Needed only if the "
+            "server ran with -file_crc_poly")
       .ShowDefault();
-  verb.Flag("--messages", arguments->messages, "Also list every message and subscription");
+  verb.Flag("--messages", arguments->messages, "Also list each message and subscription");
   verb.Flag("--payloads", arguments->options.keep_payloads,
-            "Show payloads, or operations of a Raft log, that a given key opens");
-  verb.Flag("--check", arguments->check, "Exit codes for scripts, see below");
-  verb.Footer(kInspectFooter);
-  verb.Flag("--json", arguments->json, "Print JSON (docs/inspect-json.md)");
+            "Like --messages, and also show the decrypted payloads");
+  verb.Flag("--check", arguments->check,
+            "Report the state of the store in the exit code (see below)");
+  verb.Flag("--json", arguments->json,
+            "Print the report as JSON (described in docs/inspect-json.md)");
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return InspectDirectory(*arguments); }; });
 }

@@ -248,10 +248,8 @@ ExitCode MoveStore(MoveArguments& arguments) {
 }  // namespace
 
 void AddMoveCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "move",
-      "Move a store of NATS Streaming into JetStream: each channel becomes a stream with the same "
-      "sequences, each durable subscription a consumer that goes on where it was");
+  const options::Verb verb =
+      program.Add("move", "Migrate a NATS Streaming store to a JetStream server");
   auto arguments = std::make_shared<MoveArguments>();
   moving::MoveOptions& options = arguments->options;
   client::ServerAddress& server = options.server;

@@ -190,10 +190,8 @@ ExitCode RehearseStart(RehearseArguments& arguments) {
 }  // namespace
 
 void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "rehearse",
-      "Start a planned server, key or configuration on a copy of a store, and say what would be "
-      "lost, delivered wrongly or stored in clear");
+  const options::Verb verb =
+      program.Add("rehearse", "Test an upgrade, key or configuration on a copy of a store");
   auto arguments = std::make_shared<RehearseArguments>();
   verb.Take("store", arguments->words,
             "The store directory (the server's store_dir or -dir). For a cluster, list the store "

@@ -159,10 +159,7 @@ ExitCode RescueStores(RescueArguments& arguments) {
 }  // namespace
 
 void AddRescueCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "rescue",
-      "Write a store that a server opens, from one that none opens any more, or from several "
-      "copies: with every message that any of them still holds");
+  const options::Verb verb = program.Add("rescue", "Recover a damaged store into a new directory");
   auto arguments = std::make_shared<RescueArguments>();
   verb.Take("directory", arguments->directories,
             "The store directory (the server's store_dir or -dir). If you have several copies, "

@@ -104,9 +104,8 @@ ExitCode ResealStore(const ResealArguments& arguments) {
 }  // namespace
 
 void AddResealCommand(options::Verb program, RunVerb& chosen) {
-  const options::Verb verb = program.Add(
-      "reseal",
-      "Encrypt a store, change its key or cipher, or decrypt it: in a copy, without a server");
+  const options::Verb verb =
+      program.Add("reseal", "Encrypt or decrypt a store, or change its key or cipher");
   auto arguments = std::make_shared<ResealArguments>();
   verb.Take("directory", arguments->directory,
             "The store directory (the server's store_dir or -dir). For NATS Streaming, this may "

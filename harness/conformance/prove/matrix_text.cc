@@ -172,16 +172,19 @@ std::string MarkdownOf(const Matrix& matrix) {
 
 std::string FaultsText() {
   std::ostringstream out;
-  out << "# Faults of the reference\n\n`--fault NAME` of `atrest` and `atrest-server` switches one "
-         "on, "
-         "except in packages. `atrest prove` tries\nthem all; `atrest list --kills` says what "
-         "noticed each.\n\n"
+  out << "# Faults of the reference server\n\n"
+         "A fault is a deliberate bug. The option `--fault NAME` of `atrest` and `atrest-server` "
+         "switches one on;\n"
+         "packaged builds contain none. `atrest prove` tests all faults, and `atrest list --kills` "
+         "shows\n"
+         "which checks detected each one.\n\n"
          "## Faults\n\n"
-         "| fault | what is wrong | breaks | must be killed in | why it is missed | runs in |\n"
+         "| fault | what is wrong | requirement violated | must be detected in | why it is easy to "
+         "miss | runs in |\n"
          "|---|---|---|---|---|---|\n";
   FaultRows(false, out);
-  out << "\n## Lawful variants\n\n"
-         "| variant | what is different | may differ in | why it is lawful | runs in |\n"
+  out << "\n## Conforming variants\n\n"
+         "| variant | what is different | may differ in | why it conforms | runs in |\n"
          "|---|---|---|---|---|\n";
   FaultRows(true, out);
   return out.str();

@@ -178,10 +178,10 @@ Result<std::unique_ptr<Driver>> MakeFromFile(const std::string& path,
 
 // To add a target in this process: a row here. Server programs have a file each.
 constexpr Row kRows[] = {
-    {{kInproc, "the reference's store in this process"}, MakeInproc},
-    {{"sim", "a cluster of the reference's nodes, simulated in this process"}, MakeCluster},
-    {{"canary:nothing", "acknowledges and keeps nothing; must fail"}, MakeNothing},
-    {{"canary:plain", "never encrypts; must fail"}, MakePlain},
+    {{kInproc, "the storage layer of the reference server, run inside atrest"}, MakeInproc},
+    {{"sim", "a cluster of reference servers, simulated inside atrest"}, MakeCluster},
+    {{"canary:nothing", "broken on purpose: acknowledges messages but stores none"}, MakeNothing},
+    {{"canary:plain", "broken on purpose: never encrypts"}, MakePlain},
 };
 // Canaries with one defect: a row here, and one of Defect.
 struct CanaryRow {
@@ -190,15 +190,17 @@ struct CanaryRow {
 };
 constexpr CanaryRow kCanaries[] = {
     {{"canary:lazy-key",
-      "after a restart, publishes before the first read are in clear; must fail"},
+      "broken on purpose: after a restart, stores plaintext until the first read"},
      Defect::kLazyKey},
-    {{"canary:cipher-switch", "the first run's cipher goes on sealing; must fail"},
+    {{"canary:cipher-switch", "broken on purpose: ignores a change of cipher"},
      Defect::kCipherSwitch},
-    {{"canary:kill-clear", "after a kill, publishes to a filled channel are in clear; must fail"},
+    {{"canary:kill-clear",
+      "broken on purpose: after a kill, stores plaintext in non-empty channels"},
      Defect::kKillClear},
-    {{"canary:read-leak", "what was read stays behind in clear after a stop; must fail"},
+    {{"canary:read-leak", "broken on purpose: leaves delivered messages on disk in plaintext"},
      Defect::kReadLeak},
-    {{"canary:wrong-key-loss", "after a run under another key nothing is delivered; must fail"},
+    {{"canary:wrong-key-loss",
+      "broken on purpose: delivers nothing after one start with a wrong key"},
      Defect::kWrongKeyLoss},
 };
 // To add a way to reach targets: a row here. What follows the prefix is for MAKE.
@@ -208,15 +210,18 @@ struct SchemeRow {
   Result<std::unique_ptr<Driver>> (*make)(const std::string&, const DriverOptions&);
 };
 constexpr SchemeRow kSchemes[] = {
-    {"stdio:", {"stdio:COMMAND", "an adapter program, see docs/adapters.md"}, StdioDriver::Make},
+    {"stdio:",
+     {"stdio:COMMAND", "any system, through an adapter program (see docs/adapters.md)"},
+     StdioDriver::Make},
     {"attach:",
-     {"attach:HOST:PORT", "a server that hooks start and stop, see docs/test-a-server.md"},
+     {"attach:HOST:PORT",
+      "a server that your own commands start and stop (see docs/test-a-server.md)"},
      MakeAttached},
 };
 constexpr TargetRow kPrograms[] = {
-    {"reference", "atrest-server, over the wire"},
-    {"nats-streaming-server", "the real server, found in PATH or named with --server"},
-    {"jetstream", "nats-server with JetStream, found in PATH or named with --server"},
+    {"reference", "atrest-server, the NATS Streaming server included in atrest"},
+    {"nats-streaming-server", "the real NATS Streaming server, from PATH or --server"},
+    {"jetstream", "nats-server with JetStream, from PATH or --server"},
 };
 
 // The way that TARGET is reached by; null for one that is a name or a file.
@@ -276,7 +281,8 @@ std::vector<TargetRow> Targets() {
   for (const CanaryRow& row : kCanaries) targets.push_back(row.row);
   for (const TargetRow& row : kPrograms) targets.push_back(row);
   for (const SchemeRow& row : kSchemes) targets.push_back(row.row);
-  targets.push_back({"FILE.json", "a server by a target file, see docs/test-a-server.md"});
+  targets.push_back(
+      {"FILE.json", "a server described by a target file (see docs/test-a-server.md)"});
   return targets;
 }
 

@@ -11,6 +11,7 @@
 #include <cstdio>
 #include <exception>
 #include <map>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
@@ -28,6 +29,26 @@ using atrest::load::LoadOptions;
 using nlohmann::json;
 
 constexpr int kUsage = 64;
+
+constexpr char kDescription[] = R"(Generate load on a NATS Streaming server and verify every message
+
+By default, many clients publish and subscribe at a fixed rate, and every
+message must be acknowledged and delivered unchanged and in order. With
+--throughput or --start-stop, the server is benchmarked instead.
+
+The result is printed as one line of JSON. Progress goes to standard error.
+)";
+
+constexpr char kFooter[] = R"(Examples:
+  atrest-load --port 4222 --connections 100 --rate 10000 --seconds 30
+      Publish 10,000 messages per second from 100 clients for 30 seconds.
+  atrest-load --port 4222 --start-stop 20 -- atrest-server -p 4222
+      Measure how long the server takes to start and to stop.
+
+Exit codes:
+  0   Nothing was lost, and nothing failed.
+  1   A message was lost or changed, or a client or the server failed.
+  64  The command line is invalid.)";
 
 volatile std::sig_atomic_t g_stopped = 0;
 
@@ -133,49 +154,89 @@ int RunStartStop(const Options& options) {
   return 0;
 }
 
+// Shows a short placeholder in place of an option's type and range, and its default after the
+// description, so that the help fits in 80 columns.
+class HelpFormatter : public CLI::Formatter {
+ public:
+  HelpFormatter() {
+    column_width(kColumn);
+    label("Positionals", "Arguments");
+  }
+  std::string make_option_opts(const CLI::Option* option) const override {
+    if (option->get_positional() || option->get_items_expected_max() == 0) return "";
+    const std::string type = option->get_type_name();
+    return type.starts_with("UINT") ? " N" : " " + type;
+  }
+  std::string make_option_desc(const CLI::Option* option) const override {
+    const std::string value = option->get_default_str();
+    return option->get_description() + (value.empty() ? "" : " (default: " + value + ")");
+  }
+
+ private:
+  static constexpr size_t kColumn = 20;
+};
+
 void AddOptions(CLI::App& app, Options& options) {
   LoadOptions& load = options.load;
   load.run = "load" + std::to_string(::getpid());
-  app.add_option("--host", load.target.host, "IPv4 address of the server")->capture_default_str();
-  app.add_option("-p,--port", load.target.port)->capture_default_str();
-  app.add_option("--cluster", load.target.cluster)->capture_default_str();
-  app.add_option("--run", load.run, "first part of client ids and channels, new to the server");
-  app.add_option("--connections", load.connections)
+  app.add_option("--host", load.target.host, "IPv4 address of the server")
+      ->type_name("ADDRESS")
+      ->capture_default_str();
+  app.add_option("-p,--port", load.target.port, "Port of the server")->capture_default_str();
+  app.add_option("--cluster", load.target.cluster, "Cluster ID of the server")
+      ->type_name("ID")
+      ->capture_default_str();
+  app.add_option("--run", load.run,
+                 "Prefix for client IDs and channel names, which must be new\nto the server "
+                 "(default: \"load\" and the process ID)")
+      ->type_name("PREFIX");
+  app.add_option("--connections", load.connections, "Number of clients, all of which publish")
       ->check(CLI::Range(1, 50000))
       ->capture_default_str();
-  app.add_option("--channels", load.channels)->check(CLI::Range(1, 100000))->capture_default_str();
-  app.add_option("--subscribers", load.subscribers, "how many of the connections subscribe")
-      ->capture_default_str();
-  app.add_option("--rate", load.rate, "messages a second in all, 0 for flat out")
-      ->capture_default_str();
-  app.add_option("--seconds", load.seconds)->check(CLI::Range(1, 86400))->capture_default_str();
-  app.add_option("--size", load.size, "bytes of a payload")
-      ->check(CLI::Range(24, 1000000))
-      ->capture_default_str();
-  app.add_option("--burst", load.burst, "messages that a connection sends at a time")
+  app.add_option("--channels", load.channels, "Number of channels")
       ->check(CLI::Range(1, 100000))
       ->capture_default_str();
-  app.add_option("--window", load.window, "unacked messages of a connection")
+  app.add_option("--subscribers", load.subscribers, "Number of clients that also subscribe")
+      ->capture_default_str();
+  app.add_option("--rate", load.rate,
+                 "Total number of messages to publish per second; 0 means as\nfast as possible")
+      ->capture_default_str();
+  app.add_option("--seconds", load.seconds, "Duration of the load in seconds")
+      ->check(CLI::Range(1, 86400))
+      ->capture_default_str();
+  app.add_option("--size", load.size, "Payload size in bytes, at least 24")
+      ->check(CLI::Range(24, 1000000))
+      ->capture_default_str();
+  app.add_option("--burst", load.burst, "Messages that a client sends at a time")
+      ->check(CLI::Range(1, 100000))
+      ->capture_default_str();
+  app.add_option("--window", load.window, "Maximum unacknowledged messages per client")
       ->check(CLI::Range(1, 1000000))
       ->capture_default_str();
-  app.add_option("--patience", load.patience_s, "seconds without news that end the run")
+  app.add_option("--patience", load.patience_s, "Fail after N seconds without progress")
       ->check(CLI::Range(1, 3600))
       ->capture_default_str();
-  auto* throughput = app.add_flag("--throughput", options.throughput,
-                                  "one publisher, then one subscriber, then both, instead");
-  app.add_option("--messages", options.messages, "of each phase of --throughput")
+  auto* throughput = app.add_flag(
+      "--throughput", options.throughput,
+      "Measure the maximum rate of one publisher, then of one\nsubscriber, then of both together");
+  app.add_option("--messages", options.messages, "Messages per phase of --throughput")
       ->check(CLI::Range(1, 100000000))
       ->capture_default_str();
-  auto* starts =
-      app.add_option("--start-stop", options.starts, "start and stop COMMAND so often, instead")
-          ->check(CLI::Range(1, 100000));
+  auto* starts = app.add_option("--start-stop", options.starts,
+                                "Start and stop the server command N times, and measure how\nlong "
+                                "each start and stop takes")
+                     ->check(CLI::Range(1, 100000));
   starts->excludes(throughput);
-  app.add_option("command", options.command, "behind --: the server program and its options")
+  app.add_option("command", options.command,
+                 "After --: the server executable and its options, for\n--start-stop")
       ->needs(starts);
 }
 
 int Main(int argc, char** argv) {
-  CLI::App app("A load on a STAN server with every message accounted for", "atrest-load");
+  CLI::App app(kDescription, "atrest-load");
+  app.formatter(std::make_shared<HelpFormatter>());
+  app.set_help_flag("-h,--help", "Print this help and exit");
+  app.footer(kFooter);
   Options options;
   AddOptions(app, options);
   atrest::options::AddOptionsJson(app);
@@ -185,11 +246,11 @@ int Main(int argc, char** argv) {
     return app.exit(error) == 0 ? 0 : kUsage;
   }
   if (options.starts > 0 && options.command.empty()) {
-    std::fprintf(stderr, "atrest-load: --start-stop needs a COMMAND behind --\n");
+    std::fprintf(stderr, "atrest-load: --start-stop requires a server command after --\n");
     return kUsage;
   }
   if (options.load.subscribers > options.load.connections) {
-    std::fprintf(stderr, "atrest-load: more subscribers than connections\n");
+    std::fprintf(stderr, "atrest-load: --subscribers must not exceed --connections\n");
     return kUsage;
   }
   if (options.starts > 0) return RunStartStop(options);
