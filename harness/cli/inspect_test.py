@@ -43,28 +43,28 @@ class KeyTest(ProgramTest):
     def test_a_key_as_people_save_it(self):
         store = self.store()
         cases = {
-            f"{KEY}\n": "without its line end",
-            f"{KEY}\r\n": "without its line end",
+            f"{KEY}\n": "without its trailing newline",
+            f"{KEY}\r\n": "without its trailing newline",
             "\ufeff" + KEY: "without its byte order mark",
-            f"{KEY}\r\n".encode("utf-16"): "read as UTF-16 and without its line end",
-            f'"{KEY}"\n': "without its line end and without the quotes around it",
-            f"NATS_STREAMING_ENCRYPTION_KEY={KEY}\n": "as the value of the setting in it",
+            f"{KEY}\r\n".encode("utf-16"): "read as UTF-16 and without its trailing newline",
+            f'"{KEY}"\n': "without its trailing newline and without its surrounding quotes",
+            f"NATS_STREAMING_ENCRYPTION_KEY={KEY}\n": "extracted from its NAME=value line",
             base64.b64encode(KEY.encode()): "decoded from base64",
             f'streaming {{ encrypt: true, encryption_key: "{KEY}" }}':
-                "as the encryption_key of the configuration that it is",
+                "extracted from its encryption_key setting",
         }
         for content, expected in cases.items():
             output = self.atrest("inspect", store, "--key-file", self.key_file(content), code=64)
-            self.assertIn("opens none of", output)
-            self.assertIn(f"But it opens all of them {expected}.", output)
-            self.assertIn("no given key opens any of", output)
+            self.assertIn("decrypts none of", output)
+            self.assertIn(f"The same key {expected} decrypts all of them.", output)
+            self.assertIn("exactly as given, decrypt 0 of 19", output)
 
     def test_an_empty_and_a_wrong_key(self):
         store = self.store()
         output = self.atrest("inspect", store, "--key-file", self.key_file(""), code=64)
         self.assertIn("is empty", output)
         output = self.atrest("inspect", store, "--key", "wrong", code=64)
-        self.assertIn("opens none of", output)
+        self.assertIn("decrypts none of", output)
         self.atrest("inspect", store, "--key", "wrong", "--json", code=64)
         self.assertEqual(json.loads(self.stdout)["format"], "atrest-inspect-1")
 
@@ -73,9 +73,9 @@ class KeyTest(ProgramTest):
         expected = json.loads((raft.parents[2] / "expect.json").read_text())
         key = expected["keys"]["a"]
         output = self.atrest("inspect", raft, "--key", key)
-        self.assertIn("of one node of a clustered NATS Streaming server", output)
+        self.assertIn("of one node of a NATS Streaming cluster", output)
         output = self.atrest("inspect", raft, "--key", key + "\n", code=64)
-        self.assertIn("without its line end it opens", output)
+        self.assertIn("without its trailing newline decrypts", output)
 
 
 class FolderTest(ProgramTest):
@@ -86,7 +86,7 @@ class FolderTest(ProgramTest):
                 self.assertIn("Did you mean", self.atrest(verb, path, code=64))
         self.assertIn(f"Did you mean {store}?", self.atrest("inspect", self.folder, code=64))
         (self.folder / "empty").mkdir()
-        self.assertIn("an empty folder", self.atrest("inspect", "empty", code=64))
+        self.assertIn("an empty directory", self.atrest("inspect", "empty", code=64))
 
     def test_nothing_is_written(self):
         store = self.store()
@@ -104,8 +104,8 @@ class CheckTest(ProgramTest):
         data.write_bytes(data.read_bytes()[:-10])
         self.atrest("inspect", store, "--key", KEY)
         output = self.atrest("inspect", store, "--key", KEY, "--check", code=2)
-        self.assertIn("does not start", output)
-        self.assertIn("with -file_truncate_bad_eof:", output)
+        self.assertIn("would fail to start", output)
+        self.assertIn("with -file_truncate_bad_eof.", output)
 
     def test_a_snapshot_with_a_wrong_checksum(self):
         raft = self.folder / "raft"
@@ -116,7 +116,7 @@ class CheckTest(ProgramTest):
         for damaged in (content[:-1] + b"x", content + b"x"):
             state.write_bytes(damaged)
             output = self.atrest("inspect", raft, "--check", code=1)
-            self.assertIn("its checksum is not the one in meta.json", output)
+            self.assertIn("its checksum does not match the one in meta.json", output)
             self.assertIn('client "holder"', output)
 
     def test_the_options_of_the_server(self):
@@ -126,7 +126,7 @@ class CheckTest(ProgramTest):
         output = self.atrest(*given, "-encrypt", "-cid", "other", code=2)
         self.assertIn('cluster ID "other" does not match', output)
         (self.folder / "stan.conf").write_text(f'streaming {{ encryption_key: "{KEY}" }}')
-        self.assertIn("gives clients all",
+        self.assertIn("deliver all",
                       self.atrest("inspect", store, "--", "-sc", "stan.conf"))
 
 
@@ -144,7 +144,7 @@ class ExportTest(ProgramTest):
         expected = next(each["read"] for each in opening if each.get("key") == KEY)
         output = self.atrest("export", STORES / "aes/store", "--key-file",
                              self.key_file(KEY + "\n"), "--out", "all.jsonl")
-        self.assertIn("without its line end", output)
+        self.assertIn("without its trailing newline", output)
         seen = {}
         for line in map(json.loads, (self.folder / "all.jsonl").read_text().splitlines()):
             if "payload_base64" in line:
@@ -239,11 +239,11 @@ class JetStreamTest(ProgramTest):
         store = ROOT / "fixtures/jetstream/2.10.27/rotated/store"
         old, new = "golden-key-1", "golden-key-2 with a longer text, 48 bytes in all!!"
         for keys, code, expected in (
-                ([], 0, "None was given"),
-                (["other"], 64, "opens none of them"),
-                ([new], 0, "Consumers are under another key than messages"),
-                ([new + "\n"], 64, "Key 1 (--key), without its line end, opens"),
-                ([old, new], 0, "Create the consumers again where they were")):
+                ([], 0, "No key was given"),
+                (["other"], 64, "decrypts none of the key files"),
+                ([new], 0, "consumers are encrypted with a different key"),
+                ([new + "\n"], 64, "Key 1 (--key), without its trailing newline, decrypts"),
+                ([old, new], 0, "Recreate the consumers at the positions")):
             given = [part for key in keys for part in ("--key", key)]
             self.assertIn(expected, self.atrest("inspect", store, *given, code=code))
         output = self.atrest("inspect", store, "--key", old, "--key", new)
@@ -253,9 +253,9 @@ class JetStreamTest(ProgramTest):
 
     def test_what_a_server_will_do(self):
         golden = ROOT / "fixtures/jetstream"
-        for store, expected in (("2.9.10/aes", "give it ONCE"),
-                                ("2.10.27/upgraded-aes", "shows these streams no more"),
-                                ("2.10.27/aes", "gives clients all of it"),
+        for store, expected in (("2.9.10/aes", "load this store only ONCE"),
+                                ("2.10.27/upgraded-aes", "can no longer load these streams"),
+                                ("2.10.27/aes", "would deliver all messages"),
                                 ("2.15.1/plain-to-aes", "nats-server 2.14 or later")):
             output = self.atrest("inspect", golden / store / "store", "--key", "golden-key-1")
             self.assertIn(expected, output)

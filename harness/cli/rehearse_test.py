@@ -78,7 +78,7 @@ class JetstreamTest(RehearsalTest):
         report = self.planned(1, "aes", "key: other, cipher: aes", *self.key_file())
         self.assertEqual([10, 3], [stream["lost"]["count"] for stream in report["streams"]])
         self.assertEqual("the key", report["cause"]["setting"])
-        self.assertIn("without its line end", report["cause"]["instead"])
+        self.assertIn("without its trailing newline", report["cause"]["instead"])
 
     def test_another_key_where_nobody_has_the_old_one(self):
         report = self.planned(1, "aes", "key: other, cipher: aes")

@@ -136,8 +136,8 @@ class CaptureTest(InAFolder):
         key.write_bytes(b"first key\n")
         done = self.ended(0, "capture", "fixtures/stores/two-keys/store", "--key-file", key,
                           "--out", self.folder / "captured")
-        self.assertIn(f"the key (--key-file {key}) opens 0 of 4 sealed messages; without its line "
-                      "end it opens 2", done.stderr)
+        self.assertIn(f"the key (--key-file {key}) decrypts 0 of 4 encrypted messages. The same "
+                      "key without its trailing newline decrypts 2", done.stderr)
 
     def test_nothing_is_overwritten(self):
         self.ended(64, "capture", "fixtures/stores/plaintext/store", "--out", self.folder)

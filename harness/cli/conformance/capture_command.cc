@@ -33,11 +33,11 @@ void WarnOfKeys(env::FileSystem& files, const CaptureArguments& arguments,
   if (!found.ok()) return;
   for (const diagnosis::KeyFinding& key : found.value()) {
     if (key.opens > 0 && key.reading.empty()) continue;
-    std::string text = "the key (" + key.source + ") opens " + std::to_string(key.opens) + " of " +
-                       std::to_string(summary.value().sealed()) + " sealed messages";
+    std::string text = "the key (" + key.source + ") decrypts " + std::to_string(key.opens) +
+                       " of " + std::to_string(summary.value().sealed()) + " encrypted messages";
     if (!key.reading.empty()) {
-      text += "; " + key.reading + " it opens " + std::to_string(key.reading_opens) +
-              ". A server takes every byte of a key as it is";
+      text += ". The same key " + key.reading + " decrypts " + std::to_string(key.reading_opens) +
+              " of them. A server treats every byte as part of the key";
     }
     std::fprintf(stderr, "atrest: %s\n", text.c_str());
   }

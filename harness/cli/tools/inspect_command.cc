@@ -83,13 +83,14 @@ std::string RaftHead(const inspect::NamedInspection& node, bool has_keys) {
   const uint64_t sealed = SealedEntries(node.inspection);
   diagnosis::Paragraphs head;
   head.AddLine("Raft log", node.name);
-  head.Add("Raft log", "of one node of a clustered NATS Streaming server: " +
+  head.Add("Raft log", "This is the log of one node of a NATS Streaming cluster. It has " +
                            to_string(node.inspection.entries.size()) + " entries, " +
-                           to_string(sealed) + " of them sealed.");
+                           to_string(sealed) + " of them encrypted.");
   if (sealed > 0) {
-    head.Add("Keys", has_keys ? "They open " + to_string(OpenedEntries(node.inspection)) + " of " +
-                                    to_string(sealed) + " sealed entries."
-                              : "None was given: --key-file FILE.");
+    head.Add("Keys", has_keys
+                         ? "The given keys decrypt " + to_string(OpenedEntries(node.inspection)) +
+                               " of " + to_string(sealed) + " encrypted entries."
+                         : "No key was given. Use --key-file FILE to decrypt the entries.");
   }
   return head.text() + "\n";
 }
@@ -99,17 +100,18 @@ std::string RaftKeyComplaint(env::FileSystem& files, const InspectArguments& arg
                              const inspect::NamedInspection& node) {
   const uint64_t sealed = SealedEntries(node.inspection);
   if (arguments.keys.empty() || sealed == 0 || OpenedEntries(node.inspection) > 0) return "";
-  const std::string of = " of " + std::to_string(sealed) + " sealed entries";
+  const std::string of = " of the " + std::to_string(sealed) + " encrypted entries";
   for (const keys::GivenKey& given : arguments.keys) {
     for (const keys::KeyReading& reading : keys::OtherReadings(given.key)) {
       const auto found = inspect::InspectRaft(files, node.name, {reading.key});
       const uint64_t opened = found.ok() ? OpenedEntries(found.value()) : 0;
       if (opened == 0) continue;
-      return "the key (" + given.source + ") opens none" + of + "; " + reading.how + " it opens " +
-             std::to_string(opened) + ". A server takes every byte of a key as it is";
+      return "the key (" + given.source + ") decrypts none" + of + ". The same key " + reading.how +
+             " decrypts " + std::to_string(opened) +
+             " of them. A server treats every byte as part of the key";
     }
   }
-  return "no given key opens any" + of;
+  return "no given key decrypts any" + of;
 }
 
 ExitCode InspectRaftDirectories(env::FileSystem& files, const InspectArguments& arguments) {
@@ -154,7 +156,8 @@ ExitCode CheckedCode(const diagnosis::Diagnosis& diagnosis) {
 }
 
 std::string NoKeyFits(uint64_t sealed) {
-  return "no given key opens any of " + std::to_string(sealed) + " sealed messages as it is";
+  return "the keys, exactly as given, decrypt 0 of " + std::to_string(sealed) +
+         " encrypted messages";
 }
 
 ExitCode PrintStoreJson(env::FileSystem& files, const InspectArguments& arguments) {
@@ -189,9 +192,10 @@ std::optional<ExitCode> InspectOther(const InspectArguments& arguments) {
       *format, store, survey, {arguments.json, arguments.messages, arguments.options.keep_payloads},
       std::cout));
   if (survey.is_locked && !arguments.keys.empty()) {
-    return Complain("no given key opens anything in the store");
+    return Complain("no given key decrypts anything in the store");
   }
-  if (survey.is_misread) return Complain("no given key opens anything in the store as it is");
+  if (survey.is_misread)
+    return Complain("the keys, exactly as given, decrypt nothing in the store");
   const bool is_whole = found.damaged == 0 && survey.is_served;
   return arguments.check && !is_whole ? kStartsWithLoss : ExitCode::kAsExpected;
 }
@@ -234,8 +238,8 @@ ExitCode InspectDirectory(InspectArguments& arguments) {
   }
   if (arguments.directories.size() > 1) {
     throw CommandError{ExitCode::kUsage,
-                       "one store at a time: only Raft directories can be compared. A key is given "
-                       "by --key-file"};
+                       "only one store can be inspected at a time, although several Raft "
+                       "directories can be compared. To supply a key, use --key-file"};
   }
   return InspectStore(files, arguments);
 }

@@ -47,7 +47,7 @@ std::optional<FoundMessage> BlockWalk::RecordAt(uint64_t offset, std::string& wh
   ByteView rest = record.subspan(kHeadBytes, size - kHeadBytes - kHashBytes);
   const size_t subject = LoadLe16(&record[kHeadBytes - 2]);
   if (subject > rest.size()) {
-    why = "its subject reaches behind the end of the record";
+    why = "its subject extends past the end of the record";
     return std::nullopt;
   }
   FoundMessage message;
@@ -57,7 +57,7 @@ std::optional<FoundMessage> BlockWalk::RecordAt(uint64_t offset, std::string& wh
   if ((word & kHasHeaders) != 0) {
     const uint64_t headers = rest.size() < kHeadersSizeBytes ? UINT64_MAX : LoadLe32(rest.data());
     if (headers > rest.size() - std::min(rest.size(), kHeadersSizeBytes)) {
-      why = "its headers reach behind the end of the record";
+      why = "its headers extend past the end of the record";
       return std::nullopt;
     }
     rest = rest.subspan(kHeadersSizeBytes);

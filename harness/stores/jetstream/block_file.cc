@@ -92,7 +92,7 @@ void BlockFile::Decompress() {
     // The last record's hash stands behind the stream.
     Append(s2_.bytes, whole.subspan(end));
     if (s2_.why.empty() && s2_.bytes.size() != compressed->size) {
-      s2_.why = "what is compressed has another size than the block says";
+      s2_.why = "the decompressed size does not match the size in the block header";
     }
   }
   records_ = std::make_unique<MemorySource>(s2_.bytes);

@@ -58,7 +58,7 @@ class GroupReader {
   RaftGroup Read() {
     if (const auto bytes = Whole("peers.idx", kSmallFileMax)) {
       group_.peers = ReadPeers(*bytes);
-      if (!group_.peers) Complain("peers.idx", "it is no list of peers, or damaged");
+      if (!group_.peers) Complain("peers.idx", "it is not a valid list of peers");
     }
     if (const auto bytes = Whole("tav.idx", kSmallFileMax)) {
       Cursor from(*bytes);
@@ -103,7 +103,7 @@ class GroupReader {
     const auto bytes = Whole(path, kSnapshotMax);
     if (!bytes) return;
     auto snapshot = ReadSnapshot(folder_.name, *bytes);
-    if (!snapshot) return Complain(path, "it is no snapshot, or damaged");
+    if (!snapshot) return Complain(path, "it is not a valid snapshot");
     if (!snapshot->is_right) Complain(path, "its checksum is wrong");
     snapshot->name = path.substr(path.find('/') + 1);
     group_.snapshots.push_back(std::move(*snapshot));

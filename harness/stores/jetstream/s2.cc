@@ -83,7 +83,7 @@ std::string AddChunk(uint8_t type, Cursor body, uint64_t max, Bytes& to) {
   if (body.failed()) return "a chunk is too short for its checksum";
   const ByteView rest = body.rest();
   const uint64_t size = type == kPlainChunk ? rest.size() : Cursor(rest).Uvarint();
-  if (size > std::min(kChunkMax, max - to.size())) return "a chunk is larger than any can be";
+  if (size > std::min(kChunkMax, max - to.size())) return "a chunk exceeds the maximum size";
   const auto bytes = type == kPlainChunk ? std::optional<Bytes>(Bytes(rest.begin(), rest.end()))
                                          : ReadS2Block(rest, size);
   const bool is_right = bytes && ChecksumOf(*bytes) == checksum;

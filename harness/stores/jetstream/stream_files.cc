@@ -53,7 +53,7 @@ class FilesReader {
     const TreeEntry* entry = folder_.Find(path);
     if (entry == nullptr) return std::nullopt;
     if (entry->size > max) {
-      Complain(path, "the file is too large to be one of a server");
+      Complain(path, "the file is too large to have been written by a server");
       return std::nullopt;
     }
     auto bytes = tree_.Read(*entry, 0);
@@ -84,7 +84,7 @@ class FilesReader {
     if (IsObject(*bytes)) {
       take(*bytes);
     } else if (!meta.key) {
-      Complain(folder + "meta.inf", "it is sealed or damaged, and there is no meta.key beside it");
+      Complain(folder + "meta.inf", "it is encrypted or damaged, and meta.key is missing");
     } else if (meta.key->opened) {
       const auto opened = OpenWithNonce(meta.key->opened->seed, *bytes);
       if (opened && IsObject(*opened)) take(*opened);
@@ -103,7 +103,7 @@ class FilesReader {
       return;
     }
     if (IsSumOf(*bytes, *sum, name)) return;
-    Complain(folder + "meta.inf", "its checksum is not the one in meta.sum");
+    Complain(folder + "meta.inf", "its checksum does not match the one in meta.sum");
   }
 
   void ReadBlockKey(const std::string& path) {
@@ -129,7 +129,7 @@ class FilesReader {
       if (walk.Next(message, unread) && message && message->is_right) continue;
       const std::string path = "msgs/" + std::to_string(number) + ".key";
       found_.block_keys[number] = {folder_.path + path, std::nullopt, std::nullopt};
-      Complain(path, "the key file is missing, without which nobody can read the block");
+      Complain(path, "the key file is missing, so the block cannot be decrypted");
     }
   }
 
@@ -164,7 +164,7 @@ class FilesReader {
       if (index) {
         found_.block_indexes[number] = std::move(*index);
       } else {
-        Complain(path, "it is no index of a block, or damaged");
+        Complain(path, "it is not a valid block index");
       }
     }
   }
@@ -175,7 +175,7 @@ class FilesReader {
       const auto bytes = IsSideFile(name) ? Whole(path, kMetaMax) : std::nullopt;
       if (!bytes) continue;
       auto entries = ReadSideFile(name, *bytes);
-      if (!entries) Complain(path, "it is not what its name says, or damaged");
+      if (!entries) Complain(path, "its contents are not valid for a file of this name");
       if (entries) found_.side_files[path] = std::move(*entries);
     }
   }
@@ -198,8 +198,8 @@ class FilesReader {
         is_sealed ? OpenWithNonce(found_.meta.key->opened->seed, content) : std::nullopt;
     if (opened) found_.index = ReadStreamIndex(*opened);
     if (!found_.index && is_right) {
-      Complain(path, opened || !is_sealed ? "it is no index that this program knows"
-                                          : "it is sealed with another key than meta.key has");
+      Complain(path, opened || !is_sealed ? "it is not in an index format that atrest knows"
+                                          : "it is not encrypted with the key in meta.key");
     }
   }
 
@@ -213,7 +213,7 @@ class FilesReader {
     if (bytes && !is_locked) {
       if (consumer.meta.key) bytes = OpenWithNonce(consumer.meta.key->opened->seed, *bytes);
       if (bytes) consumer.state = ReadConsumerState(*bytes);
-      if (!consumer.state) Complain(folder + "o.dat", "it is no state of a consumer, or damaged");
+      if (!consumer.state) Complain(folder + "o.dat", "it is not a valid consumer state");
     }
     found_.consumers.push_back(std::move(consumer));
   }

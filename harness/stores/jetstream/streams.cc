@@ -31,7 +31,7 @@ class StreamReader {
     for (const uint64_t number : files_.missing_blocks) {
       const std::string file = folder_.path + "msgs/" + std::to_string(number) + ".blk";
       ATREST_TRY(visitor_.See(Unread{folder_.shown, file, 0, 0,
-                                     "the file is missing, and its messages with it", false,
+                                     "the file is missing, so its messages are lost", false,
                                      replica_of_}));
     }
     return Status();
@@ -47,7 +47,7 @@ class StreamReader {
       const bool has_messages =
           index != nullptr && index->bytes > 0 && !deleted_.contains(index->last.sequence);
       if (entry.size == 0 && has_messages)
-        ATREST_TRY(Say(entry, 0, "the file is empty, and the index has messages in it"));
+        ATREST_TRY(Say(entry, 0, "the file is empty, but the index lists messages in it"));
     }
     return Status();
   }
@@ -65,7 +65,7 @@ class StreamReader {
     if (!key.cipher)
       return "the block is encrypted, and its key file " + file + " is damaged or missing";
     return store_.keys.empty() ? "the block is encrypted: a key is needed"
-                               : "the block is encrypted, and no given key opens " + file;
+                               : "the block is encrypted, and no given key decrypts " + file;
   }
 
   const TreeEntry& EntryOf(uint64_t number) const {

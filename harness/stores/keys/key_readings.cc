@@ -77,7 +77,7 @@ void AddDecoded(const std::string& how, const std::string& text, Readings& readi
 }
 
 void AddValue(const std::string& value, Readings& readings) {
-  constexpr char kHow[] = "as the value of the setting in it";
+  constexpr char kHow[] = "extracted from its NAME=value line";
   if (const auto bare = WithoutQuotes(value)) readings.Add(kHow, *bare);
   readings.Add(kHow, value);
   AddDecoded(kHow + std::string(" and "), value, readings);
@@ -113,7 +113,7 @@ void AddConfiguration(const std::string& text, Readings& readings) {
   // Whatever else in it is wrong or unknown here.
   (void)server::ApplyConfig(config.value(), 0, options);
   if (options.config_key) {
-    readings.Add("as the encryption_key of the configuration that it is", *options.config_key);
+    readings.Add("extracted from its encryption_key setting", *options.config_key);
   }
 }
 
@@ -125,15 +125,15 @@ std::vector<KeyReading> OtherReadings(const stores::Secret& given) {
   Peeled peeled{std::string(AsText(given.view())), ""};
   peeled.Step(FromUtf16(peeled.text), "read as UTF-16", readings);
   peeled.Step(WithoutBom(peeled.text), "without its byte order mark", readings);
-  peeled.Step(WithoutLineEnd(peeled.text), "without its line end", readings);
+  peeled.Step(WithoutLineEnd(peeled.text), "without its trailing newline", readings);
   const std::string text = peeled.text;
-  peeled.Step(WithoutBlanks(peeled.text), "without the blanks around it", readings);
-  peeled.Step(WithoutQuotes(peeled.text), "without the quotes around it", readings);
+  peeled.Step(WithoutBlanks(peeled.text), "without its surrounding whitespace", readings);
+  peeled.Step(WithoutQuotes(peeled.text), "without its surrounding quotes", readings);
   AddDecoded("", peeled.text, readings);
   AddConfiguration(text, readings);
   AddSettings(text, readings);
   // A secret that was made with a line end reaches the server with it.
-  readings.Add("with a line end behind it", std::string(AsText(given.view())) + "\n");
+  readings.Add("with a newline appended", std::string(AsText(given.view())) + "\n");
   return readings.Take();
 }
 

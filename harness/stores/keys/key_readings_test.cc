@@ -27,19 +27,19 @@ std::string Utf16(const std::string& text, bool big_endian, bool bom) {
 
 TEST(KeyReadingsTest, AKeyAsPeopleSaveIt) {
   const std::string key = kKey;
-  EXPECT_EQ(HowToGet(key, key + "\n"), "without its line end");
-  EXPECT_EQ(HowToGet(key, key + "\r\n"), "without its line end");
+  EXPECT_EQ(HowToGet(key, key + "\n"), "without its trailing newline");
+  EXPECT_EQ(HowToGet(key, key + "\r\n"), "without its trailing newline");
   EXPECT_EQ(HowToGet(key, "\xEF\xBB\xBF" + key), "without its byte order mark");
   EXPECT_EQ(HowToGet(key, "\xEF\xBB\xBF" + key + "\r\n"),
-            "without its byte order mark and without its line end");
+            "without its byte order mark and without its trailing newline");
   EXPECT_EQ(HowToGet(key, "  " + key + " \n\n"),
-            "without its line end and without the blanks around it");
+            "without its trailing newline and without its surrounding whitespace");
   EXPECT_EQ(HowToGet(key, "\"" + key + "\"\n"),
-            "without its line end and without the quotes around it");
+            "without its trailing newline and without its surrounding quotes");
   EXPECT_EQ(HowToGet(key, Utf16(key, false, true)), "read as UTF-16");
   EXPECT_EQ(HowToGet(key, Utf16(key, false, false)), "read as UTF-16");
   EXPECT_EQ(HowToGet(key, Utf16(key + "\r\n", true, true)),
-            "read as UTF-16 and without its line end");
+            "read as UTF-16 and without its trailing newline");
   EXPECT_EQ(
       HowToGet("schl\u00fcssel \U0001F511", std::string("\xFF\xFEs\0c\0h\0l\0\xFC\0s\0s\0e\0l\0 "
                                                         "\0\x3D\xD8\x11\xDD",
@@ -49,7 +49,7 @@ TEST(KeyReadingsTest, AKeyAsPeopleSaveIt) {
 
 TEST(KeyReadingsTest, AKeyWithinASetting) {
   const std::string key = kKey;
-  constexpr char kValue[] = "as the value of the setting in it";
+  constexpr char kValue[] = "extracted from its NAME=value line";
   EXPECT_EQ(HowToGet(key, "NATS_STREAMING_ENCRYPTION_KEY=" + key + "\n"), kValue);
   EXPECT_EQ(HowToGet(key, "export NATS_STREAMING_ENCRYPTION_KEY='" + key + "'\n"), kValue);
   EXPECT_EQ(HowToGet(key, "[Service]\nEnvironment=\"NATS_STREAMING_ENCRYPTION_KEY=" + key + "\"\n"),
@@ -61,7 +61,7 @@ TEST(KeyReadingsTest, AKeyWithinASetting) {
 }
 
 TEST(KeyReadingsTest, AServersConfiguration) {
-  constexpr char kConfig[] = "as the encryption_key of the configuration that it is";
+  constexpr char kConfig[] = "extracted from its encryption_key setting";
   EXPECT_EQ(HowToGet(kKey,
                      "port: 4222\ntls { cert_file: x }\nstreaming {\n  encrypt: true\n"
                      "  encryption_key: \"correct horse battery staple\"\n}\n"),
@@ -73,11 +73,11 @@ TEST(KeyReadingsTest, ASecretOfKubernetes) {
   const std::string encoded = "Y29ycmVjdCBob3JzZSBiYXR0ZXJ5IHN0YXBsZQ==";
   EXPECT_EQ(HowToGet(kKey, encoded + "\n"), "decoded from base64");
   EXPECT_EQ(HowToGet(kKey, "kind: Secret\ndata:\n  stan-key: " + encoded + "\n"),
-            "as the value of the setting in it and decoded from base64");
+            "extracted from its NAME=value line and decoded from base64");
 }
 
 TEST(KeyReadingsTest, AKeyThatTheServerGotWithALineEnd) {
-  EXPECT_EQ(HowToGet("k\n", "k"), "with a line end behind it");
+  EXPECT_EQ(HowToGet("k\n", "k"), "with a newline appended");
 }
 
 TEST(KeyReadingsTest, AnyBytesHaveFewReadings) {

@@ -87,9 +87,9 @@ void RaftInspector::ReadEntries(const std::vector<BoltPair>& pairs) {
   for (const BoltPair& pair : pairs) {
     const auto entry = stores::ReadRaftEntry(pair.value);
     if (pair.key.size() != 8) {
-      AddDamage(kLogFile, pair.page, "a key is no index");
+      AddDamage(kLogFile, pair.page, "a key is not a valid log index");
     } else if (!entry) {
-      AddDamage(kLogFile, pair.page, "no log entry");
+      AddDamage(kLogFile, pair.page, "a value is not a valid log entry");
     } else {
       found_.entries.push_back(Look(*entry));
     }
@@ -101,7 +101,7 @@ void RaftInspector::ReadChannels(const std::vector<BoltPair>& pairs) {
     if (pair.value.size() == 8) {
       found_.channels.push_back({std::string(AsText(pair.key)), LoadBe64(pair.value.data())});
     } else {
-      AddDamage(kLogFile, pair.page, "no channel id");
+      AddDamage(kLogFile, pair.page, "a value is not a valid channel ID");
     }
   }
 }
@@ -138,7 +138,8 @@ void RaftInspector::ReadSnapshot(const std::string& name) {
   const auto json = read("meta.json");
   auto meta = json.ok() ? stores::ReadAnySnapshotMeta(json.value()) : std::nullopt;
   if (!meta) {
-    return AddDamage(path + "/meta.json", std::nullopt, why(json, "it is no snapshot's meta"));
+    return AddDamage(path + "/meta.json", std::nullopt,
+                     why(json, "it is not valid snapshot metadata"));
   }
   StoredSnapshot snapshot{name, *std::move(meta), false, std::nullopt};
   const auto state = read("state.bin");
@@ -147,7 +148,7 @@ void RaftInspector::ReadSnapshot(const std::string& name) {
     snapshot.state = stores::ReadSnapshotState(state.value());
   }
   if (!snapshot.state) {
-    AddDamage(path + "/state.bin", std::nullopt, why(state, "it is no snapshot's state"));
+    AddDamage(path + "/state.bin", std::nullopt, why(state, "it is not a valid snapshot state"));
   }
   found_.snapshots.push_back(std::move(snapshot));
 }
@@ -167,7 +168,7 @@ Status RaftInspector::Run() {
   stores::BoltFile bolt;
   stores::ReadBoltFile(file, bolt);
   found_.metas = bolt.metas;
-  if (bolt.meta == nullptr) AddDamage(kLogFile, std::nullopt, "no meta page is good");
+  if (bolt.meta == nullptr) AddDamage(kLogFile, std::nullopt, "both meta pages are damaged");
   for (const stores::BoltDamage& damage : bolt.damages) {
     if (!damage.is_odd) AddDamage(kLogFile, damage.page, damage.what);
   }

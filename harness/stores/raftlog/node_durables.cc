@@ -43,8 +43,8 @@ Result<DurablesByChannel> ReadNodeDurables(env::FileSystem& files, const std::st
   }
   if (!found.damage.empty()) return Status(Code::kCorrupt, found.damage.front());
   if (found.locked == 0) return std::move(found.durables);
-  return Status(Code::kInvalid, "no given key opens " + std::to_string(found.locked) +
-                                    " entries of raft.log, which has the durable subscriptions");
+  return Status(Code::kInvalid, "the given keys cannot decrypt " + std::to_string(found.locked) +
+                                    " entries of raft.log, which holds the durable subscriptions");
 }
 
 }  // namespace atrest::inspect

@@ -144,24 +144,24 @@ class Search {
 std::string Named(FolderKind kind) {
   switch (kind) {
     case FolderKind::kStore:
-      return "a file store of NATS Streaming";
+      return "a NATS Streaming file store";
     case FolderKind::kRaftLog:
-      return "the Raft log of a clustered server; messages are in the folder that its -dir names";
+      return "the Raft directory of a clustered server. The messages are in the directory given by "
+             "the server's -dir option";
     case FolderKind::kOtherFormat:
-      return "a store, but not one of NATS Streaming";
+      return "a store, but not a NATS Streaming store";
     case FolderKind::kJetStream:
-      return "a part of a JetStream store, without a message block that can be read from here: "
-             "name "
-             "the folder of a stream, or one above it";
+      return "part of a JetStream store, but contains no readable message block. Specify a "
+             "stream's directory or one of its parent directories";
     case FolderKind::kEmpty:
-      return "an empty folder, not a store";
+      return "an empty directory, not a store";
     case FolderKind::kChannel:
-      return "one channel of a store, not the store";
+      return "one channel of a store, not the whole store";
     case FolderKind::kFile:
-      return "a file, not the folder of a store";
+      return "a file, not a store directory";
     case FolderKind::kOther:
-      return "no store: neither one of NATS Streaming, with server.dat or a channel's messages in "
-             "it, nor one of JetStream, with streams below it";
+      return "not a store. It contains neither NATS Streaming files (server.dat or channel "
+             "directories) nor JetStream streams";
   }
   return "";
 }

@@ -28,14 +28,14 @@ TEST_F(FolderTest, OneFolderTooHighOrTooLow) {
   Put("backup/node/raft/gold/raft.log");
   EXPECT_EQ(Recognise(files_, "backup/node/data").value().kind, FolderKind::kStore);
   EXPECT_EQ(Say("backup"),
-            "backup is no store: neither one of NATS Streaming, with server.dat or a channel's "
-            "messages in it, nor one of JetStream, with streams below it. Did you mean "
-            "backup/node/data or backup/node/raft/gold?");
+            "backup is not a store. It contains neither NATS Streaming files (server.dat or "
+            "channel directories) nor JetStream streams. Did you mean backup/node/data or "
+            "backup/node/raft/gold?");
   EXPECT_EQ(Say("backup/node/data/foo"),
-            "backup/node/data/foo is one channel of a store, not the store. Did you mean "
+            "backup/node/data/foo is one channel of a store, not the whole store. Did you mean "
             "backup/node/data?");
   EXPECT_EQ(Say("backup/node/data/server.dat"),
-            "backup/node/data/server.dat is a file, not the folder of a store. Did you mean "
+            "backup/node/data/server.dat is a file, not a store directory. Did you mean "
             "backup/node/data?");
   EXPECT_EQ(Say("backup/nothing"), "open backup/nothing: no such file or directory");
 }
@@ -58,7 +58,7 @@ TEST_F(FolderTest, JetStreamAtEachLevel) {
 
 TEST_F(FolderTest, AnEmptyFolder) {
   ASSERT_TRUE(files_.MakeDirectories("a/b/c/mount").ok());
-  EXPECT_EQ(Say("a/b/c/mount"), "a/b/c/mount is an empty folder, not a store.");
+  EXPECT_EQ(Say("a/b/c/mount"), "a/b/c/mount is an empty directory, not a store.");
 }
 
 TEST_F(FolderTest, AHugeTreeIsGivenUpSoon) {

@@ -13,7 +13,7 @@ inline const stores::NamedKey& AsTyped(const stores::NamedKeys& readings) {
   for (const stores::NamedKey& key : readings) {
     const bool is_text = key.name.ends_with("read as UTF-16") ||
                          key.name.ends_with("without its byte order mark") ||
-                         key.name.ends_with("without its line end");
+                         key.name.ends_with("without its trailing newline");
     if (is_text) typed = &key;  // each takes off more than the one before
   }
   return *typed;

@@ -47,9 +47,9 @@ TEST_F(ExportTest, AStoreWhoseKeyWasChangedHalfWay) {
   const auto lines = Lines("stores/two-keys/store");
   ASSERT_EQ(lines.size(), 4u);
   for (const Json& line : lines) EXPECT_TRUE(line.contains("payload")) << line;
-  EXPECT_EQ(summary_.opened_by,
-            (std::map<std::string, uint64_t>{{"key 1 (--key-file k), without its line end", 2},
-                                             {"key 2 (--key-file k)", 2}}));
+  EXPECT_EQ(summary_.opened_by, (std::map<std::string, uint64_t>{
+                                    {"key 1 (--key-file k), without its trailing newline", 2},
+                                    {"key 2 (--key-file k)", 2}}));
   EXPECT_EQ(summary_.unreadable, 0u);
 }
 

@@ -92,7 +92,7 @@ TEST_F(FoundExportTest, WhatNoKeyOpensIsALine) {
   EXPECT_EQ(summary.locked_files, 2U);
   EXPECT_EQ(summary.damaged, 0U);
   ASSERT_EQ(kept_.errors.size(), 2U);
-  EXPECT_THAT(kept_.errors[0], testing::HasSubstr("no given key opens 1.key"));
+  EXPECT_THAT(kept_.errors[0], testing::HasSubstr("no given key decrypts 1.key"));
 }
 
 }  // namespace

@@ -59,7 +59,7 @@ class JsonPrinter : public stores::MessageVisitor {
     damage_.push_back({{"file", TextJson(unread.file)},
                        {"offset", unread.offset},
                        {"bytes", unread.bytes},
-                       {"why", unread.why}});
+                       {"problem", unread.why}});
     return Status();
   }
   // DETAILS: more members.
@@ -139,7 +139,7 @@ class TextPrinter : public stores::MessageVisitor {
                  has_any ? Utc(it.first_ns) : "", has_any ? Utc(it.last_ns) : ""});
     }
     std::string text = table.Print(2);
-    text += damage_.empty() ? "No damage found.\n" : "NOT READ, or damaged:\n" + damage_.Print(2);
+    text += damage_.empty() ? "No damage found.\n" : "UNREADABLE OR DAMAGED:\n" + damage_.Print(2);
     if (!messages_.empty()) text += "Messages:\n" + messages_.Print(2);
     return text;
   }
@@ -147,7 +147,7 @@ class TextPrinter : public stores::MessageVisitor {
  private:
   const FoundOptions& options_;
   std::map<std::string, StreamSummary> streams_;
-  Table damage_{{{"file"}, {"offset", Align::kRight}, {"bytes", Align::kRight}, {"why"}}};
+  Table damage_{{{"file"}, {"offset", Align::kRight}, {"bytes", Align::kRight}, {"problem"}}};
   Table messages_{{{"stream"},
                    {"sequence", Align::kRight},
                    {"kind"},

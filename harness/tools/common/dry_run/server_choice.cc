@@ -94,7 +94,7 @@ std::string EndOf(const CommandLine& line) {
     case CommandLine::Action::kHelp:
     case CommandLine::Action::kTlsHelp:
     case CommandLine::Action::kVersion:
-      return "these options print something and end";
+      return "with these options, the server only prints information and exits";
     case CommandLine::Action::kUsageError:
     case CommandLine::Action::kFailure:
       return line.error;

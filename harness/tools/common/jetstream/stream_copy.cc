@@ -154,7 +154,7 @@ void Compare(StreamCopy& copy, uint64_t indexed) {
     Unread& unread = copy.unread.emplace_back();
     unread.stream = copy.folder.shown;
     unread.file = file;
-    unread.why = "the file is missing, and its messages with it";
+    unread.why = "the file is missing, so its messages are lost";
   }
 }
 

@@ -3,4 +3,4 @@ atrest_library(harness_tools_inspect_diagnosis
   TESTS diagnosis_measured_test.cc diagnosis_test.cc
   DEPS harness_base harness_stores_keys harness_stores_stan harness_tools_common_dry_run
        reference_base
-  TEST_DEPS reference_env)
+  TEST_DEPS harness_drivers_tamper reference_env)

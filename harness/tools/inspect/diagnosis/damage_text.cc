@@ -19,10 +19,10 @@ constexpr size_t kLinesMax = 12;
 std::string Worded(DamageKind kind, uint64_t count, const std::string& why) {
   switch (kind) {
     case DamageKind::kVersion:
-      return "is not a file of this format: " + why;
+      return "has an invalid header: " + why;
     case DamageKind::kTruncated:
-      return count == 1 ? "has a record that is cut short: " + why
-                        : "has " + std::to_string(count) + " records that are cut short";
+      return count == 1 ? "has a truncated record: " + why
+                        : "has " + std::to_string(count) + " truncated records";
     case DamageKind::kCrc:
       return "has " + Counted(count, "record", "records") + " with a wrong checksum";
     case DamageKind::kUndecodable:
@@ -30,13 +30,13 @@ std::string Worded(DamageKind kind, uint64_t count, const std::string& why) {
     case DamageKind::kType:
       return "has " + Counted(count, "record", "records") + " of an unknown type";
     case DamageKind::kIndex:
-      return count == 1 ? "has a record that is damaged, or names a message which the data file "
-                          "does not have"
+      return count == 1 ? "has an entry that is damaged or refers to a message that is not in the "
+                          "data file"
                         : "has " + std::to_string(count) +
-                              " records that are damaged, or name messages which the data file "
-                              "does not have";
+                              " entries that are damaged or refer to messages that are not in the "
+                              "data file";
     case DamageKind::kTrailing:
-      return "goes on behind its one record";
+      return "has unexpected data after its record";
   }
   return "";
 }
@@ -65,26 +65,27 @@ bool HasDamage(const StoreSummary& summary, const std::string& file) {
 void AddMissing(const StoreSummary& summary, std::vector<std::string>& lines) {
   if (!summary.found.server && !HasDamage(summary, stores::kServerFile)) {
     lines.push_back(
-        "server.dat is missing or empty: a server takes this for a new store of its own "
-        "cluster id, and keeps the channels.");
+        "server.dat is missing or empty. A server recreates it with its own cluster ID and keeps "
+        "the channels.");
   }
   for (const std::string& file : summary.missing_data) {
     lines.push_back(PrintableFile(file) +
-                    " is missing, and with it the messages that its index names.");
+                    " is missing, so the messages listed in its index are lost.");
   }
   for (const std::string& name : summary.empty_channels) {
-    lines.push_back("Channel " + GoQuote(name) + " has no files. A server leaves none like that.");
+    lines.push_back("Channel " + GoQuote(name) +
+                    " has no files. A server never leaves a channel directory empty.");
   }
   for (const ChannelSummary& channel : summary.channels) {
     for (const std::string& file : channel.missing_indexes) {
-      lines.push_back(PrintableFile(file) + " is missing: a server makes it again.");
+      lines.push_back(PrintableFile(file) + " is missing. A server rebuilds this index.");
     }
     for (const std::string& file : channel.short_indexes) {
       if (HasDamage(summary, file)) continue;
-      lines.push_back(PrintableFile(file) + " does not name every message of its data file.");
+      lines.push_back(PrintableFile(file) + " does not list every message in its data file.");
     }
     for (const Range& gap : channel.gaps) {
-      lines.push_back("Channel " + GoQuote(channel.name) + " has no record of " +
+      lines.push_back("Channel " + GoQuote(channel.name) + " is missing " +
                       (gap.from == gap.to ? "sequence " + std::to_string(gap.from)
                                           : "sequences " + std::to_string(gap.from) + " to " +
                                                 std::to_string(gap.to)) +
@@ -99,11 +100,11 @@ void AddReuse(const inspect::Inspection& found, std::vector<std::string>& lines)
   for (const inspect::NonceReuse& reuse : found.nonce_reuse) ++(reuse.same_bytes ? copies : leaks);
   if (leaks > 0) {
     lines.push_back(Counted(leaks, "nonce was", "nonces were") +
-                    " used for more than one message under one key: whoever has these files can "
-                    "work out something of the payloads. --messages lists them.");
+                    " used for more than one message with the same key. Anyone who has these files "
+                    "can recover information about those payloads. Use --messages to list them.");
   }
   if (copies > 0) {
-    lines.push_back(Counted(copies, "sealed payload is", "sealed payloads are") +
+    lines.push_back(Counted(copies, "encrypted payload is", "encrypted payloads are") +
                     " stored more than once, byte for byte.");
   }
 }
@@ -117,13 +118,13 @@ std::string PrintableFile(const std::string& file) {
 }
 
 std::string WithoutIt(const std::string& file) {
-  if (file.ends_with(stores::kIndexSuffix)) return "  (an index: it is made again)";
-  if (file == stores::kServerFile) return "  (it is made again, with the server's cluster id)";
-  if (file == stores::kClientsFile) return "  (clients connect again)";
+  if (file.ends_with(stores::kIndexSuffix)) return "  (the server rebuilds this index)";
+  if (file == stores::kServerFile) return "  (the server recreates it with its own cluster ID)";
+  if (file == stores::kClientsFile) return "  (clients must reconnect)";
   if (file.ends_with(stores::kSubscriptionsFile)) {
-    return "  (durable subscriptions start anew)";
+    return "  (durable subscriptions lose their positions)";
   }
-  return "  (its messages cannot be read by a server)";
+  return "  (a server cannot read its messages)";
 }
 
 std::vector<std::string> DamageLines(const StoreSummary& summary) {
@@ -135,7 +136,8 @@ std::vector<std::string> DamageLines(const StoreSummary& summary) {
   if (lines.size() > kLinesMax) {
     const size_t more = lines.size() - kLinesMax;
     lines.resize(kLinesMax);
-    lines.push_back("And " + std::to_string(more) + " more; --messages lists each.");
+    lines.push_back("There are " + std::to_string(more) +
+                    " more problems. Use --messages for the details.");
   }
   return lines;
 }

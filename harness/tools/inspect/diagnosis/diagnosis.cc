@@ -41,7 +41,7 @@ std::vector<keys::GivenKey> KeysOf(const Request& request) {
   const server::Options options = forecast::ChooseServer(request.directory, request.server).options;
   const std::string& key = options.config_key ? *options.config_key : options.command_line_key;
   if (key.empty()) return {};
-  return {{stores::Secret(AsBytes(key)), "of the server's options"}};
+  return {{stores::Secret(AsBytes(key)), "from the server's options"}};
 }
 
 }  // namespace

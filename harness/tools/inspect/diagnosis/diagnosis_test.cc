@@ -54,9 +54,9 @@ TEST_F(DiagnosisTest, AWholeStoreWithItsKey) {
   Use("aes");
   GiveKey(kKey);
   const std::string report = Report();
-  ExpectIn(report, {"s is a file store of NATS Streaming, cluster \"test-cluster\".",
-                    "Damage None found.", "The key (--key-file k) opens all",
-                    "A server with -encrypt and the key starts and gives clients all",
+  ExpectIn(report, {"s is a NATS Streaming file store, cluster \"test-cluster\".",
+                    "Damage None found.", "The key (--key-file k) decrypts all",
+                    "A server with -encrypt and the key would start and deliver all",
                     "Next Nothing has to be done."});
   EXPECT_EQ(report.find("horse"), std::string::npos);
   EXPECT_TRUE(diagnosis_.gives_all());
@@ -66,25 +66,26 @@ TEST_F(DiagnosisTest, AKeyWithALineEnd) {
   Use("aes");
   GiveKey(std::string(kKey) + "\n");
   const std::string report = Report();
-  ExpectIn(report, {"opens none of", "But it opens all of them without its line end.",
-                    "and the key without its line end starts and gives clients all",
-                    "Give the server the key without its line end."});
+  ExpectIn(report,
+           {"decrypts none of", "The same key without its trailing newline decrypts all of them.",
+            "and the key without its trailing newline would start and deliver all",
+            "Give the server the key without its trailing newline."});
   EXPECT_EQ(report.find("horse"), std::string::npos);
   EXPECT_TRUE(diagnosis_.no_key_fits());
 }
 
 TEST_F(DiagnosisTest, AWrongKeyAnEmptyKeyAndNone) {
   Use("aes");
-  ExpectIn(Report(), {"None was given", "of them as they are stored, sealed", "--key-file FILE"});
+  ExpectIn(Report(), {"No key was given", "of them as ciphertext", "--key-file FILE"});
   GiveKey("wrong");
   const std::string report = Report();
-  ExpectIn(report, {"opens none of", "message authentication failed", "waits there for good",
-                    "Look for the key", "Run no server on this store with the wrong key"});
+  ExpectIn(report, {"decrypts none of", "message authentication failed", "stalls there permanently",
+                    "Find the key", "Do not run a server on this store with the wrong key"});
   EXPECT_EQ(report.find("atrest export"), std::string::npos) << "it would write next to nothing";
   EXPECT_TRUE(diagnosis_.no_key_fits());
   request_.keys.clear();
   GiveKey("");
-  ExpectIn(Report(), {"is empty", "does not start. It says: encryption key required"});
+  ExpectIn(Report(), {"is empty", "would fail to start with this error: encryption key required"});
 }
 
 TEST_F(DiagnosisTest, AHalfCopiedStore) {
@@ -97,9 +98,10 @@ TEST_F(DiagnosisTest, AHalfCopiedStore) {
   ASSERT_TRUE(diagnosis_.remedy.has_value());
   EXPECT_EQ(diagnosis_.remedy->options, (std::vector<std::string>{"-file_truncate_bad_eof"}));
   EXPECT_LT(diagnosis_.remedy->given, stored);
-  ExpectIn(report, {"does not start", "Work on a copy of the folder",
-                    "with -file_truncate_bad_eof: " + std::to_string(diagnosis_.remedy->given) +
-                        " of " + std::to_string(stored) + " messages are back",
+  ExpectIn(report, {"would fail to start", "Work on a copy of the store",
+                    "with -file_truncate_bad_eof. It will deliver " +
+                        std::to_string(diagnosis_.remedy->given) + " of " + std::to_string(stored) +
+                        " messages",
                     "atrest export"});
 }
 
@@ -108,8 +110,9 @@ TEST_F(DiagnosisTest, WhatIsMissingIsSaid) {
   GiveKey("crash");
   ASSERT_TRUE(files_.Remove("s/server.dat").ok());
   ASSERT_TRUE(files_.Remove("s/k/msgs.1.idx").ok());
-  ExpectIn(Report(), {"server.dat is missing", "k/msgs.1.idx is missing: a server makes it again",
-                      "starts and gives clients all"});
+  ExpectIn(Report(),
+           {"server.dat is missing", "k/msgs.1.idx is missing. A server rebuilds this index",
+            "would start and deliver all"});
 }
 
 TEST_F(DiagnosisTest, BinaryPayloadsInClear) {
@@ -120,7 +123,7 @@ TEST_F(DiagnosisTest, BinaryPayloadsInClear) {
   diagnosis_.summary.channels[0].sealed = 10;
   EXPECT_TRUE(diagnosis_.may_be_in_clear());
   const std::string report = InOneLine();
-  ExpectIn(report, {"The payloads are in clear, though 10 begin like sealed ones"});
+  ExpectIn(report, {"appear to be plaintext. Only 10 of them could be ciphertext"});
   EXPECT_EQ(report.find("--key-file"), std::string::npos);
   diagnosis_.summary.channels[0].sealed = 1000;
   EXPECT_FALSE(diagnosis_.may_be_in_clear());
@@ -134,7 +137,7 @@ TEST_F(DiagnosisTest, FilesThatACopyHasLost) {
     ASSERT_TRUE(files_.Remove(std::string("s/foo.bar/") + file).ok());
   }
   ExpectIn(Report(), {"foo/msgs.1.dat is missing", "Channel \"foo.bar\" has no files",
-                      "If this folder is a copy already, make it again"});
+                      "If this directory is itself a copy"});
   EXPECT_TRUE(diagnosis_.is_damaged());
 }
 
@@ -145,9 +148,10 @@ TEST_F(DiagnosisTest, AnIndexThatLostMessagesInSilence) {
   const std::string report = Report();
   ASSERT_TRUE(diagnosis_.remedy.has_value()) << report;
   EXPECT_EQ(diagnosis_.remedy->removed, (std::vector<std::string>{"k/msgs.1.idx"}));
-  ExpectIn(report, {"k/msgs.1.idx does not name every message of its data file",
-                    "Of 1 stored message it knows nothing", "Take out of the copy: k/msgs.1.idx",
-                    "all 9 messages are back"});
+  ExpectIn(report,
+           {"k/msgs.1.idx does not list every message in its data file",
+            "It would overlook 1 stored message", "Remove these files from the copy: k/msgs.1.idx",
+            "It will deliver all 9 messages"});
 }
 
 TEST_F(DiagnosisTest, AFileWithoutAMessageThatCanBeRead) {
@@ -155,8 +159,9 @@ TEST_F(DiagnosisTest, AFileWithoutAMessageThatCanBeRead) {
   Bytes bytes = env::ReadWhole(files_, "s/p/msgs.1.dat", 1u << 28).value();
   bytes.at(4 + 8 + 2) ^= 2;  // of the record's second field, its kind
   ATREST_CHECK(env::WriteWhole(files_, "s/p/msgs.1.dat", bytes).ok());
-  ExpectIn(Report(), {"does not start", "Take out of the copy: p/msgs.1.dat", "p/msgs.1.idx",
-                      "Start the server on it as before: it starts, and has no message."});
+  ExpectIn(Report(),
+           {"would fail to start", "Remove these files from the copy: p/msgs.1.dat", "p/msgs.1.idx",
+            "with its usual options. It will start, but has no messages."});
 }
 
 // What makes a record's second field one of another kind.
@@ -170,31 +175,32 @@ TEST_F(DiagnosisTest, OneMessageThatCannotBeDecoded) {
     ATREST_CHECK(env::WriteWhole(files_, "s/foo/msgs.1.dat", bytes).ok());
   };
   damage(4);
-  ExpectIn(Report(), {"starts, but gives clients 6 of 7 messages", "atrest export"});
+  ExpectIn(Report(), {"would start, but would deliver 6 of 7 messages", "atrest export"});
   // Of the last one a server reads the record when it starts.
   damage(LoadLe64(&index.at(index.size() - 32 + 8)));
-  ExpectIn(Report(),
-           {"does not start", "Take out of the copy: foo/msgs.1.dat", "foo/msgs.1.idx",
-            "Start the server on it as before: 4 of 6 messages are back", "atrest export"});
+  ExpectIn(Report(), {"would fail to start", "Remove these files from the copy: foo/msgs.1.dat",
+                      "foo/msgs.1.idx", "with its usual options. It will deliver 4 of 6 messages",
+                      "atrest export"});
 }
 
 TEST_F(DiagnosisTest, TwoKeys) {
   Use("two-keys");
   GiveKey("first key");
   GiveKey("second key\r\n");
-  ExpectIn(Report(), {"Key 1 (--key-file k) opens 2 of 4 sealed messages.",
-                      "Key 2 (--key-file k) opens none of 4 sealed messages. But it opens "
-                      "2 of 4 sealed messages without its line end",
-                      "-encrypt and key 1 starts, but gives clients 2 of 4 messages",
-                      "atrest export takes several"});
+  ExpectIn(Report(), {"Key 1 (--key-file k) decrypts 2 of 4 encrypted messages.",
+                      "Key 2 (--key-file k) decrypts none of the 4 encrypted messages. The same "
+                      "key without its trailing newline decrypts 2 of 4 encrypted messages",
+                      "-encrypt and key 1 would start, but would deliver 2 of 4 messages",
+                      "`atrest export` accepts several"});
 }
 
 TEST_F(DiagnosisTest, ThePastedOptionsOfAServer) {
   Use("aes");
   request_.server.arguments = {"-dir", "/var/lib/stan", "-encryption_key", kKey, "-clustered"};
   const std::string report = Report();
-  ExpectIn(report, {"The key (of the server's options) opens all",
-                    "A server with the given options", "gives clients all", "without -clustered"});
+  ExpectIn(report,
+           {"The key (from the server's options) decrypts all", "A server with the given options",
+            "deliver all", "ignores the following settings: -clustered"});
   EXPECT_EQ(report.find("horse"), std::string::npos);
 }
 

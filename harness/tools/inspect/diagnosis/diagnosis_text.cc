@@ -23,12 +23,12 @@ constexpr char kServer[] = "Server";
 constexpr char kKeys[] = "Keys";
 
 std::string SealedShare(uint64_t part, uint64_t whole) {
-  return Share(part, whole, "sealed message", "sealed messages");
+  return Share(part, whole, "encrypted message", "encrypted messages");
 }
 
 void PrintHead(const Diagnosis& diagnosis, Paragraphs& out) {
   const auto& server = diagnosis.summary.found.server;
-  std::string what = "is a file store of NATS Streaming";
+  std::string what = "is a NATS Streaming file store";
   if (server) what += ", cluster " + GoQuote(server->cluster_id);
   if (server && !server->node_id.empty()) what += ", node " + GoQuote(server->node_id);
   // A path is never broken.
@@ -54,14 +54,14 @@ std::string SealedOrNot(const Diagnosis& diagnosis) {
   const uint64_t read = summary.stored() - summary.lost();
   const uint64_t empty = read > sealed + clear ? read - sealed - clear : 0;
   if (read == 0) return "";
-  if (sealed == 0) return " No payload is sealed.";
+  if (sealed == 0) return " No payload is encrypted.";
   if (diagnosis.may_be_in_clear()) {
-    return " The payloads are in clear, though " + to_string(sealed) +
-           " begin like sealed ones, as some binary ones do.";
+    return " The payloads appear to be plaintext. Only " + to_string(sealed) +
+           " of them could be ciphertext, and binary payloads can look like that by chance.";
   }
-  if (clear + empty == 0) return " Every payload is sealed.";
-  std::string text = " " + Counted(sealed, "payload is", "payloads are") + " sealed";
-  if (clear > 0) text += ", " + to_string(clear) + " in clear";
+  if (clear + empty == 0) return " Every payload is encrypted.";
+  std::string text = " " + Counted(sealed, "payload is", "payloads are") + " encrypted";
+  if (clear > 0) text += ", " + to_string(clear) + " in plaintext";
   if (empty > 0) text += ", " + to_string(empty) + " empty";
   return text + ".";
 }
@@ -93,19 +93,19 @@ void PrintKey(const KeyFinding& key, size_t number, const Diagnosis& diagnosis, 
       diagnosis.keys.size() > 1 ? "Key " + to_string(number) : std::string("The key");
   text += " (" + key.source + ")";
   if (key.is_empty) {
-    out.Add(kKeys, text + " is empty. A server that is to encrypt refuses it.");
+    out.Add(kKeys, text + " is empty. A server with encryption enabled rejects an empty key.");
     return;
   }
   if (sealed == 0) {
-    out.Add(kKeys, text + " is not needed: nothing here is sealed.");
+    out.Add(kKeys, text + " is not needed, because nothing is encrypted.");
     return;
   }
-  text += " opens " + SealedShare(key.opens, sealed) + ".";
+  text += " decrypts " + SealedShare(key.opens, sealed) + ".";
   if (!key.reading.empty()) {
     const std::string opens = key.reading_opens == sealed && sealed > 1
                                   ? "all of them"
                                   : SealedShare(key.reading_opens, sealed);
-    text += " But it opens " + opens + " " + key.reading + ".";
+    text += " The same key " + key.reading + " decrypts " + opens + ".";
   }
   out.Add(kKeys, text);
 }
@@ -116,13 +116,13 @@ void PrintKeys(const Diagnosis& diagnosis, Paragraphs& out) {
     PrintKey(diagnosis.keys[i], i + 1, diagnosis, out);
   }
   if (diagnosis.keys.empty() && sealed > 0 && !diagnosis.may_be_in_clear()) {
-    out.Add(kKeys, "None was given, so none of " +
-                       Counted(sealed, "sealed message", "sealed messages") +
-                       " can be opened here.");
+    out.Add(kKeys, "No key was given, so " +
+                       Counted(sealed, "encrypted message", "encrypted messages") +
+                       " could not be decrypted.");
   }
 }
 
-// "A server with -encrypt and the key (without its line end)"
+// "A server with -encrypt and the key (without its trailing newline)"
 std::string ServerSubject(const Diagnosis& diagnosis) {
   std::string text = "A server";
   for (size_t i = 0; i < diagnosis.arguments.size() && !diagnosis.has_arguments; ++i) {
@@ -130,8 +130,9 @@ std::string ServerSubject(const Diagnosis& diagnosis) {
   }
   if (diagnosis.has_arguments) text += " with the given options";
   if (!diagnosis.used_key || diagnosis.has_key_in_arguments) {
-    return diagnosis.has_arguments || diagnosis.summary.sealed() == 0 ? text
-                                                                      : text + " without -encrypt";
+    return diagnosis.has_arguments || diagnosis.summary.sealed() == 0
+               ? text
+               : text + (diagnosis.arguments.empty() ? "" : " and") + " without -encrypt";
   }
   const KeyFinding& key = diagnosis.keys[*diagnosis.used_key];
   text +=
@@ -144,16 +145,19 @@ void PrintFailures(const Diagnosis& diagnosis, Paragraphs& out) {
   std::string first;
   for (const forecast::ChannelForecast& channel : diagnosis.forecast.channels) {
     for (const forecast::Failures& failures : channel.failures) {
-      std::string at = GoQuote(channel.name) + " " + to_string(failures.from);
+      std::string at =
+          "channel " + GoQuote(channel.name) + ", sequence " + to_string(failures.from);
       if (first.empty()) first = at;
       if (failures.to != failures.from) at += " to " + to_string(failures.to);
       if (++shown <= kFailuresShown) out.Add(kServer, "  " + at + ": " + failures.why);
     }
   }
-  if (shown > kFailuresShown) out.Add(kServer, "  and more (--messages shows each message)");
+  if (shown > kFailuresShown) out.Add(kServer, "  and more (use --messages to list each message)");
   if (!first.empty()) {
-    out.Add(kServer, "A subscription that reaches such a message waits there for good: " + first +
-                         " is the first. One that starts behind it goes on.");
+    out.Add(kServer,
+            "A subscription that reaches an unreadable message stalls there permanently. The first "
+            "such message is " +
+                first + ". A subscription can skip it by starting at a later sequence.");
   }
 }
 
@@ -163,29 +167,29 @@ void PrintServer(const Diagnosis& diagnosis, Paragraphs& out) {
   const std::string subject = ServerSubject(diagnosis);
   const auto share = [&](uint64_t part) { return Share(part, stored, "message", "messages"); };
   if (!forecast.starts) {
-    out.Add(kServer, subject + " does not start. It says:");
+    out.Add(kServer, subject + " would fail to start with this error:");
     out.Add(kServer, "  " + forecast.refusal);
   } else if (stored == 0) {
-    out.Add(kServer, subject + " starts.");
+    out.Add(kServer, subject + " would start.");
   } else if (forecast.given_sealed() > 0 && !diagnosis.may_be_in_clear()) {
-    out.Add(kServer, subject + " starts, and gives clients " + share(forecast.given()) + ", but " +
-                         to_string(forecast.given_sealed()) +
-                         " of them as they are stored, sealed.");
+    out.Add(kServer, subject + " would start and deliver " + share(forecast.given()) + ", but " +
+                         to_string(forecast.given_sealed()) + " of them as ciphertext.");
   } else {
     const char* but =
-        diagnosis.gives_all() ? " starts and gives clients " : " starts, but gives clients ";
+        diagnosis.gives_all() ? " would start and deliver " : " would start, but would deliver ";
     out.Add(kServer, subject + but + share(forecast.given()) + ".");
   }
   PrintFailures(diagnosis, out);
   const uint64_t known = forecast.given() + forecast.failed();
   if (forecast.starts && known < stored) {
-    out.Add(kServer, "Of " + Counted(stored - known, "stored message", "stored messages") +
-                         " it knows nothing, and logs nothing.");
+    out.Add(kServer, "It would overlook " +
+                         Counted(stored - known, "stored message", "stored messages") +
+                         " without logging an error.");
   }
   if (forecast.left_out.empty()) return;
   std::string names;
   for (const std::string& name : forecast.left_out) names += (names.empty() ? "" : ", ") + name;
-  out.Add(kServer, "This is foretold without " + names + ".");
+  out.Add(kServer, "This prediction ignores the following settings: " + names + ".");
 }
 
 std::string ChannelsText(const Diagnosis& diagnosis) {
@@ -195,9 +199,9 @@ std::string ChannelsText(const Diagnosis& diagnosis) {
   inspect::Table table({{"channel"},
                         {"messages", Align::kRight},
                         {"sequences"},
-                        {"sealed", Align::kRight},
-                        {"opened", Align::kRight},
-                        {"server gives", Align::kRight},
+                        {"encrypted", Align::kRight},
+                        {"decrypted", Align::kRight},
+                        {"deliverable", Align::kRight},
                         {"subscriptions", Align::kRight}});
   for (const ChannelSummary& it : diagnosis.summary.channels) {
     const std::string sequences =

@@ -22,30 +22,32 @@ std::string Listed(const std::vector<std::string>& words) {
 void PrintRemedy(const Diagnosis& diagnosis, Paragraphs& out) {
   const Remedy& remedy = *diagnosis.remedy;
   const uint64_t stored = std::max(diagnosis.stored(), remedy.given);
-  out.Add(kNext, "Work on a copy of the folder: a server changes what it repairs.");
+  out.Add(kNext,
+          "Work on a copy of the store, because a server modifies the files that it repairs.");
   if (!remedy.removed.empty()) {
-    out.Add(kNext, "Take out of the copy:");
+    out.Add(kNext, "Remove these files from the copy:");
     for (const std::string& file : remedy.removed) {
       out.AddLine(kNext, "  " + PrintableFile(file) + WithoutIt(file));
     }
   }
   const std::string share = Share(remedy.given, stored, "message", "messages");
-  const std::string outcome = stored == 0 ? ": it starts, and has no message."
-                              : remedy.given == stored
-                                  ? ": " + share + (stored == 1 ? " is" : " are") + " back."
-                                  : ": " + share + " are back.";
+  const std::string outcome =
+      stored == 0 ? ". It will start, but has no messages." : ". It will deliver " + share + ".";
   if (remedy.options.empty()) {
-    out.Add(kNext, "Start the server on it as before" + outcome);
+    out.Add(kNext, "Start the server on the copy with its usual options" + outcome);
     return;
   }
-  out.Add(kNext, "Start the server on it with " + Listed(remedy.options) + outcome);
+  out.Add(kNext, "Start the server on the copy with " + Listed(remedy.options) + outcome);
   const auto& options = remedy.options;
   if (std::ranges::find(options, "-file_truncate_bad_eof") != options.end()) {
     out.Add(kNext,
-            "Leave -file_truncate_bad_eof out at the next start: twice in a row is refused.");
+            "Use -file_truncate_bad_eof only once. The server refuses to start with it twice in a "
+            "row.");
   }
   if (std::ranges::find(options, "-file_crc=false") != options.end()) {
-    out.Add(kNext, "Without checksums a damaged payload in clear comes as it is.");
+    out.Add(
+        kNext,
+        "With checksums turned off, a damaged plaintext payload is delivered without any error.");
   }
 }
 
@@ -56,30 +58,31 @@ bool PrintKeyAdvice(const Diagnosis& diagnosis, Paragraphs& out) {
   if (diagnosis.keys.empty() && diagnosis.may_be_in_clear()) return false;
   if (diagnosis.keys.empty()) {
     out.Add(kNext,
-            "Say which key the server had: --key-file FILE, or --key-env "
+            "Run this command again with the server's key, using --key-file FILE or --key-env "
             "NATS_STREAMING_ENCRYPTION_KEY.");
     return true;
   }
   const KeyFinding& best = diagnosis.keys[*diagnosis.used_key];
   if (best.best_opens() == 0) {
     out.Add(kNext,
-            "Look for the key that the server had when it wrote this, in its unit, its "
-            "container or a backup. Several can be tried at once: --key-file A --key-file B.");
+            "Find the key that the server used when it wrote this store. Look in its systemd unit, "
+            "its container settings or a backup. You can try several keys at once with --key-file "
+            "A --key-file B.");
     if (diagnosis.forecast.starts) {
       out.Add(kNext,
-              "Run no server on this store with the wrong key: it starts, and seals new messages "
-              "with that key.");
+              "Do not run a server on this store with the wrong key. It would start, and would "
+              "encrypt new messages with that key.");
     }
     return true;
   }
   if (!best.reading.empty()) {
     out.Add(kNext, "Give the server the key " + best.reading +
-                       ". It takes every byte of a key as it is, a line end too.");
+                       ". The server treats every byte as part of the key, even a newline.");
   }
   if (best.best_opens() < summary.sealed() && diagnosis.forecast.failed() > 0) {
     out.Add(kNext,
-            "What this key does not open was sealed with another one, or is damaged. A server "
-            "takes one key; atrest export takes several.");
+            "The messages that this key does not decrypt were encrypted with another key or are "
+            "damaged. A server accepts only one key, but `atrest export` accepts several.");
   }
   return !best.reading.empty() || best.best_opens() < summary.sealed();
 }
@@ -106,7 +109,7 @@ void PrintExport(const Diagnosis& diagnosis, Paragraphs& out) {
   const bool opens_some =
       diagnosis.used_key && diagnosis.keys[*diagnosis.used_key].best_opens() > 0;
   if (summary.in_clear() == 0 && !opens_some) return;
-  out.Add(kNext, "Every message that can still be read comes out without a server by");
+  out.Add(kNext, "To export every readable message without a server, run:");
   out.AddLine(kNext, "  " + ExportCommand(diagnosis));
 }
 
@@ -124,8 +127,8 @@ void PrintNext(const Diagnosis& diagnosis, Paragraphs& out) {
   const bool is_half_copied = LooksHalfCopied(diagnosis.summary);
   if (is_half_copied) {
     out.Add(kNext,
-            "If this folder is a copy already, make it again, with the server stopped: the "
-            "original may be whole.");
+            "If this directory is itself a copy, the original may be intact. Stop the server and "
+            "copy it again.");
   }
   const bool has_key_advice = PrintKeyAdvice(diagnosis, out);
   if (diagnosis.remedy) PrintRemedy(diagnosis, out);
@@ -135,7 +138,7 @@ void PrintNext(const Diagnosis& diagnosis, Paragraphs& out) {
   } else if (diagnosis.gives_all() && !diagnosis.is_damaged() && !has_key_advice) {
     out.Add(kNext, "Nothing has to be done.");
   } else if (!diagnosis.remedy && !has_key_advice && !is_half_copied) {
-    out.Add(kNext, "--messages shows each message.");
+    out.Add(kNext, "Use --messages to list each message.");
   }
 }
 

@@ -9,12 +9,13 @@
 
 namespace atrest::diagnosis {
 
-// "all 19 messages", "3 of 19 messages", "none of 19 messages"
+// "all 19 messages", "3 of 19 messages", "none of the 19 messages"
 inline std::string Share(uint64_t part, uint64_t whole, const std::string& one,
                          const std::string& many) {
   if (part == whole && whole == 1) return "the only " + one;
   if (part == whole) return "all " + std::to_string(whole) + " " + many;
-  return (part == 0 ? "none" : std::to_string(part)) + " of " + inspect::Counted(whole, one, many);
+  if (part == 0 && whole > 1) return "none of the " + inspect::Counted(whole, one, many);
+  return std::to_string(part) + " of " + inspect::Counted(whole, one, many);
 }
 
 }  // namespace atrest::diagnosis

@@ -94,54 +94,56 @@ class Adviser {
   void Say(const char* about, std::string text) { says_.push_back({about, std::move(text)}); }
 
   void SayWriter() {
-    Say(kStore, writer_.name.empty()
-                    ? "Which version of nats-server wrote it cannot be told: there is no index."
-                    : "Written by " + writer_.name + ".");
+    Say(kStore,
+        writer_.name.empty()
+            ? "The version of nats-server that wrote it is unknown, because it has no index files."
+            : "It was written by " + writer_.name + ".");
     if (writer_.was_older) {
       Say(kStore,
-          "Version 2.9 or older has opened it after a later one, and takes the marks of deleted "
-          "messages for messages.");
+          "It was then opened by version 2.9 or older, which mistakes deletion markers for "
+          "messages.");
     }
   }
 
   void SayDamaged() {
-    Say(kStore, to_string(damaged_) + (damaged_ == 1 ? " place is" : " places are") +
-                    " DAMAGED beside its messages, each named below.");
+    Say(kStore, "Its files are DAMAGED in " + to_string(damaged_) +
+                    (damaged_ == 1 ? " place" : " places") +
+                    ", not counting damaged messages. The details are listed below.");
     Say(kServer,
-        "It may leave out a stream with a damaged file, and DELETES a block of messages whose key "
-        "file is bad.");
-    Say(kNext, "Keep a copy of the folder before a server opens it.");
+        "A server may skip a stream that has a damaged file, and it DELETES any message block "
+        "whose key file is damaged.");
+    Say(kNext, "Back up the store before you start a server on it.");
   }
 
   void SayClear() {
-    Say(kKeys, "It is not encrypted" + std::string(keys_.empty() ? "." : ": no key is needed."));
+    Say(kKeys,
+        "The store is not encrypted" + std::string(keys_.empty() ? "." : ", so no key is needed."));
     if (damaged_ > 0) return;
     Say(kServer,
-        "Started without a key, a server gives clients all of it, except for damage named below. "
-        "Started with one, it encrypts "
-        "it.");
+        "A server without a key would deliver all messages, apart from any damage listed below. A "
+        "server with a key would encrypt the store.");
     if (is_compressed_ && writer_.minor <= 11) {
       Say(kNext,
-          "Do not start versions 2.10.0 to 2.11.6 with a key on it: they lose the compressed "
-          "blocks "
-          "of its streams. Update the server before.");
+          "Upgrade the server before you enable encryption. Versions 2.10.0 to 2.11.6 lose "
+          "compressed message blocks when they encrypt a store.");
     }
   }
 
   void SayKeys() {
-    Say(kKeys, "It is encrypted" + CiphersOf(store_) + ": " + to_string(count_.files) +
-                   " key files, which a server's `key` opens.");
-    if (!clear_.empty()) Say(kKeys, "NOT encrypted are " + Listed(clear_) + ".");
+    Say(kKeys, "The store is encrypted" + CiphersOf(store_) + ". It has " +
+                   to_string(count_.files) +
+                   " key files, which a server decrypts with the `key` in its configuration.");
+    if (!clear_.empty()) Say(kKeys, "These streams are NOT encrypted: " + Listed(clear_) + ".");
     if (keys_.empty()) {
-      Say(kKeys, "None was given, so only names and sizes can be shown.");
-      Say(kNext, "Give the key with --key-file FILE.");
+      Say(kKeys, "No key was given, so only names and sizes can be shown.");
+      Say(kNext, "Run this command again with the server's key, using --key-file FILE.");
       return;
     }
     for (const NamedKey& key : keys_) SayKey(key);
     if (count_.opened.empty()) return;
     if (count_.locked() > 0) {
-      Say(kKeys, to_string(count_.locked()) +
-                     " key files belong to ANOTHER KEY, which was not given, or are damaged.");
+      Say(kKeys, "The given keys fail to decrypt " + to_string(count_.locked()) +
+                     " of the key files. Those files need ANOTHER KEY or are damaged.");
     }
     if (count_.damaged == 1) Say(kKeys, "One key file is DAMAGED.");
     if (count_.damaged > 1) Say(kKeys, to_string(count_.damaged) + " key files are DAMAGED.");
@@ -154,9 +156,11 @@ class Adviser {
     std::string name = key.name;
     name[0] = 'K';
     const std::string part = count == 0 ? "none" : count == count_.files ? "all" : to_string(count);
-    Say(kKeys, name + (key.is_exact ? "" : ",") + " opens " + part + " of them.");
+    Say(kKeys, name + (key.is_exact ? "" : ",") + " decrypts " + part + " of the key files.");
     if (count > 0 && !key.is_exact) {
-      Say(kNext, "Give servers the key in this form: they take its bytes exactly as they are.");
+      Say(kNext,
+          "Give the server the key in the form that works, as described above. The server treats "
+          "every byte as part of the key.");
     }
   }
 
@@ -170,100 +174,104 @@ class Adviser {
     } else if (count_.locked() + count_.damaged > 0) {
       if (damaged_ == 0) {
         Say(kServer,
-            "Started with this key, it leaves out what the key does not open, or deletes it: a "
-            "stream that a client creates again.");
-        Say(kNext, "Keep a copy of the folder before a server opens it.");
+            "A server with this key would skip whatever the key does not decrypt. If a client then "
+            "recreates a skipped stream, its messages may be deleted.");
+        Say(kNext, "Back up the store before you start a server on it.");
       }
-      Say(kNext, "Write out what can be read: `atrest export`.");
+      Say(kNext, "Save the readable messages with `atrest export`.");
     } else if (lost_.empty() && damaged_ == 0) {
       SayRightKey();
     }
     if (open_indexes_.empty()) return;
-    Say(kServer, "It has left the index IN CLEAR, with the subjects of all messages, of " +
-                     Listed(open_indexes_) + ". The next message there encrypts it.");
+    Say(kServer,
+        "The server left the index of these streams in PLAINTEXT: " + Listed(open_indexes_) +
+            ". An index reveals the subjects of all messages. It is encrypted when the stream "
+            "receives its next message.");
   }
 
   void SayNeverWithout() {
     Say(kServer,
-        "Started with another key, or with none, it does not show these streams. If a client then "
-        "creates one of them, or opens its key-value bucket, most versions DELETE its messages.");
+        "A server with the wrong key or no key would not load the encrypted streams. If a client "
+        "then creates one of these streams, or opens it as a key-value bucket, most versions "
+        "DELETE the stream's messages.");
     if (!keys_.empty()) {
       Say(kNext,
-          "Start no server on it until a key opens it here. Was a folder renamed or moved? Give it "
-          "its old name, ACCOUNT/streams/STREAM: no key opens it under another.");
+          "Do not start a server on this store until you have found a key that works. Was a folder "
+          "renamed or moved? If so, restore its original path, ACCOUNT/streams/STREAM, because "
+          "decryption depends on these names.");
     }
   }
 
   void SayRightKey() {
     if (writer_.minor != 0 && writer_.minor < kFirstWithIndex) {
       Say(kServer,
-          "Started with this key, a server of its own version gives clients all of it, except for "
-          "damage named below.");
+          "With this key, the server version that wrote the store would deliver all messages, "
+          "apart from any damage listed below.");
       Say(kServer, std::string(is_cluster_ ? "On a single server, v" : "V") +
-                       "ersions 2.10.0 to 2.11.11 and 2.12.0 to 2.12.3 give it ONCE: from their "
-                       "second start "
-                       "on, the streams are absent.");
-      Say(kNext, "Upgrade to 2.11.12, 2.12.4 or later at once, not by way of those.");
+                       "ersions 2.10.0 to 2.11.11 and 2.12.0 to 2.12.3 load this store only ONCE. "
+                       "From their second start on, the streams are missing.");
+      Say(kNext,
+          "When you upgrade, skip those versions and go directly to 2.11.12, 2.12.4 or later.");
       return;
     }
     Say(kServer,
-        "Started with this key, a server of this version or a later one gives clients all of it, "
-        "except for damage named below. "
-        "Versions up to 2.9 would give deleted messages too.");
+        "With this key, a server of the same or a later version would deliver all messages, apart "
+        "from any damage listed below. Version 2.9 or older would also deliver deleted messages.");
     if (writer_.minor == kFirstWithIndex) {
-      Say(kServer, "If its cipher is changed, version 2.10 brings purged messages back" +
-                       std::string(is_compressed_ ? ", and loses compressed blocks." : "."));
+      Say(kServer, "If you change the cipher, version 2.10 brings back purged messages" +
+                       std::string(is_compressed_ ? " and loses compressed blocks." : "."));
     }
   }
 
   void SayLost() {
-    Say(kServer,
-        "It shows these streams no more, whatever its key: " + Listed(lost_) +
-            ". Their configuration is sealed with a key that is LOST: versions 2.10.0 to 2.11.11 "
-            "and "
-            "2.12.0 to 2.12.3 replace it after an upgrade from 2.9, or a kill before the first "
-            "index.");
+    Say(kServer, "A server can no longer load these streams with any key: " + Listed(lost_) +
+                     ". The internal key that encrypts their configuration is LOST. Versions "
+                     "2.10.0 to 2.11.11 and 2.12.0 to 2.12.3 overwrite that key after an upgrade "
+                     "from 2.9, or if the server is killed before it first writes an index.");
     Say(kNext,
-        "Their messages are whole: write them out with `atrest export` before a client creates "
-        "such a stream again.");
+        "The messages of these streams are intact. Recover them with `atrest rescue` or `atrest "
+        "export` before a client recreates the streams.");
   }
 
   // As after a time with a wrong key, in which clients created streams.
   void SayMixed() {
     for (const auto& [key, streams] : streams_) {
-      Say(kKeys, "Under " + key->name + ": " + Listed(streams) + ".");
+      Say(kKeys, "Streams encrypted with " + key->name + ": " + Listed(streams) + ".");
     }
-    if (!locked_.empty()) Say(kKeys, "Opened by no given key: " + Listed(locked_) + ".");
+    if (!locked_.empty())
+      Say(kKeys, "Streams that no given key decrypts: " + Listed(locked_) + ".");
     Say(kServer,
-        "It shows only the streams that its own key opens. If a client creates one of the others "
-        "again, most versions DELETE its messages.");
+        "A server would load only the streams that its key decrypts. If a client recreates one of "
+        "the others, most versions DELETE that stream's messages.");
     if (!locked_.empty()) {
       Say(kNext,
-          "Look for the other key, and give both: --key-file A --key-file B. A folder that was "
-          "renamed needs its old name, ACCOUNT/streams/STREAM.");
+          "Find the other key and supply both with --key-file A --key-file B. If a directory was "
+          "renamed, restore its original path, ACCOUNT/streams/STREAM.");
     } else {
-      Say(kNext, "Write out all messages with `atrest export` before a server opens the folder.");
+      Say(kNext, "Save all messages with `atrest export` before you start a server on this store.");
     }
   }
 
   void SayRotated() {
-    Say(kKeys, locked_consumers_ > 0
-                   ? "Consumers are under another key than messages, as prev_key leaves them."
-                   : "Parts of it are under different keys, as prev_key leaves them.");
-    if (locked_consumers_ > 0) Say(kNext, "Give the previous key too, with a second --key-file.");
+    Say(kKeys, locked_consumers_ > 0 ? "The consumers are encrypted with a different key than the "
+                                       "messages. This happens after a key change with prev_key."
+                                     : "Parts of the store are encrypted with different keys. This "
+                                       "happens after a key change with prev_key.");
+    if (locked_consumers_ > 0)
+      Say(kNext, "Run this command again, and add the previous key with a second --key-file.");
     if (is_cluster_) {
       Say(kServer,
-          "With the new key, nodes of version 2.11.12, 2.12.4 or later do not start. With the old "
-          "one "
-          "alone, they DELETE the streams.");
+          "With the new key, nodes of version 2.11.12, 2.12.4 or later would fail to start. With "
+          "only the old key, they would DELETE the streams.");
       Say(kNext,
-          "Start all nodes with the old key, and the new one as prev_key: that gives all back.");
+          "To restore everything, start all nodes with `key` set to the old key and `prev_key` set "
+          "to the new key.");
       return;
     }
     Say(kServer,
-        "Started with the new key, it gives the messages, but NOT these consumers. With the "
-        "old one it shows no stream.");
-    Say(kNext, "Create the consumers again where they were, which is listed below.");
+        "A server with the new key would deliver the messages, but would NOT load these consumers. "
+        "With the old key, it would load no streams.");
+    Say(kNext, "Recreate the consumers at the positions listed below.");
   }
 
   const SurveyedStore& store_;

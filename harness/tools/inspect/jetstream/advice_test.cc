@@ -51,7 +51,7 @@ TEST_F(AdviceTest, WhatItsOwnServerShows) {
       const std::string gives = visit.at("gives").dump();
       const bool gives_all = gives.find("\"all\"") != std::string::npos;
       EXPECT_EQ(survey.is_served, gives_all) << name << " " << gives;
-      EXPECT_EQ(text_.find("gives clients all of it") != std::string::npos, gives_all) << text_;
+      EXPECT_EQ(text_.find("would deliver all messages") != std::string::npos, gives_all) << text_;
     }
   }
   EXPECT_GT(visits, 40U);
@@ -59,22 +59,22 @@ TEST_F(AdviceTest, WhatItsOwnServerShows) {
 
 TEST_F(AdviceTest, EachTroubleWithKeysIsToldApart) {
   EXPECT_FALSE(Read("2.10.27/aes", {}).is_served);
-  EXPECT_THAT(text_, HasSubstr("Keys: None was given"));
+  EXPECT_THAT(text_, HasSubstr("Keys: No key was given"));
   EXPECT_TRUE(Read("2.10.27/aes", {Named("another")}).is_locked);
-  EXPECT_THAT(text_, HasSubstr("Key 1 opens none of them"));
-  EXPECT_THAT(text_, HasSubstr("most versions DELETE its messages"));
+  EXPECT_THAT(text_, HasSubstr("Key 1 decrypts none of the key files"));
+  EXPECT_THAT(text_, HasSubstr("most versions DELETE the stream's messages"));
   // A key file with a line end, and what it may stand for.
   const NamedKeys readings = {Named(std::string(kFirstKey) + "\n"), Named(kFirstKey, false)};
   const Survey misread = Read("2.10.27/aes", readings);
   EXPECT_FALSE(misread.is_served);
   EXPECT_TRUE(misread.is_misread);
-  EXPECT_THAT(text_, HasSubstr("Key 1 opens none of them"));
-  EXPECT_THAT(text_, HasSubstr("Key 1, opens all of them"));
-  EXPECT_THAT(text_, HasSubstr("they take its bytes exactly"));
+  EXPECT_THAT(text_, HasSubstr("Key 1 decrypts none of the key files"));
+  EXPECT_THAT(text_, HasSubstr("Key 1, decrypts all of the key files"));
+  EXPECT_THAT(text_, HasSubstr("treats every byte as part of the key"));
   Read("2.15.1/rotated", {Named(kNewKey)});
-  EXPECT_THAT(text_, HasSubstr("Give the previous key too"));
+  EXPECT_THAT(text_, HasSubstr("add the previous key"));
   const Survey both = Read("2.15.1/rotated", {Named(kNewKey), Named(kFirstKey)});
-  EXPECT_THAT(text_, HasSubstr("Create the consumers again where they were"));
+  EXPECT_THAT(text_, HasSubstr("Recreate the consumers at the positions"));
   for (const FoundConsumer& consumer : both.consumers) EXPECT_EQ(consumer.remark, "");
 }
 
@@ -101,23 +101,23 @@ TEST_F(AdviceTest, DamagedAndMissingKeyFiles) {
     size_t copies = 0;
     for (const Said& said : survey.says) {
       server += said.about == "Server" ? said.text : "";
-      copies += said.text.starts_with("Keep a copy") ? 1 : 0;
+      copies += said.text.starts_with("Back up the store") ? 1 : 0;
     }
     EXPECT_EQ(copies, 1U);
-    EXPECT_THAT(server, HasSubstr("DELETES a block of messages whose key file is bad"));
+    EXPECT_THAT(server, HasSubstr("DELETES any message block whose key file is damaged"));
   }
 }
 
 TEST_F(AdviceTest, TrapsOfVersions) {
   const NamedKeys keys = {Named(kFirstKey)};
   Read("2.9.10/killed-aes", keys);
-  EXPECT_THAT(text_, HasSubstr("give it ONCE"));
+  EXPECT_THAT(text_, HasSubstr("load this store only ONCE"));
   Read("2.10.27/killed-early-aes", keys);
-  EXPECT_THAT(text_, HasSubstr("shows these streams no more"));
+  EXPECT_THAT(text_, HasSubstr("can no longer load these streams"));
   Read("2.10.27/s2-plain", {});
-  EXPECT_THAT(text_, HasSubstr("lose the compressed blocks"));
+  EXPECT_THAT(text_, HasSubstr("lose compressed message blocks"));
   Read("2.15.1/s2-plain", {});
-  EXPECT_EQ(text_.find("lose the compressed blocks"), std::string::npos);
+  EXPECT_EQ(text_.find("lose compressed message blocks"), std::string::npos);
 }
 
 }  // namespace

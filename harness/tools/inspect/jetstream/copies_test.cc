@@ -77,7 +77,7 @@ TEST_F(CopiesTest, AMissingBlockIsNoWholeStore) {
     Read(KeysOf(store));
     EXPECT_THAT(seen_.missing, ElementsAre(block)) << store;
     EXPECT_FALSE(survey_.is_served) << store;
-    EXPECT_EQ(text_.find("gives clients all of it"), std::string::npos) << text_;
+    EXPECT_EQ(text_.find("would deliver all messages"), std::string::npos) << text_;
   }
 }
 
@@ -133,12 +133,12 @@ TEST_F(CopiesTest, StreamsUnderTwoKeys) {
   });
   NamedKeys keys = KeysOf("2.15.1/aes");
   Read(keys);
-  EXPECT_THAT(text_, HasSubstr("Opened by no given key: $G/WORK."));
-  EXPECT_THAT(text_, HasSubstr("Look for the other key"));
+  EXPECT_THAT(text_, HasSubstr("Streams that no given key decrypts: $G/WORK."));
+  EXPECT_THAT(text_, HasSubstr("Find the other key"));
   keys.push_back(KeysOf("2.15.1/rotated")[0]);
   text_.clear();
   Read(keys);
-  EXPECT_THAT(text_, HasSubstr("shows only the streams that its own key opens"));
+  EXPECT_THAT(text_, HasSubstr("load only the streams that its key decrypts"));
   EXPECT_EQ(text_.find("consumers"), std::string::npos) << text_;
 }
 

@@ -19,9 +19,9 @@ void AddConsumers(const Surveyed& stream, std::vector<FoundConsumer>& consumers)
       consumer.delivered = it.state->delivered.stream;
       consumer.pending = it.state->pending.size();
     } else if (it.meta.key && !it.meta.key->opened) {
-      consumer.remark = "opened by no given key";
+      consumer.remark = "no given key decrypts it";
     } else {
-      consumer.remark = "nothing delivered, or its state is lost";
+      consumer.remark = "nothing was delivered yet, or its state is lost";
     }
   }
 }

@@ -75,7 +75,7 @@ TEST(RaftInspectTest, PlaintextLingersInFreePages) {
   }
   EXPECT_GT(readable, 0u);
   const std::string text = PrintRaftText(inspection);
-  EXPECT_NE(text.find("in PLAINTEXT, "), text.npos) << text;
+  EXPECT_NE(text.find("in PLAINTEXT and "), text.npos) << text;
   EXPECT_NE(text.find("Publish channel=\"foo\" id=4 sequences=1 sizes=7"), text.npos) << text;
 }
 
@@ -102,7 +102,7 @@ TEST(RaftInspectTest, DamagedSnapshotsAreSaid) {
   ASSERT_TRUE(env::WriteWhole(files, path + "/meta.json", AsBytes("{")).ok());
   inspection = InspectRaft(files, kDirectory, {}).value();
   EXPECT_TRUE(inspection.snapshots.empty());
-  EXPECT_EQ(inspection.damage[0].why, "it is no snapshot's meta");
+  EXPECT_EQ(inspection.damage[0].why, "it is not valid snapshot metadata");
 }
 
 // Every byte of a page changed: a report, with what is beside the damage.
@@ -144,7 +144,7 @@ TEST(RaftInspectTest, NodesOfAClusterAgreeOrNot) {
                 std::to_string(index) +
                 ": b differs from a\n"
                 "  index " +
-                std::to_string(index + 1) + ": c lacks it\n");
+                std::to_string(index + 1) + ": c does not have this entry\n");
 }
 
 // A log without encryption that holds ENTRIES, in kDirectory.

@@ -58,7 +58,7 @@ std::string ContentText(const StoredEntry& entry, bool with_plaintext) {
   }
   if (entry.type != EntryType::kCommand) return "";
   if (!entry.plaintext) return "";
-  text = entry.operation ? OperationText(*entry.operation) : "NO OPERATION";
+  text = entry.operation ? OperationText(*entry.operation) : "INVALID OPERATION";
   if (!with_plaintext) return text;
   if (!entry.operation) return text + " " + ShownPayload(*entry.plaintext);
   const auto operation = stores::ReadOperation(*entry.plaintext);
@@ -87,7 +87,7 @@ std::string EntriesText(const std::vector<StoredEntry>& entries, bool with_plain
                {"data", Align::kRight},
                {"cipher"},
                {"nonce"},
-               {"opened by"},
+               {"decrypted by"},
                {""}});
   for (const StoredEntry& it : entries) {
     table.Add({to_string(it.index), to_string(it.term), stores::TypeName(it.type),
@@ -102,11 +102,11 @@ std::string DamageText(const RaftInspection& inspection) {
   for (const StoredSnapshot& snapshot : inspection.snapshots) {
     if (snapshot.crc_ok || !snapshot.state) continue;
     damage.push_back({"snapshots/" + snapshot.name + "/state.bin", std::nullopt,
-                      "its checksum is not the one in meta.json"});
+                      "its checksum does not match the one in meta.json"});
   }
   if (damage.empty()) return "No damage found.\n";
   std::string text = "DAMAGE in " + Counted(damage.size(), "place", "places") + ":\n";
-  Table table({{"file"}, {"why"}});
+  Table table({{"file"}, {"problem"}});
   for (const RaftDamage& it : damage) table.Add({GoQuote(it.file), it.why});
   return text + table.Print(2);
 }
@@ -124,12 +124,12 @@ std::string MetasText(const RaftInspection& inspection) {
   std::string text;
   for (size_t page = 0; page < inspection.metas.size(); ++page) {
     const auto& meta = inspection.metas[page];
-    text += "Meta " + to_string(page) + ": ";
+    text += "Meta page " + to_string(page) + ": ";
     text += meta.is_whole
                 ? "transaction " + to_string(meta.transaction) + ", root " + to_string(meta.root) +
-                      ", high-water mark " + to_string(meta.high_water) + ", pages of " +
+                      ", high-water mark " + to_string(meta.high_water) + ", page size " +
                       to_string(meta.page_size)
-                : "BAD";
+                : "DAMAGED";
     text += "\n";
   }
   return text;
@@ -143,7 +143,7 @@ std::string StableText(const RaftInspection& inspection) {
             (is_number ? to_string(LoadBe64(it.value.data())) : GoQuote(AsText(it.value))) + "\n";
   }
   for (const RaftChannelId& it : inspection.channels) {
-    text += "Channel " + GoQuote(it.name) + " has id " + to_string(it.id) + "\n";
+    text += "Channel " + GoQuote(it.name) + " has ID " + to_string(it.id) + "\n";
   }
   return text;
 }
@@ -162,8 +162,8 @@ std::string FreePagesText(const std::vector<RaftFreePage>& pages, bool with_plai
     }
     text += "Free page " + to_string(page.page) + ":\n" + EntriesText(page.entries, with_plaintext);
   }
-  return "Free pages hold " + Counted(plain.size(), "command", "commands") + " in PLAINTEXT, " +
-         to_string(sealed.size()) + " sealed.\n" + text;
+  return "Free pages hold " + Counted(plain.size(), "command", "commands") + " in PLAINTEXT and " +
+         to_string(sealed.size()) + " encrypted.\n" + text;
 }
 
 std::string SnapshotText(const StoredSnapshot& snapshot) {
@@ -207,7 +207,7 @@ std::string DifferenceOf(uint64_t index, const OfNodes& entries,
     const bool is_within = !own.empty() && index >= own.front().index && index <= own.back().index;
     const std::string where = "  index " + to_string(index) + ": " + nodes[i].name;
     if (entries[i] == nullptr) {
-      if (is_within) text += where + " lacks it\n";
+      if (is_within) text += where + " does not have this entry\n";
     } else if (Disagree(*entries[first], *entries[i])) {
       text += where + " differs from " + nodes[first].name + "\n";
     }

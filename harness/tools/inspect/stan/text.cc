@@ -15,7 +15,8 @@ using std::to_string;
 std::string DamageText(const std::vector<Damage>& damage) {
   if (damage.empty()) return "No damage found.\n";
   std::string text = "DAMAGE in " + Counted(damage.size(), "place", "places") + ":\n";
-  Table table({{"file"}, {"offset", Align::kRight}, {"bytes", Align::kRight}, {"kind"}, {"why"}});
+  Table table(
+      {{"file"}, {"offset", Align::kRight}, {"bytes", Align::kRight}, {"kind"}, {"problem"}});
   for (const Damage& it : damage) {
     table.Add(
         {GoQuote(it.file), to_string(it.offset), to_string(it.bytes), NameOf(it.kind), it.why});
@@ -34,8 +35,8 @@ std::string ReuseText(const std::vector<NonceReuse>& reuse) {
                 to_string(place.slice) + ":" + to_string(place.offset);
     }
     table.Add({GoQuote(it.channel), stores::NameOf(it.cipher), ToHex(it.nonce),
-               it.key ? to_string(*it.key) : "none given", it.same_bytes ? "the same" : "different",
-               places});
+               it.key ? to_string(*it.key) : "none given",
+               it.same_bytes ? "identical" : "different", places});
   }
   return text + table.Print(2);
 }
@@ -45,8 +46,8 @@ std::string ClientsText(const std::vector<stores::ClientInfo>& clients) {
   Table table({{"client"},
                {"heartbeat inbox"},
                {"protocol", Align::kRight},
-               {"ping s", Align::kRight},
-               {"max out", Align::kRight}});
+               {"ping interval (s)", Align::kRight},
+               {"max missed pings", Align::kRight}});
   for (const stores::ClientInfo& it : clients) {
     table.Add({GoQuote(it.id), GoQuote(it.heartbeat_inbox), to_string(it.protocol),
                to_string(it.ping_interval_s), to_string(it.ping_max_out)});
@@ -93,8 +94,8 @@ std::string MessagesText(const Channel& channel) {
                {"data", Align::kRight},
                {"cipher"},
                {"nonce"},
-               {"opened by"},
-               {"plain", Align::kRight},
+               {"decrypted by"},
+               {"plaintext", Align::kRight},
                {"index"},
                {""}});
   for (const StoredMessage& it : channel.messages) {
@@ -136,12 +137,12 @@ std::string ChannelText(const Channel& channel) {
 
 std::string PrintText(const Inspection& inspection) {
   std::string text = DamageText(inspection.damage) + ReuseText(inspection.nonce_reuse) + "\n";
-  text += inspection.server ? "Cluster id " + GoQuote(inspection.server->cluster_id) + ".\n"
+  text += inspection.server ? "Cluster ID " + GoQuote(inspection.server->cluster_id) + ".\n"
                             : "No server information.\n";
   text += ClientsText(inspection.clients);
   for (const Channel& channel : inspection.channels) text += ChannelText(channel);
   if (inspection.other_files.empty()) return text;
-  text += "\nFiles that do not belong to a store:\n";
+  text += "\nFiles that are not part of the store:\n";
   for (const std::string& file : inspection.other_files) text += "  " + GoQuote(file) + "\n";
   return text;
 }

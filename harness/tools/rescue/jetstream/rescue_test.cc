@@ -191,7 +191,7 @@ TEST_F(JetstreamRescueTest, WritesNothingWithoutTheRightKey) {
   const Report report = Rescue({KeyOf("another")});
   EXPECT_FALSE(report.has_any());
   EXPECT_THAT(report.streams, SizeIs(2));
-  EXPECT_THAT(report.streams[0].lost, Contains(HasSubstr("no given key opens 1.key")));
+  EXPECT_THAT(report.streams[0].lost, Contains(HasSubstr("no given key decrypts 1.key")));
   EXPECT_THAT(sequences_, IsEmpty());
 }
 
