@@ -1,30 +1,55 @@
-// What every format of stores gives: the messages in it, one after the other, as they lie in the
-// files, and the bytes that could not be read. Each format is a folder beside this file and a row
-// of the table in formats/; `atrest inspect` and `atrest export` go by that.
-// Errors: a Status of the tree or of the visitor; what is wrong with a file is an Unread.
-// Threads: none shared.
+// What a store format provides: a way to recognise its stores, and a way to open one as a Store.
+// Each format is a folder beside this file and a row in the table of formats/store_formats.cc.
+// Threads: values.
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
+#include "harness/stores/checksum.h"
 #include "harness/stores/file_tree.h"
-#include "harness/stores/sealing.h"
+#include "harness/stores/store.h"
 #include "harness/stores/workers.h"
-#include "reference/base/bytes.h"
-#include "reference/base/status.h"
+
+namespace atrest::env {
+class FileSystem;
+}  // namespace atrest::env
 
 namespace atrest::stores {
 
-// A key to try, and what people know it by: "key 1 (--key-file k), without its line end".
-struct NamedKey {
-  std::string name;
-  Secret key;
-  bool is_exact = true;  // as it was given; otherwise what it may stand for
-};
-using NamedKeys = std::vector<NamedKey>;
+class Probe;
+struct Format;
 
+struct Location {
+  // Whatever the format accepts as the address of a store, such as the path of a directory.
+  std::string address;
+  const Format* format = nullptr;  // Null if the format is to be detected.
+  // For a node of a NATS Streaming cluster, the directory with its raft.log. If it is set,
+  // consumers are read from there.
+  std::string raft_log = {};
+};
+
+struct OpenOptions {
+  env::FileSystem& files;  // Must outlive the store.
+  NamedKeys keys = {};     // Tried in this order.
+  Workers workers = {};
+  uint32_t crc_polynomial = Checksum::kIeee;  // For formats that let the server choose it.
+};
+
+enum class ServerProduct { kNatsStreaming, kJetStream };
+
+struct Format {
+  const char* name;         // "jetstream"
+  const char* description;  // "a JetStream store"
+  ServerProduct server;     // The server that writes such stores.
+  // Decides quickly whether ADDRESS is a store of this format. It must accept damaged stores.
+  bool (*matches)(Probe& probe, const std::string& address);
+  Result<std::unique_ptr<Store>> (*open)(const std::string& address, const OpenOptions& options);
+};
+
+// The input of code that reads the files of a store directly, below the Store interface.
 struct StoreToRead {
   Tree& tree;
   std::vector<TreeEntry> files;  // what TREE lists
@@ -33,48 +58,7 @@ struct StoreToRead {
   Workers workers = {};
 };
 
-enum class FoundKind {
-  kMessage,
-  kErased,     // its contents were written over
-  kTombstone,  // says that the message of its sequence is deleted
-};
-
-struct FoundMessage {
-  std::string stream;  // as people call it: a channel, or ACCOUNT/STREAM
-  std::string file;    // relative to the store
-  uint64_t offset = 0;
-  FoundKind kind = FoundKind::kMessage;
-  bool is_deleted = false;  // a tombstone of the store is for it
-  bool is_right = false;    // its checksum is
-  uint64_t sequence = 0;
-  int64_t timestamp_ns = 0;
-  std::string subject;
-  ByteView header;  // valid during the call, as the payload is
-  ByteView payload;
-  const NamedKey* opened_by = nullptr;  // null where it is stored in clear
-  // What people call the stream that STREAM is a node's replica of, where the store has several;
-  // else "".
-  std::string replica_of = {};
-};
-
-struct Unread {
-  std::string stream;
-  std::string file;
-  uint64_t offset = 0;
-  uint64_t bytes = 0;
-  std::string why;
-  bool is_locked = false;       // whole as far as anybody can tell, and opened by no given key
-  std::string replica_of = {};  // as of a message
-};
-
-class MessageVisitor {
- public:
-  virtual ~MessageVisitor() = default;
-  virtual Status See(const FoundMessage& message) = 0;
-  virtual Status See(const Unread& unread) = 0;
-};
-
-// Somebody who reads a stream, and how far.
+// The position of a consumer, as the reports of inspect and rescue show it.
 struct FoundConsumer {
   std::string stream;
   std::string name;
@@ -82,14 +66,6 @@ struct FoundConsumer {
   uint64_t delivered = 0;
   uint64_t pending = 0;  // delivered and not acknowledged
   std::string remark;    // why the rest is not known; "" if it is
-};
-
-struct Format {
-  const char* name;  // "jetstream"
-  const char* what;  // "a JetStream store"
-  // By the names of its files alone.
-  bool (*is_one)(const std::vector<TreeEntry>& files);
-  Status (*read)(const StoreToRead& store, MessageVisitor& visitor);
 };
 
 }  // namespace atrest::stores

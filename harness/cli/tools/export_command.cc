@@ -7,13 +7,10 @@
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
-#include "harness/cli/tools/place.h"
 #include "harness/stores/formats/store_formats.h"
-#include "harness/stores/stan/layout.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/export/export.h"
-#include "harness/tools/export/found_export.h"
 #include "harness/tools/export/sinks.h"
 #include "reference/env/posix_env.h"
 
@@ -39,6 +36,8 @@ struct ExportArguments {
   std::string out;
   std::string folder;
   std::vector<keys::GivenKey> keys;
+  uint32_t crc_polynomial = stores::Checksum::kIeee;
+  stores::Workers workers;
   exporting::ExportOptions options;
 };
 
@@ -49,17 +48,23 @@ void RefuseWithinStore(const std::string& output, const std::string& store) {
   if (output.empty()) return;
   std::error_code error;
   const auto folder = std::filesystem::canonical(store, error);
+  if (error) return;  // The address of the store is not a path.
   const auto path = std::filesystem::weakly_canonical(output, error);
   if (std::ranges::mismatch(folder, path).in1 != folder.end()) return;
   throw CommandError{ExitCode::kUsage,
                      output + " would be in the store: an export changes nothing there"};
 }
 
-std::vector<std::string> ChannelsOf(env::FileSystem& files, const ExportArguments& arguments) {
-  const auto layout = ValueOr(inspect::ReadLayout(files, arguments.directory));
-  std::vector<std::string> channels;
-  for (const auto& [name, channel] : layout.channels) channels.push_back(name);
-  return channels;
+std::unique_ptr<stores::Store> OpenStoreToExport(env::FileSystem& files,
+                                                 const ExportArguments& arguments) {
+  const std::string& address = arguments.directory;
+  auto store = stores::OpenStore({address}, {files, exporting::AllReadings(arguments.keys),
+                                             arguments.workers, arguments.crc_polynomial});
+  if (store.status().code() != Code::kUnsupported) return ValueOr(std::move(store));
+  const auto folder = ValueOr(diagnosis::Recognise(files, address));
+  throw CommandError{ExitCode::kUsage, folder.format != nullptr
+                                           ? store.status().message()
+                                           : diagnosis::WhatIs(address, folder)};
 }
 
 // CHANNELS: those of the store.
@@ -78,7 +83,7 @@ std::unique_ptr<exporting::Sink> MakeSink(env::FileSystem& files, const ExportAr
     return ValueOr(exporting::MakePayloadFiles(files, arguments.folder, channels));
   auto output = arguments.out.empty() ? exporting::MakeStreamOutput(stdout)
                                       : ValueOr(exporting::MakeFileOutput(files, arguments.out));
-  return exporting::MakeJsonLines(std::move(output), arguments.options.workers);
+  return exporting::MakeJsonLines(std::move(output), arguments.workers);
 }
 
 // On stderr: the messages may be on stdout.
@@ -116,43 +121,18 @@ void PrintSummary(const exporting::ExportSummary& summary, const std::string& wh
   }
 }
 
-// A store of another kind than NATS Streaming's.
-Result<exporting::ExportSummary> ExportOther(env::FileSystem& files,
-                                             const ExportArguments& arguments) {
-  stores::PosixTree tree(arguments.directory);
-  const auto listed = ValueOr(tree.List());
-  const stores::Format* format = stores::FormatOf(listed);
-  if (format == nullptr) throw CommandError{ExitCode::kUsage, "the store has changed since"};
-  const stores::StoreToRead store{tree, listed, PlaceOf(arguments.directory),
-                                  exporting::AllReadings(arguments.keys),
-                                  arguments.options.workers};
-  std::vector<std::string> streams;  // to find them, the whole store is read once more
-  if (!arguments.folder.empty() || !arguments.options.channels.empty())
-    streams = ValueOr(exporting::StreamsOf(*format, store));
-  MustHaveWanted(arguments, streams);
-  const auto sink = MakeSink(files, arguments, streams);
-  return exporting::ExportFound(*format, store, arguments.options, *sink);
-}
-
-Result<exporting::ExportSummary> ExportStan(env::FileSystem& files,
-                                            const ExportArguments& arguments) {
-  const std::vector<std::string> channels = ChannelsOf(files, arguments);
-  MustHaveWanted(arguments, channels);
-  const auto sink = MakeSink(files, arguments, channels);
-  return exporting::Export(files, arguments.directory, arguments.keys, arguments.options, *sink);
-}
-
 ExitCode ExportStore(ExportArguments arguments) {
   ProgressLine progress;
-  arguments.options.workers = AllProcessors(progress, (arguments.out + arguments.folder).empty());
+  arguments.workers = AllProcessors(progress, (arguments.out + arguments.folder).empty());
+  arguments.options.has_keys = !arguments.keys.empty();
   env::PosixFileSystem files;
-  const auto folder = ValueOr(diagnosis::Recognise(files, arguments.directory));
-  const bool is_other = folder.kind == diagnosis::FolderKind::kOtherFormat;
-  if (!is_other && folder.kind != diagnosis::FolderKind::kStore)
-    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(arguments.directory, folder)};
+  const auto store = OpenStoreToExport(files, arguments);
   RefuseWithinStore(arguments.out, arguments.directory);
   RefuseWithinStore(arguments.folder, arguments.directory);
-  const auto exported = is_other ? ExportOther(files, arguments) : ExportStan(files, arguments);
+  const std::vector<std::string> channels = ValueOr(exporting::ChannelNames(*store));
+  MustHaveWanted(arguments, channels);
+  const auto sink = MakeSink(files, arguments, channels);
+  const auto exported = exporting::Export(*store, arguments.options, *sink);
   if (!exported.ok()) {
     throw CommandError{ExitCode::kHarnessFailed,
                        "the export is not complete: " + exported.status().message()};
@@ -184,7 +164,7 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
       .OneEach();
   verb.Flag("--as-stored", arguments->options.as_stored,
             "Also write payloads that no key opens, sealed as they are");
-  verb.Take("--crc-poly", arguments->options.crc_polynomial,
+  verb.Take("--crc-poly", arguments->crc_polynomial,
             "Polynomial of the checksums, reversed notation")
       .ShowDefault();
   verb.Footer(kExportFooter);

@@ -11,7 +11,6 @@
 #include "harness/cli/progress_line.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/server_words.h"
-#include "harness/stores/formats/store_formats.h"
 #include "harness/stores/keys/key_readings.h"
 #include "harness/stores/raftlog/inspect.h"
 #include "harness/stores/stan/inspect.h"
@@ -20,6 +19,7 @@
 #include "harness/tools/inspect/diagnosis/diagnosis.h"
 #include "harness/tools/inspect/diagnosis/diagnosis_text.h"
 #include "harness/tools/inspect/found_messages.h"
+#include "harness/tools/inspect/jetstream/survey.h"
 #include "harness/tools/inspect/raftlog/json.h"
 #include "harness/tools/inspect/raftlog/text.h"
 #include "harness/tools/inspect/stan/json.h"
@@ -176,20 +176,17 @@ ExitCode PrintStoreJson(env::FileSystem& files, const InspectArguments& argument
   return arguments.check ? CheckedCode(Diagnose(files, arguments)) : ExitCode::kAsExpected;
 }
 
-// A store of another kind than NATS Streaming's; nullopt if it is none.
-std::optional<ExitCode> InspectOther(const InspectArguments& arguments) {
+ExitCode InspectJetStream(const stores::Format& format, const InspectArguments& arguments) {
   const std::string& directory = arguments.directories[0];
   stores::PosixTree tree(directory);
   const auto files = ValueOr(tree.List());
-  const stores::Format* format = stores::FormatOf(files);
-  if (format == nullptr) return std::nullopt;
   const stores::StoreToRead store{tree, files, PlaceOf(directory),
                                   exporting::AllReadings(arguments.keys),
                                   arguments.options.workers};
-  const auto survey = ValueOr(stores::SurveyOf(*format, store));
-  if (!arguments.json) std::cout << diagnosis::PrintSurvey(*format, directory, survey) << "\n";
+  const auto survey = ValueOr(stores::jetstream::SurveyStore(store));
+  if (!arguments.json) std::cout << diagnosis::PrintSurvey(format, directory, survey) << "\n";
   const auto found = ValueOr(inspect::PrintFound(
-      *format, store, survey, {arguments.json, arguments.messages, arguments.options.keep_payloads},
+      store, survey, {arguments.json, arguments.messages, arguments.options.keep_payloads},
       std::cout));
   if (survey.is_locked && !arguments.keys.empty()) {
     return Complain("no given key decrypts anything in the store");
@@ -207,9 +204,7 @@ ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments)
   // What a server would do with an empty folder is a question that can be meant.
   const bool is_asked = kind == FolderKind::kEmpty && !arguments.server.empty();
   const bool is_store = kind == FolderKind::kStore || is_asked;
-  if (kind == FolderKind::kOtherFormat) {
-    if (const auto code = InspectOther(arguments)) return *code;
-  }
+  if (kind == FolderKind::kJetStreamStore) return InspectJetStream(*folder.format, arguments);
   if (arguments.json && kind != FolderKind::kFile) {
     const ExitCode code = PrintStoreJson(files, arguments);
     return is_store ? code : Complain(diagnosis::WhatIs(directory, folder));

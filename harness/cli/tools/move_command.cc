@@ -11,8 +11,10 @@
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/stores/formats/store_formats.h"
 #include "harness/tools/common/dry_run/server_limits.h"
 #include "harness/tools/common/folder.h"
+#include "harness/tools/common/opener.h"
 #include "harness/tools/move/move.h"
 #include "reference/env/posix_env.h"
 
@@ -42,6 +44,7 @@ constexpr char kMoveFooter[] =
 struct MoveArguments {
   std::vector<std::string> words;  // the store, and the options of its server
   std::vector<std::string> unfilled;
+  std::vector<keys::GivenKey> keys;
   moving::MoveOptions options;
   uint32_t patience_s = 60;
 };
@@ -190,18 +193,36 @@ void PrintMove(const moving::MoveSummary& summary) {
 // The folder, and what its server keeps.
 void TakeWords(MoveArguments& arguments) {
   const ServerWords words = SplitWords(arguments.words);
-  moving::StoreToMove& store = arguments.options.store;
+  moving::SourceOptions& source = arguments.options.source;
   if (words.folders.size() > 1) {
     throw CommandError{ExitCode::kUsage,
                        "one store at a time: of a cluster any one node has everything"};
   }
-  store.directory = words.folders.front();
+  source.location.address = words.folders.front();
   if (words.server.empty()) return;
-  const auto limits = ValueOr(forecast::LimitsOf(store.directory, StartedHere(words.server)));
-  store.limits = [limits](const std::string& channel) {
+  const auto limits =
+      ValueOr(forecast::LimitsOf(source.location.address, StartedHere(words.server)));
+  source.limits = [limits](const std::string& channel) {
     const forecast::ServerLimits of = limits(channel);
     return moving::ChannelLimits{of.messages, of.bytes, of.age_ns};
   };
+}
+
+// Sets the format of LOCATION, or ends the command if it cannot be moved.
+void CheckLocation(env::FileSystem& files, stores::Location& location) {
+  const auto folder = ValueOr(diagnosis::Recognise(files, location.address));
+  if (folder.format == nullptr)
+    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(location.address, folder)};
+  if (folder.format->server != stores::ServerProduct::kNatsStreaming) {
+    throw CommandError{ExitCode::kUsage, location.address +
+                                             " is no store of NATS Streaming: a JetStream "
+                                             "store is opened by nats-server itself"};
+  }
+  location.format = folder.format;
+  if (location.raft_log.empty()) return;
+  const auto log = ValueOr(diagnosis::Recognise(files, location.raft_log));
+  if (log.kind != diagnosis::FolderKind::kRaftLog)
+    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(location.raft_log, log)};
 }
 
 ExitCode MoveStore(MoveArguments& arguments) {
@@ -210,24 +231,16 @@ ExitCode MoveStore(MoveArguments& arguments) {
   env::SystemClock clock;
   env::SystemEntropy entropy;
   moving::MoveOptions& options = arguments.options;
-  const std::string& directory = options.store.directory;
-  const auto folder = ValueOr(diagnosis::Recognise(files, directory));
-  if (folder.kind == diagnosis::FolderKind::kOtherFormat) {
-    throw CommandError{ExitCode::kUsage, directory +
-                                             " is no store of NATS Streaming: a JetStream "
-                                             "store is opened by nats-server itself"};
-  }
-  if (folder.kind != diagnosis::FolderKind::kStore)
-    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
-  if (!options.store.raft_log.empty()) {
-    const auto log = ValueOr(diagnosis::Recognise(files, options.store.raft_log));
-    if (log.kind != diagnosis::FolderKind::kRaftLog)
-      throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(options.store.raft_log, log)};
-  }
+  CheckLocation(files, options.source.location);
+  options.source.has_keys = !arguments.keys.empty();
   options.patience = std::chrono::seconds(arguments.patience_s);
   MoveProgress progress;
   moving::MoveSummary summary;
-  const Status moved = moving::Move({files, clock, entropy}, options, progress, summary);
+  const auto store =
+      stores::OpenStore(options.source.location, {files, exporting::AllReadings(arguments.keys)});
+  const Status moved =
+      store.ok() ? moving::Move({files, clock, entropy}, *store.value(), options, progress, summary)
+                 : store.status();
   progress.End();
   PrintMove(summary);
   std::cout.flush();
@@ -266,8 +279,8 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--tls-ca", server.trusted, "Certificates to trust, in a file");
   verb.Take("--tls-cert", server.certificate, "A certificate to show to the server");
   verb.Take("--tls-key", server.private_key, "The private key of that certificate");
-  AddKeyOptions(verb, options.store.keys);
-  verb.Take("--raft-log", options.store.raft_log,
+  AddKeyOptions(verb, arguments->keys);
+  verb.Take("--raft-log", options.source.location.raft_log,
             "Of a clustered node: the folder with its raft.log, which has the durable "
             "subscriptions");
   verb.Take("--channel", options.channels, "Only this channel; may be repeated").OneEach();
@@ -276,7 +289,7 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault();
   verb.Flag("--skip-unreadable", options.skips_unreadable,
             "Leave out messages that cannot be read, rather than end the channel there");
-  verb.Flag("--as-stored", options.store.as_stored,
+  verb.Flag("--as-stored", options.source.as_stored,
             "Move payloads that no key opens as they are: of a store that was never encrypted");
   verb.Take("--wait", arguments->patience_s,
             "Seconds for which a server that went away is waited for")

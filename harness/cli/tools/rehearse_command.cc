@@ -103,7 +103,7 @@ bool AreStoresOfJetstream(const std::vector<std::string>& directories) {
   size_t others = 0;
   for (const std::string& directory : directories) {
     const auto folder = ValueOr(diagnosis::Recognise(files, directory));
-    const bool is_other = folder.kind == diagnosis::FolderKind::kOtherFormat;
+    const bool is_other = folder.kind == diagnosis::FolderKind::kJetStreamStore;
     if (!is_other && folder.kind != diagnosis::FolderKind::kStore)
       throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
     others += is_other ? 1 : 0;

@@ -9,7 +9,6 @@
 #include "harness/cli/progress_line.h"
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
-#include "harness/stores/formats/store_formats.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/rescue/jetstream/rescue.h"
@@ -60,7 +59,7 @@ bool AreOfJetstream(env::FileSystem& files, const RescueArguments& arguments) {
   for (const std::string& directory : arguments.directories) {
     RefuseOutWithin(arguments.out, directory);
     const auto folder = ValueOr(diagnosis::Recognise(files, directory));
-    const bool is_other = folder.kind == diagnosis::FolderKind::kOtherFormat;
+    const bool is_other = folder.kind == diagnosis::FolderKind::kJetStreamStore;
     std::error_code error;
     if (is_other || std::filesystem::exists(directory + "/jetstream", error))
       RefuseLinks(directory);

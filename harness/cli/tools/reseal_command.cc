@@ -84,7 +84,8 @@ ExitCode ResealStore(const ResealArguments& arguments) {
   request.as_stored = arguments.as_stored;
   request.crc_polynomial = arguments.crc_polynomial;
   if (folder.kind != diagnosis::FolderKind::kFile) request.store.files = ValueOr(tree.List());
-  const bool has_store = reseal::HasStore(request.store.files);
+  request.is_jetstream = folder.kind == diagnosis::FolderKind::kJetStreamStore;
+  const bool has_store = reseal::HasStore(request);
   if (!has_store && folder.kind == diagnosis::FolderKind::kStore)
     Must(reseal::Damaged(directory, "server.dat is missing"));
   if (!has_store) throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};

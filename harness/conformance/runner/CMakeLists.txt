@@ -9,6 +9,6 @@ atrest_library(harness_conformance_runner
         measured/measured_test.cc
   DEPS harness_base harness_conformance_judge harness_conformance_suite harness_drivers_process
        harness_drivers_server harness_drivers_tamper harness_scenario harness_scenario_verdict
-       harness_stores harness_stores_formats harness_stores_jetstream harness_stores_raftlog
+       harness_stores harness_stores_jetstream harness_stores_raftlog
        harness_stores_stan reference_base reference_env nlohmann_json::nlohmann_json
   TEST_DEPS harness_conformance_targets)

@@ -1,24 +1,40 @@
 #include "harness/stores/formats/store_formats.h"
 
-#include <algorithm>
-#include <iterator>
+#include <utility>
 
-#include "harness/stores/jetstream/stream_folders.h"
-#include "harness/stores/jetstream/streams.h"
+#include "harness/stores/jetstream/store.h"
+#include "harness/stores/probe.h"
+#include "harness/stores/raftlog/node_store.h"
+#include "harness/stores/stan/store.h"
+#include "reference/base/assign.h"
 
 namespace atrest::stores {
 namespace {
 
-constexpr Format kFormats[] = {
-    {"jetstream", "a JetStream store", jetstream::IsStore, jetstream::ReadStore},
+// Detection tries the formats in this order.
+constexpr const Format* kFormats[] = {
+    &kStanFileFormat,
+    &kJetStreamFormat,
 };
 
 }  // namespace
 
-const Format* FormatOf(const std::vector<TreeEntry>& files) {
-  const auto found =
-      std::ranges::find_if(kFormats, [&](const Format& format) { return format.is_one(files); });
-  return found == std::end(kFormats) ? nullptr : found;
+const Format* DetectFormat(env::FileSystem& files, const std::string& address) {
+  for (const Format* format : kFormats) {
+    Probe probe(files);
+    if (format->matches(probe, address)) return format;
+  }
+  return nullptr;
+}
+
+Result<std::unique_ptr<Store>> OpenStore(const Location& location, const OpenOptions& options) {
+  const Format* format =
+      location.format != nullptr ? location.format : DetectFormat(options.files, location.address);
+  if (format == nullptr)
+    return Status(Code::kUnsupported, location.address + " is not a store of a known format");
+  ATREST_ASSIGN(auto store, format->open(location.address, options));
+  if (location.raft_log.empty()) return store;
+  return WithRaftLog(std::move(store), location.raft_log, options);
 }
 
 }  // namespace atrest::stores

@@ -41,6 +41,11 @@ class FilesReader {
     return std::move(found_);
   }
 
+  std::vector<ConsumerFiles> ReadConsumers() {
+    for (const std::string& name : folder_.consumers) ReadConsumer(name);
+    return std::move(found_.consumers);
+  }
+
  private:
   void Complain(const std::string& path, const std::string& why) {
     const TreeEntry* entry = folder_.Find(path);
@@ -238,6 +243,11 @@ bool StreamFiles::IsRemoved(uint64_t block, uint64_t sequence) const {
 
 StreamFiles ReadStreamFiles(Tree& tree, const StreamFolder& folder, Keyring& keys) {
   return FilesReader(tree, folder, keys).Read();
+}
+
+std::vector<ConsumerFiles> ReadConsumerFiles(Tree& tree, const StreamFolder& folder,
+                                             Keyring& keys) {
+  return FilesReader(tree, folder, keys).ReadConsumers();
 }
 
 }  // namespace atrest::stores::jetstream

@@ -54,5 +54,7 @@ struct StreamFiles {
 };
 
 StreamFiles ReadStreamFiles(Tree& tree, const StreamFolder& folder, Keyring& keys);
+// Reads only StreamFiles::consumers.
+std::vector<ConsumerFiles> ReadConsumerFiles(Tree& tree, const StreamFolder& folder, Keyring& keys);
 
 }  // namespace atrest::stores::jetstream

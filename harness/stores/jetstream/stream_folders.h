@@ -47,6 +47,11 @@ std::vector<StreamFolder> FoldersOf(const StoreToRead& store);
 std::string OriginalName(Tree& tree, const StreamFolder& folder, const std::string& within,
                          const std::string& prefix, const std::string& name);
 
+// Returns "ACCOUNT/STREAM". An empty ACCOUNT means the default account.
+inline std::string QualifiedName(const std::string& account, const std::string& stream) {
+  return (account.empty() ? "$G" : account) + "/" + stream;
+}
+
 bool IsStore(const std::vector<TreeEntry>& files);
 
 }  // namespace atrest::stores::jetstream

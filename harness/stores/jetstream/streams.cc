@@ -212,11 +212,11 @@ Status ReadFolder(const StoreToRead& store, const StreamFolder& folder, const St
   return StreamReader(store, folder, files, visitor).Read();
 }
 
-Status ReadStore(const StoreToRead& store, MessageVisitor& visitor) {
-  Keyring keys(store.keys);
-  const std::vector<StreamFolder> folders = FoldersOf(store);
+std::vector<ListedStream> ListedStreams(const StoreToRead& store, Keyring& keys) {
+  std::vector<StreamFolder> folders = FoldersOf(store);
   const auto identities = IdentitiesOf(store, folders, keys);
-  for (const StreamFolder& folder : folders) {
+  std::vector<ListedStream> streams;
+  for (StreamFolder& folder : folders) {
     // The log of a Raft group is what a cluster agreed on, not the messages of a stream.
     if (folder.is_raft && !folder.path.empty()) continue;
     const auto own = identities.find(folder.path);
@@ -224,10 +224,24 @@ Status ReadStore(const StoreToRead& store, MessageVisitor& visitor) {
         own != identities.end() && std::ranges::count_if(identities, [&](const auto& other) {
                                      return other.second == own->second;
                                    }) > 1;
-    const StreamFiles files = ReadStreamFiles(store.tree, folder, keys);
-    StreamReader reader(store, folder, files, visitor, is_replica ? folder.called : "");
-    ATREST_TRY(reader.Read());
-    ATREST_TRY(reader.SayEmptied());
+    std::string replica_of = is_replica ? folder.called : "";
+    streams.push_back({std::move(folder), std::move(replica_of)});
+  }
+  return streams;
+}
+
+Status ReadListedStream(const StoreToRead& store, const ListedStream& stream,
+                        const StreamFiles& files, MessageVisitor& visitor) {
+  StreamReader reader(store, stream.folder, files, visitor, stream.replica_of);
+  ATREST_TRY(reader.Read());
+  return reader.SayEmptied();
+}
+
+Status ReadStore(const StoreToRead& store, MessageVisitor& visitor) {
+  Keyring keys(store.keys);
+  for (const ListedStream& stream : ListedStreams(store, keys)) {
+    const StreamFiles files = ReadStreamFiles(store.tree, stream.folder, keys);
+    ATREST_TRY(ReadListedStream(store, stream, files, visitor));
   }
   return Status();
 }

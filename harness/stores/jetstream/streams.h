@@ -2,8 +2,11 @@
 // read may be the server's store_dir, any folder below it down to that of one stream, or one above
 // it with the stores of several nodes. The Raft logs of a cluster (_js_) are read only where one is
 // named itself; surveyed.h tells of them.
-// Errors and threads: as format.h.
+// Errors and threads: as harness/stores/store.h.
 #pragma once
+
+#include <string>
+#include <vector>
 
 #include "harness/stores/format.h"
 #include "harness/stores/jetstream/stream_files.h"
@@ -15,6 +18,18 @@ namespace atrest::stores::jetstream {
 Status ReadFolder(const StoreToRead& store, const StreamFolder& folder, const StreamFiles& files,
                   MessageVisitor& visitor);
 
+// A folder that holds the messages of a stream.
+struct ListedStream {
+  StreamFolder folder;
+  std::string replica_of;  // As in StreamInfo.
+};
+std::vector<ListedStream> ListedStreams(const StoreToRead& store, Keyring& keys);
+
+// Like ReadFolder, but also reports empty blocks in which an index expects messages.
+Status ReadListedStream(const StoreToRead& store, const ListedStream& stream,
+                        const StreamFiles& files, MessageVisitor& visitor);
+
+// Reads all listed streams.
 Status ReadStore(const StoreToRead& store, MessageVisitor& visitor);
 
 }  // namespace atrest::stores::jetstream

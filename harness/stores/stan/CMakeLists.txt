@@ -1,6 +1,8 @@
 atrest_library(harness_stores_stan
-  SOURCES contents.cc frames.cc inspect.cc kind_names.cc layout.cc nonce_reuse.cc record_walk.cc
-          served_messages.cc slice_messages.cc slice_tally.cc store_files.cc
-  TESTS contents_test.cc served_messages_test.cc slice_tally_test.cc store_files_test.cc
+  SOURCES consumers.cc contents.cc frames.cc inspect.cc kind_names.cc layout.cc nonce_reuse.cc
+          read_salvage.cc read_served.cc record_walk.cc served_messages.cc slice_messages.cc
+          slice_tally.cc store.cc store_files.cc
+  TESTS consumers_test.cc contents_test.cc served_messages_test.cc slice_tally_test.cc
+        store_files_test.cc
   DEPS harness_stores reference_base reference_env
   LABELS codec)

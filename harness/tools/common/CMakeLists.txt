@@ -4,5 +4,4 @@ atrest_library(harness_tools_common
           stan/slice_writer.cc
   TESTS folder_test.cc out_folder_test.cc
   DEPS harness_stores harness_stores_formats harness_stores_jetstream harness_stores_keys
-       harness_stores_raftlog harness_stores_stan reference_base reference_env harness_base
-       nlohmann_json::nlohmann_json)
+       harness_stores_stan reference_base reference_env harness_base nlohmann_json::nlohmann_json)

@@ -4,14 +4,13 @@
 #include <utility>
 
 #include "harness/stores/formats/store_formats.h"
-#include "harness/stores/raftlog/inspect.h"
+#include "harness/stores/jetstream/store.h"
+#include "harness/stores/stan/store.h"
 
 namespace atrest::diagnosis {
 namespace {
 
-constexpr size_t kListingsMax = 500;
 constexpr size_t kDepthMax = 4;
-constexpr size_t kFormatDepthMax = 8;  // that of a folder with the nodes of a cluster
 constexpr size_t kNearbyMax = 5;
 constexpr size_t kAncestorsMax = 3;
 
@@ -24,30 +23,20 @@ std::string ParentOf(std::string path) {
   return slash == 0 ? "/" : path.substr(0, slash);
 }
 
-std::string Within(const std::string& directory, const std::string& name) {
-  return directory.ends_with('/') ? directory + name : directory + "/" + name;
-}
-
 class Search {
  public:
-  explicit Search(env::FileSystem& files) : files_(files) {}
+  explicit Search(env::FileSystem& files) : probe_(files) {}
 
   FolderKind KindOf(const std::string& path) {
-    const auto entries = List(path);
+    const auto entries = probe_.List(path);
     if (entries.empty()) return FolderKind::kEmpty;
-    if (HasFile(entries, "raft.log")) return FolderKind::kRaftLog;
-    if (HasFile(entries, stores::kServerFile) || HasFile(entries, stores::kClientsFile)) {
-      return FolderKind::kStore;
-    }
-    if (HasFile(entries, "meta.inf") || HasBlocks(entries)) return FolderKind::kJetStream;
-    if (HoldsMessages(entries)) return FolderKind::kChannel;
-    // A store whose server file is lost.
-    for (const env::DirectoryEntry& entry : entries) {
-      if (entry.is_directory && HoldsMessages(List(Within(path, entry.name)))) {
-        return FolderKind::kStore;
-      }
-    }
-    return FolderKind::kOther;
+    if (stores::HasFileNamed(entries, "raft.log")) return FolderKind::kRaftLog;
+    if (stores::kStanFileFormat.matches(probe_, path)) return FolderKind::kStore;
+    const bool is_of_stream = stores::HasFileMatching(entries, [](const std::string& file) {
+      return file == "meta.inf" || file.ends_with(".blk");
+    });
+    if (is_of_stream) return FolderKind::kJetStream;
+    return stores::IsChannelDirectory(entries) ? FolderKind::kChannel : FolderKind::kOther;
   }
 
   // Breadth first, so that the nearest come first.
@@ -57,9 +46,9 @@ class Search {
     for (size_t depth = 0; depth < kDepthMax; ++depth) {
       std::vector<std::string> next;
       for (const std::string& path : level) {
-        for (const env::DirectoryEntry& entry : List(path)) {
+        for (const env::DirectoryEntry& entry : probe_.List(path)) {
           if (!entry.is_directory) continue;
-          const std::string child = Within(path, entry.name);
+          const std::string child = stores::JoinPath(path, entry.name);
           const FolderKind kind = KindOf(child);
           if (kind == FolderKind::kJetStream) has_streams = true;
           if (kind == FolderKind::kStore || kind == FolderKind::kRaftLog) {
@@ -74,27 +63,6 @@ class Search {
     return found;
   }
 
-  // Whether the files below TOP are those of a format that is read by one way.
-  bool HasFormat(const std::string& top) {
-    std::vector<stores::TreeEntry> files;
-    std::vector<std::string> level = {""};
-    for (size_t depth = 0; depth < kFormatDepthMax; ++depth) {
-      std::vector<std::string> next;
-      for (const std::string& folder : level) {
-        for (const env::DirectoryEntry& entry : List(Within(top, folder))) {
-          if (entry.is_directory) {
-            next.push_back(folder + entry.name + "/");
-          } else {
-            files.push_back({folder + entry.name, stores::TreeEntry::Kind::kStored, 0, 0, 0});
-          }
-        }
-      }
-      if (stores::FormatOf(files) != nullptr) return true;
-      level = std::move(next);
-    }
-    return false;
-  }
-
   std::vector<std::string> Above(const std::string& path) {
     std::string parent = path;
     for (size_t i = 0; i < kAncestorsMax; ++i) {
@@ -105,41 +73,14 @@ class Search {
   }
 
  private:
-  using Entries = std::vector<env::DirectoryEntry>;
-
-  // None of what cannot be listed, or once too much was.
-  Entries List(const std::string& path) {
-    if (listings_ == kListingsMax) return {};
-    ++listings_;
-    auto entries = files_.List(path);
-    return entries.ok() ? std::move(entries).value() : Entries();
-  }
-
-  // Whether ENTRIES have a file whose name FITS.
-  template <typename Fits>
-  static bool HasAny(const Entries& entries, const Fits& fits) {
-    return std::ranges::any_of(entries, [&](const env::DirectoryEntry& entry) {
-      return !entry.is_directory && fits(entry.name);
-    });
-  }
-  static bool HasFile(const Entries& entries, std::string_view name) {
-    return HasAny(entries, [&](const std::string& file) { return file == name; });
-  }
-  static bool HoldsMessages(const Entries& entries) {
-    return HasFile(entries, stores::kSubscriptionsFile) ||
-           HasAny(entries, [](const std::string& file) {
-             return file.starts_with(stores::kSlicePrefix) &&
-                    (file.ends_with(stores::kDataSuffix) || file.ends_with(stores::kIndexSuffix));
-           });
-  }
-  // Message blocks of a stream.
-  static bool HasBlocks(const Entries& entries) {
-    return HasAny(entries, [](const std::string& file) { return file.ends_with(".blk"); });
-  }
-
-  env::FileSystem& files_;
-  size_t listings_ = 0;
+  stores::Probe probe_;
 };
+
+FolderKind KindOfStore(const stores::Format& format) {
+  if (&format == &stores::kStanFileFormat) return FolderKind::kStore;
+  return &format == &stores::kJetStreamFormat ? FolderKind::kJetStreamStore
+                                              : FolderKind::kOtherStore;
+}
 
 std::string Named(FolderKind kind) {
   switch (kind) {
@@ -148,8 +89,10 @@ std::string Named(FolderKind kind) {
     case FolderKind::kRaftLog:
       return "the Raft directory of a clustered server. The messages are in the directory given by "
              "the server's -dir option";
-    case FolderKind::kOtherFormat:
+    case FolderKind::kJetStreamStore:
       return "a store, but not a NATS Streaming store";
+    case FolderKind::kOtherStore:
+      return "a store of a format that this command does not support";
     case FolderKind::kJetStream:
       return "part of a JetStream store, but contains no readable message block. Specify a "
              "stream's directory or one of its parent directories";
@@ -169,8 +112,13 @@ std::string Named(FolderKind kind) {
 }  // namespace
 
 Result<Folder> Recognise(env::FileSystem& files, const std::string& path) {
-  Search search(files);
   Folder folder;
+  folder.format = stores::DetectFormat(files, path);
+  if (folder.format != nullptr) {
+    folder.kind = KindOfStore(*folder.format);
+    return folder;
+  }
+  Search search(files);
   const auto listed = files.List(path);
   if (!listed.ok()) {
     if (!files.Open(path, env::FileSystem::Mode::kRead).ok()) return listed.status();
@@ -178,13 +126,7 @@ Result<Folder> Recognise(env::FileSystem& files, const std::string& path) {
   } else {
     folder.kind = search.KindOf(path);
   }
-  if (folder.kind == FolderKind::kStore || folder.kind == FolderKind::kRaftLog) return folder;
-  const bool may_be_other =
-      folder.kind == FolderKind::kOther || folder.kind == FolderKind::kJetStream;
-  if (may_be_other && search.HasFormat(path)) {
-    folder.kind = FolderKind::kOtherFormat;
-    return folder;
-  }
+  if (folder.kind == FolderKind::kRaftLog) return folder;
   bool has_streams = false;
   if (folder.kind == FolderKind::kOther) folder.nearby = search.Below(path, has_streams);
   if (folder.nearby.empty() && has_streams) folder.kind = FolderKind::kJetStream;

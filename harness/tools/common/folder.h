@@ -8,16 +8,18 @@
 #include <string>
 #include <vector>
 
+#include "harness/stores/format.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
 
 namespace atrest::diagnosis {
 
 enum class FolderKind {
-  kStore,        // a file store of NATS Streaming
-  kRaftLog,      // of a clustered node
-  kOtherFormat,  // a row of harness/stores/formats
-  kJetStream,    // a part of such a store
+  kStore,    // a file store of NATS Streaming
+  kRaftLog,  // of a clustered node
+  kJetStreamStore,
+  kOtherStore,  // of a format that can only be read through the Store interface
+  kJetStream,   // a part of a JetStream store
   kEmpty,
   kChannel,  // one folder of a store
   kFile,     // no folder at all
@@ -26,6 +28,7 @@ enum class FolderKind {
 
 struct Folder {
   FolderKind kind = FolderKind::kOther;
+  const stores::Format* format = nullptr;  // Set if it is a store.
   // Stores and Raft logs above and below, the nearest first; of what is not a store itself.
   std::vector<std::string> nearby;
 };

@@ -51,7 +51,7 @@ TEST_F(FolderTest, JetStreamAtEachLevel) {
   for (const char* path :
        {"a/b/c/js", "a/b/c/js/jetstream", "a/b/c/js/jetstream/$G", "a/b/c/js/jetstream/$G/streams",
         "a/b/c/js/jetstream/$G/streams/ORDERS"}) {
-    EXPECT_EQ(Recognise(files_, path).value().kind, FolderKind::kOtherFormat) << path;
+    EXPECT_EQ(Recognise(files_, path).value().kind, FolderKind::kJetStreamStore) << path;
   }
   EXPECT_NE(Say("a/b/c/js/jetstream/$G/streams/ORDERS/msgs").find("JetStream"), std::string::npos);
 }

@@ -1,6 +1,5 @@
 atrest_library(harness_tools_export
-  SOURCES export.cc file_names.cc found_export.cc output.cc sinks.cc
-  TESTS export_test.cc file_names_test.cc found_export_test.cc
-  DEPS harness_base harness_stores harness_stores_keys harness_stores_stan harness_tools_common
-       reference_base reference_env nlohmann_json::nlohmann_json
-  TEST_DEPS harness_stores_formats harness_tools_inspect)
+  SOURCES export.cc file_names.cc output.cc sinks.cc
+  TESTS export_test.cc file_names_test.cc jetstream/export_test.cc
+  DEPS harness_base harness_stores reference_base reference_env nlohmann_json::nlohmann_json
+  TEST_DEPS harness_stores_formats harness_stores_keys harness_tools_common harness_tools_inspect)

@@ -1,34 +1,38 @@
-// The messages out of a file store, without a server: also of one that no server opens. The files
-// are read by the inspector's rules, which go on behind damage; payloads are opened by the given
-// keys, or by what a key file may mean (harness/keys), and the summary says by which.
-// Not for what a server would give (harness/forecast): messages that limits have removed, and whose
-// files are still there, come too.
-// Memory: one record, and some 250 bytes for each message of one slice.
-// Errors: a folder that cannot be listed, and a sink that cannot write, are a Status. What cannot
-// be read of a file, or no file at all, is an Unreadable, handed to the sink and counted.
+// Writes the messages of a store to a sink without a server, even if no server can open the store.
+// It reads in salvage mode, which continues after damage. Deleted messages are left out, but
+// messages that a server's limits have removed are included as long as the store still holds them.
+// Replicas of a stream are merged into one, unless a single replica is requested by its own name.
+// Memory: that of the store's reader, and one bit for each message of a replicated stream.
+// Errors: a Status if the store cannot be read at all or the sink cannot write. Everything else
+// that cannot be read is passed to the sink as an Unreadable, and counted.
 // Threads: none shared.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
-#include "harness/stores/keys/given_key.h"
-#include "harness/stores/stan/inspection.h"
-#include "harness/stores/workers.h"
+#include "harness/stores/store.h"
 #include "reference/base/status.h"
-#include "reference/env/env.h"
 
 namespace atrest::exporting {
 
+// The views are valid only during the call of the sink.
 struct ExportedMessage {
-  const std::string& channel;
-  const inspect::StoredMessage& stored;  // without its payload
-  ByteView payload;                      // opened, unless it is sealed
-  bool is_sealed = false;                // as it is stored: no key opens it
-  std::string doubt;  // why the payload, or what is said of it, may be damaged; "" where it is not
-  ByteView header = {};  // where the format has one
+  std::string_view channel;
+  uint64_t sequence = 0;
+  int64_t timestamp_ns = 0;
+  std::string_view subject;
+  std::string_view reply;
+  ByteView header;
+  ByteView payload;
+  bool is_sealed = false;  // The payload is ciphertext, because no key decrypts it.
+  std::string_view doubt;  // Why the message may be damaged; empty if it is intact.
+  // The place of the record, which distinguishes several records with one sequence.
+  uint64_t slice = 0;
+  uint64_t offset = 0;
 };
 
 // Something that is or was a message, or bytes that may hold some.
@@ -52,10 +56,9 @@ class Sink {
 };
 
 struct ExportOptions {
-  std::vector<std::string> channels;  // only these, as far as they are there; empty: all
-  bool as_stored = false;             // payloads that no key opens, sealed as they are
-  uint32_t crc_polynomial = stores::Checksum::kIeee;
-  stores::Workers workers = {};
+  std::vector<std::string> channels;  // Only these; all if empty.
+  bool as_stored = false;             // Write payloads that no key decrypts as ciphertext.
+  bool has_keys = false;              // Whether the store was opened with any key.
 };
 
 struct ExportSummary {
@@ -72,8 +75,9 @@ struct ExportSummary {
   std::map<std::string, uint64_t> opened_by;
 };
 
-Result<ExportSummary> Export(env::FileSystem& files, const std::string& directory,
-                             const std::vector<keys::GivenKey>& keys, const ExportOptions& options,
-                             Sink& sink);
+// Returns every name that ExportOptions::channels may hold and that a sink may receive.
+Result<std::vector<std::string>> ChannelNames(stores::Store& store);
+
+Result<ExportSummary> Export(stores::Store& store, const ExportOptions& options, Sink& sink);
 
 }  // namespace atrest::exporting

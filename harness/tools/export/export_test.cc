@@ -4,6 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "harness/stores/formats/store_formats.h"
+#include "harness/tools/common/opener.h"
 #include "harness/tools/export/sinks.h"
 #include "harness/tools/inspect/stan/testing/test_store.h"
 #include "reference/env/posix_env.h"
@@ -18,6 +20,11 @@ class ExportTest : public testing::Test, protected inspect::TestStore {
   void GiveKey(const std::string& key) {
     given_.push_back({stores::Secret(AsBytes(key)), "--key-file k"});
   }
+  Result<ExportSummary> ExportFrom(env::FileSystem& files, const std::string& address, Sink& sink) {
+    export_.has_keys = !given_.empty();
+    const auto store = stores::OpenStore({address}, {files, AllReadings(given_)}).value();
+    return Export(*store, export_, sink);
+  }
   // The lines that come out of STORE, in memory by default.
   std::vector<Json> Lines(const std::string& golden = "") {
     env::PosixFileSystem disk;
@@ -25,7 +32,7 @@ class ExportTest : public testing::Test, protected inspect::TestStore {
     env::FileSystem& from = golden.empty() ? static_cast<env::FileSystem&>(files_) : disk;
     const std::string store = golden.empty() ? "d" : "fixtures/" + golden;
     const auto sink = MakeJsonLines(MakeFileOutput(out, "out").value());
-    summary_ = Export(from, store, given_, export_, *sink).value();
+    summary_ = ExportFrom(from, store, *sink).value();
     std::vector<Json> lines;
     const Bytes bytes = env::ReadWhole(out, "out", 1u << 28).value();
     std::string_view text = AsText(bytes);
@@ -57,7 +64,10 @@ TEST_F(ExportTest, TextComesBackFromAnotherParser) {
   const std::string text = "\"a\\n\"\t\r\n\xc3\xa4/\\";
   env::MemFileSystem out;
   const auto sink = MakeJsonLines(MakeFileOutput(out, "out").value());
-  ASSERT_TRUE(sink->Write(ExportedMessage{"foo", {}, AsBytes(text), false, "why"}).ok());
+  ExportedMessage message;
+  message.payload = AsBytes(text);
+  message.doubt = "why";
+  ASSERT_TRUE(sink->Write(message).ok());
   ASSERT_TRUE(sink->Finish().ok());
   const Json line = Json::parse(AsText(env::ReadWhole(out, "out", 1'000).value()));
   EXPECT_EQ(line["payload"], text);
@@ -155,7 +165,7 @@ TEST_F(ExportTest, ADamagedRecordTakesNoOthersPlace) {
 
   env::MemFileSystem out;
   const auto sink = MakePayloadFiles(out, "out", {"foo"}).value();
-  ASSERT_TRUE(Export(files_, "d", {}, {}, *sink).ok());
+  ASSERT_TRUE(ExportFrom(files_, "d", *sink).ok());
   EXPECT_TRUE(out.Exists("out/foo/2"));
   EXPECT_TRUE(out.Exists("out/foo/2~1~" + std::to_string(OffsetOf(3))));
 }
@@ -181,7 +191,7 @@ TEST_F(ExportTest, AFileThatCannotBeReadCostsNoOther) {
     files.bad = bad;
     env::MemFileSystem out;
     const auto sink = MakeJsonLines(MakeFileOutput(out, "out").value());
-    const ExportSummary summary = Export(files, "d", {}, {}, *sink).value();
+    const ExportSummary summary = ExportFrom(files, "d", *sink).value();
     EXPECT_EQ(summary.damaged, 1u) << bad;
     EXPECT_EQ(summary.written, std::string(bad).ends_with(".idx") ? 2u : 1u);
     const std::string lines(AsText(env::ReadWhole(out, "out", 1 << 20).value()));
@@ -208,7 +218,7 @@ TEST_F(ExportTest, NothingHalfWrittenLooksWhole) {
     });
     auto sink = as_files ? MakePayloadFiles(out, "x/out", {"foo"}).value()
                          : MakeJsonLines(MakeFileOutput(out, "x/out").value());
-    EXPECT_EQ(Export(files_, "d", {}, {}, *sink).status().message(), "no space left on device");
+    EXPECT_EQ(ExportFrom(files_, "d", *sink).status().message(), "no space left on device");
     sink.reset();
     EXPECT_TRUE(out.List("x").value().empty());
   }
@@ -233,7 +243,7 @@ TEST_F(ExportTest, ANameThatSomebodyTakesMeanwhileIsLeftToThem) {
     auto sink = as_files ? MakePayloadFiles(out, path, {"foo"}).value()
                          : MakeJsonLines(MakeFileOutput(out, path).value());
     ASSERT_TRUE(env::WriteWhole(out, path, AsBytes("theirs")).ok());
-    EXPECT_EQ(Export(files_, "d", {}, {}, *sink).status().message(),
+    EXPECT_EQ(ExportFrom(files_, "d", *sink).status().message(),
               "somebody has made " + path + " meanwhile; the whole export is " + path + ".partial");
     sink.reset();
     EXPECT_EQ(AsText(env::ReadWhole(out, path, 100).value()), "theirs");
@@ -245,7 +255,7 @@ TEST_F(ExportTest, AFileForEachPayload) {
   PutSlice(2);
   env::MemFileSystem out;
   const auto sink = MakePayloadFiles(out, "out/", {"foo"}).value();
-  ASSERT_TRUE(Export(files_, "d", {}, {}, *sink).ok());
+  ASSERT_TRUE(ExportFrom(files_, "d", *sink).ok());
   EXPECT_EQ(env::ReadWhole(out, "out/foo/2", 10).value(), Bytes{'x'});
   const std::string lines(AsText(env::ReadWhole(out, "out/messages.jsonl", 1 << 20).value()));
   EXPECT_NE(lines.find("\"payload_file\":\"foo/2\""), std::string::npos);

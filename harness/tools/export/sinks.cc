@@ -42,12 +42,11 @@ void AddBytes(const std::string& name, std::string_view bytes, Json& line) {
 }
 
 Json HeadOf(const ExportedMessage& message) {
-  const inspect::StoredMessage& stored = message.stored;
   Json line = {{"channel", ReplaceBadUtf8(message.channel)},
-               {"sequence", stored.place.sequence},
-               {"time", inspect::Utc(stored.timestamp_ns)}};
-  if (stored.subject != message.channel) line["subject"] = ReplaceBadUtf8(stored.subject);
-  if (!stored.reply.empty()) line["reply"] = ReplaceBadUtf8(stored.reply);
+               {"sequence", message.sequence},
+               {"time", inspect::Utc(message.timestamp_ns)}};
+  if (message.subject != message.channel) line["subject"] = ReplaceBadUtf8(message.subject);
+  if (!message.reply.empty()) line["reply"] = ReplaceBadUtf8(message.reply);
   if (message.is_sealed) line["sealed"] = true;
   if (!message.header.empty()) AddBytes("header", AsText(message.header), line);
   return line;
@@ -98,8 +97,7 @@ class JsonLines : public Sink {
       : output_(std::move(output)), workers_(std::move(workers)) {}
 
   Status Write(const ExportedMessage& message) override {
-    batch_.push_back({message.channel, message.stored, ToBytes(AsText(message.payload)),
-                      message.is_sealed, message.doubt, ToBytes(AsText(message.header))});
+    batch_.emplace_back(message);
     batch_bytes_ += sizeof(Copy) + message.payload.size() + message.header.size();
     return batch_bytes_ < kBatchBytes ? Status() : Flush();
   }
@@ -116,15 +114,31 @@ class JsonLines : public Sink {
   static constexpr size_t kBatchBytes = 2 << 20;
   static constexpr size_t kPartBytes = 64 << 10;  // what a worker takes at a time
 
-  struct Copy {
-    std::string channel;
-    inspect::StoredMessage stored;
-    Bytes payload;
-    bool is_sealed;
-    std::string doubt;
-    Bytes header;
+  // A message together with the memory that its views refer to.
+  class Copy {
+   public:
+    explicit Copy(const ExportedMessage& message) : message_(message) {
+      bytes_.reserve(message.channel.size() + message.subject.size() + message.reply.size() +
+                     message.doubt.size() + message.header.size() + message.payload.size());
+      for (std::string_view* text :
+           {&message_.channel, &message_.subject, &message_.reply, &message_.doubt})
+        *text = AsText(Keep(AsBytes(*text)));
+      message_.header = Keep(message.header);
+      message_.payload = Keep(message.payload);
+    }
+    // Moving a vector keeps its memory in place; copying would leave the views behind.
+    Copy(Copy&&) = default;
 
-    ExportedMessage View() const { return {channel, stored, payload, is_sealed, doubt, header}; }
+    const ExportedMessage& View() const { return message_; }
+
+   private:
+    ByteView Keep(ByteView bytes) {
+      Append(bytes_, bytes);
+      return ByteView(bytes_).last(bytes.size());
+    }
+
+    ExportedMessage message_;
+    Bytes bytes_;
   };
 
   Status Flush() {
@@ -167,14 +181,13 @@ class PayloadFiles : public Sink {
   }
 
   Status Write(const ExportedMessage& message) override {
-    const std::string& name = names_.at(message.channel);
+    const std::string& name = names_.at(std::string(message.channel));
     const std::string channel = folder_ + kPartial + "/" + name;
     if (made_.insert(name).second) ATREST_TRY(files_.MakeDirectories(channel));
-    const inspect::Place& place = message.stored.place;
-    std::string file = std::to_string(place.sequence);
+    std::string file = std::to_string(message.sequence);
     // One sequence at several places: all are kept.
     if (files_.Exists(channel + "/" + file)) {
-      file += "~" + std::to_string(place.slice) + "~" + std::to_string(place.offset);
+      file += "~" + std::to_string(message.slice) + "~" + std::to_string(message.offset);
     }
     while (files_.Exists(channel + "/" + file)) file += "~";
     ATREST_TRY(env::WriteWhole(files_, channel + "/" + file, message.payload));

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/stores/workers.h"
 #include "harness/tools/export/export.h"
 #include "harness/tools/export/output.h"
 

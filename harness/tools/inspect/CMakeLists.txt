@@ -1,5 +1,5 @@
 atrest_library(harness_tools_inspect
-  SOURCES found_messages.cc json_parts.cc survey_text.cc surveys.cc jetstream/advice.cc
+  SOURCES found_messages.cc json_parts.cc survey_text.cc jetstream/advice.cc
           jetstream/survey.cc jetstream/survey_json.cc raftlog/json.cc raftlog/text.cc stan/json.cc
           stan/text.cc
   TESTS found_messages_test.cc jetstream/advice_test.cc jetstream/copies_test.cc
@@ -7,7 +7,7 @@ atrest_library(harness_tools_inspect
         stan/damage_test.cc stan/golden_test.cc stan/inspect_test.cc stan/readers_agree_test.cc
   DEPS harness_base harness_stores harness_stores_jetstream harness_stores_raftlog
        harness_stores_stan reference_base nlohmann_json::nlohmann_json
-  TEST_DEPS harness_stores_formats reference_crypto reference_env reference_raftlog reference_store
+  TEST_DEPS reference_crypto reference_env reference_raftlog reference_store
             reference_wire
   LABELS codec)
 # The script own_stores_test.py needs this test in the build without sanitizers, too.

@@ -8,6 +8,8 @@
 #include "harness/base/print_json.h"
 #include "harness/base/table.h"
 #include "harness/base/text_parts.h"
+#include "harness/stores/jetstream/store.h"
+#include "harness/stores/jetstream/streams.h"
 #include "harness/tools/inspect/json_parts.h"
 #include "reference/base/go_quote.h"
 
@@ -193,15 +195,14 @@ class Counter : public stores::MessageVisitor {
 
 }  // namespace
 
-Result<FoundSummary> PrintFound(const stores::Format& format, const stores::StoreToRead& store,
-                                const stores::Survey& survey, const FoundOptions& options,
-                                std::ostream& out) {
+Result<FoundSummary> PrintFound(const stores::StoreToRead& store, const stores::Survey& survey,
+                                const FoundOptions& options, std::ostream& out) {
   std::optional<JsonPrinter> json;
-  if (options.json) json.emplace(format.name, options.payloads, out);
+  if (options.json) json.emplace(stores::kJetStreamFormat.name, options.payloads, out);
   TextPrinter text(options);
   Counter counter(json ? static_cast<stores::MessageVisitor&>(*json) : text);
   for (const Unread& unread : survey.damage) ATREST_TRY(counter.See(unread));
-  ATREST_TRY(format.read(store, counter));
+  ATREST_TRY(stores::jetstream::ReadStore(store, counter));
   if (json) {
     json->Finish(survey.details);
   } else {

@@ -1,5 +1,5 @@
-// What `atrest inspect` lists of a store whose format is a row of harness/stores/formats: its
-// messages as they lie in the files, its consumers, and what could not be read.
+// What `atrest inspect` lists of a JetStream store: its messages as they lie in the files, its
+// consumers, and what could not be read.
 // docs/inspect-json.md has the JSON. A message at a time is in memory.
 // Errors: those of the tree; a store that nobody can read is no error.
 // Threads: one.
@@ -23,9 +23,8 @@ struct FoundSummary {
   uint64_t damaged = 0;   // places: records with a wrong checksum, and bytes that are no record
 };
 
-// SURVEY: what FORMAT gave of STORE. Its paragraphs are for harness/diagnosis.
-Result<FoundSummary> PrintFound(const stores::Format& format, const stores::StoreToRead& store,
-                                const stores::Survey& survey, const FoundOptions& options,
-                                std::ostream& out);
+// SURVEY: what SurveyStore gave of STORE. Its paragraphs are for harness/diagnosis.
+Result<FoundSummary> PrintFound(const stores::StoreToRead& store, const stores::Survey& survey,
+                                const FoundOptions& options, std::ostream& out);
 
 }  // namespace atrest::inspect

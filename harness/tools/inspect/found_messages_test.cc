@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "harness/stores/formats/store_formats.h"
+#include "harness/tools/inspect/jetstream/survey.h"
 
 namespace atrest::inspect {
 namespace {
@@ -31,10 +31,9 @@ class FoundMessagesTest : public testing::Test {
 
   std::string Print(const FoundOptions& options) {
     const stores::StoreToRead store{tree_, tree_.List().value()};
-    const stores::Format& format = *stores::FormatOf(store.files);
     std::ostringstream out;
     const auto printed =
-        PrintFound(format, store, stores::SurveyOf(format, store).value(), options, out);
+        PrintFound(store, stores::jetstream::SurveyStore(store).value(), options, out);
     EXPECT_TRUE(printed.ok());
     summary_ = printed.value();
     return out.str();

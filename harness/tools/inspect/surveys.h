@@ -1,7 +1,5 @@
-// What `atrest inspect` reports about a store besides its messages, for each format in the table of
-// harness/stores/formats.
-// Errors: those of the store's file tree; kUnsupported for a format that has no survey.
-// Threads: none shared.
+// What `atrest inspect` reports about a JetStream store besides its messages.
+// Threads: values.
 #pragma once
 
 #include <string>
@@ -27,7 +25,5 @@ struct Survey {
   bool is_misread = false;     // keys open some of it, but none as it was given
   bool is_served = false;      // a server with one of the keys as it was given shows all of it
 };
-
-Result<Survey> SurveyOf(const Format& format, const StoreToRead& store);
 
 }  // namespace atrest::stores

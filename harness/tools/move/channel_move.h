@@ -15,7 +15,7 @@
 #include "harness/drivers/client/connection.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/tools/move/message_window.h"
-#include "harness/tools/move/stan/store.h"
+#include "harness/tools/move/source_store.h"
 
 namespace atrest::moving {
 
@@ -42,7 +42,7 @@ Status CheckSize(const std::string& channel, const MessageToMove& message, uint6
 class ChannelMove {
  public:
   // PROGRESS gets the sequence that was sent last.
-  ChannelMove(StanStore& store, const ChannelToMove& channel,
+  ChannelMove(SourceStore& store, const ChannelToMove& channel,
               std::function<void(uint64_t)> progress)
       : store_(store), channel_(channel), progress_(std::move(progress)) {}
 
@@ -59,7 +59,7 @@ class ChannelMove {
   Status DeletePlaceholders(uint64_t first, uint64_t behind);
   Status Purge(uint64_t up_to);
 
-  StanStore& store_;
+  SourceStore& store_;
   const ChannelToMove channel_;
   const std::function<void(uint64_t)> progress_;
   // Of one attempt.

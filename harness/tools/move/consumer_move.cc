@@ -33,7 +33,9 @@ constexpr uint64_t kAckWaitMeanwhileS = 24 * 60 * 60;
 constexpr char kDeliveries[] = "; deliveries: ";
 
 // What a description begins with, whatever state its durable is in.
-std::string Identity(const Durable& durable) { return "NATS Streaming " + durable.Shown() + ": "; }
+std::string Identity(const Durable& durable) {
+  return "NATS Streaming " + Describe(durable) + ": ";
+}
 
 std::string StateText(const Durable& durable) {
   std::string sequences;

@@ -1,32 +1,19 @@
-// Durable subscriptions as their users know them: a client's, or that of a queue group, whatever
-// members it has at the moment.
+// The names that a move gives to durable subscriptions, and to the streams and consumers it makes.
 // Threads: pure functions.
 #pragma once
 
-#include <cstdint>
-#include <set>
 #include <string>
 #include <vector>
 
-#include "harness/stores/stan/contents.h"
+#include "harness/stores/store.h"
 
 namespace atrest::moving {
 
-struct Durable {
-  std::string name;
-  std::string client;  // "" of a queue group
-  std::string group;   // "" of a client
-  uint64_t last_sent = 0;
-  std::set<uint64_t> unacknowledged;  // of those up to the last sent
-  int32_t max_in_flight = 0;
-  int32_t ack_wait_s = 0;
+using Durable = stores::Consumer;
 
-  // "durable D of client C"
-  std::string Shown() const;
-};
-
-// SUBSCRIPTIONS: of one channel. What is not durable ends with its client, and is left out.
-std::vector<Durable> DurablesOf(const std::vector<stores::Subscription>& subscriptions);
+// Returns "durable D of client C". The text is stored in the description of the consumer, where a
+// later run looks for it, so it must not change.
+std::string Describe(const Durable& durable);
 
 // Names that JetStream takes for a stream or a consumer, made of what people called the thing: the
 // likeliest first.

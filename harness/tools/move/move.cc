@@ -1,7 +1,6 @@
 #include "harness/tools/move/move.h"
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 
 #include "harness/tools/move/channel_move.h"
@@ -33,12 +32,14 @@ struct Plan {
 
 class Mover {
  public:
-  Mover(const env::Env& env, const MoveOptions& options, MoveWatcher& watcher, MoveSummary& summary)
+  Mover(const env::Env& env, stores::Store& store, const MoveOptions& options, MoveWatcher& watcher,
+        MoveSummary& summary)
       : env_(env),
         options_(options),
         watcher_(watcher),
         summary_(summary),
-        link_(env.clock, options.server, options.patience) {}
+        link_(env.clock, options.server, options.patience),
+        store_(store, options.source) {}
 
   Status Run();
 
@@ -58,7 +59,7 @@ class Mover {
   MoveWatcher& watcher_;
   MoveSummary& summary_;
   Link link_;
-  std::optional<StanStore> store_;
+  SourceStore store_;
   std::map<std::string, std::vector<Durable>> durables_;
   std::map<std::string, Plan> plans_;
   uint64_t to_bring_ = 0;
@@ -66,17 +67,16 @@ class Mover {
 };
 
 Status Mover::ReadStore() {
-  ATREST_ASSIGN(store_, StanStore::Open(env_.files, options_.store));
-  const std::vector<std::string>& all = store_->channels();
+  ATREST_ASSIGN(const std::vector<std::string> all, store_.Channels());
   for (const std::string& wanted : options_.channels) {
     if (std::ranges::find(all, wanted) == all.end())
       return Status(Code::kInvalid, "there is no channel " + wanted + " in the store");
   }
-  ATREST_ASSIGN(durables_, store_->Durables());
+  ATREST_ASSIGN(durables_, store_.Durables());
   for (const std::string& name : all) {
     const auto& wanted = options_.channels;
     if (!wanted.empty() && std::ranges::find(wanted, name) == wanted.end()) continue;
-    ATREST_ASSIGN(plans_[name].overview, store_->Look(name, env_.clock.NowNs()));
+    ATREST_ASSIGN(plans_[name].overview, store_.Survey(name, env_.clock.NowNs()));
   }
   return Status();
 }
@@ -114,7 +114,7 @@ Status Mover::CheckLargest(const std::string& channel, const Plan& plan, uint64_
   if (overview.largest_bytes + kHeadersMax + channel.size() < payload_max) return Status();
   Status fits;
   const Status read =
-      store_->Read(channel, overview.largest, [&](const MessageToMove& message) -> Status {
+      store_.Read(channel, overview.largest, [&](const MessageToMove& message) -> Status {
         fits = CheckSize(channel, message, payload_max);
         return Status(Code::kUnsupported, "one is enough");
       });
@@ -140,7 +140,7 @@ Status Mover::PlanStreams() {
 
 Status Mover::BringMessages(const std::string& name, const Plan& plan, MovedChannel& moved) {
   const uint64_t brought_before = brought_;
-  ChannelMove move(*store_, {name, moved.stream, options_.skips_unreadable}, [&](uint64_t sent) {
+  ChannelMove move(store_, {name, moved.stream, options_.skips_unreadable}, [&](uint64_t sent) {
     // A running server may have written more since.
     const uint64_t left = plan.overview.sequences.CountWithin(sent + 1, UINT64_MAX);
     brought_ = brought_before + plan.to_bring - std::min(left, plan.to_bring);
@@ -249,7 +249,7 @@ Status Mover::Run() {
     status = MoveChannel(name, plan);
     if (!status.ok()) break;
   }
-  summary_.opened_by = store_->opened_by();
+  summary_.opened_by = store_.opened_by();
   return status;
 }
 
@@ -261,9 +261,9 @@ bool MoveSummary::is_complete() const {
   });
 }
 
-Status Move(const env::Env& env, const MoveOptions& options, MoveWatcher& watcher,
-            MoveSummary& summary) {
-  return Mover(env, options, watcher, summary).Run();
+Status Move(const env::Env& env, stores::Store& store, const MoveOptions& options,
+            MoveWatcher& watcher, MoveSummary& summary) {
+  return Mover(env, store, options, watcher, summary).Run();
 }
 
 }  // namespace atrest::moving

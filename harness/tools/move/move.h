@@ -14,7 +14,7 @@
 
 #include "harness/drivers/client/connection.h"
 #include "harness/tools/move/consumer_move.h"
-#include "harness/tools/move/stan/store.h"
+#include "harness/tools/move/source_store.h"
 #include "reference/env/env.h"
 
 namespace atrest::moving {
@@ -23,7 +23,7 @@ using client::Duration;
 using client::ServerAddress;
 
 struct MoveOptions {
-  StoreToMove store;
+  SourceOptions source;
   ServerAddress server;
   std::vector<std::string> channels;  // only these; empty: all
   bool skips_unreadable = false;
@@ -65,7 +65,7 @@ class MoveWatcher {
 };
 
 // SUMMARY has what was done, also where it fails.
-Status Move(const env::Env& env, const MoveOptions& options, MoveWatcher& watcher,
-            MoveSummary& summary);
+Status Move(const env::Env& env, stores::Store& store, const MoveOptions& options,
+            MoveWatcher& watcher, MoveSummary& summary);
 
 }  // namespace atrest::moving

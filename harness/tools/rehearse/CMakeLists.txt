@@ -8,6 +8,6 @@ atrest_library(harness_tools_rehearse
   TESTS planned_settings_test.cc
   DEPS harness_base harness_drivers_client harness_drivers_jetstream harness_drivers_process
        harness_drivers_server harness_drivers_stan harness_stores
-       harness_stores_jetstream harness_stores_raftlog harness_stores_stan
+       harness_stores_formats harness_stores_jetstream harness_stores_stan
        harness_tools_common_dry_run reference_base reference_env reference_options
        nlohmann_json::nlohmann_json)

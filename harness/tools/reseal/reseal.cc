@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/stores/jetstream/stream_folders.h"
 #include "harness/tools/reseal/jetstream/reseal.h"
 #include "harness/tools/reseal/stan/reseal.h"
 #include "reference/base/assign.h"
@@ -47,14 +46,14 @@ Status NotAsWritten(const std::string& what) {
   return {Code::kIo, "verification of " + what + " failed: the copy differs from the original"};
 }
 
-bool HasStore(const std::vector<TreeEntry>& files) {
-  return stores::jetstream::IsStore(files) || HasStanFiles(files);
+bool HasStore(const Request& request) {
+  return request.is_jetstream || HasStanFiles(request.store.files);
 }
 
 Result<Summary> Reseal(const Request& request, const env::Env& env, rescue::OutFolder& out) {
   const std::vector<TreeEntry>& files = request.store.files;
   Work work{request, env, out};
-  const Status done = stores::jetstream::IsStore(files) ? ResealJetstream(work) : ResealStan(work);
+  const Status done = request.is_jetstream ? ResealJetstream(work) : ResealStan(work);
   // What a running server is writing looks like damage.
   ATREST_ASSIGN(const auto now, request.store.tree.List());
   if (!std::ranges::equal(files, now, IsUnchanged))

@@ -28,6 +28,7 @@ struct Request {
   // Of NATS Streaming: a payload that looks sealed, and that no key opens, is one in clear.
   bool as_stored = false;
   uint32_t crc_polynomial = stores::Checksum::kIeee;
+  bool is_jetstream = false;  // Otherwise the files are those of NATS Streaming.
 };
 
 struct Summary {
@@ -62,8 +63,8 @@ class Digest {
 Status Damaged(const std::string& file, const std::string& why);
 Status NotAsWritten(const std::string& what);
 
-// Whether FILES have a store, or a Raft log, anywhere among them.
-bool HasStore(const std::vector<stores::TreeEntry>& files);
+// Whether the files of REQUEST have a store, or a Raft log, anywhere among them.
+bool HasStore(const Request& request);
 
 // Leaves OUT unfinished.
 Result<Summary> Reseal(const Request& request, const env::Env& env, rescue::OutFolder& out);

@@ -1,8 +1,8 @@
 #include "harness/conformance/runner/jetstream/disk.h"
 
 #include "harness/conformance/runner/workspace.h"
-#include "harness/stores/formats/store_formats.h"
 #include "harness/stores/jetstream/sealed_file.h"
+#include "harness/stores/jetstream/streams.h"
 #include "harness/stores/jetstream/surveyed.h"
 #include "reference/base/assign.h"
 
@@ -54,11 +54,11 @@ Result<verdict::Disk> LookAtJetstream(env::FileSystem& files, const std::string&
   for (const std::string& name : key_names)
     store.keys.push_back({name, stores::Secret(AsBytes(keys.at(name))), true});
   DiskMessages messages(store.files, disk);
-  if (const stores::Format* format = stores::FormatOf(store.files)) {
+  if (stores::jetstream::IsStore(store.files)) {
     std::vector<stores::Unread> damaged;
     ATREST_TRY(stores::jetstream::ReadSurveyed(store, damaged).status());
     for (const stores::Unread& damage : damaged) ATREST_TRY(messages.See(damage));
-    ATREST_TRY(format->read(store, messages));
+    ATREST_TRY(stores::jetstream::ReadStore(store, messages));
   }
   if (files.Exists(directory)) {
     ATREST_TRY(Scan(files, directory, texts, disk));

@@ -19,7 +19,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/stores/formats/store_formats.h"
+#include "harness/stores/jetstream/streams.h"
 
 namespace atrest::stores::jetstream {
 

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
+#include "harness/tools/inspect/jetstream/survey.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -18,7 +19,7 @@ class AdviceTest : public testing::Test {
   Survey Read(const std::string& store, const NamedKeys& keys) {
     PosixTree tree(kGolden + store + "/store");
     const StoreToRead read{tree, tree.List().value(), "", keys};
-    const Survey survey = SurveyOf(*FormatOf(read.files), read).value();
+    const Survey survey = SurveyStore(read).value();
     text_.clear();
     for (const Said& said : survey.says) text_ += said.about + ": " + said.text + "\n";
     EXPECT_EQ(text_.find("golden-key"), std::string::npos) << text_;
@@ -93,7 +94,7 @@ TEST_F(AdviceTest, DamagedAndMissingKeyFiles) {
       }
     }
     const StoreToRead read{tree, tree.List().value(), "", {Named(kFirstKey)}};
-    const Survey survey = SurveyOf(*FormatOf(read.files), read).value();
+    const Survey survey = SurveyStore(read).value();
     EXPECT_FALSE(survey.is_served);
     ASSERT_EQ(survey.damage.size(), 1U);
     EXPECT_EQ(survey.damage[0].file, key);

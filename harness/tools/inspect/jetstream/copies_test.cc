@@ -7,7 +7,7 @@
 #include <functional>
 
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
-#include "harness/tools/inspect/surveys.h"
+#include "harness/tools/inspect/jetstream/survey.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -47,11 +47,10 @@ class CopiesTest : public testing::Test {
 
   void Read(const NamedKeys& keys) {
     const StoreToRead read{tree_, tree_.List().value(), "copy", keys};
-    const Format* format = FormatOf(read.files);
-    ASSERT_NE(format, nullptr);
-    survey_ = SurveyOf(*format, read).value();
+    ASSERT_TRUE(IsStore(read.files));
+    survey_ = SurveyStore(read).value();
     for (const Said& said : survey_.says) text_ += said.about + ": " + said.text + "\n";
-    ASSERT_TRUE(format->read(read, seen_).ok());
+    ASSERT_TRUE(ReadStore(read, seen_).ok());
   }
 
   MemoryTree tree_;

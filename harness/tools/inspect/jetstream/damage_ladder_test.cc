@@ -6,7 +6,7 @@
 #include <sys/resource.h>
 
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
-#include "harness/tools/inspect/surveys.h"
+#include "harness/tools/inspect/jetstream/survey.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -37,13 +37,12 @@ bool HasIdleBytes(const std::string& path) {
 class Transcript : public MessageVisitor {
  public:
   explicit Transcript(const StoreToRead& store) {
-    const Format& format = *FormatOf(store.files);
-    const auto survey = SurveyOf(format, store);
+    const auto survey = SurveyStore(store);
     EXPECT_TRUE(survey.ok());
     text = survey.value().details;
     for (const Unread& unread : survey.value().damage) (void)See(unread);
     for (const Said& said : survey.value().says) text += said.text;
-    EXPECT_TRUE(format.read(store, *this).ok());
+    EXPECT_TRUE(ReadStore(store, *this).ok());
   }
   Status See(const FoundMessage& message) override {
     text += "\n" + std::to_string(message.sequence) + " " + std::to_string(message.timestamp_ns) +

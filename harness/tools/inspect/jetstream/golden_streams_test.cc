@@ -9,7 +9,7 @@
 
 #include "harness/stores/base64.h"
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
-#include "harness/tools/inspect/surveys.h"
+#include "harness/tools/inspect/jetstream/survey.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -54,11 +54,9 @@ class Recorder : public MessageVisitor {
 struct ReadAll {
   ReadAll(Tree& tree, const std::string& place, const NamedKeys& keys) {
     const StoreToRead store{tree, tree.List().value(), place, keys};
-    const Format* format = FormatOf(store.files);
-    EXPECT_NE(format, nullptr);
-    if (format == nullptr) return;
-    EXPECT_TRUE(format->read(store, found).ok());
-    auto surveyed = SurveyOf(*format, store);
+    EXPECT_TRUE(IsStore(store.files));
+    EXPECT_TRUE(ReadStore(store, found).ok());
+    auto surveyed = SurveyStore(store);
     EXPECT_TRUE(surveyed.ok());
     survey = std::move(surveyed).value();
     details = json::parse("{" + survey.details + "}");
@@ -299,7 +297,7 @@ TEST(StreamsTest, OtherFoldersAreNone) {
   for (const char* path : {"server.dat", "msgs/x.blk", "smsgs/1.blk", "foo/msgs.1.dat", "1.blk"}) {
     MemoryTree tree;
     tree.Put(path, {});
-    EXPECT_EQ(FormatOf(tree.List().value()), nullptr) << path;
+    EXPECT_FALSE(IsStore(tree.List().value())) << path;
   }
 }
 

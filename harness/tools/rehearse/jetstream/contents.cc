@@ -1,128 +1,46 @@
 #include "harness/tools/rehearse/jetstream/contents.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <utility>
 
-#include "harness/base/parse_json.h"
-#include "harness/stores/jetstream/streams.h"
+#include "harness/stores/formats/store_formats.h"
+#include "harness/stores/jetstream/store.h"
 #include "harness/stores/jetstream/surveyed.h"
 #include "reference/base/assign.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::rehearse {
 namespace {
 
-using Json = nlohmann::json;
-using stores::FoundMessage;
-using stores::Unread;
 using stores::jetstream::ConsumerFiles;
-using stores::jetstream::ConsumerState;
 using stores::jetstream::KeyFile;
 using stores::jetstream::StreamFiles;
 using stores::jetstream::StreamFolder;
 
-Json ObjectIn(const std::string& text) {
-  if (text.empty()) return Json::object();
-  auto json = ParseJsonMessage(text);
-  return json.ok() && json.value().is_object() ? std::move(json).value() : Json::object();
+// The number of plaintext messages, by the name of the stream within its store.
+using PlaintextCounts = std::map<std::string, uint64_t>;
+
+Result<PlaintextCounts> AddJetstreamContents(const std::string& directory,
+                                             const stores::NamedKeys& keys, Contents& contents) {
+  env::PosixFileSystem files;
+  ATREST_ASSIGN(const auto store,
+                stores::OpenStore({directory, &stores::kJetStreamFormat}, {files, keys}));
+  PlaintextCounts plaintext;
+  ContentsOptions options;
+  options.on_message = [&](const stores::FoundMessage& message) {
+    if (message.opened_by == nullptr) ++plaintext[message.stream];
+  };
+  ATREST_TRY(AddContents(*store, options, contents));
+  return plaintext;
 }
 
-int64_t NumberIn(const Json& object, const char* member) {
-  const auto found = object.find(member);
-  return found != object.end() && found->is_number_integer() ? found->get<int64_t>() : 0;
-}
-
-std::string TextIn(const Json& object, const char* member) {
-  const auto found = object.find(member);
-  return found != object.end() && found->is_string() ? found->get<std::string>() : "";
-}
-
-// When a stream's own rules remove its messages: by their age, or when they are acknowledged.
-class Rules {
- public:
-  explicit Rules(const StreamFiles& files) : files_(files) {
-    const Json config = ObjectIn(files.meta.json);
-    max_age_ = NumberIn(config, "max_age");
-    const std::string retention = TextIn(config, "retention");
-    is_queue_ = retention == "workqueue";
-    is_interest_ = retention == "interest";
-    for (const auto& [path, entries] : files.side_files) {
-      if (!path.ends_with("thw.db")) continue;
-      for (const auto& entry : entries) ends_[entry.sequence] = entry.timestamp_ns;
-    }
-  }
-
-  int64_t EndOf(const FoundMessage& message) const {
-    int64_t end = max_age_ > 0 ? message.timestamp_ns + max_age_ : kNever;
-    if (const auto own = ends_.find(message.sequence); own != ends_.end())
-      end = std::min(end, own->second);
-    return IsDone(message.sequence) ? 0 : end;
-  }
-
- private:
-  bool IsDone(uint64_t sequence) const {
-    const auto has_acked = [&](const ConsumerFiles& consumer) {
-      if (!consumer.state) return false;
-      const ConsumerState& state = *consumer.state;
-      return sequence <= state.acknowledged.stream ||
-             (sequence <= state.delivered.stream && !state.pending.contains(sequence));
-    };
-    return (is_queue_ && std::ranges::any_of(files_.consumers, has_acked)) ||
-           (is_interest_ && std::ranges::all_of(files_.consumers, has_acked));
-  }
-
-  const StreamFiles& files_;
-  int64_t max_age_ = 0;
-  bool is_queue_ = false;
-  bool is_interest_ = false;
-  std::map<uint64_t, int64_t> ends_;  // of single messages
-};
-
-class StreamTaker : public stores::MessageVisitor {
- public:
-  StreamTaker(const StreamFiles& files, Stream& stream) : rules_(files), stream_(stream) {}
-
-  Status See(const FoundMessage& message) override {
-    if (message.kind != stores::FoundKind::kMessage || message.is_deleted) return Status();
-    if (!message.is_right) return See(Unread{{}, message.file, message.offset, 0, "is damaged"});
-    if (message.opened_by == nullptr) ++clear_;
-    stream_.messages.push_back(
-        {message.sequence, SumOf(message.subject, AsText(message.header), AsText(message.payload)),
-         rules_.EndOf(message)});
-    return Status();
-  }
-  Status See(const Unread& unread) override {
-    if (stream_.unread++ == 0) stream_.unread_why = unread.file + ": " + unread.why;
-    return Status();
-  }
-
-  uint64_t clear() const { return clear_; }
-
- private:
-  const Rules rules_;
-  Stream& stream_;
-  uint64_t clear_ = 0;
-};
-
-Consumer ConsumerOf(const ConsumerFiles& files) {
-  Consumer consumer;
-  const Json config = ObjectIn(files.meta.json);
-  consumer.is_passing = !config.empty() && (TextIn(config, "durable_name").empty() ||
-                                            NumberIn(config, "inactive_threshold") > 0);
-  if (!files.state) return consumer;
-  consumer.is_known = true;
-  consumer.acknowledged = files.state->acknowledged.stream;
-  consumer.delivered = files.state->delivered.stream;
-  consumer.pending = files.state->pending.size();
-  return consumer;
-}
-
+// Collects what only JetStream's own files tell: accounts, peers, key files and ciphers.
 class StoreTaker {
  public:
-  StoreTaker(const stores::StoreToRead& store, JetstreamStored& stored)
-      : store_(store), stored_(stored), keys_(store.keys) {}
+  StoreTaker(const stores::StoreToRead& store, PlaintextCounts plaintext, JetstreamStored& stored)
+      : store_(store), plaintext_(std::move(plaintext)), stored_(stored), keys_(store.keys) {}
 
-  Status Take() {
+  void Take() {
     stores::jetstream::SurveyedStore all;
     for (StreamFolder& folder : stores::jetstream::FoldersOf(store_)) {
       auto& surveyed = all.emplace_back();
@@ -130,10 +48,9 @@ class StoreTaker {
       surveyed.folder = std::move(folder);
       CountKeys(surveyed.files, surveyed.folder.is_raft);
       if (surveyed.folder.is_raft && surveyed.folder.name == "_meta_") TakePeers(surveyed.folder);
-      if (!surveyed.folder.is_raft) ATREST_TRY(TakeStream(surveyed.folder, surveyed.files));
+      if (!surveyed.folder.is_raft) TakeStream(surveyed.folder, surveyed.files);
     }
     if (stored_.writer.empty()) stored_.writer = stores::jetstream::WriterOf(all).name;
-    return Status();
   }
 
  private:
@@ -142,24 +59,14 @@ class StoreTaker {
       stored_.peers.insert(peers->ids.begin(), peers->ids.end());
   }
 
-  Status TakeStream(const StreamFolder& folder, const StreamFiles& files) {
+  void TakeStream(const StreamFolder& folder, const StreamFiles& files) {
     const std::string name = StreamName(folder.account, folder.stream);
     stored_.accounts.insert(folder.account.empty() ? "$G" : folder.account);
-    Stream& stream = stored_.contents[name];
-    StreamTaker taker(files, stream);
-    ATREST_TRY(ReadFolder(store_, folder, files, taker));
-    Sort(stream.messages);
-    for (const ConsumerFiles& consumer : files.consumers) {
-      Consumer& known = stream.consumers[consumer.name];
-      const Consumer own = ConsumerOf(consumer);
-      if (!known.is_known || own.delivered > known.delivered) known = own;
-    }
     if (files.meta.key || !files.block_keys.empty()) {
-      SeeClear(name, files, taker.clear());
+      SeeClear(name, files, plaintext_[folder.shown]);
     } else {
       stored_.clear_streams.insert(name);
     }
-    return Status();
   }
 
   void SeeClear(const std::string& name, const StreamFiles& files, uint64_t messages) {
@@ -194,6 +101,7 @@ class StoreTaker {
   }
 
   const stores::StoreToRead& store_;
+  PlaintextCounts plaintext_;
   JetstreamStored& stored_;
   stores::jetstream::Keyring keys_;
 };
@@ -210,10 +118,11 @@ Result<JetstreamStored> ReadJetstream(const std::vector<std::string>& stores,
                                       const stores::NamedKeys& keys) {
   JetstreamStored stored;
   for (const std::string& directory : stores) {
+    ATREST_ASSIGN(auto plaintext, AddJetstreamContents(directory, keys, stored.contents));
     stores::PosixTree tree(directory);
     ATREST_ASSIGN(auto files, tree.List());
     const stores::StoreToRead store{tree, std::move(files), directory, keys};
-    ATREST_TRY(StoreTaker(store, stored).Take());
+    StoreTaker(store, std::move(plaintext), stored).Take();
   }
   return stored;
 }

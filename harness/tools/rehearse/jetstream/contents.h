@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/stores/format.h"
+#include "harness/stores/jetstream/stream_folders.h"
 #include "harness/tools/rehearse/store_contents.h"
 #include "reference/base/status.h"
 
@@ -37,7 +37,7 @@ Result<JetstreamStored> ReadJetstream(const std::vector<std::string>& stores,
 
 // How people call a stream.
 inline std::string StreamName(const std::string& account, const std::string& stream) {
-  return (account.empty() ? "$G" : account) + "/" + stream;
+  return stores::jetstream::QualifiedName(account, stream);
 }
 
 }  // namespace atrest::rehearse

@@ -1,6 +1,6 @@
 // What is in the files of a NATS Streaming store before a server opens it: what clients should get,
 // and how it lies on the disk.
-// Memory: the messages of one channel, and 40 bytes for each of the others.
+// Memory: 40 bytes for each message, and that of the store's reader.
 // Errors: those of reading files. Threads: none shared.
 #pragma once
 
@@ -28,8 +28,8 @@ struct StanStored {
 
 // Of several nodes, what any of them has.
 Result<StanStored> ReadStan(const std::vector<std::string>& stores, const stores::NamedKeys& keys);
-// Gives each channel of SEEN the durable subscriptions that STORE has now. A client that asked the
-// server for one would move it on.
-void AddDurables(const std::string& store, Contents& seen);
+// Gives each channel of SEEN the durable subscriptions that the store in DIRECTORY has now. A
+// client that asked the server for one would move it on.
+void AddDurables(const std::string& directory, Contents& seen);
 
 }  // namespace atrest::rehearse

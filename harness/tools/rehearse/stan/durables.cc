@@ -6,35 +6,26 @@
 #include "harness/base/parse_json.h"
 #include "harness/drivers/client/raw_nats.h"
 #include "harness/drivers/server/raft_progress.h"
-#include "harness/stores/raftlog/node_durables.h"
+#include "harness/stores/formats/store_formats.h"
+#include "harness/stores/stan/consumers.h"
+#include "harness/stores/stan/store.h"
 #include "harness/tools/rehearse/stan/cluster.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::rehearse {
 
-std::string DurableName(const std::string& client, const std::string& durable,
-                        const std::string& group) {
-  return group.empty() ? client + "/" + durable : group;
-}
-
-Status AddLoggedDurables(const std::vector<std::string>& copies, const stores::NamedKeys& keys,
-                         Contents& stored) {
+Status AddLoggedDurables(const std::string& directory, const std::vector<std::string>& copies,
+                         const stores::NamedKeys& keys, Contents& stored) {
   env::PosixFileSystem files;
   const std::string furthest = std::ranges::max(copies, {}, [&](const std::string& copy) {
     return driver::ReadRaftProgress(files, copy + "/" + kCopiedLog).last;
   });
-  std::vector<stores::Secret> secrets;
-  for (const stores::NamedKey& key : keys) secrets.push_back(key.key);
-  ATREST_ASSIGN(const auto durables,
-                inspect::ReadNodeDurables(files, furthest + "/" + kCopiedLog, secrets));
-  for (const auto& [channel, subscriptions] : durables) {
-    for (const stores::Subscription& subscription : subscriptions) {
-      const stores::SubscriptionState& state = subscription.state;
-      stored[channel].consumers.try_emplace(
-          DurableName(state.client_id, state.durable_name, state.queue_group));
-    }
-  }
+  const stores::Location node{directory, &stores::kStanFileFormat, furthest + "/" + kCopiedLog};
+  ATREST_ASSIGN(const auto store, stores::OpenStore(node, {files, keys}));
+  ATREST_ASSIGN(const stores::ConsumerList list, store->ListConsumers());
+  for (const stores::Consumer& consumer : list.consumers)
+    stored[consumer.stream].consumers.try_emplace(consumer.id);
   return {};
 }
 
@@ -50,7 +41,7 @@ Status AddMonitoredDurables(uint16_t port, int patience, Contents& seen) {
       const auto stream = seen.find(channel.value("name", ""));
       for (const json& it : channel.value("subscriptions", json())) {
         if (stream == seen.end() || !it.value("is_durable", false)) continue;
-        stream->second.consumers.try_emplace(DurableName(
+        stream->second.consumers.try_emplace(stores::DurableId(
             it.value("client_id", ""), it.value("durable_name", ""), it.value("queue_name", "")));
       }
     }

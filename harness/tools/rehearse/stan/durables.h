@@ -13,12 +13,10 @@
 
 namespace atrest::rehearse {
 
-std::string DurableName(const std::string& client, const std::string& durable,
-                        const std::string& group);
-
-// COPIES: of the Raft logs of all nodes. The one that has come furthest counts.
-Status AddLoggedDurables(const std::vector<std::string>& copies, const stores::NamedKeys& keys,
-                         Contents& stored);
+// DIRECTORY: the store of any node. COPIES: of the Raft logs of all nodes. The one that has come
+// furthest counts.
+Status AddLoggedDurables(const std::string& directory, const std::vector<std::string>& copies,
+                         const stores::NamedKeys& keys, Contents& stored);
 
 // PORT: of the node's monitoring.
 Status AddMonitoredDurables(uint16_t port, int patience, Contents& seen);

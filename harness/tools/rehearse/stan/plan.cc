@@ -65,7 +65,8 @@ Result<Contents> StanPlan::Read(const Folders& copies) {
   ATREST_TRY(CheckStanNodes(stored_.nodes, copies.size() - configs_.size()));
   if (logs != copies.end()) {
     cluster_ = StanCluster{configs_.front().cluster_id, stored_.nodes};
-    durables_read_ = AddLoggedDurables({logs, copies.end()}, keys_, stored_.contents);
+    durables_read_ =
+        AddLoggedDurables(copies.front(), {logs, copies.end()}, keys_, stored_.contents);
     target_.ready_line = "Store location";  // a node may need the others to get any further
   }
   patience_ = PatienceFor(copies);

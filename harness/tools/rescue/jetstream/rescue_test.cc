@@ -9,7 +9,7 @@
 
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
 #include "harness/tools/common/jetstream/stream_writer.h"
-#include "harness/tools/inspect/surveys.h"
+#include "harness/tools/inspect/jetstream/survey.h"
 #include "reference/env/posix_env.h"
 #include "reference/env/temporary_directory.h"
 
@@ -107,11 +107,10 @@ class JetstreamRescueTest : public testing::Test {
     const stores::StoreToRead store{tree, tree.List().value(), "", keys};
     if (store.files.empty()) return;
     Live live;
-    const stores::Format* format = stores::FormatOf(store.files);
-    ASSERT_NE(format, nullptr);
-    ASSERT_TRUE(format->read(store, live).ok());
+    ASSERT_TRUE(stores::jetstream::IsStore(store.files));
+    ASSERT_TRUE(stores::jetstream::ReadStore(store, live).ok());
     sequences_ = live.sequences;
-    const auto survey = stores::SurveyOf(*format, store).value();
+    const auto survey = stores::jetstream::SurveyStore(store).value();
     is_served_ = survey.is_served;
     for (const auto& consumer : survey.consumers) positions_.push_back(PositionOf(consumer));
   }

@@ -1,10 +1,11 @@
 // The messages out of a golden JetStream store.
-#include "harness/tools/export/found_export.h"
+#include "harness/tools/export/export.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "harness/stores/formats/store_formats.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::exporting {
 namespace {
@@ -14,7 +15,7 @@ using testing::ElementsAre;
 class Kept : public Sink {
  public:
   Status Write(const ExportedMessage& message) override {
-    sequences.push_back(message.stored.place.sequence);
+    sequences.push_back(message.sequence);
     payloads.emplace_back(AsText(message.payload));
     if (!message.header.empty()) ++with_header;
     return Status();
@@ -40,12 +41,12 @@ class FoundExportTest : public testing::Test {
   // Of a golden store that was written with "golden-key-1".
   ExportSummary Export(const std::string& store, const std::string& key,
                        const ExportOptions& options = {}) {
-    stores::PosixTree tree("fixtures/jetstream/" + store + "/store");
-    stores::StoreToRead read{tree, tree.List().value()};
-    if (!key.empty()) read.keys = {{"the key", stores::Secret(AsBytes(key)), true}};
-    const stores::Format& format = *stores::FormatOf(read.files);
-    streams_ = StreamsOf(format, read).value();
-    return ExportFound(format, read, options, kept_).value();
+    env::PosixFileSystem files;
+    stores::OpenOptions open{files};
+    if (!key.empty()) open.keys = {{"the key", stores::Secret(AsBytes(key)), true}};
+    const auto opened = stores::OpenStore({"fixtures/jetstream/" + store + "/store"}, open).value();
+    streams_ = ChannelNames(*opened).value();
+    return exporting::Export(*opened, options, kept_).value();
   }
 
   Kept kept_;
