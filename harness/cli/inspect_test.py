@@ -162,14 +162,14 @@ class ExportTest(ProgramTest):
         self.assertEqual(len(self.stdout.splitlines()), 4)
         output = self.atrest("export", store, "--key", "first key", code=1)
         self.assertIn("NOT READ: 2 messages", output)
-        self.assertIn("2 sealed, and opened by no given key", output)
+        self.assertIn("The key is missing for 2 encrypted messages", output)
         self.atrest("export", store, "--key", "first key", "--files", "out", code=1)
         self.assertEqual(len((self.folder / "out/messages.jsonl").read_text().splitlines()), 4)
-        self.assertIn("exists already",
+        self.assertIn("already exists",
                       self.atrest("export", store, "--key", "k", "--files", "out", code=64))
         output = self.atrest("export", "--channel", "rot", "--channel", "nobody", store, "--out",
                              "new", code=64)
-        self.assertIn("there is no channel nobody", output)
+        self.assertIn("no channel or stream named nobody", output)
         self.assertFalse((self.folder / "new").exists())
 
     def test_nothing_is_written_into_the_store(self):
@@ -177,7 +177,7 @@ class ExportTest(ProgramTest):
         before = sorted(store.rglob("*"))
         for option in ("--out", "--files"):
             output = self.atrest("export", f"{store}/", option, store / "foo/new", code=64)
-            self.assertIn("would be in the store", output)
+            self.assertIn("is inside the store", output)
         self.assertEqual(sorted(store.rglob("*")), before)
 
     def test_a_full_disk(self):
@@ -188,7 +188,7 @@ class ExportTest(ProgramTest):
                                   stdout=full, stderr=subprocess.PIPE, check=False,
                                   timeout=program.TIMEOUT_S)
         self.assertEqual(done.returncode, 70)
-        self.assertIn(b"not complete", done.stderr)
+        self.assertIn(b"the export failed", done.stderr)
 
 
 class JetStreamTest(ProgramTest):

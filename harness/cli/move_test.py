@@ -188,8 +188,8 @@ class MoveTest(program.ProgramTest):
         store = STORES / "two-keys/store"
         self.serve()
         said = self.move(1, store, "--key-file", self.key(keys[0]))
-        self.assertIn("no given key opens it", said)
-        self.assertIn("it goes on there", said)
+        self.assertIn("none of the given keys decrypts it", said)
+        self.assertIn("move resumes there", said)
         self.move(0, store, *(it for key in keys for it in ("--key-file", self.key(key))))
 
     def test_what_stands_in_the_way_is_said_before_anything_moves(self):
@@ -202,7 +202,7 @@ class MoveTest(program.ProgramTest):
         self.client.ask("STREAM.DELETE.ALL")
         self.client.ask("STREAM.CREATE.mine", name="mine", subjects=["orders.new"])
         self.client.publish("orders.new", b"of somebody else")
-        self.assertIn("are not of channel orders.new", self.move(64, store.folder))
+        self.assertIn("did not come from channel orders.new", self.move(64, store.folder))
         self.client.ask("STREAM.PURGE.mine")
         self.move(64, store.folder, "--channel", "missing")
         self.assertEqual(1, len(self.client.ask("STREAM.NAMES")["streams"]))
@@ -211,7 +211,7 @@ class MoveTest(program.ProgramTest):
         store = Store(self.folder / "store")
         store.append("c", [1])
         self.serve(jetstream="off")
-        self.assertIn("has no JetStream", self.move(64, store.folder))
+        self.assertIn("does not have JetStream enabled", self.move(64, store.folder))
         self.server.stop()
         url = f"nats://user:secret@127.0.0.1:{self.server.port}"
         said = self.move(70, store.folder, "--wait", 0, to=url)

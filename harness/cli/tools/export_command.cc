@@ -25,9 +25,13 @@ constexpr char kExportFooter[] =
     "  atrest export /var/lib/stan --key-file stan.key --out messages.jsonl\n"
     "  atrest export /var/lib/stan --key-file old.key --key-file new.key --files out\n"
     "\n"
-    "Exit codes: 0 all of the store was read; 1 not all: what is missing has a line\n"
-    "with \"error\"; 3 there is no message; 64 there is no store, or the output exists\n"
-    "already; 70 the output cannot be written.";
+    "Exit codes:\n"
+    "  0   The whole store was read.\n"
+    "  1   Some data could not be read or may be damaged. The output has a line with\n"
+    "      an \"error\" or \"doubt\" member for each case.\n"
+    "  3   The store contains no messages.\n"
+    "  64  The arguments are wrong: there is no store, or the output already exists.\n"
+    "  70  The output could not be written.";
 
 constexpr ExitCode kIncomplete = ExitCode::kConformanceFailed;
 
@@ -41,6 +45,7 @@ struct ExportArguments {
   exporting::ExportOptions options;
 };
 
+// The report goes to stderr, because the messages may be on stdout.
 void Say(const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); }
 
 // A server would take a folder in a store for a channel.
@@ -52,7 +57,7 @@ void RefuseWithinStore(const std::string& output, const std::string& store) {
   const auto path = std::filesystem::weakly_canonical(output, error);
   if (std::ranges::mismatch(folder, path).in1 != folder.end()) return;
   throw CommandError{ExitCode::kUsage,
-                     output + " would be in the store: an export changes nothing there"};
+                     output + " is inside the store; choose an output path outside it"};
 }
 
 std::unique_ptr<stores::Store> OpenStoreToExport(env::FileSystem& files,
@@ -71,9 +76,9 @@ std::unique_ptr<stores::Store> OpenStoreToExport(env::FileSystem& files,
 void MustHaveWanted(const ExportArguments& arguments, const std::vector<std::string>& channels) {
   for (const std::string& name : arguments.options.channels) {
     if (std::ranges::find(channels, name) != channels.end()) continue;
-    throw CommandError{ExitCode::kUsage, "there is no channel " + name +
-                                             " in the store; `atrest inspect " +
-                                             arguments.directory + "` lists them"};
+    throw CommandError{ExitCode::kUsage, "the store has no channel or stream named " + name +
+                                             "; run `atrest inspect " + arguments.directory +
+                                             "` to list them"};
   }
 }
 
@@ -86,39 +91,45 @@ std::unique_ptr<exporting::Sink> MakeSink(env::FileSystem& files, const ExportAr
   return exporting::MakeJsonLines(std::move(output), arguments.workers);
 }
 
-// On stderr: the messages may be on stdout.
-void PrintSummary(const exporting::ExportSummary& summary, const std::string& where) {
-  Say(Counted(summary.written, "message", "messages") + " of " +
-      Counted(summary.channels, "channel", "channels") + " written" +
+void PrintExported(const exporting::ExportSummary& summary, const std::string& where) {
+  Say("Exported " + Counted(summary.written, "message", "messages") + " from " +
+      Counted(summary.channels, "channel", "channels") +
       (where.empty() ? "." : " to " + where + "."));
-  for (const auto& [name, count] : summary.opened_by) {
-    Say("  " + std::to_string(count) + " opened by " + name);
+  for (const auto& [name, count] : summary.opened_by)
+    Say("  Decrypted " + Counted(count, "message", "messages") + " with " + name + ".");
+  if (summary.sealed > 0) {
+    Say("  Wrote " + Counted(summary.sealed, "message", "messages") +
+        " as ciphertext, marked with \"sealed\".");
   }
-  if (summary.sealed > 0)
-    Say("  " + std::to_string(summary.sealed) + " sealed, as they are stored");
   if (summary.doubtful > 0) {
-    Say("  " + std::to_string(summary.doubtful) + " with a wrong checksum: see \"doubt\"");
+    Say("  Wrote " + Counted(summary.doubtful, "message", "messages") +
+        " with an invalid checksum, marked with \"doubt\".");
   }
   if (summary.replaced > 0) {
-    Say("Left out: " + Counted(summary.replaced, "older record", "older records") +
-        " of sequences that were stored again.");
+    Say("Skipped " + Counted(summary.replaced, "old record", "old records") +
+        " that the server later replaced.");
   }
-  if (summary.unreadable > 0) {
-    Say("NOT READ: " + Counted(summary.unreadable, "message", "messages") +
-        ", each named in a line with \"error\".");
-  }
+}
+
+void PrintNotExported(const exporting::ExportSummary& summary) {
+  if (summary.unreadable > 0)
+    Say("NOT READ: " + Counted(summary.unreadable, "message", "messages") + " could not be read.");
   if (summary.locked > 0) {
-    Say("  " + std::to_string(summary.locked) +
-        " sealed, and opened by no given key: --as-stored writes them as they are");
+    Say("  The key is missing for " +
+        Counted(summary.locked, "encrypted message", "encrypted messages") +
+        ". Add it with --key-file, or use\n  --as-stored to export the ciphertext.");
   }
   if (summary.locked_files > 0) {
-    Say("LOCKED: " + Counted(summary.locked_files, "file", "files") +
-        " of messages that no given key opens, each named in a line with \"error\".");
+    Say("LOCKED: The key is missing for " +
+        Counted(summary.locked_files, "encrypted file", "encrypted files") +
+        ". Add it with --key-file.");
   }
   if (summary.damaged > 0) {
-    Say("DAMAGED: " + Counted(summary.damaged, "place", "places") +
-        " that may have held messages, each named in a line with \"error\".");
+    Say("DAMAGED: " + Counted(summary.damaged, "part", "parts") +
+        " of the store could not be read and may have held messages.");
   }
+  if (summary.unreadable + summary.locked_files + summary.damaged > 0)
+    Say("For details, see the exported lines that have an \"error\" member.");
 }
 
 ExitCode ExportStore(ExportArguments arguments) {
@@ -135,10 +146,11 @@ ExitCode ExportStore(ExportArguments arguments) {
   const auto exported = exporting::Export(*store, arguments.options, *sink);
   if (!exported.ok()) {
     throw CommandError{ExitCode::kHarnessFailed,
-                       "the export is not complete: " + exported.status().message()};
+                       "the export failed: " + exported.status().message()};
   }
   const exporting::ExportSummary& summary = exported.value();
-  PrintSummary(summary, arguments.out + arguments.folder);
+  PrintExported(summary, arguments.out + arguments.folder);
+  PrintNotExported(summary);
   if (summary.unreadable + summary.damaged + summary.locked_files + summary.doubtful > 0)
     return kIncomplete;
   return summary.written == 0 ? ExitCode::kNothingRun : ExitCode::kAsExpected;
@@ -150,22 +162,24 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
       program.Add("export", "Decrypt the messages of a store and write them as JSON or files");
   auto arguments = std::make_shared<ExportArguments>();
-  verb.Take("directory", arguments->directory, "The store, as a server's -dir names it").Required();
+  verb.Take("directory", arguments->directory,
+            "Store directory: the -dir of NATS Streaming, or the store_dir of JetStream")
+      .Required();
   AddKeyOptions(verb, arguments->keys);
-  const options::Option out =
-      verb.Take("--out", arguments->out,
-                "The file for the lines, which must not exist; without it they go to "
-                "the standard output");
+  const options::Option out = verb.Take(
+      "--out", arguments->out,
+      "Output file for the JSON lines, which must not exist yet (default: standard output)");
   verb.Take("--files", arguments->folder,
-            "A folder, which must not exist, for a file with each payload: "
-            "CHANNEL/SEQUENCE, listed in messages.jsonl")
+            "Output directory, which must not exist yet. Each payload is written to its own file, "
+            "CHANNEL/SEQUENCE, and listed in messages.jsonl")
       .Excludes(out);
-  verb.Take("--channel", arguments->options.channels, "Only this channel; may be repeated")
+  verb.Take("--channel", arguments->options.channels,
+            "Export only this channel, or this JetStream stream (ACCOUNT/STREAM); can be repeated")
       .OneEach();
   verb.Flag("--as-stored", arguments->options.as_stored,
-            "Also write payloads that no key opens, sealed as they are");
+            "If a payload cannot be decrypted, export its ciphertext (NATS Streaming only)");
   verb.Take("--crc-poly", arguments->crc_polynomial,
-            "Polynomial of the checksums, reversed notation")
+            "CRC-32 polynomial that the server used (its -file_crc_poly), in reversed notation")
       .ShowDefault();
   verb.Footer(kExportFooter);
   verb.WhenChosen(

@@ -33,13 +33,15 @@ constexpr char kMoveFooter[] =
     "  atrest move /var/lib/stan --to nats://localhost -- -sc /etc/stan.conf\n"
     "  atrest move a/store --raft-log a/raft/my-cluster --to nats://localhost\n"
     "\n"
-    "The store is only read, and its server may still be at work. Run it once before\n"
-    "the switch, and again when the server has ended: that brings what is new, and\n"
-    "takes seconds. A move that broke off goes on where it was.\n"
+    "The store is never modified, and its server may still be running. Run the\n"
+    "command once before the switch. Then stop the server and run it again to copy\n"
+    "the remaining messages. An interrupted move resumes where it stopped.\n"
     "\n"
-    "Exit codes: 0 all is there, and was counted; 1 not all: see NOT MOVED; 64 a\n"
-    "folder, an option or the server has to be changed first; 70 it broke off, run it\n"
-    "again.";
+    "Exit codes:\n"
+    "  0   All messages are in JetStream, as verified by counting them there.\n"
+    "  1   Some messages were not moved. The lines marked NOT MOVED say why.\n"
+    "  64  The store, an option or the server's configuration must be fixed first.\n"
+    "  70  The move was interrupted. Run the same command again.";
 
 struct MoveArguments {
   std::vector<std::string> words;  // the store, and the options of its server
@@ -66,7 +68,7 @@ class MoveProgress : public moving::MoveWatcher {
                                             static_cast<double>(now - began_));
     std::string line = "channel " + channel + ": " + std::to_string(sent) + " of " +
                        Counted(all, "message", "messages") + ", " + std::to_string(rate) +
-                       " a second";
+                       " per second";
     if (rate > 0) line += ", " + Left((all - std::min(sent, all)) / rate) + " left";
     Show(line);
   }
@@ -130,8 +132,8 @@ std::string DurableTable(const std::vector<moving::MovedDurable>& durables) {
   inspect::Table table({{"channel"},
                         {"durable"},
                         {"consumer"},
-                        {"not acknowledged", Align::kRight},
-                        {"then from", Align::kRight}});
+                        {"unacknowledged", Align::kRight},
+                        {"continues at", Align::kRight}});
   for (const moving::MovedDurable& one : durables) {
     const std::string who =
         one.durable.name + (one.durable.group.empty() ? " of client " + one.durable.client
@@ -148,28 +150,26 @@ std::string DurableTable(const std::vector<moving::MovedDurable>& durables) {
 
 // What is not in the streams, and what to do about it.
 void PrintMissing(const moving::MovedChannel& channel) {
-  const std::string about = "NOT MOVED: channel " + channel.name + ", ";
+  const std::string about = "NOT MOVED: Channel " + channel.name;
   if (!channel.stopped_why.empty()) {
-    const std::string which = channel.stopped_at == 0
-                                  ? "a part of its files"
+    const std::string where = channel.stopped_at == 0
+                                  ? "a damaged part of the store"
                                   : "message " + std::to_string(channel.stopped_at);
     std::cout
-        << about << which << " and what follows: " << channel.stopped_why << ".\n"
+        << about << " stopped at " << where << ": " << channel.stopped_why << ".\n"
         << (channel.is_locked
-                ? "  Give the key that it was stored with, too, by another --key-file, and run "
-                  "this again:\n  it goes on there. If it was never encrypted, add "
-                  "--as-stored.\n"
-                : "  `atrest rescue` can mend the store in a copy, with other copies of it "
-                  "if there are any;\n  --skip-unreadable leaves out what cannot be "
-                  "read.\n");
+                ? "  Add the missing key with another --key-file and run the command again; the\n"
+                  "  move resumes there. If the store was never encrypted, add --as-stored.\n"
+                : "  Use `atrest rescue` to write a repaired copy of the store, or add\n"
+                  "  --skip-unreadable to continue without the unreadable messages.\n");
   } else if (channel.missing > 0) {
-    std::cout << about << Counted(channel.missing, "message", "messages") << ": "
-              << inspect::Joined(channel.first_missing)
-              << (channel.missing > channel.first_missing.size() ? ",..." : "")
-              << (channel.skipped > 0 ? ", which cannot be read.\n"
-                                      : ". They were left out, or stream " + channel.stream +
-                                            " has deleted them since: its limits may do "
-                                            "that.\n");
+    std::cout << about << " is missing " << Counted(channel.missing, "message", "messages")
+              << " in JetStream: " << inspect::Joined(channel.first_missing)
+              << (channel.missing > channel.first_missing.size() ? ",...\n" : ".\n")
+              << (channel.skipped > 0
+                      ? "  Messages that could not be read were skipped.\n"
+                      : "  Either an earlier run skipped them, or they were deleted from stream " +
+                            channel.stream + ",\n  for example by its limits.\n");
   }
 }
 
@@ -178,14 +178,14 @@ void PrintMove(const moving::MoveSummary& summary) {
   std::cout << ChannelTable(summary.channels);
   if (!summary.durables.empty()) std::cout << "\n" << DurableTable(summary.durables);
   for (const auto& [name, count] : summary.opened_by) {
-    std::cout << "\n" << Counted(count, "message", "messages") << " opened by " << name << ".";
+    std::cout << "\nDecrypted " << Counted(count, "message", "messages") << " with " << name << ".";
   }
   std::cout << (summary.opened_by.empty() ? "\n" : "\n\n");
   for (const moving::MovedChannel& channel : summary.channels) {
     PrintMissing(channel);
     if (channel.is_in_use) {
       std::cout << "Stream " << channel.stream
-                << " is in use: others publish to it, and no more is brought there.\n";
+                << " is in use: other clients publish to it, so nothing was added.\n";
     }
   }
 }
@@ -195,8 +195,9 @@ void TakeWords(MoveArguments& arguments) {
   const ServerWords words = SplitWords(arguments.words);
   moving::SourceOptions& source = arguments.options.source;
   if (words.folders.size() > 1) {
-    throw CommandError{ExitCode::kUsage,
-                       "one store at a time: of a cluster any one node has everything"};
+    throw CommandError{
+        ExitCode::kUsage,
+        "specify only one store; for a cluster, the store of any up-to-date node is enough"};
   }
   source.location.address = words.folders.front();
   if (words.server.empty()) return;
@@ -214,9 +215,8 @@ void CheckLocation(env::FileSystem& files, stores::Location& location) {
   if (folder.format == nullptr)
     throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(location.address, folder)};
   if (folder.format->server != stores::ServerProduct::kNatsStreaming) {
-    throw CommandError{ExitCode::kUsage, location.address +
-                                             " is no store of NATS Streaming: a JetStream "
-                                             "store is opened by nats-server itself"};
+    throw CommandError{ExitCode::kUsage, location.address + " is " + folder.format->description +
+                                             "; only NATS Streaming stores can be moved"};
   }
   location.format = folder.format;
   if (location.raft_log.empty()) return;
@@ -246,15 +246,15 @@ ExitCode MoveStore(MoveArguments& arguments) {
   std::cout.flush();
   if (!moved.ok()) {
     const bool is_refused = moved.code() == Code::kInvalid || moved.code() == Code::kCorrupt;
-    const std::string next = summary.channels.empty()
-                                 ? ""
-                                 : ". What has arrived stays: run the same command again, and it "
-                                   "goes on there";
+    const std::string next =
+        summary.channels.empty()
+            ? ""
+            : ". The messages moved so far are kept; run the same command again to resume";
     throw CommandError{is_refused ? ExitCode::kUsage : ExitCode::kHarnessFailed,
                        moved.message() + next};
   }
   if (!summary.is_complete()) return kNotAllMoved;
-  std::cout << "All messages that the store had are in the streams, counted there.\n";
+  std::cout << "Verified that all messages of the store are in JetStream.\n";
   return ExitCode::kAsExpected;
 }
 
@@ -266,33 +266,35 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<MoveArguments>();
   moving::MoveOptions& options = arguments->options;
   client::ServerAddress& server = options.server;
-  verb.Take("directory", arguments->words, "The store, as a server's -dir names it").Required();
+  verb.Take("directory", arguments->words, "Store directory: the -dir of NATS Streaming")
+      .Required();
   // See inspect_command.cc.
   verb.Take("server-options", arguments->unfilled,
-            "Behind --: the options of its server, for the limits of its channels; without them "
-            "messages that limits removed come, too, as long as the files have them");
+            "After --: the options of the NATS Streaming server, so that its channel limits are "
+            "applied. Without them, expired messages that are still in the store are also moved");
   verb.Take("--to", server.url,
-            "The server with JetStream: nats://HOST:PORT, nats://USER:PASSWORD@HOST:PORT, or "
-            "tls://")
+            "URL of the JetStream server: nats://HOST:PORT, nats://USER:PASSWORD@HOST:PORT or "
+            "tls://HOST:PORT")
       .Required();
-  verb.Take("--creds", server.credentials, "A file of credentials for that server");
-  verb.Take("--tls-ca", server.trusted, "Certificates to trust, in a file");
-  verb.Take("--tls-cert", server.certificate, "A certificate to show to the server");
-  verb.Take("--tls-key", server.private_key, "The private key of that certificate");
+  verb.Take("--creds", server.credentials, "Credentials file for the JetStream server");
+  verb.Take("--tls-ca", server.trusted, "File with the CA certificates to trust");
+  verb.Take("--tls-cert", server.certificate, "File with the client certificate");
+  verb.Take("--tls-key", server.private_key, "File with the private key of the client certificate");
   AddKeyOptions(verb, arguments->keys);
   verb.Take("--raft-log", options.source.location.raft_log,
-            "Of a clustered node: the folder with its raft.log, which has the durable "
-            "subscriptions");
-  verb.Take("--channel", options.channels, "Only this channel; may be repeated").OneEach();
-  verb.Take("--replicas", options.replicas, "Of each stream that is made")
+            "For a cluster node: the directory that contains its raft.log, from which the durable "
+            "subscriptions are read");
+  verb.Take("--channel", options.channels, "Move only this channel; can be repeated").OneEach();
+  verb.Take("--replicas", options.replicas, "Number of replicas for each new stream")
       .Within(1, 5)
       .ShowDefault();
   verb.Flag("--skip-unreadable", options.skips_unreadable,
-            "Leave out messages that cannot be read, rather than end the channel there");
+            "Skip unreadable messages instead of stopping the channel at the first one");
   verb.Flag("--as-stored", options.source.as_stored,
-            "Move payloads that no key opens as they are: of a store that was never encrypted");
+            "If a payload cannot be decrypted, move it as it is. Use this if the store was never "
+            "encrypted but some payloads look like ciphertext");
   verb.Take("--wait", arguments->patience_s,
-            "Seconds for which a server that went away is waited for")
+            "Seconds to wait for the JetStream server after the connection is lost")
       .ShowDefault();
   verb.Footer(kMoveFooter);
   verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return MoveStore(*arguments); }; });

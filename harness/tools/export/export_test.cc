@@ -229,7 +229,7 @@ TEST_F(ExportTest, NothingIsOverwritten) {
   ASSERT_TRUE(env::WriteWhole(out, "a", {}).ok());
   ASSERT_TRUE(out.MakeDirectories("b.partial/kept").ok());
   EXPECT_EQ(MakeFileOutput(out, "a").status().message(),
-            "a exists already, and an export overwrites nothing");
+            "a already exists and will not be overwritten");
   EXPECT_FALSE(MakePayloadFiles(out, "a", {}).ok());
   EXPECT_FALSE(MakePayloadFiles(out, "b", {}).ok());
   EXPECT_TRUE(out.Exists("b.partial/kept"));
@@ -243,8 +243,9 @@ TEST_F(ExportTest, ANameThatSomebodyTakesMeanwhileIsLeftToThem) {
     auto sink = as_files ? MakePayloadFiles(out, path, {"foo"}).value()
                          : MakeJsonLines(MakeFileOutput(out, path).value());
     ASSERT_TRUE(env::WriteWhole(out, path, AsBytes("theirs")).ok());
-    EXPECT_EQ(ExportFrom(files_, "d", *sink).status().message(),
-              "somebody has made " + path + " meanwhile; the whole export is " + path + ".partial");
+    EXPECT_EQ(
+        ExportFrom(files_, "d", *sink).status().message(),
+        path + " was created during the export; the complete export is in " + path + ".partial");
     sink.reset();
     EXPECT_EQ(AsText(env::ReadWhole(out, path, 100).value()), "theirs");
     EXPECT_TRUE(out.Exists(path + ".partial"));

@@ -61,20 +61,21 @@ class FileOutput : public Output {
 
 Status CheckIsFree(env::FileSystem& files, const std::string& path) {
   if (files.Exists(path)) {
-    return Status(Code::kInvalid, path + " exists already, and an export overwrites nothing");
+    return Status(Code::kInvalid, path + " already exists and will not be overwritten");
   }
   if (files.Exists(path + kPartial)) {
     return Status(Code::kInvalid, path + kPartial +
-                                      " is what an interrupted export has left, or one that is "
-                                      "under way: remove it, or choose another name");
+                                      " belongs to an export that was interrupted or is still "
+                                      "running; remove it, or choose another output name");
   }
   return Status();
 }
 
 Status TakeName(env::FileSystem& files, const std::string& path) {
   if (files.Exists(path)) {
-    return Status(Code::kInvalid, "somebody has made " + path + " meanwhile; the whole export is " +
-                                      path + kPartial);
+    return Status(
+        Code::kInvalid,
+        path + " was created during the export; the complete export is in " + path + kPartial);
   }
   return files.Rename(path + kPartial, path);
 }

@@ -46,11 +46,11 @@ Status CheckSize(const std::string& channel, const MessageToMove& message, uint6
     size += std::string_view(header.name).size() + header.value.size() + 4;
   }
   if (size <= payload_max) return Status();
-  return Status(Code::kInvalid, "message " + std::to_string(message.sequence) + " of channel " +
-                                    channel + " has " + std::to_string(size) +
-                                    " bytes with its headers, and the server takes no more than " +
-                                    std::to_string(payload_max) +
-                                    ": set a larger max_payload in its configuration");
+  return Status(
+      Code::kInvalid,
+      "message " + std::to_string(message.sequence) + " of channel " + channel + " is " +
+          std::to_string(size) + " bytes including its headers, but the server accepts at most " +
+          std::to_string(payload_max) + "; raise max_payload in the server's configuration");
 }
 
 Status ChannelMove::Bring(Connection& connection, bool is_careful, Brought& brought) {
@@ -149,7 +149,7 @@ Status ChannelMove::DeletePlaceholders(uint64_t first, uint64_t behind) {
       continue;
     }
     ATREST_ASSIGN(const auto received, answers->Next(kDeleteMax));
-    if (!received) return Status(Code::kIo, "the server does not answer");
+    if (!received) return Status(Code::kIo, "the server did not respond");
     --awaited;
   }
   return Status();

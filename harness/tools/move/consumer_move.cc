@@ -179,8 +179,8 @@ Result<uint64_t> ConsumerMove::PassAcknowledged(const Durable& durable, const st
       ATREST_ASSIGN(const auto received, answers->Next(2 * kDeliveryMax));
       const uint64_t sequence = received ? SequenceOf(received->reply) : 0;
       if (sequence == 0) {
-        return Status(Code::kIo, "consumer " + name + " does not deliver: " +
-                                     (received ? "status " + received->status : "no answer"));
+        return Status(Code::kIo, "consumer " + name + " did not deliver a message: " +
+                                     (received ? "status " + received->status : "no response"));
       }
       ++delivered;
       if (durable.unacknowledged.contains(sequence)) {
@@ -206,7 +206,7 @@ Status ConsumerMove::WaitForPending(const std::string& name, uint64_t pending) {
     if (NumberOf(info.body, "num_ack_pending") == pending) return Status();
     Pause(kAskEvery);
   }
-  return Status(Code::kIo, "consumer " + name + " does not take acknowledgements");
+  return Status(Code::kIo, "consumer " + name + " did not process the acknowledgements in time");
 }
 
 }  // namespace atrest::moving

@@ -46,16 +46,16 @@ Status MessageWindow::SendHeld(bool is_answered) {
 
 Status MessageWindow::TakeAnswer() {
   ATREST_ASSIGN(const auto received, answers_->Next(kAnswerMax));
-  if (!received) return Status(Code::kIo, "the server does not answer");
+  if (!received) return Status(Code::kIo, "the server did not respond");
   if (!received->status.empty()) {
-    return Status(Code::kInvalid, "no stream takes what is published to " + subject_);
+    return Status(Code::kInvalid, "no stream captures the subject " + subject_);
   }
   const Answered answered = ReadAnswer(received->payload);
   if (!answered.ok()) return Status(Code::kInvalid, answered.why);
   const uint64_t sequence = NumberOf(answered.body, "seq");
   if (sequence != awaited_.front()) {
     return Status(Code::kInvalid, "message " + std::to_string(awaited_.front()) +
-                                      " was stored as number " + std::to_string(sequence));
+                                      " was stored with sequence " + std::to_string(sequence));
   }
   awaited_.pop_front();
   return Status();

@@ -70,7 +70,7 @@ Status Mover::ReadStore() {
   ATREST_ASSIGN(const std::vector<std::string> all, store_.Channels());
   for (const std::string& wanted : options_.channels) {
     if (std::ranges::find(all, wanted) == all.end())
-      return Status(Code::kInvalid, "there is no channel " + wanted + " in the store");
+      return Status(Code::kInvalid, "the store has no channel named " + wanted);
   }
   ATREST_ASSIGN(durables_, store_.Durables());
   for (const std::string& name : all) {
@@ -86,8 +86,8 @@ Status Mover::CheckServer() {
   auto info = AskApi(link_.connection(), "INFO");
   if (info.status().code() == Code::kNotFound) {
     return Status(Code::kInvalid, where +
-                                      " has no JetStream: start nats-server with -js, or with "
-                                      "jetstream in its configuration");
+                                      " does not have JetStream enabled; start nats-server with "
+                                      "-js, or add a jetstream block to its configuration");
   }
   if (!info.ok()) return info.status().WithPrefix(where + ": ");
   if (!info.value().ok()) return info.value().refusal(where);
@@ -103,8 +103,8 @@ Status Mover::CheckServer() {
   const uint64_t room = most.get<uint64_t>() - std::min(used, most.get<uint64_t>());
   if (needed <= room) return Status();
   return Status(Code::kInvalid, where + " has room for " + std::to_string(room) +
-                                    " bytes in this account, and the messages have " +
-                                    std::to_string(needed) + ": raise the limit of its storage");
+                                    " more bytes in this account, but the messages need " +
+                                    std::to_string(needed) + "; raise the account's storage limit");
 }
 
 // One that the server will not take is better known now than hours later.
@@ -162,7 +162,8 @@ Status Mover::BringMessages(const std::string& name, const Plan& plan, MovedChan
     if (fruitless > kFruitlessMax) return status;
     is_careful = true;
     if (!is_lost) continue;
-    watcher_.Say(options_.server.Shown() + " went away (" + status.message() + "); trying again");
+    watcher_.Say("Lost the connection to " + options_.server.Shown() + " (" + status.message() +
+                 "); retrying.");
     link_.Close();
     Pause(kTryEvery);
   }

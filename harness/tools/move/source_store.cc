@@ -53,8 +53,8 @@ class MessageForwarder : public stores::MessageVisitor {
     if (found.opened_by != nullptr) ++opened_by_[found.opened_by->name];
     if (found.is_locked() && !options_.as_stored) {
       message.is_locked = true;
-      message.why = options_.has_keys ? "it is sealed, and no given key opens it"
-                                      : "it is sealed, and no key was given";
+      message.why = options_.has_keys ? "none of the given keys decrypts it"
+                                      : "it is encrypted, and no key was given";
     }
     return take_(message);
   }
@@ -110,9 +110,9 @@ Result<std::map<std::string, std::vector<Durable>>> SourceStore::Durables() {
   const stores::Location& location = options_.location;
   if (const std::string node = store_.ClusterNodeId(); !node.empty() && location.raft_log.empty()) {
     return Status(Code::kInvalid,
-                  location.address + " is of node " + node +
-                      " of a cluster, whose durable subscriptions are in its Raft log alone: give "
-                      "the folder that has its raft.log by --raft-log");
+                  location.address + " belongs to cluster node " + node +
+                      ", which keeps its durable subscriptions in its Raft log; use --raft-log to "
+                      "specify the directory that contains raft.log");
   }
   auto listed = store_.ListConsumers();
   if (!listed.ok())

@@ -35,16 +35,16 @@ Status CheckConfiguration(const json& configuration, const std::string& name,
   }
   if (subjects != channel) {
     return Status(Code::kInvalid,
-                  "stream " + name + " (subjects: " + subjects +
-                      ") already takes what is published to " + channel +
-                      ": a moved channel needs a stream of its own. Take the subject "
-                      "away from that stream, or leave the channel out");
+                  "stream " + name + " (subjects: " + subjects + ") already captures the subject " +
+                      channel +
+                      ", but each channel needs its own stream. Remove the subject from that "
+                      "stream, or use --channel to move only the other channels");
   }
   const std::string retention = TextOf(configuration, "retention");
   if (retention == "limits") return Status();
-  return Status(Code::kInvalid, "stream " + name + " has the retention " + retention +
-                                    ", and would drop messages before their readers come: make it "
-                                    "one of retention limits");
+  return Status(Code::kInvalid, "stream " + name + " has the retention policy " + retention +
+                                    " and would delete messages before they are read; use the "
+                                    "retention policy limits instead");
 }
 
 }  // namespace
@@ -63,11 +63,11 @@ Result<TargetStream> FindStream(Connection& connection, const std::string& chann
   if (!newest.is_there || IsMoved(newest, channel)) return TargetStream{name, false};
   ATREST_ASSIGN(const StreamMessage moved, MessageOf(connection, name, {{"seq", last}}));
   if (last != 0 && moved.is_there && IsMoved(moved, channel)) return TargetStream{name, true};
-  return Status(Code::kInvalid,
-                "stream " + name + " holds messages that are not of channel " + channel +
-                    " (the last is number " + std::to_string(newest.sequence) +
-                    "): the channel's own would lose their numbers and order. Publish there only "
-                    "when all of the channel has been moved");
+  return Status(Code::kInvalid, "stream " + name +
+                                    " contains messages that did not come from channel " + channel +
+                                    " (the last has sequence " + std::to_string(newest.sequence) +
+                                    "), so the channel's messages cannot keep their sequences. Do "
+                                    "not publish to the stream until the move is complete");
 }
 
 Result<std::string> MakeStream(Connection& connection, const std::string& channel, uint64_t first,
@@ -91,8 +91,8 @@ Result<std::string> MakeStream(Connection& connection, const std::string& channe
     why = made.why;
     if (made.error != kStreamNameInUse) break;
   }
-  return Status(Code::kInvalid, "no stream can be made for channel " + channel + ": " +
-                                    (why.empty() ? "all names for it are taken" : why));
+  return Status(Code::kInvalid, "cannot create a stream for channel " + channel + ": " +
+                                    (why.empty() ? "all candidate names are in use" : why));
 }
 
 }  // namespace atrest::moving
