@@ -118,10 +118,11 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
 
 std::string PropertiesText() {
   std::ostringstream out;
-  out << "# Properties\n\nEach property must hold in every scenario that is generated for it. A "
-         "scenario fails if it violates\none of the listed requirements "
-         "(`scenarios/requirements.json`) or any conformance requirement.\n\n| property | what "
-         "holds | requirements | suite | needs |\n|---|---|---|---|---|\n";
+  out << "# Properties\n\n"
+         "Each holds for every scenario of its generator: none of "
+         "them\nshows a finding of its requirements (`scenarios/requirements.json`), nor one of "
+         "conformance.\n\n"
+         "| property | what holds | requirements | suite | needs |\n|---|---|---|---|---|\n";
   for (const Property& property : Properties()) {
     out << "| `" << property.id << "` | " << property.sentence << " | "
         << Join(property.requirements) << " | " << verdict::NameOf(property.suite) << " | "
