@@ -54,7 +54,7 @@ RESTRICTED = {
     # The model shares no code with the reference that it judges.
     "harness/conformance/judge/model": harness("scenario"),
     "harness/conformance/judge/disk": reference("base") | harness("scenario/verdict stores"),
-    "harness/conformance/fuzz/generate": reference("base") | harness("scenario"),
+    "harness/conformance/fuzz/generate": reference("base") | harness("base scenario"),
     "harness/conformance/report": reference("base") | harness("base scenario/verdict"),
     # The load generator is a client of any server.
     "harness/conformance/bench/load": reference("base wire") | harness("base drivers/process"),

@@ -9,10 +9,6 @@
 
 namespace atrest::inspect {
 
-std::string Counted(uint64_t count, const std::string& one, const std::string& many) {
-  return std::to_string(count) + " " + (count == 1 ? one : many);
-}
-
 std::string ShownPayload(ByteView payload) {
   constexpr size_t kTextMax = 160;
   constexpr size_t kBytesMax = 32;

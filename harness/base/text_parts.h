@@ -5,12 +5,10 @@
 #include <cstdint>
 #include <string>
 
+#include "harness/base/text.h"
 #include "reference/base/bytes.h"
 
 namespace atrest::inspect {
-
-// "1 message", "2 messages".
-std::string Counted(uint64_t count, const std::string& one, const std::string& many);
 
 // "2026-11-21T20:56:26.123456789Z"
 std::string Utc(int64_t timestamp_ns);

@@ -17,7 +17,6 @@
 namespace atrest::cli {
 namespace {
 
-using inspect::Counted;
 using verdict::ExitCode;
 
 constexpr char kExportFooter[] =

@@ -22,7 +22,6 @@ namespace atrest::cli {
 namespace {
 
 using inspect::Align;
-using inspect::Counted;
 using verdict::ExitCode;
 
 constexpr ExitCode kNotAllMoved = ExitCode::kConformanceFailed;

@@ -49,10 +49,4 @@ std::string ReplayOf(const Tried& tried, const Kill& kill) {
          " --cases 1" + target + (is_usual ? "" : " --driver-seed " + seed);
 }
 
-std::string Joined(const std::set<std::string>& words) {
-  std::string joined;
-  for (const std::string& word : words) joined += (joined.empty() ? "" : ", ") + word;
-  return joined;
-}
-
 }  // namespace atrest::prove

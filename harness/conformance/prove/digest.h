@@ -31,7 +31,4 @@ const std::string& ReasonOf(const Kill& kill);
 // The command that shows KILL again.
 std::string ReplayOf(const Tried& tried, const Kill& kill);
 
-// "model, disk"
-std::string Joined(const std::set<std::string>& words);
-
 }  // namespace atrest::prove

@@ -3,6 +3,7 @@
 #include <iomanip>
 #include <sstream>
 
+#include "harness/base/text.h"
 #include "harness/conformance/prove/digest.h"
 #include "harness/conformance/prove/matrix.h"
 
@@ -56,7 +57,7 @@ void PrintTried(const Tried& tried, std::ostream& out) {
   if (!tried.evidence.trouble.empty()) {
     out << tried.evidence.trouble;
   } else if (digest.first != nullptr) {
-    out << ChecksOf(digest) << " (" << Joined(digest.oracles) << "); " << digest.first->check
+    out << ChecksOf(digest) << " (" << Join(digest.oracles) << "); " << digest.first->check
         << CasesOf(*digest.first) << ": " << ReasonOf(*digest.first);
   }
   out << '\n';
@@ -67,10 +68,9 @@ void PrintTried(const Tried& tried, std::ostream& out) {
 // What does not fail the gate, and is to be known.
 void PrintRemarks(const Tried& tried, std::ostream& out) {
   if (IsVariant(tried) && !UnnamedOf(tried).empty())
-    out << "unnamed: " << tried.row->name << " also differs in " << Joined(UnnamedOf(tried))
-        << '\n';
+    out << "unnamed: " << tried.row->name << " also differs in " << Join(UnnamedOf(tried)) << '\n';
   if (!tried.evidence.undecided.empty())
-    out << "undecided: " << tried.row->name << ", by " << Joined(tried.evidence.undecided) << '\n';
+    out << "undecided: " << tried.row->name << ", by " << Join(tried.evidence.undecided) << '\n';
 }
 
 void MarkdownFaults(const Matrix& matrix, std::ostream& out) {
@@ -81,7 +81,7 @@ void MarkdownFaults(const Matrix& matrix, std::ostream& out) {
     const Digest digest = DigestOf(*tried.row, tried.evidence);
     out << "| `" << tried.row->name << "` | " << fault::NameOf(tried.row->kind) << " | "
         << NameOf(OutcomeOf(tried)) << " | " << digest.scenarios << " | " << digest.properties
-        << " | " << Joined(digest.oracles) << " | " << Joined(digest.requirements) << " | ";
+        << " | " << Join(digest.oracles) << " | " << Join(digest.requirements) << " | ";
     if (digest.first != nullptr)
       out << digest.first->check << CasesOf(*digest.first) << " (" << ReasonOf(*digest.first)
           << ")";
@@ -98,10 +98,10 @@ void MarkdownVariants(const Matrix& matrix, std::ostream& out) {
     if (digest.first == nullptr) {
       out << "nothing that a check looks at";
     } else {
-      out << ChecksOf(digest) << ": " << Joined(digest.requirements);
+      out << ChecksOf(digest) << ": " << Join(digest.requirements);
     }
     const auto unnamed = UnnamedOf(tried);
-    if (!unnamed.empty()) out << "; unnamed: " << Joined(unnamed);
+    if (!unnamed.empty()) out << "; unnamed: " << Join(unnamed);
     out << " |\n";
   }
 }
@@ -115,7 +115,7 @@ void MarkdownUndecided(const Matrix& matrix, std::ostream& out) {
   out << "\n## Undecided: where a check could not tell, and can without the fault\n\n";
   for (const Tried& tried : matrix.tried) {
     const auto& checks = tried.evidence.undecided;
-    if (!checks.empty()) out << "- `" << tried.row->name << "`: " << Joined(checks) << '\n';
+    if (!checks.empty()) out << "- `" << tried.row->name << "`: " << Join(checks) << '\n';
   }
 }
 

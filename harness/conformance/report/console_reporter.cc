@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/base/printable.h"
+#include "harness/base/text.h"
 #include "harness/conformance/report/console_text.h"
 #include "harness/conformance/report/contrast.h"
 #include "harness/conformance/report/explanation.h"
@@ -78,7 +79,7 @@ class CausePrinter {
     Line(contrast.expected.empty() ? "why" : "seen", contrast.seen);
     const size_t first =
         verdict.trace.size() > kStepsMax ? verdict.trace.size() - kStepsMax : size_t{0};
-    if (first > 0) Line("", "(" + CountOf(first, "step") + " before these)");
+    if (first > 0) Line("", "(" + Counted(first, "step") + " before these)");
     for (size_t i = first; i < verdict.trace.size(); ++i)
       Line("step " + std::to_string(i + 1), Shortened(verdict.trace[i], kStepColumnsMax));
     for (const std::string& line : LogWorthReading(verdict)) Line("log", line);
@@ -142,7 +143,7 @@ void PrintCauses(const RunSummary& summary, const ConsoleStyle& style, std::ostr
   if (!rest.empty()) out << '\n';
   for (size_t i = 0; i < std::min(rest.size(), kCausesMax); ++i) printer.InALine(rest[i]);
   if (rest.size() > kCausesMax)
-    out << "and " << CountOf(rest.size() - kCausesMax, "more cause") << '\n';
+    out << "and " << Counted(rest.size() - kCausesMax, "more cause") << '\n';
   if (in_full < causes.size())
     out << "\n--html shows each of the " << causes.size() << " causes in full\n";
 }
@@ -203,7 +204,7 @@ void ConsoleReporter::Progressed(const verdict::Progress& progress) {
   const bool is_due = style_.is_terminal || progress.seconds - told_at_ >= kQuietSeconds;
   if (!is_due || progress.done >= progress.planned) return;
   told_at_ = progress.seconds;
-  std::string line = std::to_string(progress.done) + " of " + CountOf(progress.planned, "scenario");
+  std::string line = std::to_string(progress.done) + " of " + Counted(progress.planned, "scenario");
   if (failed_ > 0) line += ", " + std::to_string(failed_) + " to look at";
   if (progress.seconds >= kGuessAfterSeconds) {
     const auto done = static_cast<double>(progress.done);

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/base/text.h"
 #include "harness/scenario/verdict/causes.h"
 
 namespace atrest::report {
@@ -35,28 +36,24 @@ std::string Verb(size_t count, const char* one, const char* several) {
 Headline Failed(const RunSummary& summary, const Counts& counts) {
   if (counts.failed > 0) {
     return {Mood::kBad, "FAILED",
-            CountOf(counts.failed, "scenario") + Verb(counts.failed, " breaks", " break") +
+            Counted(counts.failed, "scenario") + Verb(counts.failed, " breaks", " break") +
                 " what the documentation promises"};
   }
   return {Mood::kBad, "FAILED",
-          CountOf(summary.departures.size(), "verdict") +
+          Counted(summary.departures.size(), "verdict") +
               Verb(summary.departures.size(), " is", " are") + " not as the list of known " +
               "failures says"};
 }
 
 Headline Passed(const Counts& counts) {
-  std::string text = CountOf(counts.passed, "scenario") + " as expected";
-  if (counts.known > 0) text += ", " + CountOf(counts.known, "failure") + " known before";
+  std::string text = Counted(counts.passed, "scenario") + " as expected";
+  if (counts.known > 0) text += ", " + Counted(counts.known, "failure") + " known before";
   if (counts.differs + counts.findings > 0)
     text += "; what differs or was found beside that fails a run only with --strict";
   return {Mood::kGood, "passed", text};
 }
 
 }  // namespace
-
-std::string CountOf(size_t count, const std::string& noun) {
-  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
-}
 
 std::vector<std::string> LogWorthReading(const verdict::Verdict& verdict) {
   std::vector<std::string> lines;
@@ -82,29 +79,29 @@ Headline HeadlineOf(const RunSummary& summary) {
     case ExitCode::kTerminated:
       return {Mood::kBad, "INTERRUPTED",
               std::to_string(summary.verdicts.size()) + " of " +
-                  CountOf(summary.planned, "scenario") + " were done, " +
+                  Counted(summary.planned, "scenario") + " were done, " +
                   std::to_string(counts.failed) + " failed"};
     case ExitCode::kHarnessFailed:
       return {Mood::kBad, "ERROR",
-              CountOf(counts.errors, "scenario") +
+              Counted(counts.errors, "scenario") +
                   " could not be run by atrest, which says nothing of the target"};
     case ExitCode::kConformanceFailed:
       return Failed(summary, counts);
     case ExitCode::kUndecided:
       return {
           Mood::kUnsure, "UNDECIDED",
-          "nothing failed, but " + CountOf(counts.undecided, "scenario") + " could not be decided"};
+          "nothing failed, but " + Counted(counts.undecided, "scenario") + " could not be decided"};
     case ExitCode::kNothingRun:
       return {Mood::kUnsure, "NOTHING RUN",
               summary.verdicts.empty() ? "there was no scenario"
                                        : "each scenario needs something that the target lacks"};
     case ExitCode::kCompatibilityDiffers:
       return {Mood::kBad, "FAILED",
-              CountOf(counts.differs, "scenario") + Verb(counts.differs, " ends", " end") +
+              Counted(counts.differs, "scenario") + Verb(counts.differs, " ends", " end") +
                   " otherwise than with NATS Streaming Server 0.25.6 (--strict)"};
     case ExitCode::kHardeningFindings:
       return {Mood::kBad, "FAILED",
-              CountOf(counts.findings, "finding") + " of hardening (--strict)"};
+              Counted(counts.findings, "finding") + " of hardening (--strict)"};
     default:
       return Passed(counts);
   }
@@ -112,18 +109,18 @@ Headline HeadlineOf(const RunSummary& summary) {
 
 std::string CountsLine(const RunSummary& summary) {
   const Counts counts = verdict::CountsOf(summary);
-  std::string line = CountOf(summary.verdicts.size(), "scenario") + ": " +
+  std::string line = Counted(summary.verdicts.size(), "scenario") + ": " +
                      std::to_string(counts.passed) + " passed, " + std::to_string(counts.failed) +
                      " failed";
   const auto add = [&](size_t count, const std::string& text) {
     if (count > 0) line += ", " + text;
   };
-  add(counts.errors, CountOf(counts.errors, "harness error"));
+  add(counts.errors, Counted(counts.errors, "harness error"));
   add(counts.undecided, std::to_string(counts.undecided) + " undecided");
   add(counts.differs, std::to_string(counts.differs) + Verb(counts.differs, " differs", " differ") +
                           " (compatibility)");
-  add(counts.findings, CountOf(counts.findings, "finding") + " (hardening)");
-  add(counts.known, CountOf(counts.known, "known failure"));
+  add(counts.findings, Counted(counts.findings, "finding") + " (hardening)");
+  add(counts.known, Counted(counts.known, "known failure"));
   add(counts.disputed, std::to_string(counts.disputed) + " disputed");
   add(counts.skipped, std::to_string(counts.skipped) + " skipped");
   return line;

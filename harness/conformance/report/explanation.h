@@ -9,9 +9,6 @@
 
 namespace atrest::report {
 
-// "1 scenario", "2 scenarios". For regular nouns.
-std::string CountOf(size_t count, const std::string& noun);
-
 // Of VERDICT's log the latest lines that warn or report errors; of one that crashed, and warned of
 // nothing, the latest lines of all. What every start writes is left out.
 std::vector<std::string> LogWorthReading(const verdict::Verdict& verdict);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/base/printable.h"
+#include "harness/base/text.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/scenario/verdict/causes.h"
 
@@ -60,7 +61,7 @@ void GithubReporter::RunEnded(const RunSummary& summary) {
     std::string text = causes[i].text;
     const auto claim = summary.claims.find(first.requirement);
     if (claim != summary.claims.end()) text += "\n" + claim->first + ": " + claim->second;
-    if (more > 0) text += "\nand in " + CountOf(more, "more scenario");
+    if (more > 0) text += "\nand in " + Counted(more, "more scenario");
     if (!first.replay.empty()) text += "\n" + first.replay;
     Annotate(CommandFor(first, summary),
              std::string(verdict::ShownKind(first)) + " " + first.scenario, text, out_);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/base/printable.h"
+#include "harness/base/text.h"
 #include "harness/conformance/report/contrast.h"
 #include "harness/conformance/report/explanation.h"
 
@@ -39,7 +40,7 @@ void AddRecord(pugi::xml_node parent, const verdict::ShownRecord& record) {
   for (const RecordPart& part : record.parts) {
     const uint64_t size = part.bytes.size() + part.left_out;
     pugi::xml_node span = AddElement(bytes, "span", part.kind);
-    AddElement(span, "b", "", NameOf(part) + ", " + CountOf(size, "byte"));
+    AddElement(span, "b", "", NameOf(part) + ", " + Counted(size, "byte"));
     std::string text = Hex(part.bytes);
     if (part.left_out > 0)
       text += part.bytes.empty() ? "not shown" : " and " + std::to_string(part.left_out) + " more";
@@ -83,7 +84,7 @@ void AddLog(pugi::xml_node parent, const Verdict& verdict) {
   }
   if (worth_reading.size() == verdict.log.size()) return;
   pugi::xml_node whole = AddElement(parent, "details");
-  AddElement(whole, "summary", "", "The whole log, " + CountOf(verdict.log.size(), "line"));
+  AddElement(whole, "summary", "", "The whole log, " + Counted(verdict.log.size(), "line"));
   AddElement(whole, "pre", "", lines(verdict.log));
 }
 

@@ -7,6 +7,7 @@
 
 #include "harness/base/page_assets.h"
 #include "harness/base/printable.h"
+#include "harness/base/text.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/html_data.h"
 #include "harness/conformance/report/html_detail.h"
@@ -85,7 +86,7 @@ void AddCause(pugi::xml_node parent, const verdict::Cause& cause, const RunSumma
              verdict::ShownKind(first));
   AddElement(head, "span", "message", cause.text);
   AddElement(head, "span", "count", first.requirement);
-  AddElement(head, "span", "count", CountOf(cause.members.size(), "scenario"));
+  AddElement(head, "span", "count", Counted(cause.members.size(), "scenario"));
   pugi::xml_node body = AddElement(parent, "div", "detail");
   AddSearch(AddElement(body, "p", "scenario"), first.scenario);
   AddDetail(body, first, summary);
@@ -100,7 +101,7 @@ void AddCauses(pugi::xml_node parent, const std::string& title,
   for (size_t i = 0; i < std::min(causes.size(), kCausesMax); ++i)
     AddCause(AddElement(section, "details"), causes[i], summary);
   if (causes.size() > kCausesMax)
-    AddElement(section, "p", "", "and " + CountOf(causes.size() - kCausesMax, "more cause"));
+    AddElement(section, "p", "", "and " + Counted(causes.size() - kCausesMax, "more cause"));
 }
 
 void AddFailures(pugi::xml_node parent, const RunSummary& summary, bool is_one_of_several) {
@@ -179,7 +180,7 @@ void AddRequirements(pugi::xml_node parent, const std::vector<RunSummary>& runs)
     pugi::xml_node head = AddElement(part, "summary");
     AddElement(head, "span", "message", verdict::NameOf(suite));
     AddElement(head, "span", "count",
-               CountOf(rows.size(), "requirement") +
+               Counted(rows.size(), "requirement") +
                    (broken > 0 ? ", " + std::to_string(broken) + " broken" : std::string()));
     pugi::xml_node table = AddElement(AddElement(part, "div", "wide"), "table");
     pugi::xml_node names = AddElement(AddElement(table, "thead"), "tr");

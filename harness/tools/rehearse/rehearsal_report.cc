@@ -5,6 +5,7 @@
 
 #include "harness/base/paragraphs.h"
 #include "harness/base/print_json.h"
+#include "harness/base/text.h"
 
 namespace atrest::rehearse {
 namespace {
@@ -13,16 +14,6 @@ using diagnosis::Paragraphs;
 using std::to_string;
 
 constexpr size_t kLinesMax = 20;  // of one kind; JSON has all
-
-std::string Counted(uint64_t count, const char* one) {
-  return to_string(count) + " " + one + (count == 1 ? "" : "s");
-}
-
-std::string Joined(const std::vector<std::string>& names) {
-  std::string text;
-  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
-  return text;
-}
 
 class Lines {
  public:
@@ -73,7 +64,7 @@ std::string WhatIsLost(const Difference& difference) {
     const size_t count = difference.lost_consumers.size();
     text += (text.empty() ? "" : "; ") +
             std::string(count == 1 ? "the consumer " : "the consumers ") +
-            Joined(difference.lost_consumers);
+            Join(difference.lost_consumers);
   }
   return text;
 }

@@ -5,15 +5,12 @@
 
 #include "harness/base/paragraphs.h"
 #include "harness/base/print_json.h"
+#include "harness/base/text.h"
 
 namespace atrest::rescue {
 namespace {
 
 constexpr size_t kLinesMax = 20;  // of one kind for a stream; JSON has all
-
-std::string Count(uint64_t count, const std::string& one, const std::string& many) {
-  return std::to_string(count) + " " + (count == 1 ? one : many);
-}
 
 void AddLines(diagnosis::Paragraphs& text, const std::string& label,
               const std::vector<std::string>& lines) {
@@ -37,7 +34,7 @@ std::string Position(const stores::FoundConsumer& consumer) {
 
 void AddStream(diagnosis::Paragraphs& text, const Rescued& stream) {
   text.Add("Stream", stream.name + ": " +
-                         (stream.is_written ? Count(stream.messages, "message", "messages") + "."
+                         (stream.is_written ? Counted(stream.messages, "message", "messages") + "."
                                             : std::string("not recovered.")));
   AddLines(text, "repaired: ", stream.mended);
   AddLines(text, "CHECK: ", stream.to_check);
@@ -91,13 +88,13 @@ std::string PrintReport(const Report& report, const std::string& out) {
   if (report.has_any()) {
     text.Add(
         "Rescued",
-        "Recovered " + Count(report.messages(), "message", "messages") + " in " +
-            Count(report.streams.size(), "stream", "streams") + " from " + report.what + "." +
+        "Recovered " + Counted(report.messages(), "message", "messages") + " in " +
+            Counted(report.streams.size(), "stream", "streams") + " from " + report.what + "." +
             (report.is_all() ? " Everything that the files record was recovered."
                              : " Something was lost or needs checking; see LOST and CHECK below."));
   }
   const auto opened = [&](uint64_t count) {
-    return Count(count, report.opened, report.opened + "s");
+    return Counted(count, report.opened, report.opened + "s");
   };
   for (const KeyUse& key : report.keys) {
     text.Add("Keys", key.name + " decrypts " + opened(key.opened) + ".");

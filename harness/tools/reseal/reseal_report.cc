@@ -21,7 +21,6 @@ uint64_t Total(const std::map<std::string, uint64_t>& counts) {
 }  // namespace
 
 std::string PrintSummary(const Request& request, const Summary& summary, const std::string& out) {
-  using inspect::Counted;
   std::string what = Counted(Total(summary.messages), "message", "messages");
   if (!summary.log_entries.empty())
     what += " and " + Counted(Total(summary.log_entries), "Raft entry", "Raft entries");

@@ -4,4 +4,4 @@ atrest_library(harness_conformance_fuzz_generate
           nasty_request.cc nasty_tamper.cc pair_settings.cc phrases.cc properties.cc
           properties_table.cc story.cc jetstream/focus.cc
   TESTS coverage_test.cc generate_scenarios_test.cc
-  DEPS harness_scenario harness_scenario_verdict reference_base)
+  DEPS harness_base harness_scenario harness_scenario_verdict reference_base)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/base/text.h"
 #include "harness/scenario/needs.h"
 
 namespace atrest::generate {
@@ -49,12 +50,6 @@ void Spread(scenario::Scenario& scenario, Random& random) {
     steps.push_back({"", scenario::Elect{}, std::string(1, node)});
   }
   scenario.steps = std::move(steps);
-}
-
-std::string Join(const std::vector<std::string>& items) {
-  std::string text;
-  for (const std::string& item : items) text += (text.empty() ? "" : ", ") + item;
-  return text;
 }
 
 }  // namespace

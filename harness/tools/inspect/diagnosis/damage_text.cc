@@ -10,7 +10,6 @@
 namespace atrest::diagnosis {
 namespace {
 
-using inspect::Counted;
 using inspect::DamageKind;
 
 constexpr size_t kLinesMax = 12;

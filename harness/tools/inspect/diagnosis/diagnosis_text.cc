@@ -14,7 +14,6 @@
 namespace atrest::diagnosis {
 namespace {
 
-using inspect::Counted;
 using std::to_string;
 
 constexpr size_t kFailuresShown = 5;

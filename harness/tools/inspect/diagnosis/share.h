@@ -14,8 +14,8 @@ inline std::string Share(uint64_t part, uint64_t whole, const std::string& one,
                          const std::string& many) {
   if (part == whole && whole == 1) return "the only " + one;
   if (part == whole) return "all " + std::to_string(whole) + " " + many;
-  if (part == 0 && whole > 1) return "none of the " + inspect::Counted(whole, one, many);
-  return std::to_string(part) + " of " + inspect::Counted(whole, one, many);
+  if (part == 0 && whole > 1) return "none of the " + Counted(whole, one, many);
+  return std::to_string(part) + " of " + Counted(whole, one, many);
 }
 
 }  // namespace atrest::diagnosis

@@ -8,6 +8,7 @@
 
 #include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
+#include "harness/base/text.h"
 #include "reference/base/saved_text.h"
 
 namespace atrest::rescue {
@@ -197,12 +198,6 @@ NewConfiguration Guess(const KnownOfStream& known) {
   return guess;
 }
 
-std::string Joined(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& word : words) text += (text.empty() ? "" : ", ") + word;
-  return text;
-}
-
 std::string Stored(const GivenConfiguration& given, const KnownOfStream& known) {
   Json json = {{"Created", given.created.empty() ? TimeText(known.first_ns) : given.created}};
   const Json config = ParseOrderedJson(given.config);
@@ -248,7 +243,7 @@ NewConfiguration MakeConfiguration(const KnownOfStream& known,
   if (!given) {
     NewConfiguration guess = Guess(known);
     guess.remark = "the stream configuration was lost and had to be guessed (subjects: " +
-                   (guess.subjects.empty() ? "none" : Joined(guess.subjects)) +
+                   (guess.subjects.empty() ? "none" : Join(guess.subjects)) +
                    "; `retention: limits`; no limits set). " + guess.remark +
                    ". If you have the original, run the command again with --stream-config";
     return guess;

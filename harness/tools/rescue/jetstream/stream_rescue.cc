@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/base/text.h"
 #include "harness/tools/rescue/jetstream/consumer_rescue.h"
 
 namespace atrest::rescue {
@@ -17,10 +18,6 @@ using stores::jetstream::StreamIndex;
 constexpr uint64_t kGapListedMax = 1 << 20;
 constexpr size_t kRangesMax = 10;  // that are named
 constexpr size_t kPlacesMax = 50;
-
-std::string Count(uint64_t count, const std::string& one, const std::string& many) {
-  return std::to_string(count) + " " + (count == 1 ? one : many);
-}
 
 bool IsDamaged(const StreamCopy& copy) {
   return !copy.unread.empty() || !copy.wrong.empty() || copy.lacking > 0 ||
@@ -147,7 +144,7 @@ Result<Rescued> StreamRescue::Run() {
   const auto fewest = std::ranges::min(copies_, {}, &StreamCopy::dropped)->dropped;
   if (fewest > 0) {
     outcome_.to_check.push_back("no file contains the first " +
-                                Count(fewest, "message", "messages") +
+                                Counted(fewest, "message", "messages") +
                                 " that the index lists. Either the server deleted them to enforce "
                                 "a limit, or the oldest block files are missing");
   }
@@ -191,7 +188,7 @@ Status StreamRescue::KeepBlocks() {
         options_.sealer->KeyFile(key.opened->seed, place_.account, place_.stream + ":" + number)));
   }
   if (resealed > 0) {
-    outcome_.mended.push_back("re-encrypted " + Count(resealed, "key file", "key files") +
+    outcome_.mended.push_back("re-encrypted " + Counted(resealed, "key file", "key files") +
                               " with the key of the new store");
   }
   return Status();
@@ -256,7 +253,7 @@ Status StreamRescue::Merge(StreamWriter& writer) {
   if (next != 0) CountMissing(next, last + 1);
   if (different > 0) {
     outcome_.lost.push_back("the stores disagree on the contents of " +
-                            Count(different, "message", "messages") +
+                            Counted(different, "message", "messages") +
                             "; the version in the store that was listed first was kept");
   }
   return Status();
@@ -267,8 +264,8 @@ void StreamRescue::SayDamage() {
   for (const StreamCopy* copy : copies_) {
     const std::string in = copies_.size() > 1 ? copy->store_name + ": " : "";
     if (copy->lacking > 0 && copy->unread.empty() && copy->wrong.empty()) {
-      places.push_back(in + "the block files lack " + Count(copy->lacking, "message", "messages") +
-                       " that the index lists");
+      places.push_back(in + "the block files lack " +
+                       Counted(copy->lacking, "message", "messages") + " that the index lists");
     }
     for (const stores::Unread& unread : copy->unread) {
       places.push_back(in + unread.file + " at byte " + std::to_string(unread.offset) + ": " +
@@ -279,7 +276,7 @@ void StreamRescue::SayDamage() {
     }
   }
   if (missing_count_ > 0) {
-    std::string text = Count(missing_count_, "message", "messages") + ", sequence ";
+    std::string text = Counted(missing_count_, "message", "messages") + ", sequence ";
     for (size_t i = 0; i < std::min(missing_.size(), kRangesMax); ++i) {
       const auto [first, last] = missing_[i];
       text += (i == 0 ? "" : ", ") + std::to_string(first) +
