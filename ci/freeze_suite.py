@@ -26,7 +26,7 @@ def scenario_files(root):
 
 
 def content_hash(document):
-    """Of a JSON value, whatever its formatting; harness/suite/suite_version.h has the same."""
+    """Of a JSON value, whatever its formatting; suite_version.h of the harness has the same."""
     canonical = json.dumps(document, sort_keys=True, separators=(",", ":"), ensure_ascii=False)
     return hashlib.sha256(canonical.encode()).hexdigest()
 

@@ -102,7 +102,7 @@ class TreeTest(unittest.TestCase):
                          ["scenarios/known_failures/x.txt: a/gone is not a scenario"])
 
     def test_the_hash_is_of_the_canonical_form(self):
-        # As harness/suite/suite_version_test.cc has it.
+        # As harness/conformance/suite/suite_version_test.cc has it.
         self.assertEqual(
             freeze_suite.content_hash(json.loads('{"b": [1, "\\u00e9\\n"], "a": null}')),
             "c46d0a23acf19afe51d9fc9a08040e14a409df1595fb0ba12e6177032a71b678")

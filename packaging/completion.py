@@ -1,6 +1,7 @@
 """Completion of a program's command line by bash, zsh and fish, made of its options.
 
-An option table is what the program prints with --options-json, see harness/options/options_json.h.
+An option table is what the program prints with --options-json,
+see harness/base/options/options_json.h.
 """
 import re
 import shlex

@@ -1,6 +1,7 @@
 """Manual pages, made of the options of a program.
 
-An option table is what the program prints with --options-json, see harness/options/options_json.h.
+An option table is what the program prints with --options-json,
+see harness/base/options/options_json.h.
 """
 import re
 from typing import Any

@@ -1,6 +1,6 @@
 // The options by which a verb is given keys: from files, environment variables or the command line.
 // A key is taken with its bytes exactly as they are; what a file may stand for besides is for
-// harness/keys.
+// harness/stores/keys.
 // Errors: CommandError (command.h), which never holds a key.
 // Threads: one.
 #pragma once

@@ -1,5 +1,5 @@
 // One measurement of a server program on a new store: it is started, takes and gives messages
-// (harness/load/throughput.h), is stopped, and opens the store again.
+// (harness/conformance/bench/load/throughput.h), is stopped, and opens the store again.
 // Errors: kInvalid where it refuses to start; kIo where it loses or changes a message.
 // Threads: one.
 #pragma once

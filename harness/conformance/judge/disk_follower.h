@@ -1,9 +1,9 @@
-// Follows a scenario with the disk oracle (harness/disktruth): tells it what each step did, and has
-// it look at the target's files behind every step. Of a target that writes the known file format,
-// in a scenario whose publishes are all the harness's own, every byte is judged. Of any other
-// target with files, and in any other scenario, only whether a secret stands there in clear, up to
-// the step in which the harness itself changes the files, or starts a single node of a cluster
-// without encryption.
+// Follows a scenario with the disk oracle (harness/conformance/judge/disk): tells it what each step
+// did, and has it look at the target's files behind every step. Of a target that writes the known
+// file format, in a scenario whose publishes are all the harness's own, every byte is judged. Of
+// any other target with files, and in any other scenario, only whether a secret stands there in
+// clear, up to the step in which the harness itself changes the files, or starts a single node of a
+// cluster without encryption.
 // Ownership: the driver is borrowed.
 // Threads: none shared.
 #pragma once

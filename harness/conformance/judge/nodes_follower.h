@@ -1,8 +1,8 @@
-// Follows a scenario on the nodes of a cluster, and has the checkers of clusters (harness/cluster)
-// look at the files of all nodes behind the last step: whether every node's Raft log and store are
-// sealed, under its own key and with nonces of their own, and whether the logs agree. They speak
-// only of what was started with settings that are read here, on files that the harness itself did
-// not change.
+// Follows a scenario on the nodes of a cluster, and has the checkers of clusters
+// (harness/conformance/judge/cluster) look at the files of all nodes behind the last step: whether
+// every node's Raft log and store are sealed, under its own key and with nonces of their own, and
+// whether the logs agree. They speak only of what was started with settings that are read here, on
+// files that the harness itself did not change.
 // Ownership: the driver is borrowed.
 // Threads: none shared.
 #pragma once

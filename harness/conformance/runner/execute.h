@@ -1,5 +1,6 @@
 // Executes one scenario on one driver: does one step after the other (perform.h), tells observers,
-// and has it judged (harness/judge). A server is a cluster of one node here: there is one way.
+// and has it judged (harness/conformance/judge). A server is a cluster of one node here: there is
+// one way.
 // Errors: the target's are in the verdict; so are the harness's own (Kind::kHarnessError).
 // Threads: none shared.
 #pragma once

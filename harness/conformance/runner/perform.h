@@ -1,5 +1,5 @@
 // Does the steps of one scenario on one driver: what is for the target goes to the driver, what is
-// for the files to harness/tamper, what is for the disk to the inspector. Judges nothing.
+// for the files to harness/drivers/tamper, what is for the disk to the inspector. Judges nothing.
 // A server is a cluster of one node, "". What was seen does not depend on where the store is: its
 // directory reads <store>.
 // Ownership: everything given is borrowed.

@@ -3,7 +3,7 @@
 // that for a while if it starts at all, and is cured as cluster.md 3d says: with the right settings
 // or log if it never took part, else by removing both its directories. What was done is noted as a
 // NodeDamage, before it is done.
-// Not for what becomes of it: harness/cluster knows what is documented.
+// Not for what becomes of it: harness/conformance/judge/cluster knows what is documented.
 // Ownership: borrows the nodes, the world and the injector, which does nothing meanwhile.
 // Threads: one.
 #pragma once

@@ -3,7 +3,8 @@
 // channel accepts a message, all nodes have applied the same, and a client that was never there
 // (kReader) gets it all from the first message to the last. Then rest: checkers look at everything,
 // the nodes stop, and what is on their disks goes into the hash.
-// Not for what is checked: checker.h, and the checkers of this folder and of harness/cluster.
+// Not for what is checked: checker.h, and the checkers of this folder and of
+// harness/conformance/judge/cluster.
 // Ownership: borrows the checkers and OUT.
 // Errors: what was found is in the result; nothing else can fail.
 // Threads: one.

@@ -1,5 +1,6 @@
 // Whole runs: that they are a function of their options, that they reach what they are to reach,
-// and that what is wrong is found. The checkers of files are tested in harness/cluster.
+// and that what is wrong is found. The checkers of files are tested in
+// harness/conformance/judge/cluster.
 #include "harness/conformance/sim/simulation.h"
 
 #include <gmock/gmock.h>

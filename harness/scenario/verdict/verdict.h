@@ -75,7 +75,7 @@ struct RunSummary {
 // Whether a verdict is one that a list of known failures can hold.
 bool IsFailure(const Verdict& verdict);
 
-// Process exit codes of every verb of atrest. Documented in README.md; do not renumber.
+// Process exit codes of every verb of atrest. Documented in docs/test-a-server.md; do not renumber.
 enum class ExitCode {
   kAsExpected = 0,
   kConformanceFailed = 1,

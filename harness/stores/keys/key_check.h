@@ -1,5 +1,5 @@
 // Which of the given keys opens how much, and in which reading: a key file with a line end opens
-// nothing, and what people mean is the key without it (harness/keys).
+// nothing, and what people mean is the key without it (harness/stores/keys).
 // Errors: those of inspect::Inspect. Threads: none shared.
 #pragma once
 

@@ -1,7 +1,7 @@
 // An inspection added up for people: how many messages a store holds, how they are sealed, which
 // key opens how many, what is missing. It goes by tallies, so the memory that it needs does not
 // grow with the store.
-// Not for what a server would do with it (harness/forecast).
+// Not for what a server would do with it (harness/tools/common/dry_run).
 // Errors: those of inspect::Inspect. Threads: none shared.
 #pragma once
 

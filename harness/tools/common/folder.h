@@ -1,6 +1,6 @@
 // What a folder is that somebody takes for a store, and where the store is that they mean: people
 // name the folder above it, a channel in it, or the file beside it.
-// Not for reading what is in the files (harness/inspect).
+// Not for reading what is in the files (harness/tools/inspect).
 // Errors: a path that does not exist or cannot be listed is a Status.
 // Threads: pure but for the listings, of which there are at most a few hundred.
 #pragma once

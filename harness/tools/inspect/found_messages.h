@@ -23,7 +23,7 @@ struct FoundSummary {
   uint64_t damaged = 0;   // places: records with a wrong checksum, and bytes that are no record
 };
 
-// SURVEY: what SurveyStore gave of STORE. Its paragraphs are for harness/diagnosis.
+// SURVEY: what SurveyStore gave of STORE. Its paragraphs are for harness/tools/inspect/diagnosis.
 Result<FoundSummary> PrintFound(const stores::StoreToRead& store, const stores::Survey& survey,
                                 const FoundOptions& options, std::ostream& out);
 

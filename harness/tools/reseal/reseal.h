@@ -1,7 +1,7 @@
 // A copy of a store under another key or cipher, or in clear. Every payload is opened and sealed
 // anew, so the old key opens nothing in the copy. The copy is read back with the new key alone and
 // compared before it is called done.
-// Not for damaged stores, which harness/rescue mends first: here it is all or nothing.
+// Not for damaged stores, which harness/tools/rescue mends first: here it is all or nothing.
 // Errors: kInvalid where a key is missing or the store is in use, kCorrupt where it is damaged, kIo
 // from the disk and where the copy reads otherwise than the store.
 // Ownership: all is borrowed. Threads: the store's workers, which share the files and the entropy.

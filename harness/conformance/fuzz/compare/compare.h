@@ -1,5 +1,5 @@
 // The differential program: a case is performed on both targets; what differs is performed again,
-// to tell a difference from an accident, and minimised (harness/shrink).
+// to tell a difference from an accident, and minimised (harness/conformance/fuzz/shrink).
 // Errors: a Status where a target cannot be made at all.
 // Threads: one.
 #pragma once

@@ -33,8 +33,8 @@ struct Property {
 
 const std::vector<Property>& Properties();
 
-// What two targets are compared by (harness/compare). It is none of Properties(): with one more of
-// them a seed would take another.
+// What two targets are compared by (harness/conformance/fuzz/compare). It is none of Properties():
+// with one more of them a seed would take another.
 const Property& PairProperty();
 
 // Whether a target with CAPABILITIES can be held to PROPERTY.

@@ -3,7 +3,7 @@
 // behaviour tells (docs/formats.md), so that a later tamper step fits the files. Whatever is
 // told, the result is a valid scenario that asks for nothing that the target lacks: a verb that
 // cannot be done now, or by this target, does nothing.
-// For the generators of harness/generate (focus.h), which choose what is told.
+// For the generators of harness/conformance/fuzz/generate (focus.h), which choose what is told.
 // Ownership: the generator of random numbers is borrowed.
 // Threads: none shared.
 #pragma once

@@ -1,6 +1,6 @@
 // The changes that make what steps share canonical, in all steps at once, and then what is left of
 // them singly. minimise.h has the order.
-// Private to harness/shrink.
+// Private to harness/conformance/fuzz/shrink.
 // Threads: pure functions.
 #pragma once
 

@@ -2,7 +2,7 @@
 // candidate is run. A row per requirement; where there is none, anything may fail.
 // A row may leave out what is needed, at the price of runs in vain. It must not ask for more than
 // is needed, or the minimum is missed.
-// Private to harness/shrink.
+// Private to harness/conformance/fuzz/shrink.
 // Threads: pure functions.
 #pragma once
 

@@ -1,6 +1,6 @@
 // The parts of minimising that look at a scenario as a sequence: what can be dropped, lowered and
 // put into another order.
-// Private to harness/shrink.
+// Private to harness/conformance/fuzz/shrink.
 // Threads: one.
 #pragma once
 

@@ -1,7 +1,7 @@
 // Makes a scenario that the loader accepts of one that steps have been taken from: what cannot be
 // performed any more goes, and so does what nothing refers to: labels, expectations, needs. Keys
 // stay: one that no start uses is still tried on what is on disk.
-// Private to harness/shrink.
+// Private to harness/conformance/fuzz/shrink.
 // Threads: pure functions.
 #pragma once
 

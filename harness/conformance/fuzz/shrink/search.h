@@ -1,6 +1,6 @@
 // The best scenario so far and the attempts to better it: each candidate is repaired, looked up
 // among those that were tried, looked at (ingredients.h) and only then run.
-// Private to harness/shrink.
+// Private to harness/conformance/fuzz/shrink.
 // Threads: one.
 #pragma once
 

@@ -1,5 +1,5 @@
 // The changes that make starts simpler.
-// Private to harness/shrink.
+// Private to harness/conformance/fuzz/shrink.
 // Threads: pure functions.
 #pragma once
 

@@ -1,6 +1,6 @@
 // What the steps of a scenario share by name or value, and how it is renamed in all of them at
 // once: channels, keys, clients, subscriptions, durables, groups and payloads.
-// Private to harness/shrink.
+// Private to harness/conformance/fuzz/shrink.
 // Threads: pure functions.
 #pragma once
 

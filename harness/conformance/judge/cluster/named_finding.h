@@ -10,7 +10,7 @@
 // mixed-keys           a store behind a snapshot is sealed under several keys (3d, 3e)
 // forgotten-channel    a node that ended while it installed a snapshot passed over a channel of it
 //                      when it started again, led, and made the channel anew: all that was in it
-//                      is gone, acknowledged or not (harness/sim/forgotten_channels.h)
+//                      is gone, acknowledged or not (harness/conformance/sim/forgotten_channels.h)
 // quorum-lost          so many nodes end at every start or wait for messages of their snapshots,
 //                      after damage, that nobody can be elected who might give them (3d, 3j)
 // restore-blocked      a node stays behind a working majority, which cannot read the messages that

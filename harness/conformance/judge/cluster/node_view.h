@@ -1,6 +1,7 @@
-// What one node's files hold now, read by the disk oracle's own readers (harness/disktruth) and
-// followed from look to look: only files that changed are read, only what changed in them is parsed
-// and opened. What a checker asks, and an Observer that is told of everything new.
+// What one node's files hold now, read by the disk oracle's own readers
+// (harness/conformance/judge/disk) and followed from look to look: only files that changed are
+// read, only what changed in them is parsed and opened. What a checker asks, and an Observer that
+// is told of everything new.
 // Ownership: a NodeReader borrows what a run shares and keeps the contents of the node's files.
 // Errors: what cannot be read (a directory that is gone, a disk whose process was just killed)
 // counts as it was before, or as empty where it was removed; foreign bytes never fail.

@@ -1,7 +1,7 @@
 // Follows a scenario on a JetStream server with the disk oracle of its format
-// (harness/disktruth/jetstream_truth.h): tells it what each step did, and has it look at the files
-// behind every step. Silent from the start of a single node of a cluster on that does not encrypt:
-// that node has in clear what the others encrypt.
+// (harness/conformance/judge/disk/jetstream/truth.h): tells it what each step did, and has it look
+// at the files behind every step. Silent from the start of a single node of a cluster on that does
+// not encrypt: that node has in clear what the others encrypt.
 // Ownership: scenario and driver are borrowed.
 // Threads: none shared.
 #pragma once

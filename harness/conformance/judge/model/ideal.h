@@ -9,7 +9,7 @@
 // ideal is silent rather than wrong.
 // Written from the requirements and standalone.md 1 and 3; shares no code with reference/, nor with
 // the model, which speaks for the documentation (model.h).
-// Not for bytes on disk: that is harness/disktruth.
+// Not for bytes on disk: that is harness/conformance/judge/disk.
 // Threads: none shared.
 #pragma once
 

@@ -1,6 +1,6 @@
 // Looks for what must not be in a captured store: in the bytes of every file below a directory and
 // in the names of files and directories.
-// Private to harness/capture.
+// Private to harness/conformance/runner/capture.
 // Threads: none shared.
 #pragma once
 

@@ -3,7 +3,7 @@
 // nonce, checksums that were right are right again and those that were not stay as they were. Bytes
 // that belong to no record are overwritten where they are not zero.
 // The format is docs/formats.md's.
-// Private to harness/capture.
+// Private to harness/conformance/runner/capture.
 // Threads: none shared.
 #pragma once
 

@@ -1,12 +1,13 @@
 // The target "sim": a cluster of the reference's nodes in this process, on the disks, network and
-// clock of harness/sim; of one node where nobody asks for more, and then a server like any other.
+// clock of harness/conformance/sim; of one node where nobody asks for more, and then a server like
+// any other.
 // What a client does is done by one that is made for the step, or that the scenario names; it goes
 // on trying as a client does whose library connects again.
 // What comes to rest in time is waited for in virtual time, within bounds, so that a step finds
 // what the one before it has brought about on all nodes. A node that ends by itself outside of its
 // start is a crash.
 // Texts name a node's files as the node does, relative to its directory.
-// Not for whole runs under faults: harness/sim/simulation.h.
+// Not for whole runs under faults: harness/conformance/sim/simulation.h.
 // Time and entropy are functions of the seed, so a run can be repeated byte for byte.
 // Threads: one.
 #pragma once

@@ -1,8 +1,8 @@
 // What a server would do with a store: whether it starts, and which messages it gives to clients.
 // The store is opened by the reference (reference/store), whose answers are held to the real
 // server's, on an overlay in memory: nothing of the original is changed or locked.
-// Not for saying what is in the files: harness/inspect reads them by rules of its own, and goes on
-// where a server would not.
+// Not for saying what is in the files: harness/tools/inspect reads them by rules of its own, and
+// goes on where a server would not.
 // Memory: the index records that a recovery makes anew, and the messages of one stretch of reading;
 // not the store.
 // Errors: a folder that cannot be read is a Status; a server that would not start is data.

@@ -1,7 +1,8 @@
 // What somebody needs to know whose store does not open: what is in the folder, what is wrong with
 // it, which key opens how much, what a server does with it and how it would go on. Puts together
-// what the inspector reads (harness/inspect), what a server would do (harness/forecast) and what a
-// key file may mean (harness/keys); diagnosis_text.h words it.
+// what the inspector reads (harness/tools/inspect), what a server would do
+// (harness/tools/common/dry_run) and what a key file may mean (harness/stores/keys);
+// diagnosis_text.h words it.
 // Errors: a folder that cannot be read is a Status. Nothing in a Diagnosis prints a key.
 // Threads: none shared.
 #pragma once

@@ -53,7 +53,7 @@ RaftInspection InspectNode(const std::string& node, bool keep_payloads = true) {
 }
 
 // What entries say is held to the real server's by harness/stores/raftlog, and the JSON of every
-// golden node by harness/promises.
+// golden node by ci/compat.
 TEST(RaftInspectTest, GoldenNodesAreWhole) {
   for (const std::string& node : GoldenNodes()) {
     const RaftInspection inspection = InspectNode(node);
