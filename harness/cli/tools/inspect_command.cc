@@ -205,7 +205,7 @@ ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments)
   const bool is_asked = kind == FolderKind::kEmpty && !arguments.server.empty();
   const bool is_store = kind == FolderKind::kStore || is_asked;
   if (kind == FolderKind::kJetStreamStore) return InspectJetStream(*folder.format, arguments);
-  if (arguments.json && kind != FolderKind::kFile) {
+  if (arguments.json && kind != FolderKind::kFile && kind != FolderKind::kOtherStore) {
     const ExitCode code = PrintStoreJson(files, arguments);
     return is_store ? code : Complain(diagnosis::WhatIs(directory, folder));
   }

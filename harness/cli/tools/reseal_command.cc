@@ -83,6 +83,8 @@ ExitCode ResealStore(const ResealArguments& arguments) {
   request.cipher = CipherCalled(arguments.cipher);
   request.as_stored = arguments.as_stored;
   request.crc_polynomial = arguments.crc_polynomial;
+  if (folder.kind == diagnosis::FolderKind::kOtherStore)
+    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
   if (folder.kind != diagnosis::FolderKind::kFile) request.store.files = ValueOr(tree.List());
   request.is_jetstream = folder.kind == diagnosis::FolderKind::kJetStreamStore;
   const bool has_store = reseal::HasStore(request);

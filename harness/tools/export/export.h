@@ -71,7 +71,7 @@ struct ExportSummary {
   uint64_t locked_files = 0;  // with messages that nobody can count, opened by no key
   uint64_t damaged = 0;       // stretches of bytes of which no more is known
   uint64_t replaced = 0;      // older records of sequences that were stored again, left out
-  // How many messages each key opened: "key 1 (--key-file k), without its line end".
+  // The number of messages that each key decrypted, by the name of the key.
   std::map<std::string, uint64_t> opened_by;
 };
 

@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cstdlib>
+
 #include "harness/stores/formats/store_formats.h"
 #include "reference/env/posix_env.h"
 
@@ -85,6 +87,20 @@ TEST_F(FoundExportTest, ReplicasOfAStreamAreOneStream) {
   summary = Export("2.15.1/cluster-aes", "golden-key-1", options);
   EXPECT_EQ(options.channels[0], "n2/jetstream/$G/streams/CANARYSTREAM");
   EXPECT_EQ(summary.written, 10U);
+}
+
+TEST_F(FoundExportTest, AnEmptyStreamCanBeRequested) {
+  std::string scratch = testing::TempDir() + "atrest-export-XXXXXX";
+  ASSERT_NE(::mkdtemp(scratch.data()), nullptr);
+  env::PosixFileSystem files;
+  ASSERT_TRUE(files.MakeDirectories(scratch + "/A/streams/EMPTY/msgs").ok());
+  ASSERT_TRUE(env::WriteWhole(files, scratch + "/A/streams/EMPTY/msgs/1.blk", {}).ok());
+  const auto store = stores::OpenStore({scratch}, {files}).value();
+  EXPECT_THAT(ChannelNames(*store).value(), ElementsAre("A/EMPTY"));
+  const ExportSummary summary = exporting::Export(*store, {{"A/EMPTY"}}, kept_).value();
+  EXPECT_EQ(summary.channels, 1U);
+  EXPECT_EQ(summary.written + summary.damaged, 0U);
+  EXPECT_TRUE(files.RemoveAll(scratch).ok());
 }
 
 TEST_F(FoundExportTest, WhatNoKeyOpensIsALine) {
