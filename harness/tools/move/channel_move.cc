@@ -10,15 +10,6 @@
 namespace atrest::moving {
 namespace {
 
-using client::Answered;
-using client::ApiSubject;
-using client::AskApi;
-using client::Duration;
-using client::Header;
-using client::MessageOf;
-using client::StateOf;
-using client::StreamMessage;
-
 // Placeholders at the beginning of a stream are thrown away as often as this, so that they take no
 // room to speak of.
 constexpr uint64_t kPurgeEvery = 1'000'000;

@@ -12,15 +12,11 @@
 #include <utility>
 #include <vector>
 
-#include "harness/drivers/client/connection.h"
-#include "harness/drivers/client/jetstream/api.h"
+#include "harness/tools/move/client_names.h"
 #include "harness/tools/move/message_window.h"
 #include "harness/tools/move/source_store.h"
 
 namespace atrest::moving {
-
-using client::Connection;
-using client::StreamState;
 
 struct ChannelToMove {
   std::string name;

@@ -12,15 +12,6 @@
 namespace atrest::moving {
 namespace {
 
-using client::Answered;
-using client::ApiSubject;
-using client::AskApi;
-using client::Duration;
-using client::ListAll;
-using client::NumberOf;
-using client::PartOf;
-using client::Pause;
-using client::TextOf;
 using nlohmann::json;
 
 constexpr uint64_t kBatch = 500;

@@ -11,13 +11,11 @@
 #include <string>
 #include <vector>
 
-#include "harness/drivers/client/jetstream/api.h"
+#include "harness/tools/move/client_names.h"
 #include "harness/tools/move/durables.h"
 #include "harness/tools/move/sequence_ranges.h"
 
 namespace atrest::moving {
-
-using client::Connection;
 
 struct MovedDurable {
   std::string channel;

@@ -9,11 +9,6 @@
 namespace atrest::moving {
 namespace {
 
-using client::Answered;
-using client::Duration;
-using client::NumberOf;
-using client::ReadAnswer;
-
 // Of messages for one answer, and of answers that are awaited: with messages of 1 KiB some 2,000
 // are on their way, well below the 10,000 at which servers begin to refuse.
 constexpr size_t kMessagesMax = 128;

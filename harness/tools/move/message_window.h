@@ -12,13 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/drivers/client/connection.h"
+#include "harness/tools/move/client_names.h"
 
 namespace atrest::moving {
-
-using client::Answers;
-using client::Connection;
-using client::Header;
 
 class MessageWindow {
  public:

@@ -11,14 +11,6 @@
 namespace atrest::moving {
 namespace {
 
-using client::AskApi;
-using client::Connection;
-using client::NumberOf;
-using client::PartOf;
-using client::Pause;
-using client::StateOf;
-using client::StreamState;
-
 constexpr Duration kTryEvery{500};
 constexpr int kFruitlessMax = 5;
 constexpr size_t kMissingShown = 5;

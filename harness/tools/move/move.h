@@ -12,15 +12,12 @@
 #include <string>
 #include <vector>
 
-#include "harness/drivers/client/connection.h"
+#include "harness/tools/move/client_names.h"
 #include "harness/tools/move/consumer_move.h"
 #include "harness/tools/move/source_store.h"
 #include "reference/env/env.h"
 
 namespace atrest::moving {
-
-using client::Duration;
-using client::ServerAddress;
 
 struct MoveOptions {
   SourceOptions source;

@@ -5,8 +5,6 @@
 namespace atrest::moving {
 namespace {
 
-using client::Pause;
-
 constexpr Duration kAnswerMax{10'000};
 constexpr Duration kTryEvery{500};
 constexpr int kTriesMax = 5;

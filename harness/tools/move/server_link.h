@@ -7,14 +7,10 @@
 #include <functional>
 #include <memory>
 
-#include "harness/drivers/client/connection.h"
+#include "harness/tools/move/client_names.h"
 #include "reference/env/env.h"
 
 namespace atrest::moving {
-
-using client::Connection;
-using client::Duration;
-using client::ServerAddress;
 
 // Whether another try may mend it.
 inline bool IsPassing(const Status& status) {

@@ -6,14 +6,6 @@
 namespace atrest::moving {
 namespace {
 
-using client::Answered;
-using client::AskApi;
-using client::kStreamNameInUse;
-using client::kStreamNotFound;
-using client::MessageOf;
-using client::PartOf;
-using client::StreamMessage;
-using client::TextOf;
 using nlohmann::json;
 
 constexpr int kNamesMax = 100;  // that are tried

@@ -8,11 +8,9 @@
 #include <cstdint>
 #include <string>
 
-#include "harness/drivers/client/jetstream/api.h"
+#include "harness/tools/move/client_names.h"
 
 namespace atrest::moving {
-
-using client::Connection;
 
 // Headers of moved messages, those that the public tools of the field use, too.
 inline constexpr char kChannelHeader[] = "Nats-Streaming-Channel";
