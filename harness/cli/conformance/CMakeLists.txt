@@ -3,7 +3,7 @@ atrest_library(harness_cli_conformance
           list_command.cc measured_command.cc minimise_command.cc prove_command.cc
           record_command.cc registers.cc replay_command.cc run_command.cc run_lists.cc
           run_reporters.cc scenario_file.cc simulate_command.cc smoke_command.cc
-  DEPS harness_base harness_conformance_bench harness_conformance_fuzz_campaign
+  DEPS harness_base harness_cli harness_conformance_bench harness_conformance_fuzz_campaign
        harness_conformance_fuzz_compare harness_conformance_fuzz_shrink harness_conformance_judge
        harness_conformance_judge_cluster harness_conformance_prove harness_conformance_report
        harness_conformance_runner harness_conformance_runner_capture harness_conformance_sim
