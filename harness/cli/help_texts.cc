@@ -27,8 +27,8 @@ constexpr VerbText kVerbs[] = {
      "atrest includes a deterministic NATS Streaming server, atrest-server, which is called the "
      "reference server."},
     {"inspect", kOperators,
-     "The report lists the contents of the store, any damage, how much each key decrypts, what a "
-     "server would do with the store, and what to do next. The store is never modified, and no "
+     "The report lists the contents of the store, any damage, which data each key decrypts, what "
+     "a server would do with the store, and what to do next. The store is never modified, and no "
      "server is needed.\n\n"
      "DIRECTORY can be a NATS Streaming file store, a JetStream store, or the Raft directory of a "
      "clustered NATS Streaming node. If you name several Raft directories, their logs are "
@@ -48,9 +48,9 @@ constexpr VerbText kVerbs[] = {
      "merged. Give every key that the server has ever used."},
     {"rehearse", kOperators,
      "Use this command before you upgrade a NATS Streaming or JetStream server or change its key "
-     "or configuration. It starts the planned server on a temporary copy of the store, restarts "
-     "it, and reads all messages as a client would. The report says what would be lost, delivered "
-     "incorrectly or stored in plaintext."},
+     "or configuration. It starts the server that you plan to use on a temporary copy of the "
+     "store, restarts it, and reads all messages as a client would. The report says what would be "
+     "lost, delivered incorrectly or stored in plaintext."},
     {"reseal", kOperators,
      "Writes a copy of a NATS Streaming or JetStream store with different encryption, and then "
      "reads the copy back to verify it. No server is needed. If the store is damaged, run `atrest "
@@ -267,12 +267,15 @@ constexpr VerbExitCode kExitCodes[] = {
     {"simulate", {"0", "All checks passed."}},
     {"simulate",
      {"2",
-      "A run did not finish its workload, or too few runs covered an important event, such as a "
-      "leader change."}},
+      "A run did not finish its workload, or an event that must be tested, such as a leader "
+      "change, occurred in too few runs."}},
     {"simulate", {"3", "No simulation was run."}},
     {"simulate", {"10", "A safety check failed; for example, an acknowledged message was lost."}},
     {"simulate", {"11", "The cluster did not recover after the faults ended."}},
-    {"simulate", {"12", "A check failed in a run with damaging faults (see --list-faults)."}},
+    {"simulate",
+     {"12",
+      "A check failed in a run that included a fault that --list-faults marks as damaging, "
+      "such as a wrong key."}},
     {"simulate", {"13", "The simulator crashed."}},
 };
 
@@ -299,7 +302,8 @@ Trace format:
     stop, kill  The node is stopped or killed.
     power       The node loses power.
     wipe        The node's directories are deleted.
-    torn        The node dies during a disk change (disk changes so far).
+    torn        The node crashes while it modifies its disk (number of disk
+                modifications so far).
     exit        The node exits by itself (exit code, hash of its message).
     write       Raft requests a disk write.
     raft        A Raft message arrives (term, message type).

@@ -109,7 +109,8 @@ Options of the reference server:
     -seed INT                       Derive IDs, nonces and all other random choices from this seed
     -clock real|virtual[:NS]        Clock to use. A virtual clock starts at Unix time NS, in
                                     nanoseconds, and advances only by commands sent to -control
-    -control PATH                   Accept the commands now, barrier and advance on this Unix socket
+    -control PATH                   Listen on this Unix socket for the control commands "now",
+                                    "barrier" and "advance" (see docs/reference-server.md)
     -record-events FILE             Record all input and output of this run in a new file
     -replay-events FILE             Replay a recording, check that the output matches, and exit
 

@@ -103,7 +103,7 @@ ExitCode RunBench(const BenchArguments& arguments) {
 
 void AddBenchCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
-      program.Add("bench", "Measure what encryption costs a server, or compare two servers");
+      program.Add("bench", "Measure the overhead of encryption, or compare two servers");
   auto arguments = std::make_shared<BenchArguments>();
   verb.Take("--target", arguments->target.name,
             "The server to measure: nats-streaming-server, reference (the server included in "
@@ -117,7 +117,8 @@ void AddBenchCommand(options::Verb program, RunVerb& chosen) {
             "Server executable for the second target")
       .Called("PROGRAM");
   verb.Take("--size", arguments->sizes,
-            "Payload size in bytes; may be repeated. The default sizes are 128, 1024 and 16384")
+            "Measure with payloads of N bytes instead of the default sizes 128, 1024 and 16384; "
+            "may be repeated")
       .OneEach()
       .Within(24, 1'000'000);
   verb.Take("--rounds", arguments->plan.rounds, "Number of times to repeat each measurement")

@@ -215,15 +215,16 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
             "Test only the properties whose ID matches PATTERN, in which * matches any text; may "
             "be repeated");
   verb.Take("--keep", arguments->keep,
-            "Reduce each kind of failure to a small scenario, and save it in DIR with the store as "
-            "it was before the failure");
+            "For each kind of failure, save a reduced scenario in DIR, together with a copy of "
+            "the store from before the failure");
   verb.Take("--shrink-time", arguments->shrink_s,
             "Total time limit for reducing failures with --keep; 0 turns reduction off")
       .Called(kSeconds)
       .ShowDefault()
       .Within(0, 1'000'000);
   verb.Take("--case-time", arguments->jobs.case_ms,
-            "Time limit for one case; for JetStream, the default is ten times as long")
+            "Time limit for one case. JetStream targets get ten times the default unless you set "
+            "this option")
       .Called(kMilliseconds)
       .ShowDefault()
       .Within(1, 10'000'000);

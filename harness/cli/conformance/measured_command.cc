@@ -47,7 +47,7 @@ ExitCode PlayMeasured(const MeasuredArguments& arguments) {
 
 void AddMeasuredCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
-      program.Add("measured", "Check a server against recordings of the real server");
+      program.Add("measured", "Check a server against recordings of nats-streaming-server");
   auto arguments = std::make_shared<MeasuredArguments>();
   verb.Take("case", arguments->patterns,
             "Case IDs (stores/NAME/N, damage/NAME or transcripts/NAME), directories, or patterns "

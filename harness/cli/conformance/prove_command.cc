@@ -268,7 +268,7 @@ void AddProveCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--target", arguments->targets,
             "Where to test the faults: inproc (the reference server's storage layer, inside "
             "atrest), reference (atrest-server) or sim (a simulated cluster); may be repeated. By "
-            "default, each fault is tested on the fastest target that has it")
+            "default, each fault is tested on the fastest target that supports that fault")
       .OneEach();
   AddJobsOption(verb, arguments->jobs, "Number of faults to test in parallel");
   verb.Take("--seed", arguments->seed,

@@ -37,7 +37,7 @@ ExitCode RecordFile(const RecordArguments& arguments) {
 
 void AddRecordCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
-      program.Add("record", "Fill in the expected results of a scenario from a trusted server");
+      program.Add("record", "Record a scenario's expected results by running a trusted server");
   auto arguments = std::make_shared<RecordArguments>();
   AddFileOptions(verb, arguments->file);
   verb.Take("--out", arguments->out, "Output file (default: standard output)");

@@ -234,8 +234,9 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--shuffle", arguments->shuffle,
             "Run the scenarios in random order, with N as the seed");
   verb.Take("--jobs", arguments->jobs,
-            "Number of scenarios to run in parallel. The default is three per CPU, up to 12, for "
-            "the targets reference, nats-streaming-server and jetstream, and 1 for other targets")
+            "Number of scenarios to run in parallel. By default, the targets reference, "
+            "nats-streaming-server and jetstream run three per CPU, up to 12, and other targets "
+            "run one at a time")
       .Within(1, runner::kJobsMax);
   verb.Flag("--profile", arguments->profile, "Print a timing breakdown to standard error");
   AddTargetOptions(verb, arguments->target, arguments->targets);

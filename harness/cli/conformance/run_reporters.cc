@@ -42,11 +42,13 @@ void AddDetailOptions(options::Verb verb, TargetArguments& target) {
             "Switch on a deliberate bug in the reference server (see `atrest list --faults`)");
   verb.Take("--start-hook", target.hooks.start,
             "Shell command that starts the server, for a target of the form attach:HOST:PORT");
-  verb.Take("--stop-hook", target.hooks.stop, "Shell command that stops an attach: target");
-  verb.Take("--kill-hook", target.hooks.kill, "Shell command that kills an attach: target");
+  verb.Take("--stop-hook", target.hooks.stop,
+            "Shell command that stops the server of an attach:HOST:PORT target");
+  verb.Take("--kill-hook", target.hooks.kill,
+            "Shell command that kills the server of an attach:HOST:PORT target");
   verb.Take("--dir", target.hooks.directory,
-            "Directory for the stores of an attach: target. Both the server and atrest must be "
-            "able to access it");
+            "Directory for the stores of an attach:HOST:PORT target. Both the server and "
+            "atrest must be able to access it");
   verb.Take("--platform", target.platform,
             "CPU architecture of the server, such as amd64, arm64 or unknown, if atrest cannot "
             "detect it. The server's default cipher depends on the architecture")
@@ -55,7 +57,9 @@ void AddDetailOptions(options::Verb verb, TargetArguments& target) {
         if (platform.empty()) return Status(Code::kInvalid, "no platform is named " + name);
         return platform;
       });
-  verb.Take("--answer-ms", target.answer_ms, "Minimum time to wait for each reply from an adapter")
+  verb.Take("--answer-ms", target.answer_ms,
+            "Timeout for each reply from an adapter. `atrest run` extends it if the target is "
+            "slow to start or stop")
       .Called(kMilliseconds)
       .ShowDefault()
       .Within(1, kAnswerMsMax);

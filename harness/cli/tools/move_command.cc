@@ -33,13 +33,14 @@ constexpr char kMoveFooter[] =
     "  atrest move a/store --raft-log a/raft/my-cluster --to nats://localhost\n"
     "\n"
     "The store is never modified, and its server may still be running. Run the\n"
-    "command once before the switch. Then stop the server and run it again to copy\n"
-    "the remaining messages. An interrupted move resumes where it stopped.\n"
+    "command once to copy most of the data. Then stop the NATS Streaming server and\n"
+    "run the command again to copy the remaining messages. An interrupted move\n"
+    "resumes where it stopped.\n"
     "\n"
     "Exit codes:\n"
     "  0   All messages are in JetStream, as verified by counting them there.\n"
     "  1   Some messages were not moved. The lines marked NOT MOVED say why.\n"
-    "  64  The store, an option or the server's configuration must be fixed first.\n"
+    "  64  The store, an option or the JetStream server's setup must be fixed first.\n"
     "  70  The move was interrupted. Run the same command again.";
 
 struct MoveArguments {
@@ -253,7 +254,7 @@ ExitCode MoveStore(MoveArguments& arguments) {
                        moved.message() + next};
   }
   if (!summary.is_complete()) return kNotAllMoved;
-  std::cout << "Verified that all messages of the store are in JetStream.\n";
+  std::cout << "Verified that JetStream has every message from the store.\n";
   return ExitCode::kAsExpected;
 }
 
@@ -288,7 +289,8 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
       .Within(1, 5)
       .ShowDefault();
   verb.Flag("--skip-unreadable", options.skips_unreadable,
-            "Skip unreadable messages instead of stopping the channel at the first one");
+            "Skip unreadable messages. By default, a channel is copied only up to its first "
+            "unreadable message");
   verb.Flag("--as-stored", options.source.as_stored,
             "If a payload cannot be decrypted, move it as it is. Use this if the store was never "
             "encrypted but some payloads look like ciphertext");

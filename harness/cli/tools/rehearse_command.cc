@@ -40,9 +40,9 @@ constexpr char kRehearseFooter[] =
     "  0   All messages and consumers are preserved.\n"
     "  1   Data would be lost, delivered incorrectly or stored in plaintext, or the\n"
     "      outcome is unknown.\n"
-    "  2   The planned server does not start.\n"
-    "  64  The input is not a store, the plan cannot be rehearsed, or there is not\n"
-    "      enough space for a copy.\n"
+    "  2   The server does not start on the copy.\n"
+    "  64  The input is not a store, atrest cannot test this configuration, or there\n"
+    "      is not enough space for a copy.\n"
     "  70  The rehearsal itself failed.";
 
 constexpr ExitCode kNotSafe = ExitCode::kConformanceFailed;
@@ -200,7 +200,7 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
   // The parser gives every word to the first list. It reads on behind "--" only because of the
   // second, which is never filled.
   verb.Take("server-options", arguments->unfilled,
-            "The command-line options of the planned server, after --");
+            "After --: the command-line options that you plan to give the server");
   verb.Take("--server", arguments->server, "The server program that you plan to run").Required();
   verb.Take("--config", arguments->configs,
             "The configuration file that you plan to use. For a cluster, specify one file for all "

@@ -112,7 +112,8 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<ResealArguments>();
   verb.Take("directory", arguments->directory,
             "The store directory (the server's store_dir or -dir). For NATS Streaming, this may "
-            "also be a Raft log directory, or a directory that contains both")
+            "also be a Raft log directory, or a parent directory that contains both the store and "
+            "the Raft log")
       .Required();
   AddKeyOptions(verb, arguments->keys);
   const auto decrypt = verb.Flag("--decrypt", arguments->decrypt, "Write the copy in plaintext");

@@ -117,10 +117,10 @@ void AddUse(const Use& use, Paragraphs& text) {
 void AddCause(const Rehearsal& rehearsal, Paragraphs& text) {
   const Cause& cause = *rehearsal.cause;
   if (!cause.setting.empty()) {
-    text.Add("Cause",
-             "The cause is " + DescribeSetting(cause.setting) + ". In another rehearsal " +
-                 cause.instead + ", " +
-                 (cause.is_whole ? "none of this happened." : "only some of this happened."));
+    text.Add("Cause", "The cause is " + DescribeSetting(cause.setting) +
+                          ". When the rehearsal was repeated " + cause.instead + ", " +
+                          (cause.is_whole ? "none of these problems occurred."
+                                          : "only some of these problems occurred."));
   } else if (!cause.evidence.blames_key) {
     text.Add("Cause",
              "Neither the key nor the cipher is the cause. It may be another setting, the state of "

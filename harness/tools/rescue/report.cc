@@ -90,7 +90,7 @@ std::string PrintReport(const Report& report, const std::string& out) {
         "Rescued",
         "Recovered " + Counted(report.messages(), "message", "messages") + " in " +
             Counted(report.streams.size(), "stream", "streams") + " from " + report.what + "." +
-            (report.is_all() ? " Everything that the files record was recovered."
+            (report.is_all() ? " All data in the store's files was recovered."
                              : " Something was lost or needs checking; see LOST and CHECK below."));
   }
   const auto opened = [&](uint64_t count) {

@@ -46,7 +46,7 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
   text.Add("Next",
            "Move the copy to the store's location and make the server's user its owner. Start the "
            "server " +
-               summary.start + (request.key ? ", using the new key." : ".") +
+               summary.start + (request.key ? ". Give it the new key." : ".") +
                " The original store is unchanged; delete it once the server works with the copy.");
   return text.text();
 }

@@ -187,8 +187,8 @@ void AddOptions(CLI::App& app, Options& options) {
       ->type_name("ID")
       ->capture_default_str();
   app.add_option("--run", load.run,
-                 "Prefix for client IDs and channel names, which must be new\nto the server "
-                 "(default: \"load\" and the process ID)")
+                 "Prefix for client IDs and channel names. Use a prefix\nthat this server has "
+                 "not seen before (default: \"load\"\nfollowed by the process ID)")
       ->type_name("PREFIX");
   app.add_option("--connections", load.connections, "Number of clients, all of which publish")
       ->check(CLI::Range(1, 50000))

@@ -61,7 +61,7 @@ std::string SealedOrNot(const Diagnosis& diagnosis) {
   if (clear + empty == 0) return " Every payload is encrypted.";
   std::string text = " " + Counted(sealed, "payload is", "payloads are") + " encrypted";
   if (clear > 0) text += ", " + to_string(clear) + " in plaintext";
-  if (empty > 0) text += ", " + to_string(empty) + " empty";
+  if (empty > 0) text += " and " + to_string(empty) + " empty";
   return text + ".";
 }
 

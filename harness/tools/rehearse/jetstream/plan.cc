@@ -136,7 +136,7 @@ Status JetstreamPlan::Configure(const Node& node) {
       keys_.push_back({name + whose, key, true});
   };
   add(kPlannedKey, config.sealing.key);
-  add("the planned prev_key", config.sealing.previous_key);
+  add("the prev_key in the new configuration", config.sealing.previous_key);
   return {};
 }
 
@@ -187,7 +187,7 @@ void JetstreamPlan::FindTrials() {
     trials_.push_back(std::move(trial));
     tried_.push_back(std::move(sealings));
   };
-  const std::string the_key = "with the store's current key, " + stored_.MainKey();
+  const std::string the_key = "with the store's current key, which is " + stored_.MainKey();
   const std::string the_cipher = "with the store's current cipher";
   if (stored_.key_files == 0) {
     add({kKeyOnPlaintextStore, "without a key"}, std::vector<Sealing>(configs_.size()));

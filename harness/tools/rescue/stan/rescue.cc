@@ -413,8 +413,8 @@ Status StanRescue::Verify() const {
 
 Result<Report> StanRescue::Run() {
   report_.what = request_.directories.size() == 1
-                     ? "a file store of NATS Streaming"
-                     : std::to_string(request_.directories.size()) + " stores of NATS Streaming";
+                     ? "a NATS Streaming file store"
+                     : std::to_string(request_.directories.size()) + " NATS Streaming file stores";
   report_.opened = "message";
   std::set<std::string> channels;
   for (const std::string& directory : request_.directories) {
@@ -432,8 +432,8 @@ Result<Report> StanRescue::Run() {
   copies_.clear();  // the look at what was written takes as much memory again
   ATREST_TRY(Verify());
   report_.next.push_back(
-      "Start the server with `-store file` and the new directory as its -dir. Keep the same key "
-      "and options.");
+      "Start the server with `-store file`, and set -dir to the new directory. Keep the same "
+      "key and options.");
   if (is_sealed_anew_) {
     report_.next.push_back("The key to use is " + request_.keys[standing_ - 1].name +
                            ", which decrypts the newest message. Messages that had other keys were "
