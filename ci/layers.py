@@ -14,7 +14,7 @@ def harness(names: str) -> set[str]:
 
 
 # Each library of the reference, and the libraries that it may use. None may use the harness.
-REFERENCE = {
+REFERENCE: dict[str, set[str]] = {
     "reference/base": set(),
     "reference/env": reference("base"),
     "reference/wire": reference("base"),
@@ -36,7 +36,7 @@ REFERENCE = {
 SHARED = harness("base stores scenario drivers")
 # Each layer of the harness, and the other layers that it may use. The two products, conformance and
 # tools, never use each other. The libraries within a layer may use each other, without cycles.
-HARNESS = {
+HARNESS: dict[str, set[str]] = {
     "harness/base": set(),
     "harness/stores": harness("base"),
     "harness/scenario": harness("base"),
@@ -104,7 +104,7 @@ def is_within(path: str, folders: set[str]) -> bool:
 def layer_of(path: str) -> str | None:
     """The row of REFERENCE or HARNESS that a file or folder belongs to."""
     rows = [row for row in REFERENCE | HARNESS if is_within(path, {row})]
-    return max(rows, key=len, default=None)
+    return max(rows, key=len) if rows else None
 
 
 def may_use(file: str, target: str) -> bool:
