@@ -100,7 +100,7 @@ class SimulateTest(unittest.TestCase):
         for arguments, why in (
                 (("--faults", "fire"), 'no fault is called "fire"'),
                 (("--nodes", 0), "a cluster has 1 to 9 nodes"),
-                (("--seeds", "5..4"), "--seeds is A..B, A not behind B"),
+                (("--seeds", "5..4"), "A must not be greater than B"),
                 (("--seeds", "x"), "--seeds is A..B, two numbers")):
             done = simulate(*arguments)
             self.assertEqual(done.returncode, 64, arguments)
