@@ -18,6 +18,11 @@
 #     Without it nothing changes, so that what a folder links is checked by the other presets.
 #   atrest_executable(NAME SOURCES f.cc... [DEPS lib...])
 #     A program in build/PRESET/bin/.
+#   atrest_unoptimised(NAME)
+#     Compiles a program's own sources without optimisation, which is much quicker. This is
+#     for code that only parses a command line and calls the libraries.
+#   atrest_commands(NAME SOURCES f.cc... [DEPS lib...])
+#     An unoptimised object library of such code, for a program to link.
 #   atrest_fuzzer(NAME SOURCES f_fuzz.cc [DEPS lib...] [SEEDS folder...] [LABELS label...])
 #     A fuzz target (LLVMFuzzerTestOneInput). SEEDS are folders from the root of the checkout;
 #     fixtures/corpus/NAME is one of them where it exists. With ATREST_LIBFUZZER the program is
@@ -173,6 +178,22 @@ function(atrest_library name)
   else()
     atrest_test_program(${name} ${tests})
   endif()
+endfunction()
+
+function(atrest_unoptimised target)
+  # Only with mold do a program's own objects come last (packages.cmake). Another linker would take
+  # their unoptimised inline functions for the whole program.
+  if(ATREST_MOLD)
+    target_compile_options(${target} PRIVATE -O0)
+  endif()
+endfunction()
+
+function(atrest_commands name)
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "" "" "SOURCES;DEPS")
+  add_library(${name} OBJECT ${ARG_SOURCES})
+  atrest_unity(${name} ${ARG_SOURCES})
+  target_link_libraries(${name} PUBLIC ${ARG_DEPS})
+  atrest_unoptimised(${name})
 endfunction()
 
 function(atrest_executable name)

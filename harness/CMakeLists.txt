@@ -24,7 +24,7 @@ atrest_add_folders(conformance/judge/model conformance/judge/cluster conformance
                    conformance/sim conformance/targets conformance/suite conformance/report
                    conformance/runner conformance/runner/capture conformance/fuzz/generate
                    conformance/fuzz/shrink conformance/fuzz/campaign conformance/fuzz/compare
-                   conformance/prove conformance/bench/load conformance/bench cli/conformance)
+                   conformance/prove conformance/bench/load conformance/bench)
 atrest_end_union()
 
 # The store tools.
@@ -32,7 +32,7 @@ set(ATREST_TEST_PROGRAM tools)
 add_subdirectory(tools/inspect)
 atrest_begin_union(harness_tools)
 atrest_add_folders(tools/common tools/common/dry_run tools/inspect/diagnosis tools/export
-                   tools/rescue tools/reseal tools/rehearse tools/move cli/tools)
+                   tools/rescue tools/reseal tools/rehearse tools/move)
 atrest_end_union()
 
-add_subdirectory(cli)
+atrest_add_folders(cli/conformance cli/tools cli)

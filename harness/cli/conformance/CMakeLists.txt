@@ -1,4 +1,4 @@
-atrest_library(harness_cli_conformance
+atrest_commands(harness_cli_conformance
   SOURCES bench_command.cc capture_command.cc compare_command.cc fuzz_command.cc judge_command.cc
           list_command.cc measured_command.cc minimise_command.cc prove_command.cc
           record_command.cc registers.cc replay_command.cc run_command.cc run_lists.cc

@@ -1,4 +1,4 @@
-atrest_library(harness_cli_tools
+atrest_commands(harness_cli_tools
   SOURCES export_command.cc inspect_command.cc move_command.cc new_store.cc rehearse_command.cc
           rescue_command.cc reseal_command.cc server_words.cc
   DEPS harness_base harness_cli harness_stores harness_stores_formats harness_stores_keys

@@ -7,3 +7,4 @@ atrest_executable(atrest-load
   SOURCES load_main.cc start_stop.cc
   DEPS harness_base_options harness_conformance_bench_load harness_drivers_process reference_base
        CLI11::CLI11 nlohmann_json::nlohmann_json)
+atrest_unoptimised(atrest-load)
