@@ -274,8 +274,8 @@ constexpr VerbExitCode kExitCodes[] = {
     {"simulate", {"11", "The cluster did not recover after the faults ended."}},
     {"simulate",
      {"12",
-      "A check failed in a run that included a fault that --list-faults marks as damaging, "
-      "such as a wrong key."}},
+      "A check failed in a run with a damaging fault, such as a wrong key. --list-faults shows "
+      "which faults are damaging."}},
     {"simulate", {"13", "The simulator crashed."}},
 };
 
