@@ -227,8 +227,8 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--server-b", arguments->right_program, "Server executable for the second target");
   const options::Option keep =
       verb.Take("--keep", arguments->keep,
-                "Directory in which to save the cases where the targets differ. When you replay a "
-                "saved case, the stores of the two targets are saved there instead");
+                "Directory in which to save each case where the targets differ. With --replay, the "
+                "directory receives the stores of the two targets");
   AddJobsOption(verb, arguments->jobs, "Number of cases to run in parallel");
   verb.Take("--shrink-runs", arguments->shrink_runs_max,
             "Maximum number of runs spent on reducing one case")

@@ -234,9 +234,8 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--shuffle", arguments->shuffle,
             "Run the scenarios in random order, with N as the seed");
   verb.Take("--jobs", arguments->jobs,
-            "Number of scenarios to run in parallel. By default, the targets reference, "
-            "nats-streaming-server and jetstream run three per CPU, up to 12, and other targets "
-            "run one at a time")
+            "Run this many scenarios in parallel. The default is 1, or 3 per CPU (at most 12) if "
+            "--target is `reference`, `nats-streaming-server` or `jetstream`")
       .Within(1, runner::kJobsMax);
   verb.Flag("--profile", arguments->profile, "Print a timing breakdown to standard error");
   AddTargetOptions(verb, arguments->target, arguments->targets);
