@@ -101,7 +101,7 @@ class SimulateTest(unittest.TestCase):
                 (("--faults", "fire"), 'no fault is called "fire"'),
                 (("--nodes", 0), "a cluster has 1 to 9 nodes"),
                 (("--seeds", "5..4"), "A must not be greater than B"),
-                (("--seeds", "x"), "--seeds is A..B, two numbers")):
+                (("--seeds", "x"), "--seeds must have the form A..B")):
             done = simulate(*arguments)
             self.assertEqual(done.returncode, 64, arguments)
             self.assertIn(why, done.stderr)
