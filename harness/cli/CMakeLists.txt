@@ -8,7 +8,6 @@ atrest_executable(atrest
   DEPS harness_base harness_base_options harness_cli_conformance harness_cli_tools
        harness_drivers_process harness_scenario_verdict harness_stores harness_stores_keys
        reference_base reference_env CLI11::CLI11)
-atrest_unoptimised(atrest)
 
 # From the program to the data that is installed with it, see packaging/CMakeLists.txt.
 file(RELATIVE_PATH data ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_DATADIR}/atrest)
