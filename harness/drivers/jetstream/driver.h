@@ -35,6 +35,7 @@ class JetstreamDriver : public LoneServer {
 
  private:
   const Node& node() const override { return node_; }
+  Node& node() override { return node_; }
   JetstreamDriver(TargetFile target, const std::string& older, TemporaryFolder scratch,
                   Place place);
 

@@ -47,6 +47,8 @@ class ChildProcess {
     size_t output_max = kOutputMax;        // kept of each stream between two calls of TakeOutput
     SyscallTracer::Files files = {};       // those whose writes and syncs an interrupt counts
     std::optional<scenario::Interrupt> interrupt = {};  // armed before its first instruction
+    // If it is set, the file system calls of the child and its descendants are recorded there.
+    std::shared_ptr<CallLog> calls = {};
   };
   static Result<std::unique_ptr<ChildProcess>> Start(const Command& command);
   virtual ~ChildProcess() = default;  // kills the group and reaps the child

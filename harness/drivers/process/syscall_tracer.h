@@ -26,6 +26,8 @@
 
 namespace atrest::driver {
 
+class CallLog;
+
 class SyscallTracer {
  public:
   struct Files {

@@ -129,6 +129,12 @@ class Driver {
   virtual std::optional<int> process() const { return std::nullopt; }
   // What a target that is a program wrote to its output streams since the last call, as it is.
   virtual std::string TakeOutput() { return ""; }
+  // Records the file system calls of the processes that the target starts from now on. If that is
+  // not possible, the recording says why. REQUIRES: nodes have been made, and no step was done.
+  virtual void StartRecording() {}
+  // The calls since the previous call of this function. It is null if nobody has started a
+  // recording, and for a target that runs in this process.
+  virtual std::shared_ptr<const verdict::Recording> TakeRecording() { return nullptr; }
   // A channel that the driver itself uses in the store of a running target, "" for none. It is no
   // part of what the target shows.
   virtual std::string barrier_channel() const { return ""; }
@@ -159,6 +165,8 @@ struct DriverOptions {
   std::string fault_trace;
   // A server program is driven as if it had no control channel: like any other.
   bool wire_only = false;
+  // If it is false, Driver::StartRecording leaves the target's processes alone.
+  bool may_record = true;
   // Where the target runs (platform.h), whatever it shows itself; "" if nobody has said.
   std::string platform;
   // For a server that something else starts and stops (attach_server.h).

@@ -29,6 +29,7 @@ class LoneServer : public Driver {
 
   // Not a member here: it goes before the clients, which a server then need not see off.
   virtual const Node& node() const = 0;
+  virtual Node& node() = 0;
   // Where a server of ours keeps its store, in DIRECTORY or, for "", in SCRATCH.
   static Place PlaceIn(const TemporaryFolder& scratch, const std::string& directory, int patience) {
     Place place{directory.empty() ? scratch.path() + "/store" : directory, scratch.path()};

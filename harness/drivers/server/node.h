@@ -69,6 +69,9 @@ class Node {
   // Whether this run's disk is to be full.
   bool disk_is_full() const { return disk_is_full_; }
 
+  // The file system calls of every later start are recorded in CALLS.
+  void RecordInto(std::shared_ptr<CallLog> calls) { place_.calls = std::move(calls); }
+
   const std::string& store() const { return place_.store; }
   int patience() const { return place_.patience; }
   // The virtual clock of the next start begins so much later.

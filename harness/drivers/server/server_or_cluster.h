@@ -61,6 +61,10 @@ class ServerOrCluster : public Driver {
   std::string directory() const override { return now_->directory(); }
   std::optional<int> process() const override { return now_->process(); }
   std::string TakeOutput() override { return now_->TakeOutput(); }
+  void StartRecording() override { now_->StartRecording(); }
+  std::shared_ptr<const verdict::Recording> TakeRecording() override {
+    return now_->TakeRecording();
+  }
   std::string barrier_channel() const override { return now_->barrier_channel(); }
 
  private:

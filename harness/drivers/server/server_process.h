@@ -43,6 +43,7 @@ struct Place {
   std::string uncounted = {};    // what in the store an interrupt does not count, with all below
   bool keeps_uncounted = false;  // also when the server has ended
   int patience = 1;              // a factor on how long a server is waited for
+  std::shared_ptr<CallLog> calls = {};  // If it is set, file system calls are recorded there.
 };
 
 // A server after its start, or after it refused to.

@@ -53,6 +53,8 @@ struct TargetFile {
   std::vector<std::string> config;  // arguments that name a configuration file, {config}
   std::optional<ClusterFile> cluster;
   std::string platform;  // where it runs (platform.h); "": where its program shows
+  // Why its file system calls must not be recorded, or "" if they may.
+  std::string why_unrecorded;
 };
 
 // Whether it is a nats-server with JetStream, and no streaming server.

@@ -42,6 +42,7 @@ class ProcessDriver : public LoneServer {
 
  private:
   const Node& node() const override { return node_; }
+  Node& node() override { return node_; }
   ProcessDriver(TargetFile target, TemporaryFolder scratch, Place place, ServerStarter start);
 
   Status AdvanceClock(std::chrono::milliseconds time);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <variant>
@@ -149,12 +150,16 @@ struct Outcome : OutcomeVariant {
   ~Outcome();
 };
 
+struct Recording;  // See recording.h.
+
 // One step's outcome and what the target logged meanwhile.
 struct Observation {
   Outcome outcome;
   std::vector<LogLine> log;
   std::string node = {};    // of a cluster, the node that it is of; "" for the target as a whole
   std::string output = {};  // what a program wrote to its output streams, as it is
+  // The file system calls of all nodes, in the first observation of a step. It may be null.
+  std::shared_ptr<const Recording> recording = {};
 };
 
 }  // namespace atrest::verdict

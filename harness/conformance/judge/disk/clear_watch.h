@@ -50,9 +50,11 @@ class ClearWatch {
   // What is found now and was not said before. STEP labels the findings.
   Result<Findings> Look(stores::Tree& tree, const std::string& step);
 
- private:
+  // The secrets so far, for a search of other bytes than those of the tree.
+  const CanaryCheck& canaries() const { return canaries_; }
   bool IsSealing() const { return mode_.is_judged && mode_.encrypt; }
 
+ private:
   // So many bytes as of the last look, with a digest that stands for them.
   struct Part {
     uint64_t size = 0;

@@ -77,6 +77,9 @@ class DiskTruth {
   // else as stored. Of several records of a sequence, the last.
   std::map<std::string, std::map<uint64_t, Bytes>> Messages();
 
+  // The secrets so far, for a search of other bytes than those of the tree.
+  const CanaryCheck& canaries() const { return canaries_; }
+
  private:
   struct FileState {
     stores::TreeEntry entry;

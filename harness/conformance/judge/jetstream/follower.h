@@ -27,6 +27,9 @@ class JetstreamFollower {
   // What is wrong on disk after this step, and was not said before.
   Result<disktruth::Findings> Observe(const scenario::Step& step, const verdict::Observation& seen);
 
+  // Knows the secrets so far, for the search of recorded writes. It is null once this is silent.
+  const disktruth::ClearWatch* watch() const { return truth_ ? &truth_->watch() : nullptr; }
+
  private:
   disktruth::JetstreamMode ModeOf(const scenario::Settings& settings) const;
   void FollowStart(const scenario::Step& step, const scenario::Settings& settings,

@@ -48,6 +48,7 @@ class JetstreamTruth {
   void Publish(const std::string& subject, std::string_view payload, bool acked);
   // Of all but starts and publishes it is told directly.
   JetstreamHistory& history() { return history_; }
+  const ClearWatch& watch() const { return watch_; }
 
   // What is found now and was not said before. STEP labels the findings.
   Result<Findings> Look(stores::Tree& tree, const std::string& step, Target target);
