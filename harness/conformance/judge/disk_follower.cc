@@ -33,7 +33,8 @@ Result<std::vector<oracle::Finding>> AsFindings(const Result<disktruth::Findings
   if (!found.ok()) return found.status();
   std::vector<oracle::Finding> findings;
   for (const disktruth::Finding& finding : found.value()) {
-    findings.push_back({"disk", finding.requirement, finding.level, disktruth::Describe(finding)});
+    findings.push_back(
+        {"disk", finding.requirement, finding.level, disktruth::Describe(finding), finding.since});
   }
   return findings;
 }

@@ -30,6 +30,20 @@ enum class Kind {
   kHarnessError,  // the harness failed; says nothing of the target
 };
 
+// The first suite version in which a check counts. A run of an earlier version ignores the check.
+enum class Since { kSuite02, kSuite03 };
+inline constexpr Since kLatestSuite = Since::kSuite03;
+
+// Something wrong that a scenario showed in addition to what its verdict is about.
+struct Finding {
+  Suite suite = Suite::kHardening;
+  std::string oracle = {};
+  std::string requirement = {};
+  std::string message = {};
+  std::string known = {};    // the reason that the list of known failures gives; "" if it is new
+  bool needs_strict = true;  // it fails only a strict run
+};
+
 struct Verdict {
   std::string scenario;  // its id
   std::string title;
@@ -50,6 +64,11 @@ struct Verdict {
   bool self =
       false;  // the reference judged with its own expectations: shows consistency, not conformance
   double seconds = 0;
+  Since since = Since::kSuite02;            // of the check that failed the scenario
+  std::vector<Finding> findings = {};       // all further findings, each distinct
+  std::vector<std::string> unchecked = {};  // a sentence for each check that could not be made
+  bool is_for_other_server = false;         // NATS Streaming on JetStream, or the reverse
+  bool needs_older_server = false;          // the result also depends on --older-server
 };
 
 struct RunSummary {
@@ -70,6 +89,8 @@ struct RunSummary {
   size_t planned = 0;             // how many scenarios were to be run
   int interrupted = 0;            // the signal that ended the run early; VERDICTS has what was done
   std::vector<Verdict> verdicts;  // in the order run
+  // Sentences that every report shows, such as what the run could not check. They fail nothing.
+  std::vector<std::string> notices = {};
 };
 
 // Whether a verdict is one that a list of known failures can hold.

@@ -26,6 +26,7 @@ struct Finding {
   std::string expected;
   std::string seen;
   std::string step;  // label of the look that found it
+  verdict::Since since = verdict::Since::kSuite02;
 };
 using Findings = std::vector<Finding>;
 

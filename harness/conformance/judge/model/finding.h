@@ -12,7 +12,15 @@ struct Finding {
   std::string requirement;  // "" for the scenario's first
   verdict::Level level = verdict::Level::kMust;
   std::string message;  // expected and seen, in one line
+  verdict::Since since = verdict::Since::kSuite02;
 };
+
+// An oracle returns this among its findings when it could not make a check. It fails nothing, and
+// the reports show SENTENCE once, with the number of scenarios.
+inline constexpr char kUnchecked[] = "unchecked";
+inline Finding Unchecked(const std::string& sentence) {
+  return {kUnchecked, "", verdict::Level::kInfo, sentence};
+}
 
 // A payload for messages: text as it is, other bytes as hex, long ones cut.
 std::string Show(const std::string& payload);
