@@ -18,31 +18,12 @@ std::optional<stores::Cipher> CipherOf(std::string name) {
   return is_chacha ? std::optional(stores::Cipher::kChaCha) : std::nullopt;
 }
 
-disktruth::JetstreamStream StreamOf(const scenario::MakeStream& step) {
-  using Retention = scenario::MakeStream::Retention;
-  constexpr size_t kBucketPrefix = 3;  // "KV_"
-  disktruth::JetstreamStream stream;
-  stream.name = step.stream;
-  stream.subjects = step.subjects;
-  if (step.bucket) {
-    stream.subjects = {"$KV." + step.stream.substr(kBucketPrefix) + ".>"};
-  } else if (stream.subjects.empty()) {
-    stream.subjects = {step.stream};
-  }
-  stream.in_memory = step.memory;
-  stream.one_each = step.bucket;
-  stream.may_lose = step.retention == Retention::kInterest;
-  stream.max_messages = step.max_messages;
-  stream.max_bytes = step.max_bytes;
-  return stream;
-}
-
 bool IsOfAllNodes(const scenario::Step& step) { return step.node.empty() || step.node == "all"; }
 
 }  // namespace
 
 JetstreamFollower::JetstreamFollower(const scenario::Scenario& scenario, driver::Driver& driver)
-    : scenario_(scenario), tree_(driver) {
+    : scenario_(scenario), tree_(driver), history_follower_(scenario) {
   truth_.emplace(scenario.keys);
 }
 
@@ -60,6 +41,7 @@ Result<disktruth::Findings> JetstreamFollower::Observe(const scenario::Step& ste
                                                        const verdict::Observation& seen) {
   if (!truth_) return disktruth::Findings();
   tree_.AddOutput(seen);
+  history_follower_.Follow(step, seen, truth_->history());
   if (scenario::Is<scenario::UseGolden, scenario::Tamper>(step.action)) {
     ATREST_TRY(truth_->Adopt(tree_));
     return disktruth::Findings();
@@ -81,7 +63,6 @@ void JetstreamFollower::FollowStart(const scenario::Step& step, const scenario::
 }
 
 void JetstreamFollower::Follow(const scenario::Step& step, const verdict::Observation& seen) {
-  const auto* answered = std::get_if<verdict::Answered>(&seen.outcome);
   if (std::holds_alternative<verdict::Crashed>(seen.outcome)) {
     is_running_ = is_running_ && scenario_.cluster;  // its other nodes do
   } else if (const auto* start = scenario::As<scenario::Start>(step.action)) {
@@ -92,34 +73,9 @@ void JetstreamFollower::Follow(const scenario::Step& step, const verdict::Observ
     // The first that was not acked may be stored.
     const size_t sent = std::min<size_t>(publish->payloads.size(), acked + 1);
     for (size_t i = 0; i < sent; ++i)
-      truth_->Publish(publish->channel, publish->payloads[i], i < acked);
-  } else if (const auto* of_stream = std::get_if<scenario::JetstreamStep>(&step.action)) {
-    Follow(*of_stream, answered != nullptr && answered->error.empty());
+      truth_->Publish(publish->channel, publish->payloads[i]);
   } else if (scenario::Is<scenario::Stop, scenario::Kill>(step.action) && IsOfAllNodes(step)) {
     is_running_ = false;
-  }
-}
-
-void JetstreamFollower::Follow(const scenario::JetstreamStep& step, bool is_done) {
-  disktruth::JetstreamHistory& history = truth_->history();
-  if (const auto* make = std::get_if<scenario::MakeStream>(&step)) {
-    if (!is_done) return;
-    if (make->retention == scenario::MakeStream::Retention::kWorkQueue) {
-      queues_.insert(make->stream);
-    }
-    history.Make(StreamOf(*make));
-  } else if (const auto* remove = std::get_if<scenario::RemoveStream>(&step)) {
-    if (is_done) history.Remove(remove->stream);
-  } else if (const auto* messages = std::get_if<scenario::RemoveMessages>(&step)) {
-    for (const uint64_t sequence : messages->sequences) {
-      if (is_done) history.Delete(messages->stream, sequence, messages->erase);
-      if (!is_done) history.Release(messages->stream, sequence);  // some may have been removed
-    }
-  } else if (const auto* purge = std::get_if<scenario::Purge>(&step)) {
-    if (is_done) history.Purge(purge->stream, purge->subject, purge->keep);
-  } else if (const auto* ack = std::get_if<scenario::AckFetched>(&step)) {
-    if (!queues_.contains(ack->stream)) return;
-    for (const uint64_t sequence : ack->sequences) history.Release(ack->stream, sequence);
   }
 }
 

@@ -7,12 +7,12 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "harness/conformance/judge/disk/jetstream/truth.h"
 #include "harness/conformance/judge/disk_tree.h"
+#include "harness/conformance/judge/jetstream/history_follower.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
@@ -35,13 +35,11 @@ class JetstreamFollower {
   void FollowStart(const scenario::Step& step, const scenario::Settings& settings,
                    const verdict::Observation& seen);
   void Follow(const scenario::Step& step, const verdict::Observation& seen);
-  // IS_DONE: the server said so.
-  void Follow(const scenario::JetstreamStep& step, bool is_done);
 
   const scenario::Scenario& scenario_;
   std::optional<disktruth::JetstreamTruth> truth_;  // none once it has to be silent
   DiskTree tree_;
-  std::set<std::string> queues_;  // streams that let go of what is acked
+  HistoryFollower history_follower_;
   bool is_running_ = false;
 };
 

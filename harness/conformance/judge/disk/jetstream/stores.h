@@ -32,11 +32,13 @@ class GoldenRun {
     setting = ModeOf(expect_.at("setting"));
   }
 
-  // Says of all streams what is in them, and of ERASED that they are to be written over.
-  void Tell(JetstreamTruth& truth, const std::set<uint64_t>& erased = {}) const {
+  // Says of all streams what is in them. The messages ERASED must be overwritten, and those that
+  // were PUBLISHED_ENCRYPTED must be stored so.
+  void Tell(JetstreamTruth& truth, const std::set<uint64_t>& erased = {},
+            bool published_encrypted = false) const {
     for (const auto& [account, streams] : expect_.at("accounts").items()) {
       for (const auto& [name, stream] : streams.items()) {
-        TellStream(truth, account + "/" + name, stream, erased);
+        TellStream(truth, account, stream, erased, published_encrypted || !setting.key.empty());
       }
     }
   }
@@ -71,14 +73,14 @@ class GoldenRun {
     return {it.at("subject").get<std::string>(), std::string(AsText(payload)), is_live};
   }
 
-  void TellStream(JetstreamTruth& truth, const std::string& path, const nlohmann::json& stream,
-                  const std::set<uint64_t>& erased) const {
+  void TellStream(JetstreamTruth& truth, const std::string& account, const nlohmann::json& stream,
+                  const std::set<uint64_t>& erased, bool is_encrypted) const {
     const nlohmann::json& config = stream.at("config");
-    JetstreamStream made;
-    made.name = config.at("name").get<std::string>();
     if (!config.contains("subjects")) return;  // it has copies of other streams' messages
-    made.subjects = config.at("subjects").get<std::vector<std::string>>();
-    truth.history().Make(made);
+    const std::string own = config.at("name").get<std::string>();
+    const std::string path = account + "/" + own;
+    const std::string name = JetstreamHistory::NameOf(account, own);
+    truth.history().Expect(name);
     std::map<uint64_t, Message> messages;
     if (disk_.contains(path)) {
       for (const auto& [number, block] : disk_.at(path).at("blocks").items()) {
@@ -89,15 +91,12 @@ class GoldenRun {
     }
     for (const nlohmann::json& it : stream.at("messages"))
       messages[it.at("seq")] = MessageOf(it, true);
-    const uint64_t last = stream.at("state").at("last_seq");
-    for (uint64_t sequence = 1; sequence <= last; ++sequence) {
-      const auto message = messages.find(sequence);
-      const bool is_known = message != messages.end();
-      const std::string subject = is_known ? message->second.subject : made.subjects.front();
-      truth.Publish(subject, is_known ? message->second.payload : "", true);
-      if (!is_known) truth.history().Release(made.name, sequence);
-      if (is_known && !message->second.is_live)
-        truth.history().Delete(made.name, sequence, erased.contains(sequence));
+    for (const auto& [sequence, message] : messages) {
+      using Fate = ExpectedRecord::Fate;
+      const Fate removed = erased.contains(sequence) ? Fate::kErased : Fate::kDeleted;
+      truth.Publish(message.subject, message.payload);
+      truth.history().Expect(name, {sequence, message.subject, message.payload,
+                                    message.is_live ? Fate::kStored : removed, is_encrypted});
     }
   }
 

@@ -68,9 +68,8 @@ void JetstreamTruth::Start(const JetstreamMode& mode, bool succeeded) {
   has_changed_key_ = succeeded && IsSealing() && mode.had_another;
 }
 
-void JetstreamTruth::Publish(const std::string& subject, std::string_view payload, bool acked) {
+void JetstreamTruth::Publish(const std::string& subject, std::string_view payload) {
   watch_.Publish(std::string(payload));
-  history_.Publish(subject, payload, acked, IsSealing());
   const bool is_first = subjects_.insert(subject).second;
   if (is_first && IsSealing() && subject.size() >= TextSearch::kPatternMin) names_.Add(subject, 0);
 }
@@ -98,7 +97,6 @@ Result<Findings> JetstreamTruth::Look(stores::Tree& tree, const std::string& ste
 
 Status JetstreamTruth::Adopt(stores::Tree& tree) {
   keystreams_.Forget();
-  history_.Excuse();
   ATREST_TRY(Look(tree, "", Target::kRunning).status());  // nothing of it is the server's doing
   key_files_.Adopt();
   return {};
@@ -155,11 +153,9 @@ Status JetstreamTruth::CheckStopped(const stores::StoreToRead& store, const Fold
       CheckClearSnapshots(folder, stores::jetstream::ReadRaftGroup(store.tree, folder), findings);
       continue;
     }
-    JetstreamRecords& records = copies[folder.stream].emplace_back();
+    JetstreamRecords& records = copies[JetstreamHistory::NameOf(folder.account, folder.stream)].emplace_back();
     RecordsOf visitor(records);
     ATREST_TRY(stores::jetstream::ReadFolder(store, folder, files, visitor));
-    if (files.index) records.Reach(files.index->last.sequence);
-    for (const auto& [number, index] : files.block_indexes) records.Reach(index.last.sequence);
   }
   for (const std::string& stream : history_.Streams()) {
     history_.Judge(stream, copies[stream], findings);

@@ -4,8 +4,8 @@
 //
 //   JetstreamTruth truth({{"K", "secret"}});
 //   truth.Start({.key = "secret", .cipher = stores::Cipher::kAes}, /*succeeded=*/true);
-//   truth.history().Make({.name = "ORDERS", .subjects = {"orders.>"}});
-//   truth.Publish("orders.new", payload, /*acked=*/true);
+//   truth.Publish("orders.new", payload);
+//   truth.history().Expect("ORDERS", {.sequence = 1, .subject = "orders.new", .payload = payload});
 //   for (const Finding& finding : truth.Look(tree, "after stop", Target::kStopped).value()) ...
 //
 // Behind every step: no secret in clear in any file or in the output, and no keystream used twice.
@@ -45,8 +45,8 @@ class JetstreamTruth {
 
   // The server, or one more node of it, runs from now on with MODE, or refused to.
   void Start(const JetstreamMode& mode, bool succeeded);
-  void Publish(const std::string& subject, std::string_view payload, bool acked);
-  // Of all but starts and publishes it is told directly.
+  void Publish(const std::string& subject, std::string_view payload);
+  // What the files must hold when the server is stopped.
   JetstreamHistory& history() { return history_; }
   const ClearWatch& watch() const { return watch_; }
 

@@ -45,9 +45,9 @@ class JetstreamTruthTest : public testing::Test {
 
 TEST_F(JetstreamTruthTest, MessagesThatAreGone) {
   StartWell();
-  truth_.history().Make({"ELSEWHERE", {"else.>"}});
+  truth_.history().Expect("ELSEWHERE");
   EXPECT_THAT(Look(), ElementsAre("J-acked-stored none"));
-  truth_.Publish("orders.new", "never written", true);
+  truth_.history().Expect("ORDERS", {99, "orders.new", "never written"});
   EXPECT_THAT(Look(), ElementsAre("J-acked-stored 1 missing, the first of subject orders.new"));
   EXPECT_THAT(Look(), IsEmpty());
 }
@@ -61,8 +61,17 @@ TEST_F(JetstreamTruthTest, ABlockThatIsGoneIsNotSilence) {
 
 TEST_F(JetstreamTruthTest, DeletedMessagesThatAreNotMarked) {
   StartWell();
-  truth_.history().Delete("ORDERS", 5, false);
+  truth_.history().Expect("ORDERS",
+ {1, "orders.new", "canary-aes-1", ExpectedRecord::Fate::kDeleted});
   EXPECT_THAT(Look(), ElementsAre("J-deleted 1 that are not"));
+}
+
+TEST_F(JetstreamTruthTest, MessagesThatAreStoredWithOtherHeaders) {
+  StartWell();
+  ExpectedRecord record{1, "orders.new", "canary-aes-1"};
+  record.header = "NATS/1.0\r\nNever: written\r\n\r\n";
+  truth_.history().Expect("ORDERS", record);
+  EXPECT_THAT(Look(), ElementsAre("J-acked-stored 1 with other headers"));
 }
 
 TEST_F(JetstreamTruthTest, ErasedPayloadsThatTheKeyStillOpens) {
@@ -139,7 +148,7 @@ TEST_F(JetstreamTruthTest, AKeystreamThatIsUsedTwice) {
 
 TEST_F(JetstreamTruthTest, PublishedUnderEncryptionAndInClear) {
   StartWell();
-  truth_.Publish("orders.new", "a payload that nobody may see", true);
+  truth_.Publish("orders.new", "a payload that nobody may see");
   run_.tree.Put("somewhere/else", ToBytes("..a payload that nobody may see.."));
   EXPECT_THAT(Look(Target::kRunning), ElementsAre("J-encrypted somewhere/else"));
 }
@@ -147,7 +156,7 @@ TEST_F(JetstreamTruthTest, PublishedUnderEncryptionAndInClear) {
 TEST_F(JetstreamTruthTest, ABlockWithoutAKey) {
   GoldenRun clear("2.15.1/plain");
   truth_.Start(run_.setting, true);
-  clear.Tell(truth_);
+  clear.Tell(truth_, {}, /*published_encrypted=*/true);
   const auto found = Shown(truth_.Look(clear.tree, "", Target::kStopped));
   EXPECT_THAT(found, Contains("J-encrypted some of them in a block without a key"));
   EXPECT_THAT(found, Contains("J-metadata-encrypted " + std::string(kOrders) + "meta.inf"));
@@ -174,6 +183,7 @@ TEST_F(JetstreamTruthTest, WhatTheHarnessDoesIsNotTheServersDoing) {
   StartWell();
   Change("msgs/1.blk", 10);
   Change("msgs/1.key", 10);
+  truth_.history().Clear();
   ASSERT_TRUE(truth_.Adopt(run_.tree).ok());
   EXPECT_THAT(Look(), IsEmpty());
   Change("msgs/1.key", 20);  // nobody said so
@@ -209,15 +219,6 @@ TEST(KeystreamsTest, WhatWasCutOffStaysUsed) {
   bytes[10'000] = 2;
   EXPECT_EQ(see(bytes), 8192u);
   EXPECT_EQ(see(Bytes(200, 3)), 0u);
-}
-
-TEST(FitsSubjectTest, Wildcards) {
-  EXPECT_TRUE(FitsSubject("orders.>", "orders.eu.paid"));
-  EXPECT_TRUE(FitsSubject("orders.*", "orders.new"));
-  EXPECT_TRUE(FitsSubject("orders", "orders"));
-  EXPECT_FALSE(FitsSubject("orders.*", "orders.eu.paid"));
-  EXPECT_FALSE(FitsSubject("orders.>", "orders"));
-  EXPECT_FALSE(FitsSubject("orders", "orders.new"));
 }
 
 }  // namespace

@@ -49,6 +49,16 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
   return std::move(findings_);
 }
 
+std::vector<StoredStream> JetstreamModel::Stored() const {
+  std::vector<StoredStream> stored;
+  if (is_silent_) return stored;
+  for (const auto& [name, held] : streams_) {
+    // Two streams of one name share a folder, so nothing is known of its files.
+    if (streams_.count(name) == 1) stored.push_back(held.stream.Stored());
+  }
+  return stored;
+}
+
 JetstreamModel::Sight JetstreamModel::SightOf(const Sealing& sealing) const {
   const auto can_read = [&](const std::string& key) { return readable_.contains(key); };
   if (std::ranges::all_of(sealing.keys, can_read)) return Sight::kOpen;
@@ -174,7 +184,7 @@ void JetstreamModel::Follow(const scenario::Publish& publish, const verdict::Pub
     return;
   }
   for (size_t i = 0; i < seen.acked; ++i)
-    held->stream.Publish(publish.channel, publish.payloads[i]);
+    held->stream.Publish(publish.channel, publish.payloads[i], !key_.empty());
   if (seen.acked == publish.payloads.size()) return;
   Say(*held, held->change,
       "a message for " + held->stream.made().stream + " is refused: " + seen.error);
@@ -242,7 +252,7 @@ void JetstreamModel::Follow(const scenario::RemoveMessages& removed, const std::
   Held* held = Find(removed.stream);
   if (held == nullptr) return;
   if (error.empty() && held->sight == Sight::kOpen) {
-    held->stream.Remove(removed.sequences);
+    held->stream.Remove(removed.sequences, removed.erase);
   } else {
     held->stream.DoubtRemoval(removed.sequences);
   }

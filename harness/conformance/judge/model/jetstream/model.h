@@ -36,6 +36,9 @@ class JetstreamModel {
   // Whether a start that was refused just now may have been so for what it found in its files.
   bool FoundReasonToRefuse() const { return may_refuse_; }
 
+  // What must be in the files. REQUIRES: the server has ended.
+  std::vector<StoredStream> Stored() const;
+
  private:
   // What happened to a stream, the gravest last.
   enum class Change { kNone, kUpgrade, kEncryption, kCipher, kKey, kWrongKey };

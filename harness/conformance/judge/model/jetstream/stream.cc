@@ -50,11 +50,22 @@ size_t JetstreamStream::message_count() const {
       messages_, [](const auto& entry) { return entry.second.state == State::kThere; }));
 }
 
+StoredStream JetstreamStream::Stored() const {
+  StoredStream stored{"", made_.stream, {}};
+  for (const auto& [sequence, message] : messages_) {
+    const auto fate =
+        message.state == State::kThere ? StoredMessage::Fate::kStored : message.once_gone;
+    stored.messages.push_back(
+        {sequence, message.subject, message.payload, fate, message.is_encrypted});
+  }
+  return stored;
+}
+
 // A stream that keeps what somebody is interested in drops what nobody is.
-void JetstreamStream::Publish(const std::string& subject, const std::string& payload) {
+void JetstreamStream::Publish(const std::string& subject, const std::string& payload, bool is_encrypted) {
   const bool is_dropped =
       made_.retention == scenario::MakeStream::Retention::kInterest && consumers_.empty();
-  messages_[++last_] = {subject, payload, is_dropped ? State::kGoing : State::kThere};
+  messages_[++last_] = {subject, payload, is_dropped ? State::kGoing : State::kThere, is_encrypted};
   if (made_.bucket) KeepLastOf(subject);
   KeepLimits();
 }
@@ -93,10 +104,12 @@ void JetstreamStream::KeepLimits() {
   }
 }
 
-void JetstreamStream::Remove(const std::vector<uint64_t>& sequences) {
+void JetstreamStream::Remove(const std::vector<uint64_t>& sequences, bool erase) {
   for (const uint64_t sequence : sequences) {
     const auto entry = messages_.find(sequence);
-    if (entry != messages_.end()) entry->second.state = State::kGone;
+    if (entry == messages_.end()) continue;
+    entry->second.state = State::kGone;
+    entry->second.once_gone = erase ? StoredMessage::Fate::kErased : StoredMessage::Fate::kDeleted;
   }
 }
 
@@ -106,7 +119,10 @@ void JetstreamStream::Purge(const scenario::Purge& purge) {
     auto& [sequence, message] = *entry;
     if (!purge.subject.empty() && !IsSubjectOf(purge.subject, message.subject)) continue;
     if (message.state == State::kGone) continue;
-    if (kept >= purge.keep) message.state = State::kGone;
+    if (kept >= purge.keep) {
+      message.state = State::kGone;
+      message.once_gone = StoredMessage::Fate::kDeleted;
+    }
     kept += message.state == State::kThere ? 1 : 0;
   }
 }
@@ -238,7 +254,7 @@ void JetstreamStream::Adopt(uint64_t from, const verdict::Read& seen, bool is_cu
   for (const verdict::Delivery& delivery : seen.deliveries) {
     Message& message = messages_[delivery.sequence];
     const State state = message.state == State::kGoing ? State::kGoing : State::kThere;
-    message = {delivery.subject, delivery.payload, state};
+    message = {delivery.subject, delivery.payload, state, message.is_encrypted};
     last_ = std::max(last_, delivery.sequence);
   }
   if (is_cut) return;

@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/judge/model/jetstream/stored.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
 
@@ -30,10 +31,11 @@ class JetstreamStream {
   bool Takes(const std::string& subject) const;
   bool HasConsumer(const std::string& name) const { return consumers_.contains(name); }
   size_t message_count() const;
+  StoredStream Stored() const;
 
   // What clients did, and the server confirmed.
-  void Publish(const std::string& subject, const std::string& payload);
-  void Remove(const std::vector<uint64_t>& sequences);
+  void Publish(const std::string& subject, const std::string& payload, bool is_encrypted);
+  void Remove(const std::vector<uint64_t>& sequences, bool erase);
   void Purge(const scenario::Purge& purge);
   void Make(const scenario::MakeConsumer& consumer);
   void Ack(const scenario::AckFetched& acked, int64_t now_ms);
@@ -64,6 +66,8 @@ class JetstreamStream {
     std::string subject;
     std::string payload;
     State state = State::kThere;
+    bool is_encrypted = false;
+    StoredMessage::Fate once_gone = StoredMessage::Fate::kUnknown;
   };
   struct Consumer {
     int64_t ack_wait_ms = 0;
