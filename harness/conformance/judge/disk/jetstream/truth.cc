@@ -153,7 +153,8 @@ Status JetstreamTruth::CheckStopped(const stores::StoreToRead& store, const Fold
       CheckClearSnapshots(folder, stores::jetstream::ReadRaftGroup(store.tree, folder), findings);
       continue;
     }
-    JetstreamRecords& records = copies[JetstreamHistory::NameOf(folder.account, folder.stream)].emplace_back();
+    JetstreamRecords& records =
+        copies[JetstreamHistory::NameOf(folder.account, folder.stream)].emplace_back();
     RecordsOf visitor(records);
     ATREST_TRY(stores::jetstream::ReadFolder(store, folder, files, visitor));
   }

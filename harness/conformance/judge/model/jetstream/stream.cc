@@ -62,7 +62,8 @@ StoredStream JetstreamStream::Stored() const {
 }
 
 // A stream that keeps what somebody is interested in drops what nobody is.
-void JetstreamStream::Publish(const std::string& subject, const std::string& payload, bool is_encrypted) {
+void JetstreamStream::Publish(const std::string& subject, const std::string& payload,
+                              bool is_encrypted) {
   const bool is_dropped =
       made_.retention == scenario::MakeStream::Retention::kInterest && consumers_.empty();
   messages_[++last_] = {subject, payload, is_dropped ? State::kGoing : State::kThere, is_encrypted};
