@@ -153,6 +153,16 @@ TEST(ServerLogTest, KeepsTheLinesOfTheStreamingServer) {
   EXPECT_TRUE(log.Take().empty());
 }
 
+TEST(ServerLogTest, APanicReadsTheSameUnderEveryVersionOfGo) {
+  for (const std::string note : {"", " [recovered]", " [recovered, repanicked]"}) {
+    ServerLog log;
+    log.Append("panic: index out of range [3]" + note + "\n\ngoroutine 1 [running]:\n");
+    EXPECT_EQ(log.Complaint(), "panic: index out of range [3]");
+  }
+  EXPECT_EQ(WithoutRecoveryNote("panic: a [recovered] b [7]"), "panic: a [recovered] b [7]");
+  EXPECT_EQ(WithoutRecoveryNote("channels [recovered]"), "channels [recovered]");
+}
+
 TEST(ServerLogTest, WithoutAFatalLineTheFirstWordsCount) {
   ServerLog log;
   log.Append("flag provided but not defined: -x\nUsage:\n");

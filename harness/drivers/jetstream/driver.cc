@@ -30,7 +30,7 @@ std::string PanicIn(const std::string& output) {
     const size_t at = output.starts_with(begin) ? 0 : output.find(std::string("\n") + begin);
     if (at == std::string::npos) continue;
     const size_t from = at == 0 ? 0 : at + 1;
-    return output.substr(from, output.find('\n', from) - from);
+    return WithoutRecoveryNote(output.substr(from, output.find('\n', from) - from));
   }
   return "";
 }

@@ -27,6 +27,13 @@ Parts Split(const std::string& line) {
 
 }  // namespace
 
+std::string WithoutRecoveryNote(std::string line) {
+  if (!line.starts_with("panic: ") || !line.ends_with(']')) return line;
+  const size_t note = line.rfind(" [recovered");
+  if (note != std::string::npos && line.find(']', note) == line.size() - 1) line.resize(note);
+  return line;
+}
+
 void ServerLog::Append(const std::string& text) {
   unfinished_ += text;
   size_t begin = 0;
@@ -38,7 +45,7 @@ void ServerLog::Append(const std::string& text) {
 void ServerLog::AddLine(const std::string& line) {
   Parts parts = Split(line);
   if (parts.level.empty()) {
-    if (plain_.empty()) plain_ = line;
+    if (plain_.empty()) plain_ = WithoutRecoveryNote(line);
     return;
   }
   texts_.push_back(parts.text);

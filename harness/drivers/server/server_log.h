@@ -12,6 +12,10 @@
 
 namespace atrest::driver {
 
+// Returns the first line of a Go panic without the note that it was recovered on the way, whose
+// wording depends on the version of Go. Any other line is returned unchanged.
+std::string WithoutRecoveryNote(std::string line);
+
 class ServerLog {
  public:
   // PREFIX: what the texts of the server's own lines begin with; others are its broker's.
