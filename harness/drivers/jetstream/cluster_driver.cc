@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <random>
 #include <utility>
 
 #include "harness/drivers/jetstream/driver.h"
 #include "harness/drivers/jetstream/start.h"
+#include "reference/base/assign.h"
 
 namespace atrest::driver {
 namespace {
@@ -40,6 +42,17 @@ std::vector<std::string> NamesIn(const Result<Json>& answer, const char* member)
   return names;
 }
 
+TargetFile AsNode(TargetFile target) {
+  target.ready_line = kReady;
+  return target;
+}
+
+// Servers do not log it, so it reaches no message.
+std::string NewRoutePassword() {
+  std::random_device random;
+  return "r" + std::to_string(random()) + "x" + std::to_string(random());
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Driver>> JetstreamClusterDriver::Make(TargetFile target,
@@ -57,11 +70,12 @@ JetstreamClusterDriver::JetstreamClusterDriver(TargetFile target, const std::str
                                                const std::string& directory, int patience)
     : ServerNodes(kAlone, kStuck, directory.empty() ? scratch.path() + "/nodes" : directory,
                   patience),
-      target_(std::move(target)),
+      target_(AsNode(std::move(target))),
       older_(WithProgram(target_, older)),
       scratch_(std::move(scratch)),
       clients_(kClientMax * patience),
-      looker_(kLookMax * patience) {}
+      looker_(kLookMax * patience),
+      route_password_(NewRoutePassword()) {}
 
 TargetInfo JetstreamClusterDriver::Info() const { return JetstreamInfoOf(target_, older_.program); }
 
@@ -70,8 +84,8 @@ Status JetstreamClusterDriver::Make(const scenario::Cluster& cluster) {
     return Status(Code::kUnsupported, "a JetStream server decides itself when to take snapshots");
   for (size_t node = 0; node < cluster.nodes; ++node) {
     auto member = MakeMember(node, scratch_.path(), target_);
-    member->target.ready_line = kReady;
-    routes_.push_back(FreePort());
+    ATREST_ASSIGN(ReservedPort route, ReservedPort::Reserve());
+    routes_.push_back(std::move(route));
     Place place{directory_ + "/" + NameOf(node), member->scratch};
     place.patience = patience_;
     member->node =
@@ -83,14 +97,21 @@ Status JetstreamClusterDriver::Make(const scenario::Cluster& cluster) {
 }
 
 // All nodes stand in the list, this one too: by their number the servers know how many a majority
-// is. One that had to take another port finds the others by theirs.
+// is. A node whose port another program has taken gets a new one, and finds the others by theirs.
 std::string JetstreamClusterDriver::RoutesOf(size_t node) {
-  const auto address = [](uint16_t port) { return "127.0.0.1:" + std::to_string(port); };
-  uint16_t& own = routes_[node];
-  if (!IsFreePort(own)) own = FreePort();
+  const auto address = [](const ReservedPort& port) {
+    return "127.0.0.1:" + std::to_string(port.number());
+  };
+  if (!IsFreePort(routes_[node].number())) {
+    auto other = ReservedPort::Reserve();
+    if (other.ok()) routes_[node] = std::move(other).value();
+  }
   std::string text = "server_name: " + NameOf(node) + "\ncluster {\n name: " + kClusterOfNodes +
-                     "\n listen: \"" + address(own) + "\"\n routes: [\n";
-  for (const uint16_t route : routes_) text += "  \"nats://" + address(route) + "\"\n";
+                     "\n listen: \"" + address(routes_[node]) +
+                     "\"\n authorization { user: route, password: " + route_password_ +
+                     ", timeout: 60 }\n routes: [\n";
+  for (const ReservedPort& route : routes_)
+    text += "  \"nats://route:" + route_password_ + "@" + address(route) + "\"\n";
   return text + " ]\n}\n";
 }
 

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "harness/drivers/jetstream/clients.h"
+#include "harness/drivers/process/reserved_port.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/server_nodes.h"
 
@@ -71,9 +72,10 @@ class JetstreamClusterDriver : public ServerNodes {
   const TargetFile older_;
   const TemporaryFolder scratch_;
   JetstreamClients clients_;
-  JetstreamClients looker_;         // waits for no answer long
-  std::set<std::string> given_up_;  // what got no leader in time since the last start
-  std::vector<uint16_t> routes_;    // of each node the port that others connect to
+  JetstreamClients looker_;           // waits for no answer long
+  std::set<std::string> given_up_;    // what got no leader in time since the last start
+  std::vector<ReservedPort> routes_;  // of each node the port that others connect to
+  const std::string route_password_;  // keeps the nodes of other clusters out
 };
 
 }  // namespace atrest::driver

@@ -1,13 +1,9 @@
 #include "harness/drivers/server/server_process.h"
 
-#include <arpa/inet.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
 
 #include <csignal>
-#include <random>
 #include <utility>
 
 #include "harness/drivers/server/fill_in.h"
@@ -142,43 +138,22 @@ std::string FirstLine(const std::string& text) { return text.substr(0, text.find
 
 }  // namespace
 
-bool IsFreePort(uint16_t port) {
-  const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  address.sin_port = htons(port);
-  // As servers do: what is left of ended connections is in nobody's way.
-  const int on = 1;
-  (void)::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  // Some ports can be bound and yet not be listened on, since a connection has them.
-  const bool is_free = ::bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0 &&
-                       ::listen(fd, 1) == 0;
-  ::close(fd);
-  return is_free;
-}
-
-// Above those that the system gives to clients, one of which could take it in between.
 uint16_t FreePort() {
-  constexpr uint32_t kFirst = 61'001;
-  constexpr uint32_t kCount = 65'536 - kFirst;
-  const uint32_t begin = std::random_device()() % kCount;
-  for (uint32_t i = 0; i < kCount; ++i) {
-    const auto port = static_cast<uint16_t>(kFirst + (begin + i) % kCount);
-    if (IsFreePort(port)) return port;
-  }
-  return 0;
+  const auto port = ReservedPort::Reserve();
+  return port.ok() ? port.value().number() : 0;
 }
 
 Result<std::unique_ptr<Server>> ServerProcess::Start(const TargetFile& target, const Place& place,
                                                      const scenario::Settings& settings,
                                                      const Keys& keys) {
   for (int attempt = 1;; ++attempt) {
-    std::unique_ptr<ServerProcess> server(new ServerProcess(target, FreePort()));
+    auto port = ReservedPort::Reserve();
+    if (!port.ok()) return port.status();
+    std::unique_ptr<ServerProcess> server(new ServerProcess(target, std::move(port).value()));
     server->patience_ = place.patience;
     server->control_path_ = target.control.empty() ? "" : ControlIn(place.scratch);
     auto arguments =
-        ArgumentsOf(target, place, server->port_, server->control_path_, settings, keys);
+        ArgumentsOf(target, place, server->port(), server->control_path_, settings, keys);
     if (!arguments.ok()) return arguments.status();
     ChildProcess::Command command{target.program, std::move(arguments).value(),
                                   EnvironmentOf(target, settings, keys)};
@@ -188,15 +163,17 @@ Result<std::unique_ptr<Server>> ServerProcess::Start(const TargetFile& target, c
     if (!child.ok()) return child.status();
     server->child_ = std::move(child).value();
     ATREST_TRY(server->WaitUntilReady());
-    // Somebody else may have taken the port in between.
+    // A program other than atrest may have taken the port in between.
     const bool port_taken = server->refusal_ && server->log_.Saw("address already in use");
     if (!port_taken || attempt == kPortTries) return std::unique_ptr<Server>(std::move(server));
   }
 }
 
 // All that a JetStream server logs is its own.
-ServerProcess::ServerProcess(const TargetFile& target, uint16_t port)
-    : target_(target), port_(port), log_(IsJetstream(target) ? ServerLog("") : ServerLog()) {}
+ServerProcess::ServerProcess(const TargetFile& target, ReservedPort port)
+    : target_(target),
+      port_(std::move(port)),
+      log_(IsJetstream(target) ? ServerLog("") : ServerLog()) {}
 
 ServerProcess::~ServerProcess() {
   if (child_) child_->Kill();

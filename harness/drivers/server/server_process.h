@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "harness/drivers/process/child_process.h"
+#include "harness/drivers/process/reserved_port.h"
 #include "harness/drivers/server/server_log.h"
 #include "harness/drivers/server/target_file.h"
 #include "harness/scenario/scenario.h"
@@ -29,9 +30,9 @@ inline constexpr char kConfigFile[] = "server.conf";
 // The cluster that a server serves where nobody chooses one.
 inline constexpr char kClusterId[] = "test-cluster";
 
-// A port of this machine that nobody uses now; 0 if there is none.
+// A port that is neither used nor reserved at this moment; 0 if there is none. Unlike a
+// ReservedPort, it is not kept for the caller.
 uint16_t FreePort();
-bool IsFreePort(uint16_t port);
 
 // Where one start takes place.
 struct Place {
@@ -92,7 +93,7 @@ class ServerProcess : public Server {
   const std::optional<ProcessEnd>& refusal() const override { return refusal_; }
   std::string RefusalText() const override;
   const std::string& host() const override { return host_; }
-  uint16_t port() const override { return port_; }
+  uint16_t port() const override { return port_.number(); }
   int patience_ = 1;
   const std::string& control_path() const override { return control_path_; }
   std::vector<verdict::LogLine> TakeLog() override;
@@ -109,13 +110,13 @@ class ServerProcess : public Server {
   bool WasInterrupted() const override { return child_->WasInterrupted(); }
 
  private:
-  ServerProcess(const TargetFile& target, uint16_t port);
+  ServerProcess(const TargetFile& target, ReservedPort port);
   Status WaitUntilReady();
   void ReadOutput();
 
   const TargetFile& target_;
   const std::string host_ = "127.0.0.1";
-  uint16_t port_;
+  ReservedPort port_;
   std::string control_path_;
   std::unique_ptr<ChildProcess> child_;
   ServerLog log_;

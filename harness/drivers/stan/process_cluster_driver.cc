@@ -10,6 +10,7 @@
 #include "harness/drivers/client/timeout_now.h"
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/stan/process_driver.h"
+#include "reference/base/assign.h"
 
 namespace atrest::driver {
 namespace {
@@ -48,10 +49,7 @@ std::map<std::string, uint64_t> IndexesIn(const std::string& store) {
 // TEXT without what a program that ends by a panic adds to it.
 std::string WithoutPanic(std::string text) {
   constexpr std::string_view kPanic = "panic: ";
-  constexpr std::string_view kRecovered = " [recovered]";
-  if (!text.starts_with(kPanic)) return text;
-  text.erase(0, kPanic.size());
-  if (text.ends_with(kRecovered)) text.resize(text.size() - kRecovered.size());
+  if (text.starts_with(kPanic)) text.erase(0, kPanic.size());
   return text;
 }
 
@@ -106,7 +104,7 @@ TargetInfo ProcessClusterDriver::Info() const {
 Status ProcessClusterDriver::Make(const scenario::Cluster& cluster) {
   ATREST_TRY(StartNats());
   for (size_t node = 0; node < cluster.nodes; ++node) members_.push_back(MakeNode(node, cluster));
-  clients_.Meet({nats_port_, kClusterOfNodes}, nullptr);
+  clients_.Meet({nats_port_.number(), kClusterOfNodes}, nullptr);
   return {};
 }
 
@@ -118,8 +116,8 @@ Result<verdict::Observation> ProcessClusterDriver::Start(
 
 Status ProcessClusterDriver::StartNats() {
   for (int i = 0; i < kPortTries; ++i) {
-    nats_port_ = FreePort();
-    auto line = FillIn(target_.cluster->nats, {{"port", std::to_string(nats_port_)}});
+    ATREST_ASSIGN(nats_port_, ReservedPort::Reserve());
+    auto line = FillIn(target_.cluster->nats, {{"port", std::to_string(nats_port_.number())}});
     const std::string program = line.front();
     line.erase(line.begin());
     auto child = ChildProcess::Start({program, std::move(line), EnvironmentWithout({})});
@@ -128,7 +126,7 @@ Status ProcessClusterDriver::StartNats() {
     const auto until = std::chrono::steady_clock::now() + kNatsMax * patience_;
     // Who has ended may have met another on its port.
     while (!nats_->WaitFor(kLookEvery) && std::chrono::steady_clock::now() < until) {
-      if (RawNats::Open(nats_port_).ok()) return {};
+      if (RawNats::Open(nats_port_.number()).ok()) return {};
     }
   }
   return {Code::kIo,
@@ -144,7 +142,7 @@ std::unique_ptr<ServerNodes::Member> ProcessClusterDriver::MakeNode(
       {"node", NameOf(node)},
       {"peers", NamesOf(cluster.nodes)},
       {"raft", directory + "/raft"},
-      {"nats_port", std::to_string(nats_port_)},
+      {"nats_port", std::to_string(nats_port_.number())},
       {"entries", std::to_string(cluster.snapshot_entries.value_or(kSnapshotEntries))},
       {"trailing", std::to_string(cluster.trailing_entries.value_or(kTrailingEntries))}};
   if (cluster.nodes == 1) own.peers = own.alone;
@@ -218,7 +216,7 @@ ClusterDriver::Duration ProcessClusterDriver::StuckAfter() {
 
 bool ProcessClusterDriver::AskToLead(size_t node) {
   ++takeovers_asked_;
-  return SendTimeoutNow(nats_port_, kClusterOfNodes, NameOf(node), kNatsMax * patience_);
+  return SendTimeoutNow(nats_port_.number(), kClusterOfNodes, NameOf(node), kNatsMax * patience_);
 }
 
 Status ProcessClusterDriver::Begin(const Numbers& nodes, const scenario::Settings& settings,

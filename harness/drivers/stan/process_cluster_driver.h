@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/drivers/process/reserved_port.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/server_nodes.h"
 #include "harness/drivers/stan/wire_clients.h"
@@ -68,7 +69,7 @@ class ProcessClusterDriver : public ServerNodes {
   std::string given_up_;     // the LogsBehind that were waited for in vain since the last start
   size_t leaders_lost_ = 0;  // while they, and most nodes, ran
   size_t takeovers_asked_ = 0;
-  uint16_t nats_port_ = 0;
+  ReservedPort nats_port_;
   std::unique_ptr<ChildProcess> nats_;
 };
 
