@@ -62,6 +62,9 @@ class Driver {
   virtual std::optional<verdict::Observation> Trouble() const { return std::nullopt; }
   // Whether a leader has lost its role although no step asked for that, and most nodes ran.
   virtual bool LostLeaderUnasked() const { return false; }
+  // Describes the first event that a busy machine can cause and that can make a correct target
+  // fail, such as a wait that ran out. Empty if there was none.
+  virtual std::string Disturbance() const { return ""; }
 
   // Each performs one step and returns its outcome: Started, Published, Read or Done. REQUIRES: the
   // order that the scenario loader has checked (no Publish before Start, and so on).

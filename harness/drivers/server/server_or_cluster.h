@@ -34,6 +34,7 @@ class ServerOrCluster : public Driver {
   TargetInfo Info() const override { return now_->Info(); }
   std::optional<verdict::Observation> Trouble() const override { return now_->Trouble(); }
   bool LostLeaderUnasked() const override { return now_->LostLeaderUnasked(); }
+  std::string Disturbance() const override { return now_->Disturbance(); }
   Seen Start(const scenario::Settings& settings, const Keys& keys) override {
     return now_->Start(settings, keys);
   }

@@ -4,6 +4,7 @@
 // Threads: pure functions.
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <optional>
 #include <string>
@@ -52,6 +53,8 @@ struct TargetFile {
   std::vector<std::string> fault;
   std::vector<std::string> config;  // arguments that name a configuration file, {config}
   std::optional<ClusterFile> cluster;
+  // The time limit for an answer, before it is extended for a slow machine. No file sets it.
+  std::chrono::milliseconds answer_max{10'000};
   std::string platform;  // where it runs (platform.h); "": where its program shows
   // Why its file system calls must not be recorded, or "" if they may.
   std::string why_unrecorded;
