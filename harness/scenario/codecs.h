@@ -6,7 +6,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <nlohmann/json.hpp>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -38,6 +40,31 @@ T ReadUpTo(const JsonCursor& cursor) {
   return static_cast<T>(cursor.Unsigned(kMax));
 }
 inline constexpr Codec<uint64_t> kNumber = {ReadUpTo<uint64_t, INT64_MAX>, AsItIs};
+inline constexpr Codec<int64_t> kAckWait = {ReadUpTo<int64_t, 24 * 3600>, AsItIs};
+inline constexpr Codec<int64_t> kTime = {ReadUpTo<int64_t, uint64_t{366} * 24 * 3600 * 1000>,
+                                         AsItIs};
+
+// A list of at least one payload. An item may be a series (series.h).
+std::vector<std::string> ReadPayloads(const JsonCursor& cursor);
+nlohmann::ordered_json PayloadsJson(const std::vector<std::string>& payloads);
+inline constexpr Codec<std::vector<std::string>> kPayloads = {ReadPayloads, PayloadsJson};
+
+using TextsByName = std::map<std::string, std::string>;
+TextsByName ReadTextsByName(const JsonCursor& cursor);
+inline constexpr Codec<TextsByName> kTextsByName = {ReadTextsByName, AsItIs};
+// Message headers. Their values are written like payloads.
+TextsByName ReadHeaders(const JsonCursor& cursor);
+nlohmann::ordered_json HeadersJson(const TextsByName& headers);
+inline constexpr Codec<TextsByName> kHeaders = {ReadHeaders, HeadersJson};
+
+// Returns the index of the cursor's text in `words`.
+size_t ReadWord(const JsonCursor& cursor, std::span<const char* const> words);
+// An enumeration, written as the word at its index.
+template <typename T, const auto& kWords>
+constexpr Codec<T> kOneOf = {
+    [](const JsonCursor& cursor) { return static_cast<T>(ReadWord(cursor, kWords)); },
+    [](const T& value) -> nlohmann::ordered_json { return kWords[static_cast<size_t>(value)]; }};
+
 template <typename T, const Codec<T>& kItem>
 constexpr Codec<std::vector<T>> kListOf = {[](const JsonCursor& cursor) {
                                              std::vector<T> items;

@@ -1,3 +1,5 @@
+#include "harness/scenario/jetstream/describe.h"
+
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/settings.h"
 
@@ -22,6 +24,9 @@ std::string Describe(const Settings& settings) {
         break;
       case Setting::Form::kArguments:
         for (const std::string& argument : settings.arguments) add(argument);
+        break;
+      case Setting::Form::kAccounts:
+        for (const std::string& account : settings.accounts) add("account " + account);
         break;
       case Setting::Form::kChannels:
         if (!settings.channels.empty())
@@ -68,51 +73,6 @@ struct ClientDescriber {
   }
 };
 
-std::string Listed(const std::vector<uint64_t>& sequences) {
-  std::string text;
-  for (const uint64_t sequence : sequences) text += " " + std::to_string(sequence);
-  return text;
-}
-
-struct JetstreamDescriber {
-  std::string operator()(const MakeStream& s) const {
-    std::string text =
-        s.bucket ? "open the bucket of stream " + s.stream : "make stream " + s.stream;
-    if (!s.subjects.empty()) text += " of";
-    for (const std::string& subject : s.subjects) text += " " + subject;
-    if (s.retention == MakeStream::Retention::kWorkQueue) text += ", a work queue";
-    if (s.retention == MakeStream::Retention::kInterest) text += ", kept while of interest";
-    if (s.memory) text += ", in memory";
-    if (s.compressed) text += ", compressed";
-    if (s.replicas != 1) text += ", " + std::to_string(s.replicas) + " replicas";
-    if (s.max_messages != 0) text += ", " + std::to_string(s.max_messages) + " messages at most";
-    if (s.max_bytes != 0) text += ", " + std::to_string(s.max_bytes) + " bytes at most";
-    return text;
-  }
-  std::string operator()(const RemoveStream& s) const { return "remove stream " + s.stream; }
-  std::string operator()(const RemoveMessages& s) const {
-    return (s.erase ? "erase from " : "remove from ") + s.stream + Listed(s.sequences);
-  }
-  std::string operator()(const Purge& s) const {
-    std::string text = "purge " + s.stream;
-    if (!s.subject.empty()) text += " of " + s.subject;
-    if (s.keep != 0) text += ", all but the last " + std::to_string(s.keep);
-    return text;
-  }
-  std::string operator()(const MakeConsumer& s) const {
-    return "make consumer " + s.consumer + " of " + s.stream;
-  }
-  std::string operator()(const Fetch& s) const {
-    return "fetch from " + s.consumer + " of " + s.stream;
-  }
-  std::string operator()(const AckFetched& s) const {
-    return s.consumer + " of " + s.stream + " acks" + Listed(s.sequences);
-  }
-  std::string operator()(const Reload& s) const {
-    return "reload the configuration, with key=<" + s.key_option + ">";
-  }
-};
-
 struct Describer {
   std::string operator()(const UseGolden& s) const { return "golden store " + s.name; }
   std::string operator()(const Start& s) const { return "start with " + Describe(s.settings); }
@@ -121,7 +81,11 @@ struct Describer {
     const std::string what = count == 1 ? std::to_string(s.payloads[0].size()) + " bytes"
                                         : std::to_string(count) + " messages";
     const std::string who = s.client.empty() ? "" : "client " + s.client + ": ";
-    const std::string how = s.explicit_empty ? ", empty ones explicitly" : "";
+    constexpr const char* kAsBatch[] = {"", ", as an atomic batch", ", as an uncommitted batch",
+                                        ", as a fast batch"};
+    std::string how = s.explicit_empty ? ", empty ones explicitly" : "";
+    for (const auto& [name, unused] : s.headers) how += ", with " + name;
+    how += kAsBatch[static_cast<size_t>(s.batch)];
     return who + "publish " + what + " to " + s.channel + how;
   }
   std::string operator()(const Read& s) const {
@@ -144,9 +108,7 @@ struct Describer {
   std::string operator()(const Await& await) const {
     return std::string("wait for what the leader has") + (await.snapshot ? ", and a snapshot" : "");
   }
-  std::string operator()(const JetstreamStep& s) const {
-    return std::visit(JetstreamDescriber{}, s);
-  }
+  std::string operator()(const JetstreamStep& s) const { return DescribeJetstream(s); }
   std::string operator()(const ClientStep& s) const { return std::visit(ClientDescriber{}, s); }
 };
 

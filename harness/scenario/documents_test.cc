@@ -94,7 +94,7 @@ TEST(DocumentsTest, TheSchemaHasEachThingThatCanBeExpected) {
 }
 
 TEST(DocumentsTest, ThePageOfScenariosHasAllOfThem) {
-  const std::string page = Contents("docs/scenarios.md");
+  const std::string page = Contents("docs/scenarios.md") + Contents("docs/jetstream-scenarios.md");
   const auto expect = [&](const std::string& text) {
     EXPECT_NE(page.find(text), std::string::npos) << text;
   };

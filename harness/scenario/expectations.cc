@@ -36,15 +36,18 @@ Json PatternJson(const PayloadPattern& pattern) {
 constexpr Codec<ExpectedDelivery> kDelivery = {
     [](const JsonCursor& cursor) {
       const auto parts = cursor.Items();
-      if (parts.size() < 2 || parts.size() > 3)
-        cursor.Fail("a sequence, a payload and perhaps a subject are expected");
+      if (parts.size() < 2 || parts.size() > 4)
+        cursor.Fail("a sequence, a payload and perhaps a subject and headers are expected");
       ExpectedDelivery delivery{parts[0].Unsigned(), ReadPattern(parts[1]), {}};
-      if (parts.size() == 3) delivery.subject = parts[2].Text();
+      if (parts.size() >= 3) delivery.subject = parts[2].Text();
+      if (parts.size() == 4) delivery.headers = ReadHeaders(parts[3]);
       return delivery;
     },
     [](const ExpectedDelivery& delivery) {
       Json item = Json::array({delivery.sequence, PatternJson(delivery.payload)});
       if (delivery.subject) item.push_back(*delivery.subject);
+      if (delivery.subject && !delivery.headers.empty())
+        item.push_back(HeadersJson(delivery.headers));
       return item;
     }};
 
@@ -144,7 +147,8 @@ class Checks {
         Is<Connect, Disconnect, Subscribe, CloseSubscription, Unsubscribe>(action_);
     May(publishes, "published", e.published, kFlag);
     May(answers || publishes, "answer", e.answer, kText);
-    May(Is<Receive, Fetch>(action_), "redelivered", e.redelivered, kListOf<uint64_t, kNumber>);
+    May(Is<Receive, Fetch, MqttReceive>(action_), "redelivered", e.redelivered,
+        kListOf<uint64_t, kNumber>);
     May(Shows<verdict::Reply>(action_), "reply", e.reply, kBytes);
     May(Shows<verdict::Read>(action_), "receives", e.receives,
         kListOf<ExpectedDelivery, kDelivery>);

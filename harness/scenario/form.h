@@ -97,6 +97,31 @@ class Form {
     }
   }
 
+  // An object that may be left out; `members` has its members.
+  template <typename T, typename Members>
+  void MayObject(const char* name, std::optional<T>& value, const Members& members) {
+    List(name);
+    if (is_writing() && value) {
+      Form inner((*json_)[name] = Json::object());
+      members(*value, inner);
+    }
+    if (!Has(name)) return;
+    JsonCursor object = cursor_->Need(name);
+    Form inner(object, *keys_);
+    members(value.emplace(), inner);
+    object.Finish();
+  }
+
+  // A text that must be there and must not be empty.
+  void NeedName(const char* member, std::string& name) {
+    Need(member, name, kText);
+    Refuse(name.empty(), member, "a name is expected");
+  }
+  void NeedSequences(std::vector<uint64_t>& sequences) {
+    Need("sequences", sequences, kListOf<uint64_t, kNumber>);
+    Refuse(sequences.empty(), "sequences", "at least one sequence is expected");
+  }
+
   // While reading: whether the member is there.
   bool Has(const char* name) { return is_reading() && cursor_->Find(name); }
   // While reading: the member NAME, or the whole object for "", is wrong if IS_BAD.

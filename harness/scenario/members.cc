@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/scenario/jetstream/members.h"
 #include "harness/scenario/settings.h"
 #include "harness/scenario/settings_json.h"
 #include "reference/base/bytes.h"
@@ -11,9 +12,6 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr uint64_t kTimeMaxMs = uint64_t{366} * 24 * 3600 * 1000;
-constexpr uint64_t kAckWaitMaxS = 24 * 3600;
-
 // The values that only steps have.
 
 constexpr Codec<int64_t> kPlace = {[](const JsonCursor& c) { return c.Signed(); }, AsItIs};
@@ -21,8 +19,6 @@ constexpr Codec<std::string> kHex = {
     [](const JsonCursor& c) { return c.Hex(); },
     [](const std::string& s) -> Json { return ToHex(AsBytes(s)); }};
 constexpr Codec<uint32_t> kInFlight = {ReadUpTo<uint32_t, INT32_MAX>, AsItIs};
-constexpr Codec<int64_t> kAckWait = {ReadUpTo<int64_t, kAckWaitMaxS>, AsItIs};
-constexpr Codec<int64_t> kTime = {ReadUpTo<int64_t, kTimeMaxMs>, AsItIs};
 constexpr Codec<uint8_t> kByte = {ReadUpTo<uint8_t, UINT8_MAX>, AsItIs};
 
 constexpr const char* kAt[] = {"write", "sync"};
@@ -39,23 +35,7 @@ constexpr Codec<bool> kOnly = {[](const JsonCursor& cursor) {
 constexpr char kData[] = "data";
 constexpr char kManual[] = "manual";
 
-constexpr const char* kRetentions[] = {"limits", "workqueue", "interest"};
-constexpr Codec<MakeStream::Retention> kRetention = {
-    [](const JsonCursor& cursor) {
-      const auto word = std::ranges::find(kRetentions, cursor.Text());
-      if (word == std::end(kRetentions))
-        cursor.Fail("\"limits\", \"workqueue\" or \"interest\" is expected");
-      return static_cast<MakeStream::Retention>(word - std::begin(kRetentions));
-    },
-    [](const MakeStream::Retention& value) -> Json {
-      return kRetentions[static_cast<size_t>(value)];
-    }};
-
-// A name that the harness can use as it is, as a client id for one.
-void SayName(const char* member, std::string& name, Form& form) {
-  form.Need(member, name, kText);
-  form.Refuse(name.empty(), member, "a name is expected");
-}
+constexpr const char* kBatches[] = {"none", "commit", "open", "fast"};
 
 // A path below the store and nowhere else.
 void SayPath(const char* member, std::string& path, Form& form) {
@@ -109,10 +89,11 @@ void Say(Start& s, Form& form) {
 
 void Say(Publish& s, Form& form) {
   form.Need("channel", s.channel, kText);
-  form.Need("payloads", s.payloads, kListOf<std::string, kBytes>);
-  form.Refuse(s.payloads.empty(), "payloads", "at least one payload is expected");
+  form.Need("payloads", s.payloads, kPayloads);
   form.May("client", s.client, kText);
   form.May("explicit_empty", s.explicit_empty, kFlag);
+  form.May("headers", s.headers, kHeaders);
+  form.May("batch", s.batch, kOneOf<Publish::Batch, kBatches>);
 }
 
 void Say(Read& s, Form& form) {
@@ -181,13 +162,13 @@ void Say(Await& s, Form& form) {
   form.May("snapshot", s.snapshot, kFlag);
 }
 
-void Say(Connect& s, Form& form) { SayName("client", s.client, form); }
-void Say(Disconnect& s, Form& form) { SayName("client", s.client, form); }
-void Say(Vanish& s, Form& form) { SayName("client", s.client, form); }
+void Say(Connect& s, Form& form) { form.NeedName("client", s.client); }
+void Say(Disconnect& s, Form& form) { form.NeedName("client", s.client); }
+void Say(Vanish& s, Form& form) { form.NeedName("client", s.client); }
 
 void Say(Subscribe& s, Form& form) {
-  SayName("client", s.client, form);
-  SayName("name", s.name, form);
+  form.NeedName("client", s.client);
+  form.NeedName("name", s.name);
   form.Need("channel", s.channel, kText);
   SayFrom(s.from, s.sequence, &s.time_delta_ms, form);
   form.May("durable", s.durable, kText);
@@ -197,22 +178,17 @@ void Say(Subscribe& s, Form& form) {
   form.May("acks", s.manual_acks, kOnly<kManual>);
 }
 
-void Say(Receive& s, Form& form) { SayName("subscription", s.subscription, form); }
-void Say(CloseSubscription& s, Form& form) { SayName("subscription", s.subscription, form); }
-void Say(Unsubscribe& s, Form& form) { SayName("subscription", s.subscription, form); }
-
-void SaySequences(std::vector<uint64_t>& sequences, Form& form) {
-  form.Need("sequences", sequences, kListOf<uint64_t, kNumber>);
-  form.Refuse(sequences.empty(), "sequences", "at least one sequence is expected");
-}
+void Say(Receive& s, Form& form) { form.NeedName("subscription", s.subscription); }
+void Say(CloseSubscription& s, Form& form) { form.NeedName("subscription", s.subscription); }
+void Say(Unsubscribe& s, Form& form) { form.NeedName("subscription", s.subscription); }
 
 void Say(Ack& s, Form& form) {
-  SayName("subscription", s.subscription, form);
-  SaySequences(s.sequences, form);
+  form.NeedName("subscription", s.subscription);
+  form.NeedSequences(s.sequences);
 }
 
 void Say(Request& s, Form& form) {
-  SayName("subject", s.subject, form);
+  form.NeedName("subject", s.subject);
   form.Need("payload", s.payload, kBytes);
 }
 
@@ -222,65 +198,7 @@ void Say(ClientStep& step, Form& form) {
   std::visit([&](auto& each) { Say(each, form); }, step);
 }
 
-// What only JetStream has. All that is done to a stream begins with it.
-
-void SayConsumer(std::string& consumer, Form& form) { SayName("consumer", consumer, form); }
-
-void Say(MakeStream& s, Form& form) {
-  constexpr char kPrefix[] = "KV_";
-  form.May("subjects", s.subjects, kListOf<std::string, kText>);
-  form.May("memory", s.memory, kFlag);
-  form.May("retention", s.retention, kRetention);
-  form.May("compressed", s.compressed, kFlag);
-  form.May("replicas", s.replicas, kNumber, uint64_t{1});
-  form.Refuse(s.replicas == 0, "replicas", "at least one is expected");
-  form.May("max_messages", s.max_messages, kNumber);
-  form.May("max_bytes", s.max_bytes, kNumber);
-  form.May("bucket", s.bucket, kFlag);
-  form.Refuse(
-      s.bucket && (s.stream.size() <= std::size(kPrefix) - 1 || !s.stream.starts_with(kPrefix)),
-      "stream", "the stream of the bucket NAME is called KV_NAME");
-  const bool is_configured = !s.subjects.empty() || s.compressed || s.max_messages != 0 ||
-                             s.max_bytes != 0 || s.retention != MakeStream::Retention::kLimits;
-  form.Refuse(s.bucket && is_configured, "", "a bucket has only \"memory\" and \"replicas\"");
-}
-void Say(RemoveStream&, Form&) {}
-void Say(RemoveMessages& s, Form& form) {
-  SaySequences(s.sequences, form);
-  form.May("erase", s.erase, kFlag);
-}
-void Say(Purge& s, Form& form) {
-  form.May("subject", s.subject, kText);
-  form.May("keep", s.keep, kNumber);
-}
-void Say(MakeConsumer& s, Form& form) {
-  SayConsumer(s.consumer, form);
-  form.May("ack_wait_s", s.ack_wait_s, kAckWait, MakeConsumer().ack_wait_s);
-  form.Refuse(s.ack_wait_s == 0, "ack_wait_s", "some time is expected");
-}
-void Say(Fetch& s, Form& form) {
-  SayConsumer(s.consumer, form);
-  form.May("max", s.max, kNumber, Fetch().max);
-  form.Refuse(s.max == 0, "max", "at least one message is expected");
-}
-void Say(AckFetched& s, Form& form) {
-  SayConsumer(s.consumer, form);
-  SaySequences(s.sequences, form);
-}
-
-void Say(Reload& s, Form& form) {
-  form.Need("key_option", s.key_option, kText);
-  form.Refuse(form.is_reading() && !form.keys().contains(s.key_option), "key_option",
-              "no key of this name in /keys");
-}
-
-void Say(JetstreamStep& step, Form& form) {
-  const auto say = [&](auto& each) {
-    if constexpr (requires { each.stream; }) SayName("stream", each.stream, form);
-    Say(each, form);
-  };
-  std::visit(say, step);
-}
+void Say(JetstreamStep& step, Form& form) { JetstreamMembers(step, form); }
 
 // Changes to files. All begin with the file.
 

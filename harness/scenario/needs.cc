@@ -1,6 +1,7 @@
 #include "harness/scenario/needs.h"
 
 #include <algorithm>
+#include <string_view>
 
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/settings.h"
@@ -19,11 +20,16 @@ const std::vector<std::string>& Capabilities() {
   return names;
 }
 
+bool IsReloadable(const Setting& setting) {
+  static const std::set<std::string> shared = {"cipher", "key_option", "config"};
+  return std::string_view(setting.need) == kNeedsJetstream || shared.contains(setting.name);
+}
+
 std::string UnknownToJetstream(const Settings& settings) {
-  static const std::set<std::string> known = {"cipher", "key",       "key_option", "previous_key",
-                                              "config", "arguments", "server"};
+  static const std::set<std::string> of_process = {"key", "arguments", "server"};
   for (const Setting& setting : AllSettings()) {
-    if (IsGiven(settings, setting) && !known.contains(setting.name)) return setting.name;
+    const bool is_known = IsReloadable(setting) || of_process.contains(setting.name);
+    if (IsGiven(settings, setting) && !is_known) return setting.name;
   }
   return "";
 }
@@ -49,6 +55,8 @@ std::vector<std::string> NeedsOf(const Action& action) {
   } else if (const auto* publish = std::get_if<Publish>(&action)) {
     if (!publish->client.empty()) needed.emplace_back("client");
     if (publish->explicit_empty) needed.emplace_back("explicit_empty");
+    if (!publish->headers.empty() || publish->batch != Publish::Batch::kNone)
+      needed.emplace_back(kNeedsJetstream);
   } else if (const auto* kill = std::get_if<Kill>(&action)) {
     needed.emplace_back(kill->power ? "power" : "kill");
   }

@@ -21,6 +21,10 @@ const std::vector<std::string>& Capabilities();
 // Whether SCENARIO is for a JetStream server, and for no other.
 bool IsOfJetstream(const Scenario& scenario);
 
+// Whether `setting` is part of a JetStream server's configuration file, so that `reload` takes it.
+struct Setting;
+bool IsReloadable(const Setting& setting);
+
 // The first member of SETTINGS that a JetStream server has no option for; "" where it has all.
 std::string UnknownToJetstream(const Settings& settings);
 

@@ -16,51 +16,10 @@
 #include <vector>
 
 #include "harness/scenario/jetstream/steps.h"
+#include "harness/scenario/start_settings.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::scenario {
-
-// Limits of one channel by name (settings.h); one that is not there inherits.
-using ChannelLimits = std::map<std::string, uint64_t>;
-
-// How a server is started. An absent member is an option that is not given at all. Each has a row
-// in settings.cc, from which all that is done with every setting follows.
-struct Settings {
-  std::optional<bool> encrypt;
-  std::optional<std::string> cipher;
-  std::optional<std::string> key_variable;  // name of the key given in the environment variable
-  std::optional<std::string> key_option;    // name of the key given as an option
-  std::string store = "file";               // or "memory"
-  std::optional<uint64_t> max_messages;
-  std::optional<uint64_t> max_bytes;
-  std::optional<int64_t> max_age_ms;
-  std::optional<uint64_t> slice_max_messages;
-  std::optional<uint64_t> slice_max_bytes;
-  std::optional<uint64_t> buffer_size;
-  std::optional<uint64_t> read_buffer_size;
-  std::optional<bool> check_crc;
-  std::optional<uint32_t> crc_polynomial;
-  std::optional<bool> truncate_bad_eof;
-  std::optional<std::string> cluster_id;
-  // What only a server program has; needs the capability "program".
-  std::optional<uint64_t> max_channels;
-  std::optional<uint64_t> max_subscriptions;
-  std::optional<int64_t> max_inactivity_ms;
-  std::map<std::string, ChannelLimits> channels;  // by name or wildcard
-  // More arguments, behind all others, and the text of a configuration file. {key:NAME} stands for
-  // the bytes of a key in both, so that reports can print them.
-  std::vector<std::string> arguments;
-  std::optional<std::string> config;
-  // What only a node of a cluster has; needs the capability "nodes".
-  std::optional<bool> cluster_sync;
-  std::optional<bool> cluster_peers;  // false: it names no peers, and joins where it has no log
-  // What only a JetStream server has. KEY_OPTION is its present key.
-  std::optional<std::string> previous_key;  // name of the key that it had before
-  // "older": the older program of two, for upgrades; needs the capability "older_server".
-  std::optional<std::string> server;
-
-  bool operator==(const Settings&) const = default;
-};
 
 // Where a subscription begins. The numbers are those of the STAN protocol.
 enum class From { kNew, kLast, kTimeDelta, kSequence, kFirst };
@@ -88,6 +47,13 @@ struct Publish {
   // Empty payloads are sent as a data field that is there and empty, as no client library does;
   // needs the capability "explicit_empty".
   bool explicit_empty = false;
+  // The remaining members need the capability "jetstream". Every message gets these headers.
+  std::map<std::string, std::string> headers = {};
+  // With kCommit the payloads are one atomic batch, so all or none are acknowledged. With kOpen the
+  // batch is never committed: none is acknowledged, and there is no error. kFast is a batch that is
+  // not atomic. The messages of an atomic batch also get the headers Nats-Batch-*.
+  enum class Batch { kNone, kCommit, kOpen, kFast };
+  Batch batch = Batch::kNone;
 };
 
 // A new subscription, acknowledging what it gets, until nothing more comes or MAX messages have
@@ -339,6 +305,7 @@ struct ExpectedDelivery {
   uint64_t sequence = 0;
   PayloadPattern payload;
   std::optional<std::string> subject;
+  std::map<std::string, std::string> headers = {};  // It must have these, and may have others.
 };
 
 struct ExpectedDiskMessage {

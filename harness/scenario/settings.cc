@@ -1,5 +1,6 @@
 #include "harness/scenario/settings.h"
 
+#include <algorithm>
 #include <type_traits>
 
 #include "harness/scenario/needs.h"
@@ -42,6 +43,20 @@ constexpr Setting kSettings[] = {
     {"cluster_peers", kSwitch, kNodes, false, false, &Settings::cluster_peers},
     {"previous_key", kKey, kNeedsJetstream, false, true, &Settings::previous_key},
     {"server", kServer, kOlderServer, false, false, &Settings::server},
+    {"key_spelling", kName, kNeedsJetstream, false, false, &Settings::key_spelling},
+    {"previous_key_spelling", kName, kNeedsJetstream, false, false,
+     &Settings::previous_key_spelling},
+    {"key_source", kWord, kNeedsJetstream, false, false, &Settings::key_source, kKeySources},
+    {"previous_key_source", kWord, kNeedsJetstream, false, false, &Settings::previous_key_source,
+     kKeySources},
+    {"accounts", kAccounts, kNeedsJetstream, false, false, &Settings::accounts},
+    {"system_account", kName, kNeedsJetstream, false, false, &Settings::system_account},
+    {"mqtt", kSwitch, kNeedsJetstream, false, false, &Settings::mqtt},
+    {"monitoring", kSwitch, kNeedsJetstream, false, false, &Settings::monitoring},
+    {"log", kWord, kNeedsJetstream, false, false, &Settings::log, kLogLevels},
+    {"log_file", kSwitch, kNeedsJetstream, false, false, &Settings::log_file},
+    {"sync_interval", kName, kNeedsJetstream, false, false, &Settings::sync_interval},
+    {"domain", kName, kNeedsJetstream, false, false, &Settings::domain},
 };
 
 constexpr Limit kLimits[] = {
@@ -106,6 +121,7 @@ std::string TextOf(const SettingValue& value) {
 
 bool IsGiven(const Settings& settings, const Setting& setting) {
   if (setting.form == kArguments) return !settings.arguments.empty();
+  if (setting.form == kAccounts) return !settings.accounts.empty();
   if (setting.form == kChannels) return !settings.channels.empty();
   return ValueOf(settings, setting).has_value();
 }
@@ -120,6 +136,21 @@ void Set(Settings& settings, const Setting& setting, const SettingValue& value) 
 
 void Reset(Settings& settings, const Setting& setting) {
   std::visit([&](const auto member) { settings.*member = Settings().*member; }, setting.member);
+}
+
+Settings Reloaded(Settings running, const Reload& reload) {
+  const std::optional<std::string> config = running.config;
+  for (const Setting& setting : AllSettings()) {
+    if (const auto value = ValueOf(reload.changes, setting)) Set(running, setting, *value);
+  }
+  if (config && reload.changes.config) running.config = *config + "\n" + *reload.changes.config;
+  for (const std::string& account : reload.changes.accounts) {
+    if (std::ranges::find(running.accounts, account) == running.accounts.end())
+      running.accounts.push_back(account);
+  }
+  if (!reload.key_option.empty()) running.key_option = reload.key_option;
+  if (reload.remove_key) running.key_option = running.key_variable = std::nullopt;
+  return running;
 }
 
 }  // namespace atrest::scenario

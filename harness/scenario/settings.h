@@ -28,6 +28,9 @@ struct Setting {
     kTextWithKeys,  // {key:NAME} stands for the bytes of a key
     kArguments,     // a list of such texts
     kChannels,      // limits by name of channel
+    kWord,          // one of `words`
+    kName,          // letters, digits, "_" and "-"
+    kAccounts,      // a list of such names
   };
 
   const char* name;  // its member of "start"
@@ -41,23 +44,28 @@ struct Setting {
                std::vector<std::string> Settings::*,
                std::map<std::string, ChannelLimits> Settings::*>
       member;
+  std::span<const char* const> words = {};
 };
 
 // In the order in which they are written.
 std::span<const Setting> AllSettings();
 
-// What SETTINGS give for it; nullopt if nothing, and for arguments and channels, which are no one
-// value.
+// What SETTINGS give for it; nullopt if nothing, and for arguments, accounts and channels, which
+// are no one value.
 using SettingValue = std::variant<bool, uint64_t, std::string>;
 std::optional<SettingValue> ValueOf(const Settings& settings, const Setting& setting);
 // "true", "12", the text.
 std::string TextOf(const SettingValue& value);
 
 bool IsGiven(const Settings& settings, const Setting& setting);
-// VALUE is of SETTING's form; not for arguments and channels.
+// VALUE is of SETTING's form; not for arguments, accounts and channels.
 void Set(Settings& settings, const Setting& setting, const SettingValue& value);
 // As if it were never given.
 void Reset(Settings& settings, const Setting& setting);
+
+// Returns the settings that `reload` writes for a server that runs with `running`. A setting that
+// the step gives replaces the old one, except that `accounts` and `config` are appended.
+Settings Reloaded(Settings running, const Reload& reload);
 
 // A limit of one channel, a member of ChannelLimits.
 struct Limit {

@@ -1,5 +1,8 @@
 #include "harness/scenario/settings_json.h"
 
+#include <algorithm>
+#include <cctype>
+
 #include "harness/scenario/settings.h"
 
 namespace atrest::scenario {
@@ -28,6 +31,17 @@ std::string TextWithKeys(const JsonCursor& cursor, const Keys& keys) {
   return text;
 }
 
+// A name that needs no quoting in a configuration file or in a path.
+std::string PlainName(const JsonCursor& cursor) {
+  std::string name = cursor.Text();
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '_' || c == '-';
+  };
+  if (name.empty() || !std::ranges::all_of(name, is_plain))
+    cursor.Fail("letters, digits, \"_\" and \"-\" are expected");
+  return name;
+}
+
 SettingValue ParseValue(const JsonCursor& cursor, const Setting& setting, const Keys& keys) {
   using Form = Setting::Form;
   switch (setting.form) {
@@ -50,6 +64,11 @@ SettingValue ParseValue(const JsonCursor& cursor, const Setting& setting, const 
       return cursor.Text();
     case Form::kTextWithKeys:
       return TextWithKeys(cursor, keys);
+    case Form::kWord:
+      return std::string(setting.words[ReadWord(cursor, setting.words)]);
+    case Form::kName:
+      return PlainName(cursor);
+    case Form::kAccounts:
     case Form::kText:
     case Form::kArguments:
     case Form::kChannels:
@@ -87,6 +106,8 @@ Settings ParseSettings(JsonCursor& cursor, const Keys& keys) {
     if (setting.form == Setting::Form::kArguments) {
       for (const JsonCursor& item : member->Items())
         settings.arguments.push_back(TextWithKeys(item, keys));
+    } else if (setting.form == Setting::Form::kAccounts) {
+      for (const JsonCursor& item : member->Items()) settings.accounts.push_back(PlainName(item));
     } else if (setting.form == Setting::Form::kChannels) {
       for (const std::string& name : member->Names())
         settings.channels[name] = ParseChannelLimits(member->Need(name));
@@ -104,6 +125,8 @@ Json SettingsJson(const Settings& settings) {
     if (value) std::visit([&](const auto& held) { json[setting.name] = held; }, *value);
     if (setting.form == Setting::Form::kArguments && !settings.arguments.empty())
       json[setting.name] = settings.arguments;
+    if (setting.form == Setting::Form::kAccounts && !settings.accounts.empty())
+      json[setting.name] = settings.accounts;
     if (setting.form != Setting::Form::kChannels) continue;
     for (const auto& [name, limits] : settings.channels)
       json[setting.name][name] = LimitsJson(limits);

@@ -59,6 +59,7 @@ bool Order::IsIdle(const Action& action) const {
   if (const auto* publish = std::get_if<Publish>(&action)) return publish->payloads.empty();
   if (const auto* wait = std::get_if<Wait>(&action)) return wait->ms <= 0;
   if (const auto* tamper = std::get_if<Tamper>(&action)) return tamper->operations.empty();
+  if (const auto* publish = As<MqttPublish>(action)) return publish->payloads.empty();
   if (const auto* removed = As<RemoveMessages>(action)) return removed->sequences.empty();
   if (const auto* acked = As<AckFetched>(action)) return acked->sequences.empty();
   const auto* step = std::get_if<ClientStep>(&action);

@@ -70,6 +70,9 @@ std::optional<scenario::SettingValue> ValueToTry(const scenario::Setting& settin
     case Form::kServer:
     case Form::kArguments:
     case Form::kChannels:
+    case Form::kWord:
+    case Form::kName:
+    case Form::kAccounts:
       break;
   }
   return std::nullopt;

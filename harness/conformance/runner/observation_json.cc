@@ -26,7 +26,10 @@ struct Shower {
     return json;
   }
   Json operator()(const verdict::Published& p) const {
-    return {{"kind", "published"}, {"acked", p.acked}, {"error", BytesToJson(p.error)}};
+    Json json = {{"kind", "published"}, {"acked", p.acked}, {"error", BytesToJson(p.error)}};
+    if (!p.sequences.empty()) json["sequences"] = p.sequences;
+    if (p.duplicates != 0) json["duplicates"] = p.duplicates;
+    return json;
   }
   Json operator()(const verdict::Read& r) const {
     Json deliveries = Json::array();
@@ -35,6 +38,9 @@ struct Shower {
                             {"payload", BytesToJson(delivery.payload)},
                             {"subject", BytesToJson(delivery.subject)},
                             {"redelivered", delivery.redelivered}});
+      for (const auto& [name, value] : delivery.headers)
+        deliveries.back()["headers"].push_back(
+            Json::array({BytesToJson(name), BytesToJson(value)}));
     }
     return {{"kind", "read"}, {"deliveries", deliveries}, {"error", BytesToJson(r.error)}};
   }
@@ -64,6 +70,8 @@ verdict::Read ReadFrom(const Json& json) {
   for (const Json& item : json.at("deliveries")) {
     read.deliveries.push_back({item.at("sequence"), BytesFrom(item.at("payload")),
                                BytesFrom(item.at("subject")), item.at("redelivered")});
+    for (const Json& header : item.value("headers", Json::array()))
+      read.deliveries.back().headers[BytesFrom(header.at(0))] = BytesFrom(header.at(1));
   }
   read.error = BytesFrom(json.at("error"));
   return read;
@@ -75,11 +83,16 @@ verdict::Started StartedFrom(const Json& json) {
   return started;
 }
 
+verdict::Published PublishedFrom(const Json& json) {
+  return {json.at("acked"), BytesFrom(json.at("error")),
+          json.value("sequences", std::vector<uint64_t>()), json.value("duplicates", uint64_t{0})};
+}
+
 verdict::Outcome OutcomeFrom(const Json& json) {
   const std::string kind = json.at("kind");
   if (kind == "done" || kind == "disk") return verdict::Done{};
   if (kind == "started") return StartedFrom(json);
-  if (kind == "published") return verdict::Published{json.at("acked"), BytesFrom(json.at("error"))};
+  if (kind == "published") return PublishedFrom(json);
   if (kind == "read") return ReadFrom(json);
   if (kind == "answered") return verdict::Answered{BytesFrom(json.at("error"))};
   if (kind == "reply")

@@ -82,7 +82,8 @@ std::optional<Handed> ParseAckSubject(const std::string& subject) {
 
 }  // namespace
 
-void JetstreamClients::Meet(uint16_t port) {
+void JetstreamClients::Meet(uint16_t port, uint16_t mqtt_port) {
+  mqtt_port_ = mqtt_port;
   if (port != port_) connection_.reset();
   port_ = port;
 }

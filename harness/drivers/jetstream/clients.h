@@ -25,7 +25,7 @@ class JetstreamClients {
   explicit JetstreamClients(client::Duration answer_max) : answer_max_(answer_max) {}
 
   // From now on they speak to PORT of this machine.
-  void Meet(uint16_t port);
+  void Meet(uint16_t port, uint16_t mqtt_port = 0);
   void Forget();
 
   // What a step comes to. A trouble is no word of the server's: the connection broke, or no answer
@@ -55,7 +55,8 @@ class JetstreamClients {
   Result<verdict::Outcome> Perform(const scenario::MakeConsumer& step);
   Result<verdict::Outcome> Perform(const scenario::Fetch& step);
   Result<verdict::Outcome> Perform(const scenario::AckFetched& step);
-  Result<verdict::Outcome> Perform(const scenario::Reload&) {
+  template <typename Step>
+  Result<verdict::Outcome> Perform(const Step&) {
     return Status(Code::kInvalid, "that is nothing for a client");
   }
 
@@ -63,6 +64,7 @@ class JetstreamClients {
 
   const client::Duration answer_max_;
   uint16_t port_ = 0;
+  uint16_t mqtt_port_ = 0;
   std::unique_ptr<client::Connection> connection_;
   // Where fetched messages are acked: stream, consumer, sequence. A server that was started again
   // knows them still.

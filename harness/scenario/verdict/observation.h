@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -31,6 +32,9 @@ struct Started {
 struct Published {
   uint64_t acked = 0;
   std::string error;  // of the first payload not acked; "" when all were
+  // JetStream only: the sequence in each acknowledgement, and how many were marked as duplicates.
+  std::vector<uint64_t> sequences = {};
+  uint64_t duplicates = 0;
 };
 
 struct Delivery {
@@ -38,6 +42,8 @@ struct Delivery {
   std::string payload;
   std::string subject;
   bool redelivered = false;
+  // Only JetStream has headers. The values of a name that occurs twice are joined by ", ".
+  std::map<std::string, std::string> headers = {};
 };
 
 // What a subscription received until nothing more came.

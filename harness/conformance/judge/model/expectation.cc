@@ -99,7 +99,8 @@ std::vector<verdict::Delivery> FirstDeliveries(const verdict::Read& seen) {
 
 bool Matches(const scenario::ExpectedDelivery& expected, const verdict::Delivery& got) {
   return got.sequence == expected.sequence && Matches(expected.payload, got.payload) &&
-         (!expected.subject || got.subject == *expected.subject);
+         (!expected.subject || got.subject == *expected.subject) &&
+         std::ranges::includes(got.headers, expected.headers);
 }
 
 std::string Show(const verdict::Delivery& delivery) {
@@ -108,8 +109,11 @@ std::string Show(const verdict::Delivery& delivery) {
 }
 
 std::string Show(const scenario::ExpectedDelivery& expected) {
+  std::string headers;
+  for (const auto& [name, value] : expected.headers)
+    headers += ", with the header " + name + " " + oracle::Show(value);
   return "sequence " + std::to_string(expected.sequence) + " as " + Show(expected.payload) +
-         (expected.subject ? " on " + *expected.subject : "");
+         (expected.subject ? " on " + *expected.subject : "") + headers;
 }
 
 void JudgeReceives(std::vector<scenario::ExpectedDelivery> expected, const verdict::Read& seen,

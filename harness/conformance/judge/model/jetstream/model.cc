@@ -41,7 +41,7 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
     const auto follow = [&](const auto& step) {
       if constexpr (std::is_same_v<std::decay_t<decltype(step)>, scenario::Fetch>)
         Follow(step, std::get<verdict::Read>(seen.outcome));
-      else if constexpr (!std::is_same_v<std::decay_t<decltype(step)>, scenario::Reload>)
+      else if constexpr (requires { this->Follow(step, std::string()); })
         Follow(step, std::get<verdict::Answered>(seen.outcome).error);
     };
     std::visit(follow, *of_stream);

@@ -1,0 +1,45 @@
+#include "harness/scenario/series.h"
+
+#include <algorithm>
+#include <charconv>
+
+namespace atrest::scenario {
+namespace {
+
+constexpr size_t kSeriesDigits = 6;
+
+std::string SeriesPayload(const Series& series, uint64_t index) {
+  std::string number = std::to_string(series.first + index);
+  number.insert(0, kSeriesDigits - std::min(kSeriesDigits, number.size()), '0');
+  std::string payload = series.text + "#" + number;
+  if (series.size <= payload.size()) return payload;
+  payload.reserve(series.size);
+  payload += ' ';
+  while (payload.size() < series.size) payload.append(payload, 0, series.size - payload.size());
+  return payload;
+}
+
+}  // namespace
+
+std::vector<std::string> PayloadsOf(const Series& series) {
+  std::vector<std::string> payloads;
+  payloads.reserve(series.count);
+  for (uint64_t i = 0; i < series.count; ++i) payloads.push_back(SeriesPayload(series, i));
+  return payloads;
+}
+
+Series SeriesAt(const std::vector<std::string>& payloads, size_t at) {
+  const std::string& payload = payloads.at(at);
+  const size_t mark = payload.find('#');
+  if (mark == std::string::npos) return {"", 0};
+  Series series{payload.substr(0, mark), 0};
+  const char* const end = payload.data() + payload.size();
+  if (std::from_chars(payload.data() + mark + 1, end, series.first).ptr != end)
+    series.size = payload.size();
+  while (at + series.count < payloads.size() &&
+         payloads[at + series.count] == SeriesPayload(series, series.count))
+    ++series.count;
+  return series;
+}
+
+}  // namespace atrest::scenario
