@@ -40,8 +40,8 @@ std::vector<tcp::endpoint> EndpointsOf(asio::io_context& io, const std::string& 
   std::vector<tcp::endpoint> endpoints;
   for (const auto& entry : tcp::resolver(io).resolve(host, std::to_string(port), error))
     endpoints.push_back(entry.endpoint());
-  std::ranges::stable_partition(
-      endpoints, [](const tcp::endpoint& endpoint) { return endpoint.protocol() == tcp::v4(); });
+  const auto is_v4 = [](const tcp::endpoint& endpoint) { return endpoint.protocol() == tcp::v4(); };
+  std::stable_partition(endpoints.begin(), endpoints.end(), is_v4);
   return endpoints;
 }
 
