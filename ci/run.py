@@ -369,7 +369,8 @@ def job_speed(run):
         raise Failed("speed needs --against PROGRAM, the real nats-streaming-server")
     run.install()
     run.build("release", "atrest", "atrest-server", "atrest-load")
-    run.step(sys.executable, "ci/bench/speed.py", run.options.against.resolve())
+    jetstream = ["--jetstream", run.options.server.resolve()] if run.options.server else []
+    run.step(sys.executable, "ci/bench/speed.py", run.options.against.resolve(), *jetstream)
 
 
 def server_and_load(run):
@@ -504,7 +505,8 @@ def parse(arguments):
     parser.add_argument("--seconds", type=int, default=60,
                         help="fuzz, soak, campaign: how long to run (default: 60)")
     parser.add_argument("--server", type=pathlib.Path, metavar="PROGRAM",
-                        help="soak, bench, rehearsals: the server to use (default: atrest-server)")
+                        help="soak, bench, rehearsals: the server to use (default: atrest-server); "
+                             "speed: the nats-server to measure (default: the installed one)")
     parser.add_argument("--against", type=pathlib.Path, metavar="PROGRAM",
                         help="bench, speed: the nats-streaming-server program to compare with")
     parser.add_argument("--seeds", type=int, default=200,

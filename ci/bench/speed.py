@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Measures atrest and the reference server beside nats-streaming-server, and writes docs/speed.md.
+"""Measures atrest and the reference server beside the real servers, and writes docs/speed.md.
 
-It needs an otherwise idle machine, about seven minutes, and room in TMPDIR for the largest store.
+It needs an otherwise idle machine, about eight minutes, and room in TMPDIR for the largest store.
 """
 import argparse
 import contextlib
@@ -9,6 +9,7 @@ import json
 import os
 import pathlib
 import platform
+import re
 import shutil
 import subprocess
 import sys
@@ -29,21 +30,25 @@ CIPHERS = {"off": "none", "AES": "AES-GCM", "CHACHA": "ChaCha20"}
 RATIOS = ("publish_per_s", "replay_per_s", "both_per_s", "cpu_us_per_message")
 CACHED_STORES = ((16384, 57_600), (100, 3_000_000))  # payload size and number of messages
 SMALL_ON_DISK = 200  # approximate size of an encrypted 100-byte message and its index record
+JETSTREAM_SIZES = (128, 1024, 16384)
+JETSTREAM_MESSAGES = 20_000
+# The metrics in the JetStream table, each with its number of decimals.
+JETSTREAM_COLUMNS = {"publish_per_s": 0, "replay_per_s": 0, "cpu_us_per_message": 1, "open_ms": 0}
 KEY = "bench"
 UNLIMITED = ("-mm=0", "-mb=0")
 PAGE = """\
 # Speed
 
-This page shows how fast the reference server, `atrest inspect` and `atrest run` are. To measure
-what encryption costs your own server, use `atrest bench`. To see where a test run spends its time,
-use `atrest run --profile`.
+This page shows how fast the reference server, `atrest inspect` and `atrest run` are, and what
+encryption costs JetStream. To measure your own server, use `atrest bench`. To see where a test run
+spends its time, use `atrest run --profile`.
 
 All figures were measured on {date} on one machine:
 {machine}.
-The following command measures them and writes this page. PROGRAM is nats-streaming-server 0.25.6,
-called the real server below.
+The following command measures them and writes this page. PROGRAM is
+nats-streaming-server 0.25.6{real_go}, called the real server below.
 
-    ci/run.py speed --against PROGRAM
+    ci/run.py speed --against PROGRAM --server NATS_SERVER
 
 ## The reference server
 
@@ -62,6 +67,16 @@ rounds. A message rate above 1 and a CPU time below 1 mean that the reference se
 Replaying large ChaCha20 messages is limited by the speed of that cipher in Botan on one core.
 
 The reference server is ready {start_ms:.1f} ms after it is started (median of {starts} starts).
+
+## Encryption in JetStream
+
+`atrest bench --target jetstream` runs the same three phases, here on {jetstream_version}.
+The stream has one replica, and a durable consumer acknowledges every message. Each figure is the
+median of {rounds} rounds. The ratio to plaintext is in parentheses.
+
+| Payload | Cipher | Publishes per second | Replayed per second | CPU µs per message | Restart, ms |
+|---|---|---:|---:|---:|---:|
+{jetstream}
 
 ## Reading stores
 
@@ -166,22 +181,53 @@ def describe_machine(processors: str) -> str:
     return f"{processors.replace(' x ', ' cores of ', 1)}, {memory:.0f} GiB of memory, {system}"
 
 
+def built_with(program: pathlib.Path) -> str:
+    """Returns text such as " (built with Go 1.24.1)", or "" if the program does not tell."""
+    # Since Go 1.18, a 32-byte header is followed by the version and its length.
+    found = re.search(rb"\xff Go buildinf:.{19}go(\d+(?:\.\d+)+)", program.read_bytes(), re.DOTALL)
+    return f" (built with Go {found[1].decode()})" if found else ""
+
+
+def bench(*arguments: object) -> Any:
+    """Runs `atrest bench` with its stores in memory, and returns its report."""
+    folder = temporary_folder()
+    try:
+        run(ATREST, "bench", *arguments, "--rounds", ROUNDS, "--json", folder / "bench.json",
+            env={**os.environ, "TMPDIR": str(folder)})
+        return json.loads((folder / "bench.json").read_text())
+    finally:
+        shutil.rmtree(folder)
+
+
+def measure_jetstream(options: argparse.Namespace) -> dict[str, object]:
+    report = bench("--target=jetstream", "--server", options.jetstream, "--messages",
+                   JETSTREAM_MESSAGES, *(f"--size={size}" for size in JETSTREAM_SIZES))
+    ratios = {(it["size"], it["cipher"]): it for it in report["ratios_to_off"]}
+    rows = []
+    for values in report["values"]:
+        ratio = ratios.get((values["size"], values["cipher"]))
+        cells = [f"{values[name]['median']:,.{decimals}f}"
+                 + (f" ({ratio[name]['median']:.2f})" if ratio else "")
+                 for name, decimals in JETSTREAM_COLUMNS.items()]
+        rows.append(row(SIZES[values["size"]], CIPHERS[values["cipher"]], *cells))
+    version = report["about"]["jetstream"].replace(": v", " ")
+    return {"jetstream": "\n".join(rows),
+            "jetstream_version": version + built_with(options.jetstream)}
+
+
 def measure_server(options: argparse.Namespace) -> dict[str, object]:
     folder = temporary_folder()
     try:
         start = start_ms(folder)
-        run(ATREST, "bench", "--target=reference", "--against=nats-streaming-server",
-            "--against-server", options.real, *(f"--size={size}" for size in SIZES),
-            "--rounds", ROUNDS, "--json", folder / "bench.json",
-            env={**os.environ, "TMPDIR": str(folder)})
-        report = json.loads((folder / "bench.json").read_text())
     finally:
         shutil.rmtree(folder)
+    report = bench("--target=reference", "--against=nats-streaming-server",
+                   "--against-server", options.real, *(f"--size={size}" for size in SIZES))
     rows = [row(SIZES[ratios["size"]], CIPHERS[ratios["cipher"]],
                 *(f"{ratios[name]['median']:.2f}" for name in RATIOS))
             for ratios in report["ratios_to_other"]]
     return {"server": "\n".join(rows), "start_ms": start, "stores": folder.parent,
-            "date": report["about"]["date"][:10],
+            "date": report["about"]["date"][:10], "real_go": built_with(options.real),
             "machine": describe_machine(report["about"]["machine"])}
 
 
@@ -190,9 +236,11 @@ def main() -> None:
     parser.add_argument("real", type=pathlib.Path, help="the program nats-streaming-server")
     parser.add_argument("--gigabytes", type=int, nargs="*", default=[4],
                         help="sizes of the large stores to read (default: 4)")
+    parser.add_argument("--jetstream", type=pathlib.Path, default="/usr/sbin/nats-server",
+                        help="the program nats-server (default: Debian's)")
     options = parser.parse_args()
     parts: list[Callable[[argparse.Namespace], dict[str, object]]] = [
-        measure_server, measure_reading, measure_test_runs]
+        measure_jetstream, measure_server, measure_reading, measure_test_runs]
     figures: dict[str, object] = {"rounds": ROUNDS, "starts": STARTS}
     for measure in parts:
         began = time.monotonic()

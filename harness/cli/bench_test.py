@@ -3,6 +3,7 @@
 import json
 import unittest
 
+from jetstream_client import SERVER as NATS_SERVER
 from program import ROOT, ProgramTest
 
 SMALL = ("--size", 200, "--messages", 300, "--rounds", 2)
@@ -36,6 +37,38 @@ class BenchTest(ProgramTest):
         done = self.ended(1, "bench", "--target", self.target("mine", "-mc", "1"), *SMALL)
         self.assertIn("too many channels", done.stderr)
         self.assertEqual("", done.stdout)
+
+    @unittest.skipUnless(NATS_SERVER, "nats-server is not installed")
+    def test_jetstream_is_measured_with_each_cipher(self):
+        report = self.folder / "bench.json"
+        self.ended(0, "bench", "--target", "jetstream", "--server", NATS_SERVER, "--against-server",
+                   NATS_SERVER, "--size", 200, "--messages", 600, "--rounds", 1, "--json", report)
+        figures = json.loads(report.read_text())
+        self.assertEqual([6, 4, 3], [len(figures[part])
+                                     for part in ("values", "ratios_to_off", "ratios_to_other")])
+        # A record has 30 bytes besides its subject and payload. Encryption adds only key files
+        # and the tags of metadata, so it shows that the key was used.
+        off, aes, chacha = (row["disk_bytes_per_message"]["median"]
+                            for row in figures["values"][:3])
+        self.assertAlmostEqual(200 + 30 + 10.5, off, delta=5)
+        self.assertTrue(off < aes < chacha < off + 2, (off, aes, chacha))
+
+    def wrapped_jetstream(self, script):
+        """A nats-server that first runs a shell script, in which $config is its configuration."""
+        program = self.write("server", f'#!/bin/sh\nfor config; do :; done\n'
+                                       f'[ -f "$config" ] && {{ {script}; }}\n'
+                                       f'exec {NATS_SERVER} "$@"\n', is_program=True)
+        return ("bench", "--target", "jetstream", "--server", program, *SMALL)
+
+    @unittest.skipUnless(NATS_SERVER, "nats-server is not installed")
+    def test_jetstream_that_refuses_messages_gets_no_figures(self):
+        done = self.ended(1, *self.wrapped_jetstream('echo "max_payload: 199" >> "$config"'))
+        self.assertIn("Maximum Payload Violation", done.stderr)
+
+    @unittest.skipUnless(NATS_SERVER, "nats-server is not installed")
+    def test_jetstream_that_loses_its_streams_gets_no_figures(self):
+        done = self.ended(1, *self.wrapped_jetstream('rm -rf "${config%/*}/store"'))
+        self.assertIn("after a restart", done.stderr)
 
     def test_what_cannot_be_measured(self):
         self.assertIn("no server program", self.ended(64, "bench", "--target", "inproc").stderr)

@@ -87,9 +87,9 @@ constexpr VerbText kVerbs[] = {
      "(the targets). If the targets behave differently, the case is reduced to as few steps as "
      "possible and the first difference is shown."},
     {"bench", kTesters,
-     "Measures the throughput, latency and resource use of a NATS Streaming server without "
-     "encryption, with AES and with ChaCha20. With --against, a second server is measured in the "
-     "same run and the two are compared.\n\n"
+     "Measures the throughput, latency and resource use of a NATS Streaming or JetStream server "
+     "without encryption, with AES and with ChaCha20. With --against, a second server is measured "
+     "in the same run and the two are compared.\n\n"
      "The test stores are created in TMPDIR. Set TMPDIR to a directory on the disk that you want "
      "to measure."},
     {"judge", kTesters,
@@ -169,6 +169,9 @@ constexpr VerbExample kExamples[] = {
     {"bench",
      {"atrest bench --target my-server.json --against nats-streaming-server",
       "Compare your server with the real one."}},
+    {"bench",
+     {"atrest bench --target jetstream --server new/nats-server --against-server old/nats-server",
+      "Compare two releases of nats-server."}},
     {"prove",
      {"atrest prove --quick --target inproc",
       "Check that each fault in the storage layer is detected."}},
@@ -251,7 +254,7 @@ constexpr VerbExitCode kExitCodes[] = {
     {"bench", {"1", "A server lost, changed or rejected a message."}},
     {"bench",
      {"64",
-      "The command line is invalid, or a target is not a NATS Streaming server or refuses to "
+      "The command line is invalid, or a target is not a server program or refuses to "
       "start."}},
     {"minimise", {"0", "The reduced scenario was written."}},
     {"minimise", {"2", "The failure could not be reproduced; try --confirm."}},

@@ -36,8 +36,6 @@ driver::TargetFile ServerToMeasure(const TargetArguments& given, const std::stri
   options.server = given.server;
   RequireTarget(given.name, options);
   driver::TargetFile target = ValueOr(driver::ProgramOf(given.name, options));
-  if (driver::IsJetstream(target))
-    throw CommandError{ExitCode::kUsage, "atrest bench measures NATS Streaming, not JetStream"};
   target.control.clear();  // it runs by the machine's clock
   return target;
 }
@@ -106,8 +104,8 @@ void AddBenchCommand(options::Verb program, RunVerb& chosen) {
       program.Add("bench", "Measure the overhead of encryption, or compare two servers");
   auto arguments = std::make_shared<BenchArguments>();
   verb.Take("--target", arguments->target.name,
-            "The server to measure: nats-streaming-server, reference (the server included in "
-            "atrest) or FILE.json (a target file, which says how to start a server)")
+            "The server to measure: nats-streaming-server, jetstream, reference (the server "
+            "included in atrest) or FILE.json (a target file, which says how to start a server)")
       .Required();
   verb.Take("--server", arguments->target.server,
             "Server executable to run instead of the target's default");

@@ -12,7 +12,7 @@ namespace atrest::bench {
 
 inline constexpr char kHowToRead[] =
     "Values are medians of the rounds. Ratios are taken within each round: the\n"
-    "median, then the lowest and highest. A rate of 0.90 encrypted / in clear means\n"
+    "median, then the lowest and highest. A rate of 0.90 encrypted / plaintext means\n"
     "that encryption costs 10 %. Acks are timed while publishing at full speed.";
 
 struct Report {

@@ -59,7 +59,7 @@ std::vector<Figures> FiguresOf(const Samples& samples, const std::vector<std::st
     for (size_t i = 0; i < targets.size(); ++i) {
       const ByCipher& rounds = of_targets[i];
       Figures values{kValues, size, targets[i], head + targets[i], {}};
-      Figures cost{kToOff, size, targets[i], values.title + ": encrypted / in clear", {}};
+      Figures cost{kToOff, size, targets[i], values.title + ": encrypted / plaintext", {}};
       for (size_t cipher = 0; cipher < kCiphers.size(); ++cipher) {
         values.columns.push_back(ColumnOf(cipher, rounds[cipher], nullptr));
         if (cipher > 0) cost.columns.push_back(ColumnOf(cipher, rounds[cipher], &rounds[0]));

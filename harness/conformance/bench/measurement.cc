@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "harness/conformance/bench/load/jetstream_client.h"
 #include "harness/conformance/bench/load/throughput.h"
+#include "harness/drivers/client/jetstream/api.h"
+#include "harness/drivers/jetstream/start.h"
 #include "harness/drivers/process/process_usage.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/server_process.h"
@@ -14,6 +17,7 @@ namespace {
 
 // Below what a NATS server holds for one client before it drops it.
 constexpr uint32_t kInFlightBytes = 16u << 20;
+constexpr client::Duration kAnswerMax(30'000);
 constexpr double kPhases = 3;
 constexpr double kStoringPhases = 2;
 
@@ -24,8 +28,12 @@ scenario::Settings SettingsFor(const driver::TargetFile& target, const Workload&
   if (target.options.contains("max_messages")) settings.max_messages = 0;
   if (target.options.contains("max_bytes")) settings.max_bytes = 0;
   if (workload.cipher == kNoCipher) return settings;
-  settings.encrypt = true;
   settings.cipher = workload.cipher;
+  if (driver::IsJetstream(target)) {
+    settings.key_option = "key";
+    return settings;
+  }
+  settings.encrypt = true;
   (target.key_variable.empty() ? settings.key_option : settings.key_variable) = "key";
   return settings;
 }
@@ -34,18 +42,38 @@ scenario::Settings SettingsFor(const driver::TargetFile& target, const Workload&
 Result<std::unique_ptr<driver::Server>> StartTimed(const driver::TargetFile& target,
                                                    const driver::Place& place,
                                                    const Workload& workload, double& ready_ms) {
+  const driver::TargetFile no_older_server;
+  const driver::ServerStarter start =
+      driver::IsJetstream(target)
+          ? driver::JetstreamStarter(no_older_server, [] { return std::string(); })
+          : driver::ServerProcess::Start;
   const int64_t began = load::MonotonicNs();
-  ATREST_ASSIGN(auto server,
-                driver::ServerProcess::Start(target, place, SettingsFor(target, workload),
-                                             {{"key", "the key of a benchmark"}}));
+  ATREST_ASSIGN(auto server, start(target, place, SettingsFor(target, workload),
+                                   {{"key", "the key of a benchmark"}}));
   ready_ms = InMs(load::MonotonicNs() - began);
   if (server->refusal())
     return Status(Code::kInvalid, "it does not start: " + server->RefusalText());
   return server;
 }
 
-Status PutUnderLoad(driver::Server& server, const Workload& workload, Sample& sample) {
+// JetStream starts even if it cannot open a stream, which would look like a very fast recovery.
+Status CheckStreamsRecovered(const driver::Server& server, const Workload& workload) {
+  ATREST_ASSIGN(const auto connection, client::Connection::OpenLocal(server.port(), kAnswerMax));
+  for (const std::string& subject : load::ChannelsOf({})) {
+    const auto state = client::StateOf(*connection, load::StreamOf(subject));
+    if (!state.ok()) return Status(Code::kIo, "after a restart: " + state.status().message());
+    if (state.value().messages == workload.messages) continue;
+    return Status(Code::kIo, "after a restart, a stream has " +
+                                 std::to_string(state.value().messages) + " of its " +
+                                 std::to_string(workload.messages) + " messages");
+  }
+  return {};
+}
+
+Status PutUnderLoad(const driver::TargetFile& target, driver::Server& server,
+                    const Workload& workload, Sample& sample) {
   load::ThroughputOptions options;
+  options.is_jetstream = driver::IsJetstream(target);
   options.target.port = server.port();
   options.messages = workload.messages;
   options.size = workload.size;
@@ -72,13 +100,14 @@ Result<Sample> RunTrial(const driver::TargetFile& target, const Workload& worklo
   ATREST_ASSIGN(const auto folder, driver::TemporaryFolder::Make());
   const driver::Place place{folder.path() + "/store", folder.path()};
   ATREST_ASSIGN(auto server, StartTimed(target, place, workload, sample[kStart]));
-  ATREST_TRY(PutUnderLoad(*server, workload, sample));
+  ATREST_TRY(PutUnderLoad(target, *server, workload, sample));
   server->Stop();
   ATREST_ASSIGN(const auto files, stores::PosixTree(place.store).List());
   for (const stores::TreeEntry& file : files) sample[kDisk] += static_cast<double>(file.size);
   sample[kDisk] /= kStoringPhases * static_cast<double>(workload.messages);
   server.reset();
   ATREST_ASSIGN(server, StartTimed(target, place, workload, sample[kOpen]));
+  if (driver::IsJetstream(target)) ATREST_TRY(CheckStreamsRecovered(*server, workload));
   return sample;
 }
 

@@ -3,7 +3,7 @@
 #include <utility>
 #include <variant>
 
-#include "reference/base/appender.h"
+#include "reference/wire/msg_proto.h"
 #include "reference/wire/stan_protocol.h"
 
 namespace atrest::load {
@@ -168,7 +168,8 @@ void StanClient::OnChannelMessage(ByteView encoded) {
   encoded_.clear();
   wire::EncodeStan(ack, encoded_);
   NatsPublish(ack_inbox_, "", encoded_);
-  handler_.OnMessage(*this, message.value());
+  handler_.OnMessage(
+      *this, {message.value().sequence, message.value().redelivered, message.value().payload()});
 }
 
 void StanClient::Trouble(const std::string& why) {
@@ -185,16 +186,7 @@ void StanClient::NatsSubscribe(std::string_view name, std::string_view sid) {
 }
 
 void StanClient::NatsPublish(std::string_view subject, std::string_view reply, ByteView payload) {
-  Appender output(connection_.Output());
-  output.Put("PUB ");
-  output.Put(subject);
-  output.Put(" ");
-  output.Put(reply);
-  if (!reply.empty()) output.Put(" ");
-  output.PutDecimal(payload.size());
-  output.Put("\r\n");
-  output.Put(payload);
-  output.Put("\r\n");
+  AppendPublish(connection_.Output(), subject, reply, payload);
 }
 
 template <typename M>

@@ -11,37 +11,20 @@
 #include <string>
 #include <string_view>
 
+#include "harness/conformance/bench/load/client_common.h"
 #include "harness/conformance/bench/load/event_loop.h"
-#include "reference/wire/msg_proto.h"
 #include "reference/wire/nats_server_parser.h"
 
 namespace atrest::load {
 
-struct Target {
-  std::string host = "127.0.0.1";
-  uint16_t port = 4222;
-  std::string cluster = "test-cluster";
-};
-
 class StanClient;
-
-class StanClientHandler {
- public:
-  virtual ~StanClientHandler() = default;
-  virtual void OnReady(StanClient& client) = 0;       // the connect request was answered
-  virtual void OnSubscribed(StanClient& client) = 0;  // so was the subscription request
-  // ERROR is "" where the server took the message.
-  virtual void OnAck(StanClient& client, std::string_view guid, std::string_view error) = 0;
-  virtual void OnMessage(StanClient& client, const wire::Message& message) = 0;
-  virtual void OnLeft(StanClient& client) = 0;  // the close request was answered
-  virtual void OnTrouble(StanClient& client, const std::string& why) = 0;
-};
+using StanClientHandler = ClientHandler<StanClient>;
 
 class StanClient : private ConnectionHandler {
  public:
   // ID is the client's; INDEX is for the handler alone. Borrows LOOP and HANDLER.
   StanClient(EventLoop& loop, StanClientHandler& handler, Target target, std::string id,
-             uint32_t index);
+             uint32_t index = 0);
 
   uint32_t index() const { return index_; }
   // Asks for as much as STAN answering a connect request.

@@ -43,10 +43,10 @@ void LoadRun::OnAck(StanClient& client, std::string_view guid, std::string_view 
   ledger_.Ack(client.index(), number, !error.empty(), MonotonicNs());
 }
 
-void LoadRun::OnMessage(StanClient& client, const wire::Message& message) {
+void LoadRun::OnMessage(StanClient& client, const Delivery& message) {
   ++news_;
   ledger_.Deliver(client.index(), message.sequence, message.redelivered,
-                  maker_.Read(message.payload()), MonotonicNs());
+                  maker_.Read(message.payload), MonotonicNs());
 }
 
 void LoadRun::OnLeft(StanClient&) { ++news_, ++left_; }

@@ -48,7 +48,7 @@ class LoadRun : private StanClientHandler {
   void OnReady(StanClient& client) override;
   void OnSubscribed(StanClient& client) override;
   void OnAck(StanClient& client, std::string_view guid, std::string_view error) override;
-  void OnMessage(StanClient& client, const wire::Message& message) override;
+  void OnMessage(StanClient& client, const Delivery& message) override;
   void OnLeft(StanClient& client) override;
   void OnTrouble(StanClient& client, const std::string& why) override;
 

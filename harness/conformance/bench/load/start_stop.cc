@@ -37,7 +37,7 @@ class Attempt : private StanClientHandler {
   void OnReady(StanClient&) override { ready_ = true; }
   void OnSubscribed(StanClient&) override {}
   void OnAck(StanClient&, std::string_view, std::string_view) override {}
-  void OnMessage(StanClient&, const wire::Message&) override {}
+  void OnMessage(StanClient&, const Delivery&) override {}
   void OnLeft(StanClient&) override {}
   void OnTrouble(StanClient&, const std::string&) override {}
 

@@ -1,9 +1,12 @@
 #include "harness/conformance/bench/load/throughput.h"
 
 #include <functional>
+#include <type_traits>
 #include <utility>
+#include <vector>
 
 #include "harness/conformance/bench/load/event_loop.h"
+#include "harness/conformance/bench/load/jetstream_client.h"
 #include "harness/conformance/bench/load/payload.h"
 
 namespace atrest::load {
@@ -12,20 +15,26 @@ namespace {
 constexpr uint64_t kBufferBytes = 32 << 10;
 
 // One phase: a publisher, a subscriber, or both, on one channel.
-class Phase : private StanClientHandler {
+template <typename Client>
+class Phase : private ClientHandler<Client> {
  public:
   Phase(const ThroughputOptions& options, const std::string& name, std::string channel)
       : options_(options),
         channel_(std::move(channel)),
         maker_(options.size),
-        publisher_(loop_, *this, options.target, options.run + "-" + name + "-p", 0),
-        subscriber_(loop_, *this, options.target, options.run + "-" + name + "-s", 1) {}
+        publisher_(loop_, *this, options.target, options.run + "-" + name + "-p"),
+        subscriber_(loop_, *this, options.target, options.run + "-" + name + "-s") {}
 
   // Messages a second.
   Result<double> Run(bool publishing, bool subscribing) {
     ATREST_TRY(publisher_.Open());
     ATREST_TRY(subscriber_.Open());
     ATREST_TRY(Until([this] { return ready_ == 2; }));
+    // NATS Streaming creates a channel when it is first used.
+    if constexpr (std::is_same_v<Client, JetstreamClient>) {
+      publisher_.CreateStream(channel_);
+      ATREST_TRY(Until([this] { return ready_ == 3; }));
+    }
     const int64_t begin = MonotonicNs();
     if (subscribing) subscriber_.Subscribe(channel_, static_cast<int32_t>(options_.window));
     ATREST_TRY(Until([&] {
@@ -43,21 +52,21 @@ class Phase : private StanClientHandler {
   const Latency& acks() const { return acks_; }
 
  private:
-  void OnReady(StanClient&) override { ++news_, ++ready_; }
-  void OnSubscribed(StanClient&) override { ++news_, subscribed_ = true; }
-  void OnLeft(StanClient&) override { ++news_, ++left_; }
+  void OnReady(Client&) override { ++news_, ++ready_; }
+  void OnSubscribed(Client&) override { ++news_, subscribed_ = true; }
+  void OnLeft(Client&) override { ++news_, ++left_; }
 
-  void OnAck(StanClient& client, std::string_view, std::string_view error) override {
+  void OnAck(Client& client, std::string_view, std::string_view error) override {
     // Those of one channel come in order.
     acks_.Add(MonotonicNs() - sent_ns_[acked_ % sent_ns_.size()]);
     ++news_, ++acked_;
     if (!error.empty()) OnTrouble(client, "refused: " + std::string(error));
   }
 
-  void OnMessage(StanClient& client, const wire::Message& message) override {
+  void OnMessage(Client& client, const Delivery& message) override {
     ++news_;
     if (message.redelivered && message.sequence <= delivered_) return;
-    const auto stamp = maker_.Read(message.payload());
+    const auto stamp = maker_.Read(message.payload);
     if (!stamp.ok()) return OnTrouble(client, stamp.status().message());
     if (message.sequence != ++delivered_ || stamp.value().number != delivered_) {
       OnTrouble(client, "message " + std::to_string(message.sequence) + " came as number " +
@@ -65,7 +74,7 @@ class Phase : private StanClientHandler {
     }
   }
 
-  void OnTrouble(StanClient&, const std::string& why) override {
+  void OnTrouble(Client&, const std::string& why) override {
     if (trouble_.empty()) trouble_ = why;
   }
 
@@ -95,8 +104,8 @@ class Phase : private StanClientHandler {
   std::string channel_;
   PayloadMaker maker_;
   EventLoop loop_;
-  StanClient publisher_;
-  StanClient subscriber_;
+  Client publisher_;
+  Client subscriber_;
   int ready_ = 0;
   int left_ = 0;
   bool subscribed_ = false;
@@ -109,18 +118,28 @@ class Phase : private StanClientHandler {
   std::string trouble_;
 };
 
-}  // namespace
-
-Result<Throughput> MeasureThroughput(const ThroughputOptions& options) {
-  const std::string written = options.run + ".written";
-  Phase publishing(options, "pub", written);
+template <typename Client>
+Result<Throughput> RunPhases(const ThroughputOptions& options) {
+  const auto [written, shared] = ChannelsOf(options);
+  Phase<Client> publishing(options, "pub", written);
   const auto pub = publishing.Run(true, false);
   if (!pub.ok()) return pub.status().WithPrefix("pub: ");
-  const auto sub = Phase(options, "sub", written).Run(false, true);
+  const auto sub = Phase<Client>(options, "sub", written).Run(false, true);
   if (!sub.ok()) return sub.status().WithPrefix("sub: ");
-  const auto both = Phase(options, "pubsub", options.run + ".both").Run(true, true);
+  const auto both = Phase<Client>(options, "pubsub", shared).Run(true, true);
   if (!both.ok()) return both.status().WithPrefix("pubsub: ");
   return Throughput{pub.value(), sub.value(), both.value(), publishing.acks()};
+}
+
+}  // namespace
+
+std::array<std::string, 2> ChannelsOf(const ThroughputOptions& options) {
+  return {options.run + ".written", options.run + ".both"};
+}
+
+Result<Throughput> MeasureThroughput(const ThroughputOptions& options) {
+  return options.is_jetstream ? RunPhases<JetstreamClient>(options)
+                              : RunPhases<StanClient>(options);
 }
 
 }  // namespace atrest::load

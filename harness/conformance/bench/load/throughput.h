@@ -1,10 +1,11 @@
-// How many messages a second a STAN server takes and gives: one asynchronous publisher until its
+// How many messages a second a server stores and delivers: one asynchronous publisher until its
 // last ack (pub), one subscriber of what was just written until the last delivery (sub), both at
 // once on a new channel (pubsub). At most WINDOW messages are under way in each direction.
 // Figures, and no judgement: but a message that is refused, missing or changed is a failure.
 // Threads: one, in MeasureThroughput.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
 
@@ -20,6 +21,7 @@ struct ThroughputOptions {
   uint32_t size = 128;
   uint32_t window = 512;
   uint32_t patience_s = 30;
+  bool is_jetstream = false;  // Otherwise the server speaks NATS Streaming.
 };
 
 struct Throughput {  // messages a second
@@ -28,6 +30,9 @@ struct Throughput {  // messages a second
   double pubsub = 0;
   Latency acks;  // from each publish of pub to its ack
 };
+
+// The channels or subjects that a measurement fills, with `options.messages` messages each.
+std::array<std::string, 2> ChannelsOf(const ThroughputOptions& options);
 
 Result<Throughput> MeasureThroughput(const ThroughputOptions& options);
 
