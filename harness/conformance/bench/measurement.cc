@@ -56,7 +56,7 @@ Result<std::unique_ptr<driver::Server>> StartTimed(const driver::TargetFile& tar
   return server;
 }
 
-// JetStream starts even if it cannot open a stream, which would look like a very fast recovery.
+// JetStream starts even if it cannot open a stream, which would look like a fast recovery.
 Status CheckStreamsRecovered(const driver::Server& server, const Workload& workload) {
   ATREST_ASSIGN(const auto connection, client::Connection::OpenLocal(server.port(), kAnswerMax));
   for (const std::string& subject : load::ChannelsOf({})) {

@@ -57,6 +57,10 @@ std::string Reason() {
   return was_late ? "it does not answer" : std::strerror(errno);
 }
 
+Status NoPage(const std::string& path) {
+  return Status(Code::kIo, "the server's monitoring does not answer " + path);
+}
+
 // So that the port is free at once.
 void CloseWithoutTrace(int fd) {
   const linger none{1, 0};
@@ -94,19 +98,29 @@ Result<std::unique_ptr<RawNats>> RawNats::Open(uint16_t port, const std::string&
   const Received info = nats->ReadUntil(kLineEnd, kInfoMax);
   if (!info.bytes.starts_with("INFO ") || !info.bytes.ends_with(kLineEnd))
     return Status(Code::kIo, "the server sent no INFO");
+  nats->greeting_ = info.bytes;
   return nats;
 }
 
 // In HTTP 1.0 a body comes as it is, and ends with the connection.
-Result<std::string> RawNats::Monitored(uint16_t port, const std::string& path, Duration limit) {
+Result<RawNats::Page> RawNats::Get(uint16_t port, const std::string& path, Duration limit) {
   ATREST_ASSIGN(const auto http, Dial(port, "127.0.0.1"));
   ATREST_TRY(http->Send("GET " + path + " HTTP/1.0\r\n\r\n"));
   const std::string status = http->ReadUntil(kLineEnd, limit).bytes;
   http->ReadUntil("\r\n\r\n", limit);
   Received body = http->ReadUntil(std::string(1, '\0'), limit);  // no page has this byte
-  if (status.find(" 200 ") == std::string::npos || !body.closed)
-    return Status(Code::kIo, "the server's monitoring does not answer " + path);
-  return std::move(body.bytes);
+  const size_t space = status.find(' ');
+  if (space == std::string::npos || !body.closed) return NoPage(path);
+  Page page{0, std::move(body.bytes)};
+  std::from_chars(status.data() + space + 1, status.data() + status.size(), page.status);
+  return page;
+}
+
+Result<std::string> RawNats::Monitored(uint16_t port, const std::string& path, Duration limit) {
+  constexpr int kHttpOk = 200;
+  ATREST_ASSIGN(Page page, Get(port, path, limit));
+  if (page.status != kHttpOk) return NoPage(path);
+  return std::move(page.body);
 }
 
 RawNats::~RawNats() { ::close(fd_); }

@@ -22,11 +22,20 @@ class RawNats {
   // nobody listens there.
   static Result<std::unique_ptr<RawNats>> Open(uint16_t port,
                                                const std::string& host = "127.0.0.1");
+  struct Page {
+    int status = 0;
+    std::string body;
+  };
+  // Fetches a page over HTTP from a port of this machine, whatever its status is.
+  static Result<Page> Get(uint16_t port, const std::string& path, Duration limit);
   // The body of the page at PATH of a server's monitoring, on PORT of this machine.
   static Result<std::string> Monitored(uint16_t port, const std::string& path, Duration limit);
   ~RawNats();
   RawNats(const RawNats&) = delete;
   RawNats& operator=(const RawNats&) = delete;
+
+  // The INFO line that Open has read.
+  const std::string& greeting() const { return greeting_; }
 
   Status Send(const std::string& bytes);
   // What the server sent until TEXT stood in it, it closed the connection, or LIMIT was over.
@@ -54,6 +63,7 @@ class RawNats {
   Result<std::optional<std::string>> ReplyOf(const std::string& line, Clock::time_point until);
 
   int fd_;
+  std::string greeting_;
   std::string unread_;
 };
 

@@ -118,7 +118,6 @@ std::string JetstreamClusterDriver::RoutesOf(size_t node) {
 void JetstreamClusterDriver::Learn(Member& member, verdict::LogLine& line) {
   if (line.text.starts_with(kFollows) || line.text.starts_with(kNobodyLeads)) member.leads = false;
   if (line.text.starts_with(kLeads)) member.leads = true;
-  HideKeys(member.keys, line);
 }
 
 verdict::Outcome JetstreamClusterDriver::Told(const Member& member, verdict::Outcome outcome) {
@@ -135,7 +134,7 @@ bool JetstreamClusterDriver::AllRun() {
 bool JetstreamClusterDriver::Reach(JetstreamClients& clients) {
   for (size_t node = 0; node < size(); ++node) {
     if (!IsUp(node)) continue;
-    clients.Meet(members_[node]->node->server().port());
+    clients.Meet(members_[node]->node->server().port(), MqttPortOf(*members_[node]->node));
     return true;
   }
   return false;

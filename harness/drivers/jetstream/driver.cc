@@ -1,9 +1,6 @@
 #include "harness/drivers/jetstream/driver.h"
 
-#include <algorithm>
 #include <chrono>
-#include <csignal>
-#include <iterator>
 #include <thread>
 #include <utility>
 
@@ -17,11 +14,6 @@ namespace {
 constexpr std::chrono::milliseconds kAnswerMax(10'000);
 // Servers before 2.10.
 constexpr char kNoPreviousKey[] = "unknown field \"prev_key\"";
-constexpr std::chrono::milliseconds kLookEvery(20);
-constexpr char kReloaded[] = "Reloaded server configuration";
-constexpr char kNotReloaded[] = "Failed to reload server configuration";
-constexpr char kNoReload[] = "the server does not say whether it has read its configuration again";
-constexpr size_t kKeyMin = 4;  // shorter ones are in many a word
 constexpr char kOlderServer[] = "older_server";
 
 // The first line of the panic in OUTPUT, "" for none.
@@ -40,13 +32,6 @@ std::string PanicIn(const std::string& output) {
 TargetFile WithProgram(TargetFile target, const std::string& program) {
   target.program = program;
   return target;
-}
-
-void HideKeys(const std::map<std::string, std::string>& keys, verdict::LogLine& line) {
-  for (const auto& [name, key] : keys) {
-    if (key.size() >= kKeyMin)
-      line.text = Replaced(std::move(line.text), key, "<key " + name + ">");
-  }
 }
 
 TargetInfo JetstreamInfoOf(const TargetFile& target, const std::string& older) {
@@ -107,7 +92,6 @@ verdict::Observation JetstreamDriver::Seen(JetstreamClients::Answer answer) {
 verdict::Observation JetstreamDriver::Heard(verdict::Observation seen) {
   const std::string output = node_.TakeOutput();
   output_ += output;
-  for (verdict::LogLine& line : seen.log) HideKeys(keys_, line);
   if (!node_.runs()) clients_.Forget();
   seen.outcome = WithPanic(std::move(seen.outcome), output, scratch_.path());
   return seen;
@@ -115,11 +99,9 @@ verdict::Observation JetstreamDriver::Heard(verdict::Observation seen) {
 
 Result<verdict::Observation> JetstreamDriver::Start(
     const scenario::Settings& settings, const std::map<std::string, std::string>& keys) {
-  settings_ = settings;
-  keys_ = keys;
   auto seen = node_.Start(settings, keys);
   if (!seen.ok()) return seen;
-  if (node_.runs()) clients_.Meet(node_.server().port());
+  if (node_.runs()) clients_.Meet(node_.server().port(), MqttPortOf(node_));
   return Heard(std::move(seen).value());
 }
 
@@ -131,34 +113,13 @@ Result<verdict::Observation> JetstreamDriver::Read(const scenario::Read& read) {
   return Seen(clients_.Do(read));
 }
 
-Result<verdict::Observation> JetstreamDriver::Reload(const scenario::Reload& reload) {
-  scenario::Settings settings = settings_;
-  settings.key_option = reload.key_option;
-  const auto config = JetstreamConfig(settings, node_.store(), target_.key_variable, keys_);
-  if (!config.ok()) return config.status();
-  const std::string file = scratch_.path() + "/" + kConfigFile;
-  ATREST_TRY(env::WriteWhole(files_, file, AsBytes(config.value())));
-  const auto process = this->process();
-  if (!process || node_.HasEnded()) return Seen({verdict::Answered{""}});
-  ::kill(*process, SIGHUP);
-  const auto until = std::chrono::steady_clock::now() + kAnswerMax * node_.patience();
-  std::vector<verdict::LogLine> log;
-  const auto is_read = [&] {
-    return std::ranges::any_of(log, [](const verdict::LogLine& line) {
-      return line.text.starts_with(kReloaded) || line.text.starts_with(kNotReloaded);
-    });
-  };
-  while (!is_read() && !node_.HasEnded(kLookEvery) && std::chrono::steady_clock::now() < until)
-    std::ranges::move(node_.TakeLog(), std::back_inserter(log));
-  auto seen = Seen({verdict::Answered{""}, is_read() ? Status() : Status(Code::kIo, kNoReload)});
-  for (verdict::LogLine& line : log) HideKeys(keys_, line);
-  seen.log.insert(seen.log.begin(), log.begin(), log.end());
-  return seen;
-}
-
 Result<verdict::Observation> JetstreamDriver::ActOnStream(const scenario::JetstreamStep& step) {
-  if (const auto* reload = std::get_if<scenario::Reload>(&step)) return Reload(*reload);
-  return Seen(clients_.Do(step));
+  const auto* reload = std::get_if<scenario::Reload>(&step);
+  if (reload == nullptr && !std::holds_alternative<scenario::Monitor>(step))
+    return Seen(clients_.Do(step));
+  auto seen = reload != nullptr ? ReloadServer(node_, *reload) : MonitorServer(node_);
+  if (!seen.ok()) return seen;
+  return Heard(std::move(seen).value());
 }
 
 Result<verdict::Observation> JetstreamDriver::Stop() {

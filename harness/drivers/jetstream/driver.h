@@ -1,6 +1,6 @@
 // One nats-server with JetStream as a target, started from a target file with the capability
-// "jetstream" (jetstream_start.h) and spoken to by its clients (jetstream_clients.h).
-// The store is the server's store_dir: a stream's files are in jetstream/$G/streams/NAME.
+// "jetstream" (start.h) and spoken to by its clients (clients.h).
+// The store is the server's store_dir: a stream's files are in jetstream/ACCOUNT/streams/NAME.
 // A panic is a crash, also of a server that was not ready yet.
 // Threads: one, which lives as long as the driver (child_process.h).
 #pragma once
@@ -39,8 +39,6 @@ class JetstreamDriver : public LoneServer {
   JetstreamDriver(TargetFile target, const std::string& older, TemporaryFolder scratch,
                   Place place);
 
-  // Tells the server to read its configuration file again, which has another key by then.
-  Result<verdict::Observation> Reload(const scenario::Reload& reload);
   // What a client's step came to, or that the server is gone.
   verdict::Observation Seen(JetstreamClients::Answer answer);
   // SEEN, after which the server may be gone, with what its output tells.
@@ -49,16 +47,10 @@ class JetstreamDriver : public LoneServer {
   const TargetFile older_;
   JetstreamClients clients_;
   std::string output_;  // since it was taken
-  // Of the last start.
-  scenario::Settings settings_;
-  std::map<std::string, std::string> keys_;
   Node node_;
 };
 
 TargetFile WithProgram(TargetFile target, const std::string& program);
-
-// Servers log keys, which are for nobody's eyes: in LINE stands <key NAME> in place of each.
-void HideKeys(const std::map<std::string, std::string>& keys, verdict::LogLine& line);
 
 // What TARGET's program can do, with OLDER beside it or "".
 TargetInfo JetstreamInfoOf(const TargetFile& target, const std::string& older);

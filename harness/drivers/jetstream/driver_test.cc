@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/conformance/targets/registry.h"
-#include "harness/drivers/jetstream/start.h"
+#include "harness/drivers/jetstream/configuration.h"
 
 namespace atrest::driver {
 namespace {

@@ -1,34 +1,39 @@
-// How a nats-server with JetStream is started: the configuration file that a scenario's settings
-// come to, and the program that they ask for, older or not. Keys stand in that file alone, with
-// every byte that they have; it lies in the scratch folder, which only its owner can read.
-// Errors: as server_process.h.
+// Starts a nats-server with JetStream, alone or as a node of a cluster, and performs the steps that
+// concern a server process and not its streams: reloading and monitoring. The configuration
+// (configuration.h) is written to the scratch folder, which only its owner can read.
+// Errors: as in server_process.h. An option that the release lacks is kUnsupported.
 // Threads: one.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <string>
-#include <string_view>
 
+#include "harness/drivers/server/node.h"
 #include "harness/drivers/server/server_process.h"
 #include "harness/drivers/server/target_file.h"
 #include "harness/scenario/scenario.h"
 
 namespace atrest::driver {
 
-// BYTES as a string of the configuration language, whatever they are.
-std::string QuotedForNats(std::string_view bytes);
-
-// The section "jetstream" of SETTINGS, with the store in STORE and a key of the environment in
-// VARIABLE, and what they have as a configuration of their own. That may have the section itself;
-// {store} stands for the store.
-Result<std::string> JetstreamConfig(const scenario::Settings& settings, const std::string& store,
-                                    const std::string& variable,
-                                    const std::map<std::string, std::string>& keys);
-
-// Starts servers with what MORE adds to the configuration, asked for each attempt: ports in it may
-// be taken by others in between. OLDER is run where the settings ask for it; both live longer than
-// the servers.
+// `more` returns text to append to the configuration; it is called for each attempt to start.
+// `older` is run if the settings ask for it, and must outlive the starter.
 ServerStarter JetstreamStarter(const TargetFile& older, std::function<std::string()> more);
+
+// The next three functions require a node that uses a JetstreamStarter.
+
+// Returns 0 if the node does not run or has no MQTT listener.
+uint16_t MqttPortOf(const Node& node);
+
+// Rewrites the configuration, sends SIGHUP, and waits until the server has logged the result. The
+// outcome is the same whether the server accepts the new configuration or not.
+Result<verdict::Observation> ReloadServer(Node& node, const scenario::Reload& reload);
+
+// Fetches all monitoring data (monitoring.h). The answers become part of the node's output.
+Result<verdict::Observation> MonitorServer(Node& node);
+
+// Replaces each key in `text` with <key NAME>, because servers log keys and reports must not.
+std::string WithKeysHidden(const std::map<std::string, std::string>& keys, std::string text);
 
 }  // namespace atrest::driver

@@ -38,6 +38,7 @@ class Node {
   bool runs() const { return server_ != nullptr; }
   // REQUIRES: runs().
   const Server& server() const { return *server_; }
+  Server& server() { return *server_; }
   ControlChannel* control() { return control_.get(); }  // null for none
   bool HasEnded(ChildProcess::Duration limit = ChildProcess::Duration(0)) {
     return !server_ || server_->End(limit).has_value();

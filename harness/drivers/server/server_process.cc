@@ -3,6 +3,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
 #include <utility>
 
@@ -162,7 +163,9 @@ Result<std::unique_ptr<Server>> ServerProcess::Start(const TargetFile& target, c
     auto child = ChildProcess::Start(command);
     if (!child.ok()) return child.status();
     server->child_ = std::move(child).value();
-    ATREST_TRY(server->WaitUntilReady());
+    server->log_file_ = place.log_file;
+    // A line in the log file does not end the wait for output.
+    ATREST_TRY(server->WaitUntilReady(Duration(settings.log_file.value_or(false) ? 5 : 1000)));
     // A program other than atrest may have taken the port in between.
     const bool port_taken = server->refusal_ && server->log_.Saw("address already in use");
     if (!port_taken || attempt == kPortTries) return std::unique_ptr<Server>(std::move(server));
@@ -180,15 +183,32 @@ ServerProcess::~ServerProcess() {
   if (!control_path_.empty()) ::unlink(control_path_.c_str());
 }
 
+std::string ServerProcess::TakeLogFileLines() {
+  if (log_file_.empty()) return "";
+  const auto file = env::PosixFileSystem().Open(log_file_, env::FileSystem::Mode::kRead);
+  if (!file.ok()) return "";
+  const auto size = file.value()->Size();
+  if (!size.ok() || size.value() <= log_file_taken_) return "";
+  Bytes bytes(std::min<uint64_t>(size.value() - log_file_taken_, ChildProcess::kOutputMax));
+  const auto read = file.value()->ReadAt(log_file_taken_, bytes);
+  if (!read.ok()) return "";
+  std::string_view lines = AsText(bytes).substr(0, read.value());
+  // An unfinished line is left for the next call, unless it fills the buffer.
+  if (lines.size() < ChildProcess::kOutputMax) lines = lines.substr(0, lines.rfind('\n') + 1);
+  log_file_taken_ += lines.size();
+  return std::string(lines);
+}
+
 void ServerProcess::ReadOutput() {
-  const ChildProcess::Output output = child_->TakeOutput();
+  ChildProcess::Output output = child_->TakeOutput();
+  output.err.insert(0, TakeLogFileLines());
   log_.Append(output.err);
   if (!refusal_ && out_.size() < kOutMax) out_ += output.out;
   raw_ += output.err;
   raw_ += output.out;
 }
 
-Status ServerProcess::WaitUntilReady() {
+Status ServerProcess::WaitUntilReady(Duration poll_interval) {
   const auto until = Clock::now() + kReadyMax * patience_;
   while (Clock::now() < until) {
     const auto end = child_->WaitFor(Duration(0));
@@ -198,7 +218,7 @@ Status ServerProcess::WaitUntilReady() {
       return Status();
     }
     if (log_.Saw(target_.ready_line)) return Status();
-    child_->WaitForOutput(Duration(1000));
+    child_->WaitForOutput(poll_interval);
   }
   child_->Kill();
   return Status(Code::kIo, target_.program + " " + kLate);

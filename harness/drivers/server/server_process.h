@@ -26,6 +26,8 @@ inline constexpr char kLate[] = "was neither ready nor refused in time";
 
 // The configuration file of a start, in its scratch folder.
 inline constexpr char kConfigFile[] = "server.conf";
+// The log file of a start that asks for one, in its scratch folder.
+inline constexpr char kLogFile[] = "server.log";
 
 // The cluster that a server serves where nobody chooses one.
 inline constexpr char kClusterId[] = "test-cluster";
@@ -45,6 +47,7 @@ struct Place {
   bool keeps_uncounted = false;  // also when the server has ended
   int patience = 1;              // a factor on how long a server is waited for
   std::shared_ptr<CallLog> calls = {};  // If it is set, file system calls are recorded there.
+  std::string log_file = {};            // If it exists, it is read like the standard error.
 };
 
 // A server after its start, or after it refused to.
@@ -111,7 +114,8 @@ class ServerProcess : public Server {
 
  private:
   ServerProcess(const TargetFile& target, ReservedPort port);
-  Status WaitUntilReady();
+  Status WaitUntilReady(ChildProcess::Duration poll_interval);
+  std::string TakeLogFileLines();
   void ReadOutput();
 
   const TargetFile& target_;
@@ -120,6 +124,8 @@ class ServerProcess : public Server {
   std::string control_path_;
   std::unique_ptr<ChildProcess> child_;
   ServerLog log_;
+  std::string log_file_;
+  uint64_t log_file_taken_ = 0;  // The number of bytes that have been read.
   std::string out_;  // the beginning of what it wrote to its standard output
   std::string raw_;  // of both streams, since it was taken
   std::optional<ProcessEnd> refusal_;

@@ -1,0 +1,202 @@
+#include "harness/drivers/jetstream/configuration.h"
+
+#include <algorithm>
+#include <cctype>
+#include <optional>
+#include <utility>
+
+#include "harness/drivers/jetstream/logins.h"
+#include "harness/drivers/server/fill_in.h"
+
+namespace atrest::driver {
+namespace {
+
+using Keys = std::map<std::string, std::string>;
+using scenario::Settings;
+
+constexpr char kDefaultKeyVariable[] = "JS_KEY";
+constexpr char kPreviousKeyVariable[] = "JS_PREVIOUS_KEY";
+constexpr char kUnsetVariable[] = "ATREST_UNSET_VARIABLE";
+constexpr char kAnonymousUser[] = "atrest.anonymous";  // No account's name has a dot.
+// These options, and no others that are written here, were added in 2.10.
+constexpr std::string_view kOptionsSince210[] = {"prev_key", "prev_ek", "prev_encryption_key",
+                                                 "sync_interval"};
+
+// The key or the previous key, and how the configuration supplies it.
+struct KeyMember {
+  std::string spelling;
+  std::string source;
+  std::string variable;
+  std::string bytes;
+};
+
+// Returns the line for the section "jetstream", and adds to `made` whatever that line refers to.
+Result<std::string> LineOf(const KeyMember& key, Configuration& made) {
+  const auto line = [&](const std::string& value) {
+    return " " + key.spelling + ": " + value + "\n";
+  };
+  const std::string escaped = QuotedForNats(key.bytes);
+  if (key.source == "escaped") return line(escaped);
+  if (key.source == "double_quoted") return line('"' + key.bytes + '"');
+  if (key.source == "single_quoted") return line('\'' + key.bytes + '\'');
+  if (key.source == "bare") return line(key.bytes);
+  if (key.source == "missing_environment") return line(std::string("$") + kUnsetVariable);
+  if (key.source == "include") {
+    made.included[key.variable + ".conf"] = line(escaped);
+    return " include \"" + key.variable + ".conf\"\n";
+  }
+  if (key.source == "config_variable") {
+    made.text += "LOCAL_" + key.variable + ": " + escaped + "\n";
+    return line("$LOCAL_" + key.variable);
+  }
+  if (key.source == "quoted_environment") {
+    made.environment[key.variable] = escaped;
+    return line("$" + key.variable);
+  }
+  if (key.source != "environment")
+    return Status(Code::kInvalid, "a key cannot be supplied as \"" + key.source + "\"");
+  if (key.bytes.find('\0') != std::string::npos)
+    return Status(Code::kInvalid, "an environment variable cannot hold a key with a zero byte");
+  made.environment[key.variable] = key.bytes;
+  return line("$" + key.variable);
+}
+
+std::vector<KeyMember> KeyMembersOf(const Settings& settings, const Keys& keys,
+                                    const ServerResources& resources) {
+  const std::string spelling = settings.key_spelling.value_or("key");
+  const std::string variable =
+      resources.key_variable.empty() ? kDefaultKeyVariable : resources.key_variable;
+  std::vector<KeyMember> members;
+  if (settings.key_option) {
+    members.push_back({spelling, settings.key_source.value_or("escaped"), variable,
+                       keys.at(*settings.key_option)});
+  }
+  if (settings.key_variable)
+    members.push_back({spelling, "environment", variable, keys.at(*settings.key_variable)});
+  if (settings.previous_key) {
+    members.push_back({settings.previous_key_spelling.value_or("prev_key"),
+                       settings.previous_key_source.value_or("escaped"), kPreviousKeyVariable,
+                       keys.at(*settings.previous_key)});
+  }
+  return members;
+}
+
+Status AddJetstreamSection(const Settings& settings, const Keys& keys,
+                           const ServerResources& resources, Configuration& made) {
+  std::string text = "jetstream {\n store_dir: " + QuotedForNats(resources.store) + "\n";
+  if (settings.cipher) text += " cipher: " + QuotedForNats(*settings.cipher) + "\n";
+  for (const KeyMember& key : KeyMembersOf(settings, keys, resources)) {
+    const auto line = LineOf(key, made);
+    if (!line.ok()) return line.status();
+    text += line.value();
+  }
+  if (settings.sync_interval)
+    text += " sync_interval: " + QuotedForNats(*settings.sync_interval) + "\n";
+  if (settings.domain) text += " domain: " + QuotedForNats(*settings.domain) + "\n";
+  made.text += text + "}\n";
+  return {};
+}
+
+// Account names need no escapes, and the names in a map cannot have any.
+std::string AccountEntry(const std::string& account, const char* more) {
+  const client::Login login = LoginOf(account);
+  return " \"" + account + "\": {" + more + "users: [{user: " + QuotedForNats(login.user) +
+         ", password: " + QuotedForNats(login.password) + "}]}\n";
+}
+
+std::string AccountSections(const Settings& settings) {
+  const bool has_system_login = settings.system_account || settings.monitoring.value_or(false);
+  if (settings.accounts.empty() && !has_system_login) return "";
+  std::string text = "accounts {\n";
+  for (const std::string& account : settings.accounts)
+    text += AccountEntry(account, "jetstream: enabled, ");
+  if (has_system_login) text += AccountEntry(SystemAccountOf(settings), "");
+  text += "}\n";
+  if (settings.system_account)
+    text += "system_account: " + QuotedForNats(*settings.system_account) + "\n";
+  // Clients without a login stay in the global account.
+  const std::string user = QuotedForNats(kAnonymousUser);
+  return text + "authorization {users: [{user: " + user + ", password: " + user +
+         "}]}\nno_auth_user: " + user + "\n";
+}
+
+std::string ListenersAndLogging(const Settings& settings, const ServerResources& resources) {
+  const auto address = [](uint16_t port) { return "\"127.0.0.1:" + std::to_string(port) + "\""; };
+  std::string text;
+  if (settings.mqtt.value_or(false))
+    text += "mqtt {listen: " + address(resources.mqtt_port) + "}\n";
+  if (settings.monitoring.value_or(false))
+    text += "http: " + address(resources.monitoring_port) + "\n";
+  if (settings.log == "debug" || settings.log == "trace") text += "debug: true\n";
+  if (settings.log == "trace") text += "trace: true\ntrace_verbose: true\n";
+  if (settings.log_file.value_or(false))
+    text += "log_file: " + QuotedForNats(resources.log_file) + "\n";
+  return text;
+}
+
+bool IsBefore210(const std::string& version) {
+  const size_t at = version.find(" v2.");
+  if (at == std::string::npos) return true;
+  const size_t minor = at + sizeof " v2." - 1;
+  return version.find('.', minor) == minor + 1;
+}
+
+}  // namespace
+
+std::string QuotedForNats(std::string_view bytes) {
+  constexpr char kHexDigits[] = "0123456789abcdef";
+  std::string text = "\"";
+  for (const char each : bytes) {
+    const auto c = static_cast<unsigned char>(each);
+    if (c < 0x80 && std::isalnum(c) != 0) {
+      text += each;
+    } else {
+      text += {'\\', 'x', kHexDigits[c >> 4], kHexDigits[c & 15]};
+    }
+  }
+  return text + '"';
+}
+
+Result<Configuration> ConfigurationOf(const Settings& settings, const Keys& keys,
+                                      const ServerResources& resources) {
+  if (std::ranges::count(settings.accounts, SystemAccountOf(settings)) != 0)
+    return Status(Code::kInvalid, "the system account cannot be one of \"accounts\"");
+  const std::string own = Replaced(WithKeys(settings.config.value_or(""), keys), "{store}",
+                                   QuotedForNats(resources.store));
+  Configuration made;
+  if (own.find("jetstream") == std::string::npos) {
+    ATREST_TRY(AddJetstreamSection(settings, keys, resources, made));
+  } else if (!KeyMembersOf(settings, keys, resources).empty() || settings.cipher ||
+             settings.encrypt || settings.sync_interval || settings.domain ||
+             settings.config->find("{store}") == std::string::npos) {
+    return Status(Code::kInvalid,
+                  "a configuration with a section \"jetstream\" of its own has all of it, also "
+                  "the keys and store_dir: {store}");
+  }
+  // Release 2.9 needs a name for MQTT. A name further down, such as a node's, replaces this one.
+  if (settings.mqtt.value_or(false)) made.text += "server_name: atrest\n";
+  made.text += own;
+  if (!own.empty() && !own.ends_with('\n')) made.text += '\n';
+  made.text += AccountSections(settings) + ListenersAndLogging(settings, resources);
+  return made;
+}
+
+std::string SystemAccountOf(const Settings& settings) {
+  return settings.system_account.value_or("$SYS");
+}
+
+std::vector<std::string> JetstreamAccountsOf(const Settings& settings) {
+  return settings.accounts.empty() ? std::vector<std::string>{"$G"} : settings.accounts;
+}
+
+std::string OptionTooNewFor(const std::string& version, const std::string& refusal) {
+  std::string lower = refusal;
+  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  for (const std::string_view option : kOptionsSince210) {
+    if (lower.ends_with("unknown field \"" + std::string(option) + "\"") && IsBefore210(version))
+      return std::string(option);
+  }
+  return "";
+}
+
+}  // namespace atrest::driver

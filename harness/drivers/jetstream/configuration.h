@@ -1,0 +1,54 @@
+// Translates the settings of a scenario into the configuration of a nats-server. Keys appear only
+// in what is returned here, never on a command line. All listeners are on the loopback interface.
+// Errors: kInvalid for settings that contradict each other or cannot be written down.
+// Threads: pure functions.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/scenario/scenario.h"
+#include "reference/base/status.h"
+
+namespace atrest::driver {
+
+// What the harness chooses for a server, as opposed to the scenario.
+struct ServerResources {
+  std::string store = {};
+  std::string log_file = {};
+  std::string key_variable = {};  // The environment variable that supplies the key.
+  uint16_t mqtt_port = 0;
+  uint16_t monitoring_port = 0;
+};
+
+struct Configuration {
+  std::string text = {};
+  // The files that the text includes, by name. They belong in the same directory.
+  std::map<std::string, std::string> included = {};
+  std::map<std::string, std::string> environment = {};
+};
+
+// Returns any bytes as a string of the configuration language.
+std::string QuotedForNats(std::string_view bytes);
+
+// The setting `config` is appended. It may have the whole section "jetstream" itself, with {store}
+// for the store's directory.
+Result<Configuration> ConfigurationOf(const scenario::Settings& settings,
+                                      const std::map<std::string, std::string>& keys,
+                                      const ServerResources& resources);
+
+// The system account, which has a login if the settings name it or enable monitoring.
+std::string SystemAccountOf(const scenario::Settings& settings);
+
+// The accounts that have JetStream. The global account has it only if there is no other.
+std::vector<std::string> JetstreamAccountsOf(const scenario::Settings& settings);
+
+// Returns the option that a server rejected in `refusal` because it is older than that option, or
+// "" if the refusal has another reason. `version` is what the program prints, such as
+// "nats-server: v2.9.10". A server that tells no version counts as old.
+std::string OptionTooNewFor(const std::string& version, const std::string& refusal);
+
+}  // namespace atrest::driver
