@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/conformance/bench/load/jetstream_client.h"
+#include "harness/conformance/bench/load/jetstream/client.h"
 #include "harness/conformance/bench/load/throughput.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/start.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/conformance/bench/load/event_loop.h"
-#include "harness/conformance/bench/load/jetstream_client.h"
+#include "harness/conformance/bench/load/jetstream/client.h"
 #include "harness/conformance/bench/load/payload.h"
 
 namespace atrest::load {

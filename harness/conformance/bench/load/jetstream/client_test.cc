@@ -1,4 +1,4 @@
-#include "harness/conformance/bench/load/jetstream_client.h"
+#include "harness/conformance/bench/load/jetstream/client.h"
 
 #include <gtest/gtest.h>
 
