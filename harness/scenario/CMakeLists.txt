@@ -4,4 +4,5 @@ atrest_library(harness_scenario
           settings_json.cc step_order.cc jetstream/buckets.cc jetstream/describe.cc
           jetstream/members.cc
   TESTS documents_test.cc known_store_test.cc loader_test.cc print_test.cc
+        jetstream/members_test.cc
   DEPS harness_base harness_scenario_verdict reference_base nlohmann_json::nlohmann_json)

@@ -1,6 +1,6 @@
 atrest_library(harness_drivers_client
-  SOURCES connection.cc control_channel.cc delivery_tap.cc raw_nats.cc timeout_now.cc
-          jetstream/api.cc stan/bytes.cc stan/client.cc
+  SOURCES connection.cc control_channel.cc delivery_tap.cc mqtt.cc raw_nats.cc
+          timeout_now.cc jetstream/api.cc stan/bytes.cc stan/client.cc
   TESTS connection_test.cc raw_nats_test.cc jetstream/api_test.cc stan/bytes_test.cc
         stan/client_test.cc
   DEPS harness_base harness_scenario harness_scenario_verdict harness_stores reference_base

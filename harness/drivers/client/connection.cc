@@ -52,6 +52,24 @@ std::string PayloadOf(natsMsg* message) {
   return {natsMsg_GetData(message), static_cast<size_t>(natsMsg_GetDataLength(message))};
 }
 
+std::map<std::string, std::string> HeadersOf(natsMsg* message) {
+  using Texts = std::unique_ptr<const char*, decltype(&std::free)>;
+  std::map<std::string, std::string> headers;
+  const char** names = nullptr;
+  int name_count = 0;
+  if (natsMsgHeader_Keys(message, &names, &name_count) != NATS_OK) return headers;
+  const Texts owned_names(names, std::free);
+  for (int i = 0; i < name_count; ++i) {
+    const char** values = nullptr;
+    int value_count = 0;
+    if (natsMsgHeader_Values(message, names[i], &values, &value_count) != NATS_OK) continue;
+    const Texts owned_values(values, std::free);
+    std::string& joined = headers[names[i]];
+    for (int j = 0; j < value_count; ++j) joined += (j == 0 ? "" : ", ") + TextOrNone(values[j]);
+  }
+  return headers;
+}
+
 class LibraryAnswers : public Answers {
  public:
   explicit LibraryAnswers(Code rejected) : rejected_(rejected) {}
@@ -83,15 +101,8 @@ class LibraryAnswers : public Answers {
     const char* text = nullptr;
     if (natsMsgHeader_Get(came, "Status", &text) == NATS_OK) received.status = TextOrNone(text);
     received.payload = PayloadOf(came);
+    received.headers = HeadersOf(came);
     return std::optional<Received>(std::move(received));
-  }
-
-  // Like Next, but a timeout and the status "no responders" are errors.
-  Result<Received> Require(Duration max) {
-    ATREST_ASSIGN(std::optional<Received> received, Next(max));
-    if (!received) return Failure(NATS_TIMEOUT);
-    if (received->status == "503" && received->payload.empty()) return Failure(NATS_NO_RESPONDERS);
-    return *std::move(received);
   }
 
  private:
@@ -165,11 +176,12 @@ class LibraryConnection : public Connection {
     return static_cast<uint64_t>(natsConnection_GetMaxPayload(connection_));
   }
 
-  Result<std::string> Ask(const std::string& subject, const std::string& payload) override {
+  Result<std::string> Ask(const std::string& subject, const std::string& payload,
+                          std::span<const Header> headers) override {
+    ATREST_ASSIGN(const Message request, MakeMessage(subject, "", headers, AsBytes(payload)));
     natsMsg* came = nullptr;
-    ATREST_TRY(
-        StatusOf(natsConnection_Request(&came, connection_, subject.c_str(), payload.data(),
-                                        static_cast<int>(payload.size()), answer_max_.count())));
+    ATREST_TRY(StatusOf(
+        natsConnection_RequestMsg(&came, connection_, request.get(), answer_max_.count())));
     const Message answer(came);
     return PayloadOf(came);
   }
@@ -192,37 +204,16 @@ class LibraryConnection : public Connection {
     return answers;
   }
 
-  Result<std::vector<Received>> AskForMessages(const std::string& subject,
-                                               const std::string& payload, size_t max) override {
-    LibraryAnswers inbox(rejected_);
-    ATREST_TRY(inbox.Listen(connection_));
-    ATREST_TRY(Send(subject, inbox.subject(), {}, AsBytes(payload)));
-    std::vector<Received> messages;
-    while (messages.size() < max) {
-      ATREST_ASSIGN(Received message, inbox.Require(answer_max_));
-      if (!message.status.empty()) break;
-      messages.push_back(std::move(message));
-    }
-    return messages;
-  }
-
-  Result<std::unique_ptr<Answers>> Listen() override {
+  Result<std::unique_ptr<Answers>> Listen(const std::string& suffix) override {
     auto answers = std::make_unique<LibraryAnswers>(rejected_);
-    ATREST_TRY(answers->Listen(connection_));
+    ATREST_TRY(answers->Listen(connection_, suffix));
     return std::unique_ptr<Answers>(std::move(answers));
   }
 
   Status Send(const std::string& subject, const std::string& reply_to,
               std::span<const Header> headers, ByteView payload) override {
-    natsMsg* made = nullptr;
-    ATREST_TRY(StatusOf(natsMsg_Create(&made, subject.c_str(),
-                                       reply_to.empty() ? nullptr : reply_to.c_str(),
-                                       AsText(payload).data(), static_cast<int>(payload.size()))));
-    const Message message(made);
-    for (const Header& header : headers) {
-      ATREST_TRY(StatusOf(natsMsgHeader_Set(made, header.name, header.value.c_str())));
-    }
-    return StatusOf(natsConnection_PublishMsg(connection_, made));
+    ATREST_ASSIGN(const Message message, MakeMessage(subject, reply_to, headers, payload));
+    return StatusOf(natsConnection_PublishMsg(connection_, message.get()));
   }
 
   Status Flush() override {
@@ -232,12 +223,38 @@ class LibraryConnection : public Connection {
  private:
   Status StatusOf(natsStatus status) const { return Failure(status, rejected_); }
 
+  Result<Message> MakeMessage(const std::string& subject, const std::string& reply_to,
+                              std::span<const Header> headers, ByteView payload) const {
+    natsMsg* made = nullptr;
+    ATREST_TRY(StatusOf(natsMsg_Create(&made, subject.c_str(),
+                                       reply_to.empty() ? nullptr : reply_to.c_str(),
+                                       AsText(payload).data(), static_cast<int>(payload.size()))));
+    Message message(made);
+    for (const Header& header : headers) {
+      ATREST_TRY(StatusOf(natsMsgHeader_Set(made, header.name, header.value.c_str())));
+    }
+    return message;
+  }
+
   const Duration answer_max_;
   const Code rejected_;
   natsConnection* connection_ = nullptr;
 };
 
 }  // namespace
+
+Status NoAnswerInTime() { return Failure(NATS_TIMEOUT); }
+
+Status CheckResponders(const Received& answer) {
+  return answer.status == "503" && answer.payload.empty() ? Failure(NATS_NO_RESPONDERS) : Status();
+}
+
+Result<Received> Answers::Require(Duration max) {
+  ATREST_ASSIGN(std::optional<Received> received, Next(max));
+  if (!received) return NoAnswerInTime();
+  ATREST_TRY(CheckResponders(*received));
+  return *std::move(received);
+}
 
 std::string ServerAddress::Shown() const {
   std::string shown;

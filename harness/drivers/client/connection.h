@@ -8,6 +8,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -48,7 +49,13 @@ struct Received {
   std::string reply;
   std::string status;  // Empty for an ordinary message; otherwise a code such as "404".
   std::string payload;
+  std::map<std::string, std::string> headers = {};  // Repeated values are joined by ", ".
 };
+
+// The error for an answer that does not arrive in time.
+Status NoAnswerInTime();
+// Returns kNotFound if `answer` is the server's notice that nobody listens.
+Status CheckResponders(const Received& answer);
 
 // A subscription to a unique reply subject.
 class Answers {
@@ -57,6 +64,8 @@ class Answers {
   virtual const std::string& subject() const = 0;
   // Returns nullopt if nothing arrives within `max`.
   virtual Result<std::optional<Received>> Next(Duration max) = 0;
+  // Like Next, but a timeout and the notice that nobody listens are errors.
+  Result<Received> Require(Duration max);
 };
 
 class Connection {
@@ -77,16 +86,14 @@ class Connection {
   virtual uint64_t payload_max() const = 0;
 
   // Sends a request and returns the payload of the answer.
-  virtual Result<std::string> Ask(const std::string& subject, const std::string& payload) = 0;
+  virtual Result<std::string> Ask(const std::string& subject, const std::string& payload,
+                                  std::span<const Header> headers = {}) = 0;
   // Sends all requests before it waits, and returns the answers in the order of the requests.
   virtual Result<std::vector<std::string>> AskAll(const std::string& subject,
                                                   const std::vector<std::string>& payloads) = 0;
-  // Sends a request and collects answers until there are `max` or a status message arrives.
-  virtual Result<std::vector<Received>> AskForMessages(const std::string& subject,
-                                                       const std::string& payload, size_t max) = 0;
 
-  // The subscription must not outlive the connection.
-  virtual Result<std::unique_ptr<Answers>> Listen() = 0;
+  // The subscription must not outlive the connection. It is to its subject followed by `suffix`.
+  virtual Result<std::unique_ptr<Answers>> Listen(const std::string& suffix = "") = 0;
   // `reply_to` is empty if no answer is wanted.
   virtual Status Send(const std::string& subject, const std::string& reply_to,
                       std::span<const Header> headers, ByteView payload) = 0;

@@ -24,24 +24,12 @@ TEST(ClientConnectionTest, AskAllReturnsTheAnswersInTheOrderOfTheRequests) {
             (std::vector<std::string>{"re a", "re ", "re c"}));
 }
 
-TEST(ClientConnectionTest, AskForMessagesStopsAtTheLimit) {
-  const FakeNats server([](FakeNats::Client& client, const FakeNats::Message& message) {
-    for (const char* payload : {"1", "2", "3"}) client.Deliver(message.reply, payload);
-    return true;
-  });
-  const auto connection = Connection::OpenLocal(server.port(), kLongWait).value();
-  const std::vector<Received> messages = connection->AskForMessages("next", "", 2).value();
-  ASSERT_EQ(messages.size(), 2U);
-  EXPECT_EQ(messages[1].payload, "2");
-}
-
 // Lists of known failures match the messages in the next two tests.
 TEST(ClientConnectionTest, ASubjectWithoutAListenerIsNotFound) {
   const FakeNats server;
   const auto connection = Connection::OpenLocal(server.port(), kLongWait).value();
   for (const Status& status :
-       {connection->Ask("nobody", "").status(), connection->AskAll("nobody", {""}).status(),
-        connection->AskForMessages("nobody", "", 1).status()}) {
+       {connection->Ask("nobody", "").status(), connection->AskAll("nobody", {""}).status()}) {
     EXPECT_EQ(status.code(), Code::kNotFound);
     EXPECT_EQ(status.message(), "No responders available for request");
   }
@@ -57,7 +45,7 @@ TEST(ClientConnectionTest, ASilentServerCausesATimeout) {
   Connection& connection = *opened.value();
   for (const Status& status :
        {connection.Ask("silent", "").status(), connection.AskAll("silent", {""}).status(),
-        connection.AskForMessages("silent", "", 1).status()}) {
+        connection.Listen().value()->Require(Duration(1)).status()}) {
     EXPECT_EQ(status.code(), Code::kIo);
     EXPECT_EQ(status.message(), "Timeout");
   }

@@ -170,6 +170,15 @@ RawNats::Received RawNats::ReadUntil(const std::string& text, Duration limit) {
   return {std::move(bytes), come == Come::kEnd, come == Come::kLate};
 }
 
+RawNats::Received RawNats::Read(size_t size, Duration limit) {
+  const auto until = Clock::now() + limit;
+  Come come = Come::kMore;
+  while (unread_.size() < size && come == Come::kMore) come = ReadMore(until, unread_);
+  std::string bytes = unread_.substr(0, size);
+  unread_.erase(0, size);
+  return {std::move(bytes), come == Come::kEnd, come == Come::kLate};
+}
+
 Result<std::optional<std::string>> RawNats::Request(const std::string& subject,
                                                     const std::string& payload, Duration limit) {
   std::string bytes =

@@ -22,6 +22,9 @@ class RawNats {
   // nobody listens there.
   static Result<std::unique_ptr<RawNats>> Open(uint16_t port,
                                                const std::string& host = "127.0.0.1");
+  // Like Open, but expects no greeting, for a port that speaks another protocol.
+  static Result<std::unique_ptr<RawNats>> Dial(uint16_t port,
+                                               const std::string& host = "127.0.0.1");
   struct Page {
     int status = 0;
     std::string body;
@@ -45,6 +48,8 @@ class RawNats {
     bool timed_out = false;
   };
   Received ReadUntil(const std::string& text, Duration limit);
+  // Likewise, until there are `size` bytes.
+  Received Read(size_t size, Duration limit);
 
   // The payload of the reply to one request, nullopt if none came within LIMIT. Only as the first
   // thing said on the connection.
@@ -56,7 +61,6 @@ class RawNats {
   enum class Come { kMore, kLate, kEnd };
 
   explicit RawNats(int fd) : fd_(fd) {}
-  static Result<std::unique_ptr<RawNats>> Dial(uint16_t port, const std::string& host);
   // Appends what comes next to BYTES.
   Come ReadMore(Clock::time_point until, std::string& bytes);
   // What comes behind LINE, which announces a reply.

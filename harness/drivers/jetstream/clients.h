@@ -1,7 +1,8 @@
-// What clients do to a JetStream server at one address: a scenario's steps as requests, and the
-// server's answers as outcomes. A stream is read message by message, so that no consumer is left
-// behind and a work queue keeps what it has.
-// The server's errors read "stream not found (10059)": its text and its number.
+// The clients of a JetStream server at one address. They turn a scenario's steps into requests, and
+// the server's answers into outcomes. A stream is read without a consumer, so that none is left
+// behind and a work queue keeps its messages. The files clients_*.cc implement groups of steps.
+// The server's errors read "stream not found (10059)". A step that fails because the server is too
+// old for it has the outcome Unimplemented.
 // Errors: Answer::trouble.
 // Threads: one.
 #pragma once
@@ -11,25 +12,33 @@
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
-#include <utility>
+#include <tuple>
+#include <vector>
 
 #include "harness/drivers/client/connection.h"
+#include "harness/drivers/jetstream/requests.h"
+#include "harness/scenario/jetstream/buckets.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
+
+namespace atrest::client {
+class MqttClient;
+}
 
 namespace atrest::driver {
 
 class JetstreamClients {
  public:
-  // ANSWER_MAX: how long each answer is waited for.
+  // `answer_max` limits the wait for each answer.
   explicit JetstreamClients(client::Duration answer_max) : answer_max_(answer_max) {}
 
-  // From now on they speak to PORT of this machine.
+  // Sets the server's ports on the loopback interface. `mqtt_port` is 0 if it has none.
   void Meet(uint16_t port, uint16_t mqtt_port = 0);
+  // Closes the connection. The account, the backups and the fetched messages are kept.
   void Forget();
+  const std::string& account() const { return account_; }
 
-  // What a step comes to. A trouble is no word of the server's: the connection broke, or no answer
-  // came.
+  // A trouble is not an answer of the server: the connection broke, or no answer came.
   struct Answer {
     verdict::Outcome outcome;
     Status trouble = {};
@@ -38,37 +47,84 @@ class JetstreamClients {
   Answer Do(const scenario::Read& read);
   Answer Do(const scenario::JetstreamStep& step);
 
-  // What the server answers to an API request: its JSON, or kInvalid with its error. SUBJECT is
-  // without the API's prefix.
+  // Returns the server's answer to an API request, or kInvalid with its error. `subject` lacks the
+  // prefix of the API.
   Result<nlohmann::json> Ask(const std::string& subject, const nlohmann::json& request);
 
  private:
+  using Deliveries = std::vector<verdict::Delivery>;
+  struct Backup {
+    std::string request;  // The stream's configuration and state, as a restore needs them.
+    std::vector<std::string> chunks;
+  };
+
+  // Below, kInvalid is a refusal of the server and kNotFound means that nobody listens; both are
+  // answers. kUnsupported means that the server is too old. Any other error is a trouble.
+  static bool IsAnswer(const Status& status);
+  static Answer AnswerOf(verdict::Outcome outcome, const Status& status);
   Result<client::Connection*> Connection();
-  // An error of the server's, or of nobody being there, is an answer.
-  Result<verdict::Outcome> Answered(const std::string& subject, const nlohmann::json& request);
+  // Returns kUnsupported if the server is older than the feature.
+  Status Require(const JetstreamFeature& feature);
+  // Sends a request that holds `config`, and checks that the server has applied its features.
+  Status Configure(const std::string& subject, const nlohmann::json& request,
+                   const nlohmann::json& config);
+  Status Perform(const scenario::UseAccount& step);
+  Status Perform(const scenario::StepDown& step);
+  static Status Perform(const scenario::Reload& step);
+  static Status Perform(const scenario::Monitor& step);
 
-  Result<verdict::Outcome> MakePlainStream(const scenario::MakeStream& step);
-  Result<verdict::Outcome> Perform(const scenario::MakeStream& step);
-  Result<verdict::Outcome> Perform(const scenario::RemoveStream& step);
-  Result<verdict::Outcome> Perform(const scenario::RemoveMessages& step);
-  Result<verdict::Outcome> Perform(const scenario::Purge& step);
-  Result<verdict::Outcome> Perform(const scenario::MakeConsumer& step);
-  Result<verdict::Outcome> Perform(const scenario::Fetch& step);
-  Result<verdict::Outcome> Perform(const scenario::AckFetched& step);
-  template <typename Step>
-  Result<verdict::Outcome> Perform(const Step&) {
-    return Status(Code::kInvalid, "that is nothing for a client");
-  }
+  // clients_streams.cc
+  Status Perform(const scenario::MakeStream& step);
+  Status Perform(const scenario::UpdateStream& step);
+  Status Perform(const scenario::RemoveStream& step);
+  Status Perform(const scenario::RemoveMessages& step);
+  Status Perform(const scenario::Purge& step);
+  Status Perform(const scenario::AwaitStream& step);
+  Status Perform(const scenario::BackUpStream& step);
+  Status Perform(const scenario::RestoreStream& step);
+  Result<bool> HasCaughtUp(const std::string& stream, const nlohmann::json& info);
+  Result<uint64_t> LastToCopy(const nlohmann::json& origin);
+  Result<uint64_t> LastSourced(const std::string& stream, const std::string& origin);
 
-  Status ReadStream(const scenario::Read& read, std::vector<verdict::Delivery>& deliveries);
+  // clients_messages.cc
+  Status Perform(const scenario::Publish& step, verdict::Published& published);
+  Status PublishEach(const scenario::Publish& step, verdict::Published& published);
+  Status PublishAtomically(const scenario::Publish& step, verdict::Published& published);
+  Status PublishFast(const scenario::Publish& step, verdict::Published& published);
+  Status ReadStream(const scenario::Read& read, Deliveries& deliveries);
+  Result<uint64_t> ReadRun(const std::string& stream, uint64_t first, uint64_t count,
+                           Deliveries& deliveries);
+  Status Perform(const scenario::PutObject& step);
+  Status Perform(const scenario::RemoveObject& step);
+  Status Perform(const scenario::GetObject& step, verdict::Read& read);
+  Status Write(const scenario::ObjectWrites& writes);
+
+  // clients_consumers.cc
+  Status Perform(const scenario::MakeConsumer& step);
+  Status Perform(const scenario::RemoveConsumer& step);
+  Status Perform(const scenario::PauseConsumer& step);
+  Status Perform(const scenario::Fetch& step, verdict::Read& read);
+  Status Perform(const scenario::AckFetched& step);
+  Result<std::vector<client::Received>> Pull(const scenario::Fetch& step);
+  Status AwaitWithdrawal(const std::string& consumer);
+
+  // clients_mqtt.cc
+  Status Perform(const scenario::MqttPublish& step, verdict::Published& published);
+  Status Perform(const scenario::MqttReceive& step, verdict::Read& read);
+  Result<std::unique_ptr<client::MqttClient>> ConnectMqtt(const std::string& session, bool acks);
+  void AwaitMqttAcks();
 
   const client::Duration answer_max_;
   uint16_t port_ = 0;
   uint16_t mqtt_port_ = 0;
+  std::string account_ = scenario::kGlobalAccount;
   std::unique_ptr<client::Connection> connection_;
-  // Where fetched messages are acked: stream, consumer, sequence. A server that was started again
-  // knows them still.
-  std::map<std::pair<std::string, std::string>, std::map<uint64_t, std::string>> acks_;
+  uint64_t batches_ = 0;
+  std::map<std::string, Backup> backups_;
+  // The reply subjects of fetched messages, by account, stream, consumer and sequence. They remain
+  // valid across restarts.
+  std::map<std::tuple<std::string, std::string, std::string>, std::map<uint64_t, std::string>>
+      acks_;
 };
 
 }  // namespace atrest::driver

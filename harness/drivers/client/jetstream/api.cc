@@ -1,5 +1,6 @@
 #include "harness/drivers/client/jetstream/api.h"
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -46,6 +47,10 @@ Answered ReadAnswer(const std::string& payload) {
   return answered;
 }
 
+bool HasErrorCode(const Status& status, int code) {
+  return status.message().ends_with("(" + std::to_string(code) + ")");
+}
+
 std::string ApiSubject(const std::string& endpoint) { return "$JS.API." + endpoint; }
 
 Result<Answered> AskApi(Connection& connection, const std::string& endpoint,
@@ -87,6 +92,22 @@ Result<StreamState> StateOf(Connection& connection, const std::string& stream, b
   ATREST_ASSIGN(const Answered answered, AskApi(connection, "STREAM.INFO." + stream, request));
   if (!answered.ok()) return answered.refusal("stream " + stream);
   return StateIn(answered.body);
+}
+
+// The first line is the protocol's version.
+std::map<std::string, std::string> StreamMessage::Headers() const {
+  std::map<std::string, std::string> all;
+  for (size_t end = headers.find("\r\n"); end != std::string::npos;) {
+    const size_t begin = end + 2;
+    end = headers.find("\r\n", begin);
+    const std::string line = headers.substr(begin, end - begin);
+    if (line.empty()) continue;
+    const size_t colon = std::min(line.find(':'), line.size());
+    const size_t value = std::min(line.find_first_not_of(' ', colon + 1), line.size());
+    const auto [entry, is_new] = all.try_emplace(line.substr(0, colon));
+    entry->second += (is_new ? "" : ", ") + line.substr(value);
+  }
+  return all;
 }
 
 std::string StreamMessage::Header(const std::string& name) const {

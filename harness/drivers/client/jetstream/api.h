@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -41,6 +42,8 @@ struct Answered {
   }
 };
 Answered ReadAnswer(const std::string& payload);
+// Whether the message of `status` is an error_text() with this code.
+bool HasErrorCode(const Status& status, int code);
 
 // Returns the subject of an API endpoint such as "STREAM.INFO.orders".
 std::string ApiSubject(const std::string& endpoint);
@@ -73,6 +76,7 @@ struct StreamMessage {
   std::string headers;  // In wire format; empty if there are none.
   std::string payload;
 
+  std::map<std::string, std::string> Headers() const;  // Repeated values are joined by ", ".
   std::string Header(const std::string& name) const;  // Empty if there is no such header.
   uint64_t NumberIn(const std::string& name) const;   // 0 if there is no such header.
 };

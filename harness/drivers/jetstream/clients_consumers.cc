@@ -1,0 +1,147 @@
+// The steps that manage consumers, fetch from them and acknowledge messages.
+#include <chrono>
+#include <cstdlib>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <utility>
+
+#include "harness/base/print_json.h"
+#include "harness/drivers/client/jetstream/api.h"
+#include "harness/drivers/jetstream/clients.h"
+#include "reference/base/assign.h"
+
+namespace atrest::driver {
+namespace {
+
+using Json = nlohmann::json;
+
+constexpr client::Duration kPullQuietTime(80);
+constexpr client::Duration kWithdrawalPollInterval(5);
+constexpr char kFarFuture[] = "2200-01-01T00:00:00Z";
+
+struct AckSubject {
+  uint64_t deliveries = 0;
+  uint64_t sequence = 0;
+};
+
+// The subject is $JS.ACK.STREAM.CONSUMER.DELIVERIES.SEQUENCE and three more numbers. Later servers
+// can put a domain and an account before the stream.
+std::optional<AckSubject> ParseAckSubject(const std::string& subject) {
+  std::vector<std::string> parts = {""};
+  for (const char c : subject) {
+    if (c == '.') {
+      parts.emplace_back();
+    } else {
+      parts.back() += c;
+    }
+  }
+  constexpr size_t kShort = 9;
+  constexpr size_t kSequenceAt = 5;
+  if (parts.size() < kShort) return std::nullopt;
+  const size_t at = parts.size() == kShort ? kSequenceAt : kSequenceAt + 2;
+  const auto number = [&](size_t i) { return std::strtoull(parts[i].c_str(), nullptr, 10); };
+  return AckSubject{number(at - 1), number(at)};
+}
+
+// Whether the consumer may leave a pull request unanswered, because it holds messages back.
+bool MayHoldBack(const Json& info) {
+  const Json& config = client::PartOf(info, "config");
+  const uint64_t pending_max = client::NumberOf(config, "max_ack_pending");
+  return client::PartOf(info, "paused") == true ||
+         (pending_max != 0 && client::NumberOf(info, "num_ack_pending") >= pending_max) ||
+         (client::NumberOf(config, "max_deliver") != 0 &&
+          client::NumberOf(info, "num_pending") == 0);
+}
+
+}  // namespace
+
+Status JetstreamClients::Perform(const scenario::MakeConsumer& step) {
+  const Json config = ConsumerConfig(step);
+  const char* const endpoint = step.ephemeral ? "CONSUMER.CREATE." : "CONSUMER.DURABLE.CREATE.";
+  return Configure(endpoint + step.stream + "." + step.consumer,
+                   {{"stream_name", step.stream}, {"config", config}}, config);
+}
+
+Status JetstreamClients::Perform(const scenario::RemoveConsumer& step) {
+  return Ask("CONSUMER.DELETE." + step.stream + "." + step.consumer, nullptr).status();
+}
+
+Status JetstreamClients::Perform(const scenario::PauseConsumer& step) {
+  ATREST_TRY(Require({"paused consumers", 11}));
+  const Json request = step.resume ? Json() : Json{{"pause_until", kFarFuture}};
+  return Ask("CONSUMER.PAUSE." + step.stream + "." + step.consumer, request).status();
+}
+
+// A pull ends with a status message. A consumer that holds messages back may send none; then the
+// pull ends when nothing has arrived both before and after the consumer has confirmed that state.
+Result<std::vector<client::Received>> JetstreamClients::Pull(const scenario::Fetch& step) {
+  const std::string consumer = step.stream + "." + step.consumer;
+  ATREST_TRY(Ask("CONSUMER.INFO." + consumer, nullptr).status());
+  ATREST_ASSIGN(client::Connection* const connection, Connection());
+  ATREST_ASSIGN(auto inbox, connection->Listen());
+  const std::string request = JsonText(Json{{"batch", step.max}, {"no_wait", true}});
+  ATREST_TRY(connection->Send(client::ApiSubject("CONSUMER.MSG.NEXT." + consumer), inbox->subject(),
+                              {}, AsBytes(request)));
+  std::vector<client::Received> messages;
+  auto until = std::chrono::steady_clock::now() + answer_max_;
+  for (bool holds_back = false; messages.size() < step.max;) {
+    ATREST_ASSIGN(auto message, inbox->Next(kPullQuietTime));
+    if (message) {
+      ATREST_TRY(client::CheckResponders(*message));
+      if (message->reply.empty() && !message->status.empty()) break;
+      messages.push_back(*std::move(message));
+      until = std::chrono::steady_clock::now() + answer_max_;
+      holds_back = false;
+      continue;
+    }
+    if (holds_back) {
+      inbox.reset();
+      ATREST_TRY(AwaitWithdrawal(consumer));
+      break;
+    }
+    if (std::chrono::steady_clock::now() >= until) return client::NoAnswerInTime();
+    ATREST_ASSIGN(const Json info, Ask("CONSUMER.INFO." + consumer, nullptr));
+    holds_back = MayHoldBack(info) && client::NumberOf(info, "num_waiting") > 0;
+  }
+  return messages;
+}
+
+// Waits until the consumer has dropped the request that nobody listens for. Servers before 2.10
+// lose a redelivery that finds only such a request, or an expired one.
+Status JetstreamClients::AwaitWithdrawal(const std::string& consumer) {
+  const auto until = std::chrono::steady_clock::now() + answer_max_;
+  for (; std::chrono::steady_clock::now() < until; client::Pause(kWithdrawalPollInterval)) {
+    ATREST_ASSIGN(const Json info, Ask("CONSUMER.INFO." + consumer, nullptr));
+    if (client::NumberOf(info, "num_waiting") == 0) return Status();
+  }
+  return client::NoAnswerInTime();
+}
+
+Status JetstreamClients::Perform(const scenario::Fetch& step, verdict::Read& read) {
+  ATREST_ASSIGN(std::vector<client::Received> messages, Pull(step));
+  for (client::Received& message : messages) {
+    const auto ack = ParseAckSubject(message.reply);
+    if (!ack) return Status(Code::kIo, "a message came that cannot be acked");
+    acks_[{account_, step.stream, step.consumer}][ack->sequence] = message.reply;
+    read.deliveries.push_back({ack->sequence, std::move(message.payload),
+                               std::move(message.subject), ack->deliveries > 1,
+                               std::move(message.headers)});
+  }
+  return Status();
+}
+
+Status JetstreamClients::Perform(const scenario::AckFetched& step) {
+  using Reply = scenario::AckFetched::Reply;
+  constexpr const char* kReplies[] = {"+ACK", "-NAK", "+TERM", "+WPI"};
+  ATREST_ASSIGN(client::Connection* const connection, Connection());
+  auto& known = acks_[{account_, step.stream, step.consumer}];
+  for (const uint64_t sequence : step.sequences) {
+    const auto found = known.find(sequence);
+    if (found == known.end()) return Status(Code::kInvalid, "it was not fetched");
+    ATREST_TRY(connection->Ask(found->second, kReplies[static_cast<size_t>(step.reply)]).status());
+    if (step.reply == Reply::kAck || step.reply == Reply::kTerm) known.erase(found);
+  }
+  return Status();
+}
+
+}  // namespace atrest::driver

@@ -1,0 +1,175 @@
+// The steps that create, change, await, back up and restore streams.
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "harness/base/print_json.h"
+#include "harness/drivers/client/jetstream/api.h"
+#include "harness/drivers/jetstream/clients.h"
+#include "reference/base/assign.h"
+
+namespace atrest::driver {
+namespace {
+
+using Json = nlohmann::json;
+
+constexpr client::Duration kStreamPollInterval(15);
+constexpr uint64_t kBackupChunkSize = uint64_t{64} * 1024;
+constexpr size_t kBackupChunksMax = 16'384;
+
+// The filter of a mirror or a source. Steps give it at most one transform.
+std::string FilterOf(const Json& origin) {
+  const Json& transforms = client::PartOf(origin, "subject_transforms");
+  const std::string filter = transforms.is_array() && !transforms.empty()
+                                 ? client::TextOf(transforms[0], "src")
+                                 : client::TextOf(origin, "filter_subject");
+  return filter.empty() ? ">" : filter;
+}
+
+Status RefusalIn(const std::string& payload) {
+  const client::Answered answer = client::ReadAnswer(payload);
+  return answer.ok() ? Status() : Status(Code::kInvalid, answer.error_text());
+}
+
+}  // namespace
+
+Status JetstreamClients::Perform(const scenario::MakeStream& step) {
+  if (step.bucket || step.object_store) {
+    Status there = Ask("STREAM.INFO." + step.stream, nullptr).status();
+    if (!client::HasErrorCode(there, client::kStreamNotFound)) return there;
+  }
+  const Json config = StreamConfig(step);
+  return Configure("STREAM.CREATE." + step.stream, config, config);
+}
+
+Status JetstreamClients::Perform(const scenario::UpdateStream& step) {
+  const Json config = StreamConfig(step);
+  Status status = Configure("STREAM.UPDATE." + step.stream, config, config);
+  if (status.message().find("can not change retention policy") != std::string::npos)
+    ATREST_TRY(Require({"a change of the retention policy", 10}));
+  return status;
+}
+
+Status JetstreamClients::Perform(const scenario::RemoveStream& step) {
+  return Ask("STREAM.DELETE." + step.stream, nullptr).status();
+}
+
+Status JetstreamClients::Perform(const scenario::RemoveMessages& step) {
+  for (const uint64_t sequence : step.sequences) {
+    const Json request = {{"seq", sequence}, {"no_erase", !step.erase}};
+    ATREST_TRY(Ask("STREAM.MSG.DELETE." + step.stream, request).status());
+  }
+  return Status();
+}
+
+Status JetstreamClients::Perform(const scenario::Purge& step) {
+  Json request = Json::object();
+  if (!step.subject.empty()) request["filter"] = step.subject;
+  if (step.keep != 0) request["keep"] = step.keep;
+  if (step.before != 0) request["seq"] = step.before;
+  return Ask("STREAM.PURGE." + step.stream, request).status();
+}
+
+Status JetstreamClients::Perform(const scenario::AwaitStream& step) {
+  const auto until = std::chrono::steady_clock::now() + answer_max_;
+  for (;; client::Pause(kStreamPollInterval)) {
+    // The last look begins after the time is over, so that a slow answer decides nothing.
+    const bool is_last = std::chrono::steady_clock::now() >= until;
+    ATREST_ASSIGN(const Json info, Ask("STREAM.INFO." + step.stream, nullptr));
+    const client::StreamState state = client::StateIn(info);
+    bool is_reached = state.messages == step.messages.value_or(state.messages) &&
+                      state.last >= step.last_sequence.value_or(0);
+    if (!step.messages && !step.last_sequence) {
+      ATREST_ASSIGN(is_reached, HasCaughtUp(step.stream, info));
+    }
+    if (is_reached) return Status();
+    if (!is_last) continue;
+    return Status(Code::kInvalid, "the stream stays at " + std::to_string(state.messages) +
+                                      " messages and the last sequence " +
+                                      std::to_string(state.last));
+  }
+}
+
+// The lag that the server reports is 0 until it has heard from the origin, so the messages decide.
+Result<bool> JetstreamClients::HasCaughtUp(const std::string& stream, const Json& info) {
+  const Json& config = client::PartOf(info, "config");
+  if (config.contains("mirror")) {
+    ATREST_ASSIGN(const uint64_t wanted, LastToCopy(config.at("mirror")));
+    return client::StateIn(info).last >= wanted;
+  }
+  for (const Json& source : client::PartOf(config, "sources")) {
+    ATREST_ASSIGN(const uint64_t wanted, LastToCopy(source));
+    ATREST_ASSIGN(const uint64_t copied, LastSourced(stream, client::TextOf(source, "name")));
+    if (copied < wanted) return false;
+  }
+  return true;
+}
+
+// Returns the sequence of the last message that is to be copied from `origin`, or 0.
+Result<uint64_t> JetstreamClients::LastToCopy(const Json& origin) {
+  const auto last =
+      Ask("STREAM.MSG.GET." + client::TextOf(origin, "name"), {{"last_by_subj", FilterOf(origin)}});
+  if (!last.ok() && !IsAnswer(last.status())) return last.status();
+  const uint64_t sequence =
+      last.ok() ? client::NumberOf(client::PartOf(last.value(), "message"), "seq") : 0;
+  return sequence < client::NumberOf(origin, "opt_start_seq") ? 0 : sequence;
+}
+
+// Returns the highest sequence of `origin` that `stream` holds a copy of, or 0. A copy has a header
+// that begins with the origin's name and this sequence.
+Result<uint64_t> JetstreamClients::LastSourced(const std::string& stream,
+                                               const std::string& origin) {
+  Deliveries messages;
+  ATREST_TRY(ReadStream({stream}, messages));
+  uint64_t last = 0;
+  for (verdict::Delivery& message : messages) {
+    const std::string& source = message.headers["Nats-Stream-Source"];
+    if (source.starts_with(origin + " "))
+      last = std::max<uint64_t>(last, std::strtoull(source.c_str() + origin.size(), nullptr, 10));
+  }
+  return last;
+}
+
+Status JetstreamClients::Perform(const scenario::BackUpStream& step) {
+  ATREST_ASSIGN(client::Connection* const connection, Connection());
+  ATREST_ASSIGN(const auto inbox, connection->Listen());
+  const Json request = {{"deliver_subject", inbox->subject()},
+                        {"no_consumers", !step.consumers},
+                        {"chunk_size", kBackupChunkSize}};
+  ATREST_ASSIGN(const Json begun, Ask("STREAM.SNAPSHOT." + step.stream, request));
+  Backup backup{JsonText(Json{{"config", client::PartOf(begun, "config")},
+                              {"state", client::PartOf(begun, "state")}}),
+                {}};
+  while (backup.chunks.size() < kBackupChunksMax) {
+    ATREST_ASSIGN(auto chunk, inbox->Next(answer_max_));
+    if (!chunk || chunk->status == "408") return client::NoAnswerInTime();
+    if (chunk->payload.empty()) {
+      if (!chunk->status.empty() && chunk->status != "204")
+        return Status(Code::kInvalid, "the snapshot ended with the status " + chunk->status);
+      backups_[step.copy] = std::move(backup);
+      return Status();
+    }
+    if (!chunk->reply.empty()) ATREST_TRY(connection->Send(chunk->reply, "", {}, {}));
+    backup.chunks.push_back(std::move(chunk->payload));
+  }
+  return Status(Code::kIo, "the snapshot is too large");
+}
+
+Status JetstreamClients::Perform(const scenario::RestoreStream& step) {
+  const auto backup = backups_.find(step.copy);
+  if (backup == backups_.end()) return Status(Code::kInvalid, "there is no such backup");
+  ATREST_ASSIGN(const Json begun, Ask("STREAM.RESTORE." + step.stream,
+                                      client::ReadAnswer(backup->second.request).body));
+  ATREST_ASSIGN(client::Connection* const connection, Connection());
+  const std::string subject = client::TextOf(begun, "deliver_subject");
+  for (const std::string& chunk : backup->second.chunks) {
+    ATREST_ASSIGN(const std::string answer, connection->Ask(subject, chunk));
+    if (!answer.empty()) ATREST_TRY(RefusalIn(answer));
+  }
+  ATREST_ASSIGN(const std::string result, connection->Ask(subject, ""));
+  return RefusalIn(result);
+}
+
+}  // namespace atrest::driver

@@ -1,0 +1,33 @@
+// The configurations that steps send to the JetStream API, and the releases that introduced their
+// options.
+// Threads: pure functions.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+#include <vector>
+
+#include "harness/scenario/jetstream/steps.h"
+
+namespace atrest::driver {
+
+nlohmann::json StreamConfig(const scenario::MakeStream& step);
+nlohmann::json ConsumerConfig(const scenario::MakeConsumer& step);
+
+// Something that not every supported release of the server has.
+struct JetstreamFeature {
+  const char* name;         // For example "atomic batches".
+  int since;                // The minor version of the first release 2.x that has it.
+  const char* member = "";  // The member of a configuration that asks for it.
+
+  // `version` is that of a server, such as "2.10.29". One that cannot be parsed lacks nothing.
+  bool IsMissingFrom(const std::string& version) const;
+};
+
+// Returns the features that the configuration of a stream or a consumer uses.
+std::vector<JetstreamFeature> FeaturesIn(const nlohmann::json& config);
+
+// Whether `actual` has all that `wanted` has. Its objects may have further members.
+bool HasAllOf(const nlohmann::json& actual, const nlohmann::json& wanted);
+
+}  // namespace atrest::driver
