@@ -6,7 +6,7 @@
 #include <optional>
 #include <variant>
 
-#include "harness/drivers/jetstream/start.h"
+#include "harness/drivers/jetstream/configuration.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 

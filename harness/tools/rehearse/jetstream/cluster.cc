@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/drivers/client/jetstream/api.h"
-#include "harness/drivers/jetstream/start.h"
+#include "harness/drivers/jetstream/configuration.h"
 #include "harness/stores/sealing.h"
 
 namespace atrest::rehearse {

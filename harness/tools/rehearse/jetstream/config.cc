@@ -5,7 +5,7 @@
 #include <utility>
 #include <variant>
 
-#include "harness/drivers/jetstream/start.h"
+#include "harness/drivers/jetstream/configuration.h"
 #include "harness/tools/rehearse/config_text.h"
 #include "harness/tools/rehearse/server_options.h"
 #include "reference/base/assign.h"
