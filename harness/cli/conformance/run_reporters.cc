@@ -57,6 +57,9 @@ void AddDetailOptions(options::Verb verb, TargetArguments& target) {
         if (platform.empty()) return Status(Code::kInvalid, "no platform is named " + name);
         return platform;
       });
+  verb.Flag("--no-recording", target.no_recording,
+            "Do not record the target's file system calls, for example to run it under a debugger "
+            "or sudo. Short-lived files are then not searched for secrets");
   verb.Take("--answer-ms", target.answer_ms,
             "Timeout for each reply from an adapter. `atrest run` extends it if the target is "
             "slow to start or stop")
@@ -190,6 +193,7 @@ std::string DetailsOf(const TargetArguments& target) {
   add("--dir", target.hooks.directory);
   if (target.answer_ms != driver::DriverOptions().answer_ms)
     add("--answer-ms", std::to_string(target.answer_ms));
+  if (target.no_recording) details += " --no-recording";
   return details;
 }
 
@@ -221,6 +225,7 @@ driver::DriverFactory FactoryFor(const TargetArguments& target, const std::strin
     if (!target.fault.empty()) made.fault = target.fault;
     made.answer_ms = target.answer_ms;
     made.platform = target.platform;
+    made.may_record = !target.no_recording;
     made.hooks = target.hooks;
     return made;
   };

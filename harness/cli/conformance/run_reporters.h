@@ -53,6 +53,7 @@ struct TargetArguments {
   std::string older_server;  // for starts that ask for an older one; "" where there is none
   std::string fault;         // that the target is to have; "" for none
   std::string platform;      // that it runs on; "" for what it shows itself
+  bool no_recording = false;
   driver::DriverOptions::Hooks hooks;
   int64_t answer_ms = driver::DriverOptions().answer_ms;
 };

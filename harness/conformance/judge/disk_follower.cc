@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/scenario/kinds.h"
+#include "reference/base/assign.h"
 
 namespace atrest::judge {
 namespace {
@@ -58,7 +59,7 @@ bool DiskFollower::HasOtherChecksums(const scenario::Action& action) const {
 }
 
 DiskFollower::DiskFollower(const scenario::Scenario& scenario, driver::Driver& driver)
-    : scenario_(scenario) {
+    : scenario_(scenario), recording_(driver) {
   const auto capabilities = driver.Info().capabilities;
   const auto has = [&](const char* name) {
     return std::ranges::find(capabilities, name) != capabilities.end();
@@ -113,8 +114,23 @@ bool DiskFollower::MakesNodesDiffer(const scenario::Step& step) const {
 
 Result<std::vector<oracle::Finding>> DiskFollower::Observe(const scenario::Step& step,
                                                            const verdict::Observation& seen) {
-  if (jetstream_) return AsFindings(jetstream_->Observe(step, seen));
-  std::vector<oracle::Finding> findings;
+  ATREST_ASSIGN(auto found, jetstream_ ? jetstream_->Observe(step, seen) : Look(step, seen));
+  const auto gaps = recording_.Observe(step, seen, SecretsSoFar(), found);
+  ATREST_ASSIGN(auto findings, AsFindings(found));
+  for (const std::string& gap : gaps) findings.push_back(oracle::Unchecked(gap));
+  return findings;
+}
+
+RecordingFollower::Secrets DiskFollower::SecretsSoFar() const {
+  if (truth_) return {&truth_->canaries(), is_encrypting_};
+  const disktruth::ClearWatch* watch = jetstream_ ? jetstream_->watch() : watch_.get();
+  if (watch == nullptr) return {};
+  return {&watch->canaries(), watch->IsSealing(), jetstream_ ? "J-encrypted" : "D-01"};
+}
+
+Result<disktruth::Findings> DiskFollower::Look(const scenario::Step& step,
+                                               const verdict::Observation& seen) {
+  disktruth::Findings findings;
   if (truth_ && HasOtherChecksums(step.action)) truth_.reset();
   const bool is_ours = scenario::Is<scenario::UseGolden, scenario::Tamper>(step.action);
   if (is_ours || MakesNodesDiffer(step)) watch_.reset();
@@ -127,8 +143,7 @@ Result<std::vector<oracle::Finding>> DiskFollower::Observe(const scenario::Step&
   if (watch_) WatchFor(step.action);
   if (truth_) Follow(step.action, seen);
   const auto target = is_running_ ? disktruth::Target::kRunning : disktruth::Target::kStopped;
-  return AsFindings(truth_ ? truth_->Look(*tree_, step.label, target)
-                           : watch_->Look(*tree_, step.label));
+  return truth_ ? truth_->Look(*tree_, step.label, target) : watch_->Look(*tree_, step.label);
 }
 
 void DiskFollower::WatchFor(const scenario::Action& action) {
@@ -171,7 +186,9 @@ void DiskFollower::Follow(const scenario::Action& action, const verdict::Observa
     const auto* started = std::get_if<verdict::Started>(&seen.outcome);
     is_running_ = started != nullptr && started->ok;
     // One that refuses may have applied its limits before.
-    truth_->Start(ModeOf(start->settings));
+    const disktruth::Mode mode = ModeOf(start->settings);
+    truth_->Start(mode);
+    is_encrypting_ = mode.is_judged && mode.encrypt;
   } else if (const auto* publish = std::get_if<scenario::Publish>(&action)) {
     const auto* published = std::get_if<verdict::Published>(&seen.outcome);
     if (published == nullptr) return;

@@ -4,6 +4,7 @@
 // any other target with files, and in any other scenario, only whether a secret stands there in
 // clear, up to the step in which the harness itself changes the files, or starts a single node of a
 // cluster without encryption.
+// The recorded file system calls of the target are searched for the same secrets.
 // Ownership: the driver is borrowed.
 // Threads: none shared.
 #pragma once
@@ -18,6 +19,7 @@
 #include "harness/conformance/judge/disk_tree.h"
 #include "harness/conformance/judge/jetstream/follower.h"
 #include "harness/conformance/judge/model/finding.h"
+#include "harness/conformance/judge/recording_follower.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
@@ -34,6 +36,8 @@ class DiskFollower {
                                                const verdict::Observation& seen);
 
  private:
+  Result<disktruth::Findings> Look(const scenario::Step& step, const verdict::Observation& seen);
+  RecordingFollower::Secrets SecretsSoFar() const;
   disktruth::Mode ModeOf(const scenario::Settings& settings) const;
   // A start with another polynomial than the first: what it writes has no one format any more.
   bool HasOtherChecksums(const scenario::Action& action) const;
@@ -49,6 +53,8 @@ class DiskFollower {
   std::unique_ptr<JetstreamFollower> jetstream_;  // in place of the others, for its format
   std::unique_ptr<DiskTree> tree_;                // none where there is neither
   std::map<std::string, std::string> channels_;   // by named subscription
+  RecordingFollower recording_;
+  bool is_encrypting_ = false;  // By the last start.
   bool is_running_ = false;
 };
 

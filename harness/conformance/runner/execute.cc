@@ -25,6 +25,8 @@ class Execution {
 
   Executed Run() {
     if (!IsInTrouble() && !LacksSomething() && HasNodes()) {
+      if (options_.record && options_.disk && options_.oracles != ExecuteOptions::Oracles::kNone)
+        driver_.StartRecording();
       for (size_t i = 0; i < scenario_.steps.size() && !EndsWith(i); ++i) {
       }
     }

@@ -38,6 +38,7 @@ struct ExecuteOptions : judge::Options {
   // A fresh reference, which does the same steps: the oracle "reference". nullptr: it is not asked.
   driver::Driver* reference = nullptr;
   StepObserver* observer = nullptr;
+  bool record = true;  // The target's file system calls are recorded for the disk oracle.
 };
 
 // FIXTURES is the file system that SUITE was opened on. The verdict's replay and seconds are left

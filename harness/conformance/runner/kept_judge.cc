@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/conformance/runner/observation_json.h"
+#include "harness/conformance/runner/recording_file.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/verdict_json.h"
 #include "harness/conformance/suite/suite_version.h"
@@ -48,6 +49,7 @@ class KeptDriver : public driver::Driver {
   // What an inspection finds is what was there when it looked, so its files are put back first.
   Status Next(size_t index, bool inspects) {
     now_ = index;
+    ATREST_TRY(LoadRecording());
     return inspects ? PutBack() : Status();
   }
 
@@ -91,6 +93,7 @@ class KeptDriver : public driver::Driver {
     if (!kept.ok() || !kept.value().front()->contains("output")) return "";
     return PathFrom(kept.value().front()->at("output"));
   }
+  std::shared_ptr<const verdict::Recording> TakeRecording() override { return recording_; }
   std::string barrier_channel() const override { return kept_.at("barrier_channel"); }
 
  private:
@@ -120,13 +123,34 @@ class KeptDriver : public driver::Driver {
   }
 
   Status PutBack(const std::string& path, const std::string& hash) {
-    const std::string from = folder_ + "/files/" + std::to_string(now_) + "/" + path;
-    const auto bytes = env::ReadWhole(kept_files_, from, kFileMax);
+    ATREST_ASSIGN(const auto bytes,
+                  ReadChecked(folder_ + "/files/" + std::to_string(now_) + "/" + path, hash));
+    return env::WriteWhole(files_, std::string(kStore) + "/" + path, bytes);
+  }
+
+  // A step without the member "calls" was not recorded. If it is empty, there were no calls.
+  Status LoadRecording() {
+    recording_.reset();
+    const auto kept = Kept();
+    if (!kept.ok() || !kept.value().front()->contains("calls")) return {};
+    const std::string hash = kept.value().front()->at("calls");
+    recording_ = std::make_shared<verdict::Recording>();
+    if (hash.empty()) return {};
+    const std::string from = folder_ + "/calls/" + std::to_string(now_);
+    ATREST_ASSIGN(const auto bytes, ReadChecked(from, hash));
+    auto decoded = DecodeRecording(AsText(bytes));
+    if (!decoded.ok()) return {Code::kInvalid, from + ": " + decoded.status().message()};
+    *recording_ = std::move(decoded).value();
+    return {};
+  }
+
+  Result<Bytes> ReadChecked(const std::string& from, const std::string& hash) {
+    auto bytes = env::ReadWhole(kept_files_, from, kFileMax);
     if (!bytes.ok())
-      return {Code::kInvalid, "the kept run is not whole: " + bytes.status().message()};
+      return Status(Code::kInvalid, "the kept run is not whole: " + bytes.status().message());
     if (suite::HashOf(AsText(bytes.value())) != hash)
-      return {Code::kInvalid, from + ": is not as it was kept"};
-    return env::WriteWhole(files_, std::string(kStore) + "/" + path, bytes.value());
+      return Status(Code::kInvalid, from + ": is not as it was kept");
+    return bytes;
   }
 
   env::FileSystem& kept_files_;
@@ -136,6 +160,7 @@ class KeptDriver : public driver::Driver {
   env::MemFileSystem files_;
   std::map<size_t, std::vector<const Json*>> steps_;  // at least one of each
   std::optional<Observation> trouble_;
+  std::shared_ptr<verdict::Recording> recording_;  // That of the current step.
   size_t now_ = 0;
 };
 

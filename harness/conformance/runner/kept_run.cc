@@ -7,6 +7,7 @@
 #include "harness/base/version.h"
 #include "harness/conformance/runner/observation_json.h"
 #include "harness/conformance/runner/perform.h"
+#include "harness/conformance/runner/recording_file.h"
 #include "harness/conformance/runner/verdict_json.h"
 #include "harness/conformance/suite/suite_version.h"
 #include "reference/base/assign.h"
@@ -133,6 +134,16 @@ Status KeepObserver::After(size_t index, const scenario::Step&,
     if (!last_.directories.contains(path)) first["made"].push_back(BytesToJson(path));
   }
   last_ = std::move(tree);
+  if (const auto& calls = seen.front().recording;
+      calls && !(calls->calls.empty() && calls->gaps.empty())) {
+    const std::string contents = EncodeRecording(*calls);
+    ATREST_TRY(files_.MakeDirectories(folder_ + "/calls"));
+    ATREST_TRY(
+        env::WriteWhole(files_, folder_ + "/calls/" + std::to_string(index), AsBytes(contents)));
+    first["calls"] = suite::HashOf(contents);
+  } else if (calls) {
+    first["calls"] = "";
+  }
   for (const verdict::Observation& one : seen) {
     Json step = &one == &seen.front() ? std::move(first) : Json{{"changed", Json::array()}};
     step["step"] = index;

@@ -39,6 +39,7 @@ Result<std::vector<Observation>> Performer::Perform(const scenario::Step& step,
     NameTheStore(driver_, seen.value()[i]);
   }
   seen.value().front().output = driver_.TakeOutput();
+  seen.value().front().recording = driver_.TakeRecording();
   return seen;
 }
 
@@ -99,11 +100,10 @@ Result<Observation> Performer::ActOnFiles(const std::string& node,
     return Observation{std::move(streams), {}};
   }
   const std::string ignored = driver_.barrier_channel();
-  ATREST_ASSIGN(
-      auto disk,
-      node.empty()
-          ? LookAtDisk(driver_.files(), directory, inspect.keys, scenario_.keys, texts, ignored)
-          : LookAtNode(driver_.files(), directory, inspect.keys, scenario_.keys, texts, ignored));
+  ATREST_ASSIGN(auto disk, node.empty() ? LookAtDisk(driver_.files(), directory, inspect.keys,
+                                                     scenario_.keys, texts, ignored)
+                                        : LookAtNode(driver_.files(), directory, inspect.keys,
+                                                     scenario_.keys, texts, ignored));
   return Observation{std::move(disk), {}};
 }
 

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/execute.h"
@@ -53,6 +54,7 @@ struct Context {
   int patience = 1;
   // A timeout was confirmed, in whichever job: the next one is believed.
   std::atomic<bool>& has_blamed;
+  bool record = true;
 };
 
 // Lets no step begin once somebody asks the run to end; else does what those below do, null for
@@ -113,6 +115,7 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& scenario, const Context&
                 Stopwatch* stopwatch = nullptr) {
   const RunOptions& options = context.options;
   ExecuteOptions execute;
+  execute.record = context.record;
   execute.requirements = options.requirements;
   const auto reference = ReferenceFor(scenario, driver.Info(), options.make_reference);
   if (!reference.ok()) return HarnessError(scenario, reference.status().message());
@@ -197,6 +200,29 @@ Result<std::unique_ptr<driver::Driver>> Probe(const RunOptions& options) {
   driver::DriverOptions slow;
   slow.patience = kSlow;
   return options.make_driver(slow);
+}
+
+constexpr char kNotUnderTracer[] =
+    "File system calls were not recorded (the target does not start under a tracer), so "
+    "short-lived files and files outside the store were not searched for secrets.";
+
+// Also returns whether the run can be recorded. It cannot if the target starts only without a
+// tracer, as under sudo or a debugger. PROBE ends here, because its threads must not exist when
+// jobs are forked.
+std::pair<Calibration, bool> CalibrateWithRecording(std::unique_ptr<driver::Driver> probe,
+                                                    const RunOptions& options, env::Clock& clock) {
+  // A target that hangs is not waited for twice.
+  constexpr int64_t kQuickFailureNs = 10'000'000'000;
+  probe->StartRecording();
+  const Calibration recorded = Calibrate(*probe, options.answer_ms, clock);
+  const bool is_process = probe->TakeRecording() != nullptr;
+  probe.reset();
+  if (recorded.rounds > 0 || !is_process || recorded.slowest_ns > kQuickFailureNs)
+    return {recorded, true};
+  const auto untraced = options.make_driver({});
+  if (!untraced.ok()) return {recorded, true};
+  const Calibration plain = Calibrate(*untraced.value(), options.answer_ms, clock);
+  return {plain, plain.rounds == 0};
 }
 
 // Why a target is in trouble; one of the outcomes that driver.h names for it.
@@ -323,12 +349,13 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
     for (size_t i = 0; i < scenarios.size(); ++i)
       verdicts.Add(i, JudgeOn(*probe.value(), scenarios[i], context));
   } else {
-    const Calibration calibration = Calibrate(*probe.value(), options.answer_ms, clock);
-    // Its threads must not be there when jobs are forked.
-    probe.value().reset();
+    const auto [calibration, record] =
+        CalibrateWithRecording(std::move(probe).value(), options, clock);
+    if (!record) summary.notices.emplace_back(kNotUnderTracer);
     summary.calibration = Describe(calibration, options.answer_ms);
     if (events.starting) events.starting(summary);
-    const Context context{suite, options, files, clock, calibration.patience, *has_blamed.get()};
+    const Context context{suite, options, files, clock, calibration.patience, *has_blamed.get(),
+                          record};
     ATREST_TRY(RunAll(scenarios, context, verdicts));
   }
   summary.verdicts = verdicts.Take();

@@ -14,6 +14,7 @@
 #include "harness/conformance/targets/inproc/nothing_driver.h"
 #include "harness/drivers/jetstream/cluster_driver.h"
 #include "harness/drivers/jetstream/driver.h"
+#include "harness/drivers/process/call_log.h"
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/server_or_cluster.h"
 #include "harness/drivers/server/target_file.h"
@@ -155,6 +156,7 @@ Result<std::unique_ptr<Driver>> MakeFromFile(const std::string& path,
   auto target = ReadTargetFile(path, options);
   if (!target.ok()) return target.status();
   if (!options.platform.empty()) target.value().platform = options.platform;
+  if (!options.may_record) target.value().why_unrecorded = CallLog::kSwitchedOff;
   ATREST_TRY(AddFault(options, target.value()));
   if (options.wire_only) {
     target.value().control.clear();

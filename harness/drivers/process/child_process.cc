@@ -286,10 +286,11 @@ class Child : public ChildProcess {
   std::thread reader_;
 };
 
-// REQUIRES: the command has an interrupt.
+// REQUIRES: the command has an interrupt or is recorded.
 Result<std::unique_ptr<SyscallTracer>> Watch(pid_t pid, const ChildProcess::Command& command) {
-  auto tracer = SyscallTracer::Attach(pid, command.files);
-  if (tracer.ok()) tracer.value()->Arm(*command.interrupt);
+  auto tracer = command.calls ? SyscallTracer::Record(pid, command.files, command.calls)
+                              : SyscallTracer::Attach(pid, command.files);
+  if (tracer.ok() && command.interrupt) tracer.value()->Arm(*command.interrupt);
   return tracer;
 }
 
@@ -304,6 +305,14 @@ void MakeNonBlocking(const Fd& fd) {
   ::fcntl(fd.get(), F_SETFL, ::fcntl(fd.get(), F_GETFL) | O_NONBLOCK);
 }
 
+// LeakSanitizer stops the threads of its process with ptrace, and ends a traced one with an error.
+void SwitchOffLeakCheck(std::vector<std::string>& environment) {
+  const auto found = std::ranges::find_if(
+      environment, [](const std::string& entry) { return entry.starts_with("LSAN_OPTIONS="); });
+  if (found == environment.end()) return environment.push_back("LSAN_OPTIONS=detect_leaks=0");
+  *found += ":detect_leaks=0";
+}
+
 LaunchOptions OptionsFor(const ChildProcess::Command& command) {
   LaunchOptions options;
   options.file = FileOf(command.program);
@@ -311,6 +320,8 @@ LaunchOptions OptionsFor(const ChildProcess::Command& command) {
   options.arguments.insert(options.arguments.begin(), command.program);
   options.environment = command.environment;
   options.address_limit = addresses_before;
+  options.is_filtered = command.calls != nullptr;
+  if (options.is_filtered) SwitchOffLeakCheck(options.environment);
   return options;
 }
 
@@ -335,7 +346,8 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::Start(const Command& command
   options.out = out.write.get();
   options.err = err.write.get();
   Result<std::unique_ptr<SyscallTracer>> tracer = std::unique_ptr<SyscallTracer>();
-  if (command.interrupt) options.before_exec = [&](pid_t child) { tracer = Watch(child, command); };
+  if (command.interrupt || command.calls)
+    options.before_exec = [&](pid_t child) { tracer = Watch(child, command); };
   ATREST_ASSIGN(const Launched launched, Launch(options));
   const pid_t pid = launched.pid;
   for (Fd* of_child : {&in.read, &out.write, &err.write}) of_child->Close();

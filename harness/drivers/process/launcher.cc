@@ -17,6 +17,7 @@
 #include <cstdlib>
 #include <thread>
 
+#include "harness/drivers/process/call_filter.h"
 #include "harness/drivers/process/descriptor.h"
 #include "harness/drivers/process/process_guardian.h"
 #include "reference/base/assign.h"
@@ -110,6 +111,7 @@ struct ChildSetup {
   const char* const* environment;
   const std::optional<rlimit>& address_limit;
   const std::optional<ExecGate>& gate;
+  bool is_filtered;
   pid_t parent = ::getpid();
 
   bp::error_code on_setup(auto& launcher, const auto& /*file*/, auto& /*arguments*/) const {
@@ -130,6 +132,7 @@ struct ChildSetup {
     ::sigprocmask(SIG_SETMASK, &none, nullptr);
     if (address_limit) ::setrlimit(RLIMIT_AS, &*address_limit);
     if (gate) gate->Pass();
+    if (is_filtered && InstallCallFilter() != 0) return {errno, boost::system::system_category()};
     return {};
   }
 };
@@ -180,7 +183,7 @@ Result<pid_t> RunLauncher(const LaunchOptions& options, int in, int report,
     boost::asio::io_context context;
     const AllSignalsBlocked blocked;
     launcher(context.get_executor(), error, options.file, arguments.data(),
-             ChildSetup{environment.data(), options.address_limit, gate},
+             ChildSetup{environment.data(), options.address_limit, gate, options.is_filtered},
              bp::process_stdio{in, options.out, options.err}, ExecErrorReport{report})
         .detach();
   } catch (const bp::system_error& thrown) {

@@ -31,6 +31,8 @@ struct LaunchOptions {
   // If it is set, it is called on another thread with the ID of the child, which executes the
   // program only after the call has returned.
   std::function<void(pid_t)> before_exec;
+  // The child installs the filter of call_filter.h. REQUIRES: before_exec attaches a tracer.
+  bool is_filtered = false;
 };
 
 // The caller must unregister the group from the guardian and reap the child, even if exec failed.

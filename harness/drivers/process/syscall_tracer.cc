@@ -18,11 +18,14 @@
 #include <fstream>
 #include <future>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <thread>
 #include <utility>
 #include <vector>
 
+#include "harness/drivers/process/call_filter.h"
+#include "harness/drivers/process/call_recorder.h"
 #include "harness/drivers/process/process_guardian.h"
 #include "harness/drivers/process/syscall_refusal.h"
 
@@ -79,17 +82,35 @@ constexpr std::array<CountedCall, 9> kCounted = {{
     {SYS_fdatasync, {Interrupt::At::kSync, 0}},
 }};
 
+// Its member `op` is PTRACE_SYSCALL_INFO_NONE if THREAD is not stopped in a system call.
+ptrace_syscall_info CallInfoOf(pid_t thread) {
+  ptrace_syscall_info info{};
+  Ptrace(PTRACE_GET_SYSCALL_INFO, thread, sizeof info, reinterpret_cast<uintptr_t>(&info));
+  return info;
+}
+
+// ENTRY is the member `entry` or `seccomp` of a ptrace_syscall_info.
+SystemCall CallOf(pid_t thread, const auto& entry) {
+  SystemCall call{thread, entry.nr};
+  std::ranges::copy(entry.args, call.arguments.begin());
+  return call;
+}
+
 class Tracer : public SyscallTracer {
  public:
-  Tracer(pid_t group, const Files& files)
+  // CALLS is null unless the group is recorded.
+  Tracer(pid_t group, const Files& files, std::shared_ptr<CallLog> calls)
       : group_(group), directory_(Canonical(files.directory) + "/") {
     if (!files.except.empty()) except_ = directory_ + files.except + "/";
+    if (calls)
+      recorder_.emplace(std::move(calls), [this](const auto& call) { return Inject(call); });
     std::promise<Status> attached;
     auto is_attached = attached.get_future();
     thread_ = std::thread([this, attached = std::move(attached)]() mutable {
-      const Status status = SeizeAll();
+      const Status status = recorder_ ? SeizeFiltered() : SeizeAll();
       attached.set_value(status);
       if (status.ok()) Serve();
+      if (recorder_) recorder_->EndAll();
     });
     attached_ = is_attached.get();
   }
@@ -110,6 +131,13 @@ class Tracer : public SyscallTracer {
   bool HasKilled() const override { return has_killed_; }
 
  private:
+  using Injected = CallRecorder::Fault;
+
+  Status SeizeFiltered() const {
+    const bool is_ours = Ptrace(PTRACE_SEIZE, group_, 0, kOptions | PTRACE_O_TRACESECCOMP) == 0;
+    return is_ours ? Status() : OsError("ptrace");
+  }
+
   // As the kernel names it, though it may not exist yet.
   static std::string Canonical(const std::string& directory) {
     std::error_code error;
@@ -136,27 +164,29 @@ class Tracer : public SyscallTracer {
     return known.contains(group_) ? Status() : Status(Code::kIo, "ptrace: no such process");
   }
 
-  // The first process's end is left for its parent to see.
-  bool HasEnded() const {
-    siginfo_t info{};
-    if (::waitid(P_PID, static_cast<id_t>(group_), &info, WEXITED | WNOHANG | WNOWAIT | kOurs) != 0)
-      return true;
-    return info.si_pid == group_ && info.si_code != CLD_TRAPPED && info.si_code != CLD_STOPPED;
+  static bool IsStop(const siginfo_t& info) {
+    return info.si_code == CLD_TRAPPED || info.si_code == CLD_STOPPED;
   }
 
   void Serve() {
-    while (!HasEnded()) {
+    for (;;) {
       siginfo_t next{};
       if (::waitid(P_ALL, 0, &next, WEXITED | WSTOPPED | WNOWAIT | kOurs) != 0) {
         if (errno != EINTR) return;
         continue;
       }
+      // The first process's end is left for its parent to see.
+      if (next.si_pid == group_ && !IsStop(next)) return;
       const int ends = next.si_pid == group_ ? 0 : WEXITED;
       siginfo_t taken{};
       const int got = ::waitid(P_PID, static_cast<id_t>(next.si_pid), &taken,
                                WSTOPPED | ends | WNOHANG | kOurs);
-      const bool is_stop = taken.si_code == CLD_TRAPPED || taken.si_code == CLD_STOPPED;
-      if (got == 0 && taken.si_pid != 0 && is_stop) Resume(taken.si_pid, taken.si_status);
+      if (got != 0 || taken.si_pid == 0) continue;
+      if (IsStop(taken)) {
+        Resume(taken.si_pid, taken.si_status);
+      } else if (recorder_) {
+        recorder_->End(taken.si_pid, std::nullopt);
+      }
     }
   }
 
@@ -164,29 +194,51 @@ class Tracer : public SyscallTracer {
   void Resume(pid_t thread, int stop) {
     const int signal = stop & 0xff;
     const int event = stop >> 8;
-    if (signal == kSyscallStop) {
-      if (!IsToDie(thread)) Ptrace(PTRACE_SYSCALL, thread);
+    const int go_on = recorder_ ? PTRACE_CONT : PTRACE_SYSCALL;
+    if (signal == kSyscallStop || event == PTRACE_EVENT_SECCOMP) {
+      ResumeInCall(thread, go_on);
     } else if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) {
       Ptrace(PTRACE_LISTEN, thread);  // stopped by a signal: it stays so until it is continued
     } else {
-      Ptrace(PTRACE_SYSCALL, thread, 0, event == 0 ? static_cast<uintptr_t>(signal) : 0);
+      if (event == PTRACE_EVENT_EXEC && recorder_) NoteExec(thread, *recorder_);
+      Ptrace(go_on, thread, 0, event == 0 ? static_cast<uintptr_t>(signal) : 0);
     }
   }
 
-  // What THREAD is at the beginning of happens, does not, or has killed it.
-  bool IsToDie(pid_t thread) {
-    ptrace_syscall_info info{};
-    const long size =
-        Ptrace(PTRACE_GET_SYSCALL_INFO, thread, sizeof info, reinterpret_cast<uintptr_t>(&info));
-    if (size <= 0 || info.op != PTRACE_SYSCALL_INFO_ENTRY) return false;
-    const auto* call = std::find_if(kCounted.begin(), kCounted.end(), [&](const CountedCall& one) {
-      return static_cast<uint64_t>(one.number) == info.entry.nr;
-    });
-    if (call == kCounted.end()) return false;
+  void ResumeInCall(pid_t thread, int go_on) {
+    const ptrace_syscall_info info = CallInfoOf(thread);
+    if (info.op == PTRACE_SYSCALL_INFO_SECCOMP && recorder_)
+      return recorder_->Begin(CallOf(thread, info.seccomp));
+    if (info.op == PTRACE_SYSCALL_INFO_EXIT && recorder_) recorder_->End(thread, info.exit.rval);
+    const bool is_killed = info.op == PTRACE_SYSCALL_INFO_ENTRY &&
+                           Inject(CallOf(thread, info.entry)) == Injected::kKilled;
+    if (!is_killed) Ptrace(go_on, thread);
+  }
+
+  static void NoteExec(pid_t thread, CallRecorder& recorder) {
+    // If another thread has called exec, the one that had this ID has died without notice.
+    recorder.End(thread, std::nullopt);
+    const uint32_t architecture = CallInfoOf(thread).arch;
+    if (architecture != 0 && architecture != kFilteredArchitecture)
+      recorder.log().NoteGap("The file system calls of a 32-bit program were not recorded.");
+  }
+
+  // Applies the armed interrupt to CALL, which is about to begin.
+  Injected Inject(const SystemCall& call) {
+    const auto* counted = std::find_if(
+        kCounted.begin(), kCounted.end(),
+        [&](const CountedCall& one) { return static_cast<uint64_t>(one.number) == call.number; });
+    if (counted == kCounted.end() || !IsArmed()) return Injected::kNone;
     const bool is_nothing =
-        (info.entry.nr == SYS_write || info.entry.nr == SYS_pwrite64) && info.entry.args[2] == 0;
-    if (is_nothing || !IsWatched(thread, info.entry.args[call->kind.descriptor])) return false;
-    return Fault(thread, call->kind.at);
+        (call.number == SYS_write || call.number == SYS_pwrite64) && call.arguments[2] == 0;
+    if (is_nothing || !IsWatched(call.thread, call.arguments[counted->kind.descriptor]))
+      return Injected::kNone;
+    return Fault(call.thread, counted->kind.at);
+  }
+
+  bool IsArmed() {
+    const std::lock_guard lock(mutex_);
+    return left_ > 0 || is_full_;
   }
 
   bool IsWatched(pid_t thread, uint64_t descriptor) const {
@@ -199,25 +251,26 @@ class Tracer : public SyscallTracer {
     return text.starts_with(directory_) && (except_.empty() || !text.starts_with(except_));
   }
 
-  bool Fault(pid_t thread, Interrupt::At at) {
+  Injected Fault(pid_t thread, Interrupt::At at) {
     const std::lock_guard lock(mutex_);
     const bool comes = left_ > 0 && order_.at == at && --left_ == 0;
     if (comes && order_.how == Interrupt::How::kKill) {
       has_killed_ = true;
       ::kill(-group_, SIGKILL);
-      return true;
+      return Injected::kKilled;
     }
     is_full_ = is_full_ || comes;
-    if (!is_full_ || at != Interrupt::At::kWrite) return false;
+    if (!is_full_ || at != Interrupt::At::kWrite) return Injected::kNone;
     RefuseCall(thread, ENOSPC);
     if (order_.writes > 0 && --order_.writes == 0) is_full_ = false;
-    return false;
+    return Injected::kDiskFull;
   }
 
   const pid_t group_;
   const std::string directory_;  // with a '/' behind it, as the next
   std::string except_;
   Status attached_;
+  std::optional<CallRecorder> recorder_;
   std::atomic<bool> has_killed_ = false;
 
   std::mutex mutex_;  // of what follows
@@ -254,7 +307,33 @@ Status FindOut() {
   return status;
 }
 
+Status TryFilter() {
+  if (kFilteredArchitecture == 0) return Status(Code::kIo, "it needs an x86-64 or arm64 processor");
+  ATREST_TRY(SyscallTracer::Availability());
+  const pid_t child = ::fork();
+  if (child < 0) return OsError("fork");
+  if (child == 0) ::_exit(InstallCallFilter());
+  int status = 0;
+  while (::waitpid(child, &status, 0) < 0) {
+    if (errno != EINTR) return OsError("waitpid");
+  }
+  errno = WIFEXITED(status) ? WEXITSTATUS(status) : EPERM;
+  return errno == 0 ? Status() : OsError("seccomp is not permitted");
+}
+
+Result<std::unique_ptr<SyscallTracer>> MakeTracer(pid_t group, const SyscallTracer::Files& files,
+                                                  std::shared_ptr<CallLog> calls) {
+  auto tracer = std::make_unique<Tracer>(group, files, std::move(calls));
+  if (!tracer->attached().ok()) return tracer->attached();
+  return std::unique_ptr<SyscallTracer>(std::move(tracer));
+}
+
 }  // namespace
+
+Status SyscallTracer::RecordingAvailability() {
+  static const Status kStatus = TryFilter();
+  return kStatus;
+}
 
 Status SyscallTracer::Availability() {
   static const Status status = FindOut();
@@ -262,9 +341,12 @@ Status SyscallTracer::Availability() {
 }
 
 Result<std::unique_ptr<SyscallTracer>> SyscallTracer::Attach(pid_t group, const Files& files) {
-  auto tracer = std::make_unique<Tracer>(group, files);
-  if (!tracer->attached().ok()) return tracer->attached();
-  return std::unique_ptr<SyscallTracer>(std::move(tracer));
+  return MakeTracer(group, files, nullptr);
+}
+
+Result<std::unique_ptr<SyscallTracer>> SyscallTracer::Record(pid_t child, const Files& files,
+                                                             std::shared_ptr<CallLog> calls) {
+  return MakeTracer(child, files, std::move(calls));
 }
 
 }  // namespace atrest::driver

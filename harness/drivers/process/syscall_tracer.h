@@ -8,10 +8,12 @@
 // many as are asked for, is not done and returns ENOSPC; a real full disk (a small tmpfs) needs a
 // privilege that most machines for tests do not give, and would also be full for what the harness
 // writes there.
-// Every system call of a watched thread stops it twice, which is slow; so a process is watched only
-// from the first interrupt on, or from its start where that is to be interrupted. It is never let
-// go: it stays watched until it ends, and what is left of it when its first process ends is killed
-// by the kernel (PTRACE_O_EXITKILL), as all of it is when this process ends.
+// The tracer also records the file system calls of a process that runs under the seccomp filter of
+// call_filter.h, which stops it only at those calls. Without the filter, every system call stops a
+// thread twice, which is slow, so such a process is traced only from the first interrupt on, or
+// from its start if that is to be interrupted. A process is never let go: it stays watched until
+// it ends, and what is left of it when its first process ends is killed by the kernel
+// (PTRACE_O_EXITKILL), as all of it is when this process ends.
 // Errors: kIo where the machine does not permit ptrace.
 // Threads: one at a time, beside a thread of this object's own, the only one that may call ptrace.
 #pragma once
@@ -38,8 +40,15 @@ class SyscallTracer {
   // Ok if processes can be watched here, found out once; else why not.
   static Status Availability();
 
+  // The same for recording, which also needs seccomp.
+  static Status RecordingAvailability();
+
   // Watches all processes of GROUP, and what they start from now on.
   static Result<std::unique_ptr<SyscallTracer>> Attach(pid_t group, const Files& files);
+  // Records the calls of CHILD and its descendants in CALLS.
+  // REQUIRES: CHILD has one thread, leads its group, and is about to install the filter.
+  static Result<std::unique_ptr<SyscallTracer>> Record(pid_t child, const Files& files,
+                                                       std::shared_ptr<CallLog> calls);
   // REQUIRES: the group's first process has ended, or is about to be killed by somebody else.
   virtual ~SyscallTracer() = default;
 

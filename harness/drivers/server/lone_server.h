@@ -3,10 +3,12 @@
 // Threads: as driver.h.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "harness/drivers/process/call_log.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/drivers/server/node.h"
@@ -21,6 +23,13 @@ class LoneServer : public Driver {
   std::string directory() const override { return node().store(); }
   std::optional<int> process() const override {
     return node().runs() ? node().server().process() : std::nullopt;
+  }
+  void StartRecording() override {
+    calls_ = std::make_shared<CallLog>(directory(), scratch_.path());
+    if (calls_->Permits(target_.why_unrecorded)) node().RecordInto(calls_);
+  }
+  std::shared_ptr<const verdict::Recording> TakeRecording() override {
+    return calls_ ? calls_->Take() : nullptr;
   }
 
  protected:
@@ -40,6 +49,9 @@ class LoneServer : public Driver {
   const TargetFile target_;
   const TemporaryFolder scratch_;
   env::PosixFileSystem files_;
+
+ private:
+  std::shared_ptr<CallLog> calls_;
 };
 
 }  // namespace atrest::driver

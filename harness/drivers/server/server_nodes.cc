@@ -4,6 +4,7 @@
 #include <iterator>
 #include <thread>
 
+#include "harness/drivers/process/call_log.h"
 #include "harness/drivers/server/fill_in.h"
 
 namespace atrest::driver {
@@ -21,6 +22,19 @@ std::unique_ptr<ServerNodes::Member> ServerNodes::MakeMember(size_t node,
   (void)files_.MakeDirectories(made->scratch);
   (void)files_.MakeDirectories(directory_ + "/" + NameOf(node));
   return made;
+}
+
+void ServerNodes::StartRecording() {
+  if (members_.empty()) return;
+  const Member& first = *members_.front();
+  const std::string scratch = first.scratch.substr(0, first.scratch.rfind('/'));
+  calls_ = std::make_shared<CallLog>(directory(), scratch);
+  if (!calls_->Permits(first.target.why_unrecorded)) return;
+  for (const auto& member : members_) member->node->RecordInto(calls_);
+}
+
+std::shared_ptr<const verdict::Recording> ServerNodes::TakeRecording() {
+  return calls_ ? calls_->Take() : nullptr;
 }
 
 void ServerNodes::Hear(Member& member, std::vector<verdict::LogLine> log) {

@@ -23,6 +23,8 @@ class ServerNodes : public ClusterDriver {
   Result<verdict::Observation> Wait(const scenario::Wait& wait) override;
   env::FileSystem& files() override { return files_; }
   std::string TakeOutput() override { return std::exchange(output_, {}); }
+  void StartRecording() override;
+  std::shared_ptr<const verdict::Recording> TakeRecording() override;
 
  protected:
   struct Member {
@@ -72,6 +74,7 @@ class ServerNodes : public ClusterDriver {
 
  private:
   std::string output_;  // of all, since it was taken
+  std::shared_ptr<CallLog> calls_;
 };
 
 }  // namespace atrest::driver

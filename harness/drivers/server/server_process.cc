@@ -160,6 +160,7 @@ Result<std::unique_ptr<Server>> ServerProcess::Start(const TargetFile& target, c
                                   EnvironmentOf(target, settings, keys)};
     command.files = {place.store, place.uncounted};
     command.interrupt = place.interrupt;
+    command.calls = place.calls;
     auto child = ChildProcess::Start(command);
     if (!child.ok()) return child.status();
     server->child_ = std::move(child).value();

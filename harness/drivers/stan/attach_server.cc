@@ -206,6 +206,7 @@ TargetFile Described(const std::string& address, const std::string& host,
   target.name = "attach:" + address;
   target.platform = options.platform.empty() ? PlatformAt(host) : options.platform;
   target.refusal_prefix = "Failed to start: ";
+  target.why_unrecorded = "atrest does not start the server itself";
   if (hooks.start.empty() || hooks.stop.empty()) return target;
   target.capabilities = {"file", "memory", "client", "raw", "explicit_empty"};
   if (!hooks.kill.empty()) target.capabilities.emplace_back("kill");

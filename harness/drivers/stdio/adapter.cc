@@ -72,8 +72,8 @@ std::string Shown(std::string text) {
 }
 
 Result<std::unique_ptr<StdioAdapter>> StdioAdapter::Launch(const std::string& command,
-                                                           Duration limit,
-                                                           const std::string& store) {
+                                                           Duration limit, const std::string& store,
+                                                           std::shared_ptr<CallLog> calls) {
   // The shell gives its place to the adapter, so that signals and looks reach that.
   const size_t program = EndOfAssignments(command);
   const std::string line = command.substr(0, program) + " exec " + command.substr(program);
@@ -81,6 +81,7 @@ Result<std::unique_ptr<StdioAdapter>> StdioAdapter::Launch(const std::string& co
   shell.has_input = true;
   shell.output_max = kOutputMax;
   shell.files.directory = store;
+  shell.calls = std::move(calls);
   auto child = ChildProcess::Start(shell);
   if (!child.ok()) return child.status();
   return std::unique_ptr<StdioAdapter>(new StdioAdapter(std::move(child).value(), limit));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "harness/drivers/process/call_log.h"
 #include "harness/drivers/stdio/messages.h"
 
 namespace atrest::driver {
@@ -42,6 +43,17 @@ Result<std::unique_ptr<Driver>> StdioDriver::Make(const std::string& command,
   return std::unique_ptr<Driver>(std::move(driver));
 }
 
+void StdioDriver::StartRecording() {
+  calls_ = std::make_shared<CallLog>(store_, scratch_.path());
+  is_recorded_ = calls_->Permits(options_.may_record ? "" : CallLog::kSwitchedOff);
+  // An adapter that was launched only to greet it is launched again for the first step.
+  if (is_recorded_) adapter_.reset();
+}
+
+std::shared_ptr<const verdict::Recording> StdioDriver::TakeRecording() {
+  return calls_ ? calls_->Take() : nullptr;
+}
+
 std::optional<Result<Observation>> StdioDriver::Wake() {
   if (adapter_) return std::nullopt;
   const auto trouble = Launch();
@@ -52,8 +64,9 @@ std::optional<Result<Observation>> StdioDriver::Wake() {
 
 Result<std::optional<Observation>> StdioDriver::Launch() {
   adapter_.reset();
-  auto adapter = StdioAdapter::Launch(
-      command_, StdioAdapter::Duration(options_.answer_ms * options_.patience), store_);
+  auto adapter =
+      StdioAdapter::Launch(command_, StdioAdapter::Duration(options_.answer_ms * options_.patience),
+                           store_, is_recorded_ ? calls_ : nullptr);
   if (!adapter.ok()) return adapter.status();
   adapter_ = std::move(adapter).value();
   const Observation seen = Asked(HelloRequest(), false, [this](const Json& answer) -> Outcome {

@@ -41,6 +41,8 @@ class StdioDriver : public Driver {
   Result<verdict::Observation> Act(const scenario::ClientStep& step) override;
   env::FileSystem& files() override { return files_; }
   std::string directory() const override { return store_; }
+  void StartRecording() override;
+  std::shared_ptr<const verdict::Recording> TakeRecording() override;
 
  private:
   StdioDriver(std::string command, const DriverOptions& options, TemporaryFolder scratch);
@@ -64,6 +66,8 @@ class StdioDriver : public Driver {
   const TemporaryFolder scratch_;
   const std::string store_;
   env::PosixFileSystem files_;
+  std::shared_ptr<CallLog> calls_;
+  bool is_recorded_ = false;
   std::unique_ptr<StdioAdapter> adapter_;
   bool is_interrupted_ = false;  // one is armed, or has come
   TargetInfo info_;
