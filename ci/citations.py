@@ -19,7 +19,7 @@ FOLDERS_OF_BARE_NAMES = (SPECIFICATION, "docs")
 # Files in which the name of a page is data: records of earlier releases, the list of names that
 # those releases accepted, and tests that invent pages.
 EXEMPT = re.compile(
-    r"fixtures/promises/.*|harness/.*/known_failures(_test)?\.cc"
+    r"fixtures/promises/.*|harness/.*/known_(failures|findings)(_test)?\.cc"
     r"|ci/(citations|scenarios_tree|tidy)_test\.py")
 # Pages that a job writes among its reports.
 GENERATED = {"kill_matrix.md"}

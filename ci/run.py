@@ -25,6 +25,9 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 REPORTS = ROOT / "build" / "reports"
 USAGE = 64
 HARNESS_FAILED = 70
+INTERRUPTED = 128  # a higher exit code means that a signal ended the command
+# The targets of the demo, and the scenarios for each. The last two run as server processes.
+DEMO_RUNS = {"inproc": [], "reference": ["--quick"], "jetstream": ["--quick", "jetstream/*"]}
 # Properties draw the same cases in every run of a job; RC_PARAMS in the environment overrides it.
 RAPIDCHECK_PARAMS = "seed=20220601"
 CTEST_CLOSING = re.compile(r"\d+% tests passed, \d+ tests failed out of \d+")
@@ -173,24 +176,31 @@ def install_node_client(run):
 
 
 def job_demo(run):
-    """Run the scenarios on the in-process reference and write reports, as ./ci/demo does."""
+    """Judge the reference server and Debian's nats-server, and write reports, as ./ci/demo does."""
     try:
         run.install()
-        run.build("release", "atrest")
+        run.build("release", "atrest", "atrest-server")
     except Failed as failed:
         raise Failed(str(failed), HARNESS_FAILED) from failed
     REPORTS.mkdir(parents=True, exist_ok=True)
-    html, junit, json = (REPORTS / f"inproc.{suffix}" for suffix in ("html", "xml", "json"))
-    for report in (html, junit, json):
-        report.unlink(missing_ok=True)
-    code = run.step("build/release/bin/atrest", "run", "--target", "inproc",
-                    "--html", html.relative_to(ROOT), "--junit", junit.relative_to(ROOT),
-                    "--json", json.relative_to(ROOT), ok=range(256))
-    for report in (html, junit, json):
+    codes = {}
+    reports = []
+    for target, selection in DEMO_RUNS.items():
+        options = []
+        for option, suffix in (("--html", "html"), ("--junit", "xml"), ("--json", "json")):
+            reports.append(REPORTS / f"{target}.{suffix}")
+            reports[-1].unlink(missing_ok=True)
+            options += [option, reports[-1].relative_to(ROOT)]
+        codes[target] = run.step("build/release/bin/atrest", "run", "--target", target, *selection,
+                                 *options, ok=range(INTERRUPTED))
+    say()
+    for report in reports:
         say(f"report: {report.relative_to(ROOT)}" if report.exists() else f"no report: {report}")
-    if code != 0:
-        raise Failed(f"atrest run ended with {code}: see docs/test-a-server.md, exit codes", code)
-    if not (html.exists() and junit.exists() and json.exists()):
+    for target, code in codes.items():
+        if code != 0:
+            raise Failed(f"atrest run --target {target} ended with {code}: see "
+                         "docs/test-a-server.md, exit codes", code)
+    if not all(report.exists() for report in reports):
         raise Failed("atrest run ended with 0 but left no report", HARNESS_FAILED)
 
 

@@ -4,8 +4,10 @@
 Every requirement has a scenario, or a checker of simulated clusters that judges it, and every claim
 of the documentation a scenario in conformance; every scenario cites a requirement; a claim reads as
 when its scenarios were written (clauses.json); what a version of the suite has frozen is unchanged;
-lists of known failures name scenarios that exist.
+lists of known failures name scenarios that exist, and leave each JetStream requirement a scenario
+that passes.
 """
+import fnmatch
 import hashlib
 import json
 import pathlib
@@ -23,6 +25,10 @@ CHECKERS = ("harness/conformance/judge/cluster/*.cc", "harness/conformance/sim/*
 # Requirements that are in the register before their first scenario. Empty at a release; one that
 # has a scenario must not be here.
 AWAITED = set()
+# JetStream requirements that some release fails in every scenario that cites them. Empty at a
+# release.
+UNGUARDED = {"H-js-keystream", "H-js-names", "H-js-raft-cipher", "H-secret-in-log", "J-erased",
+             "J-key-files"}
 
 
 def load(path):
@@ -53,6 +59,7 @@ def errors_in(root, awaited=frozenset()):
     yield from edited_clauses(root, requirements, scenarios)
     yield from thawed(root, requirements, scenarios)
     yield from stale_entries(root, scenarios)
+    yield from unguarded(root, scenarios)
 
 
 def unknown(requirements, judged):
@@ -108,9 +115,30 @@ def thawed(root, requirements, scenarios):
 def stale_entries(root, scenarios):
     for path in sorted((root / "scenarios/known_failures").glob("*.txt")):
         for line in path.read_text().splitlines():
-            name = line.partition(" # ")[0]
-            if line and not line.startswith("#") and name not in scenarios:
+            name = line.partition(" ")[0]
+            if line and not line.startswith("#") and not fnmatch.filter(scenarios, name):
                 yield f"scenarios/known_failures/{path.name}", f"{name} is not a scenario"
+
+
+def listed_as_failing(line, name, cited):
+    """Whether a line of a known-failure list says that the scenario `name` fails."""
+    subject = line.partition(" # ")[0].split()
+    if len(subject) != 2 or line.startswith("#"):
+        return subject == [name]
+    return subject[0] != "*" and fnmatch.fnmatchcase(name, subject[0]) and subject[1] in cited
+
+
+def unguarded(root, scenarios):
+    """A requirement guards nothing if the real server fails every scenario that cites it."""
+    cites = {name: scenario["requirement"] for name, scenario in scenarios.items()
+             if "jetstream" in scenario.get("needs", ())}
+    for path in sorted((root / "scenarios/known_failures").glob("jetstream-*.txt")):
+        lines = path.read_text().splitlines()
+        passing = [cited for name, cited in cites.items()
+                   if not any(listed_as_failing(line, name, cited) for line in lines)]
+        for each in sorted(set().union(*cites.values()) - set().union(*passing) - UNGUARDED):
+            yield (f"scenarios/known_failures/{path.name}",
+                   f"every JetStream scenario that cites {each} is listed as failing")
 
 
 def main():

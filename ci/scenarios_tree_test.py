@@ -101,6 +101,16 @@ class TreeTest(unittest.TestCase):
         self.assertEqual(self.errors(),
                          ["scenarios/known_failures/x.txt: a/gone is not a scenario"])
 
+    def test_a_jetstream_requirement_needs_a_scenario_that_is_not_listed_as_failing(self):
+        for name in ("one", "two"):
+            self.write(f"j/{name}.json", {**scenario("D-01"), "needs": ["jetstream"]})
+        listed = "# why: x.md\nj/one # m\n* D-01 # m\nj/two K-x # m\n"
+        self.write("known_failures/jetstream-1.txt", listed)
+        self.assertEqual(self.errors(), [])
+        self.write("known_failures/jetstream-1.txt", listed + "j/t* D-01 # m\n")
+        self.assertEqual(self.errors(), ["scenarios/known_failures/jetstream-1.txt: every "
+                                         "JetStream scenario that cites D-01 is listed as failing"])
+
     def test_the_hash_is_of_the_canonical_form(self):
         # As harness/conformance/suite/suite_version_test.cc has it.
         self.assertEqual(

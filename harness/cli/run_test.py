@@ -106,7 +106,7 @@ class InterruptionTest(RunTest):
         self.assertGreater(done, 0)
         self.assertEqual(document["exit"], 128 + how)
         self.assertEqual(document["counts"]["errors"], 0)
-        self.assertRegex(printed, rf"\nINTERRUPTED: {done} of \d+ scenarios were done")
+        self.assertRegex(printed, rf"\nINTERRUPTED: {done} of \d+ scenarios completed")
         self.assertEqual(len(ElementTree.parse(junit).findall("testsuite/testcase")), done)
         self.assertIn("INTERRUPTED", page.read_text())
         # Whatever ended the program, its folder is removed behind it.
@@ -229,7 +229,7 @@ class KnownFailuresTest(RunTest):
         known = self.write("list.txt", "")
         done = atrest("run", self.SWAP, "--target", "inproc", "--known-failures", known, "--junit",
                       junit)
-        self.assertIn("FAILED: 1 verdict is not as the list of known failures says", done.stdout)
+        self.assertIn("FAILED: 1 result does not match the list of known failures", done.stdout)
         self.assertIn(f"finding  {self.SWAP}\n", done.stdout)
         failures = ElementTree.parse(junit).findall(".//testcase[failure]")
         self.assertEqual([each.get("name") for each in failures], ["detect_swap"])
@@ -240,7 +240,7 @@ class KnownFailuresTest(RunTest):
         done = atrest("run", "crypto/round_trip", "--target", "inproc", "--known-failures", known,
                       "--junit", junit)
         line = "crypto/round_trip/aes_restart: listed, but its verdict is pass"
-        self.assertIn(f"\nnot as in {known}:\n  {line}\n", done.stdout)
+        self.assertIn(f"\nresults that do not match {known}:\n  {line}\n", done.stdout)
         self.assertEqual([each.text for each in ElementTree.parse(junit).findall(".//failure")],
                          [line + "\n"])
 

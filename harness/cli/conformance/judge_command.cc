@@ -54,6 +54,7 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
     runner::AddClaims(kept.scenario(), suite, summary);
     runner::ExecuteOptions execute;
     execute.requirements = head.requirements;
+    execute.checks = suite::ChecksOf(head.suite_version);
     const auto reference = ValueOr(
         runner::ReferenceFor(kept.scenario(), head.info, ReferenceFactory(root)), ExitCode::kUsage);
     execute.reference = reference.get();
@@ -70,6 +71,7 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
     events.progress(
         {summary.verdicts.size(), summary.planned, runner::SecondsOf(clock.NowNs() - began)});
   }
+  runner::AddBrokenClaims(suite, summary);
   lists.Conclude(summary);
   runner::EndSummary(summary, began, clock);
   return summary;

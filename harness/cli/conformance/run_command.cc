@@ -112,11 +112,14 @@ void CheckUsage(const RunArguments& arguments) {
     throw CommandError{ExitCode::kUsage,
                        "--junit, --keep, --known-failures and --update are for one target"};
   }
+  if (arguments.update && arguments.known == "none")
+    throw CommandError{ExitCode::kUsage,
+                       "--update needs a list, so --known-failures cannot be none"};
   const bool is_filtered = !arguments.patterns.empty() || !arguments.suites.empty() ||
                            arguments.quick || !arguments.version.empty();
   if (arguments.update && is_filtered) {
     throw CommandError{ExitCode::kUsage,
-                       "--update writes the list anew, so it needs a run of all scenarios"};
+                       "--update rewrites the whole list, so it needs a run of all scenarios"};
   }
 }
 
@@ -162,6 +165,7 @@ Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
   }
   const auto version = ValueOr(suite.Version(arguments.version), ExitCode::kUsage);
   options.requirements = version.requirements;
+  options.suite_version = arguments.version;
   options.configuration["suite version"] = arguments.version;
   auto all = ValueOr(suite.LoadFrozen(version, arguments.patterns), ExitCode::kHarnessFailed);
   CheckPatterns(arguments, suite, all);
@@ -173,7 +177,7 @@ void TellOfUpdate(const Result<std::vector<std::string>>& changes, bool is_quiet
   Must(changes.status(), ExitCode::kHarnessFailed);
   if (is_quiet) return;
   for (const std::string& line : changes.value()) std::cout << report::Printable(line) << '\n';
-  if (changes.value().empty()) std::cout << "the list of known failures is as it was\n";
+  if (changes.value().empty()) std::cout << "The list of known failures is unchanged.\n";
 }
 
 ExitCode RunScenarios(const RunArguments& given) {

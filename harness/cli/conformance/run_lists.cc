@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <system_error>
 
+#include "harness/conformance/suite/release.h"
 #include "harness/conformance/targets/registry.h"
 #include "reference/env/posix_env.h"
 
@@ -12,6 +13,7 @@ namespace atrest::cli {
 namespace {
 
 using verdict::ExitCode;
+using Origin = suite::KnownFailures::Origin;
 
 constexpr char kNone[] = "none";
 constexpr char kFolder[] = "scenarios/known_failures/";
@@ -31,27 +33,49 @@ std::string FileOf(const std::string& target) {
   return kFolder + name + ".txt";
 }
 
-// The "2.9.10" in "nats-server: v2.9.10"; "" where there is no such number.
-std::string NumberIn(const std::string& version) {
-  const size_t begin = version.find_first_of("0123456789");
-  if (begin == std::string::npos) return "";
-  const size_t end = version.find_first_not_of("0123456789.", begin);
-  return version.substr(begin, end == std::string::npos ? end : end - begin);
-}
+// The lists of a target that has one for each release.
+struct ReleaseLists {
+  std::string release;             // of the server that is tested; "" if it reports none
+  std::string own;                 // the name of that release's list, which may not exist
+  std::vector<std::string> files;  // those that exist, the nearest release first
+};
 
-// FILE, or that of VERSION where FILE's folder has lists by version.
-std::string OfVersion(const std::string& file, const std::string& root,
-                      const RunLists::Version& version) {
-  if (file.empty()) return file;
+// FILE is the name that the target's list would have without a release.
+ReleaseLists ListsByRelease(const std::string& file, const std::string& root,
+                            const RunLists::Version& version) {
+  if (file.empty()) return {};
   const std::string stem = file.substr(0, file.size() - std::string(kEnding).size()) + "-";
   env::PosixFileSystem files;
   const auto all = files.List(root + "/" + kFolder);
-  const bool has_versions = all.ok() && std::ranges::any_of(all.value(), [&](const auto& entry) {
-                              const std::string path = kFolder + entry.name;
-                              return path.size() > stem.size() && path.starts_with(stem) &&
-                                     std::isdigit(path[stem.size()]);
-                            });
-  return has_versions ? stem + NumberIn(version()) + kEnding : file;
+  if (!all.ok()) return {};
+  std::vector<suite::Release> releases;
+  for (const auto& entry : all.value()) {
+    const std::string path = kFolder + entry.name;
+    if (!path.starts_with(stem) || !path.ends_with(kEnding)) continue;
+    const auto release = suite::ReleaseIn(path.substr(stem.size(), path.rfind('.') - stem.size()));
+    if (release && stem + release->name + kEnding == path) releases.push_back(*release);
+  }
+  if (releases.empty()) return {};
+  const auto own = suite::ReleaseIn(version());
+  if (!own) return {"", stem + kEnding, {}};
+  suite::SortByDistance(*own, releases);
+  ReleaseLists lists{own->name, stem + own->name + kEnding, {}};
+  for (const suite::Release& release : releases)
+    lists.files.push_back(stem + release.name + kEnding);
+  return lists;
+}
+
+suite::KnownFailures ReadList(const suite::Suite& suite, const std::string& file,
+                              const std::string& shown, Origin origin) {
+  env::PosixFileSystem files;
+  const auto text = ValueOr(env::ReadWhole(files, file, kListMax), ExitCode::kUsage);
+  const auto has_document = [&](const std::string& path) {
+    return files.Exists(suite.root() + "/" + path);
+  };
+  auto list =
+      ValueOr(suite::KnownFailures::Parse(shown, AsText(text), has_document), ExitCode::kUsage);
+  list.set_origin(origin);
+  return list;
 }
 
 }  // namespace
@@ -61,24 +85,44 @@ RunLists::RunLists(const suite::Suite& suite, const std::string& target, const V
     : disputes_(ValueOr(suite.LoadDisputes(), ExitCode::kHarnessFailed)) {
   env::PosixFileSystem files;
   if (known == kNone) return;
-  shown_ = known.empty() ? OfVersion(FileOf(target), suite.root(), version) : known;
+  const ReleaseLists lists = known.empty() || needed
+                                 ? ListsByRelease(FileOf(target), suite.root(), version)
+                                 : ReleaseLists();
+  shown_ = !known.empty() ? known : lists.own.empty() ? FileOf(target) : lists.own;
   file_ = known.empty() && !shown_.empty() ? suite.root() + "/" + shown_ : shown_;
   const bool is_there = !file_.empty() && files.Exists(file_);
   // Nobody expects a list of their own file among those that come with atrest.
   if (needed && known.empty() && !is_there && (file_.empty() || driver::IsTargetFile(target)))
     throw CommandError{ExitCode::kUsage, "name the list of this target with --known-failures"};
-  if (!is_there && known.empty() && !needed) file_.clear();
-  if (file_.empty()) return;
-  known_.emplace();
-  if (is_there || !needed) {
-    const auto text = ValueOr(env::ReadWhole(files, file_, kListMax), ExitCode::kUsage);
-    const auto has_document = [&](const std::string& path) {
-      return files.Exists(suite.root() + "/" + path);
-    };
-    known_ =
-        ValueOr(suite::KnownFailures::Parse(shown_, AsText(text), has_document), ExitCode::kUsage);
+  if (is_there || (!known.empty() && !needed)) {
+    known_ = ReadList(suite, file_, shown_, known.empty() ? Origin::kShipped : Origin::kUser);
+  } else if (needed) {
+    known_.emplace();
+    if (!lists.release.empty())
+      known_->set_head("Known failures of release " + lists.release + ".");
+  } else if (!lists.own.empty()) {
+    BorrowNearest(suite, lists.release, lists.files);
+  }
+  if (!known_) return;
+  for (const std::string& other : needed ? lists.files : std::vector<std::string>()) {
+    if (other != shown_)
+      related_.push_back(ReadList(suite, suite.root() + "/" + other, other, Origin::kOtherRelease));
   }
   for (const std::string& id : ValueOr(suite.Ids(), ExitCode::kHarnessFailed)) all_.insert(id);
+}
+
+void RunLists::BorrowNearest(const suite::Suite& suite, const std::string& release,
+                             const std::vector<std::string>& lists) {
+  if (lists.empty()) {
+    notice_ = "The server reports no version number, so no list of known failures was used.";
+  } else {
+    shown_ = lists.front();
+    known_ = ReadList(suite, suite.root() + "/" + shown_, shown_, Origin::kOtherRelease);
+    notice_ = "There is no list of known failures for release " + release +
+              ", so the results were compared with that of the nearest release, " + shown_ + ".";
+  }
+  notice_ +=
+      " To record a list for this server, run all scenarios with `--known-failures FILE --update`.";
 }
 
 void RunLists::Settle(verdict::Verdict& verdict) const {
@@ -87,6 +131,7 @@ void RunLists::Settle(verdict::Verdict& verdict) const {
 }
 
 void RunLists::Conclude(verdict::RunSummary& summary) const {
+  if (!notice_.empty()) summary.notices.push_back(notice_);
   if (!known_) return;
   summary.known_failures = shown_;
   summary.departures = known_->Departures(summary.verdicts, all_);
@@ -100,7 +145,7 @@ Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary) 
                                   "of this run: " +
                                   may.message());
   env::PosixFileSystem files;
-  const suite::KnownFailures updated = known_->Updated(summary.verdicts);
+  const suite::KnownFailures updated = known_->Updated(summary.verdicts, related_);
   const size_t slash = file_.rfind('/');
   if (slash != std::string::npos) ATREST_TRY(files.MakeDirectories(file_.substr(0, slash)));
   // A link stays one.
@@ -108,9 +153,12 @@ Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary) 
   const auto linked = std::filesystem::canonical(file_, error);
   ATREST_TRY(env::ReplaceWhole(files, error ? file_ : linked.string(), AsBytes(updated.Print())));
   auto changes = updated.ChangesFrom(*known_);
+  for (const std::string& line : updated.Unseen(summary.verdicts))
+    changes.push_back("kept, but not seen in this run: " + line);
   known_ = updated;
   for (verdict::Verdict& verdict : summary.verdicts) {
     verdict.known.clear();
+    for (verdict::Finding& finding : verdict.findings) finding.known.clear();
     known_->Mark(verdict);
   }
   return changes;

@@ -24,8 +24,8 @@ class RunLists {
   using Version = std::function<std::string()>;
 
   // KNOWN: the file of known failures; "none", or "" for that of TARGET where there is one. Where
-  // each version has one, TARGET-2.9.10.txt, a version without is held to none. NEEDED: the
-  // target's own file is taken even if it has to be made.
+  // each version has one, such as TARGET-2.9.10.txt, a version without one is compared with the
+  // nearest. NEEDED: the target's own file is taken even if it has to be made.
   RunLists(const suite::Suite& suite, const std::string& target, const Version& version,
            const std::string& known, bool needed = false);
 
@@ -38,11 +38,16 @@ class RunLists {
   Result<std::vector<std::string>> Update(verdict::RunSummary& summary);
 
  private:
+  void BorrowNearest(const suite::Suite& suite, const std::string& release,
+                     const std::vector<std::string>& lists);
+
   std::string file_;   // "" for none
   std::string shown_;  // its name for reports
   suite::Disputes disputes_;
   std::optional<suite::KnownFailures> known_;
-  std::set<std::string> all_;  // ids of all scenarios
+  std::vector<suite::KnownFailures> related_;  // of all releases, the nearest first; for Update
+  std::string notice_;                         // says why the list is not the release's own
+  std::set<std::string> all_;                  // ids of all scenarios
 };
 
 }  // namespace atrest::cli

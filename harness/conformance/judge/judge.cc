@@ -6,6 +6,8 @@
 #include "harness/conformance/judge/model/expectation.h"
 #include "harness/conformance/judge/trace.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/verdict/message_pattern.h"
 #include "harness/scenario/verdict/weight.h"
 
 namespace atrest::judge {
@@ -48,6 +50,18 @@ std::string OfNode(const Observation& seen) {
   return seen.node.empty() ? "" : "node " + seen.node + ": ";
 }
 
+bool Contains(const std::vector<std::string>& names, const std::string& name) {
+  return std::ranges::find(names, name) != names.end();
+}
+
+bool IsOnDisk(const Found& found) { return found.finding.oracle == "disk" && !found.by_model; }
+
+bool IsSameDefect(const verdict::Finding& finding, const std::string& requirement,
+                  const std::string& message) {
+  return finding.requirement == requirement &&
+         verdict::MessagePattern(finding.message) == verdict::MessagePattern(message);
+}
+
 }  // namespace
 
 Judge::Judge(const scenario::Scenario& scenario, driver::Driver& target, const Options& options,
@@ -62,7 +76,11 @@ Judge::Judge(const scenario::Scenario& scenario, driver::Driver& target, const O
   verdict_.suite = scenario.suite;
   verdict_.level = scenario.level;
   verdict_.requirements = scenario.requirements;
-  verdict_.self = target.Info().is_reference;
+  const driver::TargetInfo info = target.Info();
+  verdict_.self = info.is_reference;
+  verdict_.is_for_other_server =
+      Contains(info.capabilities, scenario::kNeedsJetstream) != scenario::IsOfJetstream(scenario);
+  verdict_.needs_older_server = Contains(scenario.needs, "older_server");
 }
 
 void Judge::ObserveTrouble(const Observation& trouble) {
@@ -100,6 +118,7 @@ Result<bool> Judge::Observe(const scenario::Step& step, const std::vector<Observ
       return Status(Code::kInvalid, "the driver gave an outcome of another kind of step");
   }
   NoteReports(step.action, seen);
+  is_damaged_ = is_damaged_ || std::holds_alternative<scenario::Tamper>(step.action);
   if (options_.trace) Note(step, seen);
   if (options_.oracles != Speak::kNone) {
     const bool is_ending = std::ranges::any_of(
@@ -146,23 +165,63 @@ void Judge::NoteReports(const scenario::Action& action, const std::vector<Observ
 // Whether what the oracles found ends the scenario.
 bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
   must_start_ = false;
+  // Older checks go first, so that a new check does not change the message of a listed failure.
+  std::ranges::stable_sort(all, {}, [](const Found& found) { return found.finding.since; });
+  bool is_over = false;
   for (Found& found : all) {
+    if (found.finding.since > options_.checks) continue;
+    if (found.finding.oracle == oracle::kUnchecked) {
+      NoteUnchecked(found.finding.message);
+      continue;
+    }
     must_start_ = must_start_ || (found.by_model && found.about_start);
     if (!IsAskedFor(found.finding)) continue;
     if (options_.oracles == Speak::kAll) {
       Gather(std::move(found));
       continue;
     }
-    if (!Counts(found)) continue;
-    if (found.finding.oracle == "disk" && !found.by_model) {
-      if (!on_disk_) on_disk_ = std::move(found);
-    } else if (!is_ending) {
-      if (!found.disputed) return Fail(std::move(found));
+    NoteFurther(found);
+    if (is_over || !Counts(found)) continue;
+    if (IsOnDisk(found)) {
+      if (!on_disk_ || found.finding.since < on_disk_->finding.since) on_disk_ = std::move(found);
+    } else if (!is_ending && !found.disputed) {
+      is_over = Fail(std::move(found));
+    } else if (!is_ending && !disputed_) {
       // It blames nobody, and so hides nothing that comes later.
-      if (!disputed_) disputed_ = std::move(found);
+      disputed_ = std::move(found);
     }
   }
-  return false;
+  return is_over;
+}
+
+// Keeps a finding whether or not it fails the scenario. What the scenario provokes on purpose is
+// left to its own question: the loss that follows its damage, and the hardening model's objections
+// to a wrong key or setting.
+void Judge::NoteFurther(const Found& found) {
+  constexpr size_t kFindingsMax = 100;
+  const oracle::Finding& finding = found.finding;
+  const bool is_must = finding.level == verdict::Level::kMust;
+  const bool applies_anywhere = IsOnDisk(found)
+                                    ? (is_must || finding.level == verdict::Level::kShould) &&
+                                          finding.requirement != "H-loss-reported"
+                                    : found.by_model && is_must && !is_damaged_;
+  if (options_.checks < verdict::Since::kSuite03 || found.disputed ||
+      verdict_.findings.size() == kFindingsMax || !(applies_anywhere || Counts(found)))
+    return;
+  const std::string& requirement =
+      finding.requirement.empty() ? scenario_.requirements.front() : finding.requirement;
+  const auto is_same = [&](const verdict::Finding& other) {
+    return IsSameDefect(other, requirement, finding.message);
+  };
+  if (std::ranges::any_of(verdict_.findings, is_same)) return;
+  const verdict::Suite suite =
+      verdict::SuiteOfFurtherFinding(requirement, finding.level, scenario_.suite);
+  verdict_.findings.push_back({suite, finding.oracle, requirement, finding.message, "",
+                               suite != verdict::Suite::kConformance});
+}
+
+void Judge::NoteUnchecked(const std::string& sentence) {
+  if (!Contains(verdict_.unchecked, sentence)) verdict_.unchecked.push_back(sentence);
 }
 
 bool Judge::IsAskedFor(const oracle::Finding& finding) const {
@@ -172,13 +231,10 @@ bool Judge::IsAskedFor(const oracle::Finding& finding) const {
 
 bool Judge::Counts(const Found& found) const {
   const oracle::Finding& finding = found.finding;
-  const auto& about = scenario_.requirements;
-  const verdict::Asked asked{scenario_.suite,
-                             std::ranges::find(about, finding.requirement) != about.end(),
+  const verdict::Asked asked{scenario_.suite, Contains(scenario_.requirements, finding.requirement),
                              JudgesItself(scenario_)};
-  return finding.oracle == "disk" && !found.by_model
-             ? verdict::CountsOnDisk(finding.requirement, finding.level, asked)
-             : verdict::CountsAmongAnswers(found.suite, finding.level, asked);
+  return IsOnDisk(found) ? verdict::CountsOnDisk(finding.requirement, finding.level, asked)
+                         : verdict::CountsAmongAnswers(found.suite, finding.level, asked);
 }
 
 // The first of each kind.
@@ -268,6 +324,9 @@ Judged Judge::Conclude() {
   const bool is_unseen = verdict_.kind == Kind::kUndecided && is_unseen_;
   if (verdict_.kind == Kind::kPass || verdict_.kind == Kind::kRejectedAsExpected || is_unseen)
     ConcludeWhatPassed();
+  std::erase_if(verdict_.findings, [&](const verdict::Finding& finding) {
+    return IsSameDefect(finding, verdict_.requirement, verdict_.message);
+  });
   return {std::move(verdict_), std::move(found_), now_};
 }
 
@@ -308,6 +367,7 @@ bool Judge::FailExpected(const std::string& message) {
 
 void Judge::Blame(const oracle::Finding& finding) {
   verdict_.oracle = finding.oracle;
+  verdict_.since = finding.since;
   verdict_.requirement =
       finding.requirement.empty() ? scenario_.requirements.front() : finding.requirement;
   End(Kind::kFail, finding.message);

@@ -32,6 +32,8 @@ struct Options {
   bool trace = true;  // the verdict has a line a step, and the log
   // Findings of other requirements do not count; empty: all do.
   std::set<std::string> requirements = {};
+  // Newer checks do not count. Suite versions before 0.3 also have no further findings.
+  verdict::Since checks = verdict::kLatestSuite;
 };
 
 struct Judged {
@@ -68,6 +70,9 @@ class Judge {
   bool End(verdict::Kind kind, const std::string& message);
   bool BreakOff(const std::string& why);
 
+  // Records that a check could not be made. SENTENCE appears in the reports.
+  void NoteUnchecked(const std::string& sentence);
+
   // After the last step.
   Judged Conclude();
 
@@ -80,6 +85,7 @@ class Judge {
   bool IsAskedFor(const oracle::Finding& finding) const;
   bool Counts(const Found& found) const;
   void Gather(Found found);
+  void NoteFurther(const Found& found);
   bool EndsByExpectation(const scenario::Step& step, const verdict::Observation& seen);
   bool PassesOver(const verdict::Observation& seen);
   bool EndsWithARefusal(const scenario::Step& step, const verdict::Observation& seen,
@@ -105,6 +111,7 @@ class Judge {
   bool missed_kill_ = false;       // in some run
   bool reported_ = false;          // a warning or worse, since the last start or tampering
   bool was_refused_ = false;       // the last start, where oracles alone judge
+  bool is_damaged_ = false;        // the scenario has tampered with the files
   std::string refusal_;
   bool is_unseen_ = false;  // steps behind a start that was refused for its settings alone
   verdict::Verdict verdict_;

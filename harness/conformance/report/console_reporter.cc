@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iomanip>
+#include <set>
 #include <vector>
 
 #include "harness/base/printable.h"
@@ -26,6 +27,7 @@ constexpr size_t kStepsMax = 12;     // the latest, since the last one failed
 constexpr size_t kStepColumnsMax = 240;
 constexpr size_t kReasonsMax = 5;      // for skipped scenarios
 constexpr size_t kDeparturesMax = 20;  // beside failures
+constexpr size_t kKnownMax = 10;       // known findings
 constexpr size_t kLabelWidth = 14;     // of the lines below a cause
 constexpr double kQuietSeconds = 60;   // between two lines of progress in a log
 constexpr double kGuessAfterSeconds = 2;
@@ -37,6 +39,17 @@ std::string Aside(const Verdict& verdict) {
   if (verdict.kind == verdict::Kind::kDisputed)
     return "  (" + verdict.dispute + ": " + Printable(verdict.message) + ')';
   return "";
+}
+
+// The requirements of the further findings that are new, for the end of a scenario's line.
+std::string FurtherAside(const Verdict& verdict) {
+  std::set<std::string> requirements;
+  for (const verdict::Finding& finding : verdict.findings) {
+    if (finding.known.empty()) requirements.insert(finding.requirement);
+  }
+  std::string text;
+  for (const std::string& id : requirements) text += (text.empty() ? "" : ", ") + Printable(id);
+  return text.empty() ? "" : "  (also found: " + text + ')';
 }
 
 Colour ColourOf(const Verdict& verdict) {
@@ -64,7 +77,7 @@ class CausePrinter {
       : summary_(summary), style_(style), width_(style.is_terminal ? style.width : 0), out_(out) {}
 
   void InFull(const Cause& cause) const {
-    const Verdict& verdict = summary_.verdicts[cause.members[0]];
+    const Verdict& verdict = cause.example;
     out_ << '\n';
     Head(verdict, PlacesOf(cause, summary_));
     if (!verdict.title.empty()) Line("about", verdict.title);
@@ -88,7 +101,7 @@ class CausePrinter {
   }
 
   void InALine(const Cause& cause) const {
-    const Verdict& verdict = summary_.verdicts[cause.members[0]];
+    const Verdict& verdict = cause.example;
     const size_t more = cause.members.size() - 1;
     Head(verdict, verdict.scenario + (more > 0 ? " and " + std::to_string(more) + " more" : "") +
                       ": " + Printable(cause.text));
@@ -125,9 +138,7 @@ void PrintList(const std::vector<std::string>& lines, size_t lines_max, std::ost
 void PrintCauses(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
   const auto causes = verdict::CausesOf(summary);
   const CausePrinter printer(summary, style, out);
-  const auto counts = [&](const Cause& cause) {
-    return FailsTheRun(summary.verdicts[cause.members[0]], summary);
-  };
+  const auto counts = [&](const Cause& cause) { return FailsTheRun(cause, summary); };
   const bool has_grave = std::ranges::any_of(causes, counts);
   const bool are_few = summary.verdicts.size() <= kFew;
   size_t in_full = 0;
@@ -158,6 +169,11 @@ std::string WordOf(const RunSummary& summary, const ConsoleStyle& style) {
 
 void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
   const size_t width = style.is_terminal ? style.width : 0;
+  const auto known = KnownFindings(summary);
+  if (!known.empty()) {
+    out << "\nknown findings:\n";
+    PrintList(known, kKnownMax, out);
+  }
   const auto reasons = SkipReasons(summary);
   if (!reasons.empty()) {
     out << "\nskipped:\n";
@@ -165,14 +181,16 @@ void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, std::ost
   }
   const auto others = OtherDepartures(summary);
   if (!others.empty()) {
-    out << "\nnot as in " << summary.known_failures << ":\n";
+    out << "\nresults that do not match " << summary.known_failures << ":\n";
     PrintList(others, kDeparturesMax, out);
   }
   if (std::ranges::any_of(summary.verdicts, &Verdict::self))
     out << Paragraph("\n",
-                     "The target is the reference itself: this shows that it agrees with the model "
-                     "and with what was measured.",
+                     "The target is the reference server, so this run shows only that it agrees "
+                     "with the model and with the measurements of the real server.",
                      0, width);
+  for (const std::string& notice : NoticesOf(summary))
+    out << Paragraph("\n", Printable(notice), 0, width);
   out << Paragraph("\n", CountsLine(summary), 0, width);
   // Again, since the first line may have left the screen.
   out << WordOf(summary, style) << ", exit " << static_cast<int>(verdict::ExitCodeOf(summary))
@@ -196,7 +214,7 @@ void ConsoleReporter::ScenarioEnded(const Verdict& verdict) {
   if (!tells_each_) return;
   ClearProgress();
   out_ << std::left << std::setw(kKindWidth) << verdict::ShownKind(verdict) << verdict.scenario
-       << Aside(verdict) << '\n';
+       << Aside(verdict) << FurtherAside(verdict) << '\n';
   out_.flush();
 }
 
@@ -205,7 +223,7 @@ void ConsoleReporter::Progressed(const verdict::Progress& progress) {
   if (!is_due || progress.done >= progress.planned) return;
   told_at_ = progress.seconds;
   std::string line = std::to_string(progress.done) + " of " + Counted(progress.planned, "scenario");
-  if (failed_ > 0) line += ", " + std::to_string(failed_) + " to look at";
+  if (failed_ > 0) line += ", " + std::to_string(failed_) + " failed";
   if (progress.seconds >= kGuessAfterSeconds) {
     const auto done = static_cast<double>(progress.done);
     const double left = static_cast<double>(progress.planned) - done;

@@ -33,23 +33,58 @@ std::string Verb(size_t count, const char* one, const char* several) {
   return count == 1 ? one : several;
 }
 
+// How many distinct further findings are new. With FAILING_ONLY, only those that fail the run.
+size_t NewFindings(const RunSummary& summary, bool failing_only) {
+  return static_cast<size_t>(
+      std::ranges::count_if(verdict::CausesOf(summary), [&](const verdict::Cause& cause) {
+        return cause.has_findings && (!failing_only || FailsTheRun(cause, summary));
+      }));
+}
+
+// Scenarios for the other kind of server are left out, unless nothing else was selected.
+std::vector<const verdict::Verdict*> Applicable(const RunSummary& summary) {
+  std::vector<const verdict::Verdict*> all;
+  std::vector<const verdict::Verdict*> applicable;
+  for (const verdict::Verdict& verdict : summary.verdicts) {
+    all.push_back(&verdict);
+    if (!verdict.is_for_other_server || verdict.kind != verdict::Kind::kSkipped)
+      applicable.push_back(&verdict);
+  }
+  return applicable.empty() ? all : applicable;
+}
+
+std::vector<std::pair<std::string, size_t>> MostFrequentFirst(
+    const std::map<std::string, size_t>& counted) {
+  std::vector<std::pair<std::string, size_t>> ordered(counted.begin(), counted.end());
+  std::ranges::stable_sort(
+      ordered, [](const auto& left, const auto& right) { return left.second > right.second; });
+  return ordered;
+}
+
+Headline FailedByFindings(const RunSummary& summary) {
+  return {Mood::kBad, "FAILED",
+          "the checks that run in every scenario made " +
+              Counted(NewFindings(summary, true), "new finding") +
+              (summary.strict ? " (--strict)" : "")};
+}
+
 Headline Failed(const RunSummary& summary, const Counts& counts) {
   if (counts.failed > 0) {
     return {Mood::kBad, "FAILED",
-            Counted(counts.failed, "scenario") + Verb(counts.failed, " breaks", " break") +
-                " what the documentation promises"};
+            Counted(counts.failed, "scenario") + " failed a conformance check"};
   }
+  if (summary.departures.empty()) return FailedByFindings(summary);
   return {Mood::kBad, "FAILED",
-          Counted(summary.departures.size(), "verdict") +
-              Verb(summary.departures.size(), " is", " are") + " not as the list of known " +
-              "failures says"};
+          Counted(summary.departures.size(), "result") +
+              Verb(summary.departures.size(), " does", " do") +
+              " not match the list of known failures"};
 }
 
-Headline Passed(const Counts& counts) {
+Headline Passed(const RunSummary& summary, const Counts& counts) {
   std::string text = Counted(counts.passed, "scenario") + " as expected";
-  if (counts.known > 0) text += ", " + Counted(counts.known, "failure") + " known before";
-  if (counts.differs + counts.findings > 0)
-    text += "; what differs or was found beside that fails a run only with --strict";
+  if (counts.known > 0) text += ", " + Counted(counts.known, "known failure");
+  if (counts.differs + counts.findings + NewFindings(summary, false) > 0)
+    text += "; the differences and findings below fail a run only with --strict";
   return {Mood::kGood, "passed", text};
 }
 
@@ -71,6 +106,10 @@ bool FailsTheRun(const verdict::Verdict& verdict, const RunSummary& summary) {
   return true;
 }
 
+bool FailsTheRun(const verdict::Cause& cause, const RunSummary& summary) {
+  return cause.needs_strict ? summary.strict : FailsTheRun(cause.example, summary);
+}
+
 Headline HeadlineOf(const RunSummary& summary) {
   const Counts counts = verdict::CountsOf(summary);
   switch (verdict::ExitCodeOf(summary)) {
@@ -79,12 +118,12 @@ Headline HeadlineOf(const RunSummary& summary) {
     case ExitCode::kTerminated:
       return {Mood::kBad, "INTERRUPTED",
               std::to_string(summary.verdicts.size()) + " of " +
-                  Counted(summary.planned, "scenario") + " were done, " +
+                  Counted(summary.planned, "scenario") + " completed, " +
                   std::to_string(counts.failed) + " failed"};
     case ExitCode::kHarnessFailed:
-      return {Mood::kBad, "ERROR",
-              Counted(counts.errors, "scenario") +
-                  " could not be run by atrest, which says nothing of the target"};
+      return {
+          Mood::kBad, "ERROR",
+          Counted(counts.errors, "scenario") + " could not be run because atrest itself failed"};
     case ExitCode::kConformanceFailed:
       return Failed(summary, counts);
     case ExitCode::kUndecided:
@@ -93,25 +132,28 @@ Headline HeadlineOf(const RunSummary& summary) {
           "nothing failed, but " + Counted(counts.undecided, "scenario") + " could not be decided"};
     case ExitCode::kNothingRun:
       return {Mood::kUnsure, "NOTHING RUN",
-              summary.verdicts.empty() ? "there was no scenario"
+              summary.verdicts.empty() ? "no scenario was selected"
                                        : "each scenario needs something that the target lacks"};
     case ExitCode::kCompatibilityDiffers:
+      if (counts.differs == 0) return FailedByFindings(summary);
       return {Mood::kBad, "FAILED",
-              Counted(counts.differs, "scenario") + Verb(counts.differs, " ends", " end") +
-                  " otherwise than with NATS Streaming Server 0.25.6 (--strict)"};
+              Counted(counts.differs, "scenario") + Verb(counts.differs, " differs", " differ") +
+                  " from NATS Streaming Server 0.25.6 (--strict)"};
     case ExitCode::kHardeningFindings:
+      if (counts.findings == 0) return FailedByFindings(summary);
       return {Mood::kBad, "FAILED",
-              Counted(counts.findings, "finding") + " of hardening (--strict)"};
+              Counted(counts.findings, "scenario") + " failed a hardening check (--strict)"};
     default:
-      return Passed(counts);
+      return Passed(summary, counts);
   }
 }
 
 std::string CountsLine(const RunSummary& summary) {
   const Counts counts = verdict::CountsOf(summary);
-  std::string line = Counted(summary.verdicts.size(), "scenario") + ": " +
-                     std::to_string(counts.passed) + " passed, " + std::to_string(counts.failed) +
-                     " failed";
+  const size_t applicable = Applicable(summary).size();
+  const size_t skipped = counts.skipped - (summary.verdicts.size() - applicable);
+  std::string line = Counted(applicable, "scenario") + ": " + std::to_string(counts.passed) +
+                     " passed, " + std::to_string(counts.failed) + " failed";
   const auto add = [&](size_t count, const std::string& text) {
     if (count > 0) line += ", " + text;
   };
@@ -122,7 +164,9 @@ std::string CountsLine(const RunSummary& summary) {
   add(counts.findings, Counted(counts.findings, "finding") + " (hardening)");
   add(counts.known, Counted(counts.known, "known failure"));
   add(counts.disputed, std::to_string(counts.disputed) + " disputed");
-  add(counts.skipped, std::to_string(counts.skipped) + " skipped");
+  add(skipped, std::to_string(skipped) + " skipped");
+  const size_t further = NewFindings(summary, false);
+  if (further > 0) line += "; " + Counted(further, "further finding");
   return line;
 }
 
@@ -140,16 +184,39 @@ std::vector<std::string> OtherDepartures(const RunSummary& summary) {
 
 std::vector<std::string> SkipReasons(const RunSummary& summary) {
   std::map<std::string, size_t> counted;
-  for (const verdict::Verdict& verdict : summary.verdicts) {
-    if (verdict.kind == verdict::Kind::kSkipped) ++counted[verdict.message];
+  for (const verdict::Verdict* verdict : Applicable(summary)) {
+    if (verdict->kind == verdict::Kind::kSkipped) ++counted[verdict->message];
   }
-  std::vector<std::pair<std::string, size_t>> ordered(counted.begin(), counted.end());
-  std::ranges::stable_sort(
-      ordered, [](const auto& left, const auto& right) { return left.second > right.second; });
   std::vector<std::string> reasons;
-  for (const auto& [reason, count] : ordered)
+  for (const auto& [reason, count] : MostFrequentFirst(counted))
     reasons.push_back(reason + " (" + std::to_string(count) + ")");
   return reasons;
+}
+
+std::vector<std::string> NoticesOf(const RunSummary& summary) {
+  std::map<std::string, size_t> counted;
+  for (const verdict::Verdict& verdict : summary.verdicts) {
+    for (const std::string& sentence : verdict.unchecked) ++counted[sentence];
+  }
+  std::vector<std::string> notices = summary.notices;
+  for (const auto& [sentence, count] : MostFrequentFirst(counted))
+    notices.push_back("Not checked in " + Counted(count, "scenario") + ": " + sentence);
+  return notices;
+}
+
+std::vector<std::string> KnownFindings(const RunSummary& summary) {
+  std::map<std::string, size_t> counted;
+  for (const verdict::Verdict& verdict : summary.verdicts) {
+    std::set<std::string> defects;
+    for (const verdict::Finding& finding : verdict.findings) {
+      if (!finding.known.empty()) defects.insert(finding.requirement + ": " + finding.known);
+    }
+    for (const std::string& defect : defects) ++counted[defect];
+  }
+  std::vector<std::string> lines;
+  for (const auto& [defect, count] : MostFrequentFirst(counted))
+    lines.push_back(defect + " (" + Counted(count, "scenario") + ")");
+  return lines;
 }
 
 }  // namespace atrest::report

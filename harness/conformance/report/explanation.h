@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/scenario/verdict/causes.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::report {
@@ -16,8 +17,9 @@ std::vector<std::string> LogWorthReading(const verdict::Verdict& verdict);
 // Whether VERDICT, a failure that is not known, makes the run fail. What a list of known failures
 // does not have does so in every suite.
 bool FailsTheRun(const verdict::Verdict& verdict, const verdict::RunSummary& summary);
+bool FailsTheRun(const verdict::Cause& cause, const verdict::RunSummary& summary);
 
-// What a run came to in one line: "FAILED: 2 scenarios break what the documentation promises".
+// What a run came to in one line: "FAILED: 2 scenarios failed a conformance check".
 struct Headline {
   enum class Mood { kGood, kUnsure, kBad };
   Mood mood = Mood::kGood;
@@ -26,7 +28,8 @@ struct Headline {
 };
 Headline HeadlineOf(const verdict::RunSummary& summary);
 
-// "560 scenarios: 308 passed, 0 failed, 39 known failures"; what is 0 else is left out.
+// "560 scenarios: 308 passed, 0 failed, 39 known failures"; other counts are left out if they are
+// 0, and so are the scenarios for the other kind of server.
 std::string CountsLine(const verdict::RunSummary& summary);
 
 // The departures that no failure of SUMMARY explains: a failure that is not on the list of known
@@ -35,5 +38,11 @@ std::vector<std::string> OtherDepartures(const verdict::RunSummary& summary);
 
 // Why scenarios were skipped, the most frequent reason first: "the target lacks X (45)".
 std::vector<std::string> SkipReasons(const verdict::RunSummary& summary);
+
+// The run's notices, and then each thing that was not checked, with the number of scenarios.
+std::vector<std::string> NoticesOf(const verdict::RunSummary& summary);
+
+// A line for each known defect that showed as a further finding, with the number of scenarios.
+std::vector<std::string> KnownFindings(const verdict::RunSummary& summary);
 
 }  // namespace atrest::report

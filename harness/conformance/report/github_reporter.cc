@@ -38,10 +38,11 @@ void Annotate(const char* command, const std::string& title, const std::string& 
 }
 
 // Errors are what fails the run.
-const char* CommandFor(const Verdict& verdict, const RunSummary& summary) {
+const char* CommandFor(const verdict::Cause& cause, const RunSummary& summary) {
+  const Verdict& verdict = cause.example;
   if (verdict.kind == verdict::Kind::kUndecided || verdict.kind == verdict::Kind::kTimeout)
     return "warning";
-  return FailsTheRun(verdict, summary) ? "error" : "notice";
+  return FailsTheRun(cause, summary) ? "error" : "notice";
 }
 
 }  // namespace
@@ -56,18 +57,18 @@ void GithubReporter::RunEnded(const RunSummary& summary) {
   out_ << "::" << token_ << "::\n";
   const auto causes = verdict::CausesOf(summary);
   for (size_t i = 0; i < std::min(causes.size(), kAnnotationsMax); ++i) {
-    const Verdict& first = summary.verdicts[causes[i].members[0]];
+    const Verdict& first = causes[i].example;
     const size_t more = causes[i].members.size() - 1;
     std::string text = causes[i].text;
     const auto claim = summary.claims.find(first.requirement);
     if (claim != summary.claims.end()) text += "\n" + claim->first + ": " + claim->second;
     if (more > 0) text += "\nand in " + Counted(more, "more scenario");
     if (!first.replay.empty()) text += "\n" + first.replay;
-    Annotate(CommandFor(first, summary),
+    Annotate(CommandFor(causes[i], summary),
              std::string(verdict::ShownKind(first)) + " " + first.scenario, text, out_);
   }
   for (const std::string& line : OtherDepartures(summary))
-    Annotate("error", "not as in " + summary.known_failures, line, out_);
+    Annotate("error", "does not match " + summary.known_failures, line, out_);
 }
 
 }  // namespace atrest::report

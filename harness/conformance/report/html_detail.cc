@@ -104,6 +104,14 @@ void AddDetail(pugi::xml_node parent, const Verdict& verdict, const RunSummary& 
   if (!verdict.dispute.empty())
     AddElement(parent, "p", "known", "Documentation and server disagree: " + verdict.dispute);
   if (!verdict.message.empty()) AddContrast(parent, verdict, summary);
+  if (!verdict.findings.empty()) {
+    AddElement(parent, "h4", "", "Further findings");
+    pugi::xml_node list = AddElement(parent, "ul");
+    for (const verdict::Finding& finding : verdict.findings) {
+      const std::string state = finding.known.empty() ? "new" : "known: " + finding.known;
+      AddElement(list, "li", "", finding.message + " (" + state + ")");
+    }
+  }
   if (!verdict.trace.empty()) {
     AddElement(parent, "h4", "", "Steps");
     pugi::xml_node steps = AddElement(parent, "ol", "steps");

@@ -58,6 +58,7 @@ void AddRun(pugi::xml_node parent, const RunSummary& summary) {
   AddElement(line, "b", "", headline.word);
   AddElement(line, "span", "", headline.text);
   AddElement(section, "p", "", CountsLine(summary));
+  for (const std::string& notice : NoticesOf(summary)) AddElement(section, "p", "known", notice);
   char seconds[32];
   std::snprintf(seconds, sizeof seconds, "%.1f s", summary.seconds);
   std::string about = "atrest " + summary.harness_version + ", " + summary.started_at + ", " +
@@ -80,7 +81,7 @@ void AddMembers(pugi::xml_node parent, const verdict::Cause& cause, const RunSum
 }
 
 void AddCause(pugi::xml_node parent, const verdict::Cause& cause, const RunSummary& summary) {
-  const Verdict& first = summary.verdicts[cause.members[0]];
+  const Verdict& first = cause.example;
   pugi::xml_node head = AddElement(parent, "summary");
   AddElement(head, "span", std::string("kind ") + verdict::ShownKind(first),
              verdict::ShownKind(first));
@@ -104,23 +105,27 @@ void AddCauses(pugi::xml_node parent, const std::string& title,
     AddElement(section, "p", "", "and " + Counted(causes.size() - kCausesMax, "more cause"));
 }
 
+void AddList(pugi::xml_node parent, const std::string& title,
+             const std::vector<std::string>& lines) {
+  if (lines.empty()) return;
+  pugi::xml_node section = AddElement(parent, "section");
+  AddElement(section, "h2", "", title);
+  pugi::xml_node list = AddElement(section, "ul");
+  for (const std::string& line : lines) AddElement(list, "li", "", line);
+}
+
 void AddFailures(pugi::xml_node parent, const RunSummary& summary, bool is_one_of_several) {
   std::vector<verdict::Cause> grave;
   std::vector<verdict::Cause> others;
   for (const verdict::Cause& cause : verdict::CausesOf(summary))
-    (FailsTheRun(summary.verdicts[cause.members[0]], summary) ? grave : others).push_back(cause);
+    (FailsTheRun(cause, summary) ? grave : others).push_back(cause);
   const std::string where = is_one_of_several ? " in " + Named(summary) : "";
   AddCauses(parent, "What is wrong" + where, grave, summary);
   if (pugi::xml_node first = parent.last_child().child("details"); !grave.empty())
     first.append_attribute("open") = "";
-  const auto departures = OtherDepartures(summary);
-  if (!departures.empty()) {
-    pugi::xml_node section = AddElement(parent, "section");
-    AddElement(section, "h2", "", "Not as in " + summary.known_failures);
-    pugi::xml_node list = AddElement(section, "ul");
-    for (const std::string& line : departures) AddElement(list, "li", "", line);
-  }
+  AddList(parent, "Results that do not match " + summary.known_failures, OtherDepartures(summary));
   AddCauses(parent, "What was noticed, and fails only a strict run" + where, others, summary);
+  AddList(parent, "Known findings" + where, KnownFindings(summary));
 }
 
 // What the scenarios of a suite showed of one requirement.
@@ -134,6 +139,12 @@ struct Tally {
 std::map<std::string, Tally> TalliesOf(const RunSummary& summary, Suite suite) {
   std::map<std::string, Tally> tallies;
   for (const Verdict& verdict : summary.verdicts) {
+    std::map<std::string, bool> is_new;  // by requirement, so that a scenario counts once
+    for (const verdict::Finding& finding : verdict.findings) {
+      if (finding.suite == suite && finding.requirement != verdict.requirement)
+        is_new[finding.requirement] |= finding.known.empty();
+    }
+    for (const auto& [id, broken] : is_new) ++(broken ? tallies[id].broken : tallies[id].known);
     if (verdict.suite != suite) continue;
     const bool is_right =
         verdict.kind == verdict::Kind::kPass || verdict.kind == verdict::Kind::kRejectedAsExpected;

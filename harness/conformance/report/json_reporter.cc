@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/base/print_json.h"
+#include "harness/conformance/report/explanation.h"
 
 namespace atrest::report {
 namespace {
@@ -10,6 +11,14 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 Json ToJson(const verdict::Verdict& verdict) {
+  Json findings = Json::array();
+  for (const verdict::Finding& finding : verdict.findings) {
+    findings.push_back({{"suite", verdict::NameOf(finding.suite)},
+                        {"oracle", finding.oracle},
+                        {"requirement", finding.requirement},
+                        {"message", finding.message},
+                        {"known", finding.known}});
+  }
   return {{"id", verdict.scenario},
           {"title", verdict.title},
           {"suite", verdict::NameOf(verdict.suite)},
@@ -21,6 +30,8 @@ Json ToJson(const verdict::Verdict& verdict) {
           {"message", verdict.message},
           {"dispute", verdict.dispute},
           {"known", verdict.known},
+          {"findings", findings},
+          {"unchecked", verdict.unchecked},
           {"self", verdict.self},
           {"seconds", verdict.seconds},
           {"trace", verdict.trace},
@@ -54,6 +65,7 @@ nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary) {
                      {"errors", counts.errors}}},
                    {"known_failures", summary.known_failures},
                    {"departures", summary.departures},
+                   {"notices", NoticesOf(summary)},
                    {"scenarios", Json::array()}};
   for (const verdict::Verdict& verdict : summary.verdicts)
     document["scenarios"].push_back(ToJson(verdict));

@@ -7,6 +7,8 @@
 
 #include "harness/base/printable.h"
 #include "harness/conformance/report/explanation.h"
+#include "harness/scenario/verdict/causes.h"
+#include "harness/scenario/verdict/message_pattern.h"
 
 namespace atrest::report {
 namespace {
@@ -113,6 +115,7 @@ void AddProperties(pugi::xml_node suite, const verdict::RunSummary& summary) {
   add("harness_version", summary.harness_version);
   for (const auto& [name, value] : summary.configuration) add(name, value);
   if (!summary.calibration.empty()) add("calibration", summary.calibration);
+  for (const std::string& notice : NoticesOf(summary)) add("notice", notice);
 }
 
 void AddSuite(pugi::xml_node root, const verdict::RunSummary& summary, Suite suite) {
@@ -155,9 +158,33 @@ void AddDepartures(pugi::xml_node root, const verdict::RunSummary& summary,
   test.append_attribute("classname") = "known_failures";
   test.append_attribute("name") = Printable(summary.known_failures).c_str();
   pugi::xml_node failure = test.append_child("failure");
-  failure.append_attribute("message") = "the verdicts are not as the list says";
+  failure.append_attribute("message") = "the results do not match the list of known failures";
   failure.append_attribute("type") = "departure";
   failure.text() = Printable(Lines("", departures), true).c_str();
+}
+
+// Each new further finding is one test case, however many scenarios show it.
+void AddFindings(pugi::xml_node root, const verdict::RunSummary& summary,
+                 const std::vector<verdict::Cause>& causes) {
+  if (causes.empty()) return;
+  pugi::xml_node node = root.append_child("testsuite");
+  node.append_attribute("name") = "further findings";
+  unsigned failures = 0;
+  for (const verdict::Cause& cause : causes) {
+    const bool fails = FailsTheRun(cause, summary);
+    failures += fails ? 1 : 0;
+    pugi::xml_node test = node.append_child("testcase");
+    test.append_attribute("classname") = Printable(cause.example.requirement).c_str();
+    test.append_attribute("name") = Printable(verdict::MessagePattern(cause.text)).c_str();
+    AddOutcome(test, cause.example, fails ? Element::kFailure : Element::kSkipped);
+    std::string scenarios;
+    for (const size_t member : cause.members) scenarios += summary.verdicts[member].scenario + '\n';
+    test.append_child("system-out").text() = Printable(scenarios, true).c_str();
+  }
+  node.append_attribute("tests") = static_cast<unsigned>(causes.size());
+  node.append_attribute("failures") = failures;
+  node.append_attribute("errors") = 0;
+  node.append_attribute("skipped") = static_cast<unsigned>(causes.size()) - failures;
 }
 
 }  // namespace
@@ -168,11 +195,15 @@ void JunitReporter::RunEnded(const verdict::RunSummary& summary) {
   root.append_attribute("name") = Printable("atrest " + summary.target).c_str();
   const auto departures = OtherDepartures(summary);
   const size_t list = departures.empty() ? 0 : 1;
-  root.append_attribute("tests") = static_cast<unsigned>(summary.verdicts.size() + list);
+  auto findings = verdict::CausesOf(summary);
+  std::erase_if(findings, [](const verdict::Cause& cause) { return !cause.has_findings; });
+  root.append_attribute("tests") =
+      static_cast<unsigned>(summary.verdicts.size() + findings.size() + list);
   root.append_attribute("time") = Seconds(summary.seconds).c_str();
   for (const Suite suite : {Suite::kConformance, Suite::kCompatibility, Suite::kHardening}) {
     AddSuite(root, summary, suite);
   }
+  AddFindings(root, summary, findings);
   AddDepartures(root, summary, departures);
   document.save(out_, "  ", pugi::format_default, pugi::encoding_utf8);
 }

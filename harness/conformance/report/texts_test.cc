@@ -66,12 +66,12 @@ TEST(ExplanationTest, TheHeadlineSaysWhyTheRunFailed) {
   summary.verdicts = {Of("a", Kind::kPass)};
   EXPECT_EQ(headline(summary), "passed: 1 scenario as expected");
   summary.departures = {"a: listed, but its verdict is pass"};
-  EXPECT_EQ(headline(summary), "FAILED: 1 verdict is not as the list of known failures says");
+  EXPECT_EQ(headline(summary), "FAILED: 1 result does not match the list of known failures");
   summary.verdicts.push_back(Of("b", Kind::kFail));
-  EXPECT_EQ(headline(summary), "FAILED: 1 scenario breaks what the documentation promises");
+  EXPECT_EQ(headline(summary), "FAILED: 1 scenario failed a conformance check");
   summary.planned = 7;
   summary.interrupted = 2;
-  EXPECT_EQ(headline(summary), "INTERRUPTED: 2 of 7 scenarios were done, 1 failed");
+  EXPECT_EQ(headline(summary), "INTERRUPTED: 2 of 7 scenarios completed, 1 failed");
 }
 
 TEST(ExplanationTest, AFailureThatIsNotListedIsToldOnce) {
@@ -106,10 +106,10 @@ std::string Progress(const ConsoleStyle& style) {
 
 TEST(ConsoleTest, ProgressIsOneLineOnATerminalAndRareInALog) {
   EXPECT_EQ(Progress({.is_terminal = true}),
-            "\r\x1b[K1 of 100 scenarios, 1 to look at"
-            "\r\x1b[K50 of 100 scenarios, 1 to look at, about 61 s left"
-            "\r\x1b[K51 of 100 scenarios, 1 to look at, about 60 s left");
-  EXPECT_EQ(Progress({}), "50 of 100 scenarios, 1 to look at, about 61 s left\n");
+            "\r\x1b[K1 of 100 scenarios, 1 failed"
+            "\r\x1b[K50 of 100 scenarios, 1 failed, about 61 s left"
+            "\r\x1b[K51 of 100 scenarios, 1 failed, about 60 s left");
+  EXPECT_EQ(Progress({}), "50 of 100 scenarios, 1 failed, about 61 s left\n");
   EXPECT_THAT(Progress({.each = true}), HasSubstr("fail                 a\n"));
 }
 

@@ -51,6 +51,7 @@ Status WriteHead(env::FileSystem& files, const std::string& directory, const Kep
                     {"platform", head.info.platform},
                     {"lacks", head.info.lacks},
                     {"requirements", head.requirements},
+                    {"suite_version", head.suite_version},
                     {"scenarios", head.scenarios}});
 }
 
@@ -82,6 +83,8 @@ Result<KeptHead> ReadHead(env::FileSystem& files, const std::string& directory) 
     head.info.platform = json.value("platform", head.info.platform);
     head.info.lacks = json.at("lacks").get<std::map<std::string, std::string>>();
     head.requirements = json.at("requirements").get<std::set<std::string>>();
+    // Earlier releases saved only the requirements, and their suite versions have the same checks.
+    head.suite_version = json.value("suite_version", head.requirements.empty() ? "" : "0.2");
     head.scenarios = json.at("scenarios").get<std::vector<std::string>>();
     return head;
   } catch (const Json::exception& error) {

@@ -30,6 +30,7 @@ struct KeptHead {
   std::vector<std::string> scenarios;  // ids, in the order run
   // Those that counted, of the suite version that was asked for; empty: all did.
   std::set<std::string> requirements = {};
+  std::string suite_version = {};  // that was asked for; "" for none
 };
 // DIRECTORY may hold an earlier kept run, and nothing else. kInvalid "DIRECTORY: why".
 Status MayKeepIn(env::FileSystem& files, const std::string& directory);

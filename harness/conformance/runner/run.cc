@@ -117,6 +117,7 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& scenario, const Context&
   ExecuteOptions execute;
   execute.record = context.record;
   execute.requirements = options.requirements;
+  execute.checks = suite::ChecksOf(options.suite_version);
   const auto reference = ReferenceFor(scenario, driver.Info(), options.make_reference);
   if (!reference.ok()) return HarnessError(scenario, reference.status().message());
   execute.reference = reference.value().get();
@@ -236,6 +237,7 @@ std::string WhyOf(const verdict::Observation& trouble) {
 KeptHead HeadOf(const RunOptions& options, const driver::TargetInfo& info,
                 const std::vector<Scenario>& scenarios) {
   KeptHead head{options.target, options.server, options.seed, info, {}, options.requirements};
+  head.suite_version = options.suite_version;
   for (const Scenario& scenario : scenarios) head.scenarios.push_back(scenario.id);
   return head;
 }
@@ -359,6 +361,7 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
     ATREST_TRY(RunAll(scenarios, context, verdicts));
   }
   summary.verdicts = verdicts.Take();
+  AddBrokenClaims(suite, summary);
   if (summary.verdicts.size() < scenarios.size()) summary.interrupted = Interruption::Signal();
   EndSummary(summary, began, clock);
   return summary;

@@ -51,6 +51,7 @@ struct RunOptions {
   driver::DriverFactory make_reference;
   // Failures of other requirements do not count; empty: all do.
   std::set<std::string> requirements;
+  std::string suite_version;  // whose checks count; "" for all
   // Makes one who asks more of a scenario than it says. May be empty.
   std::function<std::unique_ptr<AnotherJudge>(const scenario::Scenario&)> also;
   // Has the last word on each verdict: disputes, known failures. May be empty.

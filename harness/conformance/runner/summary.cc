@@ -50,6 +50,16 @@ void AddClaims(const scenario::Scenario& scenario, const Suite& suite,
   }
 }
 
+void AddBrokenClaims(const Suite& suite, verdict::RunSummary& summary) {
+  const auto add = [&](const std::string& id) {
+    if (const auto* found = suite.requirements().Find(id)) summary.claims[id] = found->text;
+  };
+  for (const verdict::Verdict& verdict : summary.verdicts) {
+    add(verdict.requirement);
+    for (const verdict::Finding& finding : verdict.findings) add(finding.requirement);
+  }
+}
+
 std::string ShownTarget(const std::string& target, const driver::TargetInfo& info) {
   const bool is_command = target.starts_with("stdio:");
   return is_command || info.name.empty() ? target : info.name;

@@ -23,6 +23,9 @@ verdict::RunSummary BeginSummary(const RunOptions& options, const driver::Target
 void AddClaims(const scenario::Scenario& scenario, const Suite& suite,
                verdict::RunSummary& summary);
 
+// Adds what the requirements say that the verdicts of SUMMARY found broken.
+void AddBrokenClaims(const Suite& suite, verdict::RunSummary& summary);
+
 // What reports call TARGET, which says INFO of itself: the name that a target file gives it, else
 // as it was asked for.
 std::string ShownTarget(const std::string& target, const driver::TargetInfo& info);

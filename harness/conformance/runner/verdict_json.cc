@@ -48,12 +48,45 @@ verdict::ShownRecord RecordFrom(const Json& document) {
   return record;
 }
 
+Json ToJson(const verdict::Finding& finding) {
+  return {{"suite", verdict::NameOf(finding.suite)},
+          {"oracle", finding.oracle},
+          {"requirement", finding.requirement},
+          {"message", finding.message},
+          {"known", finding.known},
+          {"needs_strict", finding.needs_strict}};
+}
+
+// Reads the members that runs saved by earlier releases lack. False if a suite is unknown.
+bool ReadFindings(const Json& document, verdict::Verdict& verdict) {
+  const bool is_newer = document.value("since", "0.2") != "0.2";
+  verdict.since = is_newer ? verdict::Since::kSuite03 : verdict::Since::kSuite02;
+  verdict.unchecked = document.value("unchecked", std::vector<std::string>());
+  verdict.is_for_other_server = document.value("is_for_other_server", false);
+  verdict.needs_older_server = document.value("needs_older_server", false);
+  for (const Json& item : document.value("findings", Json::array())) {
+    verdict::Finding finding{verdict::Suite::kHardening, item.at("oracle"),
+                             item.at("requirement"),     item.at("message"),
+                             item.at("known"),           item.at("needs_strict")};
+    if (!verdict::Parse(item.at("suite"), finding.suite)) return false;
+    verdict.findings.push_back(finding);
+  }
+  return true;
+}
+
 }  // namespace
 
 Json ToJson(const verdict::Verdict& verdict) {
   Json records = Json::array();
   for (const verdict::ShownRecord& record : verdict.records) records.push_back(ToJson(record));
+  Json findings = Json::array();
+  for (const verdict::Finding& finding : verdict.findings) findings.push_back(ToJson(finding));
   return {{"records", records},
+          {"findings", findings},
+          {"since", verdict.since == verdict::Since::kSuite02 ? "0.2" : "0.3"},
+          {"unchecked", verdict.unchecked},
+          {"is_for_other_server", verdict.is_for_other_server},
+          {"needs_older_server", verdict.needs_older_server},
           {"scenario", verdict.scenario},
           {"title", verdict.title},
           {"suite", verdict::NameOf(verdict.suite)},
@@ -93,7 +126,7 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
     verdict.seconds = document.at("seconds");
     if (verdict::Parse(document.at("suite"), verdict.suite) &&
         verdict::Parse(document.at("level"), verdict.level) &&
-        ParseKind(document.at("kind"), verdict.kind))
+        ParseKind(document.at("kind"), verdict.kind) && ReadFindings(document, verdict))
       return verdict;
   } catch (const Json::exception& error) {
     return Status(Code::kInvalid, std::string("not a verdict: ") + error.what());

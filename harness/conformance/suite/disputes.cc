@@ -65,6 +65,9 @@ void Disputes::Settle(verdict::Verdict& verdict) const {
   } else if (verdict.kind == verdict::Kind::kDisputed) {
     verdict.dispute = kUnregistered;
   }
+  if (verdict.kind != verdict::Kind::kDisputed) return;
+  // They may be consequences of the disputed behaviour.
+  for (verdict::Finding& finding : verdict.findings) finding.needs_strict = true;
 }
 
 }  // namespace atrest::suite

@@ -7,12 +7,13 @@
 #include <utility>
 
 #include "harness/base/printable.h"
+#include "harness/conformance/suite/glob.h"
+#include "harness/scenario/verdict/message_pattern.h"
 #include "reference/base/saved_text.h"
 
 namespace atrest::suite {
 namespace {
 
-constexpr char kUnreviewed[] = "unreviewed";
 constexpr char kBetween[] = " # ";
 
 std::vector<std::string> LinesOf(std::string_view text) {
@@ -37,17 +38,6 @@ std::string WithoutBlankEnd(std::string text) {
       return text;
     }
   }
-}
-
-// A verdict's message as an entry has it.
-std::string Listed(const verdict::Verdict& verdict) {
-  return WithoutBlankEnd(report::Printable(verdict.message));
-}
-
-// Whether nobody asked for it: an upgrade without the program to begin with.
-bool IsUnasked(const verdict::Verdict& verdict) {
-  return verdict.kind == verdict::Kind::kSkipped &&
-         verdict.message.find("\"older_server\"") != std::string::npos;
 }
 
 // A line of comment without its sign.
@@ -161,7 +151,8 @@ Result<KnownFailures> KnownFailures::Parse(const std::string& file, std::string_
     }
     is_open = false;
     if (line.empty()) {
-      if (known.entries_.empty() && known.head_.empty()) known.head_ = comment;
+      if (known.entries_.empty() && known.findings_.empty() && known.head_.empty())
+        known.head_ = comment;
       comment.clear();
       continue;
     }
@@ -170,38 +161,127 @@ Result<KnownFailures> KnownFailures::Parse(const std::string& file, std::string_
     if (comment.empty()) return fail("no reason stands above the entry");
     if (comment != kUnreviewed && !HasLink(comment, has_document))
       return fail("the reason above has no link (a URL, or a document that is there)");
-    const std::string id = line.substr(0, between);
-    const Entry entry{line.substr(between + sizeof kBetween - 1), comment};
-    if (!known.entries_.emplace(id, entry).second) return fail(id + " is listed twice");
+    const Status added =
+        known.Add(line.substr(0, between), line.substr(between + sizeof kBetween - 1), comment);
+    if (!added.ok()) return fail(added.message());
   }
-  if (known.entries_.empty() && known.head_.empty()) known.head_ = comment;
+  if (known.entries_.empty() && known.findings_.empty() && known.head_.empty())
+    known.head_ = comment;
   return known;
 }
 
+Status KnownFailures::Add(const std::string& subject, const std::string& message,
+                          const std::string& reason) {
+  std::istringstream words(subject);
+  FindingEntry finding{"", "", message, reason};
+  bool is_new = true;
+  if (!(words >> finding.scenarios >> finding.requirement)) {
+    is_new = entries_.emplace(subject, Entry{message, reason}).second;
+  } else if (std::string more; words >> more) {
+    return {Code::kInvalid, "an entry for a finding is \"SCENARIOS REQUIREMENT # PATTERN\""};
+  } else {
+    is_new = findings_.emplace(finding.Line(), finding).second;
+  }
+  return is_new ? Status() : Status(Code::kInvalid, subject + " is listed twice");
+}
+
+std::string KnownFailures::Listed(const std::string& message) {
+  return WithoutBlankEnd(report::Printable(message));
+}
+
+bool KnownFailures::IsUnasked(const verdict::Verdict& verdict) {
+  return verdict.kind == verdict::Kind::kSkipped &&
+         (verdict.needs_older_server ||
+          verdict.message.find("\"older_server\"") != std::string::npos);
+}
+
+verdict::Finding KnownFailures::OwnFinding(const verdict::Verdict& verdict) {
+  return {verdict.suite, verdict.oracle, verdict.requirement, verdict.message};
+}
+
+std::string KnownFailures::FindingEntry::Line() const {
+  return scenarios + ' ' + requirement + kBetween + pattern;
+}
+
+// A scenario that cites the requirement shows a case in which the server meets it. If an entry for
+// any scenario applied there too, nothing would notice that the defect has become worse.
+bool KnownFailures::FindingEntry::Matches(const verdict::Verdict& verdict,
+                                          const verdict::Finding& finding) const {
+  if (finding.requirement != requirement || !MatchesGlob(scenarios, verdict.scenario)) return false;
+  const auto& cited = verdict.requirements;
+  if (scenarios == kAnyScenario && std::ranges::find(cited, requirement) != cited.end())
+    return false;
+  return MatchesGlob(pattern, Listed(finding.message));
+}
+
+const KnownFailures::Entry* KnownFailures::FindFailure(const std::string& scenario,
+                                                       const std::string& message) const {
+  const auto found = entries_.find(scenario);
+  if (found == entries_.end()) return nullptr;
+  const std::string& listed = found->second.message;
+  const bool is_same =
+      origin_ == Origin::kOtherRelease
+          ? verdict::MessagePattern(Listed(message)) == verdict::MessagePattern(listed)
+          : Listed(message) == listed;
+  return is_same ? &found->second : nullptr;
+}
+
+const KnownFailures::FindingEntry* KnownFailures::FindFinding(
+    const verdict::Verdict& verdict, const verdict::Finding& finding) const {
+  for (const auto& [line, entry] : findings_) {
+    if (entry.Matches(verdict, finding)) return &entry;
+  }
+  return nullptr;
+}
+
 void KnownFailures::Mark(verdict::Verdict& verdict) const {
-  const auto entry = entries_.find(verdict.scenario);
-  if (entry == entries_.end() || !verdict::IsFailure(verdict)) return;
-  if (Listed(verdict) == entry->second.message) verdict.known = InOneLine(entry->second.reason);
+  const Entry* listed =
+      verdict::IsFailure(verdict) ? FindFailure(verdict.scenario, verdict.message) : nullptr;
+  if (listed != nullptr) {
+    verdict.known = InOneLine(listed->reason);
+  } else if (verdict.kind == verdict::Kind::kFail) {
+    if (const auto* entry = FindFinding(verdict, OwnFinding(verdict)))
+      verdict.known = InOneLine(entry->reason);
+  }
+  for (verdict::Finding& finding : verdict.findings) {
+    if (const auto* entry = FindFinding(verdict, finding)) finding.known = InOneLine(entry->reason);
+    // It may be a consequence of the listed failure, which the list's author has accepted.
+    if (listed != nullptr) finding.needs_strict = true;
+  }
+}
+
+bool KnownFailures::MayPass(const verdict::Verdict& verdict) const {
+  return IsUnasked(verdict) || origin_ == Origin::kOtherRelease ||
+         (origin_ == Origin::kShipped && verdict.needs_older_server);
 }
 
 std::vector<std::string> KnownFailures::Departures(const std::vector<verdict::Verdict>& verdicts,
                                                    const std::set<std::string>& all) const {
   std::vector<std::string> lines;
   for (const verdict::Verdict& verdict : verdicts) {
-    const auto entry = entries_.find(verdict.scenario);
-    const bool is_listed = entry != entries_.end();
+    const bool is_listed = entries_.contains(verdict.scenario);
     const std::string kind = verdict::ShownKind(verdict);
-    const std::string message = Listed(verdict);
     if (!verdict.known.empty() || verdict.kind == verdict::Kind::kHarnessError) continue;
+    // Nobody has promised that another release decides every scenario.
+    const bool is_undecided =
+        verdict.kind == verdict::Kind::kTimeout || verdict.kind == verdict::Kind::kUndecided;
+    if (is_undecided && origin_ == Origin::kOtherRelease) continue;
     if (verdict::IsFailure(verdict)) {
       lines.push_back(verdict.scenario + ": " + kind +
-                      (is_listed ? " otherwise than listed: " : ", but not listed: ") + message);
-    } else if (is_listed && !IsUnasked(verdict)) {
+                      (is_listed ? " otherwise than listed: " : ", but not listed: ") +
+                      Listed(verdict.message));
+    } else if (is_listed && !MayPass(verdict)) {
       lines.push_back(verdict.scenario + ": listed, but its verdict is " + kind);
     }
   }
-  for (const auto& [id, entry] : entries_) {
-    if (!all.contains(id)) lines.push_back(id + ": listed, but there is no such scenario");
+  std::set<std::string> named;
+  for (const auto& [id, entry] : entries_) named.insert(id);
+  for (const auto& [line, entry] : findings_) {
+    if (entry.scenarios.find_first_of("*?") == std::string::npos) named.insert(entry.scenarios);
+  }
+  for (const std::string& id : named) {
+    if (!all.contains(id) && origin_ != Origin::kOtherRelease)
+      lines.push_back(id + ": listed, but there is no such scenario");
   }
   std::ranges::sort(lines);
   return lines;
@@ -221,21 +301,6 @@ Status KnownFailures::MayUpdateFrom(const verdict::RunSummary& summary) {
   return {};
 }
 
-KnownFailures KnownFailures::Updated(const std::vector<verdict::Verdict>& verdicts) const {
-  KnownFailures updated;
-  updated.head_ = head_;
-  for (const verdict::Verdict& verdict : verdicts) {
-    if (!verdict::IsFailure(verdict)) continue;
-    const auto entry = entries_.find(verdict.scenario);
-    const std::string message = Listed(verdict);
-    // Somebody looked at the failure that was listed, not at this one.
-    const bool is_reviewed = entry != entries_.end() && entry->second.message == message;
-    updated.entries_[verdict.scenario] = {
-        message, is_reviewed ? entry->second.reason : std::string(kUnreviewed)};
-  }
-  return updated;
-}
-
 std::vector<std::string> KnownFailures::ChangesFrom(const KnownFailures& before) const {
   std::vector<std::string> lines;
   for (const auto& [id, entry] : entries_) {
@@ -250,6 +315,12 @@ std::vector<std::string> KnownFailures::ChangesFrom(const KnownFailures& before)
   for (const auto& [id, entry] : before.entries_) {
     if (!entries_.contains(id)) lines.push_back("dropped: " + id + kBetween + entry.message);
   }
+  for (const auto& [line, entry] : findings_) {
+    if (!before.findings_.contains(line)) lines.push_back("added: " + line);
+  }
+  for (const auto& [line, entry] : before.findings_) {
+    if (!findings_.contains(line)) lines.push_back("dropped: " + line);
+  }
   return lines;
 }
 
@@ -257,6 +328,7 @@ std::string KnownFailures::Print() const {
   std::map<std::string, std::string> blocks;  // reason -> lines
   for (const auto& [id, entry] : entries_)
     blocks[entry.reason] += id + kBetween + entry.message + '\n';
+  for (const auto& [line, entry] : findings_) blocks[entry.reason] += line + '\n';
   std::vector<std::pair<std::string, std::string>> ordered;  // lines, reason
   for (const auto& [reason, lines] : blocks) ordered.emplace_back(lines, reason);
   std::ranges::sort(ordered, {}, [](const auto& block) {

@@ -1,7 +1,11 @@
 // The list of a target's known failures (scenarios/known_failures/TARGET.txt,
-// docs/test-a-server.md): a ratchet. What it lists fails no run; everything else that is not as it
-// says does: a failure that is not listed, a listed one that passes, is skipped or fails otherwise,
-// an entry without its scenario.
+// docs/test-a-server.md). It has two kinds of entry:
+//
+//   ID # MESSAGE                       The scenario must fail with exactly this message.
+//   SCENARIOS REQUIREMENT # PATTERN    These scenarios may show this finding, but need not.
+//
+// What it lists fails no run. An unlisted failure does, and so does an entry of the first kind
+// whose scenario passes, is skipped or fails differently.
 // Errors: kInvalid "FILE:LINE: why".
 // Threads: values.
 #pragma once
@@ -20,12 +24,24 @@ namespace atrest::suite {
 
 class KnownFailures {
  public:
+  // Where a list comes from decides how closely a run must match it.
+  enum class Origin {
+    kUser,
+    kShipped,       // a listed upgrade may pass, because the user chooses the older server
+    kOtherRelease,  // any listed failure may pass, and its names and numbers may differ
+  };
+  static constexpr char kUnreviewed[] = "unreviewed";
+  static constexpr char kAnyScenario[] = "*";
+
   // HAS_DOCUMENT says whether a path that a reason names is there, below the root of the suite.
   using HasDocument = std::function<bool(const std::string&)>;
   static Result<KnownFailures> Parse(const std::string& file, std::string_view text,
                                      const HasDocument& has_document);
 
-  // Gives VERDICT the reason of its entry if it fails as that says.
+  void set_origin(Origin origin) { origin_ = origin; }
+  void set_head(const std::string& head) { head_ = head; }
+
+  // Gives VERDICT, and each of its further findings, the reason of the entry that it matches.
   void Mark(verdict::Verdict& verdict) const;
 
   // A line for everything that is not as the list says. VERDICTS may be those of a part of the
@@ -37,23 +53,57 @@ class KnownFailures {
   // for one that it may be made of.
   static Status MayUpdateFrom(const verdict::RunSummary& summary);
 
-  // The list that VERDICTS, of all scenarios, agree with. What fails as listed keeps its reason;
-  // what is new, or fails otherwise, is "unreviewed".
-  KnownFailures Updated(const std::vector<verdict::Verdict>& verdicts) const;
+  // The list that VERDICTS, of all scenarios, agree with. An unchanged entry keeps its reason. A
+  // new one takes the reason that this list or the first of RELATED gives for the same defect, or
+  // else is "unreviewed". Entries for findings stay even if they did not show, as some depend on
+  // timing.
+  KnownFailures Updated(const std::vector<verdict::Verdict>& verdicts,
+                        const std::vector<KnownFailures>& related = {}) const;
 
   // A line for each entry that was added to BEFORE, changed or dropped to come to this list.
   std::vector<std::string> ChangesFrom(const KnownFailures& before) const;
+
+  // The entries for findings that none of VERDICTS shows.
+  std::vector<std::string> Unseen(const std::vector<verdict::Verdict>& verdicts) const;
 
   // The file: entries by reason, both in order.
   std::string Print() const;
 
  private:
+  class Updater;
+
   struct Entry {
     std::string message;
     std::string reason;  // its lines, without the signs of a comment
   };
-  std::string head_;                      // what stands above everything, as lines of comment
-  std::map<std::string, Entry> entries_;  // by id
+  struct FindingEntry {
+    std::string scenarios;  // a glob pattern
+    std::string requirement;
+    std::string pattern;
+    std::string reason;
+
+    std::string Line() const;
+    bool Matches(const verdict::Verdict& verdict, const verdict::Finding& finding) const;
+  };
+
+  // A message as an entry has it.
+  static std::string Listed(const std::string& message);
+  // Whether it is an upgrade scenario that was skipped for lack of an older server.
+  static bool IsUnasked(const verdict::Verdict& verdict);
+  // The failure of VERDICT in the form of a further finding.
+  static verdict::Finding OwnFinding(const verdict::Verdict& verdict);
+
+  Status Add(const std::string& subject, const std::string& message, const std::string& reason);
+  // The entry that lists MESSAGE as the failure of SCENARIO; null if there is none.
+  const Entry* FindFailure(const std::string& scenario, const std::string& message) const;
+  const FindingEntry* FindFinding(const verdict::Verdict& verdict,
+                                  const verdict::Finding& finding) const;
+  bool MayPass(const verdict::Verdict& verdict) const;
+
+  Origin origin_ = Origin::kUser;
+  std::string head_;                              // what stands above everything, as a comment
+  std::map<std::string, Entry> entries_;          // by id
+  std::map<std::string, FindingEntry> findings_;  // by line
 };
 
 }  // namespace atrest::suite

@@ -28,6 +28,10 @@ Result<SuiteVersion> ParseSuiteVersion(const std::string& file, std::string_view
   }
 }
 
+verdict::Since ChecksOf(const std::string& name) {
+  return name == "0.1" || name == "0.2" ? verdict::Since::kSuite02 : verdict::kLatestSuite;
+}
+
 Result<std::string> ContentHash(std::string_view json) {
   const auto document = ParseJsonMessage(json);
   if (!document.ok()) return Status(Code::kInvalid, "is not JSON");

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "harness/scenario/verdict/verdict.h"
 #include "reference/base/status.h"
 
 namespace atrest::suite {
@@ -20,6 +21,9 @@ struct SuiteVersion {
   std::set<std::string> requirements;
 };
 Result<SuiteVersion> ParseSuiteVersion(const std::string& file, std::string_view json);
+
+// The newest checks that count in the suite version NAME; all of them if NAME is empty.
+verdict::Since ChecksOf(const std::string& name);
 
 // SHA-256, in hexadecimal, of JSON's canonical form (members sorted, no blanks): formatting is
 // free. kInvalid if it is not JSON.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/scenario/verdict/difference.h"
+#include "harness/scenario/verdict/message_pattern.h"
 
 namespace atrest::verdict {
 namespace {
@@ -54,6 +55,20 @@ std::string PatternOf(const std::string& text) {
   return pattern;
 }
 
+// VERDICT as it would be if FINDING had failed the scenario.
+Verdict FailedBy(const Finding& finding, Verdict verdict) {
+  verdict.kind = Kind::kFail;
+  verdict.suite = finding.suite;
+  verdict.oracle = finding.oracle;
+  verdict.requirement = finding.requirement;
+  verdict.message = finding.message;
+  verdict.known = finding.known;
+  verdict.dispute.clear();
+  verdict.findings.clear();
+  verdict.records.clear();
+  return verdict;
+}
+
 }  // namespace
 
 std::string CauseKeyOf(const Verdict& verdict) {
@@ -61,19 +76,30 @@ std::string CauseKeyOf(const Verdict& verdict) {
   const std::string difference = DifferenceIn(verdict.message);
   if (!difference.empty()) return std::string(ShownKind(verdict)) + '\n' + difference;
   return std::string(ShownKind(verdict)) + '\n' + verdict.oracle + '\n' + verdict.requirement +
-         '\n' + PatternOf(WithoutStep(verdict.message));
+         '\n' +
+         PatternOf(verdict.oracle == "disk" ? MessagePattern(verdict.message)
+                                            : WithoutStep(verdict.message));
 }
 
 std::vector<Cause> CausesOf(const RunSummary& summary) {
   std::vector<std::pair<int, Cause>> causes;
   std::map<std::string, size_t> by_key;
+  const auto add = [&](size_t index, const Verdict& verdict, const Finding* finding) {
+    const std::string key = CauseKeyOf(verdict);
+    if (key.empty()) return;
+    const auto [found, is_new] = by_key.emplace(key, causes.size());
+    if (is_new) causes.push_back({RankOf(verdict), {WithoutStep(verdict.message), {}, verdict}});
+    Cause& cause = causes[found->second].second;
+    if (cause.members.empty() || cause.members.back() != index) cause.members.push_back(index);
+    cause.has_findings = cause.has_findings || finding != nullptr;
+    cause.needs_strict = cause.needs_strict && finding != nullptr && finding->needs_strict;
+  };
   for (size_t i = 0; i < summary.verdicts.size(); ++i) {
     const Verdict& verdict = summary.verdicts[i];
-    const std::string key = CauseKeyOf(verdict);
-    if (key.empty()) continue;
-    const auto [found, is_new] = by_key.emplace(key, causes.size());
-    if (is_new) causes.push_back({RankOf(verdict), {WithoutStep(verdict.message), {}}});
-    causes[found->second].second.members.push_back(i);
+    add(i, verdict, nullptr);
+    for (const Finding& finding : verdict.findings) {
+      if (finding.known.empty()) add(i, FailedBy(finding, verdict), &finding);
+    }
   }
   std::ranges::stable_sort(causes, [](const auto& a, const auto& b) {
     if (a.first != b.first) return a.first < b.first;

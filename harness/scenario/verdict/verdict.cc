@@ -1,6 +1,7 @@
 #include "harness/scenario/verdict/verdict.h"
 
 #include <csignal>
+#include <set>
 
 #include "harness/scenario/verdict/enum_names.h"
 
@@ -74,6 +75,18 @@ void Count(const Verdict& verdict, Counts& counts) {
   }
 }
 
+// The suites of the further findings that are new and fail this run.
+std::set<Suite> FailingFindings(const RunSummary& summary) {
+  std::set<Suite> suites;
+  for (const Verdict& verdict : summary.verdicts) {
+    for (const Finding& finding : verdict.findings) {
+      if (finding.known.empty() && (summary.strict || !finding.needs_strict))
+        suites.insert(finding.suite);
+    }
+  }
+  return suites;
+}
+
 }  // namespace
 
 bool IsFailure(const Verdict& verdict) {
@@ -94,10 +107,15 @@ ExitCode ExitCodeOf(const RunSummary& summary) {
   const Counts counts = CountsOf(summary);
   if (counts.errors > 0) return ExitCode::kHarnessFailed;
   if (counts.failed > 0 || !summary.departures.empty()) return ExitCode::kConformanceFailed;
+  const std::set<Suite> found = FailingFindings(summary);
+  if (found.contains(Suite::kConformance) || (!found.empty() && !summary.known_failures.empty()))
+    return ExitCode::kConformanceFailed;
   if (counts.undecided > 0) return ExitCode::kUndecided;
   if (counts.skipped == summary.verdicts.size()) return ExitCode::kNothingRun;
-  if (summary.strict && counts.differs > 0) return ExitCode::kCompatibilityDiffers;
-  if (summary.strict && counts.findings > 0) return ExitCode::kHardeningFindings;
+  if (summary.strict && (counts.differs > 0 || found.contains(Suite::kCompatibility)))
+    return ExitCode::kCompatibilityDiffers;
+  if (summary.strict && (counts.findings > 0 || found.contains(Suite::kHardening)))
+    return ExitCode::kHardeningFindings;
   return ExitCode::kAsExpected;
 }
 

@@ -100,4 +100,10 @@ bool CountsOnDisk(const std::string& requirement, Level level, const Asked& aske
   return Holds(RowOf(requirement).on_disk.Of(asked.suite), level, asked);
 }
 
+Suite SuiteOfFurtherFinding(const std::string& requirement, Level level, Suite scenario) {
+  const Suite own = SuiteOf(requirement);
+  if (own != Suite::kConformance) return own;
+  return level == Level::kMust ? scenario : Suite::kHardening;
+}
+
 }  // namespace atrest::verdict

@@ -30,4 +30,8 @@ bool CountsAmongAnswers(Suite found_for, Level level, const Asked& asked);
 // One against the bytes on disk.
 bool CountsOnDisk(const std::string& requirement, Level level, const Asked& asked);
 
+// The suite in which a finding counts if it is not what fails its scenario, whose suite is
+// SCENARIO. Only a MUST that is broken in a conformance scenario counts as conformance.
+Suite SuiteOfFurtherFinding(const std::string& requirement, Level level, Suite scenario);
+
 }  // namespace atrest::verdict
