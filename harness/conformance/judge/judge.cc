@@ -118,7 +118,7 @@ Result<bool> Judge::Observe(const scenario::Step& step, const std::vector<Observ
       return Status(Code::kInvalid, "the driver gave an outcome of another kind of step");
   }
   NoteReports(step.action, seen);
-  is_damaged_ = is_damaged_ || std::holds_alternative<scenario::Tamper>(step.action);
+  is_damaged_ = is_damaged_ || scenario::Is<scenario::Tamper, scenario::Interrupt>(step.action);
   if (options_.trace) Note(step, seen);
   if (options_.oracles != Speak::kNone) {
     const bool is_ending = std::ranges::any_of(
@@ -195,8 +195,8 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
 }
 
 // Keeps a finding whether or not it fails the scenario. What the scenario provokes on purpose is
-// left to its own question: the loss that follows its damage, and the hardening model's objections
-// to a wrong key or setting.
+// left to its own question: the loss and the malformed files that follow its tampering or its
+// failed writes, and the hardening model's objections to a wrong key or setting.
 void Judge::NoteFurther(const Found& found) {
   constexpr size_t kFindingsMax = 100;
   const oracle::Finding& finding = found.finding;
@@ -205,7 +205,8 @@ void Judge::NoteFurther(const Found& found) {
                                     ? (is_must || finding.level == verdict::Level::kShould) &&
                                           finding.requirement != "H-loss-reported"
                                     : found.by_model && is_must && !is_damaged_;
-  if (options_.checks < verdict::Since::kSuite03 || found.disputed ||
+  const bool is_provoked = is_damaged_ && found.suite == verdict::Suite::kCompatibility;
+  if (options_.checks < verdict::Since::kSuite03 || found.disputed || is_provoked ||
       verdict_.findings.size() == kFindingsMax || !(applies_anywhere || Counts(found)))
     return;
   const std::string& requirement =
