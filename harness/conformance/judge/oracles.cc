@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/conformance/judge/model/jetstream/model.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/weight.h"
@@ -19,11 +20,20 @@ Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, boo
       is_clustered_(scenario.cluster) {
   if (disk) disk_.emplace(scenario, target);
   if (scenario::IsOfJetstream(scenario)) {
-    jetstream_.emplace(scenario.keys);
+    jetstream_ = std::make_unique<oracle::JetstreamModel>(
+        scenario.keys, scenario.cluster ? scenario.cluster->nodes : 1);
     return;
   }
   if (disk && scenario.cluster) nodes_.emplace(scenario, target);
   if (on_reference) reference_.emplace(scenario.keys, std::move(on_reference));
+}
+
+Oracles::~Oracles() = default;
+
+bool Oracles::FoundReasonToRefuse() const {
+  // Its model has not heard what was done to the files of single nodes.
+  if (jetstream_ && is_lost_ && tampered_) return true;
+  return jetstream_ ? jetstream_->FoundReasonToRefuse() : model_.FoundReasonToRefuse();
 }
 
 void Oracles::Adopt(const std::vector<scenario::KnownMessage>& messages) {
@@ -37,8 +47,18 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
   std::vector<Found> found;
   const scenario::StepKind& kind = scenario::KindOf(step.action);
   if (!step.node.empty()) {
-    // What is done to one node and leaves its files to it changes nothing for clients.
-    is_lost_ = is_lost_ || kind.on != scenario::StepKind::On::kNode || kind.changes_files;
+    if (jetstream_ && !kind.changes_files) {
+      const auto refused = std::ranges::find_if(seen, [](const Observation& one) {
+        const auto* started = std::get_if<verdict::Started>(&one.outcome);
+        return started != nullptr && !started->ok;
+      });
+      const Observation& one = refused == seen.end() ? seen.front() : *refused;
+      if (!is_lost_ && !is_ending) AskJetstream(index, step.action, one, step.node, found);
+      is_lost_ = is_lost_ || jetstream_->is_silent();
+    } else {
+      // What is done to one node and leaves its files to it changes nothing for clients.
+      is_lost_ = is_lost_ || kind.on != scenario::StepKind::On::kNode || kind.changes_files;
+    }
     if (disk_) ATREST_TRY(AskDisk(index, step, seen, found));
     return found;
   }
@@ -50,13 +70,19 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
   return found;
 }
 
+void Oracles::AskJetstream(size_t index, const scenario::Action& action, const Observation& seen,
+                           const std::string& node, std::vector<Found>& found) {
+  const bool is_start = std::holds_alternative<scenario::Start>(action);
+  for (oracle::Finding& finding : jetstream_->Observe(action, seen, node)) {
+    found.push_back(
+        {index, verdict::Suite::kConformance, std::move(finding), false, true, is_start});
+  }
+}
+
 Status Oracles::AskClients(size_t index, const scenario::Action& action, const Observation& seen,
                            std::vector<Found>& found) {
   if (jetstream_) {
-    const bool is_start = std::holds_alternative<scenario::Start>(action);
-    for (oracle::Finding& finding : jetstream_->Observe(action, seen))
-      found.push_back(
-          {index, verdict::Suite::kConformance, std::move(finding), false, true, is_start});
+    AskJetstream(index, action, seen, "", found);
     return {};
   }
   std::string differs;

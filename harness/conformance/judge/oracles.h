@@ -1,8 +1,9 @@
 // The oracles that judge a scenario's steps by themselves, each asked about every step: the model,
 // the ideal, the disk oracle and the reference. Which of their findings counts is for found.h.
 // To them a cluster is one server, which is what its clients see, as long as all its nodes are
-// treated alike; once a step is done to single nodes they are silent. The disk oracle goes on: it
-// asks of the files of all nodes what holds whichever node has written them.
+// treated alike; once a step is done to single nodes they are silent, except for the model of
+// JetStream. The disk oracle goes on: it asks of the files of all nodes what holds whichever node
+// has written them.
 // Ownership: everything given is borrowed.
 // Threads: none shared.
 #pragma once
@@ -15,10 +16,13 @@
 #include "harness/conformance/judge/disk_follower.h"
 #include "harness/conformance/judge/found.h"
 #include "harness/conformance/judge/model/ideal.h"
-#include "harness/conformance/judge/model/jetstream/model.h"
 #include "harness/conformance/judge/model/model.h"
 #include "harness/conformance/judge/nodes_follower.h"
 #include "harness/conformance/judge/reference_follower.h"
+
+namespace atrest::oracle {
+class JetstreamModel;
+}  // namespace atrest::oracle
 
 namespace atrest::judge {
 
@@ -27,6 +31,7 @@ class Oracles {
   // DISK: whether the disk oracle speaks. Without ON_REFERENCE there is nothing to compare with.
   Oracles(const scenario::Scenario& scenario, driver::Driver& target, bool disk,
           OnReference on_reference);
+  ~Oracles();
 
   void Adopt(const std::vector<scenario::KnownMessage>& messages);
 
@@ -39,22 +44,20 @@ class Oracles {
   const oracle::History& history() const { return model_.history(); }
   std::vector<std::string> Canaries() const { return model_.Canaries(); }
   // Whether a start that was refused just now may have been so for what it found in its files.
-  bool FoundReasonToRefuse() const {
-    // Its model has not heard what was done to the files of single nodes.
-    if (jetstream_ && is_lost_ && tampered_) return true;
-    return jetstream_ ? jetstream_->FoundReasonToRefuse() : model_.FoundReasonToRefuse();
-  }
+  bool FoundReasonToRefuse() const;
   // Whether clients did something that they were silent about.
   bool has_missed() const { return has_missed_; }
 
  private:
+  void AskJetstream(size_t index, const scenario::Action& action, const verdict::Observation& seen,
+                    const std::string& node, std::vector<Found>& found);
   Status AskClients(size_t index, const scenario::Action& action, const verdict::Observation& seen,
                     std::vector<Found>& found);
   Status AskDisk(size_t index, const scenario::Step& step,
                  const std::vector<verdict::Observation>& seen, std::vector<Found>& found);
 
   // Of JetStream it is the one that speaks, and those behind it are silent.
-  std::optional<oracle::JetstreamModel> jetstream_;
+  std::unique_ptr<oracle::JetstreamModel> jetstream_;
   oracle::Model model_;
   oracle::Ideal ideal_;
   std::optional<DiskFollower> disk_;

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "harness/conformance/judge/model/jetstream/model.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::judge {
@@ -17,15 +18,20 @@ disktruth::ExpectedRecord::Fate RecordFateOf(oracle::StoredMessage::Fate fate) {
 
 }  // namespace
 
+HistoryFollower::HistoryFollower(const scenario::Scenario& scenario)
+    : model_(std::make_unique<oracle::JetstreamModel>(
+          scenario.keys, scenario.cluster ? scenario.cluster->nodes : 1)) {}
+
+HistoryFollower::~HistoryFollower() = default;
+
 void HistoryFollower::Follow(const scenario::Step& step, const verdict::Observation& seen,
                              disktruth::JetstreamHistory& history) {
   // After a crash or a timeout, nobody knows how much of the step was done.
   if (seen.outcome.index() != scenario::KindOf(step.action).outcome) return history.Clear();
-  if (step.node.empty() || step.node == "all" || scenario::Is<scenario::Tamper>(step.action))
-    model_.Observe(step.action, seen);
+  model_->Observe(step.action, seen, step.node);
   if (!scenario::Is<scenario::Stop, scenario::Kill, scenario::Tamper>(step.action)) return;
   history.Clear();
-  for (const oracle::StoredStream& stream : model_.Stored()) {
+  for (const oracle::StoredStream& stream : model_->Stored()) {
     const std::string name = disktruth::JetstreamHistory::NameOf(stream.account, stream.name);
     history.Expect(name);
     for (const oracle::StoredMessage& message : stream.messages) {

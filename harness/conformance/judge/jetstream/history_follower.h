@@ -4,23 +4,29 @@
 // Threads: none shared.
 #pragma once
 
+#include <memory>
+
 #include "harness/conformance/judge/disk/jetstream/history.h"
-#include "harness/conformance/judge/model/jetstream/model.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
+
+namespace atrest::oracle {
+class JetstreamModel;
+}  // namespace atrest::oracle
 
 namespace atrest::judge {
 
 class HistoryFollower {
  public:
-  explicit HistoryFollower(const scenario::Scenario& scenario) : model_(scenario.keys) {}
+  explicit HistoryFollower(const scenario::Scenario& scenario);
+  ~HistoryFollower();
 
   // Must be given every step. It updates HISTORY whenever a server has ended.
   void Follow(const scenario::Step& step, const verdict::Observation& seen,
               disktruth::JetstreamHistory& history);
 
  private:
-  oracle::JetstreamModel model_;
+  std::unique_ptr<oracle::JetstreamModel> model_;
 };
 
 }  // namespace atrest::judge

@@ -17,6 +17,19 @@ std::string ContentOf(std::string_view subject, ByteView payload) {
   return std::string(subject) + ' ' + Identified(payload);
 }
 
+// Clients send headers in any order, so the lines of a header block are sorted.
+std::string HeaderIdOf(std::string_view block) {
+  std::multiset<std::string_view> lines;
+  while (!block.empty()) {
+    const size_t end = std::min(block.find('\n'), block.size() - 1) + 1;
+    lines.insert(block.substr(0, end));
+    block.remove_prefix(end);
+  }
+  std::string sorted;
+  for (const std::string_view line : lines) sorted += line;
+  return Identified(AsBytes(sorted));
+}
+
 void ReportHistory(const char* requirement, const std::string& expected, const std::string& seen,
                    Findings& findings) {
   findings.push_back(
@@ -30,7 +43,7 @@ void JetstreamRecords::See(const stores::FoundMessage& message) {
   payloads_.emplace(message.sequence, Identified(message.payload));
   if (message.kind != stores::FoundKind::kMessage) return;
   Record& record = records_[{message.sequence, ContentOf(message.subject, message.payload)}];
-  record.header = Identified(message.header);
+  record.header = HeaderIdOf(AsText(message.header));
   record.is_live |= !message.is_deleted && message.is_right;
   record.is_plaintext |= message.opened_by == nullptr;
 }
@@ -51,7 +64,7 @@ void JetstreamHistory::Expect(const std::string& stream, const ExpectedRecord& r
   message.content = ContentOf(record.subject, AsBytes(record.payload));
   if (record.fate == RecordFate::kErased && record.payload.size() >= kErasableMin)
     message.payload = Identified(AsBytes(record.payload));
-  if (record.header) message.header = Identified(AsBytes(*record.header));
+  if (record.header) message.header = HeaderIdOf(*record.header);
   message.fate = record.fate;
   message.is_encrypted = record.is_encrypted;
   streams_[stream][record.sequence] = std::move(message);
@@ -103,8 +116,10 @@ void JetstreamHistory::JudgeStored(const std::string& stream, const Copies& copi
                         "some of them in a block without a key", ""});
   }
   const std::string all = "the " + std::to_string(stored) + " acked messages of stream " + stream;
-  if (altered > 0)
+  if (altered > 0) {
     ReportHistory("J-acked-stored", all, std::to_string(altered) + " with other headers", findings);
+    findings.back().since = verdict::Since::kSuite03;
+  }
   if (first == nullptr) return;
   std::string seen = std::to_string(missing) + " missing, the first of subject " + first->subject;
   const auto damaged = std::ranges::find_if(

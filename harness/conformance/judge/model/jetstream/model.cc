@@ -1,12 +1,13 @@
 #include "harness/conformance/judge/model/jetstream/model.h"
 
 #include <algorithm>
-#include <utility>
+#include <cctype>
+#include <iterator>
+
+#include "harness/scenario/kinds.h"
 
 namespace atrest::oracle {
 namespace {
-
-constexpr char kDefaultCipher[] = "CHACHA";
 
 // The copy that is put in place of the whole store; null for another change.
 const std::string* RestoredOf(const scenario::TamperOperation& operation) {
@@ -14,37 +15,76 @@ const std::string* RestoredOf(const scenario::TamperOperation& operation) {
   return restore != nullptr && restore->file == "." ? &restore->name : nullptr;
 }
 
-// What its configuration file says of JetStream itself is not read here.
+// What free configuration text says of JetStream itself is not read here.
 bool HasOwnSection(const scenario::Settings& settings) {
   return settings.config && settings.config->find("jetstream") != std::string::npos;
 }
 
+// "aes" or "chacha"; empty for a name that servers do not know.
+std::string CanonicalCipher(std::string name) {
+  std::ranges::transform(name, name.begin(), [](unsigned char letter) {
+    return static_cast<char>(std::tolower(letter));
+  });
+  if (name == "chachapoly") return "chacha";
+  return name == "aes" || name == "chacha" ? name : "";
+}
+
+// Whether the server's parser certainly reads KEY as it is when it is supplied in this way.
+bool IsReadVerbatim(const std::string& key, const std::optional<std::string>& source) {
+  const auto is_among = [&](const char* others) {
+    return std::ranges::all_of(key, [&](unsigned char c) {
+      return std::isalnum(c) != 0 ||
+             std::string_view(others).find(static_cast<char>(c)) != key.npos;
+    });
+  };
+  if (source == "bare" || source == "environment")
+    return !key.empty() && std::isalpha(static_cast<unsigned char>(key[0])) != 0 && is_among("-_");
+  if (source == "double_quoted" || source == "single_quoted") return is_among("-_ ,.!?:;#/=+*()");
+  return source != "missing_environment";
+}
+
+// How long a step may take on a slow machine.
+int64_t AllowanceMs(const scenario::Action& action, size_t nodes) {
+  constexpr int64_t kStepMs = 200;
+  constexpr int64_t kMessageMs = 5;
+  constexpr int64_t kSlowStepMs = 10'000;
+  int64_t ms = kStepMs;
+  if (const auto* publish = scenario::As<scenario::Publish>(action))
+    ms += kMessageMs * static_cast<int64_t>(publish->payloads.size());
+  if (scenario::Is<scenario::Start, scenario::Stop, scenario::Kill, scenario::Elect,
+                   scenario::Await, scenario::AwaitStream, scenario::StepDown,
+                   scenario::MqttReceive>(action))
+    ms += kSlowStepMs;
+  return ms * static_cast<int64_t>(nodes);
+}
+
 }  // namespace
 
+JetstreamModel::JetstreamModel(std::map<std::string, std::string> keys, uint64_t nodes)
+    : keys_(std::move(keys)), nodes_(nodes) {}
+
 std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
-                                             const verdict::Observation& seen) {
+                                             const verdict::Observation& seen,
+                                             const std::string& node) {
   findings_.clear();
-  if (const auto* wait = std::get_if<scenario::Wait>(&action)) now_ms_ += wait->ms;
-  if (const auto* tamper = std::get_if<scenario::Tamper>(&action)) Follow(*tamper);
+  const auto* wait = std::get_if<scenario::Wait>(&action);
+  const int64_t waited_ms = wait == nullptr ? 0 : wait->ms;
+  now_.waited_ms += waited_ms;
+  now_.allowed_ms += waited_ms + AllowanceMs(action, nodes_.size());
+  if (const auto* tamper = std::get_if<scenario::Tamper>(&action)) Follow(*tamper, !node.empty());
+  if (const auto* use = scenario::As<scenario::UseAccount>(action)) account_ = use->account;
+  const std::vector<Node*> nodes = NodesOf(node, seen.node);
+  const bool is_killed = std::holds_alternative<scenario::Kill>(action);
+  if (is_killed || std::holds_alternative<scenario::Stop>(action)) End(nodes, is_killed);
   if (is_silent_) return {};
   if (const auto* start = std::get_if<scenario::Start>(&action)) {
-    Follow(*start, std::get<verdict::Started>(seen.outcome));
-  } else if (const auto* publish = std::get_if<scenario::Publish>(&action)) {
-    Follow(*publish, std::get<verdict::Published>(seen.outcome));
-  } else if (const auto* read = std::get_if<scenario::Read>(&action)) {
-    Follow(*read, std::get<verdict::Read>(seen.outcome));
-  } else if (std::holds_alternative<scenario::Stop>(action)) {
-    EndRun(false);
-  } else if (std::holds_alternative<scenario::Kill>(action)) {
-    EndRun(true);
-  } else if (const auto* of_stream = std::get_if<scenario::JetstreamStep>(&action)) {
-    const auto follow = [&](const auto& step) {
-      if constexpr (std::is_same_v<std::decay_t<decltype(step)>, scenario::Fetch>)
-        Follow(step, std::get<verdict::Read>(seen.outcome));
-      else if constexpr (requires { this->Follow(step, std::string()); })
-        Follow(step, std::get<verdict::Answered>(seen.outcome).error);
-    };
-    std::visit(follow, *of_stream);
+    const auto& started = std::get<verdict::Started>(seen.outcome);
+    nodes.size() == nodes_.size() ? StartAll(start->settings, started)
+                                  : StartSome(nodes, start->settings, started);
+  } else if (std::holds_alternative<scenario::Elect>(action)) {
+    HandOver(RunEnd::kHandover);
+  } else {
+    FollowClient(action, seen.outcome);
   }
   return std::move(findings_);
 }
@@ -52,170 +92,236 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
 std::vector<StoredStream> JetstreamModel::Stored() const {
   std::vector<StoredStream> stored;
   if (is_silent_) return stored;
-  for (const auto& [name, held] : streams_) {
+  for (const auto& [key, held] : contents_.streams) {
     // Two streams of one name share a folder, so nothing is known of its files.
-    if (streams_.count(name) == 1) stored.push_back(held.stream.Stored());
+    if (contents_.streams.count(key) == 1 && !held.stream.config().memory)
+      stored.push_back({key.first, key.second, held.stream.Stored()});
   }
   return stored;
 }
 
-JetstreamModel::Sight JetstreamModel::SightOf(const Sealing& sealing) const {
-  const auto can_read = [&](const std::string& key) { return readable_.contains(key); };
-  if (std::ranges::all_of(sealing.keys, can_read)) return Sight::kOpen;
-  return std::ranges::any_of(sealing.keys, can_read) ? Sight::kMaybe : Sight::kShut;
+// Keys
+
+JetstreamModel::Startup JetstreamModel::StartupOf(const scenario::Settings& settings) const {
+  const auto bytes_of = [&](const auto& name) { return name ? keys_.at(*name) : std::string(); };
+  const auto& name = settings.key_option ? settings.key_option : settings.key_variable;
+  const std::string key = bytes_of(name);
+  const std::string previous = bytes_of(settings.previous_key);
+  const std::string cipher = CanonicalCipher(settings.cipher.value_or("chacha"));
+  Startup startup{{key, key.empty() ? "" : cipher, true, settings.server.has_value(), true}, {""}};
+  if (!key.empty()) startup.readable.insert({key, previous});
+  startup.is_unspecified = !settings.arguments.empty() || HasOwnSection(settings) ||
+                           cipher.empty() || !IsReadVerbatim(key, settings.key_source) ||
+                           !IsReadVerbatim(previous, settings.previous_key_source);
+  return startup;
 }
 
-// What this start is to what was SEALED so.
-JetstreamModel::Change JetstreamModel::ChangeOf(const Sealing& sealed) const {
-  if (SightOf(sealed) == Sight::kShut) return Change::kWrongKey;
-  if (sealed.keys == std::set<std::string>{""} && !key_.empty()) return Change::kEncryption;
-  if (sealed.keys != std::set<std::string>{key_}) return Change::kKey;
-  if (sealed.cipher != cipher_) return Change::kCipher;
+JetstreamModel::Access JetstreamModel::AccessTo(const Encryption& encryption) const {
+  const auto can_read = [&](const std::string& key) { return startup_.readable.contains(key); };
+  if (std::ranges::all_of(encryption.keys, can_read)) return Access::kReadable;
+  return std::ranges::any_of(encryption.keys, can_read) ? Access::kMaybe : Access::kUnreadable;
+}
+
+// What the latest start does to data with this ENCRYPTION.
+JetstreamModel::Change JetstreamModel::ChangeOf(const Encryption& encryption) const {
+  const Node& node = startup_.node;
+  if (AccessTo(encryption) == Access::kUnreadable) return Change::kWrongKey;
+  if (encryption.keys == std::set<std::string>{""} && !node.key.empty()) return Change::kEncryption;
+  if (encryption.keys != std::set<std::string>{node.key}) return Change::kKey;
+  if (encryption.cipher != node.cipher) return Change::kCipher;
   return is_upgrade_ ? Change::kUpgrade : Change::kNone;
 }
 
-void JetstreamModel::Follow(const scenario::Start& start, const verdict::Started& seen) {
-  const scenario::Settings& s = start.settings;
-  const auto bytes_of = [&](const auto& name) { return name ? keys_.at(*name) : std::string(); };
-  key_ = bytes_of(s.key_option ? s.key_option : s.key_variable);
-  cipher_ = key_.empty() ? "" : s.cipher.value_or(kDefaultCipher);
-  const std::string previous = bytes_of(s.previous_key);
-  readable_ = {""};
-  if (!key_.empty()) readable_.insert({key_, previous});
-  const bool is_odd = ((s.key_option || s.key_variable) && key_.empty()) || !s.arguments.empty() ||
-                      HasOwnSection(s) || (s.cipher && *s.cipher != "AES" && *s.cipher != "CHACHA");
-  const bool is_downgrade = has_started_ && !is_older_ && s.server;
-  if (is_odd || is_downgrade) {
-    may_refuse_ = !is_odd;
+// What the server can read is under its own key from now on; if it refused to start, it may be.
+void JetstreamModel::Convert(Encryption& encryption, bool has_started) const {
+  if (AccessTo(encryption) != Access::kReadable) return;
+  if (has_started) encryption = {{startup_.node.key}, startup_.node.cipher};
+  encryption.keys.insert(startup_.node.key);
+}
+
+void JetstreamModel::Open(Protection& protection, const std::string& account,
+                          bool has_started) const {
+  protection.was_upgraded = protection.was_upgraded || is_upgrade_;
+  // A server does not look at the files of an account that it does not know.
+  if (!accounts_.contains(account)) {
+    protection.access = Access::kMaybe;
+    return;
+  }
+  const Change change = ChangeOf(protection.encryption);
+  protection.change = std::max(protection.change, change);
+  protection.consumer_change = std::max(protection.consumer_change, change);
+  protection.access = AccessTo(protection.encryption);
+  Convert(protection.encryption, has_started);
+}
+
+JetstreamModel::Protection JetstreamModel::NewProtection() const {
+  Protection protection{{{}, startup_.node.cipher}};
+  for (const Node& node : nodes_) {
+    if (node.runs) protection.encryption.keys.insert(node.key);
+  }
+  return protection;
+}
+
+bool JetstreamModel::IsEncrypting() const {
+  return std::ranges::none_of(nodes_, [](const Node& node) { return node.key.empty(); });
+}
+
+// Starts and ends
+
+std::vector<JetstreamModel::Node*> JetstreamModel::NodesOf(const std::string& role,
+                                                           const std::string& name) {
+  std::vector<Node*> nodes;
+  for (size_t i = 0; i < nodes_.size(); ++i) {
+    const bool is_named = name == std::string(1, static_cast<char>('a' + i));
+    if (role.empty() || role == "all" || (role == "stopped" ? !nodes_[i].runs : is_named))
+      nodes.push_back(&nodes_[i]);
+  }
+  return nodes;
+}
+
+uint64_t JetstreamModel::NodesDown() const {
+  return static_cast<uint64_t>(std::ranges::count(nodes_, false, &Node::runs));
+}
+
+bool JetstreamModel::IsServed(uint64_t replicas) const {
+  return accounts_.contains(account_) && 2 * NodesDown() < std::min(replicas, nodes_.size());
+}
+
+void JetstreamModel::StartAll(const scenario::Settings& settings, const verdict::Started& seen) {
+  startup_ = StartupOf(settings);
+  const auto has_run = [&](bool is_older) {
+    return std::ranges::any_of(
+        nodes_, [&](const Node& node) { return node.has_started && node.is_older == is_older; });
+  };
+  if (startup_.is_unspecified || (startup_.node.is_older && has_run(false))) {
+    may_refuse_ = !startup_.is_unspecified;
     is_silent_ = seen.ok;
     return;
   }
-  is_upgrade_ = has_started_ && is_older_ && !s.server;
-  may_refuse_ =
-      SightOf(store_) != Sight::kOpen || std::ranges::any_of(streams_, [&](const auto& entry) {
-        return SightOf(entry.second.sealing) != Sight::kOpen;
-      });
-  if (!seen.ok && !may_refuse_)
-    Say(has_started_ ? ChangeOf(store_) : Change::kNone,
-        "the server must start, and refused: " + seen.refusal);
-  Seal(store_, seen.ok);
-  for (auto& [name, held] : streams_) {
-    const Change change = ChangeOf(held.sealing);
-    held.change = std::max(held.change, change);
-    held.of_consumers = std::max(held.of_consumers, change);
-    held.was_upgraded = held.was_upgraded || is_upgrade_;
-    held.sight = SightOf(held.sealing);
-    Seal(held.sealing, seen.ok);
-    held.stream.BeginRun(now_ms_);
+  is_upgrade_ = !startup_.node.is_older && has_run(true);
+  accounts_ = {settings.accounts.begin(), settings.accounts.end()};
+  if (accounts_.empty()) accounts_ = {scenario::kGlobalAccount};
+  has_mqtt_ = settings.mqtt.value_or(false);
+  may_refuse_ = AccessTo(contents_.encryption) != Access::kReadable ||
+                std::ranges::any_of(contents_.streams, [&](const auto& entry) {
+                  return AccessTo(entry.second.encryption) != Access::kReadable;
+                });
+  // A server would do well to refuse a key that is given but empty.
+  const bool has_empty_key =
+      (settings.key_option || settings.key_variable) && startup_.node.key.empty();
+  if (!seen.ok && !may_refuse_ && !has_empty_key) {
+    Report(has_run(true) || has_run(false) ? ChangeOf(contents_.encryption) : Change::kNone,
+           {"the server must start, and refused: " + seen.refusal, verdict::Since::kSuite02});
   }
+  Convert(contents_.encryption, seen.ok);
+  for (auto& [account, mqtt] : contents_.mqtt) Open(mqtt, account, seen.ok);
+  for (auto& [key, held] : contents_.streams) Open(held, key.first, seen.ok);
   if (!seen.ok) return;
-  ForgetAnew();
-  has_started_ = true;
-  is_older_ = s.server.has_value();
+  std::ranges::fill(nodes_, startup_.node);
+  for (auto& [key, held] : contents_.streams) {
+    held.stream.Advance(now_, IsEncrypting());
+    held.stream.BeginRun();
+  }
+  ForgetReplacements();
 }
 
-// What the server can read is from now on under its own key; where it refused to start, maybe.
-void JetstreamModel::Seal(Sealing& sealing, bool has_started) const {
-  if (SightOf(sealing) != Sight::kOpen) return;
-  if (has_started) sealing = {{key_}, cipher_};
-  sealing.keys.insert(key_);
+// Each node converts its own files, so the streams are under the keys of all nodes at once.
+void JetstreamModel::StartSome(const std::vector<Node*>& nodes, const scenario::Settings& settings,
+                               const verdict::Started& seen) {
+  const bool is_first = std::ranges::none_of(nodes_, &Node::has_started);
+  startup_ = StartupOf(settings);
+  std::set<std::string> accounts(settings.accounts.begin(), settings.accounts.end());
+  if (accounts.empty()) accounts = {scenario::kGlobalAccount};
+  if (is_first) accounts_ = accounts;
+  has_mqtt_ = settings.mqtt.value_or(false) && (has_mqtt_ || is_first);
+  Change change = Change::kNone;
+  bool is_downgrade = false;
+  for (const Node* node : nodes) {
+    is_upgrade_ = node->is_older && !startup_.node.is_older;
+    is_downgrade |= node->has_started && !node->is_older && startup_.node.is_older;
+    if (node->has_started) change = std::max(change, ChangeOf({{node->key}, node->cipher}));
+  }
+  const bool are_readable = std::ranges::all_of(contents_.streams, [](const auto& entry) {
+    return entry.second.access == Access::kReadable;
+  });
+  may_refuse_ = change == Change::kWrongKey || is_downgrade || !are_readable;
+  if (may_refuse_ || startup_.is_unspecified || accounts != accounts_) {
+    is_silent_ = seen.ok || nodes.size() > 1;
+    return;
+  }
+  if (!seen.ok) {
+    is_silent_ = nodes.size() > 1;  // Which of them run is not known.
+    return Report(change, {"a node must start, and refused: " + seen.refusal});
+  }
+  for (Node* node : nodes) *node = startup_.node;
+  contents_.encryption = {{}, startup_.node.cipher};
+  for (const Node& node : nodes_) {
+    if (node.has_started) contents_.encryption.keys.insert(node.key);
+  }
+  const auto convert = [&](Protection& protection) {
+    protection.encryption = contents_.encryption;
+    protection.change = std::max(protection.change, change);
+    protection.consumer_change = std::max(protection.consumer_change, change);
+    protection.was_upgraded = protection.was_upgraded || is_upgrade_;
+  };
+  for (auto& [account, mqtt] : contents_.mqtt) convert(mqtt);
+  for (auto& [key, held] : contents_.streams) convert(held);
+  HandOver(RunEnd::kHandover);
 }
 
-// Where a stream can be read again, nothing is known of the one that was made in its place.
-void JetstreamModel::ForgetAnew() {
-  for (auto entry = streams_.begin(); entry != streams_.end(); ++entry) {
-    if (entry->second.sight != Sight::kOpen) continue;
-    for (auto next = std::next(entry); next != streams_.end() && next->first == entry->first;) {
+// Where a stream is readable again, nothing is known of the one that was created in its place.
+void JetstreamModel::ForgetReplacements() {
+  Streams& streams = contents_.streams;
+  for (auto entry = streams.begin(); entry != streams.end(); ++entry) {
+    if (entry->second.access != Access::kReadable) continue;
+    for (auto next = std::next(entry); next != streams.end() && next->first == entry->first;) {
       entry->second.stream.AllowMore();
-      next = streams_.erase(next);
+      next = streams.erase(next);
     }
   }
 }
 
-// What is in memory is gone, or comes back from elsewhere.
-void JetstreamModel::EndRun(bool is_killed) {
-  std::erase_if(streams_, [](const auto& entry) { return entry.second.stream.made().memory; });
-  for (auto& [name, held] : streams_) held.stream.EndRun(is_killed, now_ms_);
+void JetstreamModel::End(const std::vector<Node*>& nodes, bool is_killed) {
+  const bool was_whole = NodesDown() == 0;
+  for (Node* node : nodes) node->runs = false;
+  if (is_silent_) return;
+  const bool is_last = NodesDown() == nodes_.size();
+  // What is in memory is gone with a majority of its replicas. A cluster recreates the stream.
+  std::erase_if(contents_.streams, [&](const auto& entry) {
+    const scenario::MakeStream& config = entry.second.stream.config();
+    const bool is_lost = config.memory && 2 * NodesDown() >= config.replicas;
+    if (is_lost && nodes_.size() > 1) contents_.former[entry.first] = false;
+    return is_lost;
+  });
+  for (auto& [key, held] : contents_.streams)
+    Report(held, held.change, held.stream.TakeLateObjection());
+  // Only a stop of all nodes at once certainly leaves each stream complete on one of them.
+  const RunEnd partial = is_killed ? RunEnd::kNodeKill : RunEnd::kHandover;
+  HandOver(!is_last || !was_whole ? partial : is_killed ? RunEnd::kKill : RunEnd::kStop);
 }
 
-JetstreamModel::Held* JetstreamModel::Find(const std::string& name) {
-  Held* found = nullptr;
-  const auto [begin, end] = streams_.equal_range(name);
-  for (auto entry = begin; entry != end; ++entry) {
-    Held& held = entry->second;
-    if (held.sight == Sight::kOpen) found = &held;
-    if (held.sight == Sight::kMaybe && found == nullptr) found = &held;
+// Every stream loses its server, or may.
+void JetstreamModel::HandOver(RunEnd end) {
+  for (auto& [key, held] : contents_.streams) {
+    CatchUp(key.first, held.stream);
+    held.stream.MakeRoomForArrivals();
   }
-  return found;
-}
-
-JetstreamModel::Held* JetstreamModel::FindFor(const std::string& subject) {
-  for (auto& [name, held] : streams_) {
-    if (held.stream.Takes(subject) && Find(name) == &held) return &held;
+  for (auto& [key, held] : contents_.streams) {
+    held.stream.EndRun(end);
+    held.stream.BeginRun();
   }
-  return nullptr;
-}
-
-void JetstreamModel::Say(Change change, const std::string& wrong) {
-  constexpr const char* kRequirements[] = {"J-kept",          "J-upgrade",    "J-encrypt-later",
-                                           "J-change-cipher", "J-change-key", "J-wrong-key"};
-  findings_.push_back(
-      {"model", kRequirements[static_cast<size_t>(change)], verdict::Level::kMust, wrong});
-}
-
-void JetstreamModel::Say(const Held& held, Change change, const std::string& wrong) {
-  if (wrong.empty()) return;
-  const bool is_old = change == Change::kNone && held.was_upgraded;
-  Say(is_old ? Change::kUpgrade : change, wrong);
-}
-
-// It is gone: no more is said of it.
-void JetstreamModel::Lose(const Held& held) {
-  const auto found =
-      std::ranges::find_if(streams_, [&](const auto& entry) { return &entry.second == &held; });
-  streams_.erase(found);
-}
-
-void JetstreamModel::Follow(const scenario::Publish& publish, const verdict::Published& seen) {
-  Held* held = FindFor(publish.channel);
-  if (held == nullptr) return;
-  if (held->sight == Sight::kMaybe) {
-    if (seen.acked > 0) held->stream.AllowMore();
-    return;
-  }
-  for (size_t i = 0; i < seen.acked; ++i)
-    held->stream.Publish(publish.channel, publish.payloads[i], !key_.empty());
-  if (seen.acked == publish.payloads.size()) return;
-  Say(*held, held->change,
-      "a message for " + held->stream.made().stream + " is refused: " + seen.error);
-  held->stream.DoubtAll();
-}
-
-void JetstreamModel::Follow(const scenario::Read& read, const verdict::Read& seen) {
-  Held* held = Find(read.channel);
-  if (held == nullptr || held->sight == Sight::kMaybe) return;
-  if (!seen.error.empty()) {
-    Say(*held, held->change,
-        "the stream " + read.channel + " is lost (messages: " +
-            std::to_string(held->stream.message_count()) + "): " + seen.error);
-    return Lose(*held);
-  }
-  Say(*held, held->change, held->stream.JudgeRead(read, seen));
-  const bool is_whole = read.from == scenario::From::kFirst && seen.deliveries.size() < read.max;
-  if (is_whole) held->change = Change::kNone;
+  for (auto& [account, mqtt] : contents_.mqtt) mqtt.state.EndRun(end != RunEnd::kStop, now_);
 }
 
 // Nothing is promised for files that others wrote, except for a whole store that was one before.
-void JetstreamModel::Follow(const scenario::Tamper& tamper) {
+void JetstreamModel::Follow(const scenario::Tamper& tamper, bool is_of_one_node) {
   for (const scenario::TamperOperation& operation : tamper.operations) {
     const auto* save = std::get_if<scenario::SaveCopy>(&operation);
     const std::string* restored = RestoredOf(operation);
     if (save != nullptr) {
-      if (save->file == "." && !is_silent_) copies_[save->name] = {streams_, store_};
+      if (save->file == "." && !is_silent_ && !is_of_one_node) copies_[save->name] = contents_;
     } else if (restored != nullptr && copies_.contains(*restored)) {
-      const Copy& copy = copies_.at(*restored);
-      streams_ = copy.streams;
-      store_ = copy.sealing;
+      contents_ = copies_.at(*restored);
       is_silent_ = false;
     } else {
       is_silent_ = true;
@@ -223,78 +329,37 @@ void JetstreamModel::Follow(const scenario::Tamper& tamper) {
   }
 }
 
-void JetstreamModel::Follow(const scenario::MakeStream& made, const std::string& error) {
-  Held* held = Find(made.stream);
-  if (held != nullptr && held->sight == Sight::kMaybe) return;
-  if (held != nullptr) {
-    if (!error.empty() && held->stream.made() == made)
-      Say(*held, held->change,
-          "the stream " + made.stream + ", made as before, is refused: " + error);
-    return;
-  }
-  if (error.empty()) {
-    streams_.emplace(made.stream, Held{JetstreamStream(made), {{key_}, cipher_}});
-    return;
-  }
-  const bool may_refuse = std::ranges::any_of(streams_, [&](const auto& entry) {
-    const auto takes = [&](const auto& subject) { return entry.second.stream.Takes(subject); };
-    return entry.second.sight != Sight::kOpen || std::ranges::any_of(made.subjects, takes) ||
-           takes(made.stream);
-  });
-  if (!may_refuse) Say(Change::kNone, "the stream " + made.stream + " cannot be made: " + error);
-}
-
-void JetstreamModel::Follow(const scenario::RemoveStream& removed, const std::string& error) {
-  if (error.empty()) streams_.erase(removed.stream);
-}
-
-void JetstreamModel::Follow(const scenario::RemoveMessages& removed, const std::string& error) {
-  Held* held = Find(removed.stream);
-  if (held == nullptr) return;
-  if (error.empty() && held->sight == Sight::kOpen) {
-    held->stream.Remove(removed.sequences, removed.erase);
-  } else {
-    held->stream.DoubtRemoval(removed.sequences);
+// A reload never changes the key or the cipher, but it may add accounts.
+void JetstreamModel::Follow(const scenario::Reload& reload, const std::string& error) {
+  const std::vector<std::string>& added = reload.changes.accounts;
+  if (HasOwnSection(reload.changes)) is_silent_ = true;
+  if (added.empty()) return;
+  accounts_.erase(scenario::kGlobalAccount);
+  // A server refuses the whole file if it tries to change the encryption too.
+  const bool changes_encryption = !reload.key_option.empty() || reload.remove_key ||
+                                  reload.changes.cipher || reload.changes.previous_key;
+  if (error.empty() && !changes_encryption) accounts_.insert(added.begin(), added.end());
+  for (auto& [key, held] : contents_.streams) {
+    if (key.first == scenario::kGlobalAccount) held.access = Access::kMaybe;
+    // The server may open the streams that an added account had in an earlier run.
+    if (held.access == Access::kMaybe) Convert(held.encryption, /*has_started=*/false);
   }
 }
 
-void JetstreamModel::Follow(const scenario::Purge& purge, const std::string& error) {
-  Held* held = Find(purge.stream);
-  if (held == nullptr) return;
-  if (error.empty() && held->sight == Sight::kOpen) {
-    held->stream.Purge(purge);
-  } else {
-    held->stream.DoubtAll();
-  }
+// Findings
+
+void JetstreamModel::Report(Change change, const Objection& objection) {
+  constexpr const char* kRequirements[] = {"J-kept",          "J-upgrade",    "J-encrypt-later",
+                                           "J-change-cipher", "J-change-key", "J-wrong-key"};
+  if (!objection) return;
+  findings_.push_back({"model", kRequirements[static_cast<size_t>(change)], verdict::Level::kMust,
+                       objection.text, objection.since});
 }
 
-void JetstreamModel::Follow(const scenario::MakeConsumer& made, const std::string& error) {
-  Held* held = Find(made.stream);
-  if (held == nullptr || held->sight != Sight::kOpen) return;
-  if (error.empty()) return held->stream.Make(made);
-  if (held->stream.HasConsumer(made.consumer)) return;
-  Say(*held, held->change,
-      "the consumer " + made.consumer + " of " + made.stream + " cannot be made: " + error);
-}
-
-void JetstreamModel::Follow(const scenario::AckFetched& acked, const std::string& error) {
-  Held* held = Find(acked.stream);
-  if (held == nullptr || held->sight != Sight::kOpen) return;
-  error.empty() ? held->stream.Ack(acked, now_ms_) : held->stream.DoubtAcks(acked);
-}
-
-void JetstreamModel::Follow(const scenario::Fetch& fetch, const verdict::Read& seen) {
-  Held* held = Find(fetch.stream);
-  if (held == nullptr || held->sight != Sight::kOpen || !held->stream.HasConsumer(fetch.consumer))
-    return;
-  if (seen.error.empty()) {
-    Say(*held, held->of_consumers, held->stream.JudgeFetch(fetch, seen, now_ms_));
-    held->of_consumers = Change::kNone;
-    return;
-  }
-  Say(*held, held->of_consumers,
-      "the consumer " + fetch.consumer + " of " + fetch.stream + " is lost: " + seen.error);
-  held->stream.Forget(fetch.consumer);
+void JetstreamModel::Report(const Protection& protection, Change change,
+                            const Objection& objection) {
+  const bool is_old = change == Change::kNone && protection.was_upgraded;
+  Report(is_old ? Change::kUpgrade : change, objection);
 }
 
 }  // namespace atrest::oracle

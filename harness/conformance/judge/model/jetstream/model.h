@@ -1,13 +1,16 @@
 // The model of JetStream: what the documentation of nats-server promises for encrypted stores. It
-// follows a scenario's steps, knows under which key each stream is sealed, and judges every answer.
+// follows a scenario's steps, knows under which key each stream is encrypted, and judges every
+// answer. What a single stream does is in stream.h.
 // - What a server acknowledged is there after any start with the right keys: after stops and kills,
-//   after encryption came on, after a change of the cipher, after a change of the key with the
-//   previous one given, after an upgrade.
+//   after encryption was enabled, after a change of the cipher, after a change of the key with the
+//   previous one given, and after an upgrade. In a cluster, the nodes may do this one at a time.
 // - Under a wrong key, or none, a stream may be absent, and a server may refuse to start. Nothing
-//   is destroyed: with the right key all is there again, also if a client made it meanwhile.
-// A finding is for the requirement of what happened to the stream since it was last seen whole.
-// Not judged: streams in memory after a start, downgrades, empty keys, anything after a change to
-// files, except that the whole store was saved and is put back.
+//   is destroyed: with the right key all is there again, also if a client created it meanwhile.
+// - While a node is down, a stream or a consumer that may lack a majority may give errors.
+// A finding cites the requirement for what happened to the stream since it was last read in full.
+// Not judged: streams in memory after a start, downgrades, single nodes with a wrong key, and
+// anything after a change to files, except that the whole store was saved and is put back.
+// The implementation is in model.cc (servers and keys) and model_clients.cc.
 // Threads: none shared.
 #pragma once
 
@@ -16,10 +19,14 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/conformance/judge/model/finding.h"
+#include "harness/conformance/judge/model/jetstream/mqtt.h"
+#include "harness/conformance/judge/model/jetstream/stored.h"
 #include "harness/conformance/judge/model/jetstream/stream.h"
+#include "harness/scenario/jetstream/buckets.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
 
@@ -27,81 +34,148 @@ namespace atrest::oracle {
 
 class JetstreamModel {
  public:
-  // KEYS: the scenario's, by name.
-  explicit JetstreamModel(std::map<std::string, std::string> keys) : keys_(std::move(keys)) {}
+  // KEYS: the scenario's, by name. NODES: 1 for a single server.
+  explicit JetstreamModel(std::map<std::string, std::string> keys, uint64_t nodes = 1);
 
-  // Follows one step and judges its outcome. REQUIRES: SEEN has the outcome of a step like ACTION.
-  std::vector<Finding> Observe(const scenario::Action& action, const verdict::Observation& seen);
+  // Follows one step and judges its outcome. NODE is the node or the role that the step names, if
+  // any; of several nodes, SEEN is one that refused to start, or else any.
+  // REQUIRES: SEEN has the outcome of a step like ACTION.
+  std::vector<Finding> Observe(const scenario::Action& action, const verdict::Observation& seen,
+                               const std::string& node = "");
 
   // Whether a start that was refused just now may have been so for what it found in its files.
   bool FoundReasonToRefuse() const { return may_refuse_; }
+  // Whether it has given up judging, for one of the reasons above.
+  bool is_silent() const { return is_silent_; }
 
-  // What must be in the files. REQUIRES: the server has ended.
+  // What must be in the files. REQUIRES: no server runs.
   std::vector<StoredStream> Stored() const;
 
  private:
-  // What happened to a stream, the gravest last.
+  // What happened to stored data, the gravest last.
   enum class Change { kNone, kUpgrade, kEncryption, kCipher, kKey, kWrongKey };
-  // What the running server can read of it.
-  enum class Sight { kOpen, kMaybe, kShut };
-  struct Sealing {
-    std::set<std::string> keys;  // it is under one of them; "" for none
+  // Whether the running server can read it.
+  enum class Access { kReadable, kMaybe, kUnreadable };
+  struct Encryption {
+    std::set<std::string> keys;  // It is under one of them; "" for none.
     std::string cipher;
   };
-  struct Held {
-    JetstreamStream stream;
-    Sealing sealing;
-    Sight sight = Sight::kOpen;
-    Change change = Change::kNone;        // since it was last seen whole
-    Change of_consumers = Change::kNone;  // since one of them last handed out what it had to
+  struct Protection {
+    Encryption encryption;
+    Access access = Access::kReadable;
+    Change change = Change::kNone;           // Since it was last read in full.
+    Change consumer_change = Change::kNone;  // Since a consumer last delivered what it had to.
     bool was_upgraded = false;
   };
-  // By the streams' names. There are two of one name where a client made one anew whose data could
-  // not be read.
-  using Streams = std::multimap<std::string, Held>;
-  struct Copy {
+  struct Held : Protection {
+    JetstreamStream stream;
+  };
+  struct HeldMqtt : Protection {
+    MqttState state = {};
+    bool is_known = true;
+  };
+  using StreamKey = std::pair<std::string, std::string>;  // The account and the stream.
+  // There are two streams of one name if a client created one whose data could not be read.
+  using Streams = std::multimap<StreamKey, Held>;
+  // All that a copy of the store's directory holds.
+  struct Contents {
     Streams streams;
-    Sealing sealing;
+    std::map<StreamKey, bool> former;      // True if a client deleted it, false if it is forgotten.
+    std::map<std::string, HeldMqtt> mqtt;  // By account.
+    Encryption encryption = {{""}, ""};    // Of what the last server that ran has written.
+  };
+  struct Node {
+    std::string key = {};
+    std::string cipher = {};
+    bool has_started = false;
+    bool is_older = false;
+    bool runs = false;
+  };
+  // The settings of a start, as far as they matter here.
+  struct Startup {
+    Node node;
+    std::set<std::string> readable;  // Keys.
+    bool is_unspecified = false;     // The documentation does not say what these settings do.
   };
 
-  void Follow(const scenario::Start& start, const verdict::Started& seen);
+  // model.cc
+  Startup StartupOf(const scenario::Settings& settings) const;
+  std::vector<Node*> NodesOf(const std::string& role, const std::string& name);
+  void StartAll(const scenario::Settings& settings, const verdict::Started& seen);
+  void StartSome(const std::vector<Node*>& nodes, const scenario::Settings& settings,
+                 const verdict::Started& seen);
+  void End(const std::vector<Node*>& nodes, bool is_killed);
+  void HandOver(RunEnd end);
+  void Follow(const scenario::Tamper& tamper, bool is_of_one_node);
+  void Follow(const scenario::Reload& reload, const std::string& error);
+  Access AccessTo(const Encryption& encryption) const;
+  Change ChangeOf(const Encryption& encryption) const;
+  void Convert(Encryption& encryption, bool has_started) const;
+  void Open(Protection& protection, const std::string& account, bool has_started) const;
+  void ForgetReplacements();
+  Protection NewProtection() const;
+  bool IsEncrypting() const;
+  uint64_t NodesDown() const;
+  // Whether requests to something with so many replicas must be answered in the current account.
+  bool IsServed(uint64_t replicas) const;
+  void Report(Change change, const Objection& objection);
+  void Report(const Protection& protection, Change change, const Objection& objection);
+
+  // model_clients.cc
+  void FollowClient(const scenario::Action& action, const verdict::Outcome& outcome);
+  // What a client that names the stream gets: the one that is readable, else one that may be.
+  Held* Find(const StreamKey& key);
+  // A stream of the current account that is certainly readable, brought up to the present step.
+  Held* Prepare(const std::string& name);
+  void CatchUp(const std::string& account, JetstreamStream& stream, size_t depth = 0);
+  // The readable streams of the current account, or those that may be, that capture PATTERN.
+  std::vector<Held*> Capturing(const std::string& pattern);
+  bool IsInTheWay(const scenario::MakeStream& config) const;
+  std::string NameOf(const std::string& stream) const;
+  void Add(JetstreamStream stream);
+  void NoteCopier(const JetstreamStream& stream);
+  void Forget(const Held& held);
+  // Reports an objection to an answer, unless the answer is an error that a missing node explains.
+  void Judge(Held& held, const std::string& error, const Objection& objection);
   void Follow(const scenario::Publish& publish, const verdict::Published& seen);
   void Follow(const scenario::Read& read, const verdict::Read& seen);
-  void Follow(const scenario::Tamper& tamper);
-  void Follow(const scenario::MakeStream& made, const std::string& error);
-  void Follow(const scenario::RemoveStream& removed, const std::string& error);
-  void Follow(const scenario::RemoveMessages& removed, const std::string& error);
-  void Follow(const scenario::Purge& purge, const std::string& error);
-  void Follow(const scenario::MakeConsumer& made, const std::string& error);
-  void Follow(const scenario::AckFetched& acked, const std::string& error);
-  void Follow(const scenario::Fetch& fetch, const verdict::Read& seen);
-  void EndRun(bool is_killed);
-
-  void ForgetAnew();
-  Sight SightOf(const Sealing& sealing) const;
-  Change ChangeOf(const Sealing& sealing) const;
-  void Seal(Sealing& sealing, bool has_started) const;
-  // What a client that names the stream gets: the one that can be read, else one that maybe can.
-  Held* Find(const std::string& name);
-  Held* FindFor(const std::string& subject);
-  void Lose(const Held& held);
-  void Say(const Held& held, Change change, const std::string& wrong);
-  void Say(Change change, const std::string& wrong);
+  void Follow(const scenario::MakeStream& step, const std::string& error);
+  void Follow(const scenario::UpdateStream& step, const std::string& error);
+  void Follow(const scenario::RemoveStream& step, const std::string& error);
+  void Follow(const scenario::RemoveMessages& step, const std::string& error);
+  void Follow(const scenario::Purge& step, const std::string& error);
+  void Follow(const scenario::AwaitStream& step, const std::string& error);
+  void Follow(const scenario::BackUpStream& step, const std::string& error);
+  void Follow(const scenario::RestoreStream& step, const std::string& error);
+  void Follow(const scenario::MakeConsumer& step, const std::string& error);
+  void Follow(const scenario::RemoveConsumer& step, const std::string& error);
+  void Follow(const scenario::PauseConsumer& step, const std::string& error);
+  void Follow(const scenario::AckFetched& step, const std::string& error);
+  void Follow(const scenario::Fetch& step, const verdict::Read& seen);
+  void Follow(const scenario::PutObject& step, const std::string& error);
+  void Follow(const scenario::RemoveObject& step, const std::string& error);
+  void Follow(const scenario::GetObject& step, const verdict::Read& seen);
+  void Follow(const scenario::MqttPublish& step, const verdict::Published& seen);
+  void Follow(const scenario::MqttReceive& step, const verdict::Read& seen);
+  void Follow(const scenario::StepDown& step, const std::string& error);
+  void Follow(const scenario::Monitor& step, const std::string& error);
+  void WriteObject(const scenario::ObjectWrites& writes, const std::string& error);
+  // The MQTT state of the current account, if the step that gave ERROR can be judged.
+  HeldMqtt* PrepareMqtt(const std::string& error);
 
   std::map<std::string, std::string> keys_;
-  Streams streams_;
-  Sealing store_ = {{""}, ""};  // what the last server that ran has written
-  std::map<std::string, Copy> copies_;
-  // Of the running server.
-  std::set<std::string> readable_;  // keys
-  std::string key_;
-  std::string cipher_;
-  bool has_started_ = false;
-  bool is_older_ = false;
+  Contents contents_;
+  std::map<std::string, Contents> copies_;
+  std::map<std::string, JetstreamStream> backups_;
+  std::vector<Node> nodes_;
+  Startup startup_;  // Of the latest start.
   bool is_upgrade_ = false;
+  std::set<std::string> accounts_;  // Those that certainly have JetStream.
+  bool has_mqtt_ = false;
+  std::string account_ = scenario::kGlobalAccount;  // In which the clients act.
   bool may_refuse_ = false;
   bool is_silent_ = false;
-  int64_t now_ms_ = 0;  // by the scenario's own waits
+  StepClock now_;
   std::vector<Finding> findings_;
 };
 

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/conformance/judge/model/jetstream/subjects.h"
+
 namespace atrest::oracle {
 namespace {
 

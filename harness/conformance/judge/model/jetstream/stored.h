@@ -22,8 +22,8 @@ struct StoredMessage {
   std::string_view subject;
   std::string_view payload;
   Fate fate = Fate::kStored;
-  bool is_encrypted = false;                    // Every server had a key when it was published.
-  std::optional<std::string_view> header = {};  // The header block, if it is known to the byte.
+  bool is_encrypted = false;               // Every server had a key when it was published.
+  std::optional<std::string> header = {};  // The header block, if it is known to the byte.
 };
 
 struct StoredStream {

@@ -1,317 +1,389 @@
 #include "harness/conformance/judge/model/jetstream/stream.h"
 
 #include <algorithm>
+#include <charconv>
 #include <string_view>
-#include <utility>
 
 #include "harness/conformance/judge/model/finding.h"
+#include "harness/conformance/judge/model/jetstream/subjects.h"
 
 namespace atrest::oracle {
 namespace {
 
-constexpr int64_t kMsPerSecond = 1000;
-constexpr int64_t kRemembersMs = 500;  // an ack, at the latest
-constexpr int64_t kSlackMs = 2000;     // a server hands out again soon after the time, not at once
+using PublishBatch = scenario::Publish::Batch;
 
-std::string_view TakeToken(std::string_view& rest) {
-  const size_t dot = std::min(rest.find('.'), rest.size());
-  const std::string_view token = rest.substr(0, dot);
-  rest.remove_prefix(std::min(dot + 1, rest.size()));
-  return token;
+constexpr int64_t kDefaultDuplicateWindowMs = 120'000;
+constexpr std::string_view kCounterPrefix = R"({"val":")";
+
+// Counters have any number of digits; the model follows those that fit comfortably in 64 bits.
+std::optional<int64_t> ParseCounter(std::string_view text) {
+  constexpr int64_t kCounterMax = INT64_MAX / 2;
+  if (text.starts_with('+')) text.remove_prefix(1);
+  int64_t value = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (parsed.ec != std::errc() || value > kCounterMax || value < -kCounterMax) return std::nullopt;
+  return value;
 }
 
-bool Has(const std::vector<verdict::Delivery>& deliveries, uint64_t sequence) {
-  return std::ranges::find(deliveries, sequence, &verdict::Delivery::sequence) != deliveries.end();
-}
+// An error of the API ends with its number. Any other error leaves open what the server did.
+bool IsApiError(const std::string& error) { return error.ends_with(')'); }
 
 }  // namespace
 
-bool IsSubjectOf(const std::string& pattern, const std::string& subject) {
-  std::string_view wanted = pattern;
-  std::string_view given = subject;
-  while (!wanted.empty() && !given.empty()) {
-    const std::string_view token = TakeToken(wanted);
-    if (token == ">") return true;
-    const std::string_view own = TakeToken(given);
-    if (token != "*" && token != own) return false;
-  }
-  return wanted.empty() && given.empty();
+JetstreamStream::JetstreamStream(const scenario::MakeStream& config, std::string name,
+                                 const StepClock& now)
+    : name_(std::move(name)),
+      config_(EffectiveConfig(config)),
+      created_ms_(now.allowed_ms),
+      now_(now),
+      last_(std::max<uint64_t>(config.first_sequence, 1) - 1) {
+  log_.Advance(now);
+  SetLimits();
+  LinkOrigins();
 }
 
 bool JetstreamStream::Takes(const std::string& subject) const {
-  if (made_.bucket) return IsSubjectOf("$KV." + made_.stream.substr(3) + ".>", subject);
-  if (made_.subjects.empty()) return subject == made_.stream;
-  return std::ranges::any_of(made_.subjects,
+  return std::ranges::any_of(config_.subjects,
                              [&](const auto& own) { return IsSubjectOf(own, subject); });
 }
 
-size_t JetstreamStream::message_count() const {
-  return static_cast<size_t>(std::ranges::count_if(
-      messages_, [](const auto& entry) { return entry.second.state == State::kThere; }));
-}
-
-StoredStream JetstreamStream::Stored() const {
-  StoredStream stored{"", made_.stream, {}};
-  for (const auto& [sequence, message] : messages_) {
-    const auto fate =
-        message.state == State::kThere ? StoredMessage::Fate::kStored : message.once_gone;
-    stored.messages.push_back(
-        {sequence, message.subject, message.payload, fate, message.is_encrypted});
+std::vector<StoredMessage> JetstreamStream::Stored() const {
+  using Fate = StoredMessage::Fate;
+  std::vector<StoredMessage> stored;
+  for (const auto& [sequence, message] : log_.all()) {
+    Fate fate = Fate::kUnknown;
+    if (message.is_removal_recorded)
+      fate = message.removal == Removal::kErased ? Fate::kErased : Fate::kDeleted;
+    if (message.presence == Presence::kPresent && message.is_payload_known) fate = Fate::kStored;
+    // The nodes of a replicated stream may have their latest changes only in their Raft logs.
+    if (config_.replicas > 1 && message.changed_ms > flushed_ms_) fate = Fate::kUnknown;
+    stored.push_back({sequence, message.subject, message.payload, fate, message.is_encrypted});
+    if (!message.has_server_headers) stored.back().header = HeaderBlock(message.headers);
   }
   return stored;
 }
 
-// A stream that keeps what somebody is interested in drops what nobody is.
-void JetstreamStream::Publish(const std::string& subject, const std::string& payload,
-                              bool is_encrypted) {
-  const bool is_dropped =
-      made_.retention == scenario::MakeStream::Retention::kInterest && consumers_.empty();
-  messages_[++last_] = {subject, payload, is_dropped ? State::kGoing : State::kThere, is_encrypted};
-  if (made_.bucket) KeepLastOf(subject);
-  KeepLimits();
+void JetstreamStream::Advance(const StepClock& now, bool is_encrypting) {
+  now_ = now;
+  is_encrypting_ = is_encrypting;
+  log_.Advance(now);
+  if (is_opaque_) AllowMore();
 }
 
-void JetstreamStream::KeepLastOf(const std::string& subject) {
-  for (auto& [sequence, message] : messages_) {
-    if (sequence != last_ && message.subject == subject) message.state = State::kGone;
-  }
-}
-
-// The oldest goes first. One that may be there makes the next one doubtful, and what a message
-// takes in a file is not known to the byte.
-void JetstreamStream::KeepLimits() {
-  constexpr uint64_t kAroundMax = 64;
-  uint64_t bytes = 0;
-  for (auto entry = messages_.rbegin(); made_.max_bytes != 0 && entry != messages_.rend();
-       ++entry) {
-    Message& message = entry->second;
-    if (message.state == State::kGone) continue;
-    bytes += message.payload.size() + message.subject.size() + kAroundMax;
-    if (bytes > made_.max_bytes) message.state = State::kMaybe;
-  }
-  if (made_.max_messages == 0) return;
-  uint64_t certain = 0;
-  uint64_t possible = 0;
-  for (auto entry = messages_.rbegin(); entry != messages_.rend(); ++entry) {
-    State& state = entry->second.state;
-    if (state == State::kGone) continue;
-    if (certain >= made_.max_messages) {
-      state = State::kGone;
-    } else if (possible >= made_.max_messages) {
-      state = State::kMaybe;
-    }
-    certain += state == State::kThere ? 1 : 0;
-    ++possible;
-  }
-}
-
-void JetstreamStream::Remove(const std::vector<uint64_t>& sequences, bool erase) {
-  for (const uint64_t sequence : sequences) {
-    const auto entry = messages_.find(sequence);
-    if (entry == messages_.end()) continue;
-    entry->second.state = State::kGone;
-    entry->second.once_gone = erase ? StoredMessage::Fate::kErased : StoredMessage::Fate::kDeleted;
-  }
-}
-
-void JetstreamStream::Purge(const scenario::Purge& purge) {
-  uint64_t kept = 0;
-  for (auto entry = messages_.rbegin(); entry != messages_.rend(); ++entry) {
-    auto& [sequence, message] = *entry;
-    if (!purge.subject.empty() && !IsSubjectOf(purge.subject, message.subject)) continue;
-    if (message.state == State::kGone) continue;
-    if (kept >= purge.keep) {
-      message.state = State::kGone;
-      message.once_gone = StoredMessage::Fate::kDeleted;
-    }
-    kept += message.state == State::kThere ? 1 : 0;
-  }
-}
-
-void JetstreamStream::DoubtRemoval(const std::vector<uint64_t>& sequences) {
-  for (const uint64_t sequence : sequences) {
-    const auto entry = messages_.find(sequence);
-    if (entry != messages_.end() && entry->second.state == State::kThere)
-      entry->second.state = State::kMaybe;
-  }
+void JetstreamStream::AllowMore() {
+  may_have_more_ = true;
+  is_last_exact_ = false;
+  const MessageLog::Limits& limits = log_.limits();
+  const bool may_displace =
+      limits.messages + limits.bytes + limits.per_subject != 0 || config_.allow_rollup;
+  if (!may_displace) return;
+  for (const uint64_t sequence : log_.Select("")) log_.Doubt(sequence, is_opaque_);
+  Disturb("");
 }
 
 void JetstreamStream::DoubtAll() {
-  for (auto& [sequence, message] : messages_) {
-    if (message.state == State::kThere) message.state = State::kMaybe;
+  for (const uint64_t sequence : log_.Select("")) log_.Doubt(sequence);
+  Disturb("");
+  AllowMore();
+}
+
+void JetstreamStream::SetLimits() {
+  log_.SetLimits({config_.max_messages, config_.max_bytes, config_.max_messages_per_subject,
+                  config_.max_age_ms, config_.discard == scenario::MakeStream::Discard::kOld,
+                  config_.allow_ttl});
+  int64_t window_ms = config_.duplicate_window_ms;
+  if (window_ms == 0 && config_.sources.empty()) {
+    window_ms = kDefaultDuplicateWindowMs;
+    if (config_.max_age_ms != 0) window_ms = std::min(window_ms, config_.max_age_ms);
   }
-  may_have_more_ = true;
+  duplicate_window_ms_ = std::min(duplicate_window_ms_, window_ms);
 }
 
-void JetstreamStream::Make(const scenario::MakeConsumer& consumer) {
-  consumers_.try_emplace(consumer.consumer,
-                         Consumer{consumer.ack_wait_s * kMsPerSecond, 0, {}, {}, {}});
-}
+// Publishing
 
-void JetstreamStream::Ack(const scenario::AckFetched& acked, int64_t now_ms) {
-  const auto found = consumers_.find(acked.consumer);
-  if (found == consumers_.end()) return;
-  found->second.last_ack_ms = now_ms;
-  for (const uint64_t sequence : acked.sequences) {
-    found->second.awaited.erase(sequence);
-    found->second.acked_now.insert(sequence);
-    const auto entry = messages_.find(sequence);
-    if (entry != messages_.end() && entry->second.state != State::kGone && !IsWanted(sequence))
-      entry->second.state = State::kGoing;
+StreamMessage JetstreamStream::MessageOf(const scenario::Publish& publish,
+                                         const std::string& subject) const {
+  StreamMessage message{subject, "", publish.headers};
+  message.stored = now_;
+  message.is_encrypted = is_encrypting_;
+  message.has_server_headers =
+      publish.batch != PublishBatch::kNone ||
+      std::ranges::any_of(publish.headers, [](const auto& header) {
+        const std::string& name = header.first;
+        return IsServerHeader(name) && name != "Nats-Msg-Id" && name != "Nats-Rollup";
+      });
+  const std::string* ttl = FindHeader(publish.headers, "Nats-TTL");
+  if (ttl == nullptr || !config_.allow_ttl) return message;
+  const std::optional<int64_t> ttl_ms = ParseDurationMs(*ttl);
+  message.ttl_ms = ttl_ms.value_or(0);
+  if (!ttl_ms) {
+    message.presence = Presence::kDoubtful;
+    message.is_unstable = true;
   }
+  // A message outlives the markers, so that none is missed, unless it replaces them anyway.
+  if (message.ttl_ms > 0 && config_.max_messages_per_subject != 1)
+    message.ttl_ms = std::max(message.ttl_ms, config_.delete_marker_ms);
+  return message;
 }
 
-void JetstreamStream::DoubtAcks(const scenario::AckFetched& acked) {
-  const auto found = consumers_.find(acked.consumer);
-  if (found == consumers_.end()) return;
-  for (const uint64_t sequence : acked.sequences) found->second.awaited.erase(sequence);
-  if (made_.retention != scenario::MakeStream::Retention::kLimits) DoubtRemoval(acked.sequences);
+Admission JetstreamStream::AdmissionOf(const StreamMessage& message) const {
+  const bool is_known = IsComplete() && is_last_exact_;
+  return Admit(message, {config_, log_, is_known ? std::optional(last_) : std::nullopt});
 }
 
-// Whether a message that was acked stays.
-bool JetstreamStream::IsWanted(uint64_t sequence) const {
-  using Retention = scenario::MakeStream::Retention;
-  if (made_.retention == Retention::kLimits) return true;
-  return std::ranges::any_of(consumers_,
-                             [&](const auto& entry) { return !entry.second.IsAcked(sequence); });
-}
-
-void JetstreamStream::BeginRun(int64_t now_ms) {
-  for (auto& [name, consumer] : consumers_) {
-    for (auto& [sequence, when] : consumer.awaited) when = now_ms;
+Objection JetstreamStream::Publish(const scenario::Publish& publish, const verdict::Published& seen,
+                                   std::vector<StreamMessage>& republished) {
+  std::optional<std::string> subject = publish.channel;
+  if (const auto& mapping = config_.transform) {
+    const std::string from = mapping->from.empty() ? ">" : mapping->from;
+    if (IsSubjectOf(from, publish.channel))
+      subject = MapSubject(from, mapping->to, publish.channel);
   }
-}
-
-void JetstreamStream::EndRun(bool is_killed, int64_t now_ms) {
-  bool may_forget = is_killed;
-  for (auto& [name, consumer] : consumers_) {
-    const bool is_late =
-        !consumer.acked_now.empty() && now_ms - consumer.last_ack_ms < kRemembersMs;
-    if (!is_killed && !is_late) consumer.acked.merge(consumer.acked_now);
-    consumer.acked_now.clear();
-    may_forget = may_forget || is_late;
+  const bool is_open_batch = publish.batch == PublishBatch::kOpen;
+  if (!subject || (is_open_batch && !config_.allow_atomic)) {
+    AllowMore();
+    return {};
   }
-  for (auto& [sequence, message] : messages_) {
-    if (message.state == State::kGoing) message.state = may_forget ? State::kMaybe : State::kGone;
+  StreamMessage message = MessageOf(publish, *subject);
+  const std::string* id = FindHeader(publish.headers, "Nats-Msg-Id");
+  const size_t acked = std::min<size_t>(seen.acked, publish.payloads.size());
+  const bool has_sequences = seen.sequences.size() == acked;
+  uint64_t duplicates = seen.duplicates;
+  Objection objection;
+  for (size_t i = 0; i < acked; ++i) {
+    message.payload = publish.payloads[i];
+    const uint64_t sequence = has_sequences ? seen.sequences[i] : 0;
+    const auto earlier = id == nullptr ? message_ids_.end() : message_ids_.find(*id);
+    const bool repeats_sequence =
+        earlier != message_ids_.end() && earlier->second.sequence == sequence;
+    const bool is_duplicate = duplicates > 0 && (repeats_sequence || duplicates == acked - i);
+    duplicates -= is_duplicate ? 1 : 0;
+    Objection found = is_duplicate ? AcceptDuplicate(message) : Accept(message, sequence);
+    if (!objection) objection = std::move(found);
+    if (!is_duplicate) Republish(*log_.Find(last_), republished);
   }
+  MakeRoomForArrivals();
+  if (acked == publish.payloads.size() || (is_open_batch && seen.error.empty())) return objection;
+  message.payload = publish.payloads[acked];
+  Objection refusal = JudgeRefusal(publish, message, seen.error);
+  return refusal ? refusal : objection;
 }
 
-std::string JetstreamStream::Name(uint64_t sequence) const {
-  return made_.stream + ":" + std::to_string(sequence);
-}
-
-std::string JetstreamStream::Listed(const char* what,
-                                    const std::vector<uint64_t>& sequences) const {
-  if (sequences.empty()) return "";
-  std::string text = what;
-  text += ": " + Name(sequences.front());
-  const auto entry = messages_.find(sequences.front());
-  if (entry != messages_.end())
-    text += ", " + Show(entry->second.payload) + " on " + entry->second.subject;
-  if (sequences.size() > 1) text += ", and " + std::to_string(sequences.size() - 1) + " more";
-  return text;
-}
-
-// Of a message that is or was there; "" where it is as it was published.
-std::string JetstreamStream::JudgeDelivery(const verdict::Delivery& delivery) const {
-  const auto entry = messages_.find(delivery.sequence);
-  const std::string came =
-      Name(delivery.sequence) + " came as " + Show(delivery.payload) + " on " + delivery.subject;
-  if (entry == messages_.end()) return may_have_more_ ? "" : "published by nobody: " + came;
-  const Message& message = entry->second;
-  if (message.payload == delivery.payload && message.subject == delivery.subject) return "";
-  return "not as published: " + came + ", and was " + Show(message.payload) + " on " +
-         message.subject;
-}
-
-std::string JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::Read& seen) {
-  using From = scenario::From;
-  if (read.from != From::kFirst && read.from != From::kSequence) return "";
-  const uint64_t from = read.from == From::kSequence ? read.sequence : 1;
-  const bool is_cut = seen.deliveries.size() >= read.max;
-  const uint64_t to = is_cut && !seen.deliveries.empty() ? seen.deliveries.back().sequence : last_;
-  std::vector<uint64_t> lost;
-  std::vector<uint64_t> back;
-  for (const auto& [sequence, message] : messages_) {
-    if (sequence < from || sequence > to) continue;
-    const bool came = Has(seen.deliveries, sequence);
-    if (!came && message.state == State::kThere) lost.push_back(sequence);
-    if (came && message.state == State::kGone) back.push_back(sequence);
+Objection JetstreamStream::JudgeRefusal(const scenario::Publish& publish,
+                                        const StreamMessage& message, const std::string& error) {
+  if (!AdmissionOf(message).may_refuse && !MayRefuseBatch(publish, config_)) {
+    DoubtAll();
+    return {"a message for " + name_ + " is refused: " + error, verdict::Since::kSuite02};
   }
-  std::string wrong = Listed("acked and lost", lost);
-  if (wrong.empty()) wrong = Listed("removed and back", back);
-  uint64_t before = 0;
-  for (const verdict::Delivery& delivery : seen.deliveries) {
-    if (wrong.empty()) wrong = JudgeDelivery(delivery);
-    if (wrong.empty() && delivery.sequence <= before)
-      wrong = "out of order: " + Name(delivery.sequence) + " came after " + Name(before);
-    before = delivery.sequence;
-  }
-  Adopt(from, seen, is_cut);
-  return wrong;
+  if (!IsApiError(error) || publish.batch == PublishBatch::kFast) AllowMore();
+  // A cluster may remember the ID of a message that it goes on to refuse.
+  if (const std::string* id = FindHeader(message.headers, "Nats-Msg-Id"))
+    message_ids_.try_emplace(*id);
+  return {};
 }
 
-void JetstreamStream::Adopt(uint64_t from, const verdict::Read& seen, bool is_cut) {
-  for (const verdict::Delivery& delivery : seen.deliveries) {
-    Message& message = messages_[delivery.sequence];
-    const State state = message.state == State::kGoing ? State::kGoing : State::kThere;
-    message = {delivery.subject, delivery.payload, state, message.is_encrypted};
-    last_ = std::max(last_, delivery.sequence);
-  }
-  if (is_cut) return;
-  for (auto& [sequence, message] : messages_) {
-    if (sequence >= from && !Has(seen.deliveries, sequence)) message.state = State::kGone;
-  }
-  if (from == 1) may_have_more_ = false;
+Objection JetstreamStream::AcceptDuplicate(const StreamMessage& message) const {
+  const std::string* id = FindHeader(message.headers, "Nats-Msg-Id");
+  if (id != nullptr && (message_ids_.contains(*id) || may_have_more_)) return {};
+  return {"a message for " + name_ +
+          " is dropped as a duplicate, but none had its ID: " + Show(message.payload)};
 }
 
-// What the consumer has to hand out now.
-std::vector<uint64_t> JetstreamStream::Owed(const Consumer& consumer, int64_t now_ms) const {
-  std::vector<uint64_t> owed;
-  for (const auto& [sequence, message] : messages_) {
-    if (message.state != State::kThere || consumer.IsAcked(sequence)) continue;
-    const auto awaited = consumer.awaited.find(sequence);
-    const bool is_due = awaited != consumer.awaited.end() &&
-                        now_ms - awaited->second >= consumer.ack_wait_ms + kSlackMs;
-    if (sequence > consumer.last || is_due) owed.push_back(sequence);
-  }
-  return owed;
-}
-
-std::string JetstreamStream::JudgeFetch(const scenario::Fetch& fetch, const verdict::Read& seen,
-                                        int64_t now_ms) {
-  Consumer& consumer = consumers_.at(fetch.consumer);
-  std::vector<uint64_t> again;
-  std::vector<uint64_t> back;
-  std::vector<uint64_t> missing;
-  for (const verdict::Delivery& delivery : seen.deliveries) {
-    const auto entry = messages_.find(delivery.sequence);
-    if (consumer.IsAcked(delivery.sequence)) {
-      again.push_back(delivery.sequence);
-    } else if (entry != messages_.end() && entry->second.state == State::kGone) {
-      back.push_back(delivery.sequence);
+Objection JetstreamStream::Accept(StreamMessage message, uint64_t acked_sequence) {
+  Objection objection;
+  if (const std::string reason = AdmissionOf(message).must_refuse; !reason.empty())
+    objection.text = "a message for " + name_ + " is accepted although " + reason;
+  const uint64_t sequence = SequenceFor(acked_sequence);
+  if (const std::string* id = FindHeader(message.headers, "Nats-Msg-Id")) {
+    // After a restart, a server knows only the IDs of the messages that it still has.
+    MessageId& earlier = message_ids_[*id];
+    if (log_.IsPresent(earlier.sequence) &&
+        !now_.MayHavePassed(duplicate_window_ms_, earlier.stored)) {
+      objection.text = "a duplicate of " + NameOf(earlier.sequence) +
+                       " is stored within the duplicate window, as " + NameOf(sequence);
     }
+    earlier = {sequence, now_};
   }
-  if (seen.deliveries.size() < fetch.max) {
-    for (const uint64_t sequence : Owed(consumer, now_ms)) {
-      if (!Has(seen.deliveries, sequence)) missing.push_back(sequence);
+  if (config_.allow_counters) Increment(message);
+  Store(sequence, std::move(message));
+  ExpectFollowers(sequence);
+  return objection;
+}
+
+uint64_t JetstreamStream::SequenceFor(uint64_t acked_sequence) {
+  const uint64_t next = last_ + 1;
+  if (acked_sequence == 0) return next;
+  if (std::exchange(may_reuse_sequences_, false) && acked_sequence < next) {
+    for (const uint64_t sequence : log_.Select("")) {
+      if (sequence >= acked_sequence) log_.Remove(sequence, Removal::kUnknown);
     }
+    last_ = acked_sequence - 1;
+  } else if (acked_sequence < next || (acked_sequence > next && IsComplete() && is_last_exact_)) {
+    if (!late_objection_) {
+      late_objection_.text = "the sequences of " + name_ + " do not continue: after " +
+                             std::to_string(last_) + ", a message is acknowledged as " +
+                             std::to_string(acked_sequence);
+    }
+    return next;
   }
-  std::string wrong = Listed("acked and handed out again", again);
-  if (wrong.empty()) wrong = Listed("removed and back", back);
-  if (wrong.empty()) wrong = Listed("not handed out", missing);
-  for (const verdict::Delivery& delivery : seen.deliveries) {
-    if (wrong.empty()) wrong = JudgeDelivery(delivery);
-    consumer.acked.erase(delivery.sequence);
-    consumer.acked_now.erase(delivery.sequence);
-    consumer.awaited[delivery.sequence] = now_ms;
-    consumer.last = std::max(consumer.last, delivery.sequence);
+  is_last_exact_ = IsComplete() || (is_last_exact_ && acked_sequence == next);
+  return acked_sequence;
+}
+
+void JetstreamStream::Increment(StreamMessage& message) const {
+  const auto& earlier = log_.LiveOn(message.subject);
+  std::optional<int64_t> value = 0;
+  if (!earlier.empty()) {
+    const StreamMessage& previous = *log_.Find(*earlier.rbegin());
+    const bool is_known = previous.presence == Presence::kPresent && previous.is_payload_known &&
+                          previous.payload.starts_with(kCounterPrefix);
+    value = is_known ? ParseCounter(previous.payload.substr(kCounterPrefix.size())) : std::nullopt;
   }
-  for (const uint64_t sequence : missing) {
-    consumer.awaited.erase(sequence);
-    consumer.last = std::max(consumer.last, sequence);
+  const std::string* text = FindHeader(message.headers, "Nats-Incr");
+  const std::optional<int64_t> increment = text == nullptr ? std::nullopt : ParseCounter(*text);
+  message.is_payload_known = value && increment && IsComplete();
+  if (value && increment)
+    message.payload = std::string(kCounterPrefix) + std::to_string(*value + *increment) + "\"}";
+}
+
+void JetstreamStream::Store(uint64_t sequence, StreamMessage message) {
+  last_ = std::max(last_, sequence);
+  log_.Put(sequence, std::move(message));
+  const StreamMessage& stored = *log_.Find(sequence);
+  Release(sequence, /*is_new=*/true);
+  log_.EnforceLimits(stored.subject);
+  ApplyRollup(sequence, stored);
+}
+
+void JetstreamStream::ApplyRollup(uint64_t sequence, const StreamMessage& message) {
+  const std::string* header = FindHeader(message.headers, "Nats-Rollup");
+  const bool is_schedule = config_.allow_schedules && message.headers.contains("Nats-Schedule");
+  if (header == nullptr && !is_schedule) return;
+  const std::string pattern = header != nullptr && *header == "all" ? "" : message.subject;
+  // A copy of a rollup may never have arrived, or may be ignored.
+  const bool is_certain =
+      config_.allow_rollup && (message.link == StreamMessage::kNoLink || log_.IsPresent(sequence));
+  for (const uint64_t older : log_.Select(pattern, sequence))
+    is_certain ? log_.Remove(older, Removal::kRollup) : log_.Doubt(older);
+  if (message.link == StreamMessage::kNoLink) Disturb(pattern);
+}
+
+// Removing
+
+Objection JetstreamStream::Remove(const scenario::RemoveMessages& step, const std::string& error) {
+  const MessageLog::Sequences distinct(step.sequences.begin(), step.sequences.end());
+  const bool are_present =
+      distinct.size() == step.sequences.size() &&
+      std::ranges::all_of(distinct, [&](uint64_t sequence) { return log_.IsPresent(sequence); });
+  if (config_.deny_delete && IsApiError(error)) return {};
+  for (const uint64_t sequence : step.sequences) {
+    if (log_.Find(sequence) == nullptr) Disturb("");
+    if (!error.empty()) log_.Doubt(sequence);
+    if (error.empty()) log_.Remove(sequence, step.erase ? Removal::kErased : Removal::kDeleted);
   }
-  return wrong;
+  if (!error.empty() && are_present)
+    return {"messages of " + name_ + " that it holds cannot be deleted: " + error};
+  if (error.empty() && config_.deny_delete && !distinct.empty())
+    return {"messages of " + name_ + " are deleted although its configuration denies that"};
+  return {};
+}
+
+Objection JetstreamStream::Purge(const scenario::Purge& step, const std::string& error) {
+  if (config_.deny_purge && IsApiError(error)) return {};
+  if (!error.empty()) {
+    DoubtAll();
+    return {"the stream " + name_ + " cannot be purged: " + error};
+  }
+  // Older releases take a purge before sequence 1 for a purge of everything.
+  const bool is_vague = step.before == 1 || (step.keep != 0 && !IsComplete());
+  log_.KeepNewest(log_.Select(step.subject, step.before), step.keep, Removal::kPurged);
+  if (is_vague) {
+    for (const uint64_t sequence : log_.Select(step.subject)) log_.Doubt(sequence);
+  }
+  // A purge beyond the end moves the end there.
+  if (step.before > last_ + 1) is_last_exact_ = false;
+  Disturb(step.subject);
+  if (!config_.deny_purge) return {};
+  return {"the stream " + name_ + " is purged although its configuration denies that"};
+}
+
+// Changes to the stream as a whole
+
+void JetstreamStream::Update(const scenario::MakeStream& config) {
+  const scenario::MakeStream before = std::exchange(config_, EffectiveConfig(config));
+  SetLimits();
+  if (before.retention != config_.retention) ReleaseAll();
+  if (before.replicas != config_.replicas) {
+    InterruptConsumers(RunEnd::kHandover);
+    BeginRun();
+  }
+  // What was stored before these options changed may or may not follow them.
+  const bool has_ttls = std::ranges::any_of(log_.live(), [&](uint64_t sequence) {
+    return log_.Find(sequence)->headers.contains("Nats-TTL");
+  });
+  const bool may_expire = config_.max_age_ms != 0 || config_.allow_ttl;
+  if (before.allow_ttl != config_.allow_ttl && has_ttls) {
+    for (const uint64_t sequence : log_.Select("")) log_.Doubt(sequence, /*is_unstable=*/true);
+  }
+  if (config_.delete_marker_ms != 0 && may_expire) {
+    for (const uint64_t sequence : log_.Select("")) ExpectMarker(sequence, /*is_expected=*/false);
+  }
+  for (Arrival& arrival : arrivals_) {
+    if (arrival.kind == Arrival::Kind::kMarker) arrival.is_expected = false;
+  }
+  LinkOrigins();
+  Rewind();
+}
+
+void JetstreamStream::BackUp(bool with_consumers) {
+  DoubtLeaving();
+  EndRun(RunEnd::kStop);
+  if (with_consumers) return;
+  consumers_.clear();
+  former_consumers_.clear();
+  if (config_.retention != scenario::MakeStream::Retention::kInterest) return;
+  for (const uint64_t sequence : log_.Select("")) log_.Doubt(sequence, /*is_unstable=*/true);
+}
+
+void JetstreamStream::Restore(std::string name, const StepClock& now, bool is_encrypting) {
+  name_ = std::move(name);
+  created_ms_ = now.allowed_ms;
+  flushed_ms_ = 0;
+  Advance(now, is_encrypting);
+  log_.Rewrite(is_encrypting);
+  BeginRun();
+}
+
+void JetstreamStream::EndRun(RunEnd end) {
+  if (InterruptConsumers(end) || end != RunEnd::kStop) DoubtLeaving();
+  for (const uint64_t sequence : log_.Select("")) {
+    const StreamMessage& message = *log_.Find(sequence);
+    if (message.presence == Presence::kLeaving) log_.Remove(sequence, message.removal);
+  }
+  for (Arrival& arrival : arrivals_) {
+    if (arrival.kind == Arrival::Kind::kRepublished && !arrival.has_arrived)
+      arrival.is_expected = false;
+  }
+  const bool is_killed = end == RunEnd::kKill || end == RunEnd::kNodeKill;
+  if (is_killed && config_.async_persist) LoseUnflushed();
+  if (end == RunEnd::kStop) flushed_ms_ = now_.allowed_ms;
+}
+
+// Whatever happened to the stream since it was last stopped in order may be undone.
+void JetstreamStream::LoseUnflushed() {
+  for (const auto& [sequence, message] : log_.all()) {
+    if (message.changed_ms > flushed_ms_) log_.Set(sequence, Presence::kDoubtful, message.removal);
+  }
+  Disturb("");
+  may_reuse_sequences_ = true;
+  is_last_exact_ = false;
+  for (auto& [id, earlier] : message_ids_) earlier.sequence = 0;
+  while (!consumers_.empty()) ForgetConsumer(std::string(consumers_.begin()->first));
+}
+
+void JetstreamStream::BeginRun() {
+  for (auto& [name, consumer] : consumers_) consumer.Resume(now_);
+  Rewind();
 }
 
 }  // namespace atrest::oracle

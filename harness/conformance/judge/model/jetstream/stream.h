@@ -1,101 +1,209 @@
-// What one stream of a correct JetStream server holds, by what its clients did: messages with their
-// sequences, those that were taken out, and what each consumer has handed out and got acked. It
-// judges what clients see of it.
-// Where a server may do either, both pass: acks are remembered soon, not at once, so that after a
-// kill, or a stop right behind an ack, a message may be handed out again (delivery is at least
-// once).
-// Not for keys and starts: that is jetstream_model.h.
+// What one stream of a correct JetStream server holds, given what its clients did, and whether an
+// answer about it is right. Keys, starts and accounts are the business of model.h.
+//
+// A client's message has a known sequence. What the server writes by itself arrives at an unknown
+// time, and mostly at an unknown sequence: copies from other streams, republished and scheduled
+// messages, and delete markers. Such an arrival gets its place when a client sees it, or when an
+// await_stream step shows that it has arrived.
+//
+// After a wrong answer the stream is taken to be as it was seen, so that a finding is not repeated.
+// The implementation is in stream.cc (writes) and stream_{arrivals,consumers,reads}.cc.
 // Threads: none shared.
 #pragma once
 
 #include <cstdint>
+#include <list>
 #include <map>
-#include <set>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "harness/conformance/judge/model/jetstream/consumer.h"
+#include "harness/conformance/judge/model/jetstream/message_log.h"
+#include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/model/jetstream/stored.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
 
 namespace atrest::oracle {
 
-// Whether SUBJECT is one of those that PATTERN, a subject with wildcards, stands for.
-bool IsSubjectOf(const std::string& pattern, const std::string& subject);
+// How a stream loses its server. In the last two cases, other nodes of a cluster go on.
+enum class RunEnd { kStop, kKill, kHandover, kNodeKill };
 
 class JetstreamStream {
  public:
-  explicit JetstreamStream(scenario::MakeStream made) : made_(std::move(made)) {}
+  // NAME is what findings call it.
+  JetstreamStream(const scenario::MakeStream& config, std::string name, const StepClock& now);
 
-  const scenario::MakeStream& made() const { return made_; }
+  const std::string& name() const { return name_; }
+  const scenario::MakeStream& config() const { return config_; }  // With all that it implies.
+  const MessageLog& log() const { return log_; }
+  int64_t created_ms() const { return created_ms_; }  // It tells streams of one name apart.
   bool Takes(const std::string& subject) const;
-  bool HasConsumer(const std::string& name) const { return consumers_.contains(name); }
-  size_t message_count() const;
-  StoredStream Stored() const;
+  // Whether the model knows each message that it holds or is about to hold, with its sequence.
+  bool IsComplete() const { return arrivals_.empty() && !may_have_more_; }
+  // Whether the server writes to it by itself.
+  bool HasArrivals() const { return has_had_arrivals_ || !links_.empty(); }
+  std::vector<StoredMessage> Stored() const;
 
-  // What clients did, and the server confirmed.
-  void Publish(const std::string& subject, const std::string& payload, bool is_encrypted);
-  void Remove(const std::vector<uint64_t>& sequences, bool erase);
-  void Purge(const scenario::Purge& purge);
-  void Make(const scenario::MakeConsumer& consumer);
-  void Ack(const scenario::AckFetched& acked, int64_t now_ms);
-  void Forget(const std::string& consumer) { consumers_.erase(consumer); }
-  // Some of it, but the server did not confirm it: what it would have done, it did or not.
-  void DoubtAcks(const scenario::AckFetched& acked);
-  void DoubtRemoval(const std::vector<uint64_t>& sequences);
+  // Must be called before each step that concerns the stream.
+  void Advance(const StepClock& now, bool is_encrypting);
+  // It may hold messages that the model does not know.
+  void AllowMore();
+  // A step failed in an unknown way, so any message may be gone as well.
   void DoubtAll();
-  // Others wrote to it: it may hold more than is known here.
-  void AllowMore() { may_have_more_ = true; }
 
-  void BeginRun(int64_t now_ms);
-  void EndRun(bool is_killed, int64_t now_ms);
+  // Writes. Those without a result follow a step that the server confirmed.
 
-  // What is wrong with what a client got, "" for nothing. Afterwards the stream is taken to be as
-  // it was seen, so that nothing is said twice.
-  std::string JudgeRead(const scenario::Read& read, const verdict::Read& seen);
-  std::string JudgeFetch(const scenario::Fetch& fetch, const verdict::Read& seen, int64_t now_ms);
+  // The messages that the stream republishes are appended to REPUBLISHED; an unknown subject is "".
+  Objection Publish(const scenario::Publish& publish, const verdict::Published& seen,
+                    std::vector<StreamMessage>& republished);
+  // A finding about the sequence in an acknowledgement. It is held back because a read describes
+  // the damage better.
+  Objection TakeLateObjection() { return std::exchange(late_objection_, {}); }
+  Objection Remove(const scenario::RemoveMessages& step, const std::string& error);
+  Objection Purge(const scenario::Purge& step, const std::string& error);
+  void Update(const scenario::MakeStream& config);
+  // Turns it into its backup, and a backup into the restored stream.
+  void BackUp(bool with_consumers);
+  void Restore(std::string name, const StepClock& now, bool is_encrypting);
+  void EndRun(RunEnd end);
+  void BeginRun();
+
+  // Consumers.
+
+  Objection MakeConsumer(const scenario::MakeConsumer& step, const std::string& error);
+  Objection RemoveConsumer(const std::string& consumer, const std::string& error);
+  Objection PauseConsumer(const scenario::PauseConsumer& step, const std::string& error);
+  void Reply(const scenario::AckFetched& step, const std::string& error);
+  bool HasConsumer(const std::string& consumer) const { return consumers_.contains(consumer); }
+  // The replicas of a consumer; those of the stream if it is unknown.
+  uint64_t ReplicasOf(const std::string& consumer) const;
+  // Nothing is known of it any more.
+  void ForgetConsumer(const std::string& consumer);
+
+  // Arrivals.
+
+  // The names of the streams that it copies from.
+  std::vector<std::string> Origins() const;
+  // Takes note of what the origin with this index holds now; null if it does not exist.
+  void Pull(size_t link, const JetstreamStream* origin);
+  // Another stream copies from this one, and thereby acts as its consumer.
+  void NoteCopier();
+  void ReceiveRepublished(StreamMessage message, const std::string& origin);
+  // Doubts what the arrivals may have displaced. Must be called before the log is relied on.
+  void MakeRoomForArrivals();
+  // Returns no result if the step failed and the model cannot tell whether it had to succeed.
+  std::optional<Objection> Await(const scenario::AwaitStream& step, const std::string& error);
+
+  // Reads. SEEN has no error, except for an object.
+
+  Objection JudgeRead(const scenario::Read& read, const verdict::Read& seen);
+  Objection JudgeFetch(const scenario::Fetch& fetch, const verdict::Read& seen);
+  Objection JudgeObject(const scenario::GetObject& get, const verdict::Read& seen) const;
 
  private:
-  enum class State {
-    kThere,
-    kMaybe,  // there or not
-    kGoing,  // acked by all whom it was for: it goes soon, and is gone after a stop
-    kGone,
+  struct Link {
+    scenario::StreamSource source;
+    int64_t since_ms = 0;           // What the origin had removed by then is not copied.
+    int64_t origin_created_ms = 0;  // 0 until the origin was looked at.
+    uint64_t next = 1;              // The first of the origin's sequences that was not looked at.
+    uint64_t copied = 0;            // The last one that is known to have arrived.
+    uint64_t repeat_from = 0;       // From here to `copied`, messages may be copied again.
+    bool is_opaque = false;         // The model cannot tell what comes through it.
+    bool is_removed = false;        // An update has taken it out of the configuration.
   };
-  struct Message {
-    std::string subject;
-    std::string payload;
-    State state = State::kThere;
-    bool is_encrypted = false;
-    StoredMessage::Fate once_gone = StoredMessage::Fate::kUnknown;
+  struct Arrival {
+    enum class Kind { kCopy, kRepublished, kScheduled, kMarker };
+    Kind kind = Kind::kCopy;
+    StreamMessage message;
+    std::string origin = {};    // The stream that it comes from, if it is another.
+    uint64_t replaces = 0;      // The schedule or the expired message, which goes when this comes.
+    bool is_expected = true;    // Otherwise it may never come.
+    bool has_arrived = false;   // If it comes at all.
+    bool is_disturbed = false;  // It may have been removed since it came.
+    bool repeats = false;       // It may come any number of times.
   };
-  struct Consumer {
-    int64_t ack_wait_ms = 0;
-    uint64_t last = 0;                    // handed out
-    std::map<uint64_t, int64_t> awaited;  // handed out and not acked, and when
-    std::set<uint64_t> acked;             // before this run
-    std::set<uint64_t> acked_now;         // in this run, the last one at:
-    int64_t last_ack_ms = 0;
-
-    bool IsAcked(uint64_t sequence) const {
-      return acked.contains(sequence) || acked_now.contains(sequence);
-    }
+  using Arrivals = std::list<Arrival>;
+  struct MessageId {
+    uint64_t sequence = 0;  // 0 if it is unknown.
+    StepClock stored;
   };
 
-  std::string Name(uint64_t sequence) const;
-  std::string Listed(const char* what, const std::vector<uint64_t>& sequences) const;
-  std::string JudgeDelivery(const verdict::Delivery& delivery) const;
-  std::vector<uint64_t> Owed(const Consumer& consumer, int64_t now_ms) const;
-  bool IsWanted(uint64_t sequence) const;
-  void KeepLimits();
-  void KeepLastOf(const std::string& subject);
-  void Adopt(uint64_t from, const verdict::Read& seen, bool is_cut);
+  // stream.cc
+  StreamMessage MessageOf(const scenario::Publish& publish, const std::string& subject) const;
+  Admission AdmissionOf(const StreamMessage& message) const;
+  Objection Accept(StreamMessage message, uint64_t acked_sequence);
+  Objection AcceptDuplicate(const StreamMessage& message) const;
+  Objection JudgeRefusal(const scenario::Publish& publish, const StreamMessage& message,
+                         const std::string& error);
+  uint64_t SequenceFor(uint64_t acked_sequence);
+  void Increment(StreamMessage& message) const;
+  void Store(uint64_t sequence, StreamMessage message);
+  void ApplyRollup(uint64_t sequence, const StreamMessage& message);
+  void SetLimits();
+  void LoseUnflushed();
 
-  scenario::MakeStream made_;
-  std::map<uint64_t, Message> messages_;
-  uint64_t last_ = 0;
-  std::map<std::string, Consumer> consumers_;
-  bool may_have_more_ = false;
+  // stream_arrivals.cc
+  void LinkOrigins();
+  void Copy(size_t link, uint64_t sequence, const StreamMessage& original, bool is_expected);
+  void Rewind();
+  void Expect(Arrival arrival);
+  void ExpectFollowers(uint64_t sequence);
+  void ExpectMarker(uint64_t sequence, bool is_expected);
+  void ExpectScheduled(uint64_t sequence, const std::string& schedule);
+  void Republish(const StreamMessage& message, std::vector<StreamMessage>& republished) const;
+  void Disturb(const std::string& pattern);
+  void NoteArrived(const Arrival& arrival);
+  void Settle(uint64_t last_sequence);
+  void SettleMirror(uint64_t last_sequence);
+  bool IsShortLived(const StreamMessage& message) const;
+  std::optional<uint64_t> EventualCount() const;
+  uint64_t EventualLast() const;
+  bool MustReach(const scenario::AwaitStream& step) const;
+
+  // stream_consumers.cc
+  void Release(uint64_t sequence, bool is_new);
+  void DoubtIfUnwanted(uint64_t sequence);
+  void ReleaseAll();
+  void DoubtLeaving();
+  bool InterruptConsumers(RunEnd end);
+
+  // stream_reads.cc
+  std::string NameOf(uint64_t sequence) const;
+  std::string Listed(const std::string& what, const std::vector<uint64_t>& sequences) const;
+  void PlaceArrivals(const std::vector<verdict::Delivery>& deliveries);
+  Objection JudgeDeliveries(const std::vector<verdict::Delivery>& deliveries) const;
+  Objection JudgeArrivals();
+  Objection JudgeGone(const std::vector<verdict::Delivery>& deliveries) const;
+  void Adopt(const verdict::Delivery& delivery);
+
+  std::string name_;
+  scenario::MakeStream config_;
+  int64_t created_ms_ = 0;
+  StepClock now_;
+  bool is_encrypting_ = false;
+  int64_t flushed_ms_ = 0;  // When it was last stopped in order.
+
+  MessageLog log_;
+  uint64_t last_ = 0;          // Its last sequence is at least this,
+  bool is_last_exact_ = true;  // and only the arrivals can have raised it.
+  bool may_reuse_sequences_ = false;
+  bool may_have_more_ = false;  // Until it is read in full.
+  bool is_opaque_ = false;      // It may have more at any time.
+  std::map<std::string, MessageId> message_ids_;
+  int64_t duplicate_window_ms_ = INT64_MAX;  // The shortest that it has had.
+  Objection late_objection_;
+
+  std::map<std::string, JetstreamConsumer> consumers_;
+  std::map<std::string, bool> former_consumers_;  // True if it was removed, false if forgotten.
+  bool has_unknown_consumers_ = false;
+  bool is_copied_ = false;  // Another stream acknowledges its messages at unknown times.
+
+  std::vector<Link> links_;
+  Arrivals arrivals_;
+  bool has_had_arrivals_ = false;
 };
 
 }  // namespace atrest::oracle

@@ -1,0 +1,95 @@
+// What a pull consumer of a correct JetStream server has delivered and had acknowledged, and what a
+// fetch must and may deliver next. Delivery is at least once: a server records deliveries and
+// acknowledgements soon, not at once, so it may forget them in a kill, or in a stop that follows
+// them immediately.
+// Threads: none shared.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/judge/model/jetstream/message_log.h"
+#include "harness/scenario/jetstream/steps.h"
+
+namespace atrest::oracle {
+
+class JetstreamConsumer {
+ public:
+  enum class Interest { kNo, kMaybe, kYes };
+  // A way in which a fetch was wrong, and the messages that show it.
+  struct Fault {
+    const char* what = "";
+    std::vector<uint64_t> sequences = {};
+  };
+  // The faults of one fetch.
+  struct Faults {
+    std::vector<uint64_t> acknowledged;  // These were delivered after their acknowledgement.
+    std::vector<uint64_t> missing;       // These were due, and the fetch had room for them.
+    Fault other;
+  };
+
+  // LAST is the last known sequence of the stream. Without IS_COMPLETE there may be more messages.
+  JetstreamConsumer(scenario::MakeConsumer config, const MessageLog& log, uint64_t last,
+                    bool is_complete);
+
+  const scenario::MakeConsumer& config() const { return config_; }
+  // Whether it keeps the message in a stream with interest retention.
+  Interest InterestIn(uint64_t sequence, const std::string& subject) const;
+
+  void Update(const scenario::MakeConsumer& config, uint64_t last);
+  void Pause(bool is_paused) { is_paused_ = is_paused; }
+  // Follows a fetch of at most MAX messages. Afterwards the consumer is taken to be as it was seen.
+  Faults Fetch(const std::vector<verdict::Delivery>& deliveries, uint64_t max,
+               const MessageLog& log, const StepClock& now);
+  // Follows replies to deliveries, and returns the sequences that it may be done with.
+  std::vector<uint64_t> Reply(const scenario::AckFetched& step, bool is_confirmed,
+                              const StepClock& now);
+
+  // The server that runs it ends, or hands it over. Returns whether acknowledgements may be lost.
+  bool Interrupt(bool is_killed, const StepClock& now);
+  void Resume(const StepClock& now);
+
+ private:
+  struct Pending {
+    StepClock delivered;
+    StepClock timer;  // Its ack wait began no later than this.
+    uint64_t deliveries = 0;
+    bool is_recorded = false;   // The server has written down all of these deliveries.
+    bool is_certain = true;     // It has forgotten none of them.
+    bool is_known = true;       // It has not forgotten the last of them.
+    bool is_due = false;        // A client has asked for it again,
+    bool may_be_early = false;  // which the server may have forgotten.
+  };
+
+  void StartAtLast(const MessageLog& log, uint64_t last);
+  bool Matches(const std::string& subject) const;
+  bool IsAcknowledged(uint64_t sequence) const;
+  bool IsExhausted(const Pending& pending) const;
+  uint64_t PendingMax() const;
+  const char* FaultOf(const verdict::Delivery& delivery, const StepClock& now) const;
+  void Deliver(uint64_t sequence, const StepClock& now);
+  void Finish(uint64_t sequence, bool is_certain);
+  std::vector<uint64_t> Undelivered(const MessageLog& log, uint64_t from, uint64_t to) const;
+  std::vector<uint64_t> Overdue(const MessageLog& log, const StepClock& now) const;
+  bool HasTooManyPending(const MessageLog& log) const;
+
+  scenario::MakeConsumer config_;
+  uint64_t first_ = 1;     // It delivers nothing below this,
+  uint64_t promised_ = 1;  // and everything from this on.
+  uint64_t next_ = 1;      // What it has yet to deliver for the first time begins here.
+  // Above `first_`, the messages that were not the last of their subjects when it was created.
+  std::set<uint64_t> skipped_;
+  bool must_skip_ = true;
+  std::map<uint64_t, Pending> pending_;
+  std::set<uint64_t> acknowledged_;  // For good.
+  std::set<uint64_t> recent_;        // Acknowledged since the last interruption.
+  std::set<uint64_t> doubtful_;      // Acknowledged or pending.
+  StepClock last_acknowledgement_;
+  bool is_paused_ = false;
+  bool was_reconfigured_ = false;  // Its earlier deliveries followed other rules.
+};
+
+}  // namespace atrest::oracle

@@ -1,0 +1,164 @@
+// The consumers of a stream, and the messages that their acknowledgements remove.
+#include <algorithm>
+
+#include "harness/conformance/judge/model/jetstream/stream.h"
+#include "harness/conformance/judge/model/jetstream/subjects.h"
+
+namespace atrest::oracle {
+namespace {
+
+using StreamRetention = scenario::MakeStream::Retention;
+
+bool FiltersOverlap(const scenario::MakeConsumer& a, const scenario::MakeConsumer& b) {
+  return a.filters.empty() || b.filters.empty() ||
+         std::ranges::any_of(a.filters, [&](const std::string& one) {
+           return std::ranges::any_of(
+               b.filters, [&](const std::string& other) { return MayOverlap(one, other); });
+         });
+}
+
+}  // namespace
+
+Objection JetstreamStream::MakeConsumer(const scenario::MakeConsumer& step,
+                                        const std::string& error) {
+  const auto existing = consumers_.find(step.consumer);
+  const auto former = former_consumers_.find(step.consumer);
+  const bool is_unknown = former != former_consumers_.end() && !former->second;
+  const std::string what = "the consumer " + step.consumer + " of " + name_;
+  if (!error.empty()) {
+    const bool is_in_the_way =
+        config_.retention == StreamRetention::kWorkQueue &&
+        (has_unknown_consumers_ || std::ranges::any_of(consumers_, [&](const auto& other) {
+           return FiltersOverlap(step, other.second.config());
+         }));
+    if (existing != consumers_.end() || is_unknown || is_in_the_way ||
+        !IsValidConsumer(step, config_))
+      return {};
+    return {what + " cannot be made: " + error, verdict::Since::kSuite02};
+  }
+  if (is_unknown) return {};  // It may have kept any part of its state.
+  if (existing != consumers_.end()) {
+    const bool has_other_filters = existing->second.config().filters != step.filters;
+    existing->second.Update(step, last_);
+    if (has_other_filters) ReleaseAll();
+    return {};
+  }
+  former_consumers_.erase(step.consumer);
+  consumers_.try_emplace(step.consumer, step, log_, last_, IsComplete() && is_last_exact_);
+  // The new consumer may be in time to keep what is leaving.
+  if (config_.retention == StreamRetention::kInterest) DoubtLeaving();
+  return {};
+}
+
+Objection JetstreamStream::RemoveConsumer(const std::string& consumer, const std::string& error) {
+  if (!error.empty()) {
+    if (!HasConsumer(consumer)) return {};
+    ForgetConsumer(consumer);
+    return {"the consumer " + consumer + " of " + name_ + " cannot be deleted: " + error};
+  }
+  consumers_.erase(consumer);
+  former_consumers_[consumer] = true;
+  ReleaseAll();
+  return {};
+}
+
+Objection JetstreamStream::PauseConsumer(const scenario::PauseConsumer& step,
+                                         const std::string& error) {
+  const auto found = consumers_.find(step.consumer);
+  if (found == consumers_.end()) return {};
+  if (error.empty()) {
+    found->second.Pause(!step.resume);
+    return {};
+  }
+  ForgetConsumer(step.consumer);
+  return {"the consumer " + step.consumer + " of " + name_ + " cannot be " +
+          (step.resume ? "resumed: " : "paused: ") + error};
+}
+
+uint64_t JetstreamStream::ReplicasOf(const std::string& consumer) const {
+  const auto found = consumers_.find(consumer);
+  if (found == consumers_.end()) return config_.replicas;
+  const scenario::MakeConsumer& config = found->second.config();
+  return config.replicas != 0 ? config.replicas : config.ephemeral ? 1 : config_.replicas;
+}
+
+void JetstreamStream::ForgetConsumer(const std::string& consumer) {
+  consumers_.erase(consumer);
+  former_consumers_[consumer] = false;
+  has_unknown_consumers_ = true;
+  ReleaseAll();
+}
+
+void JetstreamStream::NoteCopier() {
+  if (config_.retention == StreamRetention::kLimits || is_copied_) return;
+  is_copied_ = has_unknown_consumers_ = true;
+  for (const uint64_t sequence : log_.Select("")) log_.Doubt(sequence, /*is_unstable=*/true);
+}
+
+void JetstreamStream::Reply(const scenario::AckFetched& step, const std::string& error) {
+  const auto found = consumers_.find(step.consumer);
+  if (found != consumers_.end()) {
+    for (const uint64_t sequence : found->second.Reply(step, error.empty(), now_))
+      Release(sequence, /*is_new=*/false);
+  } else if (config_.retention != StreamRetention::kLimits) {
+    for (const uint64_t sequence : step.sequences) log_.Doubt(sequence, /*is_unstable=*/true);
+  }
+}
+
+// Applies the retention policy to a message that was just stored, or that a consumer is done with.
+void JetstreamStream::Release(uint64_t sequence, bool is_new) {
+  using Interest = JetstreamConsumer::Interest;
+  if (config_.retention == StreamRetention::kLimits || !log_.live().contains(sequence)) return;
+  if (is_copied_) return log_.Doubt(sequence, /*is_unstable=*/true);
+  const bool is_queue = config_.retention == StreamRetention::kWorkQueue;
+  if (is_queue && is_new) return;
+  Interest interest = has_unknown_consumers_ && !is_queue ? Interest::kMaybe : Interest::kNo;
+  for (const auto& [name, consumer] : consumers_)
+    interest = std::max(interest, consumer.InterestIn(sequence, log_.Find(sequence)->subject));
+  if (interest == Interest::kMaybe) {
+    log_.Doubt(sequence, /*is_unstable=*/true);
+  } else if (interest == Interest::kNo && is_new) {
+    log_.Remove(sequence, Removal::kNoInterest);
+  } else if (interest == Interest::kNo) {
+    log_.Dismiss(sequence, Removal::kAcknowledged);
+  }
+}
+
+// When the server removes a message that has lost its consumers is not documented.
+void JetstreamStream::DoubtIfUnwanted(uint64_t sequence) {
+  const bool is_wanted = std::ranges::any_of(consumers_, [&](const auto& entry) {
+    return entry.second.InterestIn(sequence, log_.Find(sequence)->subject) ==
+           JetstreamConsumer::Interest::kYes;
+  });
+  const bool needs_interest = config_.retention == StreamRetention::kInterest;
+  if (is_copied_ || (needs_interest && !is_wanted)) log_.Doubt(sequence, /*is_unstable=*/true);
+}
+
+// The consumers or the policy have changed.
+void JetstreamStream::ReleaseAll() {
+  for (const uint64_t sequence : log_.Select("")) DoubtIfUnwanted(sequence);
+}
+
+// What is leaving may stay after all.
+void JetstreamStream::DoubtLeaving() {
+  for (const uint64_t sequence : log_.Select("")) {
+    const StreamMessage& message = *log_.Find(sequence);
+    if (message.presence != Presence::kLeaving) continue;
+    log_.Set(sequence, Presence::kDoubtful, message.removal);
+    log_.Doubt(sequence, /*is_unstable=*/true);
+  }
+}
+
+// Returns whether acknowledgements may be lost.
+bool JetstreamStream::InterruptConsumers(RunEnd end) {
+  bool may_forget = false;
+  std::vector<std::string> transient;
+  for (auto& [name, consumer] : consumers_) {
+    may_forget |= consumer.Interrupt(end == RunEnd::kKill || end == RunEnd::kNodeKill, now_);
+    if (consumer.config().memory || consumer.config().ephemeral) transient.push_back(name);
+  }
+  for (const std::string& name : transient) ForgetConsumer(name);
+  return may_forget;
+}
+
+}  // namespace atrest::oracle

@@ -1,0 +1,277 @@
+// Judges what clients read and fetch from a stream.
+#include <algorithm>
+#include <cstdlib>
+#include <deque>
+
+#include "harness/conformance/judge/model/finding.h"
+#include "harness/conformance/judge/model/jetstream/stream.h"
+#include "harness/scenario/jetstream/buckets.h"
+
+namespace atrest::oracle {
+namespace {
+
+// Known-failure lists match the messages of these checks, so they go before all others.
+Objection SinceSuite02(std::string text) { return {std::move(text), verdict::Since::kSuite02}; }
+
+Objection FirstOf(std::initializer_list<Objection> objections) {
+  const Objection* first = nullptr;
+  for (const Objection& objection : objections) {
+    if (objection && (first == nullptr || objection.since < first->since)) first = &objection;
+  }
+  return first == nullptr ? Objection() : *first;
+}
+
+// The number of chunks that the description of an object names.
+uint64_t ChunkCountIn(const std::string& description) {
+  const std::string member = R"("chunks":)";
+  const size_t at = description.find(member);
+  if (at == std::string::npos) return UINT64_MAX;
+  return std::strtoull(description.c_str() + at + member.size(), nullptr, 10);
+}
+
+}  // namespace
+
+std::string JetstreamStream::NameOf(uint64_t sequence) const {
+  return name_ + ":" + std::to_string(sequence);
+}
+
+std::string JetstreamStream::Listed(const std::string& what,
+                                    const std::vector<uint64_t>& sequences) const {
+  if (sequences.empty()) return "";
+  std::string text = what + ": " + NameOf(sequences.front());
+  if (const StreamMessage* message = log_.Find(sequences.front()))
+    text += ", " + Show(message->payload) + " on " + message->subject;
+  if (sequences.size() > 1) text += ", and " + std::to_string(sequences.size() - 1) + " more";
+  return text;
+}
+
+// Gives each delivery with an unknown sequence to an arrival that has its contents, if there is one.
+void JetstreamStream::PlaceArrivals(const std::vector<verdict::Delivery>& deliveries) {
+  if (arrivals_.empty()) return;
+  const auto key_of = [&](uint64_t sequence, const std::string& subject,
+                          const std::string& payload) {
+    return config_.mirror ? std::to_string(sequence) : subject + ' ' + payload;
+  };
+  std::map<std::string, std::deque<Arrivals::iterator>> candidates;
+  for (const bool is_expected : {true, false}) {
+    for (auto arrival = arrivals_.begin(); arrival != arrivals_.end(); ++arrival) {
+      const StreamMessage& message = arrival->message;
+      if (!message.is_payload_known) may_have_more_ = true;
+      if (arrival->is_expected == is_expected)
+        candidates[key_of(message.origin_sequence, message.subject, message.payload)].push_back(
+            arrival);
+    }
+  }
+  for (const verdict::Delivery& delivery : deliveries) {
+    auto& matches = candidates[key_of(delivery.sequence, delivery.subject, delivery.payload)];
+    if (matches.empty() || log_.Find(delivery.sequence) != nullptr) continue;
+    auto match = std::ranges::find_if(matches, [&](const Arrivals::iterator& arrival) {
+      return HeaderDifference(arrival->message, delivery).empty();
+    });
+    if (match == matches.end()) match = matches.begin();
+    const Arrivals::iterator arrival = *match;
+    NoteArrived(*arrival);
+    StreamMessage message = arrival->message;
+    message.stored.waited_ms = now_.waited_ms;
+    log_.Put(delivery.sequence, std::move(message));
+    DoubtIfUnwanted(delivery.sequence);
+    is_last_exact_ = is_last_exact_ && delivery.sequence == last_ + 1;
+    last_ = std::max(last_, delivery.sequence);
+    if (arrival->repeats) continue;
+    matches.erase(match);
+    arrivals_.erase(arrival);
+  }
+}
+
+Objection JetstreamStream::JudgeDeliveries(const std::vector<verdict::Delivery>& deliveries) const {
+  Objection about_headers;
+  for (const verdict::Delivery& delivery : deliveries) {
+    const StreamMessage* message = log_.Find(delivery.sequence);
+    const auto came = [&] {
+      return NameOf(delivery.sequence) + " came as " + Show(delivery.payload) + " on " +
+             delivery.subject;
+    };
+    if (message == nullptr && may_have_more_) continue;
+    if (message == nullptr) return SinceSuite02("published by nobody: " + came());
+    if (message->subject != delivery.subject ||
+        (message->is_payload_known && message->payload != delivery.payload)) {
+      return SinceSuite02("not as published: " + came() + ", and was " + Show(message->payload) +
+                          " on " + message->subject);
+    }
+    const std::string difference = HeaderDifference(*message, delivery);
+    if (!about_headers && !difference.empty())
+      about_headers.text = "not as published: " + NameOf(delivery.sequence) + " " + difference;
+  }
+  return about_headers;
+}
+
+Objection JetstreamStream::JudgeGone(const std::vector<verdict::Delivery>& deliveries) const {
+  std::vector<uint64_t> back;
+  for (const verdict::Delivery& delivery : deliveries) {
+    const StreamMessage* message = log_.Find(delivery.sequence);
+    if (message != nullptr && message->presence == Presence::kGone)
+      back.push_back(delivery.sequence);
+  }
+  if (back.empty()) return {};
+  const std::string clause = RemovalClause(log_.Find(back.front())->removal);
+  return {Listed("removed and back", back) + clause,
+          clause.empty() ? verdict::Since::kSuite02 : verdict::Since::kSuite03};
+}
+
+// After a read of the whole stream, no arrival that has come can still be without a place.
+Objection JetstreamStream::JudgeArrivals() {
+  Objection objection;
+  size_t missing = 0;
+  for (const Arrival& arrival : arrivals_) {
+    const StreamMessage& message = arrival.message;
+    const int64_t lifetime_ms = log_.LifetimeMs(message);
+    const bool may_be_gone = arrival.is_disturbed || !message.is_payload_known ||
+                             config_.retention != scenario::MakeStream::Retention::kLimits ||
+                             (lifetime_ms != 0 && now_.MayHavePassed(lifetime_ms, message.stored));
+    if (!arrival.has_arrived || may_be_gone || ++missing > 1) continue;
+    const std::string what = arrival.kind == Arrival::Kind::kMarker ? "the delete marker"
+                             : arrival.kind == Arrival::Kind::kScheduled
+                                 ? "the scheduled message"
+                                 : "the copy from " + arrival.origin;
+    objection.text = "the stream " + name_ + " lacks " + what + ": " + Show(message.payload) +
+                     " on " + message.subject;
+  }
+  if (missing > 1) objection.text += ", and " + std::to_string(missing - 1) + " more";
+  if (std::erase_if(arrivals_, [](const Arrival& arrival) { return arrival.has_arrived; }) != 0)
+    is_last_exact_ = false;
+  return objection;
+}
+
+void JetstreamStream::Adopt(const verdict::Delivery& delivery) {
+  const StreamMessage* known = log_.Find(delivery.sequence);
+  const bool is_settled = known != nullptr && known->presence == Presence::kPresent &&
+                          !known->has_server_headers && known->payload == delivery.payload &&
+                          known->subject == delivery.subject && known->headers == delivery.headers;
+  if (is_settled) return;
+  StreamMessage message = known != nullptr ? *known : StreamMessage();
+  message.subject = delivery.subject;
+  message.payload = delivery.payload;
+  message.headers = delivery.headers;
+  message.has_server_headers = message.is_removal_recorded = false;
+  message.is_payload_known = true;
+  if (known == nullptr) {
+    // Nothing is known of its age, or of what the server means to do with it.
+    message.stored = {now_.waited_ms, created_ms_};
+    message.is_unstable = is_opaque_ || std::ranges::any_of(delivery.headers, [](const auto& it) {
+                            return it.first == "Nats-TTL" || it.first == "Nats-Schedule";
+                          });
+    message.presence = Presence::kDoubtful;
+    is_last_exact_ = false;
+  }
+  const bool stays_in_doubt =
+      message.presence == Presence::kLeaving ||
+      (message.presence != Presence::kGone && (message.may_expire || message.is_unstable));
+  if (!stays_in_doubt) {
+    message.presence = Presence::kPresent;
+    message.removal = Removal::kUnknown;
+  }
+  log_.Put(delivery.sequence, std::move(message));
+  if (known == nullptr) DoubtIfUnwanted(delivery.sequence);
+  last_ = std::max(last_, delivery.sequence);
+}
+
+Objection JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::Read& seen) {
+  using From = scenario::From;
+  const std::vector<verdict::Delivery>& deliveries = seen.deliveries;
+  const bool was_complete = IsComplete();
+  PlaceArrivals(deliveries);
+  uint64_t from = read.from == From::kSequence ? read.sequence : 1;
+  if (read.from == From::kLast || read.from == From::kNew)
+    from = read.from == From::kLast && IsComplete() && is_last_exact_ ? last_ : UINT64_MAX;
+  const bool is_cut = deliveries.size() >= read.max;
+  const uint64_t to = !is_cut ? UINT64_MAX : deliveries.empty() ? 0 : deliveries.back().sequence;
+  MessageLog::Sequences delivered;
+  Objection disorder;
+  for (const verdict::Delivery& delivery : deliveries) {
+    if (!disorder && !delivered.empty() && delivery.sequence <= *delivered.rbegin()) {
+      disorder = SinceSuite02("out of order: " + NameOf(delivery.sequence) + " came after " +
+                              NameOf(*delivered.rbegin()));
+    }
+    delivered.insert(delivery.sequence);
+  }
+  std::vector<uint64_t> absent;
+  std::vector<uint64_t> lost;
+  for (auto at = log_.live().lower_bound(from); at != log_.live().end() && *at <= to; ++at) {
+    if (delivered.contains(*at)) continue;
+    absent.push_back(*at);
+    if (log_.IsPresent(*at)) lost.push_back(*at);
+  }
+  const bool is_whole = from <= 1 && !is_cut;
+  const bool is_copy = !lost.empty() && log_.Find(lost.front())->link != StreamMessage::kNoLink;
+  Objection objection =
+      FirstOf({SinceSuite02(Listed(is_copy ? "copied and lost" : "acked and lost", lost)),
+               JudgeGone(deliveries), JudgeDeliveries(deliveries), disorder,
+               is_whole ? JudgeArrivals() : Objection()});
+  for (const uint64_t sequence : absent)
+    log_.Set(sequence, Presence::kGone, log_.Find(sequence)->removal);
+  for (const verdict::Delivery& delivery : deliveries) Adopt(delivery);
+  if (is_whole && !is_opaque_) may_have_more_ = false;
+  // What arrived during the read may have displaced what the read had already seen.
+  if (!was_complete) log_.EnforceAllLimits();
+  return objection;
+}
+
+Objection JetstreamStream::JudgeFetch(const scenario::Fetch& fetch, const verdict::Read& seen) {
+  PlaceArrivals(seen.deliveries);
+  const auto consumer = consumers_.find(fetch.consumer);
+  JetstreamConsumer::Faults faults;
+  if (consumer != consumers_.end())
+    faults = consumer->second.Fetch(seen.deliveries, fetch.max, log_, now_);
+  const auto former = former_consumers_.find(fetch.consumer);
+  Objection revived;
+  if (former != former_consumers_.end() && former->second) {
+    revived.text = "the consumer " + fetch.consumer + " of " + name_ + " was deleted and is back";
+    ForgetConsumer(fetch.consumer);
+  }
+  Objection objection =
+      FirstOf({SinceSuite02(Listed("acked and handed out again", faults.acknowledged)),
+               JudgeGone(seen.deliveries),
+               SinceSuite02(Listed("not handed out", faults.missing)),
+               JudgeDeliveries(seen.deliveries),
+               revived,
+               {Listed(faults.other.what, faults.other.sequences)}});
+  // A delivery may be a consumer's last, and without acknowledgements it always is.
+  for (const verdict::Delivery& delivery : seen.deliveries) {
+    if (consumer != consumers_.end()) {
+      Release(delivery.sequence, /*is_new=*/false);
+    } else if (config_.retention == scenario::MakeStream::Retention::kInterest) {
+      log_.Doubt(delivery.sequence, /*is_unstable=*/true);
+    }
+  }
+  return objection;
+}
+
+Objection JetstreamStream::JudgeObject(const scenario::GetObject& get,
+                                       const verdict::Read& seen) const {
+  const auto& descriptions = log_.LiveOn(scenario::MetaSubject(get.stream, get.object));
+  const auto& chunks = log_.LiveOn(scenario::ChunkSubject(get.stream, get.object));
+  const std::string what = "the object " + Show(get.object) + " of " + name_;
+  if (!IsComplete() || (!descriptions.empty() && !log_.IsPresent(*descriptions.rbegin())))
+    return {};
+  const std::string description =
+      descriptions.empty() ? "" : log_.Find(*descriptions.rbegin())->payload;
+  if (description.empty() || description.find(R"("deleted":true)") != std::string::npos) {
+    if (seen.error == scenario::kNoSuchObject) return {};
+    if (!seen.error.empty()) return {what + " cannot be looked up: " + seen.error};
+    return {what + " is there although it was deleted or never stored"};
+  }
+  std::string data;
+  for (const uint64_t sequence : chunks) {
+    if (!log_.IsPresent(sequence)) return {};
+    data += log_.Find(sequence)->payload;
+  }
+  if (chunks.size() != ChunkCountIn(description)) return {};  // A client has removed some.
+  if (!seen.error.empty() || seen.deliveries.empty()) return {what + " is lost: " + seen.error};
+  const std::string& payload = seen.deliveries.front().payload;
+  if (payload == data) return {};
+  const auto at = std::ranges::mismatch(payload, data).in1 - payload.begin();
+  return {what + " is not as it was stored: it has " + std::to_string(payload.size()) + " of " +
+          std::to_string(data.size()) + " bytes, and differs from byte " + std::to_string(at)};
+}
+
+}  // namespace atrest::oracle
