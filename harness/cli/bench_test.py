@@ -62,8 +62,9 @@ class BenchTest(ProgramTest):
 
     @unittest.skipUnless(NATS_SERVER, "nats-server is not installed")
     def test_jetstream_that_refuses_messages_gets_no_figures(self):
-        done = self.ended(1, *self.wrapped_jetstream('echo "max_payload: 199" >> "$config"'))
-        self.assertIn("Maximum Payload Violation", done.stderr)
+        limit = 'sed -i "s/^jetstream {/& max_file_store: 9000/" "$config"'
+        done = self.ended(1, *self.wrapped_jetstream(limit))
+        self.assertIn("refused: insufficient resources", done.stderr)
 
     @unittest.skipUnless(NATS_SERVER, "nats-server is not installed")
     def test_jetstream_that_loses_its_streams_gets_no_figures(self):
