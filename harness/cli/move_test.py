@@ -183,6 +183,23 @@ class MoveTest(program.ProgramTest):
         self.assertTrue([it for it in pulled if it[1] > 1])
         self.assertEqual(self.last("foo"), pulled[-1][0])
 
+    def test_messages_that_only_the_index_still_has_are_reported(self):
+        self.serve()
+        store = Store(self.folder / "stan")
+        for channel in ("cut", "first", "last"):
+            store.append(channel, range(1, 4))
+            store.append(channel, range(4, 7), 2)
+        cut = store.folder / "cut/msgs.2.dat"
+        cut.write_bytes(cut.read_bytes()[:-1])
+        (store.folder / "first/msgs.1.dat").unlink()
+        (store.folder / "last/msgs.2.dat").unlink()
+        said = self.move(1, store.folder)
+        for channel, sequence in (("cut", 6), ("first", 1), ("last", 4)):
+            self.assertIn(f"Channel {channel} stopped at message {sequence}", said)
+        self.assertIn("Channel first is missing 3 messages",
+                      self.move(1, store.folder, "--skip-unreadable"))
+        self.assertEqual(sorted(self.messages("first")), [4, 5, 6])
+
     def test_a_wrong_key_in_the_middle(self):
         keys = ("first key", "second key")
         store = STORES / "two-keys/store"

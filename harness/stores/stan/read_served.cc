@@ -20,16 +20,13 @@ Result<std::map<uint64_t, bool>> CurrentSlices(const StanDirectory& store,
   std::map<uint64_t, bool> slices;
   for (const env::DirectoryEntry& entry : entries) {
     const auto file = SliceFileOf(entry.name);
-    if (file && !file->is_index) slices.try_emplace(file->number, false);
-  }
-  for (const env::DirectoryEntry& entry : entries) {
-    const auto file = SliceFileOf(entry.name);
-    if (file && file->is_index && slices.contains(file->number)) slices[file->number] = true;
+    if (file) slices[file->number] |= file->is_index;
   }
   return slices;
 }
 
-// The open data file of a slice, and the messages that a server would find in it.
+// The open data file of a slice, the messages that a server would find in it, and those that have
+// been cut off its end.
 struct OpenSlice {
   std::unique_ptr<inspect::FileSource> data;
   ServedSlice served;
@@ -40,25 +37,34 @@ Result<OpenSlice> OpenServedSlice(const StanDirectory& store, const std::string&
   env::FileSystem& files = store.options.files;
   // The index is opened first, so that it names no record beyond the end of a growing data file.
   std::optional<inspect::FileSource> index;
-  if (has_index) index.emplace(files, store.path + "/" + SliceName(channel, number, kIndexSuffix));
+  const std::string index_path = store.path + "/" + SliceName(channel, number, kIndexSuffix);
+  if (has_index) index.emplace(files, index_path);
   OpenSlice slice;
   slice.data = std::make_unique<inspect::FileSource>(
       files, store.path + "/" + SliceName(channel, number, kDataSuffix));
-  // A running server removes a slice when all its messages have expired.
-  if (slice.data->status().code() == Code::kNotFound) return slice;
+  Source* usable_index = index && index->status().ok() ? &*index : nullptr;
+  if (slice.data->status().code() == Code::kNotFound) {
+    // A running server removes both files of a slice when all its messages have expired.
+    if (usable_index != nullptr && files.Exists(index_path))
+      AddCutOff(*usable_index, store.checksum, slice.served);
+    return slice;
+  }
   if (slice.data->status().ok()) {
-    Source* usable_index = index && index->status().ok() ? &*index : nullptr;
     slice.served = FindServed(*slice.data, usable_index, store.checksum);
+    if (usable_index != nullptr && !slice.served.follows_index)
+      AddCutOff(*usable_index, store.checksum, slice.served);
   }
   if (!slice.data->status().ok()) return Status(Code::kCorrupt, slice.data->status().message());
   return slice;
 }
 
 // MESSAGE arrives with the members that are the same for the whole slice.
-Status VisitServedMessage(const StanDirectory& store, Source& data, const ServedMessage& served,
-                          PayloadDecrypter& decrypter, FoundMessage& message,
-                          MessageVisitor& visitor) {
-  auto record = ReadServed(data, served, store.checksum);
+Status VisitServedMessage(const StanDirectory& store, inspect::FileSource& data,
+                          const ServedMessage& served, PayloadDecrypter& decrypter,
+                          FoundMessage& message, MessageVisitor& visitor) {
+  auto record = data.status().code() == Code::kNotFound
+                    ? Result<Message>(Status(Code::kCorrupt, "the file is missing"))
+                    : ReadServed(data, served, store.checksum);
   if (!record.ok()) {
     Unread unread{message.stream, message.file, served.offset, served.size,
                   record.status().message()};

@@ -40,7 +40,8 @@ std::vector<ServedMessage> ByIndex(Source& data, Source& file, const Checksum& c
 ServedSlice FindServed(Source& data, Source* index, const Checksum& checksum) {
   ServedSlice slice;
   if (index != nullptr) slice.messages = ByIndex(data, *index, checksum);
-  if (slice.messages.empty()) {
+  slice.follows_index = !slice.messages.empty();
+  if (!slice.follows_index) {
     RecordWalk walk(data, Framing::kUntyped, checksum, slice.damage);
     while (const auto record = walk.Next()) {
       if (!record->is_right()) continue;
@@ -57,6 +58,15 @@ ServedSlice FindServed(Source& data, Source* index, const Checksum& checksum) {
   }
   SortOnce(slice.messages);
   return slice;
+}
+
+void AddCutOff(Source& index, const Checksum& checksum, ServedSlice& slice) {
+  IndexFile file;
+  ReadIndex(index, checksum, file);
+  for (const IndexEntry& entry : file.entries) {
+    if (slice.messages.empty() || entry.sequence > slice.messages.back().sequence)
+      slice.messages.push_back({entry.sequence, entry.offset, entry.size, entry.timestamp});
+  }
 }
 
 Result<Message> ReadServed(Source& data, const ServedMessage& message, const Checksum& checksum) {

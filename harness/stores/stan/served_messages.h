@@ -28,10 +28,15 @@ struct ServedSlice {
   // Of the data file, where the index does not hold; else what the index names is looked at by
   // ReadServed alone.
   DamageList damage;
+  bool follows_index = false;
 };
 
 // INDEX: null if there is none. For files that grow it is to be opened before DATA.
 ServedSlice FindServed(Source& data, Source* index, const Checksum& checksum);
+
+// Appends the messages that INDEX names beyond the last one of SLICE. A server writes a message
+// before its index entry, so these were stored and have been lost; ReadServed fails for them.
+void AddCutOff(Source& index, const Checksum& checksum, ServedSlice& slice);
 
 // Errors: kCorrupt where MESSAGE is not at its place. What it holds is valid as DATA has it.
 Result<Message> ReadServed(Source& data, const ServedMessage& message, const Checksum& checksum);
