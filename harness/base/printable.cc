@@ -14,9 +14,12 @@ void AppendEscaped(uint8_t byte, std::string& to) {
 }
 
 // Of two or more bytes: what terminals take for control characters (U+0080 to U+009F), and what XML
-// 1.0 forbids though it is text (U+FFFE, U+FFFF).
+// 1.0 forbids though it is text (U+FFFE, U+FFFF). The bidirectional controls (U+202A to U+202E and
+// U+2066 to U+2069) would reorder the rest of a line.
 bool IsUnprintable(std::string_view character) {
   if (character.size() == 2) return character[0] == '\xC2' && character[1] < '\xA0';
+  if (character >= "\xE2\x80\xAA" && character <= "\xE2\x80\xAE") return true;
+  if (character >= "\xE2\x81\xA6" && character <= "\xE2\x81\xA9") return true;
   return character == "\xEF\xBF\xBE" || character == "\xEF\xBF\xBF";
 }
 

@@ -2,8 +2,9 @@
 
 #include <cstdlib>
 
+#include "harness/base/input_file.h"
 #include "harness/cli/command.h"
-#include "reference/env/posix_env.h"
+#include "harness/stores/keys/new_key.h"
 
 namespace atrest::cli {
 namespace {
@@ -22,14 +23,22 @@ stores::Secret KeyFromEnvironment(const std::string& name) {
 }
 
 stores::Secret KeyFromFile(const std::string& path) {
-  env::PosixFileSystem files;
-  return stores::Secret(ValueOr(env::ReadWhole(files, path, kKeyFileMax)));
+  return stores::Secret(ValueOr(input::ReadFile(path, kKeyFileMax)));
 }
 
 }  // namespace
 
 keys::GivenKey KeyToSealWith(const std::string& file) {
-  return {KeyFromFile(file), "--seal-with " + file};
+  keys::GivenKey given{KeyFromFile(file), "--seal-with " + file};
+  Must(keys::ReadNewKey(given.key).status().WithPrefix(given.source + ": "));
+  return given;
+}
+
+std::optional<std::string> DoubtAboutNewKey(const std::string& file) {
+  if (file.empty() || !ValueOr(keys::ReadNewKey(KeyFromFile(file))).is_doubtful) return {};
+  return "The key in " + file +
+         " is surrounded by quotes or whitespace. Make sure that the server gets the key in the "
+         "form that this report names.";
 }
 
 void AddKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& keys) {

@@ -5,6 +5,7 @@
 // Threads: one.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,5 +20,7 @@ void AddKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& keys);
 
 // Of the option --seal-with.
 keys::GivenKey KeyToSealWith(const std::string& file);
+// What the operator has to check about the key in that FILE, if anything. FILE may be empty.
+std::optional<std::string> DoubtAboutNewKey(const std::string& file);
 
 }  // namespace atrest::cli

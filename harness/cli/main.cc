@@ -4,6 +4,7 @@
 #include <iostream>
 #include <optional>
 
+#include "harness/base/printable.h"
 #include "harness/cli/command.h"
 #include "harness/cli/parser.h"
 #include "harness/drivers/process/scratch_folder.h"
@@ -45,10 +46,10 @@ int main(int argc, char** argv) {
   try {
     return Main(argc, argv);
   } catch (const atrest::cli::CommandError& error) {
-    std::fprintf(stderr, "atrest: %s\n", error.message.c_str());
+    std::fprintf(stderr, "atrest: %s\n", atrest::report::Printable(error.message, true).c_str());
     return static_cast<int>(error.code);
   } catch (const std::exception& error) {
-    std::fprintf(stderr, "atrest: %s\n", error.what());
+    std::fprintf(stderr, "atrest: %s\n", atrest::report::Printable(error.what(), true).c_str());
     return static_cast<int>(ExitCode::kHarnessFailed);
   }
 }

@@ -67,11 +67,17 @@ class MemoryTree : public Tree {
   size_t reads_ = 0;
 };
 
+// Whether DIRECTORY has an entry named "jetstream", outside of which a nats-server reads nothing.
+bool IsJetStreamStoreDir(const std::string& directory);
+
 class PosixTree : public Tree {
  public:
   struct Options {
-    std::optional<int> process;     // whose deleted but open files are looked at too (/proc)
-    std::vector<std::string> logs;  // files outside the directory
+    std::optional<int> process = {};     // whose deleted but open files are looked at too (/proc)
+    std::vector<std::string> logs = {};  // files outside the directory
+    // Follows symbolic links, as nats-server does. Broken links, loops, and links that lie beside
+    // the directory "jetstream" of a store_dir are still listed as kOther.
+    bool follow_links = false;
   };
   explicit PosixTree(std::string directory) : PosixTree(std::move(directory), Options()) {}
   PosixTree(std::string directory, Options options)

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <memory>
 
 #include "harness/stores/file_tree.h"
@@ -55,34 +56,76 @@ Result<std::vector<std::string>> NamesIn(const std::string& directory) {
   return names;
 }
 
-Status ListBelow(const std::string& directory, const std::string& folder, size_t depth,
-                 std::vector<TreeEntry>& entries) {
-  if (depth > kDepthMax) return {Code::kUnsupported, directory + folder + " is too deep"};
-  ATREST_ASSIGN(const auto names, NamesIn(directory + "/" + folder));
-  for (const std::string& name : names) {
-    const std::string path = folder + name;
-    struct stat file;
-    if (lstat((directory + "/" + path).c_str(), &file) != 0) {
-      if (errno == ENOENT) continue;  // removed since it was listed
-      return Failure("stat", path);
+class TreeWalk {
+ public:
+  TreeWalk(const std::string& directory, bool follow_links, std::vector<TreeEntry>& entries)
+      : directory_(directory), follow_links_(follow_links), entries_(entries) {}
+
+  // FOLDER is empty or ends with a slash.
+  Status ListBelow(const std::string& folder, size_t depth) {
+    if (depth > kDepthMax) return {Code::kUnsupported, directory_ + folder + " is too deep"};
+    ATREST_ASSIGN(const auto names, NamesIn(directory_ + "/" + folder));
+    for (const std::string& name : names) {
+      const std::string path = folder + name;
+      struct stat file;
+      if (lstat((directory_ + "/" + path).c_str(), &file) != 0) {
+        if (errno == ENOENT) continue;  // removed since it was listed
+        return Failure("stat", path);
+      }
+      if (S_ISLNK(file.st_mode) && follow_links_) Follow(path, file);
+      if (S_ISDIR(file.st_mode)) {
+        if (path == "lost+found" && IsJetStreamStoreDir(directory_) && !MayList(path)) continue;
+        if (folder.empty()) entries_.push_back({path, TreeEntry::Kind::kDirectory, 0, 0});
+        ATREST_TRY(ListBelow(path + "/", depth + 1));
+        continue;
+      }
+      const bool regular = S_ISREG(file.st_mode);
+      entries_.push_back({path, regular ? TreeEntry::Kind::kStored : TreeEntry::Kind::kOther,
+                          static_cast<uint64_t>(file.st_size), StampOf(file)});
     }
-    if (S_ISDIR(file.st_mode)) {
-      if (folder.empty()) entries.push_back({path, TreeEntry::Kind::kDirectory, 0, 0});
-      ATREST_TRY(ListBelow(directory, path + "/", depth + 1, entries));
-      continue;
-    }
-    const bool regular = S_ISREG(file.st_mode);
-    entries.push_back({path, regular ? TreeEntry::Kind::kStored : TreeEntry::Kind::kOther,
-                       static_cast<uint64_t>(file.st_size), StampOf(file)});
+    return {};
   }
-  return {};
-}
+
+ private:
+  bool MayList(const std::string& path) const {
+    return eaccess((directory_ + "/" + path).c_str(), R_OK | X_OK) == 0;
+  }
+
+  // Replaces FILE with the target of the link at PATH, if the link is to be followed.
+  void Follow(const std::string& path, struct stat& file) const {
+    namespace fs = std::filesystem;
+    if (*fs::path(path).begin() != "jetstream" && IsJetStreamStoreDir(directory_)) return;
+    const std::string link = directory_ + "/" + path;
+    std::error_code error;
+    const fs::path target = fs::canonical(link, error);
+    if (error) return;
+    // A link to a directory that contains one on the way here would be walked for ever.
+    for (fs::path above = fs::path(path); !above.empty();) {
+      above = above.parent_path();
+      const fs::path passed = fs::canonical(directory_ / above, error);
+      if (std::ranges::mismatch(target, passed).in1 == target.end()) return;
+    }
+    struct stat followed;
+    if (stat(link.c_str(), &followed) == 0) file = followed;
+  }
+
+  const std::string& directory_;
+  const bool follow_links_;
+  std::vector<TreeEntry>& entries_;
+};
 
 }  // namespace
 
+bool IsJetStreamStoreDir(const std::string& directory) {
+  struct stat file;
+  if (lstat((directory + "/jetstream").c_str(), &file) != 0) return false;
+  // A NATS Streaming store may have a channel of that name.
+  return lstat((directory + "/server.dat").c_str(), &file) != 0;
+}
+
 Result<std::vector<TreeEntry>> PosixTree::List() {
   std::vector<TreeEntry> entries;
-  ATREST_TRY(ListBelow(directory_, "", 0, entries));
+  ATREST_TRY(TreeWalk(directory_, options_.follow_links, entries).ListBelow("", 0));
   struct stat file;
   for (const std::string& log : options_.logs) {
     if (stat(log.c_str(), &file) == 0) {

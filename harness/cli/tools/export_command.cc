@@ -1,13 +1,23 @@
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
-#include <filesystem>
+#include <cstring>
 #include <memory>
 
+#include "harness/base/printable.h"
+#include "harness/base/shell_word.h"
 #include "harness/base/text_parts.h"
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
+#include "harness/cli/tools/new_store.h"
+#include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/store_access.h"
 #include "harness/stores/formats/store_formats.h"
+#include "harness/stores/jetstream/store.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/export/export.h"
@@ -27,7 +37,8 @@ constexpr char kExportFooter[] =
     "Exit codes:\n"
     "  0   The whole store was read.\n"
     "  1   Some data could not be read or may be damaged. The output has a line with\n"
-    "      an \"error\" or \"doubt\" member for each case.\n"
+    "      an \"error\" or \"doubt\" member for each case, except for symbolic links,\n"
+    "      which the summary names.\n"
     "  3   The store contains no messages.\n"
     "  64  The arguments are wrong: there is no store, or the output already exists.\n"
     "  70  The output could not be written.";
@@ -45,18 +56,8 @@ struct ExportArguments {
 };
 
 // The report goes to stderr, because the messages may be on stdout.
-void Say(const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); }
-
-// A server would take a folder in a store for a channel.
-void RefuseWithinStore(const std::string& output, const std::string& store) {
-  if (output.empty()) return;
-  std::error_code error;
-  const auto folder = std::filesystem::canonical(store, error);
-  if (error) return;  // The address of the store is not a path.
-  const auto path = std::filesystem::weakly_canonical(output, error);
-  if (std::ranges::mismatch(folder, path).in1 != folder.end()) return;
-  throw CommandError{ExitCode::kUsage,
-                     output + " is inside the store; choose an output path outside it"};
+void Say(const std::string& line) {
+  std::fprintf(stderr, "%s\n", report::Printable(line, true).c_str());
 }
 
 std::unique_ptr<stores::Store> OpenStoreToExport(env::FileSystem& files,
@@ -71,20 +72,41 @@ std::unique_ptr<stores::Store> OpenStoreToExport(env::FileSystem& files,
                                            : diagnosis::WhatIs(address, folder)};
 }
 
-// CHANNELS: those of the store.
-void MustHaveWanted(const ExportArguments& arguments, const std::vector<std::string>& channels) {
-  for (const std::string& name : arguments.options.channels) {
-    if (std::ranges::find(channels, name) != channels.end()) continue;
-    throw CommandError{ExitCode::kUsage, "the store has no channel or stream named " + name +
-                                             "; run `atrest inspect " + arguments.directory +
-                                             "` to list them"};
+// Returns the one of CHANNELS that NAME means. A stream needs its account only if it is ambiguous.
+std::string ChannelNamed(const std::string& name, const std::vector<std::string>& channels,
+                         const std::string& directory) {
+  if (std::ranges::find(channels, name) != channels.end()) return name;
+  std::vector<std::string> matches;
+  std::string choices;
+  for (const std::string& channel : channels) {
+    if (channel.substr(channel.find('/') + 1) != name) continue;
+    choices += (matches.empty() ? "" : " or ") + report::ShellWord(channel);
+    matches.push_back(channel);
   }
+  if (matches.size() == 1) return matches.front();
+  if (!matches.empty()) {
+    throw CommandError{ExitCode::kUsage,
+                       "several accounts have a stream named " + name + "; specify " + choices};
+  }
+  throw CommandError{ExitCode::kUsage, "the store has no channel or stream named " + name +
+                                           "; run `atrest inspect " + report::ShellWord(directory) +
+                                           "` to list them"};
+}
+
+// One call for the whole file system is far quicker than one for each of a million files.
+Status SyncFileSystemOf(const std::string& directory) {
+  const int opened = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  const int error = opened >= 0 && ::syncfs(opened) == 0 ? 0 : errno;
+  if (opened >= 0) ::close(opened);
+  return error == 0 ? Status()
+                    : Status(Code::kIo, "sync " + directory + ": " + std::strerror(error));
 }
 
 std::unique_ptr<exporting::Sink> MakeSink(env::FileSystem& files, const ExportArguments& arguments,
                                           const std::vector<std::string>& channels) {
   if (!arguments.folder.empty())
-    return ValueOr(exporting::MakePayloadFiles(files, arguments.folder, channels));
+    return ValueOr(
+        exporting::MakePayloadFiles(files, arguments.folder, channels, SyncFileSystemOf));
   auto output = arguments.out.empty() ? exporting::MakeStreamOutput(stdout)
                                       : ValueOr(exporting::MakeFileOutput(files, arguments.out));
   return exporting::MakeJsonLines(std::move(output), arguments.workers);
@@ -137,10 +159,17 @@ ExitCode ExportStore(ExportArguments arguments) {
   arguments.options.has_keys = !arguments.keys.empty();
   env::PosixFileSystem files;
   const auto store = OpenStoreToExport(files, arguments);
-  RefuseWithinStore(arguments.out, arguments.directory);
-  RefuseWithinStore(arguments.folder, arguments.directory);
+  std::string output = arguments.out + arguments.folder;
+  while (output.size() > 1 && output.ends_with('/')) output.pop_back();
+  if (!output.empty()) RefuseOutWithin(output, arguments.directory);
+  const std::vector<std::string> links =
+      SkippedLinks(arguments.directory,
+                   stores::DetectFormat(files, arguments.directory) == &stores::kJetStreamFormat);
   const std::vector<std::string> channels = ValueOr(exporting::ChannelNames(*store));
-  MustHaveWanted(arguments, channels);
+  for (std::string& name : arguments.options.channels)
+    name = ChannelNamed(name, channels, arguments.directory);
+  PrivateOutput guard;
+  if (!output.empty()) guard.NameOnInterrupt(output + exporting::kPartial);
   const auto sink = MakeSink(files, arguments, channels);
   const auto exported = exporting::Export(*store, arguments.options, *sink);
   if (!exported.ok()) {
@@ -150,6 +179,8 @@ ExitCode ExportStore(ExportArguments arguments) {
   const exporting::ExportSummary& summary = exported.value();
   PrintExported(summary, arguments.out + arguments.folder);
   PrintNotExported(summary);
+  for (const std::string& link : links) Say("NOT READ: " + link + ".");
+  if (!links.empty()) return kIncomplete;
   if (summary.unreadable + summary.damaged + summary.locked_files + summary.doubtful > 0)
     return kIncomplete;
   return summary.written == 0 ? ExitCode::kNothingRun : ExitCode::kAsExpected;
@@ -172,8 +203,9 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
             "Output directory, which must not exist yet. Each payload is written to its own file, "
             "CHANNEL/SEQUENCE, and listed in messages.jsonl")
       .Excludes(out);
-  verb.Take("--channel", arguments->options.channels,
-            "Export only this channel, or this JetStream stream (ACCOUNT/STREAM); can be repeated")
+  verb.Take(
+          "--channel", arguments->options.channels,
+          "Export only this channel, or this JetStream stream ([ACCOUNT/]STREAM); can be repeated")
       .OneEach();
   verb.Flag("--as-stored", arguments->options.as_stored,
             "If a payload cannot be decrypted, export its ciphertext (NATS Streaming only)");

@@ -1,3 +1,5 @@
+#include <sys/resource.h>
+
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -6,11 +8,13 @@
 #include <optional>
 
 #include "harness/base/paragraphs.h"
+#include "harness/base/printable.h"
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/store_access.h"
 #include "harness/stores/keys/key_readings.h"
 #include "harness/stores/raftlog/inspect.h"
 #include "harness/stores/stan/inspect.h"
@@ -61,8 +65,25 @@ std::vector<stores::Secret> Secrets(const std::vector<keys::GivenKey>& given) {
 // A call that cannot have meant what it got: the output stands, and the exit code says so.
 ExitCode Complain(const std::string& message) {
   std::cout.flush();
-  std::fprintf(stderr, "atrest: %s\n", message.c_str());
+  std::fprintf(stderr, "atrest: %s\n", report::Printable(message).c_str());
   return ExitCode::kUsage;
+}
+
+// Names what the report does not cover. With --check, such a store never counts as intact.
+ExitCode WithUnchecked(ExitCode code, const std::vector<std::string>& reasons,
+                       const InspectArguments& arguments) {
+  for (const std::string& reason : reasons) Complain("not checked: " + reason);
+  const bool is_unknown = arguments.check && code == ExitCode::kAsExpected && !reasons.empty();
+  return is_unknown ? kStartsWithLoss : code;
+}
+
+// The forecast keeps the files of every channel open, as the server does, and the server raises its
+// soft limit too.
+void RaiseOpenFileLimit() {
+  rlimit limit = {};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  limit.rlim_cur = limit.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
 uint64_t SealedEntries(const inspect::RaftInspection& inspection) {
@@ -178,13 +199,15 @@ ExitCode PrintStoreJson(env::FileSystem& files, const InspectArguments& argument
 
 ExitCode InspectJetStream(const stores::Format& format, const InspectArguments& arguments) {
   const std::string& directory = arguments.directories[0];
-  stores::PosixTree tree(directory);
+  RefuseUnreadableFiles(directory);
+  stores::PosixTree tree(directory, {.follow_links = true});
   const auto files = ValueOr(tree.List());
   const stores::StoreToRead store{tree, files, PlaceOf(directory),
                                   exporting::AllReadings(arguments.keys),
                                   arguments.options.workers};
   const auto survey = ValueOr(stores::jetstream::SurveyStore(store));
-  if (!arguments.json) std::cout << diagnosis::PrintSurvey(format, directory, survey) << "\n";
+  if (!arguments.json)
+    std::cout << report::Printable(diagnosis::PrintSurvey(format, directory, survey), true) << "\n";
   const auto found = ValueOr(inspect::PrintFound(
       store, survey, {arguments.json, arguments.messages, arguments.options.keep_payloads},
       std::cout));
@@ -194,7 +217,14 @@ ExitCode InspectJetStream(const stores::Format& format, const InspectArguments& 
   if (survey.is_misread)
     return Complain("the keys, exactly as given, decrypt nothing in the store");
   const bool is_whole = found.damaged == 0 && survey.is_served;
-  return arguments.check && !is_whole ? kStartsWithLoss : ExitCode::kAsExpected;
+  std::vector<std::string> unchecked = SkippedLinks(directory, true);
+  if (!arguments.server.empty()) {
+    unchecked.emplace_back(
+        "the options after -- apply only to NATS Streaming; use `atrest rehearse` to test the "
+        "configuration of a JetStream server");
+  }
+  const ExitCode code = arguments.check && !is_whole ? kStartsWithLoss : ExitCode::kAsExpected;
+  return WithUnchecked(code, unchecked, arguments);
 }
 
 ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments) {
@@ -207,20 +237,23 @@ ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments)
   if (kind == FolderKind::kJetStreamStore) return InspectJetStream(*folder.format, arguments);
   if (arguments.json && kind != FolderKind::kFile && kind != FolderKind::kOtherStore) {
     const ExitCode code = PrintStoreJson(files, arguments);
-    return is_store ? code : Complain(diagnosis::WhatIs(directory, folder));
+    if (!is_store) return Complain(diagnosis::WhatIs(directory, folder));
+    return WithUnchecked(code, SkippedLinks(directory, false), arguments);
   }
   if (!is_store) {
     throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
   }
   const diagnosis::Diagnosis diagnosed = Diagnose(files, arguments);
-  std::cout << diagnosis::PrintDiagnosis(diagnosed);
+  std::cout << report::Printable(diagnosis::PrintDiagnosis(diagnosed), true);
   if (arguments.messages) std::cout << "\n" << inspect::PrintText(diagnosed.summary.found);
   if (diagnosed.no_key_fits()) return Complain(NoKeyFits(diagnosed.summary.sealed()));
-  return arguments.check ? CheckedCode(diagnosed) : ExitCode::kAsExpected;
+  return WithUnchecked(arguments.check ? CheckedCode(diagnosed) : ExitCode::kAsExpected,
+                       SkippedLinks(directory, false), arguments);
 }
 
 ExitCode InspectDirectory(InspectArguments& arguments) {
   crypto::LockLittleMemory();
+  RaiseOpenFileLimit();
   ServerWords words = SplitWords(arguments.words);
   arguments.directories = std::move(words.folders);
   arguments.server = std::move(words.server);

@@ -6,11 +6,13 @@
 #include <iostream>
 #include <memory>
 
+#include "harness/base/printable.h"
 #include "harness/base/table.h"
 #include "harness/base/text_parts.h"
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/store_access.h"
 #include "harness/stores/formats/store_formats.h"
 #include "harness/tools/common/dry_run/server_limits.h"
 #include "harness/tools/common/folder.h"
@@ -75,7 +77,7 @@ class MoveProgress : public moving::MoveWatcher {
 
   void Say(const std::string& line) override {
     End();
-    std::fprintf(stderr, "%s\n", line.c_str());
+    std::fprintf(stderr, "%s\n", report::Printable(line).c_str());
   }
 
   void End() {
@@ -94,6 +96,7 @@ class MoveProgress : public moving::MoveWatcher {
   }
 
   void Show(std::string line) {
+    line = report::Printable(line);
     if (!is_terminal_) {
       std::fprintf(stderr, "%s\n", line.c_str());
       return;
@@ -150,13 +153,14 @@ std::string DurableTable(const std::vector<moving::MovedDurable>& durables) {
 
 // What is not in the streams, and what to do about it.
 void PrintMissing(const moving::MovedChannel& channel) {
-  const std::string about = "NOT MOVED: Channel " + channel.name;
+  const std::string about = "NOT MOVED: Channel " + report::Printable(channel.name);
   if (!channel.stopped_why.empty()) {
     const std::string where = channel.stopped_at == 0
                                   ? "a damaged part of the store"
                                   : "message " + std::to_string(channel.stopped_at);
     std::cout
-        << about << " stopped at " << where << ": " << channel.stopped_why << ".\n"
+        << about << " stopped at " << where << ": " << report::Printable(channel.stopped_why)
+        << ".\n"
         << (channel.is_locked
                 ? "  Add the missing key with another --key-file and run the command again; the\n"
                   "  move resumes there. If the store was never encrypted, add --as-stored.\n"
@@ -219,6 +223,7 @@ void CheckLocation(env::FileSystem& files, stores::Location& location) {
                                              "; only NATS Streaming stores can be moved"};
   }
   location.format = folder.format;
+  RefuseLinks(location.address);
   if (location.raft_log.empty()) return;
   const auto log = ValueOr(diagnosis::Recognise(files, location.raft_log));
   if (log.kind != diagnosis::FolderKind::kRaftLog)

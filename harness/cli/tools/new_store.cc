@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "harness/cli/command.h"
-#include "harness/stores/file_tree.h"
+#include "harness/cli/tools/store_access.h"
 
 namespace atrest::cli {
 namespace {
@@ -22,9 +22,7 @@ std::filesystem::path WholeStoreOf(const std::filesystem::path& folder) {
   return folder;
 }
 
-}  // namespace
-
-void RefuseOutWithin(const std::string& out, const std::string& store) {
+void RefuseOutIn(const std::string& out, const std::string& store) {
   std::error_code error;
   const auto given = std::filesystem::canonical(store, error);
   if (error) return;  // there is none
@@ -34,7 +32,14 @@ void RefuseOutWithin(const std::string& out, const std::string& store) {
   if (!error && std::ranges::mismatch(folder, path).in1 != folder.end()) return;
   throw CommandError{ExitCode::kUsage,
                      out + " is inside " + (folder == given ? store : folder.string()) +
-                         ", which must not be modified; choose an output directory outside it"};
+                         ", which must not be modified; choose an output path outside it"};
+}
+
+}  // namespace
+
+void RefuseOutWithin(const std::string& out, const std::string& store) {
+  RefuseOutIn(out, store);
+  for (const std::string& linked : LinkedDirectories(store)) RefuseOutIn(out, linked);
 }
 
 std::string WithoutLink(std::string out) {
@@ -54,22 +59,6 @@ void RefuseBlankKey(const keys::GivenKey& key) {
                      key.source +
                          " contains no key, so the new store cannot be encrypted with it; omit the "
                          "option if the store is not encrypted"};
-}
-
-void RefuseLinks(const std::string& directory) {
-  stores::PosixTree tree(directory);
-  for (const stores::TreeEntry& entry : ValueOr(tree.List())) {
-    if (entry.kind != stores::TreeEntry::Kind::kOther) continue;
-    std::error_code error;
-    const auto path = std::filesystem::path(directory) / entry.path;
-    const auto target = std::filesystem::status(path, error);
-    const bool has_files =
-        std::filesystem::is_directory(target) || std::filesystem::is_regular_file(target);
-    if (!std::filesystem::is_symlink(path, error) || !has_files) continue;
-    throw CommandError{ExitCode::kUsage, path.string() +
-                                             " is a symbolic link, and links are not followed; "
-                                             "copy the store with `cp -rL` and use the copy"};
-  }
 }
 
 void MustBeWritten(const Status& written) {

@@ -11,8 +11,6 @@ namespace atrest::cli {
 
 // A server would take a folder in a store for a part of it.
 void RefuseOutWithin(const std::string& out, const std::string& store);
-// Links in a store are not followed, and what is behind them would lack without a word.
-void RefuseLinks(const std::string& directory);
 // KEY: what the new store would be sealed with.
 void RefuseBlankKey(const keys::GivenKey& key);
 // What OUT is a link to: a folder cannot get the name of a link.

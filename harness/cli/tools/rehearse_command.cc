@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/base/printable.h"
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/tools/place.h"
@@ -182,7 +183,7 @@ ExitCode RehearseStart(RehearseArguments& arguments) {
   Must(done.status(), is_usage ? ExitCode::kUsage : ExitCode::kHarnessFailed);
   const rehearse::Rehearsal& rehearsal = done.value();
   std::cout << (arguments.json ? rehearse::ReportJson(rehearsal)
-                               : rehearse::PrintReport(rehearsal));
+                               : report::Printable(rehearse::PrintReport(rehearsal), true));
   if (!rehearsal.outcome.refusal.empty()) return kNoStart;
   return rehearsal.IsSafe() ? ExitCode::kAsExpected : kNotSafe;
 }

@@ -1,14 +1,17 @@
 #include <algorithm>
 #include <cstdio>
-#include <filesystem>
 #include <iostream>
 #include <memory>
 
+#include "harness/base/input_file.h"
+#include "harness/base/printable.h"
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
+#include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/store_access.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/rescue/jetstream/rescue.h"
@@ -60,9 +63,10 @@ bool AreOfJetstream(env::FileSystem& files, const RescueArguments& arguments) {
     RefuseOutWithin(arguments.out, directory);
     const auto folder = ValueOr(diagnosis::Recognise(files, directory));
     const bool is_other = folder.kind == diagnosis::FolderKind::kJetStreamStore;
-    std::error_code error;
-    if (is_other || std::filesystem::exists(directory + "/jetstream", error))
+    if (folder.format != nullptr || stores::IsJetStreamStoreDir(directory)) {
       RefuseLinks(directory);
+      RefuseUnreadableFiles(directory);
+    }
     if (!is_other && folder.kind != diagnosis::FolderKind::kStore)
       throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
     others += is_other ? 1 : 0;
@@ -91,11 +95,10 @@ std::vector<std::unique_ptr<OpenedStore>> OpenStores(const RescueArguments& argu
   return opened;
 }
 
-std::vector<rescue::GivenConfiguration> ReadConfigurations(env::FileSystem& files,
-                                                           const RescueArguments& arguments) {
+std::vector<rescue::GivenConfiguration> ReadConfigurations(const RescueArguments& arguments) {
   std::vector<rescue::GivenConfiguration> configurations;
   for (const std::string& path : arguments.configurations) {
-    const Bytes text = ValueOr(env::ReadWhole(files, path, kConfigurationMax));
+    const Bytes text = ValueOr(input::ReadFile(path, kConfigurationMax));
     configurations.push_back(
         ValueOr(rescue::ReadConfiguration("--stream-config " + path, AsText(text))));
   }
@@ -105,21 +108,21 @@ std::vector<rescue::GivenConfiguration> ReadConfigurations(env::FileSystem& file
 ExitCode Finish(const RescueArguments& arguments, const rescue::Report& report,
                 rescue::OutFolder& out) {
   if (report.has_any()) Must(out.Finish(), ExitCode::kHarnessFailed);
-  std::cout << (arguments.json ? rescue::ReportJson(report, arguments.out)
-                               : rescue::PrintReport(report, arguments.out));
+  std::cout << (arguments.json
+                    ? rescue::ReportJson(report, arguments.out)
+                    : report::Printable(rescue::PrintReport(report, arguments.out), true));
   if (!report.has_any()) return ExitCode::kNothingRun;
   return report.is_all() ? ExitCode::kAsExpected : kNotAll;
 }
 
-Result<rescue::Report> RescueJetstream(env::FileSystem& files, RescueArguments& arguments,
-                                       rescue::OutFolder& out) {
+Result<rescue::Report> RescueJetstream(RescueArguments& arguments, rescue::OutFolder& out) {
   if (!arguments.standing.empty()) arguments.keys.push_back(KeyToSealWith(arguments.standing));
   if (!arguments.keys.empty()) RefuseBlankKey(arguments.keys.back());
   const auto opened = OpenStores(arguments);
   ProgressLine progress;
   rescue::JetstreamRequest request;
   request.names = arguments.directories;
-  request.configurations = ReadConfigurations(files, arguments);
+  request.configurations = ReadConfigurations(arguments);
   const stores::NamedKeys all = exporting::AllReadings(arguments.keys);
   for (size_t i = 0; i < opened.size(); ++i) {
     request.stores.push_back({opened[i]->tree, opened[i]->files, PlaceOf(arguments.directories[i]),
@@ -148,10 +151,14 @@ Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments&
 ExitCode RescueStores(RescueArguments& arguments) {
   env::PosixFileSystem files;
   const bool is_jetstream = AreOfJetstream(files, arguments);
+  PrivateOutput guard;
   const auto out = ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out)));
-  const auto report =
-      is_jetstream ? RescueJetstream(files, arguments, *out) : RescueStan(files, arguments, *out);
+  guard.NameOnInterrupt(out->path());
+  auto report =
+      is_jetstream ? RescueJetstream(arguments, *out) : RescueStan(files, arguments, *out);
   MustBeWritten(report.status());
+  if (const auto doubt = DoubtAboutNewKey(arguments.standing))
+    report.value().to_check.push_back(*doubt);
   return Finish(arguments, report.value(), *out);
 }
 

@@ -1,11 +1,14 @@
 #include <iostream>
 #include <memory>
 
+#include "harness/base/printable.h"
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
+#include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/store_access.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/common/opener.h"
@@ -93,14 +96,23 @@ ExitCode ResealStore(const ResealArguments& arguments) {
   if (!has_store) throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
   RefuseOutWithin(arguments.out, directory);
   RefuseLinks(directory);
+  RefuseUnreadableFiles(directory);
+  PrivateOutput guard;
   const auto out = ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out)));
-  const auto summary = reseal::Reseal(request, {files, clock, entropy}, *out);
+  guard.NameOnInterrupt(out->path());
+  auto summary = reseal::Reseal(request, {files, clock, entropy}, *out);
   const Code code = summary.status().code();
   if (code == Code::kInvalid || code == Code::kCorrupt) Must(summary.status());
   MustBeWritten(summary.status());
   MustBeWritten(out->Finish());
-  std::cout << (arguments.json ? reseal::SummaryJson(request, summary.value(), arguments.out)
-                               : reseal::PrintSummary(request, summary.value(), arguments.out));
+  if (const auto doubt = DoubtAboutNewKey(arguments.new_key_file))
+    summary.value().to_check.push_back(*doubt);
+  if (arguments.json) {
+    std::cout << reseal::SummaryJson(request, summary.value(), arguments.out);
+  } else {
+    std::cout << report::Printable(reseal::PrintSummary(request, summary.value(), arguments.out),
+                                   true);
+  }
   return summary.value().to_check.empty() ? ExitCode::kAsExpected : ExitCode::kConformanceFailed;
 }
 
@@ -118,7 +130,8 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
   AddKeyOptions(verb, arguments->keys);
   const auto decrypt = verb.Flag("--decrypt", arguments->decrypt, "Write the copy in plaintext");
   verb.Take("--seal-with", arguments->new_key_file,
-            "Encrypt the copy with the key in this file. A trailing newline is ignored")
+            "Encrypt the copy with the key in this file. A trailing newline is ignored, and of a "
+            "setting such as JS_KEY=value only the value is used")
       .Called("FILE")
       .Excludes(decrypt);
   verb.Take("--cipher", arguments->cipher,

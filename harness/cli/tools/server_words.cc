@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "reference/env/posix_env.h"
+#include "harness/base/input_file.h"
 
 namespace atrest::cli {
 namespace {
@@ -16,8 +16,7 @@ std::optional<std::string> Environment(const std::string& name) {
 }
 
 Result<std::string> ReadConfig(const std::string& path) {
-  env::PosixFileSystem files;
-  const auto bytes = env::ReadWhole(files, path, kConfigSizeMax);
+  const auto bytes = input::ReadFile(path, kConfigSizeMax);
   if (!bytes.ok()) return bytes.status();
   return std::string(AsText(bytes.value()));
 }

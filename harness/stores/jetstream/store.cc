@@ -160,7 +160,7 @@ std::string ResolvedPath(const std::string& directory) {
 class JetStreamStore : public Store {
  public:
   JetStreamStore(const std::string& directory, const OpenOptions& options)
-      : tree_(directory),
+      : tree_(directory, {.follow_links = true}),
         store_{tree_, {}, ResolvedPath(directory), options.keys, options.workers},
         keyring_(store_.keys) {}
 
@@ -219,10 +219,14 @@ bool IsJetStreamStore(Probe& probe, const std::string& address) {
     std::vector<std::string> next;
     for (const std::string& directory : level) {
       for (const env::DirectoryEntry& entry : probe.List(JoinPath(address, directory))) {
-        if (entry.is_directory) {
-          next.push_back(directory + entry.name + "/");
+        std::error_code error;
+        const std::string path = directory + entry.name;
+        const bool is_linked = !entry.is_directory && !entry.is_regular &&
+                               std::filesystem::is_directory(JoinPath(address, path), error);
+        if (entry.is_directory || is_linked) {
+          next.push_back(path + "/");
         } else {
-          files.push_back({directory + entry.name});
+          files.push_back({path});
         }
       }
     }

@@ -3,20 +3,18 @@
 #pragma once
 
 #include "harness/stores/format.h"
+#include "harness/stores/keys/new_key.h"
 
 namespace atrest::rescue {
 
-// The text that somebody typed, without what an editor adds. READINGS: a key as it was given, then
-// what it may stand for.
+// READINGS: a key as it was given, then what it may stand for. Returns the one that
+// keys::ReadNewKey chooses, or the first if that cannot choose.
 inline const stores::NamedKey& AsTyped(const stores::NamedKeys& readings) {
-  const stores::NamedKey* typed = &readings.front();
+  const auto meant = keys::ReadNewKey(readings.front().key);
   for (const stores::NamedKey& key : readings) {
-    const bool is_text = key.name.ends_with("read as UTF-16") ||
-                         key.name.ends_with("without its byte order mark") ||
-                         key.name.ends_with("without its trailing newline");
-    if (is_text) typed = &key;  // each takes off more than the one before
+    if (meant.ok() && key.key == meant.value().key) return key;
   }
-  return *typed;
+  return readings.front();
 }
 
 }  // namespace atrest::rescue

@@ -77,7 +77,9 @@ Status TakeName(env::FileSystem& files, const std::string& path) {
         Code::kInvalid,
         path + " was created during the export; the complete export is in " + path + kPartial);
   }
-  return files.Rename(path + kPartial, path);
+  ATREST_TRY(files.Rename(path + kPartial, path));
+  const size_t slash = path.rfind('/');
+  return files.SyncDirectory(slash == std::string::npos ? "." : path.substr(0, slash + 1));
 }
 
 std::unique_ptr<Output> MakeStreamOutput(std::FILE* stream) {

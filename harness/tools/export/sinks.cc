@@ -163,8 +163,12 @@ class JsonLines : public Sink {
 
 class PayloadFiles : public Sink {
  public:
-  PayloadFiles(env::FileSystem& files, std::string folder, const std::vector<std::string>& channels)
-      : files_(files), folder_(std::move(folder)), names_(FolderNames(channels)) {}
+  PayloadFiles(env::FileSystem& files, std::string folder, const std::vector<std::string>& channels,
+               SyncTree sync)
+      : files_(files),
+        folder_(std::move(folder)),
+        names_(FolderNames(channels)),
+        sync_(std::move(sync)) {}
   ~PayloadFiles() override {
     lines_.reset();
     if (is_unfinished_) (void)files_.RemoveAll(folder_ + kPartial);
@@ -200,6 +204,7 @@ class PayloadFiles : public Sink {
 
   Status Finish() override {
     ATREST_TRY(lines_->Finish());
+    if (sync_) ATREST_TRY(sync_(folder_ + kPartial));
     is_unfinished_ = false;
     return TakeName(files_, folder_);
   }
@@ -208,6 +213,7 @@ class PayloadFiles : public Sink {
   env::FileSystem& files_;
   const std::string folder_;
   const std::map<std::string, std::string> names_;
+  const SyncTree sync_;
   std::set<std::string> made_;
   std::unique_ptr<Output> lines_;
   bool is_unfinished_ = false;  // there is a partial folder, and it is ours
@@ -220,10 +226,12 @@ std::unique_ptr<Sink> MakeJsonLines(std::unique_ptr<Output> output, stores::Work
 }
 
 Result<std::unique_ptr<Sink>> MakePayloadFiles(env::FileSystem& files, const std::string& folder,
-                                               const std::vector<std::string>& channels) {
+                                               const std::vector<std::string>& channels,
+                                               SyncTree sync) {
   // "out/" is the folder out.
   const std::string name = folder.substr(0, folder.find_last_not_of('/') + 1);
-  auto sink = std::make_unique<PayloadFiles>(files, name.empty() ? folder : name, channels);
+  auto sink = std::make_unique<PayloadFiles>(files, name.empty() ? folder : name, channels,
+                                             std::move(sync));
   ATREST_TRY(sink->Open());
   return std::unique_ptr<Sink>(std::move(sink));
 }

@@ -8,6 +8,7 @@
 // Errors: Status of a write. Threads: one.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -21,8 +22,12 @@ namespace atrest::exporting {
 
 std::unique_ptr<Sink> MakeJsonLines(std::unique_ptr<Output> output, stores::Workers workers = {});
 
+// Makes everything below a directory durable.
+using SyncTree = std::function<Status(const std::string& directory)>;
+
 // CHANNELS: all that may come. FOLDER is made, under its name only when everything is in it.
 Result<std::unique_ptr<Sink>> MakePayloadFiles(env::FileSystem& files, const std::string& folder,
-                                               const std::vector<std::string>& channels);
+                                               const std::vector<std::string>& channels,
+                                               SyncTree sync = {});
 
 }  // namespace atrest::exporting

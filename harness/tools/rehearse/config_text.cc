@@ -6,9 +6,9 @@
 #include <optional>
 #include <variant>
 
+#include "harness/base/input_file.h"
 #include "harness/drivers/jetstream/configuration.h"
 #include "reference/base/assign.h"
-#include "reference/env/posix_env.h"
 
 namespace atrest::rehearse {
 namespace {
@@ -17,8 +17,6 @@ using driver::QuotedForNats;
 using server::ConfigMap;
 using server::ConfigMember;
 using server::ConfigValue;
-
-constexpr uint64_t kFileMax = 16u << 20;
 
 std::string ValueText(const ConfigValue& value);
 
@@ -55,8 +53,7 @@ struct Printer {
 std::string ValueText(const ConfigValue& value) { return std::visit(Printer(), value.data); }
 
 Result<std::string> TextOfFile(const std::string& path) {
-  env::PosixFileSystem files;
-  ATREST_ASSIGN(const Bytes bytes, env::ReadWhole(files, path, kFileMax));
+  ATREST_ASSIGN(const Bytes bytes, input::ReadFile(path, kConfigFileMax));
   return std::string(AsText(bytes));
 }
 

@@ -3,12 +3,15 @@
 // Threads: none may change the environment meanwhile.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "reference/base/status.h"
 #include "reference/options/nats_config.h"
 
 namespace atrest::rehearse {
+
+inline constexpr uint64_t kConfigFileMax = 16u << 20;
 
 // Of FILE, with what it includes and the variables that it names.
 Result<server::ConfigMap> ReadConfigFile(const std::string& file);

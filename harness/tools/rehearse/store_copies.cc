@@ -12,6 +12,7 @@
 #include <map>
 #include <system_error>
 
+#include "harness/stores/file_tree.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rehearse {
@@ -46,6 +47,10 @@ Result<Listing> ListAll(const std::string& store) {
   for (const fs::recursive_directory_iterator end; !error && entry != end; entry.increment(error)) {
     const std::string path = entry->path().string().substr(store.size() + 1);
     std::error_code gone;  // a server may remove files meanwhile
+    if (path == "lost+found" && stores::IsJetStreamStoreDir(store)) {
+      entry.disable_recursion_pending();
+      continue;
+    }
     if (entry->is_symlink(gone)) {
       return Status(Code::kInvalid, entry->path().string() +
                                         " is a symbolic link, and links are not followed; copy the "

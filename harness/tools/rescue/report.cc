@@ -56,7 +56,7 @@ uint64_t Report::messages() const {
 bool Report::has_any() const { return std::ranges::any_of(streams, &Rescued::is_written); }
 
 bool Report::is_all() const {
-  if (!cluster.to_check.empty()) return false;
+  if (!to_check.empty() || !cluster.to_check.empty()) return false;
   return std::ranges::all_of(streams, [](const Rescued& stream) {
     return stream.is_written && stream.lost.empty() && stream.to_check.empty();
   });
@@ -105,6 +105,7 @@ std::string PrintReport(const Report& report, const std::string& out) {
   } else if (report.locked > 0) {
     text.Add("Keys", opened(report.locked) + " could not be decrypted with any of the given keys.");
   }
+  for (const std::string& doubt : report.to_check) text.Add("CHECK", doubt);
   for (const Rescued& stream : report.streams) AddStream(text, stream);
   for (const std::string& repair : report.cluster.repaired)
     text.Add("Cluster", "repaired: " + repair + ".");
@@ -147,6 +148,7 @@ std::string ReportJson(const Report& report, const std::string& out) {
                                {"consumers", std::move(consumers)}});
   }
   json["cluster"] = {{"mended", report.cluster.repaired}, {"to_check", report.cluster.to_check}};
+  json["to_check"] = report.to_check;
   json["next"] = report.next;
   return JsonText(json, 2) + "\n";
 }

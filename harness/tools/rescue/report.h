@@ -44,7 +44,8 @@ struct Report {
   uint64_t locked = 0;       // what no given key opens
   std::vector<Rescued> streams;
   ClusterFindings cluster;
-  std::vector<std::string> next;  // what to do now
+  std::vector<std::string> to_check;  // sentences about the new store as a whole
+  std::vector<std::string> next;      // what to do now
 
   uint64_t messages() const;
   bool has_any() const;

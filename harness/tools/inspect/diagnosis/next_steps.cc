@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "harness/base/shell_word.h"
 #include "harness/tools/inspect/diagnosis/damage_text.h"
 #include "harness/tools/inspect/diagnosis/share.h"
 
@@ -89,17 +90,13 @@ bool PrintKeyAdvice(const Diagnosis& diagnosis, Paragraphs& out) {
 
 // "atrest export store --key-file k --out messages.jsonl", to be typed as it is where that can be.
 std::string ExportCommand(const Diagnosis& diagnosis) {
-  const auto is_plain = [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-           std::string_view("/._-+=,:@%").find(c) != std::string_view::npos;
-  };
-  const bool is_plain_folder = std::ranges::all_of(diagnosis.directory, is_plain);
-  std::string command = "atrest export " + (is_plain_folder ? diagnosis.directory : "STORE");
+  std::string command = "atrest export " + report::ShellWord(diagnosis.directory);
   for (const KeyFinding& key : diagnosis.keys) {
     const size_t blank = key.source.find(' ');
-    const bool is_option = key.source.starts_with("--key-") && blank != std::string::npos &&
-                           std::ranges::all_of(key.source.substr(blank + 1), is_plain);
-    command += is_option ? " " + key.source : " --key-file FILE";
+    const bool is_option = key.source.starts_with("--key-") && blank != std::string::npos;
+    command += is_option ? " " + key.source.substr(0, blank + 1) +
+                               report::ShellWord(key.source.substr(blank + 1))
+                         : " --key-file FILE";
   }
   return command + " --out messages.jsonl";
 }

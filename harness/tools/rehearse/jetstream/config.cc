@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "harness/base/input_file.h"
 #include "harness/drivers/jetstream/configuration.h"
 #include "harness/tools/rehearse/config_text.h"
 #include "harness/tools/rehearse/server_options.h"
@@ -178,7 +179,8 @@ Result<JetstreamConfig> ReadJetstreamConfig(const std::string& file) {
 Result<std::string> FileToCheck(const std::string& file, const std::string& scratch) {
   namespace fs = std::filesystem;
   auto members = ReadConfigFile(file);
-  if (!members.ok()) return file;  // the server reports the syntax error and creates nothing
+  ATREST_ASSIGN(const std::string path, input::RereadablePath(file, kConfigFileMax));
+  if (!members.ok()) return path;  // the server reports the syntax error and creates nothing
   ConfigMap resolvers;
   for (ConfigMember& member : members.value()) {
     auto* settings = std::get_if<ConfigMap>(&member.value.data);
@@ -189,10 +191,10 @@ Result<std::string> FileToCheck(const std::string& file, const std::string& scra
     }
     resolvers.push_back(member);
   }
-  if (resolvers.empty()) return file;
+  if (resolvers.empty()) return path;
   // The path of an included file is always relative, and a later key replaces an earlier one.
   const fs::path directory = fs::absolute(scratch).lexically_normal();
-  const fs::path included = fs::absolute(file).lexically_normal().lexically_relative(directory);
+  const fs::path included = fs::absolute(path).lexically_normal().lexically_relative(directory);
   const std::string text = "include \"" + included.string() + "\"\n" + MembersText(resolvers);
   std::string wrapper = directory / "check.conf";
   env::PosixFileSystem files;
