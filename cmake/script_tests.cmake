@@ -36,7 +36,8 @@ atrest_python_test(inspect_program SCRIPT harness/cli/inspect_test.py ARGS "$<TA
 atrest_python_test(rescue_program SCRIPT harness/cli/rescue_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(reseal_program SCRIPT harness/cli/reseal_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
-atrest_python_test(store_safety SCRIPT harness/cli/store_safety_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(store_safety SCRIPT harness/cli/store_safety_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(bench_program SCRIPT harness/cli/bench_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(large_stores SCRIPT harness/cli/large_store_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(move_program SCRIPT harness/cli/move_test.py ARGS "$<TARGET_FILE:atrest>")

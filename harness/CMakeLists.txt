@@ -26,6 +26,11 @@ atrest_add_folders(conformance/judge/model conformance/judge/cluster conformance
                    conformance/fuzz/shrink conformance/fuzz/campaign conformance/fuzz/compare
                    conformance/prove conformance/bench/load conformance/bench)
 atrest_end_union()
+# This code mostly waits for servers or calls the libraries above, and -O1 compiles it in 30% less
+# time than -O2. Packages are built with full optimisation.
+if(ATREST_UNITY AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo)
+  target_compile_options(harness_running PRIVATE -O1)
+endif()
 
 # The store tools.
 set(ATREST_TEST_PROGRAM tools)
