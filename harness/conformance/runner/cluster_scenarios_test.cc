@@ -131,6 +131,19 @@ TEST_F(ClusterScenariosTest, TheNodeThatFailsIsNamed) {
             "is key-b");
 }
 
+TEST_F(ClusterScenariosTest, AnEntryUnderAnotherKeyIsNotCalledMissing) {
+  scenario::Scenario scenario = One("cluster/nodes/keys/own");
+  for (scenario::Step& step : scenario.steps) {
+    if (step.label == "disk-b") std::get<scenario::Inspect>(step.action).keys = {"key-a"};
+  }
+  for (scenario::Expectation& expected : scenario.expectations) {
+    if (expected.step == "disk-b") expected.messages.clear();
+  }
+  EXPECT_EQ(On("sim", scenario).message,
+            "node b: step \"disk-b\": the Raft log and foo:1: no readable entry holds the message, "
+            "and some entries are encrypted under another key than the scenario's, or damaged");
+}
+
 TEST_F(ClusterScenariosTest, ARefusalThatNothingSpeaksOfFails) {
   scenario::Scenario scenario = One("cluster/nodes/wrong_key/chacha");
   scenario.steps.push_back({"then", scenario::Start{}, "b"});

@@ -11,6 +11,7 @@ namespace atrest::driver {
 namespace {
 
 constexpr std::chrono::milliseconds kLookEvery(10);
+constexpr std::chrono::milliseconds kLongestPause(200);
 
 }  // namespace
 
@@ -56,11 +57,15 @@ bool ServerNodes::Leads(size_t node) {
 
 bool ServerNodes::Await(Duration bound, const std::function<bool()>& done) {
   const auto until = std::chrono::steady_clock::now() + bound * patience_;
-  while (!done()) {
-    if (std::chrono::steady_clock::now() >= until) return false;
-    std::this_thread::sleep_for(kLookEvery);
+  for (;;) {
+    const auto began = std::chrono::steady_clock::now();
+    if (done()) return true;
+    const auto now = std::chrono::steady_clock::now();
+    if (now >= until) return false;
+    // Reading large Raft logs without a pause would take the processor away from the nodes.
+    const auto spent = std::chrono::duration_cast<Duration>(now - began);
+    std::this_thread::sleep_for(std::clamp(2 * spent, kLookEvery, kLongestPause));
   }
-  return true;
 }
 
 Status ServerNodes::BeginAgain(size_t node) {

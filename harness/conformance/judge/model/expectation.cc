@@ -250,6 +250,13 @@ void JudgeMessage(const scenario::ExpectedDiskMessage& expected, const verdict::
   JudgeNonce(expected, *found, disk, where, judgement);
 }
 
+// An entry that no key decrypts does not show which messages it holds.
+bool HasUndecryptedEntries(const verdict::Disk& disk, bool is_freed) {
+  return std::ranges::any_of(disk.entries, [&](const verdict::DiskLogEntry& entry) {
+    return entry.is_freed == is_freed && !entry.cipher.empty() && entry.opened_by.empty();
+  });
+}
+
 void JudgeEntry(const scenario::ExpectedLogEntry& expected, const verdict::Disk& disk,
                 Judgement& judgement) {
   const std::string where = std::string(expected.is_freed ? "a free page" : "the Raft log") +
@@ -259,7 +266,11 @@ void JudgeEntry(const scenario::ExpectedLogEntry& expected, const verdict::Disk&
            std::ranges::find(entry.sequences, expected.sequence) != entry.sequences.end();
   });
   const bool is_there = found != disk.entries.end();
-  if (is_there != expected.is_there) {
+  if (!is_there && expected.is_there && HasUndecryptedEntries(disk, expected.is_freed)) {
+    judgement.Fail(where +
+                   ": no readable entry holds the message, and some entries are encrypted under "
+                   "another key than the scenario's, or damaged");
+  } else if (is_there != expected.is_there) {
     judgement.Fail(where + ": an entry is " + (is_there ? "there" : "not there"));
   }
   if (!is_there) return;
