@@ -15,8 +15,8 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 MATRIX = ROOT / "build" / "reports" / "kill_matrix.json"
 QUICK = ROOT / "scenarios" / "quick.txt"
 # What is asked of stores of any format kills what others kill, too; where those cannot be run it is
-# all that there is.
-ALWAYS = {"crypto/any_format/payloads_are_sealed"}
+# all that there is. The cluster scenarios are the samples of their folders on real servers.
+ALWAYS = {"crypto/any_format/payloads_are_sealed", "jetstream/cluster/scale_up"}
 HEAD = """# What `--quick` takes besides covering every requirement: few that kill the faults
 # of the reference. Made by ci/quick_choice.py of a kill matrix; ids, one a line.
 """

@@ -133,7 +133,11 @@ Scenarios Chosen(const RunArguments& arguments, const suite::Suite& suite, Scena
     });
   }
   if (arguments.quick) {
-    all = suite::QuickOf(all, ValueOr(suite.LoadQuick(), ExitCode::kHarnessFailed));
+    const auto also = ValueOr(suite.LoadQuick(), ExitCode::kHarnessFailed);
+    const bool is_simulated = std::ranges::all_of(arguments.targets, [](const std::string& target) {
+      return target == "inproc" || target == "sim";
+    });
+    all = is_simulated ? suite::QuickOf(all, also) : suite::QuickOnServers(all, also);
     configuration["quick"] = "yes";
   }
   if (arguments.shuffle) {
@@ -234,7 +238,8 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
       .OneEach();
   verb.Flag(
       "--quick", arguments->quick,
-      "Run a small subset of the selected scenarios that still covers all of their requirements");
+      "Run a small subset of the selected scenarios, with some from every folder. It covers all "
+      "of their requirements, except that real clusters are only sampled");
   verb.Take("--shuffle", arguments->shuffle,
             "Run the scenarios in random order, with N as the seed");
   verb.Take("--jobs", arguments->jobs,

@@ -1,10 +1,13 @@
 #include "harness/conformance/suite/choose.h"
 
 #include <algorithm>
+#include <map>
+#include <numeric>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "harness/scenario/needs.h"
 #include "reference/base/random.h"
 
 namespace atrest::suite {
@@ -27,6 +30,20 @@ struct StepCost {
   }
 };
 
+// What a cluster adds: it waits for elections, and for leaders to find a restarted node again.
+uint64_t ClusterCostOf(const Scenario& scenario) {
+  const uint64_t election = scenario::IsOfJetstream(scenario) ? 7'000 : 1'000;
+  uint64_t cost = 0;
+  for (const scenario::Step& step : scenario.steps) {
+    if (std::holds_alternative<scenario::Start>(step.action))
+      cost += step.node.empty() || step.node == "all" ? election : election / 2;
+    if (std::holds_alternative<scenario::Elect>(step.action)) cost += 1'000;
+    if (const auto* await = std::get_if<scenario::Await>(&step.action))
+      cost += static_cast<uint64_t>(std::clamp<int64_t>(await->ms, 0, 10'000)) / 10;
+  }
+  return cost;
+}
+
 uint64_t CostOf(const Scenario& scenario) {
   constexpr uint64_t kRareNeed = 30;
   uint64_t cost = 1;
@@ -35,6 +52,30 @@ uint64_t CostOf(const Scenario& scenario) {
     if (need != "file" && need != "memory") cost += kRareNeed;
   }
   return cost;
+}
+
+// The cost where clusters run in real time.
+uint64_t CostOnServersOf(const Scenario& scenario) {
+  return CostOf(scenario) + (scenario.cluster ? ClusterCostOf(scenario) : 0);
+}
+
+// Costs from this one on are noticed in the duration of a run.
+constexpr uint64_t kLongCost = 1'000;
+
+// Adds some scenarios of one folder to `chosen`: at least one, and of JetStream every fourth.
+// Its few requirements are cited by many scenarios, so covering them would leave most features out.
+void AddSampleOf(const std::vector<const Scenario*>& folder, std::set<std::string>& chosen) {
+  constexpr size_t kSampleStep = 4;
+  size_t candidates = 0;
+  for (const Scenario* scenario : folder) {
+    const bool is_candidate =
+        scenario::IsOfJetstream(*scenario) && CostOnServersOf(*scenario) < kLongCost;
+    if (is_candidate && candidates++ % kSampleStep == 0) chosen.insert(scenario->id);
+  }
+  const auto is_chosen = [&](const Scenario* scenario) { return chosen.contains(scenario->id); };
+  if (std::ranges::any_of(folder, is_chosen)) return;
+  const auto cost = [](const Scenario* scenario) { return CostOnServersOf(*scenario); };
+  chosen.insert((*std::ranges::min_element(folder, {}, cost))->id);
 }
 
 struct Candidate {
@@ -75,6 +116,36 @@ std::vector<Scenario> QuickOf(const std::vector<Scenario>& scenarios,
   std::vector<Scenario> quick;
   for (const size_t index : chosen) quick.push_back(scenarios[index]);
   return quick;
+}
+
+std::vector<Scenario> QuickOnServers(const std::vector<Scenario>& scenarios,
+                                     const std::set<std::string>& also) {
+  std::vector<Scenario> without_clusters;
+  std::map<std::string, std::vector<const Scenario*>> folders;
+  for (const Scenario& scenario : scenarios) {
+    if (!scenario.cluster) without_clusters.push_back(scenario);
+    folders[scenario.id.substr(0, scenario.id.rfind('/'))].push_back(&scenario);
+  }
+  std::set<std::string> chosen = also;
+  for (const Scenario& scenario : QuickOf(without_clusters, also)) chosen.insert(scenario.id);
+  for (const auto& [name, folder] : folders) AddSampleOf(folder, chosen);
+  std::vector<Scenario> quick;
+  for (const Scenario& scenario : scenarios) {
+    if (chosen.contains(scenario.id)) quick.push_back(scenario);
+  }
+  return quick;
+}
+
+std::vector<size_t> StartingOrder(const std::vector<Scenario>& scenarios, uint64_t jobs) {
+  std::vector<size_t> order(scenarios.size());
+  std::iota(order.begin(), order.end(), size_t{0});
+  if (jobs <= 1) return order;
+  std::vector<uint64_t> costs;
+  costs.reserve(scenarios.size());
+  for (const Scenario& scenario : scenarios)
+    costs.push_back(std::max(CostOnServersOf(scenario), kLongCost));
+  std::ranges::stable_sort(order, [&](size_t a, size_t b) { return costs[a] > costs[b]; });
+  return order;
 }
 
 void Shuffle(uint64_t seed, std::vector<Scenario>& scenarios) {

@@ -2,6 +2,7 @@
 // Threads: pure functions.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -17,6 +18,17 @@ namespace atrest::suite {
 // same for every target and run. Those whose ids are in ALSO are taken as well.
 std::vector<scenario::Scenario> QuickOf(const std::vector<scenario::Scenario>& scenarios,
                                         const std::set<std::string>& also);
+
+// The choice for servers that run in real time, where a cluster scenario takes seconds. It covers
+// every requirement that a scenario without a cluster cites, and it has at least one scenario of
+// every folder.
+std::vector<scenario::Scenario> QuickOnServers(const std::vector<scenario::Scenario>& scenarios,
+                                               const std::set<std::string>& also);
+
+// Returns the indexes of the scenarios in the order in which `jobs` processes should start them.
+// With several jobs, those that take seconds come first, the longest of them before the others, so
+// that no job is left waiting for one of them at the end. The rest keep their order.
+std::vector<size_t> StartingOrder(const std::vector<scenario::Scenario>& scenarios, uint64_t jobs);
 
 // In an order that only SEED decides.
 void Shuffle(uint64_t seed, std::vector<scenario::Scenario>& scenarios);

@@ -82,6 +82,37 @@ TEST(QuickTest, TouchesEveryRequirementThatOurScenariosCite) {
   EXPECT_TRUE(std::ranges::is_sorted(IdsOf(quick)));
 }
 
+Scenario OfACluster(Scenario scenario) {
+  scenario.cluster = scenario::Cluster{3, {}, {}};
+  return scenario;
+}
+
+TEST(QuickOnServersTest, TakesOneClusterScenarioOfEachFolder) {
+  const std::vector<Scenario> all = {Citing("a/covers", {"R-1"}, 1),
+                                     Citing("a/repeats", {"R-1"}, 2),
+                                     Citing("b/alone_in_folder", {"R-1"}, 3),
+                                     OfACluster(Citing("c/long", {"R-2"}, 2)),
+                                     OfACluster(Citing("c/short", {"R-3"}, 1)),
+                                     OfACluster(Citing("d/listed", {"R-4"}, 2)),
+                                     OfACluster(Citing("d/short", {"R-5"}, 1))};
+  EXPECT_THAT(IdsOf(QuickOnServers(all, {"d/listed"})),
+              ElementsAre("a/covers", "b/alone_in_folder", "c/short", "d/listed"));
+}
+
+TEST(QuickOnServersTest, TakesEveryFourthScenarioOfJetstream) {
+  std::vector<Scenario> all;
+  for (const char name : std::string("012345678"))
+    all.push_back(Citing(std::string("j/") + name, {"J-1"}, 1, {"file", "jetstream"}));
+  EXPECT_THAT(IdsOf(QuickOnServers(all, {})), ElementsAre("j/0", "j/4", "j/8"));
+}
+
+TEST(StartingOrderTest, SeveralJobsStartTheLongestFirst) {
+  const std::vector<Scenario> all = {Citing("a", {}, 1), OfACluster(Citing("b", {}, 1)),
+                                     Citing("c", {}, 2), OfACluster(Citing("d", {}, 2))};
+  EXPECT_THAT(StartingOrder(all, 2), ElementsAre(3, 1, 0, 2));
+  EXPECT_THAT(StartingOrder(all, 1), ElementsAre(0, 1, 2, 3));
+}
+
 TEST(ShuffleTest, TheSeedDecides) {
   std::vector<Scenario> scenarios;
   for (int i = 0; i < 20; ++i) scenarios.push_back(Citing("s" + std::to_string(i), {}, 0));
