@@ -5,8 +5,8 @@ atrest_library(harness_conformance_runner
           measured/measured_judge.cc measured/measured_stores.cc measured/measured_transcripts.cc
   TESTS calibrate_test.cc cluster_scenarios_test.cc execute_test.cc kept_run_test.cc
         kill_ladder_test.cc misbehaving_test.cc other_platform_test.cc own_format_test.cc
-        record_evidence_test.cc runner_test.cc workspace_test.cc jetstream/disk_test.cc
-        measured/measured_test.cc
+        record_evidence_test.cc retry_test.cc runner_test.cc workspace_test.cc
+        jetstream/disk_test.cc measured/measured_test.cc
   DEPS harness_base harness_conformance_judge harness_conformance_suite harness_drivers_process
        harness_drivers_server harness_drivers_tamper harness_scenario harness_scenario_verdict
        harness_stores harness_stores_jetstream harness_stores_raftlog

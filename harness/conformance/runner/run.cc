@@ -5,6 +5,7 @@
 #include <atomic>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "harness/conformance/runner/calibrate.h"
@@ -13,6 +14,7 @@
 #include "harness/conformance/runner/record_evidence.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/runner/verdict_json.h"
+#include "harness/conformance/suite/choose.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
 #include "harness/scenario/print.h"
@@ -136,7 +138,13 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& scenario, const Context&
   return WithRecords(std::move(verdict), scenario, driver);
 }
 
-Verdict TryOne(const Scenario& scenario, const Context& context, int patience, bool& lost_leader) {
+struct Attempt {
+  Verdict verdict;
+  bool lost_leader = false;
+  std::string disturbance = {};
+};
+
+Attempt TryOne(const Scenario& scenario, const Context& context, int patience) {
   std::optional<Stopwatch> stopwatch;
   if (context.options.profile != nullptr)
     stopwatch.emplace(*context.options.profile, context.clock);
@@ -145,30 +153,43 @@ Verdict TryOne(const Scenario& scenario, const Context& context, int patience, b
   // A directory kept by an earlier run would be opened as a store.
   const Status cleared =
       made.directory.empty() ? Status() : context.files.RemoveAll(FolderFor(scenario, context));
-  if (!cleared.ok()) return HarnessError(scenario, cleared.message());
+  if (!cleared.ok()) return {HarnessError(scenario, cleared.message())};
   auto driver = context.options.make_driver(made);
-  if (!driver.ok()) return HarnessError(scenario, driver.status().message());
+  if (!driver.ok()) return {HarnessError(scenario, driver.status().message())};
   Verdict verdict = JudgeOn(*driver.value(), scenario, context, stopwatch ? &*stopwatch : nullptr);
-  lost_leader = driver.value()->LostLeaderUnasked();
-  return verdict;
+  return {std::move(verdict), driver.value()->LostLeaderUnasked(), driver.value()->Disturbance()};
+}
+
+bool IsKnownFailure(Verdict verdict, const RunOptions& options) {
+  if (options.settle) options.settle(verdict);
+  return !verdict.known.empty();
 }
 
 // A machine that stalls costs a cluster its leader, and the exact expectations of compatibility are
 // of a run without that. What the other suites ask for has to hold through any election.
+// In any suite, a new failure after a disturbance counts once it has been seen twice.
 Verdict TryUndisturbed(const Scenario& scenario, const Context& context, int patience) {
   constexpr size_t kRepeatsMax = 2;
   std::vector<std::string> earlier;
+  std::set<std::string> messages;
   for (;;) {
-    bool lost_leader = false;
-    Verdict verdict = TryOne(scenario, context, patience, lost_leader);
-    const bool is_in_doubt =
-        lost_leader && scenario.suite == verdict::Suite::kCompatibility &&
-        (verdict.kind == verdict::Kind::kFail || verdict.kind == verdict::Kind::kUndecided);
-    if (!is_in_doubt || earlier.size() == kRepeatsMax) {
-      verdict.trace.insert(verdict.trace.begin(), earlier.begin(), earlier.end());
-      return verdict;
+    Attempt attempt = TryOne(scenario, context, patience);
+    Verdict& verdict = attempt.verdict;
+    const bool fails =
+        verdict.kind == verdict::Kind::kFail || verdict.kind == verdict::Kind::kUndecided;
+    const bool is_repeated = !messages.insert(verdict.message).second;
+    std::string doubt;
+    if (fails && attempt.lost_leader && scenario.suite == verdict::Suite::kCompatibility) {
+      doubt = "in an earlier attempt a leader lost its role unasked";
+    } else if (fails && !attempt.disturbance.empty() && !is_repeated &&
+               !IsKnownFailure(verdict, context.options)) {
+      doubt = "an earlier attempt was disturbed (" + attempt.disturbance + ")";
     }
-    earlier.push_back("in an earlier attempt a leader lost its role unasked: " + verdict.message);
+    if (doubt.empty() || earlier.size() == kRepeatsMax) {
+      verdict.trace.insert(verdict.trace.begin(), earlier.begin(), earlier.end());
+      return std::move(verdict);
+    }
+    earlier.push_back(doubt + ": " + verdict.message);
   }
 }
 
@@ -283,13 +304,15 @@ class InOrder {
 
 Status RunInJobs(const std::vector<Scenario>& scenarios, const Context& context,
                  InOrder& verdicts) {
+  const std::vector<size_t> order = suite::StartingOrder(scenarios, context.options.jobs);
   Jobs jobs;
   jobs.jobs = context.options.jobs;
   jobs.pieces = scenarios.size();
   jobs.is_stopped = [] { return Interruption::Signal() != 0; };
   jobs.is_urgent = Interruption::IsUrgent;
-  jobs.work = [&](size_t index) { return Packed(RunOne(scenarios[index], context)); };
-  jobs.done = [&](size_t index, const std::optional<std::string>& answer, const std::string& how) {
+  jobs.work = [&](size_t piece) { return Packed(RunOne(scenarios[order[piece]], context)); };
+  jobs.done = [&](size_t piece, const std::optional<std::string>& answer, const std::string& how) {
+    const size_t index = order[piece];
     const Scenario& scenario = scenarios[index];
     const auto verdict = answer ? Unpacked(*answer) : Status(Code::kIo, how);
     if (verdict.ok()) return verdicts.Add(index, verdict.value());

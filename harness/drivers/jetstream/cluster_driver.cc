@@ -1,25 +1,30 @@
 #include "harness/drivers/jetstream/cluster_driver.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
+#include <numeric>
 #include <random>
+#include <thread>
 #include <utility>
 
 #include "harness/drivers/jetstream/driver.h"
 #include "harness/drivers/jetstream/start.h"
+#include "harness/drivers/server/slow_answer.h"
+#include "harness/scenario/settings.h"
 #include "reference/base/assign.h"
 
 namespace atrest::driver {
 namespace {
 
-using Json = nlohmann::json;
-
 constexpr std::chrono::milliseconds kAlone(1'000);
 // Servers that were started again wait for up to nine seconds before they elect a leader.
 constexpr std::chrono::milliseconds kStuck(15'000);
 constexpr std::chrono::milliseconds kSettleMax(20'000);
-// As clients do; where nobody leads, no answer comes.
-constexpr std::chrono::milliseconds kClientMax(5'000);
+// Every poll makes the servers work, so polls become rarer during a long wait.
+constexpr std::chrono::milliseconds kFirstPollPause(5);
+constexpr std::chrono::milliseconds kLongestPollPause(100);
+// A handover takes less than a second, unless it fails and an election follows.
+constexpr std::chrono::milliseconds kHandOverMax(2'000);
+constexpr int kHandOversMax = 24;
 constexpr std::chrono::milliseconds kLookMax(1'000);
 constexpr std::chrono::milliseconds kPeersMax(20'000);
 constexpr char kReady[] = "Listening for route connections";  // the last that a node does
@@ -33,13 +38,27 @@ bool LacksPeers(const verdict::Outcome& outcome) {
   return answered != nullptr && answered->error.ends_with("(10005)");
 }
 
-std::vector<std::string> NamesIn(const Result<Json>& answer, const char* member) {
-  std::vector<std::string> names;
-  const Json list = answer.ok() ? answer.value().value(member, Json()) : Json();
-  for (const Json& name : list) {
-    if (name.is_string()) names.push_back(name.get<std::string>());
-  }
-  return names;
+std::string ErrorIn(const verdict::Outcome& outcome) {
+  if (const auto* answered = std::get_if<verdict::Answered>(&outcome)) return answered->error;
+  if (const auto* published = std::get_if<verdict::Published>(&outcome)) return published->error;
+  const auto* read = std::get_if<verdict::Read>(&outcome);
+  return read == nullptr ? "" : read->error;
+}
+
+// Whether a correct cluster returns ERROR while its leaders change.
+bool IsTransient(const std::string& error) {
+  constexpr const char* kCodes[] = {"(10005)", "(10008)", "(10009)", "(10118)", "(10119)"};
+  return error.starts_with("No responders") ||
+         std::ranges::any_of(kCodes, [&](const char* code) { return error.ends_with(code); });
+}
+
+bool MovesLeaders(const scenario::JetstreamStep& step) {
+  return std::holds_alternative<scenario::StepDown>(step);
+}
+
+template <typename Step>
+bool MovesLeaders(const Step&) {
+  return false;
 }
 
 TargetFile AsNode(TargetFile target) {
@@ -73,8 +92,8 @@ JetstreamClusterDriver::JetstreamClusterDriver(TargetFile target, const std::str
       target_(AsNode(std::move(target))),
       older_(WithProgram(target_, older)),
       scratch_(std::move(scratch)),
-      clients_(kClientMax * patience),
-      looker_(kLookMax * patience),
+      clients_(target_.answer_max * patience),
+      poller_(kLookMax * patience),
       route_password_(NewRoutePassword()) {}
 
 TargetInfo JetstreamClusterDriver::Info() const { return JetstreamInfoOf(target_, older_.program); }
@@ -131,56 +150,106 @@ bool JetstreamClusterDriver::AllRun() {
   return true;
 }
 
-bool JetstreamClusterDriver::Reach(JetstreamClients& clients) {
+ServerNodes::Member* JetstreamClusterDriver::FirstRunning() {
   for (size_t node = 0; node < size(); ++node) {
-    if (!IsUp(node)) continue;
-    clients.Meet(members_[node]->node->server().port(), MqttPortOf(*members_[node]->node));
-    return true;
+    if (IsUp(node)) return members_[node].get();
   }
-  return false;
+  return nullptr;
 }
 
-void JetstreamClusterDriver::Add(const std::string& name, const Json& group, Look& look) {
-  const std::string leader = group.value("leader", "");
-  if (leader.empty()) look.leaderless.insert(name);
-  look.text += name + " of " + leader;
-  for (const Json& replica : group.value("replicas", Json::array())) {
-    const bool is_behind =
-        !replica.value("current", false) || replica.value("lag", uint64_t{0}) != 0;
-    if (is_behind) look.behind.insert(replica.value("name", ""));
-    look.text += " " + replica.value("name", "") + (is_behind ? "-" : "+");
-  }
-  look.text += '\n';
+void JetstreamClusterDriver::Refresh() {
+  const Member* const member = FirstRunning();
+  state_ = {};
+  if (member == nullptr) return;
+  poller_.Meet(member->node->server().port());
+  polled_at_ = std::chrono::steady_clock::now();
+  const std::vector<std::string>& accounts = member->settings.accounts;
+  state_ = poller_.Poll(accounts.empty() ? std::vector<std::string>{scenario::kGlobalAccount}
+                                         : accounts);
 }
 
-JetstreamClusterDriver::Look JetstreamClusterDriver::LookAround() {
-  Look look;
-  if (!Reach(looker_)) return look;
-  const auto streams = looker_.Ask("STREAM.NAMES", nullptr);
-  look.is_answered = streams.ok();
-  const auto add = [&](const std::string& subject, const std::string& name) {
-    const auto info = looker_.Ask(subject + name, nullptr);
-    Add(name, info.ok() ? info.value().value("cluster", Json::object()) : Json::object(), look);
-  };
-  for (const std::string& stream : NamesIn(streams, "streams")) {
-    add("STREAM.INFO.", stream);
-    const auto consumers = looker_.Ask("CONSUMER.NAMES." + stream, nullptr);
-    for (const std::string& consumer : NamesIn(consumers, "consumers"))
-      add("CONSUMER.INFO.", stream + "." + consumer);
+std::set<std::string> JetstreamClusterDriver::Unsettled(const Numbers& nodes) {
+  Uptimes uptimes;
+  for (const size_t node : nodes) {
+    if (IsUp(node)) uptimes[NameOf(node)] = polled_at_ - started_at_[node];
   }
-  return look;
+  return state_.Unsettled(uptimes, AllRun());
+}
+
+std::set<std::string> JetstreamClusterDriver::Unsettled() {
+  Numbers all(size());
+  std::iota(all.begin(), all.end(), size_t{0});
+  return Unsettled(all);
 }
 
 bool JetstreamClusterDriver::HasAllOf(size_t, size_t node) {
-  const Look look = LookAround();
-  return look.is_answered && std::ranges::includes(given_up_, look.leaderless) &&
-         !look.behind.contains(NameOf(node));
+  return std::ranges::includes(given_up_, Unsettled({node}));
 }
 
 std::string JetstreamClusterDriver::Progress() {
-  std::string progress = LookAround().text;
+  std::string progress;
+  for (const std::string& cause : Unsettled()) progress += cause + "\n";
   for (size_t node = 0; node < size(); ++node) progress += IsUp(node) ? "up " : "down ";
   return progress;
+}
+
+void JetstreamClusterDriver::NoteStuck() {
+  std::set<std::string> causes = Unsettled();
+  if (!causes.empty()) NoteDisturbance("the cluster did not settle: " + *causes.begin());
+  given_up_.merge(causes);
+}
+
+bool JetstreamClusterDriver::Await(Duration bound, const std::function<bool()>& done) {
+  const auto until = std::chrono::steady_clock::now() + bound * patience_;
+  for (Duration pause = kFirstPollPause; !done(); pause = std::min(2 * pause, kLongestPollPause)) {
+    if (std::chrono::steady_clock::now() >= until) return false;
+    std::this_thread::sleep_for(pause);
+  }
+  return true;
+}
+
+// Only the system account may ask the leader of the metadata to step down.
+bool JetstreamClusterDriver::AskToLead(size_t node) {
+  const std::optional<std::string> account = member(node).settings.system_account;
+  for (int i = 0; account && i < kHandOversMax && !Leads(node); ++i) {
+    const auto before = Leader();
+    poller_.StepDownMetadataLeader(*account, NameOf(node));
+    (void)Await(kHandOverMax, [&] { return Leader() != before; });
+    AwaitLeader();
+    if (!Leader()) break;
+  }
+  return account.has_value();
+}
+
+void JetstreamClusterDriver::AwaitOtherLeadersThan(const ClusterState& before) {
+  (void)Await(kHandOverMax, [&] {
+    Refresh();
+    return state_.HasOtherLeadersThan(before);
+  });
+}
+
+verdict::Outcome JetstreamClusterDriver::Elect(size_t node) {
+  const std::string name = NameOf(node);
+  verdict::Outcome outcome = ClusterDriver::Elect(node);
+  if (!std::holds_alternative<verdict::Done>(outcome)) return outcome;
+  for (int i = 0; i < kHandOversMax; ++i) {
+    (void)Settle();
+    const ClusterState before = state_;
+    bool has_asked = false;
+    for (const ReplicaGroup& group : before.groups) {
+      if (!group.HasFollower(name)) continue;
+      poller_.StepDown(group, name);
+      has_asked = true;
+    }
+    if (!has_asked) return outcome;
+    AwaitOtherLeadersThan(before);
+  }
+  return verdict::TimedOut{"it does not become the leader of its streams and consumers"};
+}
+
+Status JetstreamClusterDriver::BeginAgain(size_t node) {
+  started_at_[node] = std::chrono::steady_clock::now();
+  return ServerNodes::BeginAgain(node);
 }
 
 Status JetstreamClusterDriver::Begin(const Numbers& nodes, const scenario::Settings& settings,
@@ -196,16 +265,24 @@ Status JetstreamClusterDriver::Begin(const Numbers& nodes, const scenario::Setti
 
 // Clients
 
-void JetstreamClusterDriver::Settle() {
+bool JetstreamClusterDriver::Settle() {
   AwaitRest(kSettleMax);
-  given_up_.merge(LookAround().leaderless);
+  if (!Leader()) {
+    if (HasMajority()) NoteDisturbance("the cluster elected no leader in time");
+    return false;
+  }
+  NoteStuck();
+  return Unsettled().empty();
 }
 
 template <typename Step>
 verdict::Observation JetstreamClusterDriver::AtRest(const Step& step) {
   AwaitLeader();
-  if (!Reach(clients_)) return Seen(verdict::Undecided{"no node runs"});
-  Settle();  // a stream whose leader has ended takes nothing until it has another
+  const bool was_at_rest = Settle();  // a stream whose leader has ended takes nothing
+  const ClusterState before = state_;
+  const Member* const member = FirstRunning();
+  if (member == nullptr) return Seen(verdict::Undecided{"no node runs"});
+  clients_.Meet(member->node->server().port(), MqttPortOf(*member->node));
   auto answer = clients_.Do(step);
   // A leader that was elected just now has not heard of all nodes yet.
   (void)Await(kPeersMax, [&] {
@@ -213,8 +290,15 @@ verdict::Observation JetstreamClusterDriver::AtRest(const Step& step) {
     answer = clients_.Do(step);
     return !LacksPeers(answer.outcome);
   });
-  Settle();
-  // That no answer comes is what a client sees of a cluster where nobody leads.
+  if (was_at_rest && IsSlowAnswer(answer.trouble))
+    return Seen(NoAnswerWithin(target_.answer_max * patience_));
+  const std::string error = ErrorIn(answer.outcome);
+  // A leader answers before it hands over.
+  if (MovesLeaders(step) && error.empty()) AwaitOtherLeadersThan(before);
+  (void)Settle();
+  if (IsTransient(error)) NoteDisturbance("the cluster answered: " + error);
+  if (state_.HasOtherLeadersThan(before) && !MovesLeaders(step))
+    NoteDisturbance("a stream or a consumer changed its leader during a step");
   return Seen(std::move(answer.outcome));
 }
 
@@ -228,7 +312,41 @@ Result<verdict::Observation> JetstreamClusterDriver::Read(const scenario::Read& 
 
 Result<verdict::Observation> JetstreamClusterDriver::ActOnStream(
     const scenario::JetstreamStep& step) {
+  const auto* step_down = std::get_if<scenario::StepDown>(&step);
+  if (step_down != nullptr && step_down->stream.empty()) return MoveMetadataLeader();
+  const bool is_for_servers = std::holds_alternative<scenario::Reload>(step) ||
+                              std::holds_alternative<scenario::Monitor>(step);
+  if (is_for_servers) return ActOnEachServer(std::get_if<scenario::Reload>(&step));
   return AtRest(step);
+}
+
+verdict::Observation JetstreamClusterDriver::MoveMetadataLeader() {
+  AwaitLeader();
+  const auto leader = Leader();
+  for (size_t node = 0; leader && node < size(); ++node) {
+    if (node == *leader || !IsUp(node)) continue;
+    verdict::Outcome outcome = ClusterDriver::Elect(node);
+    if (std::holds_alternative<verdict::Done>(outcome)) outcome = verdict::Answered{""};
+    return Seen(std::move(outcome));
+  }
+  return Seen(verdict::Undecided{"the metadata has no leader that could step down"});
+}
+
+Result<verdict::Observation> JetstreamClusterDriver::ActOnEachServer(
+    const scenario::Reload* reload) {
+  (void)Settle();
+  for (size_t node = 0; node < size(); ++node) {
+    if (!IsUp(node)) continue;
+    Member& one = member(node);
+    ATREST_ASSIGN(verdict::Observation seen,
+                  reload != nullptr ? ReloadServer(*one.node, *reload) : MonitorServer(*one.node));
+    Hear(one, std::move(seen.log));
+    if (!std::holds_alternative<verdict::Answered>(seen.outcome))
+      return Seen(Told(one, std::move(seen.outcome)));
+    if (reload != nullptr)
+      one.settings.accounts = scenario::Reloaded(one.settings, *reload).accounts;
+  }
+  return Seen(verdict::Answered{""});
 }
 
 }  // namespace atrest::driver

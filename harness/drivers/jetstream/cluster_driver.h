@@ -1,12 +1,18 @@
 // Several nats-servers with JetStream as the nodes of one cluster, with routes between them.
 // The node that leads is the one that leads the cluster's metadata, by the nodes' logs. The cluster
-// is at rest when each stream and each consumer has a leader and the replicas on nodes that run
-// have what it has. That is asked of the servers; what never comes to it is waited for once.
+// is at rest when each stream and each consumer of every account has a leader and the replicas on
+// nodes that run have what it has (cluster_state.h). What never settles is waited for only once.
+// A cluster at rest that does not answer a client in time has timed out. In any other cluster, the
+// missing answer is what the client observes, and it counts as a disturbance (driver.h).
+// To elect a node makes it the leader of the metadata and of each stream and consumer of which it
+// has a replica, so that clients read what it has stored.
 // Files: of node "a" in a/, as of a single server.
 // Errors: as driver.h.
 // Threads: one, which lives as long as the driver (child_process.h).
 #pragma once
 
+#include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -14,6 +20,7 @@
 #include <vector>
 
 #include "harness/drivers/jetstream/clients.h"
+#include "harness/drivers/jetstream/cluster_state.h"
 #include "harness/drivers/process/reserved_port.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/server_nodes.h"
@@ -35,20 +42,18 @@ class JetstreamClusterDriver : public ServerNodes {
   Result<verdict::Observation> ActOnStream(const scenario::JetstreamStep& step) override;
 
  private:
-  // Where the replicas of streams and consumers are.
-  struct Look {
-    bool is_answered = false;          // somebody knows of them
-    std::set<std::string> leaderless;  // streams, and STREAM.CONSUMER
-    std::set<std::string> behind;      // nodes that have not all of it
-    std::string text;
-  };
-
   JetstreamClusterDriver(TargetFile target, const std::string& older, TemporaryFolder scratch,
                          const std::string& directory, int patience);
 
   Status Make(const scenario::Cluster& cluster) override;
   bool HasAllOf(size_t leader, size_t node) override;
+  void Refresh() override;
   std::string Progress() override;
+  void NoteStuck() override;
+  bool Await(Duration bound, const std::function<bool()>& done) override;
+  bool AskToLead(size_t node) override;
+  verdict::Outcome Elect(size_t node) override;
+  Status BeginAgain(size_t node) override;
   Status Begin(const Numbers& nodes, const scenario::Settings& settings,
                const std::map<std::string, std::string>& keys) override;
   void Learn(Member& member, verdict::LogLine& line) override;
@@ -57,13 +62,18 @@ class JetstreamClusterDriver : public ServerNodes {
   // What makes NODE one of the cluster, in its configuration.
   std::string RoutesOf(size_t node);
   bool AllRun();
-  // Has CLIENTS speak to a node that runs; false if there is none.
-  bool Reach(JetstreamClients& clients);
-  Look LookAround();
-  // Adds GROUP, the "cluster" of a stream's or consumer's description, called NAME.
-  static void Add(const std::string& name, const nlohmann::json& group, Look& look);
-  // Waits until the cluster is at rest, but not again for what got no leader.
-  void Settle();
+  // The node that clients and polls connect to; null if none runs.
+  Member* FirstRunning();
+  // What keeps the running ones among NODES from being at rest, by the last poll.
+  std::set<std::string> Unsettled(const Numbers& nodes);
+  std::set<std::string> Unsettled();
+  // Waits until the cluster is at rest, but not again for what was given up. Returns whether it is.
+  bool Settle();
+  // Waits briefly for a leader of a stream or a consumer to hand over.
+  void AwaitOtherLeadersThan(const ClusterState& before);
+  verdict::Observation MoveMetadataLeader();
+  // Reloads every node that runs, or for null fetches its monitoring data.
+  Result<verdict::Observation> ActOnEachServer(const scenario::Reload* reload);
   // A client's step when somebody leads, and what it came to when the cluster is at rest again.
   template <typename Step>
   verdict::Observation AtRest(const Step& step);
@@ -72,8 +82,11 @@ class JetstreamClusterDriver : public ServerNodes {
   const TargetFile older_;
   const TemporaryFolder scratch_;
   JetstreamClients clients_;
-  JetstreamClients looker_;           // waits for no answer long
-  std::set<std::string> given_up_;    // what got no leader in time since the last start
+  ClusterPoller poller_;
+  ClusterState state_;              // by the last poll
+  std::set<std::string> given_up_;  // what did not settle in time since the last start
+  std::chrono::steady_clock::time_point polled_at_;
+  std::map<size_t, std::chrono::steady_clock::time_point> started_at_;
   std::vector<ReservedPort> routes_;  // of each node the port that others connect to
   const std::string route_password_;  // keeps the nodes of other clusters out
 };

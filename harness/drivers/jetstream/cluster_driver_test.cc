@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -87,6 +88,56 @@ TEST_F(JetstreamClusterTest, AnEmptiedNodeGetsItsReplicaAgainFromTheOthers) {
   Do(scenario::Stop{});
   Start();
   EXPECT_EQ(Payloads("s"), all);
+}
+
+TEST_F(JetstreamClusterTest, AnElectedNodeLeadsTheStreamsOfEveryAccount) {
+  scenario::Start start = With("k");
+  start.settings.accounts = {"SHOP", "BANK"};
+  start.settings.system_account = "SYS";
+  ASSERT_TRUE(std::get<verdict::Started>(Do(start).outcome).ok);
+  scenario::MakeStream stream{"s"};
+  stream.replicas = 3;
+  for (const std::string& account : start.settings.accounts) {
+    Do(scenario::JetstreamStep(scenario::UseAccount{account}));
+    EXPECT_EQ(std::get<verdict::Answered>(Do(scenario::JetstreamStep(stream)).outcome).error, "");
+  }
+  ASSERT_TRUE(std::holds_alternative<verdict::Done>(DoTo("a", scenario::Elect{})));
+  Do(scenario::Wait{0});  // Takes what the nodes have logged so far.
+
+  const Observation seen = driver_->ActOn({"b"}, scenario::Elect{}, kKeys).value().front();
+  ASSERT_TRUE(std::holds_alternative<verdict::Done>(seen.outcome));
+  EXPECT_EQ(driver_->NodesOf("leader").value().front(), "b");
+  for (const std::string& account : start.settings.accounts) {
+    const std::string leads = "new stream leader for '" + account + " > s'";
+    EXPECT_TRUE(std::ranges::any_of(seen.log, [&](const verdict::LogLine& line) {
+      return line.text.ends_with(leads);
+    })) << account;
+  }
+}
+
+// Two clusters have the same names, so only the password keeps them apart.
+TEST_F(JetstreamClusterTest, ANodeRefusesARouteWithoutThePassword) {
+  const Observation seen = driver_->ActOn({"a"}, With("k"), kKeys).value().front();
+  const auto listens = std::ranges::find_if(seen.log, [](const verdict::LogLine& line) {
+    return line.text.starts_with("Listening for route connections on ");
+  });
+  ASSERT_NE(listens, seen.log.end());
+  const std::string address = listens->text.substr(listens->text.rfind(' ') + 1);
+
+  auto stranger = MakeDriver("jetstream", {}).value();
+  scenario::Start start;
+  start.settings.config =
+      "server_name: b\ncluster { name: tc, listen: \"127.0.0.1:-1\", routes: "
+      "[\"nats://" +
+      address + "\"] }\n";
+  ASSERT_TRUE(driver::Do(*stranger, start, kKeys).ok());
+  std::string output;
+  constexpr int kLooksMax = 3'000;
+  for (int i = 0; i < kLooksMax && output.find("authentication error") == std::string::npos; ++i) {
+    Do(scenario::Wait{10});
+    output += driver_->TakeOutput();
+  }
+  EXPECT_NE(output.find("authentication error"), std::string::npos) << output;
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "harness/drivers/jetstream/driver.h"
 
+#include <algorithm>
 #include <chrono>
 #include <thread>
 #include <utility>
@@ -11,7 +12,6 @@
 namespace atrest::driver {
 namespace {
 
-constexpr std::chrono::milliseconds kAnswerMax(10'000);
 // Servers before 2.10.
 constexpr char kNoPreviousKey[] = "unknown field \"prev_key\"";
 constexpr char kOlderServer[] = "older_server";
@@ -75,7 +75,7 @@ JetstreamDriver::JetstreamDriver(TargetFile target, const std::string& older,
                                  TemporaryFolder scratch, Place place)
     : LoneServer(std::move(target), std::move(scratch)),
       older_(WithProgram(target_, older)),
-      clients_(kAnswerMax * place.patience),
+      clients_(target_.answer_max * place.patience),
       node_(target_, place, JetstreamStarter(older_, [] { return std::string(); })) {}
 
 TargetInfo JetstreamDriver::Info() const { return JetstreamInfoOf(target_, older_.program); }
@@ -106,6 +106,12 @@ Result<verdict::Observation> JetstreamDriver::Start(
 }
 
 Result<verdict::Observation> JetstreamDriver::Publish(const scenario::Publish& publish) {
+  // If a block cannot be read from disk, how a scenario fails depends on when the server drops it
+  // from its cache. A large message makes the server collect garbage, which does so at any moment.
+  constexpr size_t kLargeMessage = size_t{4} << 20;
+  const auto is_large = [](const std::string& payload) { return payload.size() >= kLargeMessage; };
+  if (std::ranges::any_of(publish.payloads, is_large))
+    disturbance_ = "the server may have dropped a large block from its cache";
   return Seen(clients_.Do(publish));
 }
 

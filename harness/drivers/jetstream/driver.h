@@ -23,6 +23,7 @@ class JetstreamDriver : public LoneServer {
                                               const std::string& directory, int patience);
 
   TargetInfo Info() const override;
+  std::string Disturbance() const override { return disturbance_; }
   Result<verdict::Observation> Start(const scenario::Settings& settings,
                                      const std::map<std::string, std::string>& keys) override;
   Result<verdict::Observation> Publish(const scenario::Publish& publish) override;
@@ -47,6 +48,7 @@ class JetstreamDriver : public LoneServer {
   const TargetFile older_;
   JetstreamClients clients_;
   std::string output_;  // since it was taken
+  std::string disturbance_;
   Node node_;
 };
 

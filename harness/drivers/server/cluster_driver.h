@@ -41,6 +41,7 @@ class ClusterDriver : public Driver {
   Result<verdict::Observation> LosePower() override;
   // Of a server its store, as of others.
   std::string directory() const override;
+  std::string Disturbance() const override { return disturbance_; }
 
  protected:
   using Duration = std::chrono::milliseconds;
@@ -70,6 +71,8 @@ class ClusterDriver : public Driver {
   virtual bool Leads(size_t node) = 0;
   // Whether NODE has applied all that LEADER has written.
   virtual bool HasAllOf(size_t leader, size_t node) = 0;
+  // Called once before HasAllOf is asked about several nodes.
+  virtual void Refresh() {}
   // What changes as long as nodes come nearer to rest.
   virtual std::string Progress() { return ""; }
   // How long nothing has to move, as things are now, until the nodes count as stuck.
@@ -81,6 +84,7 @@ class ClusterDriver : public Driver {
 
   // Asks NODE to take over from whoever leads; false where nobody can be asked.
   virtual bool AskToLead(size_t /*node*/) { return false; }
+  virtual verdict::Outcome Elect(size_t node);
 
   // Starts NODES, which do not run, at once; whether one refuses shows later, in Observed.
   virtual Status Begin(const Numbers& nodes, const scenario::Settings& settings,
@@ -109,6 +113,9 @@ class ClusterDriver : public Driver {
   void AwaitRest(Duration bound);
   // Of NODE's Raft log.
   RaftProgress ProgressOf(size_t node);
+  void NoteDisturbance(const std::string& what) {
+    if (disturbance_.empty()) disturbance_ = what;
+  }
 
  private:
   // Whether NODES have applied what the leader has; where nobody leads, none has.
@@ -123,12 +130,12 @@ class ClusterDriver : public Driver {
                                              const std::optional<verdict::Outcome>& outcome);
   Result<verdict::Observation> EndAll(const scenario::Kill* kill);
   Result<Numbers> NumbersOf(const std::vector<std::string>& nodes) const;
-  verdict::Outcome Elect(size_t node);
   void StepDown(size_t leader);
 
   const Duration alone_;
   const Duration stuck_;
   scenario::Cluster cluster_;
+  std::string disturbance_;
   bool is_server_ = true;  // nobody has asked for nodes
 };
 

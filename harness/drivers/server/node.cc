@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/drivers/server/driver.h"
+#include "harness/drivers/server/slow_answer.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::driver {
@@ -117,6 +118,8 @@ verdict::Observation Node::Seen(verdict::Outcome outcome, const Status& status) 
   } else if (end) {
     seen.outcome = verdict::Crashed{Describe(*end)};
     Forget();
+  } else if (IsSlowAnswer(status)) {
+    seen.outcome = NoAnswerWithin(target_.answer_max * place_.patience);
   } else if (!status.ok()) {
     seen.outcome = verdict::Undecided{status.message()};
   }

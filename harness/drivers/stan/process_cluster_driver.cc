@@ -9,6 +9,7 @@
 #include "harness/drivers/client/raw_nats.h"
 #include "harness/drivers/client/timeout_now.h"
 #include "harness/drivers/server/fill_in.h"
+#include "harness/drivers/server/slow_answer.h"
 #include "harness/drivers/stan/process_driver.h"
 #include "reference/base/assign.h"
 
@@ -104,7 +105,9 @@ TargetInfo ProcessClusterDriver::Info() const {
 Status ProcessClusterDriver::Make(const scenario::Cluster& cluster) {
   ATREST_TRY(StartNats());
   for (size_t node = 0; node < cluster.nodes; ++node) members_.push_back(MakeNode(node, cluster));
-  clients_.Meet({nats_port_.number(), kClusterOfNodes}, nullptr);
+  StanClient::Address address{nats_port_.number(), kClusterOfNodes};
+  address.answer_max = target_.answer_max;
+  clients_.Meet(std::move(address), nullptr);
   return {};
 }
 
@@ -245,6 +248,7 @@ Status ProcessClusterDriver::Begin(const Numbers& nodes, const scenario::Setting
 verdict::Observation ProcessClusterDriver::AtRest(WireClients::Answer answer) {
   clients_.DisconnectOwn();  // so that no node waits for it while others are stopped
   AwaitRest(kRestMax);
+  if (IsSlowAnswer(answer.trouble)) return Seen(NoAnswerWithin(target_.answer_max * patience_));
   if (!answer.trouble.ok()) return Seen(verdict::Undecided{answer.trouble.message()});
   NameNoConnection(answer.outcome);
   return Seen(std::move(answer.outcome));
@@ -253,7 +257,9 @@ verdict::Observation ProcessClusterDriver::AtRest(WireClients::Answer answer) {
 Result<verdict::Observation> ProcessClusterDriver::Publish(const scenario::Publish& publish) {
   // That no answer comes is what a client sees of a cluster where nobody leads.
   AwaitLeader();
-  return AtRest({clients_.Publish(publish).outcome});
+  auto answer = clients_.Publish(publish);
+  if (IsSlowAnswer(answer.trouble)) NoteDisturbance(answer.trouble.message());
+  return AtRest({std::move(answer.outcome)});
 }
 
 Result<verdict::Observation> ProcessClusterDriver::Read(const scenario::Read& read) {

@@ -4,6 +4,8 @@
 #include <thread>
 #include <utility>
 
+#include "harness/drivers/server/slow_answer.h"
+
 namespace atrest::driver {
 namespace {
 
@@ -71,9 +73,9 @@ Result<verdict::Observation> ProcessDriver::Start(const scenario::Settings& sett
                                                   const std::map<std::string, std::string>& keys) {
   auto seen = node_.Start(settings, keys);
   if (!seen.ok() || !node_.runs()) return seen;
-  clients_.Meet(
-      {node_.server().port(), settings.cluster_id.value_or(kClusterId), node_.server().host()},
-      node_.control());
+  clients_.Meet({node_.server().port(), settings.cluster_id.value_or(kClusterId),
+                 node_.server().host(), target_.answer_max},
+                node_.control());
   return seen;
 }
 
@@ -85,6 +87,7 @@ verdict::Observation ProcessDriver::Cut(verdict::Observation seen) {
 Result<verdict::Observation> ProcessDriver::Publish(const scenario::Publish& publish) {
   if (node_.WasInterrupted()) return Seen(verdict::Published{});
   auto answer = clients_.Publish(publish);
+  if (IsSlowAnswer(answer.trouble)) disturbance_ = answer.trouble.message();
   // A connection may break a moment before it can be seen that the server is gone.
   if (!answer.trouble.ok()) (void)node_.HasEnded(kEndMax * node_.patience());
   return Seen(std::move(answer.outcome));

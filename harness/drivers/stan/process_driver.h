@@ -27,6 +27,7 @@ class ProcessDriver : public LoneServer {
                                               ServerStarter start = ServerProcess::Start);
 
   TargetInfo Info() const override;
+  std::string Disturbance() const override { return disturbance_; }
   Result<verdict::Observation> Start(const scenario::Settings& settings,
                                      const std::map<std::string, std::string>& keys) override;
   Result<verdict::Observation> Publish(const scenario::Publish& publish) override;
@@ -53,6 +54,7 @@ class ProcessDriver : public LoneServer {
   }
 
   WireClients clients_;
+  std::string disturbance_;
   Node node_;  // goes before the clients, which a server then need not see off
 };
 
