@@ -15,8 +15,13 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 MATRIX = ROOT / "build" / "reports" / "kill_matrix.json"
 QUICK = ROOT / "scenarios" / "quick.txt"
 # What is asked of stores of any format kills what others kill, too; where those cannot be run it is
-# all that there is. The cluster scenarios are the samples of their folders on real servers.
-ALWAYS = {"crypto/any_format/payloads_are_sealed", "jetstream/cluster/scale_up"}
+# all that there is.
+ALWAYS = {"crypto/any_format/payloads_are_sealed"}
+# On real servers, these short scenarios stand for the other cluster scenarios of their folders.
+CLUSTERS = {"jetstream/cluster/scale_up"} | {f"cluster/nodes/{name}" for name in (
+    "bulk/large_entries", "ciphers/one_node", "damage/hole", "encryption_off/one_node",
+    "join/wiped", "keys/own", "kill/follower", "plain_before/one_node", "residue/sealed",
+    "wiped/both", "wrong_key/chacha")}
 HEAD = """# What `--quick` takes besides covering every requirement: few that kill the faults
 # of the reference. Made by ci/quick_choice.py of a kill matrix; ids, one a line.
 """
@@ -47,7 +52,7 @@ def main():
     matrix = json.loads(MATRIX.read_text())
     if matrix["early_end"]:
         raise SystemExit("the matrix of --quick does not say what the others would have killed")
-    chosen = sorted(ALWAYS | set(choose(killers(matrix))))
+    chosen = sorted(ALWAYS | CLUSTERS | set(choose(killers(matrix))))
     QUICK.write_text(HEAD + "".join(f"{check}\n" for check in chosen))
     print(f"{len(chosen)} scenarios")
     return 0
