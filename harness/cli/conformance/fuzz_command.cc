@@ -1,7 +1,9 @@
 #include <csignal>
 #include <iostream>
 #include <memory>
+#include <sstream>
 
+#include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/number_values.h"
@@ -29,10 +31,13 @@ struct FuzzArguments {
   std::string keep;  // "": failures are not made small
   std::string json;
   size_t steps = 20;
+  uint64_t messages = 0;
+  std::string features;
   int64_t time_s = 0;
   int64_t shrink_s = 60;
   uint64_t driver_seed = 1;
   bool has_case_time = false;
+  bool has_steps = false;
   bool list = false;
   bool no_oracles = false;
   bool strict = false;
@@ -49,6 +54,26 @@ void ParseShard(const std::string& text, campaign::JobOptions& jobs) {
                        "--shard must have the form I/N, where I is from 0 to N-1"};
 }
 
+std::string FeatureNames() {
+  std::vector<std::string> names;
+  for (const generate::Feature feature : generate::AllFeatures())
+    names.emplace_back(generate::NameOf(feature));
+  return Join(names);
+}
+
+generate::Features ParseFeatures(const std::string& list) {
+  generate::Features features;
+  std::istringstream names(list);
+  for (std::string name; std::getline(names, name, ',');) {
+    const auto feature = generate::FeatureNamed(name);
+    if (!feature)
+      throw CommandError{ExitCode::kUsage, "--features: there is no feature \"" + name +
+                                               "\"; the features are " + FeatureNames()};
+    features.insert(*feature);
+  }
+  return features;
+}
+
 // What the commands that repeat a failure need.
 void SayTarget(const FuzzArguments& arguments, campaign::Report& report) {
   report.target = arguments.target.name;
@@ -59,6 +84,9 @@ void SayTarget(const FuzzArguments& arguments, campaign::Report& report) {
     report.fuzz_arguments = " --driver-seed " + seed;
     report.replay_arguments = " --seed " + seed;
   }
+  if (arguments.messages != 0)
+    report.fuzz_arguments += " --messages " + std::to_string(arguments.messages);
+  if (!arguments.features.empty()) report.fuzz_arguments += " --features " + arguments.features;
   if (arguments.has_case_time)
     report.fuzz_arguments += " --case-time " + std::to_string(arguments.jobs.case_ms);
 }
@@ -69,17 +97,21 @@ std::vector<std::pair<std::string, std::string>> OptionsOf(const FuzzArguments& 
   std::string patterns;
   for (const std::string& pattern : arguments.patterns)
     patterns += (patterns.empty() ? "" : " ") + pattern;
-  return {{"target", arguments.target.name + DetailsOf(arguments.target)},
-          {"version", version},
-          {"seed", std::to_string(arguments.jobs.seed)},
-          {"cases", std::to_string(arguments.jobs.cases)},
-          {"steps", std::to_string(arguments.steps)},
-          {"time", std::to_string(arguments.time_s)},
-          {"jobs", std::to_string(arguments.jobs.jobs)},
-          {"shard", arguments.shard},
-          {"property", patterns.empty() ? "*" : patterns},
-          {"oracles", arguments.no_oracles ? "none" : "all"},
-          {"driver seed", std::to_string(arguments.driver_seed)}};
+  std::vector<std::pair<std::string, std::string>> all = {
+      {"target", arguments.target.name + DetailsOf(arguments.target)},
+      {"version", version},
+      {"seed", std::to_string(arguments.jobs.seed)},
+      {"cases", std::to_string(arguments.jobs.cases)},
+      {"steps", std::to_string(arguments.steps)},
+      {"time", std::to_string(arguments.time_s)},
+      {"jobs", std::to_string(arguments.jobs.jobs)},
+      {"shard", arguments.shard},
+      {"property", patterns.empty() ? "*" : patterns},
+      {"oracles", arguments.no_oracles ? "none" : "all"},
+      {"driver seed", std::to_string(arguments.driver_seed)}};
+  if (arguments.messages != 0) all.emplace_back("messages", std::to_string(arguments.messages));
+  if (!arguments.features.empty()) all.emplace_back("features", arguments.features);
+  return all;
 }
 
 void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases,
@@ -120,6 +152,38 @@ driver::TargetInfo Probe(const driver::DriverFactory& make) {
                               : "the driver is in a trouble that it does not name"};
 }
 
+generate::HistoryOptions HistoryOptionsFor(const FuzzArguments& arguments,
+                                           const driver::TargetInfo& info,
+                                           const std::string& root) {
+  generate::HistoryOptions history;
+  if (std::ranges::find(info.capabilities, "jetstream") == info.capabilities.end()) {
+    if (arguments.messages == 0 && arguments.features.empty()) return history;
+    throw CommandError{ExitCode::kUsage, "--messages and --features need a JetStream target"};
+  }
+  if (arguments.has_steps) history.steps = arguments.steps;
+  history.messages = arguments.messages;
+  history.swarm = arguments.features.empty();
+  if (!history.swarm) history.features = ParseFeatures(arguments.features);
+  history.server = generate::ReleaseIn(info.version);
+  if (!arguments.target.older_server.empty()) {
+    TargetArguments older = arguments.target;
+    older.server = older.older_server;
+    history.older_server = generate::ReleaseIn(Probe(FactoryFor(older, root)).version);
+  }
+  return history;
+}
+
+// The features that the histories among the chosen properties can use.
+generate::Features FeaturesOf(const campaign::CaseOptions& options) {
+  generate::Features features;
+  for (const size_t index : options.properties) {
+    const generate::Property& property = generate::Properties()[index];
+    if (property.history != generate::Property::History::kNone)
+      features.merge(generate::UsableFeatures(HistoryOptionsOf(property, options.generate)));
+  }
+  return features;
+}
+
 ExitCode Fuzz(FuzzArguments arguments) {
   ParseShard(arguments.shard, arguments.jobs);
   std::vector<std::string> known;
@@ -137,6 +201,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   options.oracles = !arguments.no_oracles;
   const auto info = Probe(options.make_driver);
   options.generate.steps = arguments.steps;
+  options.generate.history = HistoryOptionsFor(arguments, info, root);
   options.generate.capabilities = {info.capabilities.begin(), info.capabilities.end()};
   options.properties = campaign::PropertiesFor(arguments.patterns, options.generate.capabilities);
   // Each step on a cluster that has lost a stream waits for a leader that never comes.
@@ -154,6 +219,8 @@ ExitCode Fuzz(FuzzArguments arguments) {
   report.capabilities = options.generate.capabilities;
   report.strict = arguments.strict;
   report.steps = arguments.steps;
+  report.history_steps = options.generate.history.steps;
+  report.features = FeaturesOf(options);
   OutputFile json(arguments.json);
   const runner::Interruption interruption;
   std::cout << "fuzz:";
@@ -199,9 +266,18 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--cases", arguments->jobs.cases,
             "Number of cases to run; with --shard, the total for all shards")
       .ShowDefault();
-  verb.Take("--steps", arguments->steps, "Approximate number of steps per case")
+  verb.Take("--steps", arguments->steps,
+            "Approximate number of steps per case. JetStream histories have 100 unless you set "
+            "this option")
       .ShowDefault()
       .Within(1, 1000);
+  verb.Take("--messages", arguments->messages,
+            "Approximate number of messages per JetStream history (default: 5 per step)")
+      .Within(1, generate::kHistoryMessagesMax);
+  verb.Take("--features", arguments->features,
+            "Use exactly these comma-separated features in every JetStream history, as far as the "
+            "server has them (default: a random subset per history). The features are " +
+                FeatureNames());
   verb.Take("--time", arguments->time_s,
             "Start no new case after this time, such as 90s or 10m; 0 means no limit")
       .Called(kSeconds)
@@ -241,6 +317,7 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--list", arguments->list, "List the properties and exit");
   verb.WhenChosen([verb, arguments, &chosen] {
     arguments->has_case_time = verb.Of("--case-time").IsGiven();
+    arguments->has_steps = verb.Of("--steps").IsGiven();
     chosen = [arguments] { return RunFuzz(*arguments); };
   });
 }

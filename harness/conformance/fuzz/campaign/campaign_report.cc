@@ -19,9 +19,11 @@ const generate::Property& PropertyOf(const Failure& failure) {
 
 // The case as it was generated.
 std::string AgainCommand(const Report& report, const Failure& failure) {
+  const bool is_history = PropertyOf(failure).history != generate::Property::History::kNone;
   return "atrest fuzz --target " + runner::Quoted(report.target) + report.more_arguments +
          report.fuzz_arguments + " --property " + PropertyOf(failure).id + " --seed " +
-         std::to_string(failure.seed) + " --cases 1 --steps " + std::to_string(report.steps);
+         std::to_string(failure.seed) + " --cases 1 --steps " +
+         std::to_string(is_history ? report.history_steps : report.steps);
 }
 
 std::string ReplayCommand(const Report& report, const Reduced& reduced) {
@@ -72,7 +74,7 @@ Json PropertiesOf(const Tally& tally) {
 Json CoverageOf(const Report& report) {
   Json unseen = Json::array();
   size_t seen = 0;
-  const auto pairs = report.outcome->tally.coverage.Pairs(report.capabilities);
+  const auto pairs = report.outcome->tally.coverage.Pairs(report.capabilities, report.features);
   for (const auto& pair : pairs) {
     if (pair.seen > 0) {
       ++seen;
@@ -156,7 +158,7 @@ void PrintReport(const Report& report, std::ostream& out) {
   const Tally& tally = outcome.tally;
   for (const size_t index : InOrder(tally)) PrintFailure(report, index, out);
   PrintProperties(tally, out);
-  const auto pairs = tally.coverage.Pairs(report.capabilities);
+  const auto pairs = tally.coverage.Pairs(report.capabilities, report.features);
   if (!pairs.empty()) out << generate::CoverageText(pairs);
   out << tally.cases << " cases, " << tally.steps << " steps in " << std::fixed
       << std::setprecision(1) << outcome.seconds << " s (" << std::setprecision(0)

@@ -29,6 +29,8 @@ struct Report {
   std::set<std::string> capabilities;
   bool strict = false;
   size_t steps = 20;
+  size_t history_steps = 0;
+  generate::Features features;  // Those that the campaign's histories can use.
   // By the index of the failure in the tally.
   std::map<size_t, Reduced> reduced;
 };

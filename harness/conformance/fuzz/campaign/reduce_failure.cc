@@ -40,7 +40,8 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
   ATREST_TRY(env::WriteWhole(files, reduced.file, AsBytes(text)));
   reduced.steps = given.steps.size();
   shrink::Limits limits;
-  limits.executions_max = options.executions_max;
+  // A long history takes more executions to reduce.
+  limits.executions_max = std::max<uint64_t>(options.executions_max, 2 * given.steps.size());
   limits.time_ms = options.time_ms;
   limits.clock = &clock;
   const auto minimum = shrink::Reproduce(cases.BenchFor(), given, fingerprint, limits, files,

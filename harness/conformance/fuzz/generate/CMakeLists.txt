@@ -2,6 +2,10 @@ atrest_library(harness_conformance_fuzz_generate
   SOURCES coverage.cc focus_clients.cc focus_everything.cc focus_faults.cc focus_keys.cc
           focus_options.cc focus_pairs.cc focus_payloads.cc focus_plain.cc focus_tamper.cc nasty.cc
           nasty_request.cc nasty_tamper.cc pair_settings.cc phrases.cc properties.cc
-          properties_table.cc story.cc jetstream/focus.cc
-  TESTS coverage_test.cc generate_scenarios_test.cc
+          properties_table.cc story.cc jetstream/consumer_actions.cc jetstream/draft.cc
+          jetstream/feature_coverage.cc jetstream/features.cc jetstream/focus.cc
+          jetstream/history.cc jetstream/known_defects.cc jetstream/message_actions.cc
+          jetstream/mqtt_actions.cc jetstream/server_actions.cc jetstream/stream_actions.cc
+          jetstream/stream_state.cc
+  TESTS coverage_test.cc generate_scenarios_test.cc jetstream/history_test.cc
   DEPS harness_base harness_scenario harness_scenario_verdict reference_base)

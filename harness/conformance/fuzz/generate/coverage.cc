@@ -5,6 +5,7 @@
 #include <iterator>
 #include <sstream>
 
+#include "harness/scenario/needs.h"
 #include "reference/base/check.h"
 
 namespace atrest::generate {
@@ -180,6 +181,7 @@ bool SameRead(const scenario::Read& a, const scenario::Read& b) {
 
 void Coverage::Note(const scenario::Scenario& scenario, size_t steps) {
   static_assert(std::size(kAll) <= kValues);
+  if (scenario::IsOfJetstream(scenario)) return of_jetstream_.Note(scenario, steps);
   StoreState store(scenario);
   std::vector<size_t> run;  // the values of the run so far
   bool has_read = false;
@@ -231,14 +233,23 @@ void Coverage::Note(const scenario::Scenario& scenario, size_t steps) {
 }
 
 void Coverage::Add(const Coverage& other) {
+  of_jetstream_.Add(other.of_jetstream_);
   for (size_t a = 0; a < kValues; ++a) {
     for (size_t b = 0; b < kValues; ++b) seen_[a][b] += other.seen_[a][b];
   }
 }
 
-std::vector<Coverage::Pair> Coverage::Pairs(const std::set<std::string>& capabilities) const {
+std::vector<Coverage::Pair> Coverage::Pairs(const std::set<std::string>& capabilities,
+                                            const Features& features) const {
   std::vector<Pair> pairs;
-  if (capabilities.contains("jetstream")) return pairs;  // its circumstances are others
+  if (capabilities.contains("jetstream")) {
+    const auto restarts = features.lower_bound(static_cast<Feature>(kFirstRestartFeature));
+    for (auto used = features.begin(); used != restarts; ++used) {
+      for (auto restart = restarts; restart != features.end(); ++restart)
+        pairs.push_back({NameOf(*used), NameOf(*restart), of_jetstream_.Count(*used, *restart)});
+    }
+    return pairs;
+  }
   for (size_t a = 0; a < std::size(kAll); ++a) {
     for (size_t b = a + 1; b < std::size(kAll); ++b) {
       if (CanMeet(kAll[a], kAll[b], capabilities))

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/fuzz/generate/jetstream/feature_coverage.h"
 #include "harness/scenario/scenario.h"
 
 namespace atrest::generate {
@@ -28,12 +29,15 @@ class Coverage {
     std::string b;
     uint64_t seen = 0;  // runs of a server
   };
-  // All that a target with CAPABILITIES can meet, in a fixed order; none for JetStream.
-  std::vector<Pair> Pairs(const std::set<std::string>& capabilities) const;
+  // All that a target with CAPABILITIES can meet, in a fixed order. For JetStream these are the
+  // pairs of `features` that FeatureCoverage counts.
+  std::vector<Pair> Pairs(const std::set<std::string>& capabilities,
+                          const Features& features = {}) const;
 
  private:
   static constexpr size_t kValues = 32;  // of all circumstances together, at most
   std::array<std::array<uint64_t, kValues>, kValues> seen_{};
+  FeatureCoverage of_jetstream_;
 };
 
 // "pairs seen: 310 of 320", and the unseen ones, one a line.

@@ -93,7 +93,7 @@ TEST(GenerateScenariosTest, JetstreamIsAskedForWhatItHasAndNoOtherServerIs) {
     const bool is_of_jetstream = std::string(property.id).starts_with("property/jetstream");
     EXPECT_EQ(IsFor(property, capabilities), is_of_jetstream) << property.id;
     EXPECT_FALSE(is_of_jetstream && IsFor(property, kAll));
-    for (uint64_t seed = 0; is_of_jetstream && seed < 50; ++seed) {
+    for (uint64_t seed = 0; is_of_jetstream && property.tell != nullptr && seed < 50; ++seed) {
       const scenario::Scenario made = Generate(property, seed, {20, capabilities});
       const std::string json = scenario::PrintScenario(made);
       const auto loaded = scenario::LoadScenario("generated", made.id, json, known);
@@ -130,7 +130,7 @@ TEST(GenerateScenariosTest, StepsAreAboutAsManyAsAskedFor) {
 RC_GTEST_PROP(GenerateScenariosProperty, ASeedIsAScenario, (uint64_t seed)) {
   const auto& properties = Properties();
   const Property& property = properties[seed % properties.size()];
-  const GenerateOptions options{10 + seed % 20, kAll};
+  const GenerateOptions options{10 + seed % 20, kAll, {.steps = 10}};
   RC_ASSERT(scenario::PrintScenario(Generate(property, seed, options)) ==
             scenario::PrintScenario(Generate(property, seed, options)));
 }

@@ -80,15 +80,26 @@ std::vector<size_t> Turns(const std::vector<size_t>& chosen) {
   return turns;
 }
 
+HistoryOptions HistoryOptionsOf(const Property& property, const GenerateOptions& options) {
+  HistoryOptions history = options.history;
+  history.cluster = Needs(property, kNodesNeed);
+  history.known_defects = property.history == Property::History::kMeetsKnownDefects;
+  if (!options.capabilities.contains("kill")) history.features.erase(Feature::kKills);
+  return history;
+}
+
 scenario::Scenario Generate(const Property& property, uint64_t seed,
                             const GenerateOptions& options) {
+  const bool is_history = property.history != Property::History::kNone;
   scenario::Scenario scenario;
+  if (is_history) scenario = GenerateHistory(seed, HistoryOptionsOf(property, options));
   scenario.id = property.id;
   scenario.title = property.sentence;
   scenario.requirements = property.requirements;
   scenario.suite = property.suite;
   scenario.level =
       property.suite == verdict::Suite::kHardening ? verdict::Level::kShould : property.level;
+  if (is_history) return scenario;
   Random random(seed);
   std::set<std::string> capabilities = options.capabilities;
   const bool is_either = capabilities.contains(kFile);

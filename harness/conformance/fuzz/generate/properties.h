@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/fuzz/generate/jetstream/history.h"
 #include "harness/conformance/fuzz/generate/story.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/verdict.h"
@@ -29,6 +30,9 @@ struct Property {
   // Of its weakest requirement; in hardening all are SHOULD.
   verdict::Level level = verdict::Level::kMust;
   bool is_wide = false;  // takes its turn more often than the others (Turns)
+  // If this is not kNone, the scenarios come from GenerateHistory() and `tell` is null.
+  enum class History { kNone, kAvoidsKnownDefects, kMeetsKnownDefects };
+  History history = History::kNone;
 };
 
 const std::vector<Property>& Properties();
@@ -47,7 +51,11 @@ std::vector<size_t> Turns(const std::vector<size_t>& chosen);
 struct GenerateOptions {
   size_t steps = 20;  // about
   std::set<std::string> capabilities;
+  HistoryOptions history = {};  // The property decides `cluster` and `known_defects`.
 };
+
+// The options of the histories of `property`, which must have histories.
+HistoryOptions HistoryOptionsOf(const Property& property, const GenerateOptions& options);
 
 // The scenario of SEED: valid (scenario/loader.h), of the property's suite, judged by its oracle.
 // On a target that can be several nodes it is now and then, and always on one that can be nothing

@@ -32,6 +32,12 @@ Property Mixed(Property property) {
   property.is_mixed = true;
   return property;
 }
+Property OfHistories(const char* id, Property::History history, const char* sentence,
+                     const char* needs) {
+  Property property = Of(id, "J-kept", nullptr, sentence, needs);
+  property.history = history;
+  return property;
+}
 
 }  // namespace
 
@@ -199,6 +205,14 @@ const std::vector<Property>& Properties() {
          "A wrong key on all nodes, or none, destroys nothing", "jetstream nodes"),
       Of("property/jetstream/cluster/damage", "H-js-damage", focus::JetstreamClusterDamage,
          "A damaged file does not crash a node", "jetstream nodes"),
+      Wide(OfHistories("property/jetstream/history", Property::History::kAvoidsKnownDefects,
+                       "A long history that mixes all features loses and exposes nothing",
+                       "jetstream")),
+      OfHistories("property/jetstream/risky_history", Property::History::kMeetsKnownDefects,
+                  "The same holds for histories that may trigger known defects of nats-server",
+                  "jetstream"),
+      OfHistories("property/jetstream/cluster/history", Property::History::kAvoidsKnownDefects,
+                  "A long history of a cluster loses and exposes nothing", "jetstream nodes"),
       // Of everything.
       Wide(Mixed(Of("property/everything", "D-01", focus::Everything,
                     "Everything at once, within one key lifecycle"))),

@@ -1,0 +1,56 @@
+// The actions of which a history consists. Each adds a few steps to the draft, or none if it does
+// not fit the stream or the server. history.cc chooses among them.
+// Private to harness/conformance/fuzz/generate/jetstream.
+// Threads: none shared.
+#pragma once
+
+#include "harness/conformance/fuzz/generate/jetstream/draft.h"
+
+namespace atrest::generate::history {
+
+// stream_actions.cc
+void CreateStream(Draft& draft);
+void CreateAgain(Draft& draft, StreamState& stream);
+void UpdateStream(Draft& draft, StreamState& stream);
+void BackUp(Draft& draft, StreamState& stream);
+void Restore(Draft& draft);
+// These two invalidate `stream`. The first spares a stream from which another one copies.
+void RemoveUnlessOrigin(Draft& draft, StreamState& stream);
+void RemoveStream(Draft& draft, StreamState& stream);
+
+// message_actions.cc
+// Writes to the stream in the way that suits its kind.
+void Write(Draft& draft, StreamState& stream);
+void PublishDuplicate(Draft& draft, StreamState& stream);
+void PublishRollup(Draft& draft, StreamState& stream);
+void PublishWithTtl(Draft& draft, StreamState& stream);
+void PublishSchedule(Draft& draft, StreamState& stream);
+void DeleteKeyOrObject(Draft& draft, StreamState& stream);
+void DeleteMessages(Draft& draft, StreamState& stream);
+void EraseMessages(Draft& draft, StreamState& stream);
+void PurgeMessages(Draft& draft, StreamState& stream);
+void ReadPart(Draft& draft, StreamState& stream);
+void ReadWhole(Draft& draft, StreamState& stream);
+// Waits until a mirror or a sourcing stream has caught up.
+void AwaitCopies(Draft& draft, StreamState& stream);
+
+// consumer_actions.cc
+void CreateConsumer(Draft& draft, StreamState& stream);
+void Consume(Draft& draft, StreamState& stream);
+void ChangeConsumer(Draft& draft, StreamState& stream);
+void PauseOrResume(Draft& draft, StreamState& stream);
+void RemoveConsumers(Draft& draft, StreamState& stream);
+
+// mqtt_actions.cc
+void PublishOverMqtt(Draft& draft);
+void ReceiveOverMqtt(Draft& draft);
+
+// server_actions.cc
+void StartFirst(Draft& draft);
+// Stops or kills the server, and starts it with the same or with changed settings.
+void Restart(Draft& draft);
+void ReloadOrMonitor(Draft& draft);
+void RestartNode(Draft& draft);
+void StepDown(Draft& draft, StreamState& stream);
+
+}  // namespace atrest::generate::history

@@ -1,0 +1,94 @@
+// The features of JetStream that a generated history (history.h) can use, the release of
+// nats-server that introduced each, and the features that a given step uses.
+// Threads: values and pure functions.
+#pragma once
+
+#include <compare>
+#include <cstddef>
+#include <optional>
+#include <set>
+#include <string_view>
+
+#include "harness/scenario/scenario.h"
+
+namespace atrest::generate {
+
+// A release of nats-server 2.x.
+struct Release {
+  int series = 0;
+  int patch = 0;
+
+  friend bool operator==(const Release&, const Release&) = default;
+  friend std::strong_ordering operator<=>(const Release&, const Release&) = default;
+};
+inline constexpr Release kOldestRelease = {9, 0};
+inline constexpr Release kNewestRelease = {15, 1};
+
+// Parses a text such as "nats-server: v2.14.5". A text without a version gives kOldestRelease.
+Release ReleaseIn(std::string_view version);
+
+enum class Feature {
+  // What clients do.
+  kHeaders,
+  kLargePayloads,
+  kAccounts,
+  kBuckets,
+  kObjects,
+  kLimits,
+  kRetention,
+  kExpiry,
+  kMemory,
+  kCompression,
+  kMirrors,
+  kSources,
+  kTransforms,
+  kUpdates,
+  kStreamRemovals,
+  kDeletes,
+  kErasure,
+  kPurges,
+  kRollups,
+  kBackups,
+  kMessageTtl,
+  kAtomicBatches,
+  kFastBatches,
+  kCounters,
+  kSchedules,
+  kAsyncPersist,
+  kConsumers,
+  kRedeliveries,
+  kPauses,
+  kMqtt,
+  // What operators do while the server runs.
+  kSettings,
+  kStepDowns,
+  kNodeRestarts,
+  // What happens between two runs of the server.
+  kStops,
+  kKills,
+  kCipherChanges,
+  kKeyChanges,
+  kLateEncryption,
+  kUpgrades,
+};
+inline constexpr size_t kFeatureCount = static_cast<size_t>(Feature::kUpgrades) + 1;
+inline constexpr size_t kFirstRestartFeature = static_cast<size_t>(Feature::kStops);
+
+using Features = std::set<Feature>;
+
+Features AllFeatures();
+
+// "large_payloads", as the option --features and the coverage table spell it.
+const char* NameOf(Feature feature);
+std::optional<Feature> FeatureNamed(std::string_view name);
+
+Release IntroducedIn(Feature feature);
+
+// Returns `features` and the features without which they cannot be used.
+Features WithPrerequisites(Features features);
+
+// The features that `step` uses. `previous` holds the settings of the last start before it, and is
+// null if there was none.
+Features FeaturesOf(const scenario::Step& step, const scenario::Settings* previous);
+
+}  // namespace atrest::generate

@@ -1,0 +1,18 @@
+// Keeps a history away from the known defects of nats-server, which docs/store-does-not-open.md
+// describes. Nothing is avoided if the history's options ask for known defects.
+// Private to harness/conformance/fuzz/generate/jetstream.
+// Threads: none shared.
+#pragma once
+
+#include "harness/conformance/fuzz/generate/jetstream/draft.h"
+
+namespace atrest::generate::history {
+
+bool MayKill(const Draft& draft);
+bool MayUpgrade(const Draft& draft);
+
+// Adds the steps after which the store survives `change`, which is a change of the cipher or of
+// the key, or the enabling of encryption. Returns false if the change should not be made.
+bool PrepareForConversion(Draft& draft, Feature change);
+
+}  // namespace atrest::generate::history

@@ -1,0 +1,271 @@
+// Actions that create, update, back up, restore and remove streams.
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/fuzz/generate/jetstream/actions.h"
+
+namespace atrest::generate::history {
+namespace {
+
+using scenario::MakeStream;
+
+constexpr size_t kStreamsMax = 6;
+// Below 128,000 bytes, a limit makes the server use its smallest blocks.
+constexpr uint64_t kSmallBlocksLimit = 120'000;
+constexpr int64_t kShortAgeMs = 100;
+
+enum class StreamKind {
+  kPlain,
+  kLarge,
+  kBucket,
+  kObjects,
+  kQueue,
+  kExpiring,
+  kCounters,
+  kMirror,
+  kSourcing
+};
+
+// The streams of `account` that another one may copy.
+std::vector<const StreamState*> OriginsIn(const Draft& draft, const std::string& account) {
+  std::vector<const StreamState*> origins;
+  for (const StreamState& stream : draft.streams) {
+    const MakeStream& config = stream.config;
+    if (stream.account == account && stream.is_writable() && stream.is_tracked && !config.memory &&
+        config.retention == MakeStream::Retention::kLimits && config.max_bytes != 0 &&
+        !config.async_persist && !config.allow_schedules && !config.allow_ttl)
+      origins.push_back(&stream);
+  }
+  return origins;
+}
+
+StreamKind AnyStreamKind(Draft& draft, bool has_origins) {
+  std::vector<StreamKind> kinds = {StreamKind::kPlain, StreamKind::kPlain};
+  const auto offer = [&](Feature feature, StreamKind kind, size_t weight) {
+    if (draft.Has(feature)) kinds.insert(kinds.end(), weight, kind);
+  };
+  offer(Feature::kLargePayloads, StreamKind::kLarge, 1);
+  offer(Feature::kBuckets, StreamKind::kBucket, 1);
+  offer(Feature::kObjects, StreamKind::kObjects, 1);
+  offer(Feature::kRetention, StreamKind::kQueue, 2);
+  offer(Feature::kExpiry, StreamKind::kExpiring, 1);
+  offer(Feature::kCounters, StreamKind::kCounters, 1);
+  offer(Feature::kMirrors, StreamKind::kMirror, has_origins ? 2 : 0);
+  offer(Feature::kSources, StreamKind::kSourcing, has_origins ? 2 : 0);
+  return draft.AnyIn(kinds);
+}
+
+// Names are used again, in other accounts and after a removal.
+std::string FreeStreamName(Draft& draft, const std::string& account, StreamKind kind) {
+  constexpr const char* kNames[] = {"ORDERS", "IMAGES", "KV_users", "OBJ_files", "JOBS",
+                                    "TICKS",  "TOTALS", "MIRROR",   "DIGEST"};
+  const std::string first = kNames[static_cast<size_t>(kind)];
+  std::string name = first;
+  for (size_t number = 2; draft.Find(account, name) != nullptr; ++number)
+    name = first + std::to_string(number);
+  return name;
+}
+
+void ChooseLimits(Draft& draft, MakeStream& made) {
+  const uint64_t choice = draft.random.Below(100);
+  if (choice < 50) {
+    made.max_messages = draft.Between(5, 200);
+    if (choice < 15) made.discard = MakeStream::Discard::kNew;
+  } else {
+    made.max_messages_per_subject = draft.Between(1, 20);
+    if (choice < 60) made.discard = MakeStream::Discard::kNewPerSubject;
+  }
+  if (draft.Chance(20)) made.max_message_size = 64'000;
+  if (draft.Chance(20)) made.duplicate_window_ms = kHourMs / 6;
+}
+
+void ChoosePlainOptions(Draft& draft, MakeStream& made, const std::string& prefix) {
+  if (draft.Uses(Feature::kLimits, 60)) ChooseLimits(draft, made);
+  if (draft.Uses(Feature::kExpiry, 30)) made.max_age_ms = kHourMs;
+  if (draft.IsAtLeast(10) && draft.Chance(10)) made.first_sequence = draft.Between(2, 100'000);
+  made.allow_direct = draft.Chance(20);
+  made.memory = draft.Uses(Feature::kMemory, 25);
+  if (draft.Uses(Feature::kTransforms, 40))
+    made.republish = {prefix + ".>", "republished." + prefix + ".>"};
+  // The remaining options are refused, or hard to predict, in a stream that refuses messages.
+  if (made.discard != MakeStream::Discard::kOld) return;
+  made.allow_rollup = draft.Uses(Feature::kRollups, 70);
+  made.allow_ttl = draft.Uses(Feature::kMessageTtl, 60);
+  made.allow_atomic = draft.Uses(Feature::kAtomicBatches, 60);
+  made.allow_fast_batches = draft.Uses(Feature::kFastBatches, 60);
+  made.allow_schedules = draft.Uses(Feature::kSchedules, 60);
+  if (made.allow_schedules) made.allow_rollup = true;
+  made.async_persist = !made.allow_atomic && !made.memory && draft.Uses(Feature::kAsyncPersist, 50);
+  if (made.async_persist) made.replicas = 1;
+  made.deny_purge = !made.allow_rollup && draft.Chance(5);
+  if (draft.IsAtLeast(10) && !made.allow_schedules && draft.Uses(Feature::kTransforms, 40))
+    made.transform = {prefix + ".item.>", prefix + ".kept.>"};
+}
+
+void ChooseBucketOptions(Draft& draft, MakeStream& made) {
+  made.bucket = true;
+  made.max_messages_per_subject = draft.OneOf<uint64_t>({0, 2, 5});
+  if (draft.Uses(Feature::kExpiry, 30)) made.max_age_ms = kHourMs;
+  made.allow_ttl = draft.Uses(Feature::kMessageTtl, 60);
+  if (made.allow_ttl && draft.Chance(50)) made.delete_marker_ms = kHourMs;
+}
+
+scenario::StreamSource AnySource(Draft& draft, const StreamState& origin) {
+  scenario::StreamSource source{origin.config.stream};
+  if (draft.Chance(25)) source.filter = origin.Filter(draft.Between(1, kSubjectsPerStream));
+  if (!origin.messages.empty() && draft.Chance(20))
+    source.start_sequence = draft.AnyIn(origin.messages).first;
+  return source;
+}
+
+void ChooseSources(Draft& draft, MakeStream& made, const std::vector<const StreamState*>& origins) {
+  for (const StreamState* origin : origins) {
+    if (!made.sources.empty() && draft.Chance(40)) continue;
+    scenario::StreamSource source = AnySource(draft, *origin);
+    if (draft.IsAtLeast(10) && !origin->config.bucket && draft.Uses(Feature::kTransforms, 40)) {
+      source.filter = origin->prefix + ".>";
+      source.transform_to = "copied." + source.filter;
+    }
+    made.sources.push_back(source);
+  }
+}
+
+MakeStream AnyStream(Draft& draft, const std::string& account) {
+  const auto origins = OriginsIn(draft, account);
+  const StreamKind kind = AnyStreamKind(draft, !origins.empty());
+  MakeStream made{FreeStreamName(draft, account, kind)};
+  const std::string prefix = StreamState(account, made).prefix;
+  made.max_bytes = kSmallBlocksLimit;
+  if (draft.options.cluster && draft.Chance(75)) made.replicas = kClusterNodes;
+  switch (kind) {
+    case StreamKind::kPlain:
+      ChoosePlainOptions(draft, made, prefix);
+      break;
+    case StreamKind::kLarge:
+      made.max_bytes = 0;
+      break;
+    case StreamKind::kBucket:
+      ChooseBucketOptions(draft, made);
+      break;
+    case StreamKind::kObjects:
+      made.object_store = true;
+      if (draft.Uses(Feature::kLargePayloads, 30)) made.max_bytes = 0;
+      break;
+    case StreamKind::kQueue:
+      made.retention =
+          draft.OneOf({MakeStream::Retention::kWorkQueue, MakeStream::Retention::kInterest});
+      break;
+    case StreamKind::kExpiring:
+      made.max_age_ms = kShortAgeMs;
+      break;
+    case StreamKind::kCounters:
+      made.allow_counters = true;
+      break;
+    case StreamKind::kMirror: {
+      const StreamState& origin = *draft.AnyIn(origins);
+      made.mirror = AnySource(draft, origin);
+      made.allow_direct = origin.config.allow_direct || origin.config.bucket;
+      break;
+    }
+    case StreamKind::kSourcing:
+      ChooseSources(draft, made, origins);
+      break;
+  }
+  if (!made.bucket && !made.object_store && !made.mirror && made.sources.empty())
+    made.subjects = {prefix + ".>"};
+  made.compressed = !made.memory && draft.Uses(Feature::kCompression, 60);
+  if (draft.Chance(25)) made.description = draft.Text("stream description");
+  if (draft.IsAtLeast(10) && draft.Chance(20)) made.metadata["owner"] = draft.Text("stream owner");
+  return made;
+}
+
+// Changes one option that the server allows to be changed.
+void ChangeOption(Draft& draft, StreamState& stream) {
+  MakeStream& config = stream.config;
+  const bool is_plain = stream.is_writable() && stream.is_tracked && !config.bucket &&
+                        config.discard == MakeStream::Discard::kOld;
+  const uint64_t choice = draft.random.Below(100);
+  if (choice < 25 && is_plain && draft.Has(Feature::kLimits)) {
+    config.max_messages = draft.Between(1, stream.messages.size() + 10);
+  } else if (choice < 40 && is_plain && draft.Has(Feature::kLimits)) {
+    config.max_messages_per_subject = draft.Between(1, 10);
+  } else if (choice < 60 && !config.memory && draft.Has(Feature::kCompression)) {
+    config.compressed = !config.compressed;
+    stream.was_compressed = true;
+  } else if (choice < 75 && draft.options.cluster && !config.async_persist) {
+    config.replicas = config.replicas == 1 ? kClusterNodes : 1;
+  } else if (choice >= 95 && is_plain) {
+    config.deny_delete = true;
+  } else if (choice >= 90 && is_plain && stream.was_written && !config.allow_schedules &&
+             !config.allow_ttl && config.retention == MakeStream::Retention::kLimits) {
+    config.sealed = true;
+  } else {
+    config.description = draft.Text("stream description");
+  }
+}
+
+}  // namespace
+
+void CreateStream(Draft& draft) {
+  if (draft.streams.size() >= kStreamsMax) return;
+  const std::string account = draft.AnyIn(draft.accounts);
+  const MakeStream made = AnyStream(draft, account);
+  StreamState& stream = draft.streams.emplace_back(account, made);
+  stream.is_approximate = made.allow_atomic || made.allow_fast_batches || made.allow_schedules ||
+                          made.allow_counters || made.delete_marker_ms != 0;
+  draft.AddFor(stream, made);
+  if (made.retention != MakeStream::Retention::kLimits) CreateConsumer(draft, stream);
+  if (draft.Chance(85)) Write(draft, stream);
+}
+
+void CreateAgain(Draft& draft, StreamState& stream) {
+  if (!stream.config.sealed) draft.AddFor(stream, stream.config);
+}
+
+void UpdateStream(Draft& draft, StreamState& stream) {
+  if (stream.config.sealed) return;
+  ChangeOption(draft, stream);
+  stream.ApplyLimits();
+  draft.AddFor(stream, scenario::UpdateStream{stream.config});
+}
+
+void BackUp(Draft& draft, StreamState& stream) {
+  const MakeStream& config = stream.config;
+  if (config.memory || config.sealed || config.async_persist || stream.copies()) return;
+  const std::string name = "backup" + std::to_string(draft.backups.size() + 1);
+  const bool with_consumers =
+      config.retention != MakeStream::Retention::kLimits || draft.Chance(70);
+  draft.AddFor(stream, scenario::BackUpStream{config.stream, name, with_consumers});
+  StreamState& copy = draft.backups.emplace(name, stream).first->second;
+  copy.has_index = false;
+  if (!with_consumers) copy.consumers.clear();
+  for (auto& [consumer_name, consumer] : copy.consumers) {
+    consumer.fetched.clear();
+    consumer.is_uncertain = true;
+  }
+}
+
+void Restore(Draft& draft) {
+  if (draft.backups.empty()) return;
+  const auto& [name, copy] = draft.AnyIn(draft.backups);
+  const std::string account = draft.Chance(70) ? copy.account : draft.AnyIn(draft.accounts);
+  if (StreamState* present = draft.Find(account, copy.config.stream)) {
+    if (draft.IsOrigin(*present)) return;
+    RemoveStream(draft, *present);
+  }
+  StreamState& stream = draft.streams.emplace_back(copy);
+  stream.account = account;
+  draft.AddFor(stream, scenario::RestoreStream{stream.config.stream, name});
+}
+
+void RemoveUnlessOrigin(Draft& draft, StreamState& stream) {
+  if (!draft.IsOrigin(stream)) RemoveStream(draft, stream);
+}
+
+void RemoveStream(Draft& draft, StreamState& stream) {
+  draft.AddFor(stream, scenario::RemoveStream{stream.config.stream});
+  draft.streams.remove_if([&](const StreamState& other) { return &other == &stream; });
+}
+
+}  // namespace atrest::generate::history
