@@ -23,6 +23,11 @@ const std::vector<std::string>& CanonicalNames(Shared what) {
       {Shared::kDurable, {"D", "E", "F"}},
       {Shared::kQueue, {"g", "h", "i"}},
       {Shared::kPayload, {}},
+      {Shared::kConsumer, {"worker"}},
+      {Shared::kAccount, {"FIRST", "SECOND"}},
+      {Shared::kBackup, {"backup"}},
+      {Shared::kObject, {"object"}},
+      {Shared::kSession, {"session"}},
   };
   return names.at(what);
 }
@@ -148,13 +153,10 @@ void SubscribePlainly(scenario::Subscribe& subscribe) {
 void NotDurable(scenario::Subscribe& subscribe) { subscribe.durable.clear(); }
 void NoGroup(scenario::Subscribe& subscribe) { subscribe.queue.clear(); }
 
-void NotCompressed(scenario::MakeStream& made) { made.compressed = false; }
-void WithoutLimits(scenario::MakeStream& made) { made.max_messages = made.max_bytes = 0; }
-void KeepUntilLimits(scenario::MakeStream& made) { made.retention = {}; }
 void OnOneNode(scenario::MakeStream& made) { made.replicas = 1; }
+void UpdateOnOneNode(scenario::UpdateStream& update) { update.replicas = 1; }
 void RemoveOnly(scenario::RemoveMessages& removed) { removed.erase = false; }
 void FetchAll(scenario::Fetch& fetch) { fetch.max = scenario::Fetch().max; }
-void PurgeAll(scenario::Purge& purge) { purge = scenario::Purge{purge.stream}; }
 
 // What named clients received is read by clients of the harness's own.
 void WithoutClients(Scenario& scenario) {
@@ -187,6 +189,8 @@ void WithoutNodes(Scenario& scenario) {
     return std::holds_alternative<scenario::Elect>(step.action);
   });
   for (Step& step : scenario.steps) step.node.clear();
+  EachStep(OnOneNode)(scenario);
+  EachStep(UpdateOnOneNode)(scenario);
 }
 void WithPlainNodes(Scenario& scenario) {
   if (scenario.cluster) scenario.cluster = scenario::Cluster{scenario.cluster->nodes, {}, {}};
@@ -283,13 +287,8 @@ std::vector<Change> BoldChanges() {
       EachStep(NoGroup),
       EachStep(LeaveInOrder),
       EachStep(StopInOrder),
-      EachStep(NotCompressed),
-      EachStep(WithoutLimits),
-      EachStep(KeepUntilLimits),
-      EachStep(OnOneNode),
       EachStep(RemoveOnly),
       EachStep(FetchAll),
-      EachStep(PurgeAll),
   };
   Append(changes, DropOtherSettings());
   Append(changes, {DropUnusedKeys, NumberPayloads});
@@ -312,8 +311,10 @@ void NameByFirstUse(Scenario& scenario) {
 std::vector<Change> JointChanges() {
   std::vector<Change> changes = SimplifyEncryption();
   changes.push_back(AesFirst);
-  for (const Shared what : {Shared::kChannel, Shared::kKey, Shared::kClient, Shared::kSubscription,
-                            Shared::kDurable, Shared::kQueue, Shared::kPayload}) {
+  for (const Shared what :
+       {Shared::kChannel, Shared::kKey, Shared::kClient, Shared::kSubscription, Shared::kDurable,
+        Shared::kQueue, Shared::kPayload, Shared::kConsumer, Shared::kAccount, Shared::kBackup,
+        Shared::kObject, Shared::kSession}) {
     changes.push_back([what](Scenario& scenario) { NameOneByFirstUse(scenario, what); });
   }
   changes.push_back(CanonicalKeyBytes);

@@ -1,9 +1,11 @@
 #include <algorithm>
 
 #include "harness/conformance/fuzz/shrink/candidates.h"
+#include "harness/conformance/fuzz/shrink/jetstream/streams.h"
 #include "harness/conformance/fuzz/shrink/reduce.h"
 #include "harness/conformance/fuzz/shrink/repair.h"
 #include "harness/conformance/fuzz/shrink/shared_names.h"
+#include "harness/scenario/needs.h"
 
 namespace atrest::shrink {
 namespace {
@@ -42,6 +44,7 @@ std::vector<std::string> ChannelsOf(const Step& step) {
 }
 
 std::vector<Change> ChannelDrops(const Scenario& scenario) {
+  if (scenario::IsOfJetstream(scenario)) return {};  // DropGroupsOfSteps() drops its streams.
   const auto kept = ChannelsOf(scenario.steps.back());
   std::vector<Change> drops;
   for (const std::string& channel : NamesOf(scenario, Shared::kChannel)) {
@@ -60,7 +63,12 @@ std::vector<Change> ChannelDrops(const Scenario& scenario) {
 // is behind it goes.
 std::vector<Change> StepDrops(const Scenario& scenario) {
   std::vector<Change> drops;
-  for (size_t at = scenario.steps.size() - 1; at-- > 0;) drops.push_back(DropRange(at, at + 1));
+  for (size_t at = scenario.steps.size() - 1; at-- > 0;) {
+    drops.push_back([at](Scenario& changed) {
+      if (scenario::IsOfJetstream(changed)) DropPayloads(changed, at, 0, SIZE_MAX);
+      Erase(changed.steps, at, at + 1);
+    });
+  }
   return drops;
 }
 
@@ -98,6 +106,8 @@ std::vector<uint64_t>& SequencesOf(scenario::JetstreamStep& step) {
 std::vector<Change> PartDrops(const Scenario& scenario) {
   std::vector<Change> drops;
   for (size_t at = scenario.steps.size(); at-- > 0;) {
+    const auto* publish = std::get_if<scenario::Publish>(&scenario.steps[at].action);
+    if (publish != nullptr && scenario::IsOfJetstream(scenario) && IsBulk(*publish)) continue;
     AppendPartDrops<scenario::Publish>(
         drops, scenario, at, [](scenario::Publish & s) -> auto& { return s.payloads; });
     AppendPartDrops<scenario::Tamper>(
@@ -141,8 +151,6 @@ void DropMessage(Scenario& scenario, const std::string& channel, uint64_t number
       if (read->channel == channel) LowerIfAbove(read->sequence, number);
     } else if (auto* tamper = std::get_if<scenario::Tamper>(&step.action)) {
       LowerInFiles(*tamper, channel, number);
-    } else if (auto* of_stream = std::get_if<scenario::JetstreamStep>(&step.action)) {
-      for (uint64_t& sequence : SequencesOf(*of_stream)) LowerIfAbove(sequence, number);
     } else if (auto* client = std::get_if<ClientStep>(&step.action)) {
       if (auto* subscribe = std::get_if<scenario::Subscribe>(client)) {
         if (subscribe->channel == channel) LowerIfAbove(subscribe->sequence, number);
@@ -153,7 +161,20 @@ void DropMessage(Scenario& scenario, const std::string& channel, uint64_t number
   }
 }
 
+// LowerNumbers() reduces the payloads of bulk publishes.
+std::vector<Change> JetstreamMessageDrops(const Scenario& scenario) {
+  std::vector<Change> drops;
+  for (size_t at = scenario.steps.size(); at-- > 0;) {
+    const auto* publish = std::get_if<scenario::Publish>(&scenario.steps[at].action);
+    if (publish == nullptr || IsBulk(*publish)) continue;
+    for (size_t index = publish->payloads.size(); index-- > 0;)
+      drops.push_back([=](Scenario& changed) { DropPayloads(changed, at, index, index + 1); });
+  }
+  return drops;
+}
+
 std::vector<Change> MessageDrops(const Scenario& scenario) {
+  if (scenario::IsOfJetstream(scenario)) return JetstreamMessageDrops(scenario);
   std::map<std::string, uint64_t> published;
   for (const Step& step : scenario.steps) {
     if (const auto* publish = std::get_if<scenario::Publish>(&step.action))

@@ -1,8 +1,11 @@
 #include <algorithm>
 #include <type_traits>
 
+#include "harness/conformance/fuzz/shrink/jetstream/streams.h"
 #include "harness/conformance/fuzz/shrink/reduce.h"
 #include "harness/conformance/fuzz/shrink/shared_names.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/series.h"
 #include "harness/scenario/settings.h"
 
 namespace atrest::shrink {
@@ -23,6 +26,7 @@ struct Number {
 class Collector {
  public:
   std::vector<Number> Collect(Scenario& scenario) {
+    scenario_ = &scenario;
     for (at_ = 0; at_ < scenario.steps.size(); ++at_)
       std::visit([&](auto& action) { Look(action); }, scenario.steps[at_].action);
     return std::move(numbers_);
@@ -89,9 +93,68 @@ class Collector {
       for (uint64_t& sequence : ack->sequences) Add(Own("ack"), 1, sequence);
     }
   }
+  void Look(scenario::Publish& publish) {
+    if (!scenario::IsOfJetstream(*scenario_) || !IsBulk(publish)) return;
+    const uint64_t count = publish.payloads.size();
+    numbers_.push_back({Own("first messages"), 1, count, [all = scenario_, at = at_](uint64_t kept) {
+                          DropPayloads(*all, at, kept, SIZE_MAX);
+                        }});
+    numbers_.push_back(
+        {Own("last messages"), 1, count, [all = scenario_, at = at_, count](uint64_t kept) {
+           DropPayloads(*all, at, 0, count - kept);
+         }});
+    AddSizeOfSeries(publish.payloads);
+  }
+  void AddSizeOfSeries(std::vector<std::string>& payloads) {
+    if (payloads.empty()) return;
+    const scenario::Series series = scenario::SeriesAt(payloads, 0);
+    if (series.count != payloads.size()) return;
+    // The size falls in steps, because an exact threshold would cost many executions.
+    constexpr uint64_t kSizeStep = 500;
+    const auto resize = [&payloads, series](uint64_t steps) {
+      payloads = scenario::PayloadsOf({series.text, series.count, steps * kSizeStep, series.first});
+    };
+    numbers_.push_back({Own("size"), 0, (series.size + kSizeStep - 1) / kSizeStep, resize});
+  }
+  void Look(scenario::JetstreamStep& step) {
+    std::visit([&](auto& kind) { LookAtJetstream(kind); }, step);
+  }
+  void LookAtJetstream(scenario::MqttPublish& publish) {
+    auto& payloads = publish.payloads;
+    numbers_.push_back(
+        {Own("count"), 1, payloads.size(), [&payloads](uint64_t kept) { payloads.resize(kept); }});
+    AddSizeOfSeries(payloads);
+  }
+  void LookAtJetstream(scenario::PutObject& put) {
+    constexpr uint64_t kSearchableSize = 20;
+    numbers_.push_back({Own("size"), kSearchableSize, put.data.size(),
+                        [&put](uint64_t size) { put.data.resize(size); }});
+  }
+  // A limit of 0 means none, so a limit does not fall below 1.
+  template <typename Kind>
+  void LookAtJetstream(Kind& step) {
+    if constexpr (requires { step.max_messages; }) {
+      Add("stream's max_messages", 1, step.max_messages);
+      Add("max_messages_per_subject", 1, step.max_messages_per_subject);
+    }
+    if constexpr (requires { step.max_deliver; }) {
+      Add("max_deliver", 1, step.max_deliver);
+      Add("max_ack_pending", 1, step.max_ack_pending);
+      Add("start_sequence", 1, step.start_sequence);
+    }
+    if constexpr (requires { step.keep; }) {
+      Add(Own("keep"), 1, step.keep);
+      Add(Own("before"), 1, step.before);
+    }
+    if constexpr (requires { step.session; }) Add(Own("count"), 0, step.count);
+    if constexpr (requires { step.max; }) {
+      if (step.max != scenario::Fetch().max) Add(Own("max"), 1, step.max);
+    }
+  }
   template <typename Other>
   void Look(Other&) {}
 
+  Scenario* scenario_ = nullptr;
   size_t at_ = 0;
   std::vector<Number> numbers_;
 };

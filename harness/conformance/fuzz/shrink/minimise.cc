@@ -3,8 +3,11 @@
 #include <string>
 
 #include "harness/conformance/fuzz/shrink/canonical.h"
+#include "harness/conformance/fuzz/shrink/jetstream/history_drops.h"
+#include "harness/conformance/fuzz/shrink/jetstream/simpler_options.h"
 #include "harness/conformance/fuzz/shrink/reduce.h"
 #include "harness/conformance/fuzz/shrink/search.h"
+#include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
 #include "harness/scenario/verdict/weight.h"
 
@@ -36,11 +39,14 @@ Minimum Minimise(const Scenario& scenario, const Fingerprint& failure, const Run
   Search search(failure, run, limits, on_better);
   if (!search.Begin(scenario)) return search.Finish();
   search.Try([&](Scenario& changed) { NameAfter(changed, failure); });
+  const bool is_jetstream = scenario::IsOfJetstream(scenario);
   std::string before;
   do {
     before = scenario::PrintScenario(search.best());
+    if (is_jetstream) DropGroupsOfSteps(search);
     DropSteps(search);
     if (search.best().cluster) search.TryMost(NodeChanges());
+    if (is_jetstream) search.TryMost(OptionResets(search.best()));
     search.TryMost(BoldChanges());
     DropParts(search);
     TryEach(search, JointChanges());

@@ -1,6 +1,7 @@
 // Makes the smallest scenario that still fails in the same way, in an order that leads from any
 // scenario with the failure to the same one. What is behind the failing step goes first; then,
 // again and again until nothing changes:
+//   0. for JetStream (jetstream/): whole streams, kinds of steps, restarts; later their options
 //   1. drop (drop.cc): whole runs of the server, all of other channels, steps; all at once, else in
 //      halves, down to single ones
 //   2. be bold (canonical.h): everything canonical at once, else in halves: one channel, one key,

@@ -24,7 +24,8 @@ void MergePublishes(Scenario& scenario) {
                        : std::get_if<scenario::Publish>(&steps.back().action);
     const bool alike = publish != nullptr && before != nullptr &&
                        publish->channel == before->channel && publish->client == before->client &&
-                       publish->explicit_empty == before->explicit_empty;
+                       publish->explicit_empty == before->explicit_empty &&
+                       publish->headers == before->headers && publish->batch == before->batch;
     if (alike) {
       before->payloads.insert(before->payloads.end(), publish->payloads.begin(),
                               publish->payloads.end());
@@ -43,6 +44,7 @@ void PublishEarlier(Search& search) {
       for (size_t first = 0; later != nullptr && first < at; ++first) {
         auto* earlier = PublishAt(changed, first);
         if (earlier == nullptr || earlier->channel != later->channel) continue;
+        if (earlier->headers != later->headers || earlier->batch != later->batch) continue;
         earlier->payloads.insert(earlier->payloads.end(), later->payloads.begin(),
                                  later->payloads.end());
         changed.steps.erase(changed.steps.begin() + static_cast<ptrdiff_t>(at));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/conformance/fuzz/shrink/jetstream/history_drops.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/step_order.h"
@@ -95,6 +96,7 @@ void Repair(Scenario& scenario) {
     steps.push_back(std::move(step));
   }
   scenario.steps = std::move(steps);
+  if (scenario::IsOfJetstream(scenario)) DropUnsupportedSteps(scenario);
   DropWhatIsNotReferredTo(scenario);
   NeedOnlyWhatIsUsed(scenario);
 }

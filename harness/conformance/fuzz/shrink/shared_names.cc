@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <functional>
 
+#include "harness/conformance/fuzz/shrink/jetstream/streams.h"
+#include "harness/scenario/needs.h"
+
 namespace atrest::shrink {
 namespace {
 
@@ -17,7 +20,8 @@ using Visit = std::function<void(std::string&)>;
 template <typename Kind>
 void VisitNames(Kind& step, Shared what, const Visit& visit_any) {
   const Visit visit = [&](std::string& name) {
-    const bool is_of_bucket = name.starts_with("KV_") || name.starts_with("$KV.");
+    const bool is_of_bucket =
+        name.starts_with("KV_") || name.starts_with("$KV.") || name.starts_with("OBJ_");
     if (!is_of_bucket) visit_any(name);  // its two names belong together
   };
   const auto each = [&](Shared kind, std::string& name) {
@@ -27,7 +31,22 @@ void VisitNames(Kind& step, Shared what, const Visit& visit_any) {
     if (what == Shared::kChannel) visit(step.channel);
   }
   if constexpr (requires { step.stream; }) {  // of JetStream: its subject too, if it has no other
-    if (what == Shared::kChannel) visit(step.stream);
+    each(Shared::kChannel, step.stream);
+  }
+  if constexpr (requires { step.sources; }) {
+    if (step.mirror) each(Shared::kChannel, step.mirror->name);
+    for (auto& source : step.sources) each(Shared::kChannel, source.name);
+  }
+  if constexpr (requires { step.consumer; }) each(Shared::kConsumer, step.consumer);
+  if constexpr (requires { step.copy; }) each(Shared::kBackup, step.copy);
+  if constexpr (requires { step.object; }) each(Shared::kObject, step.object);
+  if constexpr (requires { step.session; }) each(Shared::kSession, step.session);
+  if constexpr (requires { step.account; }) {
+    if (step.account != scenario::kGlobalAccount) each(Shared::kAccount, step.account);
+  }
+  if constexpr (requires { step.changes; }) {
+    if (step.changes.previous_key) each(Shared::kKey, *step.changes.previous_key);
+    for (std::string& account : step.changes.accounts) each(Shared::kAccount, account);
   }
   if constexpr (requires { step.client; }) each(Shared::kClient, step.client);
   if constexpr (requires { step.subscription; }) each(Shared::kSubscription, step.subscription);
@@ -39,11 +58,23 @@ void VisitNames(Kind& step, Shared what, const Visit& visit_any) {
   if constexpr (requires { step.key_option; }) each(Shared::kKey, step.key_option);
 }
 
-void VisitStep(Step& step, Shared what, const Visit& visit) {
+// The payloads of a counter must stay empty.
+bool KeepsPayloads(const Scenario& scenario, const scenario::Publish& publish) {
+  return scenario::IsOfJetstream(scenario) &&
+         (IsBulk(publish) || publish.headers.contains("Nats-Incr"));
+}
+
+void VisitStep(const Scenario& scenario, Step& step, Shared what, const Visit& visit) {
   auto* publish = std::get_if<scenario::Publish>(&step.action);
+  if (publish != nullptr && what == Shared::kPayload && KeepsPayloads(scenario, *publish)) return;
+  // A subject with several tokens is not the name of a stream.
+  if (publish != nullptr && what == Shared::kChannel && scenario::IsOfJetstream(scenario) &&
+      publish->channel.find('.') != std::string::npos)
+    return;
   if (publish != nullptr && what == Shared::kPayload) {
     for (std::string& payload : publish->payloads) visit(payload);
   } else if (auto* start = std::get_if<scenario::Start>(&step.action)) {
+    if (what == Shared::kAccount) std::ranges::for_each(start->settings.accounts, visit);
     if (what != Shared::kKey) return;
     if (start->settings.key_variable) visit(*start->settings.key_variable);
     if (start->settings.key_option) visit(*start->settings.key_option);
@@ -166,7 +197,7 @@ void RenamePayloadsElsewhere(Scenario& scenario, const Renaming& renaming) {
 std::vector<std::string> NamesOf(const Scenario& scenario, Shared what) {
   std::vector<std::string> names;
   for (Step step : scenario.steps) {
-    VisitStep(step, what, [&](std::string& name) {
+    VisitStep(scenario, step, what, [&](std::string& name) {
       if (std::ranges::find(names, name) == names.end()) names.push_back(name);
     });
   }
@@ -175,7 +206,7 @@ std::vector<std::string> NamesOf(const Scenario& scenario, Shared what) {
 
 void Rename(Scenario& scenario, Shared what, const Renaming& renaming) {
   for (Step& step : scenario.steps)
-    VisitStep(step, what, [&](std::string& name) { RenameIn(name, renaming); });
+    VisitStep(scenario, step, what, [&](std::string& name) { RenameIn(name, renaming); });
   if (what == Shared::kChannel) RenameChannelsInFiles(scenario, renaming);
   if (what == Shared::kKey) RenameKeysElsewhere(scenario, renaming);
   if (what == Shared::kPayload) RenamePayloadsElsewhere(scenario, renaming);
@@ -185,7 +216,7 @@ std::vector<std::string*> PublishedPayloads(Scenario& scenario) {
   std::vector<std::string*> payloads;
   for (Step& step : scenario.steps) {
     auto* publish = std::get_if<scenario::Publish>(&step.action);
-    if (publish == nullptr) continue;
+    if (publish == nullptr || KeepsPayloads(scenario, *publish)) continue;
     for (std::string& payload : publish->payloads) payloads.push_back(&payload);
   }
   return payloads;

@@ -1,5 +1,7 @@
 // What the steps of a scenario share by name or value, and how it is renamed in all of them at
-// once: channels, keys, clients, subscriptions, durables, groups and payloads.
+// once: channels, keys, clients, subscriptions, durables, groups and payloads, and for JetStream
+// consumers, accounts, backups, objects and MQTT sessions. The subjects of JetStream, its buckets
+// and object stores, and bulk payloads (jetstream/streams.h) keep their names.
 // Private to harness/conformance/fuzz/shrink.
 // Threads: pure functions.
 #pragma once
@@ -14,7 +16,20 @@ namespace atrest::shrink {
 
 using Renaming = std::map<std::string, std::string>;  // old name -> new name
 
-enum class Shared { kChannel, kKey, kClient, kSubscription, kDurable, kQueue, kPayload };
+enum class Shared {
+  kChannel,  // or a stream
+  kKey,
+  kClient,
+  kSubscription,
+  kDurable,
+  kQueue,
+  kPayload,
+  kConsumer,
+  kAccount,
+  kBackup,
+  kObject,
+  kSession,
+};
 
 // Each once, in the order of their first use. Of payloads, those that are published.
 std::vector<std::string> NamesOf(const scenario::Scenario& scenario, Shared what);
