@@ -3,12 +3,13 @@
 
 Only the quick part: `ci/run.py jetstream` runs all scenarios on all versions.
 """
+import json
 import os
 import shutil
 import subprocess
 import unittest
 
-from program import ROOT, ProgramTest
+from program import ROOT, ProgramTest, atrest
 
 
 class JetstreamTest(ProgramTest):
@@ -22,6 +23,24 @@ class JetstreamTest(ProgramTest):
                                      "--jobs", "4")
         self.assertEqual((code, document["departures"]), (0, []))
         self.assertGreaterEqual(document["counts"]["passed"], 5)
+
+    def test_generated_histories_hold(self):
+        path = self.folder / "campaign.json"
+        done = atrest("fuzz", "--target", "jetstream", "--property", "property/jetstream/history",
+                      "--cases", 2, "--steps", 40, "--json", path,
+                      "--features", "headers,buckets,deletes,redeliveries,stops")
+        self.assertEqual(done.returncode, 0, done.stdout)
+        document = json.loads(path.read_text())
+        self.assertEqual((document["undecided"], document["skipped"]), (0, 0))
+        self.assertEqual(document["properties"],
+                         [{"id": "property/jetstream/history", "cases": 2, "broken": 0}])
+        self.assertEqual(document["coverage"]["possible"], 5)
+        self.assertGreaterEqual(document["coverage"]["seen"], 3)
+
+    def test_an_unknown_feature_is_refused(self):
+        done = atrest("fuzz", "--target", "jetstream", "--features", "headers,bukets")
+        self.assertEqual(done.returncode, 64)
+        self.assertIn('no feature "bukets"; the features are headers, ', done.stderr)
 
 
 if __name__ == "__main__":

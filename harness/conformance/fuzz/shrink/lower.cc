@@ -96,9 +96,9 @@ class Collector {
   void Look(scenario::Publish& publish) {
     if (!scenario::IsOfJetstream(*scenario_) || !IsBulk(publish)) return;
     const uint64_t count = publish.payloads.size();
-    numbers_.push_back({Own("first messages"), 1, count, [all = scenario_, at = at_](uint64_t kept) {
-                          DropPayloads(*all, at, kept, SIZE_MAX);
-                        }});
+    numbers_.push_back(
+        {Own("first messages"), 1, count,
+         [all = scenario_, at = at_](uint64_t kept) { DropPayloads(*all, at, kept, SIZE_MAX); }});
     numbers_.push_back(
         {Own("last messages"), 1, count, [all = scenario_, at = at_, count](uint64_t kept) {
            DropPayloads(*all, at, 0, count - kept);

@@ -34,6 +34,18 @@ HistoryOptions VariedOptions(uint64_t seed) {
   return options;
 }
 
+// Printing and parsing megabytes of payloads would take most of the tests' time.
+Scenario WithShortPayloads(Scenario history) {
+  const auto shorten = [](std::string& payload) { payload = payload.substr(0, 70); };
+  for (scenario::Step& step : history.steps) {
+    if (auto* publish = std::get_if<scenario::Publish>(&step.action))
+      std::ranges::for_each(publish->payloads, shorten);
+    auto* action = std::get_if<scenario::JetstreamStep>(&step.action);
+    if (auto* put = std::get_if<scenario::PutObject>(action)) shorten(put->data);
+  }
+  return history;
+}
+
 const std::vector<Scenario>& SampleHistories() {
   static const std::vector<Scenario> kHistories = [] {
     std::vector<Scenario> all;
@@ -74,7 +86,7 @@ TEST(HistoryTest, TheLoaderAcceptsHistoriesAndTheyUseEveryStepAndMember) {
   std::set<std::string> missing = {std::istream_iterator<std::string>(words), {}};
   std::set<size_t> kinds;
   for (const Scenario& history : SampleHistories()) {
-    const std::string json = scenario::PrintScenario(history);
+    const std::string json = scenario::PrintScenario(WithShortPayloads(history));
     const auto loaded = scenario::LoadScenario("generated", history.id, json, known.value());
     ASSERT_TRUE(loaded.ok()) << history.title << ": " << loaded.status().message();
     ASSERT_TRUE(scenario::PrintScenario(loaded.value()) == json) << history.title;
@@ -160,10 +172,10 @@ TEST(HistoryTest, AKnownDefectIsTriggeredOnlyOnRequest) {
 TEST(HistoryTest, ASeedIsTheSameHistoryEverywhere) {
   uint64_t hash = 14695981039346656037U;
   for (uint64_t seed = 0; seed < 12; ++seed) {
-    for (const char c : scenario::PrintScenario(GenerateHistory(seed, VariedOptions(seed))))
+    for (const char c : scenario::PrintScenario(WithShortPayloads(SampleHistories()[seed])))
       hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
   }
-  EXPECT_EQ(hash, 0U);
+  EXPECT_EQ(hash, 4480163627730741691U);
 }
 
 TEST(HistoryTest, ReleasesAreParsed) {

@@ -61,7 +61,7 @@ TEST(HistoryShrinkTest, AFailureInThreeHundredStepsShrinksToItsCauseInFewExecuti
   text << std::ifstream("scenarios/requirements.json").rdbuf();
   const auto known = scenario::Requirements::Parse("requirements.json", text.str());
   ASSERT_TRUE(known.ok());
-  const Run run = [&](const Scenario& candidate) {
+  const shrink::Run run = [&](const Scenario& candidate) {
     const std::string json = scenario::PrintScenario(candidate);
     const auto loaded = scenario::LoadScenario("candidate", candidate.id, json, known.value());
     EXPECT_TRUE(loaded.ok()) << loaded.status().message();
