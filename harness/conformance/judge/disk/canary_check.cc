@@ -193,10 +193,11 @@ std::string MakeCanary(uint64_t seed, size_t size) {
   return canary;
 }
 
-void CanaryCheck::AddPayload(const std::string& payload) {
+void CanaryCheck::AddPayload(const std::string& payload, const std::string& what) {
   if (payload.size() < kSecretMin || allowed_.contains(payload)) return;
   if (!by_payload_.try_emplace(payload, secrets_.size()).second) return;
-  Add(payload, {"a payload of " + std::to_string(payload.size()) + " bytes", false, true, payload});
+  const std::string usual = "a payload of " + std::to_string(payload.size()) + " bytes";
+  Add(payload, {what.empty() ? usual : what, false, true, payload});
 }
 
 void CanaryCheck::Allow(const std::string& payload) {
@@ -249,6 +250,7 @@ void CanaryCheck::AddForms(const std::string& part, size_t secret) {
   if (format_ == Format::kKnown) return;
   add(Numbers(part, ","), "as numbers");
   add(Numbers(part, ", "), "as numbers");
+  if (secrets_[secret].is_key) add(Numbers(part, " "), "as numbers");  // as Go prints bytes
 }
 
 void CanaryCheck::AddPieces(const std::string& text, size_t secret) {

@@ -37,8 +37,8 @@ class CanaryCheck {
   enum class Format { kKnown, kAny };
   explicit CanaryCheck(Format format = Format::kKnown) : format_(format) {}
 
-  // PAYLOAD is secret from now on, unless it was allowed.
-  void AddPayload(const std::string& payload);
+  // PAYLOAD is secret from now on, unless it was allowed. Findings call it WHAT, if that is given.
+  void AddPayload(const std::string& payload, const std::string& what = "");
   // PAYLOAD was published, or put on disk, without encryption: it may be there, with all its parts.
   void Allow(const std::string& payload);
   // NAME ("key K") is shown in its place.

@@ -18,9 +18,9 @@ ClearWatch::ClearWatch(const std::map<std::string, std::string>& keys)
   for (const auto& [name, key] : keys) canaries_.AddKey("key " + name, key);
 }
 
-void ClearWatch::Publish(const std::string& payload) {
+void ClearWatch::Publish(const std::string& payload, const std::string& what) {
   if (IsSealing()) {
-    canaries_.AddPayload(payload);
+    canaries_.AddPayload(payload, what);
   } else {
     canaries_.Allow(payload);
   }

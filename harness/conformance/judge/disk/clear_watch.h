@@ -38,8 +38,8 @@ class ClearWatch {
 
   // The target runs from now on, with MODE.
   void Start(const Mode& mode) { mode_ = mode; }
-  // Secret if MODE says so, else in clear with all that is in it.
-  void Publish(const std::string& payload);
+  // Secret if MODE says so, else in clear with all that is in it. WHAT is as in CanaryCheck.
+  void Publish(const std::string& payload, const std::string& what = "");
   // Bytes that may be a publish or anything else: secret is what Publish says.
   void Send(const std::string& bytes) {
     if (!IsSealing()) canaries_.Allow(bytes);

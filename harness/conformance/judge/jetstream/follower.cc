@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 
+#include "harness/conformance/judge/jetstream/sent_texts.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::judge {
@@ -16,6 +18,40 @@ std::optional<stores::Cipher> CipherOf(std::string name) {
   if (name == "aes") return stores::Cipher::kAes;
   const bool is_chacha = name == "chacha" || name == "chachapoly";
   return is_chacha ? std::optional(stores::Cipher::kChaCha) : std::nullopt;
+}
+
+// The word before the colon or equals sign that precedes position AT, in lower case.
+std::string MemberBefore(const std::string& config, size_t at) {
+  const size_t end = at == 0 ? config.npos : config.find_last_not_of(" \t:=\"'", at - 1);
+  if (end == config.npos) return "";
+  const size_t begin = config.find_last_of(" \t\n{,;", end) + 1;
+  std::string member = config.substr(begin, end + 1 - begin);
+  for (char& letter : member) {
+    letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  }
+  return member;
+}
+
+// Reads the keys of a configuration that has a section "jetstream" of its own.
+void ReadKeysOf(const std::string& config, const std::map<std::string, std::string>& keys,
+                disktruth::JetstreamMode& mode) {
+  for (const auto& [name, key] : keys) {
+    const size_t at = config.find("{key:" + name + "}");
+    const std::string member = at == config.npos ? "" : MemberBefore(config, at);
+    if (member == "key" || member == "ek" || member == "encryption_key") mode.key = key;
+    if (member.starts_with("prev_")) mode.previous_key = key;
+  }
+  mode.had_another = !mode.previous_key.empty();
+  mode.is_judged = mode.is_judged && !mode.key.empty();
+}
+
+bool HasTraceOption(const scenario::Settings& settings) {
+  const bool is_argument = std::ranges::any_of(settings.arguments, [](const std::string& argument) {
+    return argument.starts_with("-V") || argument.starts_with("-DV") ||
+           argument.ends_with("-trace");
+  });
+  return is_argument || settings.log == "trace" ||
+         settings.config.value_or("").find("trace") != std::string::npos;
 }
 
 bool IsOfAllNodes(const scenario::Step& step) { return step.node.empty() || step.node == "all"; }
@@ -32,8 +68,16 @@ disktruth::JetstreamMode JetstreamFollower::ModeOf(const scenario::Settings& set
   const auto& name = settings.key_option ? settings.key_option : settings.key_variable;
   if (name) mode.key = scenario_.keys.at(*name);
   mode.had_another = settings.previous_key.has_value();
+  if (settings.previous_key) mode.previous_key = scenario_.keys.at(*settings.previous_key);
   if (settings.cipher) mode.cipher = CipherOf(*settings.cipher);
-  mode.is_judged = !settings.config && settings.arguments.empty();
+  // Only a configuration file can set the key.
+  mode.is_judged = std::ranges::none_of(settings.arguments, [](const std::string& argument) {
+    return argument == "-c" || argument.starts_with("-c=") ||
+           argument.find("-config") != std::string::npos;
+  });
+  if (!name && settings.config && settings.config->find("{key:") != std::string::npos) {
+    ReadKeysOf(*settings.config, scenario_.keys, mode);
+  }
   return mode;
 }
 
@@ -49,13 +93,22 @@ Result<disktruth::Findings> JetstreamFollower::Observe(const scenario::Step& ste
   Follow(step, seen);
   if (!truth_) return disktruth::Findings();
   return truth_->Look(tree_, step.label,
-                      is_running_ ? disktruth::Target::kRunning : disktruth::Target::kStopped);
+                      is_running_ ? disktruth::Target::kRunning : disktruth::Target::kStopped,
+                      seen.recording.get());
 }
 
 void JetstreamFollower::FollowStart(const scenario::Step& step, const scenario::Settings& settings,
                                     const verdict::Observation& seen) {
-  const disktruth::JetstreamMode mode = ModeOf(settings);
+  disktruth::JetstreamMode mode = ModeOf(settings);
   if (!IsOfAllNodes(step) && mode.key.empty()) return truth_.reset();
+  if (IsOfAllNodes(step)) {
+    nodes_with_key_.reset();
+    if (scenario_.cluster && mode.key.empty()) nodes_with_key_.emplace();
+  } else if (nodes_with_key_) {
+    nodes_with_key_->insert(seen.node);
+    mode.is_judged = mode.is_judged && nodes_with_key_->size() >= scenario_.cluster->nodes;
+  }
+  if (HasTraceOption(settings)) truth_->AllowPayloadsInOutput();
   const auto* started = std::get_if<verdict::Started>(&seen.outcome);
   const bool succeeded = started != nullptr && started->ok;
   is_running_ = succeeded || (is_running_ && !IsOfAllNodes(step));
@@ -63,19 +116,55 @@ void JetstreamFollower::FollowStart(const scenario::Step& step, const scenario::
 }
 
 void JetstreamFollower::Follow(const scenario::Step& step, const verdict::Observation& seen) {
+  FollowTexts(step.action);
   if (std::holds_alternative<verdict::Crashed>(seen.outcome)) {
+    truth_->audit().Kill();
     is_running_ = is_running_ && scenario_.cluster;  // its other nodes do
   } else if (const auto* start = scenario::As<scenario::Start>(step.action)) {
     FollowStart(step, start->settings, seen);
-  } else if (const auto* publish = scenario::As<scenario::Publish>(step.action)) {
-    const auto* published = std::get_if<verdict::Published>(&seen.outcome);
-    const uint64_t acked = published == nullptr ? 0 : published->acked;
-    // The first that was not acked may be stored.
-    const size_t sent = std::min<size_t>(publish->payloads.size(), acked + 1);
-    for (size_t i = 0; i < sent; ++i)
-      truth_->Publish(publish->channel, publish->payloads[i]);
-  } else if (scenario::Is<scenario::Stop, scenario::Kill>(step.action) && IsOfAllNodes(step)) {
-    is_running_ = false;
+  } else if (const auto* of_stream = std::get_if<scenario::JetstreamStep>(&step.action)) {
+    const auto* reload = std::get_if<scenario::Reload>(of_stream);
+    if (reload != nullptr && HasTraceOption(reload->changes)) truth_->AllowPayloadsInOutput();
+    if (std::holds_alternative<scenario::RestoreStream>(*of_stream)) truth_->audit().Restore();
+    FollowConsumers(*of_stream, seen.outcome);
+  } else if (scenario::Is<scenario::Stop, scenario::Kill>(step.action)) {
+    if (scenario::Is<scenario::Kill>(step.action)) truth_->audit().Kill();
+    if (IsOfAllNodes(step)) is_running_ = false;
+  }
+}
+
+void JetstreamFollower::FollowTexts(const scenario::Action& action) {
+  std::string subject;
+  for (const SentText& sent : TextsSentBy(action)) {
+    if (sent.kind == SentText::Kind::kSubject) subject = sent.text;
+    if (sent.kind == SentText::Kind::kPayload) truth_->Publish(subject, sent.text);
+    if (sent.kind == SentText::Kind::kContent) truth_->AddContent(sent.what, sent.text);
+    if (sent.kind == SentText::Kind::kName) truth_->AddName(sent.what, sent.text);
+    if (sent.kind == SentText::Kind::kDirectory) truth_->AddDirectoryName(sent.text);
+  }
+}
+
+// A removal that failed may have had its effect, so it counts whatever its outcome is.
+void JetstreamFollower::FollowConsumers(const scenario::JetstreamStep& step,
+                                        const verdict::Outcome& outcome) {
+  disktruth::ExpectedConsumers& consumers = truth_->audit().consumers();
+  const auto* answered = std::get_if<verdict::Answered>(&outcome);
+  if (const auto* use = std::get_if<scenario::UseAccount>(&step)) {
+    account_ = use->account;
+  } else if (const auto* make = std::get_if<scenario::MakeConsumer>(&step)) {
+    const disktruth::ConsumerId id = {account_, make->stream, make->consumer};
+    if (make->memory || make->ephemeral) {
+      consumers.erase(id);
+    } else if (answered != nullptr && answered->error.empty()) {
+      consumers.insert(id);
+    }
+  } else if (const auto* removal = std::get_if<scenario::RemoveConsumer>(&step)) {
+    consumers.erase({account_, removal->stream, removal->consumer});
+  } else if (const auto* remove = std::get_if<scenario::RemoveStream>(&step)) {
+    std::erase_if(consumers, [&](const auto& consumer) {
+      const auto& [account, stream, name] = consumer;
+      return account == account_ && stream == remove->stream;
+    });
   }
 }
 

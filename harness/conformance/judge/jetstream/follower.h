@@ -7,6 +7,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -35,11 +36,16 @@ class JetstreamFollower {
   void FollowStart(const scenario::Step& step, const scenario::Settings& settings,
                    const verdict::Observation& seen);
   void Follow(const scenario::Step& step, const verdict::Observation& seen);
+  void FollowTexts(const scenario::Action& action);
+  void FollowConsumers(const scenario::JetstreamStep& step, const verdict::Outcome& outcome);
 
   const scenario::Scenario& scenario_;
   std::optional<disktruth::JetstreamTruth> truth_;  // none once it has to be silent
   DiskTree tree_;
   HistoryFollower history_follower_;
+  std::string account_ = scenario::kGlobalAccount;
+  // While a cluster without a key is restarted node by node with one, the nodes that have it.
+  std::optional<std::set<std::string>> nodes_with_key_;
   bool is_running_ = false;
 };
 

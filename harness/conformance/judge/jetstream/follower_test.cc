@@ -100,10 +100,30 @@ TEST_F(JetstreamFollowerTest, AnErasedMessageThatIsThere) {
 
 TEST_F(JetstreamFollowerTest, AnotherKeyAndKeysInTheOutput) {
   output_ = "reload of golden-key-1 is not supported";
-  EXPECT_THAT(Start("wrong"), ElementsAre("H-secret-in-log"));
+  EXPECT_THAT(Start("wrong"), testing::IsSupersetOf({"H-secret-in-log", "J-key-files"}));
   const auto found = Stop();
   EXPECT_GT(found.size(), 1U);
   EXPECT_THAT(found, testing::Each("J-key-files"));
+}
+
+TEST_F(JetstreamFollowerTest, ExpectsTheFilesOfDurableConsumersUntilTheyAreRemoved) {
+  const auto request = [&](const scenario::JetstreamStep& step) { Do(step, verdict::Answered()); };
+  Start("right");
+  Make("ORDERS");
+  request(scenario::MakeConsumer{"ORDERS", "IDLE"});
+  request(scenario::MakeConsumer{"ORDERS", "REMOVED"});
+  request(scenario::RemoveConsumer{"ORDERS", "REMOVED"});
+  EXPECT_THAT(Stop(), IsEmpty());
+  Start("right");
+  request(scenario::MakeConsumer{"ORDERS", "VANISHED"});
+  EXPECT_THAT(Stop(), ElementsAre("J-consumer-stored"));
+}
+
+TEST_F(JetstreamFollowerTest, JudgesAStartWhoseKeyIsInItsOwnConfiguration) {
+  scenario::Start start;
+  start.settings.config = "jetstream { store_dir: {store}, EK = \"{key:wrong}\" }";
+  Do(start, verdict::Started{true, ""});
+  EXPECT_THAT(Stop(), testing::Contains("J-key-files"));
 }
 
 }  // namespace

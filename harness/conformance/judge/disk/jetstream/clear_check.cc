@@ -53,7 +53,8 @@ void CheckClearFiles(const StreamFolder& folder, const stores::jetstream::Stream
 
 void CheckClearSnapshots(const StreamFolder& folder, const stores::jetstream::RaftGroup& group,
                          Findings& findings) {
-  if (!folder.Find("meta.key")) return;
+  // The snapshot of a stream is JSON too before 2.10, but it holds only numbers.
+  if (!folder.Find("meta.key") || folder.name != "_meta_") return;
   const bool has_names = std::ranges::any_of(
       group.snapshots, [](const auto& snapshot) { return !snapshot.json.empty(); });
   if (has_names) SayNames(folder.path + "snapshots", "configurations in clear", findings);

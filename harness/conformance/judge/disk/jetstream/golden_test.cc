@@ -54,9 +54,11 @@ INSTANTIATE_TEST_SUITE_P(
          {"H-js-names 1.fss", "H-js-names snapshots", "H-js-raft-cipher one for CHACHA"}},
         {"2.10.27/aes", {}},
         {"2.10.27/aes-to-chacha", {}},
-        {"2.10.27/plain-to-aes", {"H-js-names index.db"}},
+        // Without the earlier runs, what they left behind counts as the work of the last one.
+        {"2.10.27/plain-to-aes", {"H-js-names index.db", "J-index-encrypted index.db"}},
+        {"2.10.27/upgraded-aes", {"J-file-keys meta.inf", "J-key-files meta.inf"}},
+        {"2.10.27/accounts-aes", {}},
         {"2.10.27/s2-aes", {}},
-        {"2.10.27/upgraded-aes", {"J-key-files meta.inf"}},
         {"2.15.1/plain", {}},
         {"2.15.1/chacha", {}},
         {"2.15.1/blocks-aes", {}},

@@ -42,12 +42,16 @@ Status JetstreamKeyFiles::Read(stores::Tree& tree,
       begin.size = std::min(entry.size, kKeyFileMax);
       ATREST_ASSIGN(auto bytes, tree.Read(begin, 0));
       const auto before = files_.find(entry.path);
+      const std::string block = path.substr(0, path.size() - kSuffix.size()) + ".blk";
+      const bool is_orphan = path.starts_with("msgs/") && folder.Find(block) == nullptr;
       if (before != files_.end() && before->second.bytes == bytes) {
+        before->second.is_orphan = is_orphan;
         now.insert(files_.extract(before));
         continue;
       }
       JetstreamKeyFile& file = now[entry.path];
       file.is_raft = folder.is_raft;
+      file.is_orphan = is_orphan;
       file.opened = keyring.Open(folder, PurposeOf(path), bytes);
       file.bytes = std::move(bytes);
     }
@@ -88,7 +92,8 @@ void JetstreamKeyFiles::JudgeOne(const std::string& path, const JetstreamKeyFile
   const bool is_by_present = IsOneOf(modes, file.opened->by->key);
   if (!is_by_present && !modes.empty() && (file.is_new || has_changed)) {
     say("J-key-files", verdict::Level::kMust, opens,
-        "one that opens with " + file.opened->by->name);
+        "one that opens with " + file.opened->by->name +
+            (file.is_orphan ? ", left behind by a deleted block" : ""));
   }
   if (!file.is_new || modes.empty()) return;
   const bool is_chosen = std::ranges::any_of(

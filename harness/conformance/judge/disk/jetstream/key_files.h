@@ -23,6 +23,7 @@ struct JetstreamKeyFile {
   Bytes bytes;
   std::optional<stores::jetstream::OpenedKeyFile> opened;
   bool is_raft = false;
+  bool is_orphan = false;  // Its block was deleted.
   bool is_new = true;     // since the last look at a stopped server
   bool is_given = false;  // put there by the harness
   // Of all that it encrypts: the same for the same seed and nonce.

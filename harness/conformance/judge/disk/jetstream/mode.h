@@ -14,6 +14,7 @@ struct JetstreamMode {
   std::string key;                       // as configured, bytes; "" without encryption
   bool had_another = false;              // the key before it is given too, to go over to KEY
   std::optional<stores::Cipher> cipher;  // that was chosen
+  std::string previous_key = {};         // The bytes of the key before, if it is given.
 };
 
 }  // namespace atrest::disktruth

@@ -47,6 +47,7 @@ class GoldenRun {
     JetstreamMode mode;
     mode.key = setting.value("key", "");
     mode.had_another = setting.contains("prev_key");
+    mode.previous_key = setting.value("prev_key", "");
     const std::string cipher = setting.value("cipher", "");
     if (cipher == "aes") mode.cipher = stores::Cipher::kAes;
     if (cipher == "chacha") mode.cipher = stores::Cipher::kChaCha;

@@ -1,6 +1,7 @@
 #include "harness/conformance/judge/disk/jetstream/truth.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "harness/conformance/judge/disk/jetstream/clear_check.h"
 #include "harness/stores/jetstream/streams.h"
@@ -31,6 +32,21 @@ class RecordsOf : public stores::MessageVisitor {
   JetstreamRecords& records_;
 };
 
+// A tree of which only some entries are listed.
+class ListedTree : public stores::Tree {
+ public:
+  ListedTree(stores::Tree& tree, const std::vector<stores::TreeEntry>& entries)
+      : tree_(tree), entries_(entries) {}
+  Result<std::vector<stores::TreeEntry>> List() override { return entries_; }
+  Result<Bytes> Read(const stores::TreeEntry& entry, uint64_t from) override {
+    return tree_.Read(entry, from);
+  }
+
+ private:
+  stores::Tree& tree_;
+  const std::vector<stores::TreeEntry>& entries_;
+};
+
 stores::NamedKeys Named(const std::map<std::string, std::string>& keys) {
   stores::NamedKeys named;
   for (const auto& [name, key] : keys) {
@@ -54,7 +70,11 @@ std::string WithoutChance(std::string path) {
 }  // namespace
 
 JetstreamTruth::JetstreamTruth(const std::map<std::string, std::string>& keys)
-    : keys_(Named(keys)), watch_(keys), key_files_(keys_) {}
+    : keys_(Named(keys)),
+      watch_(keys),
+      search_(watch_.canaries(), keys),
+      audit_(keys_, search_),
+      key_files_(keys_) {}
 
 bool JetstreamTruth::IsSealing() const { return mode_.is_judged && !mode_.key.empty(); }
 
@@ -64,23 +84,63 @@ void JetstreamTruth::Start(const JetstreamMode& mode, bool succeeded) {
   clear.is_judged = mode.is_judged;
   clear.encrypt = !mode.key.empty();
   watch_.Start(clear);
+  audit_.Start(mode, succeeded);
   if (IsSealing()) modes_.push_back(mode);
   has_changed_key_ = succeeded && IsSealing() && mode.had_another;
 }
 
 void JetstreamTruth::Publish(const std::string& subject, std::string_view payload) {
-  watch_.Publish(std::string(payload));
+  AddContent("", std::string(payload));
+  AddName("a subject", subject);
   const bool is_first = subjects_.insert(subject).second;
   if (is_first && IsSealing() && subject.size() >= TextSearch::kPatternMin) names_.Add(subject, 0);
 }
 
-Result<Findings> JetstreamTruth::Look(stores::Tree& tree, const std::string& step, Target target) {
-  ATREST_ASSIGN(Findings findings, watch_.Look(tree, step));
+void JetstreamTruth::AddContent(const std::string& what, const std::string& text) {
+  watch_.Publish(text, what);
+  if (!IsSealing()) return search_.Allow(text);
+  search_.AddContent(what.empty() ? "a payload" : what, text);
+}
+
+void JetstreamTruth::AddName(const std::string& what, const std::string& text) {
+  if (!IsSealing()) return search_.Allow(text);
+  search_.AddName(what, text);
+}
+
+// A data key can be logged before its key file is written, so the output of a whole run is searched
+// once more when the server has stopped.
+Status JetstreamTruth::CheckOutput(stores::Tree& tree, const stores::TreeEntry& entry,
+                                   Target target, Findings& findings) {
+  const uint64_t from = target == Target::kStopped ? output_at_stop_ : output_searched_;
+  ATREST_ASSIGN(const Bytes output, tree.Read(entry, from));
+  search_.SearchOutput(AsText(output), logs_payloads_, findings);
+  const size_t last_newline = AsText(output).rfind('\n');
+  if (last_newline != std::string_view::npos) output_searched_ = from + last_newline + 1;
+  if (target == Target::kStopped) output_at_stop_ = output_searched_;
+  return {};
+}
+
+Result<Findings> JetstreamTruth::Look(stores::Tree& tree, const std::string& step, Target target,
+                                      const verdict::Recording* recording) {
+  using Kind = stores::TreeEntry::Kind;
+  ATREST_ASSIGN(auto listed, tree.List());
+  const auto log = std::ranges::find(listed, Kind::kLog, &stores::TreeEntry::kind);
+  const auto output = log == listed.end() ? std::nullopt : std::optional(*log);
+  if (output) listed.erase(log);
+  ListedTree files(tree, listed);
+  ATREST_ASSIGN(Findings findings, watch_.Look(files, step));
   for (Finding& finding : findings) {
     if (finding.requirement == "D-01") finding.requirement = "J-encrypted";
   }
-  ATREST_ASSIGN(auto listed, tree.List());
-  std::erase_if(listed, [](const auto& it) { return it.kind != stores::TreeEntry::Kind::kStored; });
+  std::erase_if(listed, [](const auto& it) { return it.kind != Kind::kStored; });
+  Findings audited;
+  ATREST_TRY(audit_.Look(tree, listed, recording, target, audited));
+  if (output) ATREST_TRY(CheckOutput(tree, *output, target, findings));
+  // The server may be stopped while it deletes or replaces files. Only the audit can judge those.
+  std::erase_if(listed, [](const stores::TreeEntry& entry) {
+    const StoreFile file = ClassifyFile(entry.path);
+    return file.kind != FileKind::kUnknown && !file.IsPermanent();
+  });
   const stores::StoreToRead store{tree, std::move(listed), "", keys_};
   const Folders folders = stores::jetstream::FoldersOf(store);
   for (const StreamFolder& folder : folders) must_seal_.try_emplace(folder.path, IsSealing());
@@ -91,12 +151,14 @@ Result<Findings> JetstreamTruth::Look(stores::Tree& tree, const std::string& ste
     modes_.clear();
     has_changed_key_ = false;
   }
+  findings.insert(findings.end(), audited.begin(), audited.end());
   KeepUnsaid(step, findings);
   return findings;
 }
 
 Status JetstreamTruth::Adopt(stores::Tree& tree) {
   keystreams_.Forget();
+  audit_.Adopt();
   ATREST_TRY(Look(tree, "", Target::kRunning).status());  // nothing of it is the server's doing
   key_files_.Adopt();
   return {};
@@ -186,6 +248,11 @@ Status JetstreamTruth::CheckUnknownFiles(const stores::StoreToRead& store, const
 void JetstreamTruth::KeepUnsaid(const std::string& step, Findings& findings) {
   std::erase_if(findings, [&](Finding& finding) {
     finding.file = WithoutChance(finding.file);
+    // Which nodes show these known weaknesses differs from run to run.
+    const size_t node_end = finding.file.find("/jetstream/");
+    if (finding.requirement.starts_with("H-js-") && node_end != std::string::npos) {
+      finding.file.erase(0, node_end + 1);
+    }
     finding.step = step;
     // A file that is written anew has the same flaw at another place.
     return !said_.insert(finding.requirement + finding.file + '\n' + finding.seen).second;

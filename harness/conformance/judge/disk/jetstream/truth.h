@@ -9,7 +9,8 @@
 //   for (const Finding& finding : truth.Look(tree, "after stop", Target::kStopped).value()) ...
 //
 // Behind every step: no secret in clear in any file or in the output, and no keystream used twice.
-// When the server is stopped besides: key files, names in clear, and the messages.
+// When the server is stopped besides: key files, names in clear, and the messages. The audit
+// (audit.h) accounts for each version of each file.
 // Of a cluster the tree has all nodes: what was acked must be on one of them, and what was removed
 // may not be left on all.
 // Ownership: of files only digests and sizes are kept. Findings are said once.
@@ -26,11 +27,14 @@
 #include "harness/conformance/judge/disk/clear_watch.h"
 #include "harness/conformance/judge/disk/disk_finding.h"
 #include "harness/conformance/judge/disk/disk_truth.h"
+#include "harness/conformance/judge/disk/jetstream/audit.h"
 #include "harness/conformance/judge/disk/jetstream/history.h"
 #include "harness/conformance/judge/disk/jetstream/key_files.h"
 #include "harness/conformance/judge/disk/jetstream/keystreams.h"
 #include "harness/conformance/judge/disk/jetstream/mode.h"
+#include "harness/conformance/judge/disk/jetstream/secret_search.h"
 #include "harness/conformance/judge/disk/text_search.h"
+#include "harness/scenario/verdict/recording.h"
 #include "harness/stores/file_tree.h"
 #include "reference/base/status.h"
 
@@ -46,12 +50,22 @@ class JetstreamTruth {
   // The server, or one more node of it, runs from now on with MODE, or refused to.
   void Start(const JetstreamMode& mode, bool succeeded);
   void Publish(const std::string& subject, std::string_view payload);
+  // What else clients send: parts of messages, parts of configurations, and the names of
+  // directories, which are public. WHAT describes TEXT in findings, and is empty for a payload.
+  void AddContent(const std::string& what, const std::string& text);
+  void AddName(const std::string& what, const std::string& text);
+  void AddDirectoryName(const std::string& name) { search_.Allow(name); }
+  // The server was told to log all traffic.
+  void AllowPayloadsInOutput() { logs_payloads_ = true; }
+  JetstreamAudit& audit() { return audit_; }
   // What the files must hold when the server is stopped.
   JetstreamHistory& history() { return history_; }
   const ClearWatch& watch() const { return watch_; }
 
-  // What is found now and was not said before. STEP labels the findings.
-  Result<Findings> Look(stores::Tree& tree, const std::string& step, Target target);
+  // What is found now and was not said before. STEP labels the findings. RECORDING, if it is not
+  // null, has the calls since the last look.
+  Result<Findings> Look(stores::Tree& tree, const std::string& step, Target target,
+                        const verdict::Recording* recording = nullptr);
 
   // Takes what is there for given, after the harness itself changed files.
   Status Adopt(stores::Tree& tree);
@@ -60,6 +74,8 @@ class JetstreamTruth {
   using Folders = std::vector<stores::jetstream::StreamFolder>;
 
   bool IsSealing() const;
+  Status CheckOutput(stores::Tree& tree, const stores::TreeEntry& entry, Target target,
+                     Findings& findings);
   Status CheckKeystreams(stores::Tree& tree, const Folders& folders, Findings& findings);
   Status CheckKeystream(stores::Tree& tree, const stores::TreeEntry& entry,
                         const std::string& key_path, Findings& findings);
@@ -70,12 +86,17 @@ class JetstreamTruth {
 
   stores::NamedKeys keys_;
   ClearWatch watch_;
+  SecretSearch search_;
+  JetstreamAudit audit_;
   Keystreams keystreams_;
   JetstreamKeyFiles key_files_;
   JetstreamHistory history_;
   std::vector<JetstreamMode> modes_;  // since the last look at a stopped server
   JetstreamMode mode_;                // the last
   bool has_changed_key_ = false;
+  bool logs_payloads_ = false;
+  uint64_t output_searched_ = 0;
+  uint64_t output_at_stop_ = 0;  // The size of the output when the server was last stopped.
   std::map<std::string, bool> must_seal_;        // by folder: it was made under encryption
   std::map<std::string, uint64_t> seen_stamps_;  // of encrypted files, by path
   std::set<std::string> subjects_;               // that were published to

@@ -1,0 +1,66 @@
+// The kinds of file that nats-server 2.9 to 2.15 writes, recognised by their paths (formats.md
+// describes them). A temporary or discarded file has the kind of the file that it replaces or was.
+// Threads: values and pure functions.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "harness/conformance/judge/disk/disk_finding.h"
+
+namespace atrest::disktruth {
+
+enum class FileKind {
+  kUnknown,
+  kKey,             // meta.key, N.key
+  kConfiguration,   // meta.inf
+  kChecksum,        // meta.sum
+  kBlock,           // N.blk, N.new
+  kIndex,           // index.db
+  kBlockIndex,      // N.idx
+  kConsumerState,   // o.dat
+  kExpiries,        // thw.db
+  kNameList,        // N.fss, sched.db, sources.db
+  kRaftState,       // peers.idx, tav.idx, commit.idx
+  kRaftSnapshot,    // snap.TERM.INDEX
+  kWriteProbe,      // an empty file that tests whether a directory is writable
+  kRestoreStaging,  // a backup that is being unpacked
+};
+
+struct StoreFile {
+  enum class Group { kNone, kStream, kBatch, kRaft };
+
+  FileKind kind = FileKind::kUnknown;
+  Group group = Group::kNone;
+  std::string node = {};      // The part of the path before "jetstream/".
+  std::string account = {};   // For a Raft group, its name, as in the derivation of keys.
+  std::string name = {};      // Of the stream, the batch or the Raft group.
+  std::string consumer = {};  // Empty unless the file belongs to a consumer.
+  std::optional<uint64_t> block = {};
+  bool is_temporary = false;  // It is about to be renamed to its final name.
+  bool is_discarded = false;  // It lies in a directory that is being deleted.
+  // The path without the parts that vary from run to run, such as nodes and block numbers.
+  std::string shown = {};
+
+  // What the key of its key file is derived from, besides the account: "S", "S:1" or "S.C".
+  std::string Context() const;
+  // The same for all files that are encrypted with the data key in one key file.
+  std::string Owner() const;
+  // "the state of a consumer", "a temporary copy of a block of a Raft group".
+  std::string Description() const;
+  // Whether it is a permanent file of a stream, a consumer or a Raft group.
+  bool IsPermanent() const;
+  // Whether real servers are known to write subjects or configurations to it in plaintext.
+  bool HoldsNames() const;
+};
+
+// PATH is relative to the store directory, or to a directory with the stores of several nodes.
+StoreFile ClassifyFile(std::string_view path);
+
+// A finding of suite 0.3 about FILE. Its level follows from the prefix of REQUIREMENT.
+Finding FindingAbout(const StoreFile& file, Check check, const std::string& requirement,
+                     const std::string& expected, const std::string& seen);
+
+}  // namespace atrest::disktruth
