@@ -10,8 +10,9 @@ using testing::EndsWith;
 using testing::HasSubstr;
 using testing::StartsWith;
 
-class JetstreamConsumerTest : public JetstreamModelFixture {
+class JetstreamConsumerTest : public testing::Test, public JetstreamModelFixture {
  protected:
+  void TearDown() override { EXPECT_EQ(unexpected_, ""); }
   using Reply = scenario::AckFetched::Reply;
 
   // The stream has 1 and 2 on s.a, and 3 and 4 on s.b.

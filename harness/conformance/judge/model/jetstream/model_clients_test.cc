@@ -10,8 +10,9 @@ namespace {
 using testing::HasSubstr;
 using testing::StartsWith;
 
-class JetstreamClientsTest : public JetstreamModelFixture {
+class JetstreamClientsTest : public testing::Test, public JetstreamModelFixture {
  protected:
+  void TearDown() override { EXPECT_EQ(unexpected_, ""); }
   std::string TryStep(const scenario::JetstreamStep& step, const verdict::Read& seen) {
     return Try([&] { return See(step, seen); });
   }
@@ -114,8 +115,9 @@ TEST_F(JetstreamClientsTest, CiphersHaveSeveralSpellings) {
   EXPECT_EQ(findings_.front().requirement, "J-kept");
 }
 
-class JetstreamNodesTest : public JetstreamModelFixture {
+class JetstreamNodesTest : public testing::Test, public JetstreamModelFixture {
  protected:
+  void TearDown() override { EXPECT_EQ(unexpected_, ""); }
   JetstreamNodesTest() : JetstreamModelFixture(3) { stream_.replicas = 3; }
   std::string TryLack(const std::string& stream) {
     return Try([&] { return See(scenario::Read{stream}, verdict::Read{{}, "no answer"}); });

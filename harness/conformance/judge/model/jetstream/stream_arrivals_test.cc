@@ -10,8 +10,9 @@ using testing::EndsWith;
 using testing::HasSubstr;
 using testing::StartsWith;
 
-class JetstreamArrivalsTest : public JetstreamModelFixture {
+class JetstreamArrivalsTest : public testing::Test, public JetstreamModelFixture {
  protected:
+  void TearDown() override { EXPECT_EQ(unexpected_, ""); }
   std::string TryCopy(const Deliveries& deliveries) {
     return Try([&] { return ReadOf("M", deliveries); });
   }

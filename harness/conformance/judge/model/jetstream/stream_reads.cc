@@ -45,7 +45,7 @@ std::string JetstreamStream::Listed(const std::string& what,
   return text;
 }
 
-// Gives each delivery with an unknown sequence to an arrival that has its contents, if there is one.
+// Gives each delivery with an unknown sequence to an arrival that has its contents, if any.
 void JetstreamStream::PlaceArrivals(const std::vector<verdict::Delivery>& deliveries) {
   if (arrivals_.empty()) return;
   const auto key_of = [&](uint64_t sequence, const std::string& subject,

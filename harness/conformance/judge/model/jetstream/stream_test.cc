@@ -12,7 +12,11 @@ namespace {
 using testing::EndsWith;
 using testing::HasSubstr;
 using testing::StartsWith;
-using JetstreamStreamTest = JetstreamModelFixture;
+
+class JetstreamStreamTest : public testing::Test, public JetstreamModelFixture {
+ protected:
+  void TearDown() override { EXPECT_EQ(unexpected_, ""); }
+};
 
 TEST_F(JetstreamStreamTest, HeadersAreComparedByteForByte) {
   Do(stream_);

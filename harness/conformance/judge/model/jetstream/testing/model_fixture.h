@@ -1,9 +1,10 @@
 // For tests: a JetstreamModel with a running server, and one function for each kind of step. Each
 // takes the step and what was seen of it, and returns the message of the first finding, or "".
+// A function without a result adds that message to `unexpected_`, which must stay empty.
 #pragma once
 
-#include <gtest/gtest.h>
-
+#include <cstdint>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,7 +13,7 @@
 
 namespace atrest::oracle {
 
-class JetstreamModelFixture : public testing::Test {
+class JetstreamModelFixture {
  protected:
   using Deliveries = std::vector<verdict::Delivery>;
   using Sequences = std::vector<uint64_t>;
@@ -22,8 +23,10 @@ class JetstreamModelFixture : public testing::Test {
   explicit JetstreamModelFixture(uint64_t nodes = 1)
       : model_({{"K", "the key"}, {"L", "another key"}}, nodes) {
     settings_.key_option = "K";
+    Require(Start());
   }
-  void SetUp() override { ASSERT_EQ(Start(), ""); }
+
+  void Require(const std::string& message) { unexpected_ += message; }
 
   std::string See(const scenario::Action& action, const verdict::Outcome& outcome,
                   const std::string& node = "") {
@@ -36,21 +39,21 @@ class JetstreamModelFixture : public testing::Test {
   std::string Stop(const std::string& node = "") {
     return See(scenario::Stop{}, verdict::Done{}, node);
   }
-  void Wait(int64_t ms) { EXPECT_EQ(See(scenario::Wait{ms}, verdict::Done{}), ""); }
+  void Wait(int64_t ms) { Require(See(scenario::Wait{ms}, verdict::Done{})); }
   void Restart() {
     Wait(StepClock::kFlushMs);
-    EXPECT_EQ(Stop(), "");
-    EXPECT_EQ(Start(), "");
+    Require(Stop());
+    Require(Start());
   }
   void KillAndStart() {
-    EXPECT_EQ(See(scenario::Kill{}, verdict::Done{}), "");
-    EXPECT_EQ(Start(), "");
+    Require(See(scenario::Kill{}, verdict::Done{}));
+    Require(Start());
   }
   std::string Answer(const scenario::JetstreamStep& step, const std::string& error = "") {
     return See(step, verdict::Answered{error});
   }
   // The step succeeds, and the model has no objection.
-  void Do(const scenario::JetstreamStep& step) { EXPECT_EQ(Answer(step), ""); }
+  void Do(const scenario::JetstreamStep& step) { Require(Answer(step)); }
   void Update() { Do(scenario::UpdateStream{stream_}); }
 
   // The message with this number, whose payload is "mNUMBER", under this sequence.
@@ -71,7 +74,7 @@ class JetstreamModelFixture : public testing::Test {
   }
   void Store(const Sequences& sequences, const std::string& subject = "s.a",
              const MessageHeaders& headers = {}) {
-    EXPECT_EQ(Publish(sequences, subject, headers), "");
+    Require(Publish(sequences, subject, headers));
   }
   std::string Refuse(const std::string& subject = "s.a", const MessageHeaders& headers = {}) {
     scenario::Publish publish{subject, {"refused"}};
@@ -104,6 +107,7 @@ class JetstreamModelFixture : public testing::Test {
   scenario::Settings settings_;
   scenario::MakeStream stream_{"S", {"s.*"}};
   std::map<uint64_t, verdict::Delivery> published_;
+  std::string unexpected_;
   std::vector<Finding> findings_;  // Of the last step.
 };
 
