@@ -169,5 +169,17 @@ TEST(ObservationJsonTest, EveryKindOfOutcomeComesBack) {
   EXPECT_FALSE(ObservationFrom({{"outcome", 3}}).ok());
 }
 
+TEST(ObservationJsonTest, HeadersAndAcknowledgedSequencesAreKept) {
+  const auto kept = [](const verdict::Outcome& outcome) {
+    return ObservationFrom(nlohmann::json::parse(ToJson({outcome, {}}).dump())).value().outcome;
+  };
+  const verdict::Delivery delivery{1, "payload", "subject", false, {{"A", "b"}, {"C", "\xff"}}};
+  EXPECT_EQ(std::get<verdict::Read>(kept(verdict::Read{{delivery}, ""})).deliveries.at(0).headers,
+            delivery.headers);
+  const auto published = std::get<verdict::Published>(kept(verdict::Published{2, "", {7, 7}, 1}));
+  EXPECT_THAT(published.sequences, testing::ElementsAre(7, 7));
+  EXPECT_EQ(published.duplicates, 1U);
+}
+
 }  // namespace
 }  // namespace atrest::runner

@@ -77,8 +77,8 @@ struct StreamMessage {
   std::string payload;
 
   std::map<std::string, std::string> Headers() const;  // Repeated values are joined by ", ".
-  std::string Header(const std::string& name) const;  // Empty if there is no such header.
-  uint64_t NumberIn(const std::string& name) const;   // 0 if there is no such header.
+  std::string Header(const std::string& name) const;   // Empty if there is no such header.
+  uint64_t NumberIn(const std::string& name) const;    // 0 if there is no such header.
 };
 // Decodes the body of an answer to STREAM.MSG.GET. Returns nullopt if its base64 is invalid.
 std::optional<StreamMessage> MessageIn(const nlohmann::json& body);
