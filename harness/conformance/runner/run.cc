@@ -17,6 +17,7 @@
 #include "harness/conformance/suite/choose.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
+#include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
 
 namespace atrest::runner {
@@ -266,16 +267,23 @@ KeptHead HeadOf(const RunOptions& options, const driver::TargetInfo& info,
 // Verdicts as they come, told of in the order of the scenarios.
 class InOrder {
  public:
-  InOrder(size_t count, const RunOptions& options, const RunEvents& events, env::Clock& clock)
-      : came_(count), options_(options), events_(events), clock_(clock), began_(clock.NowNs()) {}
+  // Progress counts only the APPLICABLE scenarios, which are for the target's kind of server.
+  InOrder(size_t count, size_t applicable, const RunOptions& options, const RunEvents& events,
+          env::Clock& clock)
+      : came_(count),
+        applicable_(applicable),
+        options_(options),
+        events_(events),
+        clock_(clock),
+        began_(clock.NowNs()) {}
 
   void Add(size_t index, Verdict verdict) {
     if (options_.settle) options_.settle(verdict);
+    if (!verdict.is_for_other_server) ++done_;
     came_[index] = std::move(verdict);
-    ++done_;
     for (; next_ < came_.size() && came_[next_]; ++next_) Tell(*came_[next_]);
     if (events_.progress)
-      events_.progress({done_, came_.size(), SecondsOf(clock_.NowNs() - began_)});
+      events_.progress({done_, applicable_, SecondsOf(clock_.NowNs() - began_)});
   }
   // All that came. Behind a scenario that was not done they have not been told of yet.
   std::vector<Verdict> Take() {
@@ -294,6 +302,7 @@ class InOrder {
   }
 
   std::vector<std::optional<Verdict>> came_;
+  const size_t applicable_;
   const RunOptions& options_;
   const RunEvents& events_;
   env::Clock& clock_;
@@ -366,7 +375,11 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
     ATREST_TRY(MayKeepIn(files, options.keep));
     ATREST_TRY(WriteHead(files, options.keep, HeadOf(options, info, scenarios)));
   }
-  InOrder verdicts(scenarios.size(), options, events, clock);
+  const bool is_jetstream = std::ranges::count(info.capabilities, scenario::kNeedsJetstream) > 0;
+  const auto applicable = std::ranges::count_if(scenarios, [&](const Scenario& each) {
+    return scenario::IsOfJetstream(each) == is_jetstream;
+  });
+  InOrder verdicts(scenarios.size(), static_cast<size_t>(applicable), options, events, clock);
   if (const auto trouble = probe.value()->Trouble()) {
     summary.trouble = WhyOf(*trouble);
     if (events.starting) events.starting(summary);

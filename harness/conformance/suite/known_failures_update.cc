@@ -8,6 +8,7 @@
 
 #include "harness/conformance/suite/known_failures.h"
 #include "harness/scenario/verdict/message_pattern.h"
+#include "harness/scenario/verdict/weight.h"
 
 namespace atrest::suite {
 
@@ -39,6 +40,7 @@ class KnownFailures::Updater {
   struct Scenarios {
     std::set<std::string> ids;
     std::set<std::string> incidental;  // those of them that an entry for any scenario may cover
+    bool depends_on_timing = false;
   };
 
   static bool Cites(const Verdict& verdict, const std::string& requirement) {
@@ -69,9 +71,11 @@ class KnownFailures::Updater {
     const verdict::Finding own = OwnFinding(verdict);
     const bool is_listed = before_.FindFailure(verdict.scenario, own.message) != nullptr;
     const bool is_incidental = verdict.oracle == "disk" && !Cites(verdict, own.requirement);
+    const bool has_pattern = std::ranges::any_of(sources_, [&](const KnownFailures* list) {
+      return list->FindFinding(verdict, own) != nullptr;
+    });
     const bool is_finding =
-        verdict.kind == verdict::Kind::kFail &&
-        (is_newer || is_incidental || list_.FindFinding(verdict, own) != nullptr);
+        verdict.kind == verdict::Kind::kFail && (is_newer || is_incidental || has_pattern);
     if (is_finding && !is_listed) return NoteFinding(verdict, own);
     const std::string message = Listed(own.message);
     list_.entries_[verdict.scenario] = {message, ReasonFor(verdict.scenario, message)};
@@ -89,15 +93,20 @@ class KnownFailures::Updater {
     Scenarios& scenarios =
         unlisted_[{finding.requirement, verdict::MessagePattern(Listed(finding.message))}];
     scenarios.ids.insert(verdict.scenario);
-    // The message about a secret in the log does not say which line it was, so an entry for any
-    // scenario would hide every other such leak.
-    if (finding.oracle == "disk" && finding.requirement != "H-secret-in-log" &&
-        !Cites(verdict, finding.requirement))
+    // The messages about lost data and about a secret in the log do not name the cause, so an entry
+    // for any scenario would hide every other such defect.
+    const bool names_cause = finding.oracle == "disk" && finding.requirement != "H-secret-in-log" &&
+                             !verdict::IsOfAnyStore(finding.requirement);
+    if (names_cause && !Cites(verdict, finding.requirement))
       scenarios.incidental.insert(verdict.scenario);
+    // Which scenario shows a weakness of a Raft log depends on the elections.
+    scenarios.depends_on_timing = finding.suite == verdict::Suite::kHardening &&
+                                  finding.message.find("/_js_/") != std::string::npos;
   }
 
   void AddFinding(const Defect& defect, const Scenarios& scenarios) {
-    const bool is_widespread = scenarios.incidental.size() >= kWidespread;
+    const bool is_widespread =
+        scenarios.depends_on_timing || scenarios.incidental.size() >= kWidespread;
     const std::string reason = ReasonFor(defect);
     for (const std::string& id : scenarios.ids) {
       const bool is_covered = is_widespread && scenarios.incidental.contains(id);

@@ -110,6 +110,19 @@ TEST(KnownFindingsTest, UpdateWidensOnlyAWidespreadFinding) {
             std::string("# unreviewed\n* ") + kIndexEntry);
   EXPECT_THAT(List("").Updated(Several(9, "H-secret-in-log", "a key")).Print(),
               HasSubstr("\ns8 H-secret-in-log # a key\n"));
+  EXPECT_THAT(List("").Updated(Several(9, "J-acked-stored", "lost")).Print(),
+              HasSubstr("\ns8 J-acked-stored # lost\n"));
+}
+
+TEST(KnownFindingsTest, UpdateWidensAWeaknessOfARaftLogAtOnce) {
+  EXPECT_EQ(List("").Updated(Several(1, "H-nonce", "a/_js_/_meta_/msgs/1.blk")).Print(),
+            "# unreviewed\n* H-nonce # */_js_/_meta_/msgs/*.blk\n");
+}
+
+TEST(KnownFindingsTest, UpdateAdoptsAPatternForAFailureWhoseMessageVaries) {
+  const std::string text = "# Why: x.md\na J-kept # lost: *\n";
+  EXPECT_EQ(List("").Updated({Failing("a", "lost: one")}, {List(text)}).Print(), text);
+  EXPECT_EQ(List(text).Updated({Failing("a", "lost: two")}).Print(), text);
 }
 
 TEST(KnownFindingsTest, UpdateKeepsAFindingThatDidNotShow) {
