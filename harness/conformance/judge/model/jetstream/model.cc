@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <cctype>
+#include <initializer_list>
 #include <iterator>
+#include <string_view>
 
 #include "harness/scenario/kinds.h"
 
@@ -20,11 +22,27 @@ bool HasOwnSection(const scenario::Settings& settings) {
   return settings.config && settings.config->find("jetstream") != std::string::npos;
 }
 
-// "aes" or "chacha"; empty for a name that servers do not know.
-std::string CanonicalCipher(std::string name) {
+std::string InLowerCase(std::string name) {
   std::ranges::transform(name, name.begin(), [](unsigned char letter) {
     return static_cast<char>(std::tolower(letter));
   });
+  return name;
+}
+
+// The configuration language ignores the letter case of names and keywords.
+bool IsOneOf(const std::string& word, std::initializer_list<std::string_view> words) {
+  return std::ranges::find(words, InLowerCase(word)) != words.end();
+}
+
+bool HasKnownSpellings(const scenario::Settings& settings) {
+  return IsOneOf(settings.key_spelling.value_or("key"), {"key", "ek", "encryption_key"}) &&
+         IsOneOf(settings.previous_key_spelling.value_or("prev_key"),
+                 {"prev_key", "prev_ek", "prev_encryption_key"});
+}
+
+// "aes" or "chacha"; empty for a name that servers do not know.
+std::string CanonicalCipher(const std::string& written) {
+  const std::string name = InLowerCase(written);
   if (name == "chachapoly") return "chacha";
   return name == "aes" || name == "chacha" ? name : "";
 }
@@ -37,8 +55,10 @@ bool IsReadVerbatim(const std::string& key, const std::optional<std::string>& so
              std::string_view(others).find(static_cast<char>(c)) != key.npos;
     });
   };
-  if (source == "bare" || source == "environment")
-    return !key.empty() && std::isalpha(static_cast<unsigned char>(key[0])) != 0 && is_among("-_");
+  if (source == "bare" || source == "environment") {
+    return !key.empty() && std::isalpha(static_cast<unsigned char>(key[0])) != 0 &&
+           is_among("-_+/=") && !IsOneOf(key, {"true", "false", "yes", "no", "on", "off"});
+  }
   if (source == "double_quoted" || source == "single_quoted") return is_among("-_ ,.!?:;#/=+*()");
   return source != "missing_environment";
 }
@@ -111,7 +131,8 @@ JetstreamModel::Startup JetstreamModel::StartupOf(const scenario::Settings& sett
   Startup startup{{key, key.empty() ? "" : cipher, true, settings.server.has_value(), true}, {""}};
   if (!key.empty()) startup.readable.insert({key, previous});
   startup.is_unspecified = !settings.arguments.empty() || HasOwnSection(settings) ||
-                           cipher.empty() || !IsReadVerbatim(key, settings.key_source) ||
+                           cipher.empty() || !HasKnownSpellings(settings) ||
+                           !IsReadVerbatim(key, settings.key_source) ||
                            !IsReadVerbatim(previous, settings.previous_key_source);
   return startup;
 }

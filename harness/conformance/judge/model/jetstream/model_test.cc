@@ -76,6 +76,14 @@ TEST_F(JetstreamModelTest, AFirstStartThatIsRefusedChangesNothing) {
   EXPECT_EQ(Start(Key("K"), "no"), "J-kept: the server must start, and refused: no");
 }
 
+TEST_F(JetstreamModelTest, OnlyAnUnknownNameOfTheKeyMayBeRefused) {
+  scenario::Settings settings = Key("K");
+  settings.key_spelling = "encryptionkey";
+  EXPECT_EQ(Start(settings, "no"), "");
+  settings.key_spelling = "Encryption_Key";
+  EXPECT_EQ(Start(settings, "no"), "J-kept: the server must start, and refused: no");
+}
+
 TEST_F(JetstreamModelTest, AConsumerCanBeMade) {
   Begin();
   const scenario::MakeConsumer consumer{"S", "C"};
