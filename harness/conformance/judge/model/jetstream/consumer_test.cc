@@ -160,6 +160,10 @@ TEST_F(JetstreamConsumerTest, TheConsumersOfAWorkQueueMayNotOverlap) {
   EXPECT_EQ(Fetch({1, 2}), "");
   Ack({1}, Reply::kTerm);
   EXPECT_THAT(Answer(scenario::AwaitStream{"S", 3}, "it stays at 4"), HasSubstr("does not come"));
+  Do(scenario::AwaitStream{"S", 3});
+  EXPECT_THAT(TryRead({1, 2, 3, 4}), StartsWith("removed and back: S:1"));
+  KillAndStart();
+  EXPECT_EQ(TryRead({1, 2, 3, 4}), "") << "the reply may be forgotten";
 }
 
 }  // namespace

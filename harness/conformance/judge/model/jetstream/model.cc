@@ -296,7 +296,7 @@ void JetstreamModel::ForgetReplacements() {
   for (auto entry = streams.begin(); entry != streams.end(); ++entry) {
     if (entry->second.access != Access::kReadable) continue;
     for (auto next = std::next(entry); next != streams.end() && next->first == entry->first;) {
-      entry->second.stream.AllowMore();
+      entry->second.stream.AllowMore(/*may_displace=*/false);
       next = streams.erase(next);
     }
   }

@@ -106,6 +106,18 @@ TEST_F(JetstreamClientsTest, AnMqttSessionQueuesWhatItSubscribedTo) {
   EXPECT_NE(TryStep(receive, right), "") << "it was acknowledged";
 }
 
+TEST_F(JetstreamClientsTest, AStreamCreatedUnderAWrongKeyDisplacesNothing) {
+  stream_.max_messages_per_subject = 1;
+  Do(stream_);
+  Store({1});
+  settings_.key_option = "L";
+  Restart();
+  Do(stream_);
+  settings_.key_option = "K";
+  Restart();
+  EXPECT_THAT(Read({}), StartsWith("acked and lost: S:1"));
+}
+
 TEST_F(JetstreamClientsTest, CiphersHaveSeveralSpellings) {
   Do(stream_);
   Store({1});

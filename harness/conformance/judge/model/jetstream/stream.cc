@@ -70,13 +70,13 @@ void JetstreamStream::Advance(const StepClock& now, bool is_encrypting) {
   if (is_opaque_) AllowMore();
 }
 
-void JetstreamStream::AllowMore() {
+void JetstreamStream::AllowMore(bool may_displace) {
   may_have_more_ = true;
   is_last_exact_ = false;
   const MessageLog::Limits& limits = log_.limits();
-  const bool may_displace =
+  const bool has_limits =
       limits.messages + limits.bytes + limits.per_subject != 0 || config_.allow_rollup;
-  if (!may_displace) return;
+  if (!may_displace || !has_limits) return;
   for (const uint64_t sequence : log_.Select("")) log_.Doubt(sequence, is_opaque_);
   Disturb("");
 }
@@ -366,6 +366,15 @@ void JetstreamStream::EndRun(RunEnd end) {
   }
   const bool is_killed = end == RunEnd::kKill || end == RunEnd::kNodeKill;
   if (is_killed && config_.async_persist) LoseUnflushed();
+  // After a kill, a server may have to repeat the removals that it had made by itself.
+  for (const auto& [sequence, message] : log_.all()) {
+    const bool is_repeated =
+        message.removal == Removal::kAcknowledged ||
+        (message.removal == Removal::kExpired && log_.LifetimeMs(message) != 0);
+    if (!is_killed || !is_repeated || message.changed_ms <= flushed_ms_) continue;
+    log_.Set(sequence, Presence::kDoubtful, message.removal);
+    log_.Doubt(sequence, /*is_unstable=*/message.removal == Removal::kAcknowledged);
+  }
   if (end == RunEnd::kStop) flushed_ms_ = now_.allowed_ms;
 }
 

@@ -49,8 +49,8 @@ class JetstreamStream {
 
   // Must be called before each step that concerns the stream.
   void Advance(const StepClock& now, bool is_encrypting);
-  // It may hold messages that the model does not know.
-  void AllowMore();
+  // It may hold messages that the model does not know. If it has limits, they may displace others.
+  void AllowMore(bool may_displace = true);
   // A step failed in an unknown way, so any message may be gone as well.
   void DoubtAll();
 
