@@ -63,6 +63,13 @@ bool IsReadVerbatim(const std::string& key, const std::optional<std::string>& so
   return source != "missing_environment";
 }
 
+// A slow server may look for the origin of a mirror or a source before it has opened that stream.
+// It logs this, and tries again much later.
+bool IsAboutMissingOrigin(const verdict::LogLine& line) {
+  const auto has = [&](const char* text) { return line.text.find(text) != std::string::npos; };
+  return (has("mirror consumer") || has("source consumer")) && has("stream not found");
+}
+
 // How long a step may take on a slow machine.
 int64_t AllowanceMs(const scenario::Action& action, size_t nodes) {
   constexpr int64_t kStepMs = 200;
@@ -96,6 +103,8 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
   const std::vector<Node*> nodes = NodesOf(node, seen.node);
   const bool is_killed = std::holds_alternative<scenario::Kill>(action);
   if (is_killed || std::holds_alternative<scenario::Stop>(action)) End(nodes, is_killed);
+  if (NodesDown() == nodes_.size()) has_missed_origin_ = false;
+  has_missed_origin_ = has_missed_origin_ || std::ranges::any_of(seen.log, IsAboutMissingOrigin);
   if (is_silent_) return {};
   if (const auto* start = std::get_if<scenario::Start>(&action)) {
     const auto& started = std::get<verdict::Started>(seen.outcome);

@@ -172,6 +172,7 @@ class JetstreamModel {
   bool is_upgrade_ = false;
   std::set<std::string> accounts_;  // Those that certainly have JetStream.
   bool has_mqtt_ = false;
+  bool has_missed_origin_ = false;  // In this run, so copying may pause for longer than we wait.
   std::string account_ = scenario::kGlobalAccount;  // In which the clients act.
   bool may_refuse_ = false;
   bool is_silent_ = false;

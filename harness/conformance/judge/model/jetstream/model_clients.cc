@@ -216,7 +216,8 @@ void JetstreamModel::Follow(const scenario::AwaitStream& step, const std::string
   Held* held = Find({account_, step.stream});
   if (held == nullptr || held->access != Access::kReadable) return;
   CatchUp(account_, held->stream);
-  const std::optional<Objection> objection = held->stream.Await(step, error);
+  std::optional<Objection> objection = held->stream.Await(step, error);
+  if (!error.empty() && has_missed_origin_ && !held->stream.Origins().empty()) objection.reset();
   // An origin may have a single replica.
   if (objection && (error.empty() || IsServed(1))) Report(*held, held->change, *objection);
   if (!objection) {

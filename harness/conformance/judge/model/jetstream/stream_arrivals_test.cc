@@ -56,6 +56,19 @@ TEST_F(JetstreamArrivalsTest, AMirrorMustCatchUpAndHasLimitsOfItsOwn) {
   EXPECT_NE(TryCopy(Published({4})), "");
 }
 
+TEST_F(JetstreamArrivalsTest, AMirrorThatWasOpenedBeforeItsOriginMayPause) {
+  Do(stream_);
+  copy_.mirror = {"S"};
+  Do(copy_);
+  Store({1});
+  const verdict::LogLine line{"WRN", "cannot create mirror consumer: stream not found (10059)"};
+  model_.Observe(scenario::Wait{1}, {verdict::Done{}, {line}});
+  Answer(scenario::AwaitStream{"M"}, "stuck");
+  EXPECT_EQ(findings_.at(0).oracle, kUnchecked);
+  Restart();
+  EXPECT_THAT(Answer(scenario::AwaitStream{"M"}, "stuck"), HasSubstr("does not catch up"));
+}
+
 TEST_F(JetstreamArrivalsTest, TwoSourcesInterleaveButNeitherLoseNorRepeat) {
   Do(stream_);
   Do(scenario::MakeStream{"T", {"t"}});
