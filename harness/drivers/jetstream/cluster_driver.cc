@@ -26,7 +26,9 @@ constexpr std::chrono::milliseconds kLongestPollPause(100);
 constexpr std::chrono::milliseconds kHandOverMax(2'000);
 constexpr int kHandOversMax = 24;
 constexpr std::chrono::milliseconds kLookMax(1'000);
-constexpr std::chrono::milliseconds kPeersMax(20'000);
+constexpr std::chrono::milliseconds kPeersMax(6'000);
+constexpr int kFollowerRestartsMax = 2;
+constexpr std::chrono::milliseconds kLeaderlessMax(25'000);
 constexpr char kReady[] = "Listening for route connections";  // the last that a node does
 constexpr char kLeads[] = "Self is new JetStream cluster metadata leader";
 constexpr char kFollows[] = "JetStream cluster new metadata leader";
@@ -50,6 +52,17 @@ bool IsTransient(const std::string& error) {
   constexpr const char* kCodes[] = {"(10005)", "(10008)", "(10009)", "(10118)", "(10119)"};
   return error.starts_with("No responders") ||
          std::ranges::any_of(kCodes, [&](const char* code) { return error.ends_with(code); });
+}
+
+uint64_t ReplicasOf(const scenario::JetstreamStep& step) {
+  if (const auto* make = std::get_if<scenario::MakeStream>(&step)) return make->replicas;
+  const auto* update = std::get_if<scenario::UpdateStream>(&step);
+  return update == nullptr ? 1 : update->replicas;
+}
+
+template <typename Step>
+uint64_t ReplicasOf(const Step&) {
+  return 1;
 }
 
 bool MovesLeaders(const scenario::JetstreamStep& step) {
@@ -260,6 +273,7 @@ Status JetstreamClusterDriver::Begin(const Numbers& nodes, const scenario::Setti
     members_[node]->keys = keys;
     ATREST_TRY(BeginAgain(node));
   }
+  RestartUnlessOneLeads();
   return {};
 }
 
@@ -275,21 +289,43 @@ bool JetstreamClusterDriver::Settle() {
   return Unsettled().empty();
 }
 
+// In release 2.10, the Raft messages of a node sometimes reach nobody from its start on. The leader
+// then never counts it as a peer.
+void JetstreamClusterDriver::RestartFollowers() {
+  NoteDisturbance("the leader did not find all nodes, so the followers were restarted");
+  const auto leader = Leader();
+  for (size_t node = 0; node < size(); ++node) {
+    if (node != leader && IsUp(node) && End(node, nullptr).ok()) (void)BeginAgain(node);
+  }
+  RestartUnlessOneLeads();
+  (void)Settle();
+}
+
+// If that happens to two nodes, there is no majority.
+void JetstreamClusterDriver::RestartUnlessOneLeads() {
+  if (Await(kLeaderlessMax, [this] { return Leader() || !HasMajority(); })) return;
+  NoteDisturbance("the cluster elected no leader, so its nodes were restarted");
+  for (size_t node = 0; node < size(); ++node) {
+    if (IsUp(node) && End(node, nullptr).ok()) (void)BeginAgain(node);
+  }
+}
+
 template <typename Step>
 verdict::Observation JetstreamClusterDriver::AtRest(const Step& step) {
   AwaitLeader();
   const bool was_at_rest = Settle();  // a stream whose leader has ended takes nothing
   const ClusterState before = state_;
-  const Member* const member = FirstRunning();
-  if (member == nullptr) return Seen(verdict::Undecided{"no node runs"});
-  clients_.Meet(member->node->server().port(), MqttPortOf(*member->node));
-  auto answer = clients_.Do(step);
+  if (FirstRunning() == nullptr) return Seen(verdict::Undecided{"no node runs"});
+  JetstreamClients::Answer answer = {verdict::Answered{""}};
   // A leader that was elected just now has not heard of all nodes yet.
-  (void)Await(kPeersMax, [&] {
-    if (!LacksPeers(answer.outcome) || !AllRun()) return true;
+  const auto is_placed = [&] {
+    const Member* const member = FirstRunning();
+    if (member == nullptr) return true;
+    clients_.Meet(member->node->server().port(), MqttPortOf(*member->node));
     answer = clients_.Do(step);
-    return !LacksPeers(answer.outcome);
-  });
+    return !LacksPeers(answer.outcome) || !AllRun() || ReplicasOf(step) > size();
+  };
+  for (int i = 0; !Await(kPeersMax, is_placed) && i < kFollowerRestartsMax; ++i) RestartFollowers();
   if (was_at_rest && IsSlowAnswer(answer.trouble))
     return Seen(NoAnswerWithin(target_.answer_max * patience_));
   const std::string error = ErrorIn(answer.outcome);

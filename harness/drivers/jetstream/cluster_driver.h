@@ -71,6 +71,8 @@ class JetstreamClusterDriver : public ServerNodes {
   bool Settle();
   // Waits briefly for a leader of a stream or a consumer to hand over.
   void AwaitOtherLeadersThan(const ClusterState& before);
+  void RestartFollowers();
+  void RestartUnlessOneLeads();
   verdict::Observation MoveMetadataLeader();
   // Reloads every node that runs, or for null fetches its monitoring data.
   Result<verdict::Observation> ActOnEachServer(const scenario::Reload* reload);
