@@ -84,6 +84,7 @@ HistoryOptions HistoryOptionsOf(const Property& property, const GenerateOptions&
   HistoryOptions history = options.history;
   history.cluster = Needs(property, kNodesNeed);
   history.known_defects = property.history == Property::History::kMeetsKnownDefects;
+  history.known_leaks = history.known_defects;
   if (!options.capabilities.contains("kill")) history.features.erase(Feature::kKills);
   return history;
 }

@@ -51,7 +51,7 @@ std::vector<size_t> Turns(const std::vector<size_t>& chosen);
 struct GenerateOptions {
   size_t steps = 20;  // about
   std::set<std::string> capabilities;
-  HistoryOptions history = {};  // The property decides `cluster` and `known_defects`.
+  HistoryOptions history = {};  // The property decides on the cluster and on known defects.
 };
 
 // The options of the histories of `property`, which must have histories.

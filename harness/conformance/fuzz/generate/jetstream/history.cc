@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/conformance/fuzz/generate/jetstream/actions.h"
+#include "harness/conformance/fuzz/generate/jetstream/known_defects.h"
 #include "harness/scenario/needs.h"
 
 namespace atrest::generate {
@@ -116,6 +117,7 @@ Features UsableFeatures(const HistoryOptions& options) {
   Features usable = options.features;
   std::erase_if(usable, [&](Feature feature) { return options.server < IntroducedIn(feature); });
   if (!options.older_server) usable.erase(Feature::kUpgrades);
+  if (!history::MayUseMqtt(options)) usable.erase(Feature::kMqtt);
   if (options.cluster) {
     usable.erase(Feature::kMemory);
     usable.erase(Feature::kMqtt);

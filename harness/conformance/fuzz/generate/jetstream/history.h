@@ -31,6 +31,8 @@ struct HistoryOptions {
   // If false, the history avoids what is known to make `server` lose data, such as a key change
   // while a consumer exists, so that a known defect does not hide unknown ones.
   bool known_defects = false;
+  // The same for what is known to leave plaintext or erased messages on disk, but loses nothing.
+  bool known_leaks = false;
   Release server = kNewestRelease;
   std::optional<Release> older_server = {};  // Upgrades need it.
 };

@@ -30,6 +30,7 @@ HistoryOptions VariedOptions(uint64_t seed) {
   options.messages = 150;
   options.cluster = seed % 4 == 0;
   options.known_defects = seed % 3 == 0;
+  options.known_leaks = seed % 2 == 0;
   options.older_server = Release{seed % 2 == 0 ? 9 : 14, 5};
   return options;
 }
@@ -169,13 +170,21 @@ TEST(HistoryTest, AKnownDefectIsTriggeredOnlyOnRequest) {
   EXPECT_TRUE(RotatesWithConsumer(GenerateHistory(1, options)));
 }
 
+TEST(HistoryTest, WhatLeavesPlaintextOnDiskIsDoneOnlyOnRequest) {
+  const Features leaking = {Feature::kErasure, Feature::kBackups};
+  HistoryOptions options{.steps = 200, .features = leaking, .swarm = false, .server = {14, 5}};
+  EXPECT_EQ(UsedBy(GenerateHistory(1, options)), Features{Feature::kStops});
+  options.known_leaks = true;
+  EXPECT_TRUE(std::ranges::includes(UsedBy(GenerateHistory(1, options)), leaking));
+}
+
 TEST(HistoryTest, ASeedIsTheSameHistoryEverywhere) {
   uint64_t hash = 14695981039346656037U;
   for (uint64_t seed = 0; seed < 12; ++seed) {
     for (const char c : scenario::PrintScenario(WithShortPayloads(SampleHistories()[seed])))
       hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
   }
-  EXPECT_EQ(hash, 4480163627730741691U);
+  EXPECT_EQ(hash, 11449603176718581293U);
 }
 
 TEST(HistoryTest, ReleasesAreParsed) {

@@ -16,6 +16,24 @@ bool NeedsIndex(const Draft& draft) {
   return is_affected && !draft.options.cluster && !draft.options.known_defects;
 }
 
+// These releases write plaintext into a stream that was empty at a restart, and then lose it.
+bool MishandlesEmptyStreams(const HistoryOptions& options) {
+  const auto is_affected = [](Release release) {
+    return release >= Release{10, 0} && release < Release{11, 6};
+  };
+  return !options.known_defects && (is_affected(options.server) ||
+                                    is_affected(options.older_server.value_or(kOldestRelease)));
+}
+
+void FillEmptyStreams(Draft& draft) {
+  for (StreamState& stream : draft.streams) {
+    if (!stream.was_written) Write(draft, stream);
+  }
+  for (StreamState& stream : draft.streams) {
+    if (!stream.was_written) AwaitCopies(draft, stream);
+  }
+}
+
 bool IsHarmedByConversion(const Draft& draft, const StreamState& stream) {
   if (stream.config.memory) return false;
   const bool loses_blocks = stream.was_compressed && draft.release() < Release{11, 7};
@@ -23,9 +41,39 @@ bool IsHarmedByConversion(const Draft& draft, const StreamState& stream) {
   return !stream.was_written || loses_blocks || restores_messages;
 }
 
+// After a kill, the server counts superseded messages against the stream's other limits before it
+// removes them again, and so removes older messages that it should keep.
+bool OverflowsAfterKill(const StreamState& stream) {
+  const scenario::MakeStream& config = stream.config;
+  if (config.memory || stream.superseded == 0) return false;
+  return (config.max_bytes != 0 && stream.bytes + stream.superseded_bytes > config.max_bytes) ||
+         (config.max_messages != 0 &&
+          stream.messages.size() + stream.superseded > config.max_messages);
+}
+
 }  // namespace
 
+// An encrypted store does not overwrite erased messages. Older servers corrupt a compressed block.
+bool MayErase(const Draft& draft, const StreamState& stream) {
+  if (stream.was_compressed && draft.release() < Release{11, 17} && !draft.options.known_defects)
+    return false;
+  return draft.options.known_leaks || !draft.settings.key_option;
+}
+
+// Before 2.12, a limit that an update adds does not apply to the stored messages.
+bool MayChangeLimitPerSubject(const Draft& draft, const StreamState& stream) {
+  return draft.options.known_defects || draft.IsAtLeast(12) ||
+         stream.config.max_messages_per_subject != 0;
+}
+
+// Before 2.15, a server unpacks a backup in plaintext and encrypts it afterwards.
+bool MayRestore(const Draft& draft) {
+  return draft.options.known_leaks || !draft.settings.key_option || draft.IsAtLeast(15);
+}
+
 bool MayKill(const Draft& draft) {
+  if (draft.options.known_defects) return true;
+  if (std::ranges::any_of(draft.streams, OverflowsAfterKill)) return false;
   if (!NeedsIndex(draft) || !draft.settings.key_option) return true;
   return draft.mqtt.empty() && std::ranges::all_of(draft.streams, [](const StreamState& stream) {
            return stream.has_index || stream.config.memory;
@@ -36,6 +84,18 @@ bool MayUpgrade(const Draft& draft) {
   return !NeedsIndex(draft) || draft.options.older_server >= Release{10, 0};
 }
 
+// Some of the streams that the server creates for MQTT stay empty.
+bool MayUseMqtt(const HistoryOptions& options) { return !MishandlesEmptyStreams(options); }
+
+void PrepareForRestart(Draft& draft) {
+  if (!MishandlesEmptyStreams(draft.options)) return;
+  FillEmptyStreams(draft);
+  for (auto next = draft.streams.begin(); next != draft.streams.end();) {
+    StreamState& stream = *next++;
+    if (!stream.was_written) RemoveUnlessOrigin(draft, stream);
+  }
+}
+
 bool PrepareForConversion(Draft& draft, Feature change) {
   if (draft.options.known_defects) return true;
   // A key change leaves consumers and Raft groups under the old key.
@@ -43,10 +103,7 @@ bool PrepareForConversion(Draft& draft, Feature change) {
   if (is_key_change && draft.options.cluster) return false;
   // Some of the streams that the server creates for MQTT have never had a message.
   if (!draft.mqtt.empty()) return false;
-  for (StreamState& stream : draft.streams) {
-    if (!stream.was_written) Write(draft, stream);
-    if (!stream.was_written) AwaitCopies(draft, stream);
-  }
+  FillEmptyStreams(draft);
   const auto is_harmed = [&](const StreamState& stream) {
     return IsHarmedByConversion(draft, stream);
   };

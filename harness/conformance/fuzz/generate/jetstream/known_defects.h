@@ -10,6 +10,13 @@ namespace atrest::generate::history {
 
 bool MayKill(const Draft& draft);
 bool MayUpgrade(const Draft& draft);
+bool MayErase(const Draft& draft, const StreamState& stream);
+bool MayChangeLimitPerSubject(const Draft& draft, const StreamState& stream);
+bool MayRestore(const Draft& draft);
+bool MayUseMqtt(const HistoryOptions& options);
+
+// Adds the steps after which the store survives a restart.
+void PrepareForRestart(Draft& draft);
 
 // Adds the steps after which the store survives `change`, which is a change of the cipher or of
 // the key, or the enabling of encryption. Returns false if the change should not be made.

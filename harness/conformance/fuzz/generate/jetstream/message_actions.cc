@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/conformance/fuzz/generate/jetstream/actions.h"
+#include "harness/conformance/fuzz/generate/jetstream/known_defects.h"
 
 namespace atrest::generate::history {
 namespace {
@@ -40,7 +41,9 @@ void PublishBurst(Draft& draft, StreamState& stream) {
   uint64_t count = draft.Burst();
   uint64_t size = draft.OneOf<uint64_t>({0, 100, 700, 2000, 6000, 12'000});
   if (config.bucket) size = std::min<uint64_t>(size, 2000);
-  if (config.max_bytes == 0 && stream.bytes < kLargeStreamBytesMax && draft.Chance(70)) {
+  const bool is_unlimited =
+      config.max_bytes == 0 && config.max_messages_per_subject == 0 && !config.bucket;
+  if (is_unlimited && stream.bytes < kLargeStreamBytesMax && draft.Chance(70)) {
     count = draft.Between(1, 3);
     size = draft.Between(100'000, 900'000);
   } else {
@@ -178,8 +181,7 @@ void DeleteKeyOrObject(Draft& draft, StreamState& stream) {
 void DeleteMessages(Draft& draft, StreamState& stream) { RemoveSome(draft, stream, false); }
 
 void EraseMessages(Draft& draft, StreamState& stream) {
-  // A known defect: an encrypted store does not overwrite erased messages.
-  if (!draft.settings.key_option || draft.options.known_defects) RemoveSome(draft, stream, true);
+  if (MayErase(draft, stream)) RemoveSome(draft, stream, true);
 }
 
 void PurgeMessages(Draft& draft, StreamState& stream) {

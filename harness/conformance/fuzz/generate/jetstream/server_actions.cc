@@ -120,10 +120,14 @@ void StartFirst(Draft& draft) {
 }
 
 void Restart(Draft& draft) {
+  PrepareForRestart(draft);
   const Settings next = NextSettings(draft);
   const bool is_killed =
       MayKill(draft) && draft.Uses(Feature::kKills, draft.Has(Feature::kStops) ? 50 : 100);
   const bool is_rolling = draft.options.cluster && draft.settings.server && !next.server;
+  // Before 2.12, the closed blocks of a stream stay in plaintext until they are read.
+  const bool reads_all = !draft.settings.key_option && next.key_option && !draft.IsAtLeast(12) &&
+                         !draft.options.known_leaks;
   EndRun(draft, is_killed);
   draft.settings = next;
   VarySettings(draft);
@@ -137,7 +141,7 @@ void Restart(Draft& draft) {
     draft.Add(scenario::Start{draft.settings});
   }
   for (StreamState& stream : draft.streams) {
-    if (draft.Chance(35)) ReadWhole(draft, stream);
+    if (reads_all || draft.Chance(35)) ReadWhole(draft, stream);
   }
 }
 
@@ -147,7 +151,7 @@ void ReloadOrMonitor(Draft& draft) {
   scenario::Reload reload;
   reload.changes.log = draft.OneOf({"info", "debug"});
   // The server refuses a change of its key. A known defect is that it logs the key as it does so.
-  if (draft.options.known_defects && draft.settings.key_option && draft.Chance(40)) {
+  if (draft.options.known_leaks && draft.settings.key_option && draft.Chance(40)) {
     reload.remove_key = draft.Chance(50);
     if (!reload.remove_key) reload.key_option = NewKey(draft);
   }
@@ -155,8 +159,9 @@ void ReloadOrMonitor(Draft& draft) {
 }
 
 void RestartNode(Draft& draft) {
+  PrepareForRestart(draft);
   const std::string node = kNodeNames[draft.random.Below(kClusterNodes)];
-  AddEnd(draft, draft.Uses(Feature::kKills, 50), node);
+  AddEnd(draft, MayKill(draft) && draft.Uses(Feature::kKills, 50), node);
   // The node misses these messages and has to catch up.
   for (StreamState& stream : draft.streams) {
     InterruptConsumers(stream, true);

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "harness/conformance/fuzz/generate/jetstream/actions.h"
+#include "harness/conformance/fuzz/generate/jetstream/known_defects.h"
 
 namespace atrest::generate::history {
 namespace {
@@ -174,6 +175,12 @@ MakeStream AnyStream(Draft& draft, const std::string& account) {
   }
   if (!made.bucket && !made.object_store && !made.mirror && made.sources.empty())
     made.subjects = {prefix + ".>"};
+  // Before 2.12, a copy stalls at a rollup message unless it allows rollups itself.
+  if ((made.mirror || !made.sources.empty()) && !draft.IsAtLeast(12))
+    made.allow_rollup = draft.Has(Feature::kRollups);
+  // Without a second limit, such a stream is no obstacle to a kill (known_defects.h).
+  if ((made.bucket || made.max_messages_per_subject != 0) && draft.Uses(Feature::kKills, 60))
+    made.max_bytes = 0;
   made.compressed = !made.memory && draft.Uses(Feature::kCompression, 60);
   if (draft.Chance(25)) made.description = draft.Text("stream description");
   if (draft.IsAtLeast(10) && draft.Chance(20)) made.metadata["owner"] = draft.Text("stream owner");
@@ -188,7 +195,8 @@ void ChangeOption(Draft& draft, StreamState& stream) {
   const uint64_t choice = draft.random.Below(100);
   if (choice < 25 && is_plain && draft.Has(Feature::kLimits)) {
     config.max_messages = draft.Between(1, stream.messages.size() + 10);
-  } else if (choice < 40 && is_plain && draft.Has(Feature::kLimits)) {
+  } else if (choice < 40 && is_plain && draft.Has(Feature::kLimits) &&
+             MayChangeLimitPerSubject(draft, stream)) {
     config.max_messages_per_subject = draft.Between(1, 10);
   } else if (choice < 60 && !config.memory && draft.Has(Feature::kCompression)) {
     config.compressed = !config.compressed;
@@ -247,7 +255,7 @@ void BackUp(Draft& draft, StreamState& stream) {
 }
 
 void Restore(Draft& draft) {
-  if (draft.backups.empty()) return;
+  if (draft.backups.empty() || !MayRestore(draft)) return;
   const auto& [name, copy] = draft.AnyIn(draft.backups);
   const std::string account = draft.Chance(70) ? copy.account : draft.AnyIn(draft.accounts);
   if (StreamState* present = draft.Find(account, copy.config.stream)) {

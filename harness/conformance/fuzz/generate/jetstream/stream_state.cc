@@ -129,7 +129,11 @@ void StreamState::Purge(const scenario::Purge& purge) {
 void StreamState::ApplyLimits() {
   if (const uint64_t limit = LimitPerSubject(); limit != 0) {
     for (auto& [subject, sequences] : by_subject_) {
-      while (sequences.size() > limit) Remove(*sequences.begin());
+      while (sequences.size() > limit) {
+        ++superseded;
+        superseded_bytes += messages.at(*sequences.begin()).bytes;
+        Remove(*sequences.begin());
+      }
     }
   }
   while ((config.max_messages != 0 && messages.size() > config.max_messages) ||

@@ -71,6 +71,9 @@ struct StreamState {
   bool was_written = false;
   bool was_compressed = false;
   bool has_removals = false;
+  // The messages that the limit per subject has removed, and their size.
+  uint64_t superseded = 0;
+  uint64_t superseded_bytes = 0;
   bool has_index = false;  // The server has been stopped since the stream was first written.
 
  private:
