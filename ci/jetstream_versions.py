@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """Runs the JetStream scenarios on every nats-server that Debian has, and says which fails where.
 
-    ci/jetstream_versions.py ATREST [--jobs N] [--reports DIR] [PATTERN...]
+    ci/jetstream_versions.py ATREST [--server PROGRAM]... [--update] [--jobs N] [PATTERN...]
 
-The servers come from Debian's archive by apt, into a temporary folder: nothing is installed. The
-one of the release before goes along as the older server; scenarios of upgrades are run from every
-older one. A version's known failures stand in scenarios/known_failures/jetstream-VERSION.txt: a
-departure from them fails the run. They are of upgrades from the release before: those from others
-are reported. So is a version without a list, which is new.
+The servers come from Debian's archive by apt, into a temporary folder: nothing is installed. Each
+--server adds a release that Debian lacks. The older server of a run is the last release of the
+preceding series; upgrades between Debian's releases are run as well, and only reported. A version's
+known failures stand in scenarios/known_failures/jetstream-VERSION.txt: a departure from them fails
+the run, unless --update rewrites the list.
 
 Besides atrest's own reports it writes jetstream-versions.json, from which ci/jetstream_page.py
 makes docs/jetstream-versions.md. Exit code: 0, or 1 if a run failed.
@@ -75,6 +75,21 @@ def fetch(suite: str, uri: str, into: pathlib.Path) -> pathlib.Path:
     return into / "usr/sbin/nats-server"
 
 
+def version_of(program: pathlib.Path) -> str:
+    printed = output_of(program, "-v").strip()
+    return re.sub(r"^\D*", "", printed) or printed
+
+
+def numbers_of(version: str) -> list[int]:
+    return [int(number) for number in re.findall(r"\d+", version)]
+
+
+def predecessor(version: str, versions: list[str]) -> str | None:
+    """The newest of VERSIONS that belongs to an earlier series than VERSION."""
+    earlier = [other for other in versions if numbers_of(other)[:2] < numbers_of(version)[:2]]
+    return max(earlier, key=numbers_of, default=None)
+
+
 def fetch_all(folder: pathlib.Path) -> tuple[Servers, dict[str, list[str]]]:
     """The servers, and the releases of Debian that have each version."""
     uri = archive()
@@ -82,8 +97,7 @@ def fetch_all(folder: pathlib.Path) -> tuple[Servers, dict[str, list[str]]]:
     suites: dict[str, list[str]] = {}
     for suite in SUITES:
         program = fetch(suite, uri, folder / suite)
-        printed = output_of(program, "-v").strip()
-        version = re.sub(r"^\D*", "", printed) or printed
+        version = version_of(program)
         say(f"{suite}: nats-server {version}")
         servers.setdefault(version, program)
         suites.setdefault(version, []).append(suite)
@@ -106,7 +120,8 @@ class Judge:
         command = [self.options.atrest, "run", *patterns, "--target", "jetstream", "--server",
                    self.servers[version], "--jobs", self.options.jobs, "--json", report, "--quiet"]
         command += ["--older-server", self.servers[older]] if older else []
-        command += [] if is_listed else ["--known-failures", "none"]
+        command += ["--strict"] if is_listed else ["--known-failures", "none"]
+        command += ["--update"] if is_listed and self.options.update else []
         say(f"\n$ {' '.join(map(str, command))}")
         code = subprocess.run([str(part) for part in command], cwd=ROOT, check=False).returncode
         if code not in RESULTS:
@@ -138,6 +153,9 @@ def main(arguments: list[str]) -> int:
     parser.add_argument("atrest", type=pathlib.Path, help="the program")
     parser.add_argument("patterns", nargs="*", default=["jetstream/*"],
                         help="the scenarios (jetstream/*)")
+    parser.add_argument("--server", type=pathlib.Path, action="append", default=[],
+                        help="another nats-server program")
+    parser.add_argument("--update", action="store_true", help="rewrite the known-failure lists")
     parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="scenarios at a time")
     parser.add_argument("--reports", type=pathlib.Path, default=ROOT / "build" / "reports")
     options = parser.parse_args(arguments)
@@ -146,12 +164,15 @@ def main(arguments: list[str]) -> int:
     options.reports.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as folder:
         servers, suites = fetch_all(pathlib.Path(folder))
-        versions = list(servers)
+        debian = list(servers)
+        servers.update({version_of(path.resolve()): path.resolve() for path in options.server})
+        versions = sorted(servers, key=numbers_of)
         judge = Judge(options, servers)
-        runs = [judge.run(options.patterns, version, versions[i - 1] if i else None)
-                for i, version in enumerate(versions)]
+        runs = [judge.run(options.patterns, version, predecessor(version, versions))
+                for version in versions]
         upgrades = [judge.run([UPGRADES], version, older, is_listed=False)
-                    for i, version in enumerate(versions) for older in versions[:max(i - 1, 0)]]
+                    for i, version in enumerate(debian) for older in debian[:i]
+                    if older != predecessor(version, versions)]
     results = {"suites": suites, "runs": runs, "upgrades": upgrades}
     summary = options.reports / "jetstream-versions.json"
     summary.write_text(json.dumps(results, indent=1) + "\n", encoding="utf-8")

@@ -308,12 +308,11 @@ def clang_tidy(run, files):
 
 
 def job_jetstream(run):
-    """Run the JetStream scenarios on each Debian nats-server and write the versions page."""
+    """Run the JetStream scenarios on the nats-server of each Debian release."""
     run.install()
     run.build("release", "atrest")
     code = run.step(sys.executable, "ci/jetstream_versions.py", "build/release/bin/atrest",
                     ok=(0, 1))
-    run.step(sys.executable, "ci/jetstream_page.py")
     if code != 0:
         raise Failed("a version departs from its list of known failures")
 
