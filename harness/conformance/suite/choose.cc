@@ -54,9 +54,16 @@ uint64_t CostOf(const Scenario& scenario) {
   return cost;
 }
 
-// The cost where clusters run in real time.
+// The cost where clusters run in real time, and every message is sent, stored and searched for.
 uint64_t CostOnServersOf(const Scenario& scenario) {
-  return CostOf(scenario) + (scenario.cluster ? ClusterCostOf(scenario) : 0);
+  constexpr uint64_t kBytesPerUnit = 500;
+  uint64_t cost = CostOf(scenario) + (scenario.cluster ? ClusterCostOf(scenario) : 0);
+  for (const scenario::Step& step : scenario.steps) {
+    const auto* publish = std::get_if<scenario::Publish>(&step.action);
+    if (publish == nullptr) continue;
+    for (const std::string& payload : publish->payloads) cost += 1 + payload.size() / kBytesPerUnit;
+  }
+  return cost;
 }
 
 // Costs from this one on are noticed in the duration of a run.

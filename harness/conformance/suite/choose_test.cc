@@ -104,6 +104,8 @@ TEST(QuickOnServersTest, TakesEveryFourthScenarioOfJetstream) {
   for (const char name : std::string("012345678"))
     all.push_back(Citing(std::string("j/") + name, {"J-1"}, 1, {"file", "jetstream"}));
   EXPECT_THAT(IdsOf(QuickOnServers(all, {})), ElementsAre("j/0", "j/4", "j/8"));
+  all[4].steps.push_back({"", scenario::Publish{"large", {std::string(1'000'000, 'x')}}});
+  EXPECT_THAT(IdsOf(QuickOnServers(all, {})), ElementsAre("j/0", "j/5"));
 }
 
 TEST(StartingOrderTest, SeveralJobsStartTheLongestFirst) {
