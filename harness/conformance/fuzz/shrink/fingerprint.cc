@@ -11,8 +11,8 @@ constexpr const char* kPhrases[] = {
 };
 // The same of the model of JetStream.
 constexpr const char* kOfJetstream[] = {
-    "must start",           "made as before",      "the stream",       "the consumer",
-    "acked and handed out", "acked and lost",      "removed and back", "not handed out",
+    "must start",           "made as before",      "removed and back", "the stream",
+    "the consumer",         "acked and handed out", "acked and lost",  "not handed out",
     "not as published",     "published by nobody", "out of order",     "is refused",
 };
 

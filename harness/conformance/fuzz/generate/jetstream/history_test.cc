@@ -184,7 +184,7 @@ TEST(HistoryTest, ASeedIsTheSameHistoryEverywhere) {
     for (const char c : scenario::PrintScenario(WithShortPayloads(SampleHistories()[seed])))
       hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
   }
-  EXPECT_EQ(hash, 11449603176718581293U);
+  EXPECT_EQ(hash, 9712792442968850241U);
 }
 
 TEST(HistoryTest, ReleasesAreParsed) {

@@ -74,6 +74,9 @@ bool MayRestore(const Draft& draft) {
 bool MayKill(const Draft& draft) {
   if (draft.options.known_defects) return true;
   if (std::ranges::any_of(draft.streams, OverflowsAfterKill)) return false;
+  // Before 2.14, the record of a delete is lost with a last block that another delete empties.
+  if (!draft.IsAtLeast(14) && std::ranges::any_of(draft.streams, &StreamState::has_deleted_last))
+    return false;
   if (!NeedsIndex(draft) || !draft.settings.key_option) return true;
   return draft.mqtt.empty() && std::ranges::all_of(draft.streams, [](const StreamState& stream) {
            return stream.has_index || stream.config.memory;

@@ -99,6 +99,7 @@ void RemoveSome(Draft& draft, StreamState& stream, bool erase) {
        at != stream.messages.end() && removed.sequences.size() < count; ++at) {
     if (at->first == first || draft.Chance(percent)) removed.sequences.push_back(at->first);
   }
+  if (removed.sequences.back() == stream.messages.rbegin()->first) stream.has_deleted_last = true;
   for (const uint64_t sequence : removed.sequences) stream.Remove(sequence);
   draft.AddFor(stream, std::move(removed));
 }

@@ -71,6 +71,7 @@ struct StreamState {
   bool was_written = false;
   bool was_compressed = false;
   bool has_removals = false;
+  bool has_deleted_last = false;  // A client has deleted what was the last message.
   // The messages that the limit per subject has removed, and their size.
   uint64_t superseded = 0;
   uint64_t superseded_bytes = 0;
