@@ -25,10 +25,6 @@ CHECKERS = ("harness/conformance/judge/cluster/*.cc", "harness/conformance/sim/*
 # Requirements that are in the register before their first scenario. Empty at a release; one that
 # has a scenario must not be here.
 AWAITED = set()
-# JetStream requirements that some release fails in every scenario that cites them. Empty at a
-# release.
-UNGUARDED = {"H-js-keystream", "H-js-names", "H-js-raft-cipher", "H-secret-in-log", "J-erased",
-             "J-key-files"}
 
 
 def load(path):
@@ -136,7 +132,7 @@ def unguarded(root, scenarios):
         lines = path.read_text().splitlines()
         passing = [cited for name, cited in cites.items()
                    if not any(listed_as_failing(line, name, cited) for line in lines)]
-        for each in sorted(set().union(*cites.values()) - set().union(*passing) - UNGUARDED):
+        for each in sorted(set().union(*cites.values()) - set().union(*passing)):
             yield (f"scenarios/known_failures/{path.name}",
                    f"every JetStream scenario that cites {each} is listed as failing")
 

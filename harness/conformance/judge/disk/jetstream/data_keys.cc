@@ -108,9 +108,10 @@ std::optional<DataKey> DataKeys::Open(const StoreFile& file, ByteView bytes,
     for (const WrongDerivation& wrong : WrongDerivations(file, by.key)) {
       auto key = open(by, wrong.key);
       if (!key) continue;
-      findings.push_back(FindingAbout(file, Check::kCipher, "J-key-derivation",
-                                      "a key derived from the configured key, account and name",
-                                      "the key of " + file.Description() + " " + wrong.flaw));
+      findings.push_back(
+          FindingAbout(file, Check::kCipher, "J-key-derivation",
+                       "a key derived from the configured key, account and name",
+                       "that the key which encrypts " + file.Description() + " " + wrong.flaw));
       return key;
     }
   }
