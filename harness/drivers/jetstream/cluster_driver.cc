@@ -268,12 +268,14 @@ Status JetstreamClusterDriver::BeginAgain(size_t node) {
 Status JetstreamClusterDriver::Begin(const Numbers& nodes, const scenario::Settings& settings,
                                      const std::map<std::string, std::string>& keys) {
   given_up_.clear();
+  const bool is_bootstrap = started_at_.empty();
   for (const size_t node : nodes) {
     members_[node]->settings = settings;
     members_[node]->keys = keys;
     ATREST_TRY(BeginAgain(node));
   }
-  RestartUnlessOneLeads();
+  // Later on, a missing leader may be what the scenario is about, and a restart would change it.
+  if (is_bootstrap) RestartUnlessOneLeads();
   return {};
 }
 
