@@ -201,10 +201,13 @@ void Judge::NoteFurther(const Found& found) {
   constexpr size_t kFindingsMax = 100;
   const oracle::Finding& finding = found.finding;
   const bool is_must = finding.level == verdict::Level::kMust;
+  // The model of NATS Streaming covers only a part of the language. It lacks raw requests and the
+  // expiry of channels, for example, so it counts only where a scenario asks for it.
+  const bool is_modelled = scenario::IsOfJetstream(scenario_);
   const bool applies_anywhere = IsOnDisk(found)
                                     ? (is_must || finding.level == verdict::Level::kShould) &&
                                           finding.requirement != "H-loss-reported"
-                                    : found.by_model && is_must && !is_damaged_;
+                                    : found.by_model && is_modelled && is_must && !is_damaged_;
   const bool is_provoked = is_damaged_ && found.suite == verdict::Suite::kCompatibility;
   if (options_.checks < verdict::Since::kSuite03 || found.disputed || is_provoked ||
       verdict_.findings.size() == kFindingsMax || !(applies_anywhere || Counts(found)))
