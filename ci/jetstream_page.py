@@ -18,10 +18,13 @@ PAGE = ROOT / "docs" / "jetstream-versions.md"
 INTRODUCTION = """\
 # JetStream: which versions lose encrypted data
 
-The tables show how the `nats-server` of each Debian release handles an upgrade or a change to its
-encryption settings. Each row is a [test scenario](../scenarios/jetstream). "yes" means that the
-statement is true for that version, "–" means that the version lacks the feature, and bold text says
-what went wrong. {others} more scenarios pass on every version and are not shown.
+The tables show where releases of `nats-server` lose or expose encrypted data. Each row links to a
+short test scenario, which `atrest run SCENARIO --target jetstream --known-failures none` repeats.
+"yes" means that the statement is true for that release, "–" means that the release lacks the
+feature, and bold text says what went wrong. {others} more scenarios pass on every release and are
+not shown. Each cell is from one run, and some defects depend on timing; the
+[known-failure lists](../scenarios/known_failures) name all that were seen.
+`ci/jetstream_versions.py` runs the scenarios, and `ci/jetstream_page.py` writes this page.
 """
 CLOSING = """
 ## Precautions
@@ -41,6 +44,11 @@ SECTIONS = {
     "Enabling or disabling encryption": r"later/",
     "Start with a wrong or missing key": r"keys/(no|wrong)_key",
     "Clusters": r"cluster/",
+    "Kills": r"kill/|(?!config/).*_kill$",
+    "Damaged files": r"damage/",
+    "Configuration and logs": r"config/",
+    "What the files show": r"disk/|backup/",
+    "Restarts and other features": r"",
 }
 # Row labels, by scenario. A scenario that is not listed here is shown with its title.
 LABELS = {
@@ -72,6 +80,17 @@ LABELS = {
     "cluster/no_key": "Starting all nodes without the key destroys no data",
     "cluster/rotation": "After a key change with `prev_key`, consumers keep their positions",
     "cluster/wrong_key": "Starting all nodes with a wrong key destroys no data",
+    "kill/acked_is_stored": "Acknowledged messages and deletes survive a kill",
+    "kill/before_first_index": "Streams survive a kill during the server's first run",
+    "damage/bad_block_key": "A block whose key file is damaged is not deleted",
+    "damage/short_consumer_state": "A truncated consumer state does not crash the server",
+    "disk/erased": "An erased message cannot be decrypted any more",
+    "disk/names": "Enabling encryption also hides the subjects of an idle stream",
+    "disk/reload": "A refused reload with another key logs neither key",
+    "disk/rotated": "After a key change, the new key decrypts every file",
+    "restart/record_of_7368035_bytes": "A record of 7,368,035 bytes survives a restart",
+    "restart/record_of_7368035_bytes_in_clear":
+        "A record of 7,368,035 bytes survives a restart without encryption",
 }
 # What a verdict's message begins with, and what it means for data. In the order of its weight.
 OUTCOMES = {
@@ -81,7 +100,15 @@ OUTCOMES = {
     r"removed and back": "deleted messages return",
     r"the server must start, and refused": "does not start",
     r"the target ended by itself": "server crashes",
-    r"cipher \(J-key-files\)": "key files have the wrong cipher",
+    r"cipher \(J-key-files\) \S+/meta\.inf": "key file overwritten",
+    r"cipher \(J-key-files\)": "key files left unconverted",
+    r"history \(J-consumer-stored\)": "consumer lost",
+    r"history \(J-erased\)": "not erased",
+    r"(canary|clear) \(J-encrypted\)|cipher \(H-js-converted\)": "plaintext on disk",
+    r"clear \(H-js-names\)": "names in plaintext",
+    r"nonces \(H-js-keystream\)": "keystream reused",
+    r"canary \(H-secret-in-log\)": "key in the log",
+    r".*is expected, but it is not there": "block deleted",
 }
 
 # Verdicts that say nothing of the server.
@@ -108,10 +135,16 @@ def cell(scenario: dict[str, str] | None) -> str:
     return "**no**"
 
 
-def section(heading: str, pattern: str, columns: dict[str, Run]) -> tuple[str, int]:
+def heading_of(scenario: str) -> str:
+    """The first section that the scenario fits."""
+    return next(heading for heading, pattern in SECTIONS.items()
+                if re.match(pattern, scenario.removeprefix("jetstream/")))
+
+
+def section(heading: str, columns: dict[str, Run]) -> tuple[str, int]:
     """Its table, "" for none, and how many scenarios hold everywhere."""
     found = {name: {one["id"]: one for one in run["scenarios"]
-                    if re.match("jetstream/" + pattern, one["id"])}
+                    if heading_of(one["id"]) == heading}
              for name, run in columns.items()}
     titles = {one["id"]: one["title"] for run in found.values() for one in run.values()}
     rows, others = [], 0
@@ -121,7 +154,8 @@ def section(heading: str, pattern: str, columns: dict[str, Run]) -> tuple[str, i
             others += 1
         else:
             label = LABELS.get(scenario.removeprefix("jetstream/"), title)
-            rows.append(f"| {label} | " + " | ".join(cells) + " |\n")
+            link = f"[{label}](../scenarios/{scenario}.json)"
+            rows.append(f"| {link} | " + " | ".join(cells) + " |\n")
     if not rows:
         return "", others
     head = f"\n| {heading} | " + " | ".join(found) + " |\n|---" + "|---" * len(found) + "|\n"
@@ -129,15 +163,14 @@ def section(heading: str, pattern: str, columns: dict[str, Run]) -> tuple[str, i
 
 
 def page(results: dict) -> str:
-    versions = {f"{run['version']} ({', '.join(results['suites'][run['version']])})": run
-                for run in results["runs"]}
+    versions = {run["version"]: run for run in results["runs"]}
     steps = [run for run in [*results["upgrades"], *results["runs"]] if run["older"]]
     order = [run["version"] for run in results["runs"]]
     steps.sort(key=lambda run: (order.index(run["older"]), order.index(run["version"])))
     upgrades = {f"{run['older']} to {run['version']}": run for run in steps}
     tables, others = "", 0
-    for heading, pattern in SECTIONS.items():
-        text, more = section(heading, pattern, upgrades if heading == "Upgrade" else versions)
+    for heading in SECTIONS:
+        text, more = section(heading, upgrades if heading == "Upgrade" else versions)
         tables += text
         others += more
     return INTRODUCTION.format(others=others) + tables + CLOSING
@@ -148,7 +181,7 @@ def main(arguments: list[str]) -> int:
     try:
         results = json.loads(path.read_text(encoding="utf-8"))
     except (OSError, ValueError) as error:
-        print(f"ci/jetstream_page.py: {path}: {error}; `ci/run.py jetstream` makes the results",
+        print(f"ci/jetstream_page.py: {path}: {error}; ci/jetstream_versions.py makes the results",
               file=sys.stderr)
         return 1
     if unseen(results):

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """What the page of versions makes of results."""
+import re
 import unittest
 
 import jetstream_page
@@ -15,18 +16,24 @@ def run(version, older=None, **verdicts):
 
 class PageTest(unittest.TestCase):
     def rows(self, *runs, upgrades=()):
-        suites = {one["version"]: ["sid"] for one in runs}
-        page = jetstream_page.page({"suites": suites, "runs": runs, "upgrades": upgrades})
-        return page, [line for line in page.splitlines() if line.startswith("| ")]
+        page = jetstream_page.page({"runs": runs, "upgrades": upgrades})
+        return page, [re.sub(r"\[(.*)\]\(\.\./scenarios/jetstream/\S+\.json\)", r"\1", line)
+                      for line in page.splitlines() if line.startswith("| ")]
 
     def test_each_cell_is_a_result(self):
         lost = "acked and lost: ORDERS:1"
         page, rows = self.rows(run("1", ciphers__a=lost, ciphers__b="pass"),
                                run("2", ciphers__a="pass", ciphers__b="pass"),
                                run("3", ciphers__a="skipped", ciphers__b="skipped"))
-        self.assertEqual(rows, ["| Cipher change | 1 (sid) | 2 (sid) | 3 (sid) |",
+        self.assertEqual(rows, ["| Cipher change | 1 | 2 | 3 |",
                                 "| Ciphers__A | **messages lost** | yes | – |"])
         self.assertIn(" 1 more scenarios", page)
+
+    def test_every_failing_scenario_has_one_row(self):
+        _, rows = self.rows(run("1", mqtt__a="what is this?", cluster__b_kill="what is this?"))
+        self.assertEqual([row.split(" | ")[0] for row in rows],
+                         ["| Clusters", "| Cluster__B_Kill", "| Restarts and other features",
+                          "| Mqtt__A"])
 
     def test_an_upgrade_has_a_column_for_each_way(self):
         two, three = run("2", "1", upgrade__a="pass"), run("3", "2", upgrade__a="what is this?")

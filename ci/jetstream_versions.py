@@ -163,7 +163,7 @@ def main(arguments: list[str]) -> int:
     options.reports = options.reports.resolve()
     options.reports.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as folder:
-        servers, suites = fetch_all(pathlib.Path(folder))
+        servers, _ = fetch_all(pathlib.Path(folder))
         debian = list(servers)
         servers.update({version_of(path.resolve()): path.resolve() for path in options.server})
         versions = sorted(servers, key=numbers_of)
@@ -173,7 +173,7 @@ def main(arguments: list[str]) -> int:
         upgrades = [judge.run([UPGRADES], version, older, is_listed=False)
                     for i, version in enumerate(debian) for older in debian[:i]
                     if older != predecessor(version, versions)]
-    results = {"suites": suites, "runs": runs, "upgrades": upgrades}
+    results = {"runs": runs, "upgrades": upgrades}
     summary = options.reports / "jetstream-versions.json"
     summary.write_text(json.dumps(results, indent=1) + "\n", encoding="utf-8")
     say(f"\n{table(runs)}\n\nresults: {summary}")
