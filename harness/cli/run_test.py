@@ -76,6 +76,7 @@ class AdapterTest(RunTest):
 
 
 # A server that hangs from its 60th start on, when some scenarios are over.
+SCENARIO_CASES = "testsuite[@name!='further findings']/testcase"
 HANGING_SERVER = """#!/bin/sh
 echo $$ >> "$STARTS"
 [ "$(wc -l < "$STARTS")" -lt 60 ] || exec sleep 1000
@@ -107,7 +108,7 @@ class InterruptionTest(RunTest):
         self.assertEqual(document["exit"], 128 + how)
         self.assertEqual(document["counts"]["errors"], 0)
         self.assertRegex(printed, rf"\nINTERRUPTED: {done} of \d+ scenarios completed")
-        self.assertEqual(len(ElementTree.parse(junit).findall("testsuite/testcase")), done)
+        self.assertEqual(len(ElementTree.parse(junit).findall(SCENARIO_CASES)), done)
         self.assertIn("INTERRUPTED", page.read_text())
         # Whatever ended the program, its folder is removed behind it.
         wait_until(lambda: not list(temporary.iterdir()), "temporary files are left")
@@ -146,7 +147,7 @@ class JunitTest(RunTest):
         self.assertEqual(code, 1)
         messages = {each["id"]: each["message"] for each in document["scenarios"]}
         outcomes = 0
-        for case in ElementTree.parse(junit).findall("testsuite/testcase"):
+        for case in ElementTree.parse(junit).findall(SCENARIO_CASES):
             for outcome in ("failure", "error", "skipped"):
                 for element in case.findall(outcome):
                     outcomes += 1
