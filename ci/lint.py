@@ -4,6 +4,7 @@
 Tests need no type annotations. C++ is held to version 14 of the clang tools, and checked where that
 is installed: other versions break lines differently, and have other checks.
 """
+import argparse
 import os
 import pathlib
 import shutil
@@ -18,6 +19,7 @@ EXEMPT = "ci/lint_exempt.txt"
 
 
 def main() -> int:
+    argparse.ArgumentParser(description=__doc__).parse_args()
     present = {name for name in tidy.file_names(ROOT) if (ROOT / name).is_file()}
     exempt = {line for line in (ROOT / EXEMPT).read_text().splitlines()
               if line and not line.startswith("#")}

@@ -75,8 +75,8 @@ class AdapterTest(RunTest):
         self.assertEqual(dead, [])
 
 
-# A server that hangs from its 60th start on, when some scenarios are over.
 SCENARIO_CASES = "testsuite[@name!='further findings']/testcase"
+# A server that hangs from its 60th start on, when some scenarios are over.
 HANGING_SERVER = """#!/bin/sh
 echo $$ >> "$STARTS"
 [ "$(wc -l < "$STARTS")" -lt 60 ] || exec sleep 1000
