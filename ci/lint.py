@@ -40,7 +40,8 @@ def main() -> int:
               for command in commands]
     if shutil.which("clang-tidy-14"):
         sources = sorted(name for name in added if name.endswith(".cc"))
-        passed.append(lint_cpp.all_pass("clang-tidy-14", sources))
+        headers = [name for name in added if name.endswith(".h")]
+        passed.append(lint_cpp.all_pass("clang-tidy-14", sources, headers))
     return 0 if all(passed) else 1
 
 

@@ -5,6 +5,7 @@ that passed is not checked again until it, a header of ours or the rules change.
 """
 import concurrent.futures
 import hashlib
+import json
 import pathlib
 import subprocess
 import sys
@@ -25,7 +26,7 @@ def groups_of(sources: list[str]) -> list[list[str]]:
     return list(groups.values())
 
 
-def passes(program: str, group: list[str]) -> bool:
+def passes(program: str, group: list[str], headers: list[str]) -> bool:
     inputs = [ROOT / ".clang-tidy", *(ROOT / name for name in group),
               *sorted(ROOT.glob("harness/**/*.h")), *sorted(ROOT.glob("reference/**/*.h"))]
     passed = WORK / hashlib.sha256(b"".join(path.read_bytes() for path in inputs)).hexdigest()
@@ -33,7 +34,9 @@ def passes(program: str, group: list[str]) -> bool:
         return True
     source = passed.with_suffix(".cc")
     source.write_text("".join(f'#include "{name}"  // NOLINT\n' for name in group))
-    done = subprocess.run([program, "--quiet", "--checks=-clang-analyzer-*", source, "--", *FLAGS],
+    checked = json.dumps([{"name": name} for name in (*group, *headers)])
+    done = subprocess.run([program, "--quiet", "--checks=-clang-analyzer-*",
+                           f"--line-filter={checked}", source, "--", *FLAGS],
                           check=False, capture_output=True, text=True)
     if done.returncode == 0:
         source.rename(passed)
@@ -42,7 +45,9 @@ def passes(program: str, group: list[str]) -> bool:
     return done.returncode == 0
 
 
-def all_pass(program: str, sources: list[str]) -> bool:
+def all_pass(program: str, sources: list[str], headers: list[str]) -> bool:
+    """Check SOURCES, and those of the headers they include that are among HEADERS."""
     WORK.mkdir(parents=True, exist_ok=True)
     with concurrent.futures.ThreadPoolExecutor(compilers()) as pool:
-        return all(list(pool.map(lambda group: passes(program, group), groups_of(sources))))
+        results = pool.map(lambda group: passes(program, group, headers), groups_of(sources))
+        return all(list(results))
