@@ -170,7 +170,7 @@ constexpr VerbExample kExamples[] = {
      {"atrest bench --target my-server.json --against nats-streaming-server",
       "Compare your server with the real one."}},
     {"bench",
-     {"atrest bench --target jetstream --server new/nats-server --against-server old/nats-server",
+     {"atrest bench --target jetstream --server ./new --against-server ./old",
       "Compare two releases of nats-server."}},
     {"prove",
      {"atrest prove --quick --target inproc",

@@ -177,7 +177,7 @@ class ExportTest(ProgramTest):
         before = sorted(store.rglob("*"))
         for option in ("--out", "--files"):
             output = self.atrest("export", f"{store}/", option, store / "foo/new", code=64)
-            self.assertIn("is inside the store", output)
+            self.assertIn("which must not be modified", output)
         self.assertEqual(sorted(store.rglob("*")), before)
 
     def test_a_full_disk(self):

@@ -87,7 +87,7 @@ class RescueTest(OperatorTest):
             (store / name).unlink()
             (self.folder / "elsewhere").rename(store / name)
         (store / "jetstream/nowhere").symlink_to("missing")
-        self.rescue(0, store, "--out", self.folder / "rescued")
+        self.assertIn("cannot be reached", self.rescue(1, store, "--out", self.folder / "rescued"))
 
     def test_the_key_that_stands(self):
         store = STORES / "2.10.27/aes/store"

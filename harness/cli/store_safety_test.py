@@ -50,8 +50,11 @@ class StoreSafetyTest(program.ProgramTest):
             link.symlink_to(target)
             for words in (("inspect", "--check"), ("export",)):
                 self.assertIn(cause, self.ended(1, *words, self.js, *KEY).stderr)
-            self.assertIn("ELSEWHERE",
-                          self.ended(64, "rescue", self.js, *KEY, "--out", self.out).stderr)
+            for words in (("rescue",), ("reseal", "--decrypt")):
+                shutil.rmtree(self.out, ignore_errors=True)
+                done = self.ended(64 if target == ".." else 1, *words, self.js, *KEY,
+                                  "--out", self.out)
+                self.assertIn("ELSEWHERE", done.stdout + done.stderr)
             link.unlink()
 
     def test_a_link_beside_the_store_does_not_matter(self):

@@ -223,7 +223,8 @@ void CheckLocation(env::FileSystem& files, stores::Location& location) {
                                              "; only NATS Streaming stores can be moved"};
   }
   location.format = folder.format;
-  RefuseLinks(location.address);
+  const std::vector<std::string> links = SkippedLinks(location.address, false);
+  if (!links.empty()) throw CommandError{ExitCode::kUsage, links.front()};
   if (location.raft_log.empty()) return;
   const auto log = ValueOr(diagnosis::Recognise(files, location.raft_log));
   if (log.kind != diagnosis::FolderKind::kRaftLog)

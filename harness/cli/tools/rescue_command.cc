@@ -159,6 +159,10 @@ ExitCode RescueStores(RescueArguments& arguments) {
   MustBeWritten(report.status());
   if (const auto doubt = DoubtAboutNewKey(arguments.standing))
     report.value().to_check.push_back(*doubt);
+  for (const std::string& directory : arguments.directories) {
+    for (const std::string& link : SkippedLinks(directory, false))
+      report.value().to_check.push_back(link + ".");
+  }
   return Finish(arguments, report.value(), *out);
 }
 

@@ -107,6 +107,8 @@ ExitCode ResealStore(const ResealArguments& arguments) {
   MustBeWritten(out->Finish());
   if (const auto doubt = DoubtAboutNewKey(arguments.new_key_file))
     summary.value().to_check.push_back(*doubt);
+  for (const std::string& link : SkippedLinks(directory, false))
+    summary.value().to_check.push_back(link + ".");
   if (arguments.json) {
     std::cout << reseal::SummaryJson(request, summary.value(), arguments.out);
   } else {

@@ -54,8 +54,11 @@ std::string LinkProblem(const fs::path& link, bool follow_links) {
 }  // namespace
 
 void RefuseLinks(const std::string& directory) {
-  const std::vector<std::string> problems = SkippedLinks(directory, false);
-  if (!problems.empty()) throw CommandError{verdict::ExitCode::kUsage, problems.front()};
+  for (const fs::path& link : UnfollowedLinks(directory, false)) {
+    std::error_code error;
+    if (fs::exists(link, error))
+      throw CommandError{verdict::ExitCode::kUsage, LinkProblem(link, false)};
+  }
 }
 
 void RefuseUnreadableFiles(const std::string& directory) {

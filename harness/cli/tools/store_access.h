@@ -9,7 +9,7 @@
 
 namespace atrest::cli {
 
-// Ends a command that follows no links if one in the store leads, or once led, to data.
+// Ends a command that follows no links if one in the store leads to data.
 void RefuseLinks(const std::string& directory);
 // Ends the command if the user may not read a file of the store.
 void RefuseUnreadableFiles(const std::string& directory);
