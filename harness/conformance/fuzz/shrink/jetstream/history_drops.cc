@@ -75,7 +75,8 @@ void DropRestart(Scenario& scenario, size_t at) {
   if (dropped == nullptr) return;
   const std::optional<std::string> previous_key = dropped->settings.previous_key;
   const auto first = steps.begin() + static_cast<ptrdiff_t>(at);
-  const auto next = std::find_if(steps.erase(first, first + 2), steps.end(),
+  const auto rest = steps.erase(first, first + 2);
+  const auto next = std::find_if(rest, steps.end(),
                                  [](const Step& step) { return Is<scenario::Start>(step.action); });
   if (previous_key && next != steps.end())
     std::get<scenario::Start>(next->action).settings.previous_key = previous_key;

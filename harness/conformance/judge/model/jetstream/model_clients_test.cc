@@ -10,7 +10,7 @@ namespace {
 using testing::HasSubstr;
 using testing::StartsWith;
 
-class JetstreamClientsTest : public testing::Test, public JetstreamModelFixture {
+class JetstreamModelStepsTest : public testing::Test, public JetstreamModelFixture {
  protected:
   void TearDown() override { EXPECT_EQ(unexpected_, ""); }
   std::string TryStep(const scenario::JetstreamStep& step, const verdict::Read& seen) {
@@ -21,7 +21,7 @@ class JetstreamClientsTest : public testing::Test, public JetstreamModelFixture 
   }
 };
 
-TEST_F(JetstreamClientsTest, EachAccountHasStreamsOfItsOwn) {
+TEST_F(JetstreamModelStepsTest, EachAccountHasStreamsOfItsOwn) {
   settings_.accounts = {"A", "B", "C"};
   Restart();
   for (const char* account : {"A", "B"}) {
@@ -41,7 +41,7 @@ TEST_F(JetstreamClientsTest, EachAccountHasStreamsOfItsOwn) {
   EXPECT_EQ(See(scenario::Read{"S"}, verdict::Read{{}, kRefused}), "");
 }
 
-TEST_F(JetstreamClientsTest, ARestoredStreamIsAsItWasAtItsBackup) {
+TEST_F(JetstreamModelStepsTest, ARestoredStreamIsAsItWasAtItsBackup) {
   Do(stream_);
   Store({1});
   Do(scenario::BackUpStream{"S", "copy"});
@@ -57,7 +57,7 @@ TEST_F(JetstreamClientsTest, ARestoredStreamIsAsItWasAtItsBackup) {
   EXPECT_NE(TryRead({1, 2}), "");
 }
 
-TEST_F(JetstreamClientsTest, ObjectsAreReadAsTheyWereLastStored) {
+TEST_F(JetstreamModelStepsTest, ObjectsAreReadAsTheyWereLastStored) {
   scenario::MakeStream store{"OBJ_x"};
   store.object_store = true;
   Do(store);
@@ -74,7 +74,7 @@ TEST_F(JetstreamClientsTest, ObjectsAreReadAsTheyWereLastStored) {
   EXPECT_THAT(TryStep(get, right), HasSubstr("although it was deleted"));
 }
 
-TEST_F(JetstreamClientsTest, MqttRetainsTheLastMessageOfATopic) {
+TEST_F(JetstreamModelStepsTest, MqttRetainsTheLastMessageOfATopic) {
   settings_.mqtt = true;
   Restart();
   PublishMqtt({"a/b", {"old", "new"}, 1, true});
@@ -90,7 +90,7 @@ TEST_F(JetstreamClientsTest, MqttRetainsTheLastMessageOfATopic) {
   EXPECT_FALSE(IsTopicOf("#", "$SYS/a"));
 }
 
-TEST_F(JetstreamClientsTest, AnMqttSessionQueuesWhatItSubscribedTo) {
+TEST_F(JetstreamModelStepsTest, AnMqttSessionQueuesWhatItSubscribedTo) {
   settings_.mqtt = true;
   Restart();
   EXPECT_EQ(See(scenario::JetstreamStep(scenario::MqttReceive{"id", "a/#"}), verdict::Read{}), "");
@@ -106,7 +106,7 @@ TEST_F(JetstreamClientsTest, AnMqttSessionQueuesWhatItSubscribedTo) {
   EXPECT_NE(TryStep(receive, right), "") << "it was acknowledged";
 }
 
-TEST_F(JetstreamClientsTest, AStreamCreatedUnderAWrongKeyDisplacesNothing) {
+TEST_F(JetstreamModelStepsTest, AStreamCreatedUnderAWrongKeyDisplacesNothing) {
   stream_.max_messages_per_subject = 1;
   Do(stream_);
   Store({1});
@@ -118,7 +118,7 @@ TEST_F(JetstreamClientsTest, AStreamCreatedUnderAWrongKeyDisplacesNothing) {
   EXPECT_THAT(Read({}), StartsWith("acked and lost: S:1"));
 }
 
-TEST_F(JetstreamClientsTest, CiphersHaveSeveralSpellings) {
+TEST_F(JetstreamModelStepsTest, CiphersHaveSeveralSpellings) {
   Do(stream_);
   Store({1});
   settings_.cipher = "ChaChaPoly";
