@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -335,7 +336,7 @@ TEST_F(JetstreamAuditTest, FindsFilesThatWereNotConverted) {
   EXPECT_THAT(Look(),
               Has("H-js-converted", "of a block of a stream still has the previous cipher"));
 
-  JetstreamTruth truth({{"K", kKey}});
+  JetstreamTruth truth(std::map<std::string, std::string>{{"K", kKey}});
   truth.Start(plain_.setting, true);
   EXPECT_THAT(Shown(truth.Look(plain_.tree, "", Target::kStopped)), IsEmpty());
   truth.Start(run_.setting, true);
