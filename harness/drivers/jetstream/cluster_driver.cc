@@ -243,6 +243,12 @@ void JetstreamClusterDriver::AwaitOtherLeadersThan(const ClusterState& before) {
 
 verdict::Outcome JetstreamClusterDriver::Elect(size_t node) {
   const std::string name = NameOf(node);
+  // If the leader can be asked to hand over and the node still does not lead, the node is cut off.
+  // Restarting the others would not help, but another attempt on a new cluster does.
+  (void)Settle();
+  if (Leader() && IsUp(node) && AskToLead(node) &&
+      !Await(kHandOverMax, [&] { return Leads(node); }))
+    return verdict::TimedOut{"it does not become the leader of the cluster"};
   verdict::Outcome outcome = ClusterDriver::Elect(node);
   if (!std::holds_alternative<verdict::Done>(outcome)) return outcome;
   for (int i = 0; i < kHandOversMax; ++i) {
