@@ -1,4 +1,5 @@
 // The recorded programs are small Python and shell scripts that work in the store.
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -222,8 +223,11 @@ except OSError: raise SystemExit
 os.write(file, b"hidden")
 os.link("/proc/self/fd/%d" % file, "named", src_dir_fd=file, follow_symlinks=True)
 )py");
-  // Some file systems for containers lack the flag.
-  if (RealStore().empty()) GTEST_SKIP() << "the file system does not support O_TMPFILE";
+  // Some file systems for containers lack the flag. It is probed without the recorder, so that a
+  // fault of the recorder cannot cause the skip.
+  const int probe = ::open(std::filesystem::path(store_).c_str(), O_TMPFILE | O_WRONLY, 0600);
+  if (probe < 0) GTEST_SKIP() << "the file system does not support O_TMPFILE";
+  ::close(probe);
   ASSERT_EQ(recording.calls.size(), 3U);
   EXPECT_TRUE(recording.calls[1].is_unlinked);
   EXPECT_EQ(ReplayedStore(recording).contents(), (Contents{{"named", "hidden"}}));
