@@ -223,9 +223,9 @@ except OSError: raise SystemExit
 os.write(file, b"hidden")
 os.link("/proc/self/fd/%d" % file, "named", src_dir_fd=file, follow_symlinks=True)
 )py");
-  // Some file systems for containers lack the flag. It is probed without the recorder, so that a
-  // fault of the recorder cannot cause the skip.
+  // The probe runs without the recorder, so that a fault of the recorder cannot cause the skip.
   const int probe = ::open(std::filesystem::path(store_).c_str(), O_TMPFILE | O_WRONLY, 0600);
+  // Some file systems for containers lack the flag.
   if (probe < 0) GTEST_SKIP() << "the file system does not support O_TMPFILE";
   ::close(probe);
   ASSERT_EQ(recording.calls.size(), 3U);
