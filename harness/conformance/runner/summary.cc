@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdio>
 
+#include "harness/base/shell_word.h"
 #include "harness/base/version.h"
 
 namespace atrest::runner {
@@ -13,14 +14,7 @@ constexpr int64_t kNsPerSecondInt = 1'000'000'000;
 
 }  // namespace
 
-std::string Quoted(const std::string& text) {
-  constexpr char kPlain[] =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:=@%+,";
-  if (!text.empty() && text.find_first_not_of(kPlain) == std::string::npos) return text;
-  std::string quoted = "'";
-  for (const char c : text) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
-}
+std::string Quoted(const std::string& text) { return report::ShellWord(text); }
 
 double SecondsOf(int64_t ns) { return static_cast<double>(ns) / kNsPerSecond; }
 
