@@ -1,0 +1,49 @@
+// The result of analysing a store, whatever its format: what its files hold, what a server serves
+// of that at its first and second start, and the findings. The functions that produce it are in the
+// subfolders, one for each format. Threads: values.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/stores/format.h"
+#include "harness/tools/analysis/commands.h"
+#include "harness/tools/analysis/finding.h"
+#include "harness/tools/analysis/releases.h"
+
+namespace atrest::analysis {
+
+// What every format's analysis is asked, besides the store, its keys and a configuration.
+struct Question {
+  // From --server-version. By default, every release that can have written the store.
+  std::optional<Releases> releases = {};
+  int64_t now_ns = 0;  // The time of the server's start, which decides what has expired.
+  Commands commands = {};
+};
+
+struct StreamOutcome {
+  std::string name;  // As StreamInfo::name and Finding::stream.
+  // The intact messages in the files that were not deleted, purged or removed by a limit.
+  uint64_t held = 0;
+  uint64_t expired = 0;         // How many of these have expired at Question::now_ns.
+  uint64_t first_sequence = 0;  // Of the held messages; 0 if there are none.
+  uint64_t last_sequence = 0;   // The highest sequence that the stream has used.
+  // How many messages a server serves at its first and at its second start. Empty if that is
+  // unknown, or differs between the releases.
+  std::optional<uint64_t> served_at_first_start = {};
+  std::optional<uint64_t> served_at_second_start = {};
+  std::vector<stores::FoundConsumer> consumers = {};
+};
+
+struct Analysis {
+  std::string server = {};  // "nats-server" or "nats-streaming-server".
+  Releases releases = {};   // The releases for which the findings hold.
+  std::vector<StreamOutcome> streams = {};
+  Findings findings = {};
+
+  Answer answer() const { return AnswerOf(findings); }
+};
+
+}  // namespace atrest::analysis

@@ -1,0 +1,34 @@
+// Builds the commands that findings suggest, quoted for a shell. A key itself never appears.
+// Threads: values.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/stores/keys/given_key.h"
+
+namespace atrest::analysis {
+
+class Commands {
+ public:
+  Commands() = default;
+  // STORE is the path as the user gave it, and KEYS are the keys that were given.
+  Commands(const std::string& store, const std::vector<keys::GivenKey>& keys);
+
+  // "atrest VERB STORE KEY-OPTIONS MORE". MORE must be quoted already.
+  std::string Of(std::string_view verb, std::string_view more = {}) const;
+  // `rescue` into a new directory beside the store, and `export` into a file beside it.
+  std::string Rescue(std::string_view more = {}) const;
+  std::string Export() const;
+  // The quoted path of FILE, which is relative to the store.
+  std::string Path(const std::string& file) const;
+
+ private:
+  std::string Beside(std::string_view suffix) const;
+
+  std::string store_ = "STORE";
+  std::string key_options_;
+};
+
+}  // namespace atrest::analysis

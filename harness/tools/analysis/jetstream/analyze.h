@@ -1,0 +1,26 @@
+// The analysis of a JetStream store: what its files hold, and what a release of nats-server does
+// with them at its first and second start, with a publish to every stream in between.
+// Errors: a Status only if the store cannot be read at all. Everything else is a finding.
+// Memory: the metadata of one stream at a time, and a summary of each.
+// Threads: those of StoreToRead::workers.
+#pragma once
+
+#include <optional>
+
+#include "harness/stores/format.h"
+#include "harness/tools/analysis/analysis.h"
+#include "harness/tools/analysis/jetstream/server_settings.h"
+
+namespace atrest::analysis::jetstream {
+
+struct Request {
+  Question question = {};
+  // Without settings, the server is taken to fit the store: it has the store's accounts and cipher,
+  // no limits, and the one given key that decrypts most of the store.
+  std::optional<ServerSettings> settings = {};
+};
+
+// STORE.files must have been listed with PosixTree::Options::follow_links.
+Result<Analysis> Analyze(const stores::StoreToRead& store, const Request& request);
+
+}  // namespace atrest::analysis::jetstream
