@@ -12,6 +12,7 @@
 #include <limits>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/stores/sealing.h"
@@ -68,6 +69,9 @@ struct FoundMessage {
   ByteView ciphertext;
   const NamedKey* opened_by = nullptr;  // The key that decrypted the message, if any.
   std::string replica_of = {};          // StreamInfo::replica_of.
+  // Why a server will not deliver this intact, undeleted message; empty if it will. Set only in
+  // ReadMode::kSalvage.
+  std::string_view why_not_served = {};
 
   // Whether the payload is ciphertext that none of the keys decrypts.
   bool is_locked() const { return !ciphertext.empty() && opened_by == nullptr; }
