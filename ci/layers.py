@@ -71,7 +71,7 @@ EXCEPTIONS = [
     (r"harness/conformance/sim/.*", reference("wire crypto store raftlog raft stan node")),
     # These predict what a server would do, or read configuration files as a server does.
     (r"harness/tools/common/dry_run/.*", reference("crypto wire store stan options")),
-    (r"harness/(stores/keys|tools/rehearse)/.*", reference("options")),
+    (r"harness/(stores/keys|tools/(rehearse|analysis/jetstream/config))/.*", reference("options")),
     (r"harness/cli/tools/.*", reference("crypto")),
     # The reference's database writes the new Raft log, and harness/stores reads it back.
     (r"harness/tools/reseal/raftlog/.*", reference("raftlog")),

@@ -1,5 +1,5 @@
 atrest_library(harness_tools_rehearse
-  SOURCES config_text.cc last_words.cc node_group.cc rehearsal.cc rehearsal_report.cc
+  SOURCES last_words.cc node_group.cc rehearsal.cc rehearsal_report.cc
           server_options.cc store_contents.cc store_copies.cc stream_difference.cc
           jetstream/cluster.cc
           jetstream/config.cc jetstream/contents.cc jetstream/plan.cc jetstream/reader.cc
@@ -9,5 +9,6 @@ atrest_library(harness_tools_rehearse
   DEPS harness_base harness_drivers_client harness_drivers_jetstream harness_drivers_process
        harness_drivers_server harness_drivers_stan harness_stores
        harness_stores_formats harness_stores_jetstream harness_stores_stan
+       harness_tools_analysis_jetstream_config
        harness_tools_common_dry_run reference_base reference_env reference_options
        nlohmann_json::nlohmann_json)

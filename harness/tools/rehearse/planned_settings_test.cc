@@ -1,7 +1,7 @@
 // Tests how a rehearsal interprets the options and the configuration of the planned server.
 #include <gtest/gtest.h>
 
-#include "harness/tools/rehearse/config_text.h"
+#include "harness/tools/analysis/jetstream/config/config_text.h"
 #include "harness/tools/rehearse/jetstream/config.h"
 #include "harness/tools/rehearse/stan/config.h"
 #include "reference/env/posix_env.h"
@@ -98,11 +98,11 @@ TEST_F(PlannedSettings, TheResolverOfTheCheckedFileUsesTheScratchDirectory) {
   const std::string plain = WriteFile("plain.conf", "resolver: MEMORY");
   EXPECT_EQ(FileToCheck(plain, scratch.path()).value(), plain);
   const std::string file = WriteFile("n.conf", "port: 1\nResolver { type: full, dir: \"/live\" }");
-  const auto checked = ReadConfigFile(FileToCheck(file, scratch.path()).value());
-  const auto expected =
-      ReadConfigFile(WriteFile("expected.conf", "port: 1\nResolver { type: full, dir: \"" +
-                                                    scratch.path() + "/resolver\" }"));
-  EXPECT_EQ(MembersText(checked.value()), MembersText(expected.value()));
+  const auto checked = analysis::ReadConfigFile(FileToCheck(file, scratch.path()).value());
+  const auto expected = analysis::ReadConfigFile(
+      WriteFile("expected.conf",
+                "port: 1\nResolver { type: full, dir: \"" + scratch.path() + "/resolver\" }"));
+  EXPECT_EQ(analysis::MembersText(checked.value()), analysis::MembersText(expected.value()));
 }
 
 }  // namespace

@@ -7,7 +7,7 @@
 
 #include "harness/base/input_file.h"
 #include "harness/drivers/jetstream/configuration.h"
-#include "harness/tools/rehearse/config_text.h"
+#include "harness/tools/analysis/jetstream/config/config_text.h"
 #include "harness/tools/rehearse/server_options.h"
 #include "reference/base/assign.h"
 #include "reference/base/utf8.h"
@@ -167,7 +167,7 @@ void ApplyOptions(const Words& options, JetstreamConfig& config) {
 }
 
 Result<JetstreamConfig> ReadJetstreamConfig(const std::string& file) {
-  ATREST_ASSIGN(const ConfigMap members, ReadConfigFile(file));
+  ATREST_ASSIGN(const ConfigMap members, analysis::ReadConfigFile(file));
   JetstreamConfig config;
   for (const ConfigMember& member : members) Take(member, config);
   // The Raft logs of a cluster lie under that account's name.
@@ -178,8 +178,8 @@ Result<JetstreamConfig> ReadJetstreamConfig(const std::string& file) {
 
 Result<std::string> FileToCheck(const std::string& file, const std::string& scratch) {
   namespace fs = std::filesystem;
-  auto members = ReadConfigFile(file);
-  ATREST_ASSIGN(const std::string path, input::RereadablePath(file, kConfigFileMax));
+  auto members = analysis::ReadConfigFile(file);
+  ATREST_ASSIGN(const std::string path, input::RereadablePath(file, analysis::kConfigFileMax));
   if (!members.ok()) return path;  // the server reports the syntax error and creates nothing
   ConfigMap resolvers;
   for (ConfigMember& member : members.value()) {
@@ -195,7 +195,8 @@ Result<std::string> FileToCheck(const std::string& file, const std::string& scra
   // The path of an included file is always relative, and a later key replaces an earlier one.
   const fs::path directory = fs::absolute(scratch).lexically_normal();
   const fs::path included = fs::absolute(path).lexically_normal().lexically_relative(directory);
-  const std::string text = "include \"" + included.string() + "\"\n" + MembersText(resolvers);
+  const std::string text =
+      "include \"" + included.string() + "\"\n" + analysis::MembersText(resolvers);
   std::string wrapper = directory / "check.conf";
   env::PosixFileSystem files;
   ATREST_TRY(env::WriteWhole(files, wrapper, AsBytes(text)));
@@ -226,7 +227,7 @@ std::string TextOf(const JetstreamConfig& config, const Sealing& sealing,
     if (sealing.cipher) text += "cipher: " + QuotedForNats(*sealing.cipher) + "\n";
     if (sealing.key) text += "key: " + QuotedForNats(*sealing.key) + "\n";
     if (sealing.previous_key) text += "prev_key: " + QuotedForNats(*sealing.previous_key) + "\n";
-    text += MembersText(config.jetstream) + "}\n";
+    text += analysis::MembersText(config.jetstream) + "}\n";
   }
   std::string accounts;
   for (const auto& [account, login] : logins) {
@@ -236,8 +237,8 @@ std::string TextOf(const JetstreamConfig& config, const Sealing& sealing,
     }
     const auto found = config.accounts.find(account);
     accounts += '"' + account + "\" {\n" + UsersText(login);
-    accounts +=
-        found == config.accounts.end() ? "jetstream: enabled\n" : MembersText(found->second);
+    accounts += found == config.accounts.end() ? "jetstream: enabled\n"
+                                               : analysis::MembersText(found->second);
     accounts += "}\n";
   }
   if (!accounts.empty()) text += "accounts {\n" + accounts + "}\n";

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/tools/analysis/jetstream/config/config_text.h"
 #include "harness/tools/common/dry_run/server_choice.h"
-#include "harness/tools/rehearse/config_text.h"
 #include "harness/tools/rehearse/server_options.h"
 #include "reference/base/assign.h"
 #include "reference/base/utf8.h"
@@ -101,7 +101,7 @@ bool IsOfLimits(const OptionRow& row) {
 }  // namespace
 
 std::string StanConfig::Text() const {
-  return members.empty() ? "" : "streaming {\n" + MembersText(members) + "}\n";
+  return members.empty() ? "" : "streaming {\n" + analysis::MembersText(members) + "}\n";
 }
 
 StanConfig StanConfig::WithoutEncryption() const {
@@ -122,7 +122,7 @@ StanConfig StanConfig::WithoutLimits() const {
 }
 
 Result<StanConfig> ReadStanConfig(const Words& arguments) {
-  const server::ConfigSource outside = OutsideOf("");
+  const server::ConfigSource outside = analysis::OutsideOf("");
   const std::string key = outside.environment(kStanKeyVariable).value_or("");
   forecast::Settings settings;
   settings.arguments = arguments;
@@ -147,7 +147,7 @@ Result<StanConfig> ReadStanConfig(const Words& arguments) {
                                 : choice.options.stan_config_file;
   ConfigMap streaming;
   if (!file.empty()) {
-    ATREST_ASSIGN(const ConfigMap whole, ReadConfigFile(file));
+    ATREST_ASSIGN(const ConfigMap whole, analysis::ReadConfigFile(file));
     streaming = StreamingPart(whole);
   }
   config.members = MembersWithout(streaming, drop);

@@ -1,4 +1,4 @@
-#include "harness/tools/rehearse/config_text.h"
+#include "harness/tools/analysis/jetstream/config/config_text.h"
 
 #include <charconv>
 #include <cstdint>
@@ -10,7 +10,7 @@
 #include "harness/drivers/jetstream/configuration.h"
 #include "reference/base/assign.h"
 
-namespace atrest::rehearse {
+namespace atrest::analysis {
 namespace {
 
 using driver::QuotedForNats;
@@ -74,4 +74,4 @@ Result<ConfigMap> ReadConfigFile(const std::string& file) {
 
 std::string MembersText(const ConfigMap& members) { return TextOfMembers(members); }
 
-}  // namespace atrest::rehearse
+}  // namespace atrest::analysis

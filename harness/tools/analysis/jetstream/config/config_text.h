@@ -9,7 +9,7 @@
 #include "reference/base/status.h"
 #include "reference/options/nats_config.h"
 
-namespace atrest::rehearse {
+namespace atrest::analysis {
 
 inline constexpr uint64_t kConfigFileMax = 16u << 20;
 
@@ -21,4 +21,4 @@ server::ConfigSource OutsideOf(const std::string& file);
 
 std::string MembersText(const server::ConfigMap& members);
 
-}  // namespace atrest::rehearse
+}  // namespace atrest::analysis

@@ -1,0 +1,332 @@
+#include "harness/tools/analysis/jetstream/config/file_settings.h"
+
+#include <charconv>
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <variant>
+
+#include "reference/base/utf8.h"
+#include "reference/options/go_values.h"
+#include "reference/options/option_table.h"
+
+namespace atrest::analysis {
+namespace {
+
+using server::ConfigArray;
+using server::ConfigMap;
+using server::ConfigMember;
+using server::ConfigValue;
+
+// Valid settings without an effect on what a server loads from its store.
+struct NeutralSettings {
+  int since_minor;
+  std::string_view top_level;
+  std::string_view jetstream;
+};
+constexpr NeutralSettings kNeutralSettings[] = {
+    {0,
+     "listen client_advertise port host net debug trace trace_verbose logtime mappings maps "
+     "disable_sublist_cache no_sublist_cache authorization http https http_port monitor_port "
+     "https_port http_base_path logfile log_file logfile_size_limit log_size_limit syslog "
+     "remote_syslog pidfile pid_file ports_file_dir prof_port max_control_line max_connections "
+     "max_conn max_traced_msg_len max_subscriptions max_subs max_sub_tokens "
+     "max_subscription_tokens ping_interval ping_max tls ocsp allow_non_tls write_deadline "
+     "lame_duck_duration lame_duck_grace_period resolver account_resolver accounts_resolver "
+     "resolver_tls resolver_preload resolver_pinned_accounts no_auth_user no_system_account "
+     "no_system no_sys_acc no_header_support connect_error_reports reconnect_error_reports "
+     "websocket ws mqtt server_tags default_js_domain",
+     "unique_tag max_outstanding_catchup"},
+    {10,
+     "log_max_num logfile_max_num logtime_utc ocsp_cache max_closed_clients "
+     "no_fast_producer_stall prof_block_rate",
+     "sync sync_interval request_queue_limit"},
+    {11, "default_sentinel trace_headers write_timeout",
+     "max_buffered_msgs max_buffered_size meta_compact meta_compact_size strict"},
+    {12, "proxies proxy_protocol server_metadata", "max_concurrent_io meta_compact_sync"},
+    {14, "feature_flags", "info_queue_limit"},
+};
+
+// A size in a string ends in K, M, G or T, each a power of 1024.
+std::optional<int64_t> ParseStorageSize(const std::string& text) {
+  if (text.empty()) return 0;
+  const size_t unit = std::string_view("KMGT").find(text.back());
+  const char* end = text.data() + text.size() - 1;
+  int64_t number = 0;
+  const auto parsed = std::from_chars(text.data(), end, number);
+  if (unit == std::string_view::npos || parsed.ec != std::errc() || parsed.ptr != end) return {};
+  int64_t size = 0;
+  if (__builtin_mul_overflow(number, int64_t{1} << (10 * (unit + 1)), &size)) return {};
+  return size;
+}
+
+class SettingsReader {
+ public:
+  explicit SettingsReader(ServerConfig& config) : config_(config) {}
+
+  void ReadTopLevel(const ConfigMember& member) {
+    if (IsSetting(member, "jetstream")) {
+      config_.has_jetstream = Switch(member);
+      for (const ConfigMember& setting : MembersIfMap(member.value)) ReadJetstream(setting);
+    } else if (IsSetting(member, "store_dir storedir")) {
+      ReadStoreDir(member);
+    } else if (IsSetting(member, "accounts")) {
+      ReadAccounts(member);
+    } else if (IsSetting(member, "system_account system")) {
+      config_.system_account = Text(member);
+    } else if (IsSetting(member, "server_name")) {
+      config_.server_name = Text(member);
+    } else if (IsSetting(member, "max_payload")) {
+      config_.max_payload = Number(member);
+      if (*config_.max_payload > std::numeric_limits<int32_t>::max()) Refuse(member, "is too big");
+    } else if (IsSetting(member, "max_pending")) {
+      config_.max_pending = Number(member);
+    } else if (IsSetting(member, "cluster")) {
+      config_.has_cluster_port = HasPort(member);
+      for (const ConfigMember& setting : Section(member)) {
+        if (IsSetting(setting, "name")) config_.cluster_name = Text(setting);
+      }
+    } else if (IsSetting(member, "gateway")) {
+      config_.has_gateway_port = HasPort(member);
+      for (const ConfigMember& setting : Section(member)) {
+        if (IsSetting(setting, "name")) gateway_name_ = Text(setting);
+      }
+    } else if (IsSetting(member, "leaf leafnodes")) {
+      ReadLeafRemotes(member);
+    } else if (IsSetting(member,
+                         "operator operators root roots root_operator root_operators trusted "
+                         "trusted_keys")) {
+      config_.is_operator_mode = true;
+    } else {
+      ReadOther(member, &NeutralSettings::top_level, "");
+    }
+  }
+
+  // A cluster without a name takes that of its gateway.
+  void Finish() {
+    if (config_.cluster_name.empty()) config_.cluster_name = gateway_name_;
+  }
+
+ private:
+  void Refuse(const ConfigMember& member, const std::string& why) {
+    if (!config_.refusal.empty()) return;
+    config_.refusal =
+        "the setting \"" + member.key + "\" on line " + std::to_string(member.at.line) + " " + why;
+  }
+
+  template <typename T>
+  T ValueOf(const ConfigMember& member, const char* expected) {
+    if (const T* value = std::get_if<T>(&member.value.data)) return *value;
+    Refuse(member, std::string("must be ") + expected);
+    return T();
+  }
+  std::string Text(const ConfigMember& member) { return ValueOf<std::string>(member, "a string"); }
+  int64_t Number(const ConfigMember& member) { return ValueOf<int64_t>(member, "an integer"); }
+  bool Flag(const ConfigMember& member) { return ValueOf<bool>(member, "true or false"); }
+
+  static const ConfigMap& MembersIfMap(const ConfigValue& value) {
+    static const ConfigMap kNone;
+    const auto* members = std::get_if<ConfigMap>(&value.data);
+    return members == nullptr ? kNone : *members;
+  }
+
+  const ConfigMap& Section(const ConfigMember& member) {
+    if (!std::holds_alternative<ConfigMap>(member.value.data)) Refuse(member, "must be a section");
+    return MembersIfMap(member.value);
+  }
+
+  // JetStream is switched by a Boolean, by a word, or by having a section.
+  bool Switch(const ConfigMember& member) {
+    if (std::holds_alternative<ConfigMap>(member.value.data)) return true;
+    if (const auto* is_on = std::get_if<bool>(&member.value.data)) return *is_on;
+    const std::string word = ToLower(Text(member));
+    const bool is_on = word == "enable" || word == "enabled";
+    if (!is_on && word != "disable" && word != "disabled")
+      Refuse(member, "must be enabled or disabled");
+    return is_on;
+  }
+
+  int64_t Size(const ConfigMember& member) {
+    const auto* text = std::get_if<std::string>(&member.value.data);
+    if (text == nullptr) return Number(member);
+    const auto size = ParseStorageSize(*text);
+    if (!size) Refuse(member, "must be a number, or a string that ends in K, M, G or T");
+    return size.value_or(0);
+  }
+
+  int64_t DurationNs(const ConfigMember& member) {
+    const auto duration = server::ParseGoDuration(Text(member));
+    if (duration.ok()) return duration.value();
+    Refuse(member, "must be a duration, such as \"2m\"");
+    return 0;
+  }
+
+  // A server ignores a cluster or gateway section that has no port.
+  bool HasPort(const ConfigMember& section) {
+    bool has_port = false;
+    for (const ConfigMember& member : Section(section)) {
+      if (!IsSetting(member, "listen port")) continue;
+      const auto* address = std::get_if<std::string>(&member.value.data);
+      has_port = has_port || (address != nullptr ? NamesPort(*address) : Number(member) != 0);
+    }
+    return has_port;
+  }
+
+  void ReadOther(const ConfigMember& member, std::string_view NeutralSettings::*names,
+                 const std::string& prefix) {
+    for (const NeutralSettings& row : kNeutralSettings) {
+      if (!IsSetting(member, row.*names)) continue;
+      if (row.since_minor > 0 && !member.is_variable)
+        config_.recent_settings.push_back({member.key, row.since_minor});
+      return;
+    }
+    NoteUnknown(member, prefix);
+  }
+
+  // The setting is a typing error, unless a release that atrest does not know has it.
+  void NoteUnknown(const ConfigMember& member, const std::string& prefix) {
+    if (!member.is_variable) config_.not_understood.push_back(prefix + member.key);
+  }
+
+  void ReadStoreDir(const ConfigMember& member) {
+    if (!config_.store_dir.empty()) Refuse(member, "sets the store directory a second time");
+    config_.store_dir = Text(member);
+  }
+
+  void ReadJetstream(const ConfigMember& member) {
+    constexpr int kPreviousKeySince = 10;
+    if (IsSetting(member, "store store_dir storedir")) {
+      ReadStoreDir(member);
+    } else if (IsSetting(member, "enable enabled")) {
+      config_.has_jetstream = Flag(member);
+    } else if (IsSetting(member, "key ek encryption_key")) {
+      ReadKey(member, config_.encryption.key);
+    } else if (IsSetting(member, "prev_key prev_ek prev_encryption_key")) {
+      ReadKey(member, config_.encryption.previous_key);
+      config_.recent_settings.push_back({member.key, kPreviousKeySince});
+    } else if (IsSetting(member, "cipher")) {
+      const std::string cipher = ToLower(Text(member));
+      if (!server::HasWord("aes chacha chachapoly", cipher))
+        Refuse(member, "must be aes or chacha");
+      config_.encryption.cipher = cipher == "aes" ? "aes" : "chacha";
+    } else if (IsSetting(member, "max_file_store max_file")) {
+      const int64_t size = Size(member);
+      if (size >= 0) config_.max_file_store = size;
+    } else if (IsSetting(member, "max_memory_store max_mem_store max_mem")) {
+      Size(member);
+    } else if (IsSetting(member, "domain")) {
+      if (Text(member).find_first_of(" \t\r\n\f.*>") != std::string::npos)
+        Refuse(member, "is not a valid domain name");
+    } else if (IsSetting(member, "extension_hint")) {
+      config_.extends_domain = ToLower(Text(member)) == "will_extend";
+    } else if (IsSetting(member, "limits")) {
+      for (const ConfigMember& limit : Section(member)) ReadServerLimit(limit);
+    } else {
+      ReadOther(member, &NeutralSettings::jetstream, "jetstream.");
+    }
+  }
+
+  // The server visits the settings in a random order, so either of two synonyms may win.
+  void ReadKey(const ConfigMember& member, std::optional<std::string>& key) {
+    const std::string text = Text(member);
+    if (key && *key != text)
+      config_.not_understood.push_back("jetstream." + member.key + " (set twice, differently)");
+    key = text;
+  }
+
+  void ReadServerLimit(const ConfigMember& member) {
+    if (IsSetting(member, "max_ack_pending")) {
+      config_.max_ack_pending = Number(member);
+    } else if (IsSetting(member, "max_request_batch")) {
+      config_.max_request_batch = Number(member);
+    } else if (IsSetting(member, "duplicate_window")) {
+      config_.max_duplicate_window_ns = DurationNs(member);
+    } else if (!IsSetting(member, "max_ha_assets batch")) {
+      NoteUnknown(member, "jetstream.limits.");
+    }
+  }
+
+  void ReadAccounts(const ConfigMember& section) {
+    if (const auto* names = std::get_if<ConfigArray>(&section.value.data)) {
+      for (const ConfigValue& name : *names)
+        config_.accounts[Text({section.key, name, section.at})];
+    } else {
+      for (const ConfigMember& account : Section(section)) {
+        if (!account.is_variable) ReadAccount(account);
+      }
+    }
+    if (config_.accounts.contains(kGlobalAccount)) Refuse(section, "has the reserved account $G");
+  }
+
+  void ReadAccount(const ConfigMember& section) {
+    AccountConfig& account = config_.accounts[section.key];
+    const std::string prefix = "accounts." + section.key + ".";
+    for (const ConfigMember& member : Section(section)) {
+      if (IsSetting(member, "jetstream")) {
+        account.has_jetstream = Switch(member);
+        for (const ConfigMember& limit : MembersIfMap(member.value))
+          ReadAccountLimit(limit, prefix + "jetstream.", account);
+      } else if (!IsSetting(member,
+                            "nkey imports exports users default_permissions mappings maps limits "
+                            "msg_trace trace_dest")) {
+        NoteUnknown(member, prefix);
+      }
+    }
+  }
+
+  void ReadAccountLimit(const ConfigMember& member, const std::string& prefix,
+                        AccountConfig& account) {
+    if (IsSetting(member, "max_store max_file max_disk store disk")) {
+      account.max_store = Number(member);
+    } else if (IsSetting(member, "max_streams streams")) {
+      account.max_streams = Number(member);
+    } else if (IsSetting(member, "max_consumers consumers")) {
+      account.max_consumers = Number(member);
+    } else if (IsSetting(member, "max_bytes_required max_stream_bytes max_bytes")) {
+      account.requires_max_bytes = Flag(member);
+    } else if (IsSetting(member, "disk_max_stream_bytes store_max_stream_bytes")) {
+      account.max_stream_bytes = Number(member);
+    } else if (IsSetting(member, "max_ack_pending")) {
+      account.max_ack_pending = Number(member);
+    } else if (IsSetting(member,
+                         "max_memory max_mem mem memory mem_max_stream_bytes "
+                         "memory_max_stream_bytes")) {
+      Number(member);
+    } else if (!IsSetting(member, "cluster_traffic")) {
+      NoteUnknown(member, prefix);
+    }
+  }
+
+  void ReadLeafRemotes(const ConfigMember& section) {
+    for (const ConfigMember& member : Section(section)) {
+      const auto* remotes = std::get_if<ConfigArray>(&member.value.data);
+      if (remotes == nullptr || !IsSetting(member, "remotes")) continue;
+      for (const ConfigValue& remote : *remotes) {
+        for (const ConfigMember& setting : MembersIfMap(remote)) {
+          if (IsSetting(setting, "account local")) config_.leaf_accounts.push_back(Text(setting));
+        }
+      }
+    }
+  }
+
+  ServerConfig& config_;
+  std::string gateway_name_;
+};
+
+}  // namespace
+
+bool IsSetting(const ConfigMember& member, std::string_view names) {
+  return server::HasWord(names, ToLower(member.key));
+}
+
+bool NamesPort(const std::string& address) {
+  return address.find_first_not_of("0/", address.rfind(':') + 1) != std::string::npos;
+}
+
+void ApplyFileSettings(const ConfigMap& members, ServerConfig& config) {
+  SettingsReader reader(config);
+  for (const ConfigMember& member : members) reader.ReadTopLevel(member);
+  reader.Finish();
+}
+
+}  // namespace atrest::analysis

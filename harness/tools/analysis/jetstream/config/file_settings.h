@@ -1,0 +1,22 @@
+// Applies the members of a parsed nats-server configuration file to a ServerConfig.
+// Errors: the first setting that the server would reject becomes ServerConfig::refusal.
+// Threads: pure functions.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "harness/tools/analysis/jetstream/config/server_config.h"
+#include "reference/options/nats_config.h"
+
+namespace atrest::analysis {
+
+void ApplyFileSettings(const server::ConfigMap& members, ServerConfig& config);
+
+// Whether the key of MEMBER, in any case, is one of NAMES, which are separated by spaces.
+bool IsSetting(const server::ConfigMember& member, std::string_view names);
+
+// Whether an address such as "host:6222" or "nats://host:6222" makes a server listen.
+bool NamesPort(const std::string& address);
+
+}  // namespace atrest::analysis

@@ -1,0 +1,148 @@
+#include "harness/tools/analysis/jetstream/config/server_config.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <string_view>
+#include <system_error>
+#include <utility>
+#include <variant>
+
+#include "harness/base/input_file.h"
+#include "harness/tools/analysis/jetstream/config/config_text.h"
+#include "harness/tools/analysis/jetstream/config/file_settings.h"
+#include "reference/base/assign.h"
+#include "reference/options/go_flags.h"
+#include "reference/options/option_table.h"
+
+namespace atrest::analysis {
+namespace {
+
+using server::GoKind;
+using server::HasWord;
+
+constexpr int64_t kDefaultMaxPayload = 1 << 20;
+constexpr int64_t kDefaultMaxPending = 64 << 20;
+
+std::optional<GoKind> KindOfServerFlag(std::string_view name) {
+  if (HasWord("h help D debug V VV trace DV DVV T logtime logtime_utc t s syslog version v "
+              "no_advertise help_tls tls tlsverify js jetstream",
+              name))
+    return GoKind::kBool;
+  if (HasWord("port p m http_port ms https_port log_size_limit profile connect_retries "
+              "max_traced_msg_len",
+              name))
+    return GoKind::kInt;
+  if (HasWord("n name server_name addr a net client_advertise user pass auth c config sl signal P "
+              "pid ports_file_dir l log r remote_syslog routes cluster cluster_listen "
+              "cluster_advertise cluster_name tlscert tlskey tlscacert sd store_dir",
+              name))
+    return GoKind::kString;
+  return std::nullopt;
+}
+
+Status ApplyServerFlags(const std::vector<std::string>& options, ServerConfig& config) {
+  const auto set = [&](std::string_view name, const server::GoValue& value) {
+    if (HasWord("js jetstream", name)) config.has_jetstream = std::get<bool>(value);
+    const auto* text = std::get_if<std::string>(&value);
+    if (text == nullptr) return Status();
+    if (HasWord("c config", name)) config.file = *text;
+    if (HasWord("sd store_dir", name)) config.store_dir = *text;
+    if (HasWord("n name server_name", name)) config.server_name = *text;
+    if (HasWord("cluster cluster_listen", name)) config.has_cluster_port = NamesPort(*text);
+    if (name == "cluster_name") config.cluster_name = *text;
+    return Status();
+  };
+  ATREST_ASSIGN(const auto rest, server::ParseGoFlags(options, {KindOfServerFlag, set}));
+  // The word itself may be the value of a secret.
+  return rest.empty() ? Status() : Status(Code::kInvalid, "an argument is not an option");
+}
+
+std::string SystemAccountOf(const ServerConfig& config) {
+  return config.system_account.empty() ? "$SYS" : config.system_account;
+}
+
+// The checks that a server makes only when it starts, and not with -t.
+std::string RefusalAtStart(const ServerConfig& config) {
+  const int64_t payload = config.max_payload.value_or(0);
+  const int64_t pending = config.max_pending.value_or(0);
+  if ((payload == 0 ? kDefaultMaxPayload : payload) > (pending == 0 ? kDefaultMaxPending : pending))
+    return "max_payload cannot be higher than max_pending";
+  if (config.is_operator_mode && !config.accounts.empty())
+    return "an operator does not allow accounts to be configured directly";
+  const auto system = config.accounts.find(SystemAccountOf(config));
+  if (system == config.accounts.end() && SystemAccountOf(config) != "$SYS" &&
+      !config.is_operator_mode)
+    return "the system_account is not among the accounts";
+  if (!config.has_jetstream) return "";
+  if (system != config.accounts.end() && system->second.has_jetstream)
+    return "JetStream cannot be enabled on the system account";
+  return "";
+}
+
+}  // namespace
+
+std::string ServerConfig::ClusteredBy() const {
+  if (has_cluster_port) return "the cluster";
+  if (has_gateway_port) return "the gateway";
+  const bool shares_system =
+      std::ranges::find(leaf_accounts, SystemAccountOf(*this)) != leaf_accounts.end();
+  return extends_domain && shares_system ? "the leaf node connection of the system account" : "";
+}
+
+std::optional<AccountConfig> ServerConfig::AccountNamed(const std::string& account) const {
+  if (!has_jetstream) return AccountConfig();
+  if (is_operator_mode && account != kGlobalAccount) return std::nullopt;
+  if (const auto found = accounts.find(account); found != accounts.end()) return found->second;
+  // The global account has JetStream only if there is no other account but the system account.
+  AccountConfig implicit;
+  implicit.has_jetstream = account == kGlobalAccount && !is_operator_mode &&
+                           accounts.size() == accounts.count(SystemAccountOf(*this));
+  return implicit;
+}
+
+std::string ServerConfig::RefusalBy(int minor) const {
+  if (!refusal.empty()) return refusal;
+  for (const RecentSetting& setting : recent_settings) {
+    if (minor < setting.since_minor) {
+      return "the setting \"" + setting.name + "\" needs nats-server 2." +
+             std::to_string(setting.since_minor) + " or later";
+    }
+  }
+  return "";
+}
+
+Result<ServerConfig> ReadServerConfig(const std::vector<std::string>& options,
+                                      const std::string& file) {
+  // Like the server, this reads the options twice: to find the file, and to override it.
+  ServerConfig named;
+  const Status parsed = ApplyServerFlags(options, named);
+  const std::string path = file.empty() ? named.file : file;
+  ServerConfig config;
+  config.refusal = parsed.message();
+  if (!path.empty()) {
+    ATREST_TRY(input::ReadFile(path, kConfigFileMax).status());
+    const auto members = ReadConfigFile(path);
+    if (members.ok()) ApplyFileSettings(members.value(), config);
+    if (config.refusal.empty()) config.refusal = members.status().message();
+  }
+  if (parsed.ok()) ATREST_TRY(ApplyServerFlags(options, config));
+  config.file = path;
+  if (config.refusal.empty()) config.refusal = RefusalAtStart(config);
+  return config;
+}
+
+StoreDirMatch MatchStoreDir(const ServerConfig& config, const std::string& store) {
+  namespace fs = std::filesystem;
+  if (config.store_dir.empty()) return StoreDirMatch::kUnset;
+  std::error_code error;
+  for (const fs::path& base : {fs::path(), fs::path(config.file).parent_path()}) {
+    const fs::path directory = base / config.store_dir;
+    if (!fs::is_directory(directory, error)) continue;
+    const bool is_same =
+        fs::equivalent(directory / "jetstream", fs::path(store) / "jetstream", error);
+    return is_same ? StoreDirMatch::kSame : StoreDirMatch::kOther;
+  }
+  return StoreDirMatch::kMissing;
+}
+
+}  // namespace atrest::analysis
