@@ -9,15 +9,15 @@
 
 #include "harness/stores/format.h"
 #include "harness/tools/analysis/analysis.h"
-#include "harness/tools/analysis/jetstream/server_settings.h"
+#include "harness/tools/analysis/jetstream/config/server_config.h"
 
 namespace atrest::analysis::jetstream {
 
 struct Request {
   Question question = {};
-  // Without settings, the server is taken to fit the store: it has the store's accounts and cipher,
+  // Without a configuration, the server is taken to fit the store: it has the store's accounts and cipher,
   // no limits, and the one given key that decrypts most of the store.
-  std::optional<ServerSettings> settings = {};
+  std::optional<ServerConfig> config = {};
 };
 
 // STORE.files must have been listed with PosixTree::Options::follow_links.
