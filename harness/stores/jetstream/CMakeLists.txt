@@ -1,8 +1,9 @@
 atrest_library(harness_stores_jetstream
-  SOURCES block.cc block_file.cc consumer_state.cc index.cc keyring.cc meta_group.cc named_hash.cc
+  SOURCES block.cc block_file.cc config_check.cc
+          consumer_state.cc index.cc keyring.cc meta_group.cc named_hash.cc
           raft_group.cc s2.cc sealed_file.cc sequence_set.cc side_files.cc store.cc stream_files.cc
           stream_folders.cc streams.cc surveyed.cc writer.cc
-  TESTS block_test.cc s2_test.cc
+  TESTS block_test.cc config_check_test.cc s2_test.cc
   DEPS harness_base harness_stores reference_base reference_env atrest::highwayhash
        nlohmann_json::nlohmann_json OpenSSL::Crypto
   LABELS codec)
