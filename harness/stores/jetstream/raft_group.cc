@@ -19,34 +19,6 @@ std::string IdOf(ByteView bytes) {
   return std::string(text.substr(0, text.find('\0')));
 }
 
-std::optional<StreamSnapshot> ReadStreamSnapshot(ByteView data) {
-  constexpr uint8_t kStreamMagic = 42;
-  constexpr uint8_t kStreamVersion = 1;
-  constexpr uint8_t kRunMagic = 33;
-  Cursor from(data);
-  const uint64_t magic = from.Le(1);
-  if (magic != kStreamMagic || from.Le(1) != kStreamVersion) return std::nullopt;
-  StreamSnapshot state;
-  state.messages = from.Uvarint();
-  state.bytes = from.Uvarint();
-  state.first = from.Uvarint();
-  state.last = from.Uvarint();
-  state.failed = from.Uvarint();
-  from.Uvarint();  // how many are deleted
-  while (from.left() > 0 && !from.failed()) {
-    if (from.rest()[0] == kRunMagic) {
-      from.Le(1);
-      const uint64_t first = from.Uvarint();
-      const uint64_t count = from.Uvarint();
-      state.deleted_runs.emplace_back(first, count);
-    } else if (!state.deleted.Read(from)) {
-      return std::nullopt;
-    }
-  }
-  if (from.failed()) return std::nullopt;
-  return state;
-}
-
 std::string JsonIn(ByteView bytes) {
   return ParseJsonMessage(AsText(bytes)).ok() ? std::string(AsText(bytes)) : "";
 }
@@ -146,6 +118,43 @@ std::optional<Peers> ReadPeers(ByteView file) {
   }
   if (from.failed()) return std::nullopt;
   return peers;
+}
+
+std::optional<StreamSnapshot> ReadStreamSnapshot(ByteView data) {
+  constexpr uint8_t kStreamMagic = 42;
+  constexpr uint8_t kStreamVersion = 1;
+  constexpr uint8_t kVersionWithSources = 2;
+  constexpr uint8_t kRunMagic = 33;
+  Cursor from(data);
+  const uint64_t magic = from.Le(1);
+  const uint64_t version = from.Le(1);
+  if (magic != kStreamMagic || (version != kStreamVersion && version != kVersionWithSources))
+    return std::nullopt;
+  StreamSnapshot state;
+  state.messages = from.Uvarint();
+  state.bytes = from.Uvarint();
+  state.first = from.Uvarint();
+  state.last = from.Uvarint();
+  state.failed = from.Uvarint();
+  const uint64_t sources = version == kVersionWithSources ? from.Uvarint() : 0;
+  for (uint64_t i = 0; i < sources && !from.failed(); ++i) {
+    from.Take(from.Uvarint());  // The name of the source,
+    from.Uvarint();             // its sequence,
+    from.Take(from.Uvarint());  // and its identity.
+  }
+  from.Uvarint();  // how many are deleted
+  while (from.left() > 0 && !from.failed()) {
+    if (from.rest()[0] == kRunMagic) {
+      from.Le(1);
+      const uint64_t first = from.Uvarint();
+      const uint64_t count = from.Uvarint();
+      state.deleted_runs.emplace_back(first, count);
+    } else if (!state.deleted.Read(from)) {
+      return std::nullopt;
+    }
+  }
+  if (from.failed()) return std::nullopt;
+  return state;
 }
 
 std::optional<Snapshot> ReadSnapshot(const std::string& group, ByteView file) {

@@ -43,6 +43,7 @@ struct StreamSnapshot {
   SequenceSet deleted;
   std::vector<std::pair<uint64_t, uint64_t>> deleted_runs;  // first and count
 };
+std::optional<StreamSnapshot> ReadStreamSnapshot(ByteView data);
 
 // One of the last three is set, as far as the contents are known.
 struct Snapshot {

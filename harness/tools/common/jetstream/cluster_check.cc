@@ -12,6 +12,7 @@ namespace {
 
 namespace fs = std::filesystem;
 using stores::jetstream::Assignments;
+using Stored = std::map<std::string, std::set<std::string>>;
 
 constexpr size_t kNamesMax = 10;
 // ACCOUNT/streams/STREAM/ and ACCOUNT/_js_/GROUP/
@@ -35,7 +36,7 @@ bool HasRaftDirectory(const fs::path& node) {
 }
 
 // The streams and consumers of STORED that ASSIGNED lacks, as a list for people.
-std::string ListUnassigned(const Assignments& stored, const Assignments& assigned) {
+std::string ListUnassigned(const Stored& stored, const Assignments& assigned) {
   std::string list;
   size_t count = 0;
   const auto add = [&](const std::string& name) {
@@ -48,7 +49,7 @@ std::string ListUnassigned(const Assignments& stored, const Assignments& assigne
       continue;
     }
     for (const std::string& consumer : consumers) {
-      if (!known->second.contains(consumer)) add("consumer " + stream + "/" + consumer);
+      if (!known->second.consumers.contains(consumer)) add("consumer " + stream + "/" + consumer);
     }
   }
   return count > kNamesMax ? list + " and " + std::to_string(count - kNamesMax) + " more" : list;
@@ -69,9 +70,10 @@ Status ClusterCheck::Add(const StreamCopy& copy) {
   if (folder.is_raft) {
     node.is_clustered = true;
     if (folder.name != stores::jetstream::kMetaGroupName) return {};
-    ATREST_ASSIGN(auto group, ReadMetaGroup(*copy.store, folder, copy.files));
-    node.metadata.push_back(
-        {folder.path.substr(0, folder.path.size() - 1), std::move(group.assignments), group.loss});
+    auto group = stores::jetstream::ReadMetaGroup({&copy.store->tree, folder, copy.files});
+    if (!group.log.unknown.empty()) group.log.loss = group.log.unknown + " has an unknown format";
+    node.metadata.push_back({folder.path.substr(0, folder.path.size() - 1),
+                             std::move(group.assignments), group.log.loss});
     return {};
   }
   const nlohmann::json replicas = SettingOf(copy.files.meta.json, "num_replicas");

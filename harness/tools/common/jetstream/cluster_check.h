@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,8 +30,9 @@ class ClusterCheck {
   };
   struct Node {
     bool is_clustered = false;
-    stores::jetstream::Assignments stored;  // the streams on its disk, and their durable consumers
-    std::vector<Metadata> metadata;         // several if the system account was renamed
+    // The streams on its disk, and their durable consumers.
+    std::map<std::string, std::set<std::string>> stored;
+    std::vector<Metadata> metadata;  // several if the system account was renamed
   };
 
   std::map<std::string, Node> nodes_;  // by the directory that holds the accounts

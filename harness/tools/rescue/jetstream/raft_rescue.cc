@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cctype>
 
+#include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/tools/common/jetstream/index_writer.h"
 #include "harness/tools/common/jetstream/stream_writer.h"
-#include "reference/base/assign.h"
 
 namespace atrest::rescue {
 namespace {
@@ -13,7 +13,10 @@ namespace {
 using stores::jetstream::KeyFile;
 using stores::jetstream::MetaGroup;
 using stores::jetstream::Peers;
+using stores::jetstream::RaftFolder;
 using stores::jetstream::RaftGroup;
+using stores::jetstream::RaftLog;
+using stores::jetstream::RaftLogState;
 using stores::jetstream::SnapshotIndexOf;
 
 constexpr size_t kPeerIdBytes = 8;
@@ -47,15 +50,20 @@ Bytes EncodePeers(const Peers& peers) {
   return file;
 }
 
-// The file without which the group of a stream or consumer is unusable; "" if there is none.
-std::string FindUnusableFile(const StreamCopy& group, const RaftGroup& raft) {
-  for (const auto& [number, key] : group.files.block_keys) {
-    if (!key.opened && group.folder.blocks.contains(number)) return key.path;
+// The state of the log of a stream or consumer, and the last membership that it records.
+MetaGroup ReadDataGroup(const RaftFolder& folder) {
+  MetaGroup group;
+  RaftLog log(folder);
+  if (log.snapshot()) group.peers = log.snapshot()->peers;
+  while (log.Next()) {
+    const auto& parts = log.entry().parts;
+    for (size_t i = 0; i < parts.types.size() && !log.entry().follows_gap; ++i) {
+      if (parts.types[i] == stores::jetstream::kPeerStateEntry)
+        group.peers = stores::jetstream::ReadPeers(parts.data[i]);
+    }
   }
-  for (const auto& [path, entry] : group.folder.files) {
-    if (SnapshotIndexOf(path) && IsDamaged(group, raft, path)) return entry.path;
-  }
-  return "";
+  group.log = log.state();
+  return group;
 }
 
 }  // namespace
@@ -63,8 +71,28 @@ std::string FindUnusableFile(const StreamCopy& group, const RaftGroup& raft) {
 Status RaftRescue::Write(const StreamCopy& group) {
   for (const std::string& path : group.repaired)
     findings_.repaired.push_back("corrected a flipped bit in " + path);
-  return group.folder.name == stores::jetstream::kMetaGroupName ? WriteMetaGroup(group)
-                                                                : WriteDataGroup(group);
+  const RaftGroup raft = ReadRaftGroup(group.store->tree, group.folder);
+  if (stores::jetstream::IsGroupInMemory(group.folder)) return CopyMemoryGroup(group, raft);
+  const RaftFolder folder{&group.store->tree, group.folder, group.files};
+  const bool is_metadata = group.folder.name == stores::jetstream::kMetaGroupName;
+  const MetaGroup read = is_metadata ? ReadMetaGroup(folder) : ReadDataGroup(folder);
+  const RaftLogState& log = read.log;
+  if (!is_metadata && !log.loss.empty()) {
+    findings_.to_check.push_back(
+        "The Raft group " + group.folder.name +
+        (log.last_index == 0 ? " was left out" : " ends early") + " because " + log.loss +
+        ". Changes that were only in its log are lost unless another node has them");
+    if (log.last_index == 0) return {};
+  }
+  // What is left of the group is written in a form that lets the node catch up with the others.
+  ATREST_TRY(WritePeersAndTerm(group, raft, read));
+  if (!log.snapshot.empty()) ATREST_TRY(CopyFile(group, log.snapshot));
+  for (const auto& [path, entry] : group.folder.files) {
+    if (SnapshotIndexOf(path) && IsDamaged(group, raft, path) && log.loss.empty())
+      findings_.repaired.push_back("left out " + entry.path + ", which is damaged and not needed");
+  }
+  if (raft.commit && *raft.commit <= log.last_index) ATREST_TRY(CopyFile(group, "commit.idx"));
+  return log.is_intact ? CopyLog(group) : RewriteLog(group, folder, log);
 }
 
 Status RaftRescue::CopyFile(const StreamCopy& group, const std::string& path) {
@@ -105,50 +133,27 @@ Status RaftRescue::CopyLog(const StreamCopy& group) {
   return {};
 }
 
-Status RaftRescue::WriteDataGroup(const StreamCopy& group) {
-  const RaftGroup raft = ReadRaftGroup(group.store->tree, group.folder);
-  if (const std::string file = FindUnusableFile(group, raft); !file.empty()) {
-    findings_.to_check.push_back(
-        "The Raft group " + group.folder.name + " was left out because " + file +
-        " is damaged or needs another key. Changes that were only in its log are lost unless "
-        "another node has them");
-    return {};
-  }
+Status RaftRescue::CopyMemoryGroup(const StreamCopy& group, const RaftGroup& raft) {
   for (const auto& [path, entry] : group.folder.files) {
-    if (path.starts_with("msgs/") || path.starts_with("meta.")) continue;
     if (IsDamaged(group, raft, path)) {
       findings_.repaired.push_back(entry.path + " is damaged; the server will create a new one");
     } else {
       ATREST_TRY(CopyFile(group, path));
     }
   }
-  return CopyLog(group);
+  return {};
 }
 
-// ClusterCheck reports what the metadata has lost. This writes what is left of it in a form that
-// lets the node catch up with the others.
-Status RaftRescue::WriteMetaGroup(const StreamCopy& group) {
-  ATREST_ASSIGN(const MetaGroup meta, ReadMetaGroup(*group.store, group.folder, group.files));
-  const RaftGroup raft = ReadRaftGroup(group.store->tree, group.folder);
-  ATREST_TRY(WritePeersAndTerm(group, raft, meta));
-  if (!meta.snapshot.empty()) ATREST_TRY(CopyFile(group, meta.snapshot));
-  for (const auto& [path, entry] : group.folder.files) {
-    if (SnapshotIndexOf(path) && IsDamaged(group, raft, path) && meta.loss.empty())
-      findings_.repaired.push_back("left out " + entry.path + ", which is damaged and not needed");
-  }
-  if (raft.commit && *raft.commit <= meta.last_index) ATREST_TRY(CopyFile(group, "commit.idx"));
-  return meta.is_log_intact ? CopyLog(group) : RewriteLog(group, meta);
-}
-
-Status RaftRescue::RewriteLog(const StreamCopy& group, const MetaGroup& meta) {
-  if (meta.last_index == 0) return {};
+Status RaftRescue::RewriteLog(const StreamCopy& group, const RaftFolder& folder,
+                              const RaftLogState& state) {
+  if (state.last_index == 0) return {};
   const std::string target = TargetOf(group);
   const std::string& name = group.folder.name;
   JetstreamSealer* const sealer = group.is_sealed() ? sealer_ : nullptr;
   // Servers encrypt Raft logs with ChaCha20, whichever cipher is configured.
   constexpr stores::Cipher kCipher = stores::Cipher::kChaCha;
   std::optional<stores::jetstream::Seed> seed;
-  Bytes configuration = ToBytes("{}");
+  Bytes configuration = ToBytes(group.files.meta.json.empty() ? "{}" : group.files.meta.json);
   if (sealer != nullptr) {
     seed = sealer->NewSeed(kCipher);
     configuration = sealer->Seal(*seed, configuration);
@@ -156,16 +161,20 @@ Status RaftRescue::RewriteLog(const StreamCopy& group, const MetaGroup& meta) {
   }
   ATREST_TRY(PutMetafile(out_, target, name, configuration));
   StreamWriter writer(out_, {target, name, name}, sealer, kCipher, 1);
-  for (const stores::jetstream::MetaLogEntry& entry : meta.log) {
+  for (RaftLog log(folder); log.Next() && !log.entry().follows_gap;) {
+    const stores::jetstream::RaftEntry& entry = log.entry();
     stores::FoundMessage record;
     record.sequence = entry.index;
     record.timestamp_ns = entry.timestamp_ns;
     record.payload = entry.payload;
     ATREST_TRY(writer.Add(record));
   }
-  findings_.repaired.push_back("rebuilt the log of the cluster metadata up to entry " +
-                               std::to_string(meta.last_index));
-  return writer.Finish({meta.last_index, 0}, seed);
+  findings_.repaired.push_back("rebuilt the log of " +
+                               (name == stores::jetstream::kMetaGroupName
+                                    ? "the cluster metadata"
+                                    : "the Raft group " + name) +
+                               " up to entry " + std::to_string(state.last_index));
+  return writer.Finish({state.last_index, 0}, seed);
 }
 
 Status RaftRescue::WritePeersAndTerm(const StreamCopy& group, const RaftGroup& raft,
@@ -176,11 +185,11 @@ Status RaftRescue::WritePeersAndTerm(const StreamCopy& group, const RaftGroup& r
     ATREST_TRY(out_.Put(TargetOf(group) + "peers.idx", EncodePeers(*meta.peers)));
     findings_.repaired.push_back("rebuilt " + group.folder.PathOf("peers.idx"));
   }
-  if (raft.term >= meta.last_term && !IsDamaged(group, raft, "tav.idx"))
+  if (raft.term >= meta.log.last_term && !IsDamaged(group, raft, "tav.idx"))
     return CopyFile(group, "tav.idx");
   // A node's term must not be lower than the term of its last entry.
   Bytes term_and_vote;
-  AppendLe(term_and_vote, std::max(raft.term, meta.last_term), 8);
+  AppendLe(term_and_vote, std::max(raft.term, meta.log.last_term), 8);
   AppendLe(term_and_vote, 0, kPeerIdBytes);
   findings_.repaired.push_back("rebuilt " + group.folder.PathOf("tav.idx"));
   return out_.Put(TargetOf(group) + "tav.idx", term_and_vote);

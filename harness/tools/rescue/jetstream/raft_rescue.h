@@ -1,6 +1,6 @@
 // Writes the Raft groups of a cluster node to the new store, under their original system account.
-// Intact files are copied and key files are encrypted with the target key. The group with the
-// cluster metadata is repaired as far as the node's own files allow.
+// Intact files are copied and key files are encrypted with the target key. A damaged group is
+// repaired as far as the node's own files allow.
 // Errors: a Status of the disk. Repairs and losses go to the report.
 // Ownership: all is borrowed. Threads: none shared.
 #pragma once
@@ -28,13 +28,13 @@ class RaftRescue {
   uint64_t reencrypted() const { return reencrypted_; }
 
  private:
-  Status WriteDataGroup(const StreamCopy& group);
-  Status WriteMetaGroup(const StreamCopy& group);
+  Status CopyMemoryGroup(const StreamCopy& group, const stores::jetstream::RaftGroup& raft);
   Status CopyFile(const StreamCopy& group, const std::string& path);
   Status CopyKeyFile(const StreamCopy& group, const std::string& path,
                      const stores::jetstream::KeyFile& key, const std::string& suffix);
   Status CopyLog(const StreamCopy& group);
-  Status RewriteLog(const StreamCopy& group, const stores::jetstream::MetaGroup& meta);
+  Status RewriteLog(const StreamCopy& group, const stores::jetstream::RaftFolder& folder,
+                    const stores::jetstream::RaftLogState& state);
   Status WritePeersAndTerm(const StreamCopy& group, const stores::jetstream::RaftGroup& raft,
                            const stores::jetstream::MetaGroup& meta);
 

@@ -51,7 +51,8 @@ class RescuedNode : public testing::TestWithParam<const char*> {
     stores::jetstream::Keyring keyring(keys_);
     for (const auto& folder : stores::jetstream::FoldersOf(store)) {
       if (folder.path == kMetaPath)
-        return ReadMetaGroup(store, folder, ReadStreamFiles(tree, folder, keyring)).value();
+        return stores::jetstream::ReadMetaGroup(
+            {&tree, folder, ReadStreamFiles(tree, folder, keyring)});
     }
     return {};
   }
@@ -106,9 +107,9 @@ TEST_P(RescuedNode, KeepsItsMetadataWithoutMetaKey) {
 }
 
 TEST_P(RescuedNode, GetsAFlippedBitOfItsSnapshotCorrected) {
-  Bytes snapshot = tree_.At(kMetaPath + intact_.snapshot);
+  Bytes snapshot = tree_.At(kMetaPath + intact_.log.snapshot);
   snapshot[100] ^= 4;
-  tree_.Put(kMetaPath + intact_.snapshot, snapshot);
+  tree_.Put(kMetaPath + intact_.log.snapshot, snapshot);
   ExpectComplete();
 }
 
@@ -122,7 +123,7 @@ TEST_P(RescuedNode, GetsItsPeersAndTermBack) {
   const Bytes written = env::ReadWhole(files_, out_->path() + "/" + peers, 100).value();
   EXPECT_THAT(written, testing::UnorderedElementsAreArray(original));
   EXPECT_EQ(LoadLe64(env::ReadWhole(files_, out_->path() + "/" + term, 100).value().data()),
-            intact_.last_term);
+            intact_.log.last_term);
 }
 
 TEST_P(RescuedNode, KeepsItsSnapshotButWarnsIfItsLogIsUnreadable) {
@@ -179,18 +180,20 @@ INSTANTIATE_TEST_SUITE_P(Servers, RescuedNode,
                                          "2.15.1/cluster-aes"));
 
 TEST(MetaOperations, AddAndRemoveStreamsAndConsumers) {
-  Assignments assignments;
+  stores::jetstream::MetaGroup meta;
+  const Assignments& assignments = meta.assignments;
   const auto apply = [&](char code, const std::string& json) {
-    return stores::jetstream::ApplyMetaOperation(AsBytes(code + json), assignments);
+    return stores::jetstream::ApplyMetaOperation(AsBytes(code + json), meta);
   };
   const std::string stream = R"({"client":{"acc":"A","svc":"B"},"stream":{"name":"S"}})";
   const std::string consumer = R"({"client":{"acc":"B"},"stream":"S","name":"C"})";
   EXPECT_TRUE(apply(0, stream) && apply(1, consumer) && apply(11, stream));
-  EXPECT_EQ(assignments, (Assignments{{"B/S", {"C"}}}));
+  EXPECT_TRUE(assignments.at("B/S").consumers.contains("C"));
   EXPECT_TRUE(apply(3, consumer));
-  EXPECT_EQ(assignments, (Assignments{{"B/S", {}}}));
+  EXPECT_THAT(assignments.at("B/S").consumers, IsEmpty());
   EXPECT_TRUE(apply(2, stream));
   EXPECT_THAT(assignments, IsEmpty());
+  EXPECT_THAT(meta.deleted, testing::ElementsAre("B/S", "B/S/C"));
   EXPECT_FALSE(apply(0, "{"));
   EXPECT_FALSE(apply(99, stream));
 }

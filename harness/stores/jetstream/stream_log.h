@@ -1,0 +1,116 @@
+// What the Raft log of a replicated stream adds to its message blocks. Since 2.12 a node writes the
+// blocks late, so after a kill the newest acknowledged messages and deletions are only in the log.
+// A follower of any release may also have stored entries that it has not applied yet.
+// The limits of the stream are not applied here.
+// Errors: none. Damage to the log is part of the result.
+// Memory: one entry of the log, and its deletions. Threads: none shared.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/stores/jetstream/proposal_rules.h"
+
+namespace atrest::stores::jetstream {
+
+// What the message blocks of a stream hold.
+struct StoredStream {
+  using Visitor = std::function<void(uint64_t sequence, std::string_view subject)>;
+
+  Place last = {};     // The highest sequence, even if its message was deleted.
+  uint64_t bytes = 0;  // The size of the block files.
+  // Visits the messages that are not deleted, in ascending order. It is called only for a purge
+  // that keeps a number of messages.
+  std::function<void(const Visitor&)> for_each = {};
+};
+
+// The messages that deletions, purges and rollups have removed.
+class LoggedRemovals {
+ public:
+  void Delete(uint64_t sequence) { deleted_.push_back(sequence); }
+  // FILTER may have wildcards, and is empty for all subjects.
+  void RemoveBefore(const std::string& filter, uint64_t sequence);
+  // Must be called between Delete and Contains.
+  void Sort();
+  bool Contains(uint64_t sequence, std::string_view subject) const;
+
+ private:
+  std::vector<uint64_t> deleted_;
+  std::map<std::string, uint64_t, std::less<>> by_subject_;
+  std::map<std::string, uint64_t> by_filter_;
+};
+
+// Why a message from the log may not be what a cluster serves. Later values are more serious.
+enum class LogDoubt {
+  kNone,
+  kUncommitted,  // The files of this node do not show that the cluster committed it.
+  kUndecided,    // The node may have rejected or changed it, or an earlier entry is missing.
+};
+// A sentence without its full stop; empty for kNone.
+std::string_view DescribeLogDoubt(LogDoubt doubt);
+
+struct LogTail {
+  std::shared_ptr<const RaftFolder> group = {};  // Null if the stream has no Raft log.
+  RaftLogState log = {};
+
+  Place last = {};           // The highest sequence after the log is applied.
+  uint64_t messages = 0;     // That only the log has, including those that it removes again.
+  uint64_t first = 0;        // The sequence of the first of them.
+  uint64_t uncommitted = 0;  // Those among them with LogDoubt::kUncommitted,
+  uint64_t undecided = 0;    // and with LogDoubt::kUndecided.
+  // The first and last sequence of the messages that a snapshot lists and this node does not have.
+  // The node fetches them from another one.
+  std::optional<std::pair<uint64_t, uint64_t>> missing = {};
+
+  // Whether the snapshot or a committed entry removes a message, be it in the log or in a block.
+  bool IsRemoved(uint64_t sequence, std::string_view subject) const;
+  // The same for the entries that are not known to be committed.
+  bool MayBeRemoved(uint64_t sequence, std::string_view subject) const {
+    return uncommitted_removals.Contains(sequence, subject);
+  }
+
+  // The rest is what LogCursor and the two functions above work from.
+  ProposalRules rules = {};
+  Place stored_last = {};
+  uint64_t stored_bytes = 0;
+  uint64_t anchor = 0;  // The number of the operation that wrote `stored_last`; 0 if none did.
+  std::vector<std::pair<uint64_t, uint64_t>> abandoned = {};  // Operations of incomplete batches.
+  StreamSnapshot snapshot = {};
+  LoggedRemovals removals = {};
+  LoggedRemovals uncommitted_removals = {};
+};
+
+// Reads the log of GROUP twice.
+LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules,
+                    const StoredStream& stored);
+
+class LogReplay;
+
+// The messages that only the log has and that it does not remove again, in ascending order.
+class LogCursor {
+ public:
+  // TAIL is borrowed.
+  explicit LogCursor(const LogTail& tail);
+  LogCursor(LogCursor&&) noexcept;
+  ~LogCursor();
+
+  // Returns false at the end.
+  bool Next();
+  // Valid until the next call of Next. Its file is the directory of the Raft group, and its stream
+  // is not set.
+  const FoundMessage& message() const;
+  LogDoubt doubt() const;
+
+ private:
+  const LogTail& tail_;
+  std::unique_ptr<LogReplay> replay_;
+};
+
+}  // namespace atrest::stores::jetstream
