@@ -22,7 +22,26 @@ bool IsZero(ByteView bytes) {
   return bytes[0] == 0 && std::memcmp(bytes.data(), bytes.data() + 1, bytes.size() - 1) == 0;
 }
 
+// The hash does not cover where the headers end. A server stores any header block, so one without a
+// line end is damaged only if DATA, the headers and the payload, has a proper end elsewhere.
+bool HasWrongHeaderSize(ByteView header, ByteView data) {
+  return !header.empty() && !AsText(header).ends_with("\r\n") &&
+         AsText(data).starts_with("NATS/1.0") &&
+         AsText(data).find("\r\n\r\n") != std::string_view::npos;
+}
+
 }  // namespace
+
+bool BeginsLikeRecord(Source& file) {
+  constexpr int64_t kYear2020Ns = 1'577'836'800'000'000'000;
+  if (file.size() < kHeadBytes) return false;
+  const ByteView head = file.At(0, kHeadBytes);
+  const uint32_t size = LoadLe32(head.data()) & ~kHasHeaders;
+  const uint64_t sequence = LoadLe64(&head[4]) & ~(kErased | kTombstone);
+  const auto time = static_cast<int64_t>(LoadLe64(&head[12]));
+  return size >= kRecordBytesMin && size <= kRecordMax && sequence >> 48 == 0 &&
+         (time == 0 || time > kYear2020Ns);
+}
 
 BlockWalk::BlockWalk(Source& file, const std::string& stream, uint64_t number)
     : file_(file),
@@ -70,13 +89,14 @@ std::optional<FoundMessage> BlockWalk::RecordAt(uint64_t offset, std::string& wh
                                                 : FoundKind::kMessage;
   message.sequence = sequence & ~(kErased | kTombstone);
   message.timestamp_ns = static_cast<int64_t>(LoadLe64(&record[12]));
+  end_of_record_ = offset + size;
+  message.is_right = is_trusted_;
+  if (is_trusted_) return message;
   hashed_.assign(record.begin() + 4, record.begin() + kHeadBytes - 2);
   Append(hashed_, AsBytes(message.subject));
   Append(hashed_, rest);
-  // The hash does not cover where the headers end.
-  const bool is_cut = !message.header.empty() && !AsText(message.header).ends_with("\r\n");
-  message.is_right = hash_(hashed_) == LoadLe64(&record[size - kHashBytes]) && !is_cut;
-  end_of_record_ = offset + size;
+  message.is_right = hash_(hashed_) == LoadLe64(&record[size - kHashBytes]) &&
+                     !HasWrongHeaderSize(message.header, rest);
   return message;
 }
 

@@ -18,6 +18,12 @@
 
 namespace atrest::stores::jetstream {
 
+inline constexpr uint64_t kRecordBytesMin = 30;
+
+// Whether the first bytes of FILE could be those of a record, even of one that was cut off.
+// Ciphertext almost never passes.
+bool BeginsLikeRecord(Source& file);
+
 class BlockWalk {
  public:
   // FILE is borrowed. STREAM: its bare name, without the account.
@@ -26,6 +32,8 @@ class BlockWalk {
   // Sets MESSAGE but for its stream, file and is_deleted, or UNREAD likewise, and returns true;
   // false at the end. Views are valid until the next call.
   bool Next(std::optional<FoundMessage>& message, std::optional<Unread>& unread);
+  // Skips the checksums. REQUIRES: another walk has found all records of these bytes intact.
+  void TrustChecksums() { is_trusted_ = true; }
   // Where the next one begins.
   uint64_t at() const { return at_; }
 
@@ -41,6 +49,7 @@ class BlockWalk {
   uint64_t end_of_record_ = 0;  // of the last that was read
   uint64_t last_ = 0;           // the highest sequence of a right record
   uint64_t tries_left_;         // bytes
+  bool is_trusted_ = false;
 };
 
 }  // namespace atrest::stores::jetstream

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/cursor.h"
 #include "reference/base/assign.h"
 
@@ -10,7 +11,6 @@ namespace {
 
 constexpr char kCompressedBlock[] = "cmp\x01";
 constexpr size_t kHeadMax = 4 + 10 + 10;  // with a size and the beginning of an S2 stream
-constexpr size_t kLastHashBytes = 8;
 // A server begins a new block at 8 MiB, and takes no message above 64 MiB.
 constexpr uint64_t kCompressedMax = 128 << 20;
 
@@ -62,6 +62,23 @@ bool IsCompressed(Tree& tree, const TreeEntry& entry, const Seed* seed) {
   return ReadHead(HeadOf(file)).has_value();
 }
 
+bool IsPlaintextBlock(Tree& tree, const TreeEntry& entry, const std::string& stream,
+                      uint64_t number) {
+  TreeEntry head = entry;
+  head.size = std::min<uint64_t>(entry.size, kHeadMax);
+  BlockSource beginning(tree, head, nullptr);
+  if (ReadHead(HeadOf(beginning))) return true;
+  // Almost every encrypted block is told by its first bytes.
+  const bool may_be =
+      head.size == kHeadMax && (LoadLe32(HeadOf(beginning).data()) << 1 >> 1) <= entry.size;
+  if (!may_be) return false;
+  BlockSource file(tree, entry, nullptr);
+  BlockWalk walk(file, stream, number);
+  std::optional<FoundMessage> message;
+  std::optional<Unread> unread;
+  return walk.Next(message, unread) && message && message->is_right;
+}
+
 BlockFile::BlockFile(Tree& tree, const TreeEntry& entry, const Seed* seed)
     : file_(std::make_unique<BlockSource>(tree, entry, seed)) {
   Decompress();
@@ -71,9 +88,16 @@ Source& BlockFile::records() {
   return records_ ? static_cast<Source&>(*records_) : static_cast<Source&>(*file_);
 }
 
+Bytes BlockFile::LastHash() {
+  if (file_->size() < kLastHashBytes) return Bytes(kLastHashBytes);
+  const ByteView hash = file_->At(file_->size() - kLastHashBytes, kLastHashBytes);
+  return Bytes(hash.begin(), hash.end());
+}
+
 bool BlockFile::ReadAhead() {
-  constexpr uint64_t kUsualMax = 8 << 20;
-  if (file_->size() <= kUsualMax) file_->At(0, static_cast<size_t>(file_->size()));
+  constexpr uint64_t kUsualMax = 16 << 20;
+  if (!is_compressed() && file_->size() > kUsualMax) return false;
+  if (!is_compressed()) file_->At(0, static_cast<size_t>(file_->size()));
   return status().ok();
 }
 
@@ -91,7 +115,9 @@ void BlockFile::Decompress() {
     s2_.at += begin;
     // The last record's hash stands behind the stream.
     Append(s2_.bytes, whole.subspan(end));
-    if (s2_.why.empty() && s2_.bytes.size() != compressed->size) {
+    // Some releases of 2.11 and 2.12 store the compressed size in the header.
+    const bool is_compressed_size = compressed->size == whole.size() - begin;
+    if (s2_.why.empty() && s2_.bytes.size() != compressed->size && !is_compressed_size) {
       s2_.why = "the decompressed size does not match the size in the block header";
     }
   }

@@ -16,7 +16,13 @@
 
 namespace atrest::stores::jetstream {
 
+inline constexpr size_t kLastHashBytes = 8;
+
 bool IsCompressed(Tree& tree, const TreeEntry& entry, const Seed* seed);
+
+// Whether the block holds plaintext records of STREAM, whatever key file lies beside it.
+bool IsPlaintextBlock(Tree& tree, const TreeEntry& entry, const std::string& stream,
+                      uint64_t number);
 
 class BlockFile {
  public:
@@ -25,8 +31,11 @@ class BlockFile {
 
   // The records; offsets are those of the decompressed block.
   Source& records();
-  // Reads a block of the usual size at once. False where that fails.
+  // Reads a block of the usual size at once. Returns whether all records are in memory.
   bool ReadAhead();
+  bool is_compressed() const { return records_ != nullptr; }
+  // The last bytes of the decrypted file, which an index repeats; zeros if the file is shorter.
+  Bytes LastHash();
   const Status& status() const { return file_->status(); }
   // The first place that could not be decompressed: "" if there is none.
   const S2Stream& trouble() const { return s2_; }

@@ -1,7 +1,10 @@
 #include "harness/stores/jetstream/index.h"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
+
+#include "reference/base/utf8.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -13,6 +16,18 @@ constexpr uint8_t kBlockVersion = 1;
 constexpr size_t kHashBytesOfIndex = 8;
 
 Bytes Copied(ByteView bytes) { return Bytes(bytes.begin(), bytes.end()); }
+
+bool IsValidInIndex(std::string_view subject) {
+  if (subject.starts_with('.') || subject.ends_with('.')) return false;
+  while (!subject.empty()) {
+    const char first = subject.front();
+    const size_t length = (first & 0x80) == 0 ? 1 : Utf8Length(subject);
+    if (length == 0 || first == '\0' || (first == '.' && subject.starts_with(".."))) return false;
+    if (length == 3 && subject.starts_with("\xEF\xBF\xBD")) return false;
+    subject.remove_prefix(length);
+  }
+  return true;
+}
 
 BlockIndex ReadBlock(Cursor& from, uint8_t version, int64_t base_time) {
   BlockIndex block;
@@ -57,12 +72,16 @@ std::optional<StreamIndex> ReadStreamIndex(ByteView file) {
   index.subject_count = from.Uvarint();
   for (uint64_t i = 0; i < index.subject_count && !from.failed(); ++i) {
     SubjectIndex subject;
-    subject.subject = AsText(from.Take(from.Uvarint()));
+    const std::string_view name = AsText(from.Take(from.Uvarint()));
     subject.messages = from.Uvarint();
     subject.first_block = from.Uvarint();
     const bool has_last = index.version >= 4 || subject.messages > 1;
     subject.last_block = has_last ? from.Uvarint() : subject.first_block;
-    if (index.subjects.size() < kSubjectsMax) index.subjects.push_back(std::move(subject));
+    index.most_per_subject = std::max(index.most_per_subject, subject.messages);
+    index.has_invalid_subject = index.has_invalid_subject || !IsValidInIndex(name);
+    if (index.subjects.size() == kSubjectsMax) continue;
+    subject.subject = name;
+    index.subjects.push_back(std::move(subject));
   }
   const uint64_t blocks = from.Uvarint();
   for (uint64_t i = 0; i < blocks && !from.failed(); ++i) {
@@ -74,6 +93,10 @@ std::optional<StreamIndex> ReadStreamIndex(ByteView file) {
   index.last_hash = Copied(from.Take(kHashBytesOfIndex));
   if (from.failed()) return std::nullopt;
   return index;
+}
+
+bool IsLaterStreamIndex(ByteView file) {
+  return file.size() >= 2 && file[0] == kIndexMagic && file[1] > kIndexVersionMax;
 }
 
 std::optional<BlockIndex> ReadBlockIndex(uint64_t number, ByteView file) {
@@ -91,10 +114,13 @@ std::optional<BlockIndex> ReadBlockIndex(uint64_t number, ByteView file) {
   const uint64_t deleted = from.Uvarint();
   block.last_hash = Copied(from.Take(kHashBytesOfIndex));
   std::vector<uint64_t> sequences;
-  for (uint64_t i = 0; i < deleted && !from.failed(); ++i) {
+  block.is_consistent = block.messages == block.last.sequence - block.first.sequence + 1 - deleted;
+  for (uint64_t i = 0; i < deleted && from.left() > 0; ++i) {
     sequences.push_back(block.first.sequence + from.Uvarint());
   }
-  if (from.failed()) return std::nullopt;
+  const uint64_t span = block.last.sequence - block.first.sequence + 1;
+  const bool is_cut = sequences.size() < deleted && block.messages + sequences.size() < span;
+  if (from.failed() || (is_cut && block.is_consistent)) return std::nullopt;
   std::ranges::sort(sequences);
   for (const uint64_t sequence : sequences) block.deleted.Add(sequence);
   return block;

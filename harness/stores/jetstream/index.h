@@ -28,6 +28,9 @@ struct BlockIndex {
   uint64_t scheduled = 0;  // since version 3
   SequenceSet deleted;     // from the first on, and some that were before it
   Bytes last_hash;         // of N.idx alone
+  // Whether the counts of N.idx add up. After a purge, 2.9 can count more deleted messages than it
+  // lists.
+  bool is_consistent = true;
 
   bool IsRemoved(uint64_t sequence) const;
 };
@@ -50,7 +53,9 @@ struct StreamIndex {
   Place last;
   uint64_t subject_count = 0;
   std::vector<SubjectIndex> subjects;  // the first kSubjectsMax
-  std::vector<BlockIndex> blocks;      // by number
+  uint64_t most_per_subject = 0;
+  bool has_invalid_subject = false;  // A server stores such subjects, but rejects their index.
+  std::vector<BlockIndex> blocks;    // by number
   uint64_t last_block = 0;
   Bytes last_hash;  // of the last record
 
@@ -59,6 +64,8 @@ struct StreamIndex {
 
 // FILE in clear, without the hash behind it.
 std::optional<StreamIndex> ReadStreamIndex(ByteView file);
+// Whether FILE begins like an index.db of a version that ReadStreamIndex does not know.
+bool IsLaterStreamIndex(ByteView file);
 // FILE in clear.
 std::optional<BlockIndex> ReadBlockIndex(uint64_t number, ByteView file);
 

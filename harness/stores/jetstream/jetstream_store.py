@@ -20,7 +20,7 @@ HEADERS = 1 << 31
 ERASED = 1 << 63
 TOMBSTONE = 1 << 62
 COMPRESSED = b"cmp\x01"
-VERSIONS = {1: "2.10", 2: "2.11", 3: "2.12 or 2.13", 4: "2.14 or later"}
+VERSIONS = {1: "2.10", 2: "2.11", 3: "2.12", 4: "2.14 or later"}
 
 
 class Key(NamedTuple):

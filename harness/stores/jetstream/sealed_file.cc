@@ -67,8 +67,9 @@ Bytes RestOf(ByteView nonce, size_t zeros) {
   return rest;
 }
 
-std::optional<Bytes> Unseal(Cipher cipher, const Secret& key, ByteView nonce, ByteView sealed) {
-  if (sealed.size() < kTagSize || sealed.size() > INT32_MAX) return std::nullopt;
+// PLAIN has room for SEALED without its tag, and may be the same memory.
+bool UnsealTo(Cipher cipher, const Secret& key, ByteView nonce, ByteView sealed, uint8_t* plain) {
+  if (sealed.size() < kTagSize || sealed.size() > INT32_MAX) return false;
   const bool is_aes = cipher == Cipher::kAes;
   const Secret used = is_aes ? key : SubKey(key.view(), nonce);
   const Bytes iv = is_aes ? Bytes(nonce.begin(), nonce.end()) : RestOf(nonce, 4);
@@ -78,16 +79,20 @@ std::optional<Bytes> Unseal(Cipher cipher, const Secret& key, ByteView nonce, By
   Require(EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_AEAD_SET_IVLEN, static_cast<int>(iv.size()),
                               nullptr));
   Require(EVP_DecryptInit_ex(context.get(), nullptr, nullptr, used.view().data(), iv.data()));
-  Bytes plain(sealed.size() - kTagSize);
   int written = 0;
-  if (!plain.empty()) {
-    Require(EVP_DecryptUpdate(context.get(), plain.data(), &written, sealed.data(),
-                              static_cast<int>(plain.size())));
+  if (sealed.size() > kTagSize) {
+    Require(EVP_DecryptUpdate(context.get(), plain, &written, sealed.data(),
+                              static_cast<int>(sealed.size() - kTagSize)));
   }
   Bytes tag(sealed.end() - kTagSize, sealed.end());
   Require(EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_AEAD_SET_TAG, kTagSize, tag.data()));
   uint8_t rest[kTagSize];
-  if (EVP_DecryptFinal_ex(context.get(), rest, &written) != 1) return std::nullopt;
+  return EVP_DecryptFinal_ex(context.get(), rest, &written) == 1;
+}
+
+std::optional<Bytes> Unseal(Cipher cipher, const Secret& key, ByteView nonce, ByteView sealed) {
+  Bytes plain(sealed.size() - std::min(sealed.size(), kTagSize));
+  if (!UnsealTo(cipher, key, nonce, sealed, plain.data())) return std::nullopt;
   return plain;
 }
 
@@ -130,6 +135,18 @@ std::optional<Bytes> OpenWithNonce(const Seed& seed, ByteView file) {
   const size_t nonce = NonceSize(seed.cipher);
   if (file.size() < nonce) return std::nullopt;
   return Unseal(seed.cipher, seed.key, file.first(nonce), file.subspan(nonce));
+}
+
+bool OpenInPlace(const Seed& seed, Bytes& file) {
+  const size_t nonce = NonceSize(seed.cipher);
+  const ByteView whole = file;
+  if (file.size() < nonce || !UnsealTo(seed.cipher, seed.key, whole.first(nonce),
+                                       whole.subspan(nonce), file.data() + nonce)) {
+    return false;
+  }
+  file.resize(file.size() - kTagSize);
+  file.erase(file.begin(), file.begin() + static_cast<std::ptrdiff_t>(nonce));
+  return true;
 }
 
 std::optional<Bytes> OpenWithout(const Seed& seed, ByteView sealed) {

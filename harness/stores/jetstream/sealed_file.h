@@ -30,6 +30,8 @@ std::optional<Seed> OpenKeyFile(ByteView file, const Secret& key);
 
 // A whole file that begins with its nonce.
 std::optional<Bytes> OpenWithNonce(const Seed& seed, ByteView file);
+// The same without a second copy, for a large file. FILE is garbage if it does not open.
+bool OpenInPlace(const Seed& seed, Bytes& file);
 // One that is sealed with the nonce of the key file.
 std::optional<Bytes> OpenWithout(const Seed& seed, ByteView sealed);
 

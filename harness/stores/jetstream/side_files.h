@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "reference/base/bytes.h"
+#include "harness/stores/source.h"
 
 namespace atrest::stores::jetstream {
 
@@ -24,6 +24,7 @@ struct SideEntry {
 
 // NAME: of the file, without its folder.
 bool IsSideFile(std::string_view name);
-std::optional<std::vector<SideEntry>> ReadSideFile(std::string_view name, ByteView file);
+// Checks the whole file, which has no limit of size, and returns its first MAX entries.
+std::optional<std::vector<SideEntry>> ReadSideFile(std::string_view name, Source& file, size_t max);
 
 }  // namespace atrest::stores::jetstream

@@ -37,79 +37,104 @@ class StoredConfiguration {
   nlohmann::json json_ = nlohmann::json::object();
 };
 
-// Tells when a stream's own rules remove a message: by its age, or once it is acknowledged.
-class RetentionRules {
+// What the assumed releases make of the messages of one stream.
+class ServerView {
  public:
-  explicit RetentionRules(const StreamFiles& files) : consumers_(files.consumers) {
-    const StoredConfiguration configuration(files.meta);
-    max_age_ns_ = configuration.Number("max_age");
-    is_work_queue_ = configuration.Text("retention") == "workqueue";
-    is_interest_ = configuration.Text("retention") == "interest";
-    for (const auto& [path, entries] : files.side_files) {
-      if (!path.ends_with("thw.db")) continue;
-      for (const SideEntry& entry : entries) own_expiry_[entry.sequence] = entry.timestamp_ns;
+  ServerView(const StreamFiles& files, const StreamScan& scan, const AssumedServer& server) {
+    for (const ServerRelease& release : ReleasesOf(files, scan, server)) {
+      Recovery recovery = Recover(files, scan, {release});
+      if (recoveries_.empty() || recoveries_.back().removed != recovery.removed)
+        recoveries_.push_back(std::move(recovery));
     }
   }
 
-  int64_t ExpiryOf(const FoundMessage& message) const {
-    if (IsConsumed(message.sequence)) return 0;
-    const bool ages = max_age_ns_ > 0 && message.timestamp_ns < kNeverExpires - max_age_ns_;
-    const int64_t by_age = ages ? message.timestamp_ns + max_age_ns_ : kNeverExpires;
-    const auto own = own_expiry_.find(message.sequence);
-    return own == own_expiry_.end() ? by_age : std::min(by_age, own->second);
+  // A message counts as deleted if it was gone for every release before the server stopped.
+  void Judge(FoundMessage& message) const {
+    if (message.kind != FoundKind::kMessage || !message.is_right) return;
+    if (!message.why_not_served.empty()) return;
+    size_t served = 0;
+    size_t gone = 0;
+    std::optional<Removal> reason;
+    for (const Recovery& recovery : recoveries_) {
+      const auto removal = recovery.RemovalOf(message.sequence);
+      if (!removal) ++served;
+      if (removal && WasGoneBefore(*removal)) ++gone;
+      reason = std::max(reason, removal);
+    }
+    message.is_deleted = gone == recoveries_.size();
+    if (!reason || message.is_deleted) return;
+    message.why_not_served =
+        served == 0 ? Explain(*reason) : "only some releases serve it; see --server-version";
   }
 
  private:
-  bool IsConsumed(uint64_t sequence) const {
-    const auto has_acknowledged = [&](const ConsumerFiles& consumer) {
-      if (!consumer.state) return false;
-      const ConsumerState& state = *consumer.state;
-      return sequence <= state.acknowledged.stream ||
-             (sequence <= state.delivered.stream && !state.pending.contains(sequence));
-    };
-    return (is_work_queue_ && std::ranges::any_of(consumers_, has_acknowledged)) ||
-           (is_interest_ && std::ranges::all_of(consumers_, has_acknowledged));
+  static std::vector<ServerRelease> ReleasesOf(const StreamFiles& files, const StreamScan& scan,
+                                               const AssumedServer& server) {
+    constexpr int kAny = 9999;
+    constexpr int kMinorOfIndex[] = {0, 10, 11, 12, 14};
+    if (server.first) return ReleasesToTry(*server.first, server.last);
+    if (files.index) {
+      const int minor = kMinorOfIndex[files.index->version];
+      return ReleasesToTry({minor, 0}, {minor, kAny});
+    }
+    if (!files.block_indexes.empty()) return {{9, 0}};
+    return ReleasesToTry({scan.rules.allows_ttl ? 11 : 10, 0}, {kAny, kAny});
   }
 
-  const std::vector<ConsumerFiles>& consumers_;
-  int64_t max_age_ns_ = 0;
-  bool is_work_queue_ = false;
-  bool is_interest_ = false;
-  std::map<uint64_t, int64_t> own_expiry_;  // Of messages that have their own time to live.
+  std::vector<Recovery> recoveries_;
 };
 
 // Passes on every record, and adds the size of unread bytes to their description.
 class SalvageFilter : public MessageVisitor {
  public:
-  explicit SalvageFilter(MessageVisitor& next) : next_(next) {}
+  SalvageFilter(const ServerView& view, const ListedStream& stream, MessageVisitor& next)
+      : view_(view), stream_(stream), next_(next) {}
 
-  Status See(const FoundMessage& message) override { return next_.See(message); }
+  Status See(const FoundMessage& message) override {
+    judged_ = message;
+    judged_.replica_of = stream_.replica_of;
+    view_.Judge(judged_);
+    return next_.See(judged_);
+  }
   Status See(const Unread& unread) override {
     Unread described = unread;
     described.why = std::to_string(unread.bytes) + " bytes: " + unread.why;
+    described.replica_of = stream_.replica_of;
     return next_.See(described);
   }
 
  private:
+  const ServerView& view_;
+  const ListedStream& stream_;
   MessageVisitor& next_;
+  FoundMessage judged_;  // Reused for the memory of its strings.
 };
 
-// Passes on only the messages that a server would deliver.
+// Passes on only the messages that a server had when it stopped, with the time of their expiry.
 class ServedFilter : public MessageVisitor {
  public:
-  ServedFilter(const StreamFiles& files, const ListedStream& stream, uint64_t first_sequence,
-               MessageVisitor& next)
-      : rules_(files), stream_(stream), first_sequence_(first_sequence), next_(next) {}
+  ServedFilter(const ServerView& view, const StreamFiles& files, const ListedStream& stream,
+               uint64_t first_sequence, MessageVisitor& next)
+      : view_(view),
+        rules_(RulesOf(files.meta.json)),
+        stream_(stream),
+        first_sequence_(first_sequence),
+        next_(next) {
+    if (rules_.retention != Retention::kLimits) acknowledgements_.emplace(files.consumers);
+  }
 
   Status See(const FoundMessage& message) override {
-    if (message.kind != FoundKind::kMessage || message.is_deleted) return Status();
+    served_ = message;
+    view_.Judge(served_);
+    if (served_.kind != FoundKind::kMessage || served_.is_deleted || served_.is_superseded)
+      return Status();
     if (!message.is_right) {
       return See(Unread{message.stream, message.file, message.offset, 0, "a message is damaged"});
     }
     if (message.sequence < first_sequence_) return Status();
-    served_ = message;
     served_.replica_of = stream_.replica_of;
-    served_.expires_ns = rules_.ExpiryOf(message);
+    served_.why_not_served = {};
+    served_.expires_ns = ExpiryOf(message);
     return next_.See(served_);
   }
   Status See(const Unread& unread) override {
@@ -119,7 +144,22 @@ class ServedFilter : public MessageVisitor {
   }
 
  private:
-  const RetentionRules rules_;
+  int64_t ExpiryOf(const FoundMessage& message) const {
+    if (acknowledgements_ &&
+        acknowledgements_->Of(message.sequence, message.subject) != Acknowledged::kNo) {
+      return 0;
+    }
+    const int64_t ttl = rules_.allows_ttl ? TimeToLive(message.header) : 0;
+    if (ttl == kLivesForever) return kNeverExpires;
+    const int64_t age_ns = rules_.max_age_ns;
+    const bool ages = age_ns > 0 && message.timestamp_ns < kNeverExpires - age_ns;
+    return std::min(ages ? message.timestamp_ns + age_ns : kNeverExpires,
+                    ttl > 0 ? SecondsAfter(message.timestamp_ns, ttl) : kNeverExpires);
+  }
+
+  const ServerView& view_;
+  const StreamRules rules_;
+  std::optional<Acknowledgements> acknowledgements_;
   const ListedStream& stream_;
   const uint64_t first_sequence_;
   MessageVisitor& next_;
@@ -159,10 +199,12 @@ std::string ResolvedPath(const std::string& directory) {
 
 class JetStreamStore : public Store {
  public:
-  JetStreamStore(const std::string& directory, const OpenOptions& options)
+  JetStreamStore(const std::string& directory, const OpenOptions& options,
+                 const AssumedServer& server)
       : tree_(directory, {.follow_links = true}),
         store_{tree_, {}, ResolvedPath(directory), options.keys, options.workers},
-        keyring_(store_.keys) {}
+        keyring_(store_.keys),
+        server_(server) {}
 
   Status ListFiles() {
     ATREST_ASSIGN(store_.files, tree_.List());
@@ -182,12 +224,14 @@ class JetStreamStore : public Store {
     for (const ListedStream& stream : streams_) {
       if (!request.streams.contains(stream.folder.shown)) continue;
       const StreamFiles files = ReadStreamFiles(tree_, stream.folder, keyring_);
+      const StreamScan scan = ScanStream(store_, stream.folder, files, server_.start_ns);
+      const ServerView view(files, scan, server_);
       if (request.mode == ReadMode::kSalvage) {
-        SalvageFilter filter(visitor);
-        ATREST_TRY(ReadListedStream(store_, stream, files, filter));
+        SalvageFilter filter(view, stream, visitor);
+        ATREST_TRY(ReadScanned(store_, stream.folder, files, scan, filter));
       } else {
-        ServedFilter filter(files, stream, request.first_sequence, visitor);
-        ATREST_TRY(ReadFolder(store_, stream.folder, files, filter));
+        ServedFilter filter(view, files, stream, request.first_sequence, visitor);
+        ATREST_TRY(ReadScanned(store_, stream.folder, files, scan, filter));
       }
     }
     return Status();
@@ -207,6 +251,7 @@ class JetStreamStore : public Store {
   PosixTree tree_;
   StoreToRead store_;
   Keyring keyring_;
+  const AssumedServer server_;
   std::vector<ListedStream> streams_;
 };
 
@@ -238,12 +283,18 @@ bool IsJetStreamStore(Probe& probe, const std::string& address) {
 
 Result<std::unique_ptr<Store>> OpenJetStreamStore(const std::string& address,
                                                   const OpenOptions& options) {
-  auto store = std::make_unique<JetStreamStore>(address, options);
+  return OpenStoreAs(address, options, {});
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Store>> OpenStoreAs(const std::string& address, const OpenOptions& options,
+                                           const AssumedServer& server) {
+  auto store = std::make_unique<JetStreamStore>(address, options, server);
   ATREST_TRY(store->ListFiles());
   return std::unique_ptr<Store>(std::move(store));
 }
 
-}  // namespace
 }  // namespace atrest::stores::jetstream
 
 namespace atrest::stores {

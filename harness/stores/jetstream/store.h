@@ -4,10 +4,31 @@
 // Errors and threads: as harness/stores/store.h.
 #pragma once
 
+#include <memory>
+#include <optional>
+#include <string>
+
 #include "harness/stores/format.h"
+#include "harness/stores/jetstream/recovery.h"
 
 namespace atrest::stores {
 
 extern const Format kJetStreamFormat;
+
+namespace jetstream {
+
+// The server whose view a Store gives. kJetStreamFormat opens a store with the default.
+struct AssumedServer {
+  // Both ends are included. By default, each stream's index tells which releases can have written
+  // it.
+  std::optional<ServerRelease> first = {};
+  ServerRelease last = {};
+  int64_t start_ns = kTimeUnknown;
+};
+
+Result<std::unique_ptr<Store>> OpenStoreAs(const std::string& address, const OpenOptions& options,
+                                           const AssumedServer& server);
+
+}  // namespace jetstream
 
 }  // namespace atrest::stores

@@ -5,15 +5,16 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/base/parse_json.h"
-#include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/block_file.h"
 #include "harness/stores/jetstream/named_hash.h"
+#include "harness/stores/tree_source.h"
 
 namespace atrest::stores::jetstream {
 namespace {
 
 constexpr uint64_t kMetaMax = 16 << 20;
-constexpr uint64_t kIndexMax = 256 << 20;
+constexpr uint64_t kIndexMax = INT32_MAX;
+constexpr size_t kSideEntriesMax = 10'000;  // Of one stream.
 constexpr size_t kIndexHashBytes = 8;
 
 bool IsObject(ByteView bytes) {
@@ -35,7 +36,6 @@ class FilesReader {
     }
     FindMissingKeys();
     ReadIndexes();
-    FindMissingBlocks();
     ReadSideFiles();
     for (const std::string& name : folder_.consumers) ReadConsumer(name);
     return std::move(found_);
@@ -88,6 +88,7 @@ class FilesReader {
     const auto take = [&](ByteView json) { meta.json = AsText(json); };
     if (IsObject(*bytes)) {
       take(*bytes);
+      meta.is_plaintext = meta.key.has_value();
     } else if (!meta.key) {
       Complain(folder + "meta.inf", "it is encrypted or damaged, and meta.key is missing");
     } else if (meta.key->opened) {
@@ -115,96 +116,123 @@ class FilesReader {
     uint64_t number = 0;
     const std::string_view digits = std::string_view(path).substr(5);
     std::from_chars(digits.data(), digits.data() + digits.size(), number);
-    if (auto key = ReadKey(path, ":" + std::to_string(number))) {
-      found_.block_keys[number] = std::move(*key);
-    }
+    const std::string of = ":" + std::to_string(number);
+    const bool is_retired = !folder_.blocks.contains(number);
+    const bool is_plaintext = !is_retired && IsPlaintext(number);
+    const size_t complaints = found_.damage.size();
+    auto key = ReadKey(path, of);
+    // No message depends on such a key file.
+    if (is_retired) found_.damage.resize(complaints);
+    if (!key && !is_retired && !is_plaintext)
+      key = KeyFile{folder_.PathOf(path), std::nullopt, std::nullopt};
+    if (!key) return;
+    auto& keys = is_retired     ? found_.retired_keys
+                 : is_plaintext ? found_.plaintext_block_keys
+                                : found_.block_keys;
+    keys[number] = std::move(*key);
+  }
+
+  bool IsPlaintext(uint64_t number) {
+    return IsPlaintextBlock(tree_, folder_.BlockEntry(number), folder_.stream, number);
   }
 
   // A block without a key file is in clear, unless the stream is encrypted and it cannot be read
   // so.
   void FindMissingKeys() {
     for (const uint64_t number : folder_.blocks) {
-      const TreeEntry& entry = *folder_.Find("msgs/" + std::to_string(number) + ".blk");
-      const bool may_miss = found_.meta.key && entry.size > 0;
-      if (!may_miss || found_.block_keys.contains(number)) continue;
-      BlockFile file(tree_, entry, nullptr);
-      BlockWalk walk(file.records(), folder_.stream, number);
-      std::optional<FoundMessage> message;
-      std::optional<Unread> unread;
-      if (walk.Next(message, unread) && message && message->is_right) continue;
       const std::string path = "msgs/" + std::to_string(number) + ".key";
+      const bool may_miss = found_.meta.key && folder_.BlockEntry(number).size > 0;
+      if (!may_miss || folder_.Find(path) != nullptr || IsPlaintext(number)) continue;
       found_.block_keys[number] = {folder_.path + path, std::nullopt, std::nullopt};
       Complain(path, "the key file is missing, so the block cannot be decrypted");
     }
   }
 
-  // Servers delete the first blocks when their messages are gone, and an index can be older than
-  // that; the last block always stays.
-  void FindMissingBlocks() {
-    const auto see = [&](uint64_t number) {
-      if (!folder_.blocks.contains(number)) found_.missing_blocks.insert(number);
-    };
-    for (const auto& [number, key] : found_.block_keys) see(number);
-    if (!found_.index || found_.index->messages == 0) return;
-    const uint64_t first = folder_.blocks.empty() ? 0 : *folder_.blocks.begin();
-    const uint64_t last = folder_.blocks.empty() ? 0 : *folder_.blocks.rbegin();
-    for (const BlockIndex& block : found_.index->blocks) {
-      if (block.number > first) see(block.number);
-    }
-    if (found_.index->last_block > last) see(found_.index->last_block);
-  }
-
   void ReadIndexes() {
     ReadStreamsIndex();
-    for (const uint64_t number : folder_.blocks) {
+    for (const uint64_t number : folder_.indexed_blocks) {
       const std::string path = "msgs/" + std::to_string(number) + ".idx";
       auto bytes = Whole(path, kIndexMax);
-      if (!bytes) continue;
-      const auto key = found_.block_keys.find(number);
-      if (key != found_.block_keys.end()) {
+      const bool has_block = folder_.blocks.contains(number);
+      // 2.9 creates the index of a new block some time before it first writes it.
+      if (!bytes || (bytes->empty() && has_block && number == *folder_.blocks.rbegin())) continue;
+      const auto& keys = has_block ? found_.block_keys : found_.retired_keys;
+      const auto key = keys.find(number);
+      if (key != keys.end()) {
         if (!key->second.opened) continue;
         bytes = OpenWithout(key->second.opened->seed, *bytes);
       }
       auto index = bytes ? ReadBlockIndex(number, *bytes) : std::nullopt;
       if (index) {
         found_.block_indexes[number] = std::move(*index);
-      } else {
+      } else if (has_block) {
         Complain(path, "it is not a valid block index");
       }
     }
   }
 
   void ReadSideFiles() {
+    size_t room = kSideEntriesMax;
     for (const auto& [path, entry] : folder_.files) {
       const std::string name = path.substr(path.rfind('/') + 1);
-      const auto bytes = IsSideFile(name) ? Whole(path, kMetaMax) : std::nullopt;
-      if (!bytes) continue;
-      auto entries = ReadSideFile(name, *bytes);
-      if (!entries) Complain(path, "its contents are not valid for a file of this name");
-      if (entries) found_.side_files[path] = std::move(*entries);
+      if (!IsSideFile(name)) continue;
+      TreeSource file(tree_, entry);
+      auto entries = ReadSideFile(name, file, std::max<size_t>(room, 1));
+      if (!file.status().ok()) {
+        Complain(path, "the file cannot be read: " + file.status().message());
+      } else if (!entries) {
+        Complain(path, "its contents are not valid for a file of this name");
+      } else {
+        room -= std::min(room, entries->size());
+        found_.side_files[path] = std::move(*entries);
+      }
     }
   }
 
   void ReadStreamsIndex() {
     const std::string path = "msgs/index.db";
-    const auto bytes = Whole(path, kIndexMax);
+    found_.has_index_file = folder_.Find(path) != nullptr;
+    auto bytes = Whole(path, kIndexMax);
     if (!bytes) return;
     if (bytes->size() < kIndexHashBytes) return Complain(path, "it is too short for an index");
-    const ByteView content = ByteView(*bytes).first(bytes->size() - kIndexHashBytes);
-    const bool is_right =
-        NamedHash(folder_.stream)(content) == LoadLe64(bytes->data() + content.size());
+    const uint64_t hash = LoadLe64(bytes->data() + bytes->size() - kIndexHashBytes);
+    bytes->resize(bytes->size() - kIndexHashBytes);
+    const bool is_right = NamedHash(folder_.stream)(*bytes) == hash;
     if (!is_right) Complain(path, "its checksum is wrong");
-    found_.index = ReadStreamIndex(content);
-    found_.is_index_clear = found_.index && found_.meta.key;
-    if (found_.index) return;
-    const bool is_sealed = found_.meta.key.has_value();
-    if (is_sealed && !found_.meta.key->opened) return;
-    const auto opened =
-        is_sealed ? OpenWithNonce(found_.meta.key->opened->seed, content) : std::nullopt;
-    if (opened) found_.index = ReadStreamIndex(*opened);
-    if (!found_.index && is_right) {
-      Complain(path, opened || !is_sealed ? "it is not in an index format that atrest knows"
-                                          : "it is not encrypted with the key in meta.key");
+    const std::optional<KeyFile>& key = found_.meta.key;
+    found_.index = ReadStreamIndex(*bytes);
+    found_.is_index_clear = found_.index && key;
+    bool is_plaintext = !key && (!found_.meta.json.empty() || found_.block_keys.empty());
+    if (!found_.index && key) {
+      if (!key->opened) return;
+      is_plaintext = OpenInPlace(key->opened->seed, *bytes);
+      if (is_plaintext) found_.index = ReadStreamIndex(*bytes);
+    }
+    found_.is_index_intact = found_.index && is_right;
+    if (found_.index || !is_right) return;
+    if (is_plaintext && IsLaterStreamIndex(*bytes))
+      found_.unknown_versions.insert(folder_.PathOf(path));
+    Complain(path, is_plaintext ? "it is not in an index format that atrest knows"
+                                : "it is not encrypted with the key in meta.key");
+  }
+
+  void ReadState(const std::string& path, ConsumerFiles& consumer) {
+    auto bytes = Whole(path, kIndexMax);
+    if (!bytes) return;
+    const std::optional<KeyFile>& key = consumer.meta.key;
+    auto opened = key && key->opened ? OpenWithNonce(key->opened->seed, *bytes) : std::nullopt;
+    // Ciphertext can look like a state by chance, so a locked one is not tried as plaintext.
+    const bool may_be_plaintext = !key || key->opened || consumer.meta.is_plaintext;
+    if (!may_be_plaintext) return;
+    const bool is_plaintext = !opened;
+    if (opened) bytes = std::move(opened);
+    consumer.state = ReadConsumerState(*bytes);
+    if (consumer.state) {
+      consumer.is_state_plaintext = is_plaintext && key;
+      consumer.state_bytes = std::move(*bytes);
+    } else if (!key || key->opened) {
+      if (!is_plaintext) found_.unknown_versions.insert(folder_.PathOf(path));
+      Complain(path, "it is not a valid consumer state");
     }
   }
 
@@ -213,13 +241,7 @@ class FilesReader {
     const std::string own = OriginalName(tree_, folder_, folder, folder_.stream + "/", name);
     ConsumerFiles consumer{own, ReadMeta(folder, "." + own), std::nullopt};
     CheckSum(folder, folder_.stream + "/" + own);
-    auto bytes = Whole(folder + "o.dat", kIndexMax);
-    const bool is_locked = consumer.meta.key && !consumer.meta.key->opened;
-    if (bytes && !is_locked) {
-      if (consumer.meta.key) bytes = OpenWithNonce(consumer.meta.key->opened->seed, *bytes);
-      if (bytes) consumer.state = ReadConsumerState(*bytes);
-      if (!consumer.state) Complain(folder + "o.dat", "it is not a valid consumer state");
-    }
+    ReadState(folder + "o.dat", consumer);
     found_.consumers.push_back(std::move(consumer));
   }
 
@@ -230,6 +252,19 @@ class FilesReader {
 };
 
 }  // namespace
+
+std::string WhyLocked(const KeyFile& key, bool has_keys) {
+  const std::string file = key.path.substr(key.path.rfind('/') + 1);
+  if (!key.cipher)
+    return "the block is encrypted, and its key file " + file + " is damaged or missing";
+  return has_keys ? "the block is encrypted, and no given key decrypts " + file
+                  : "the block is encrypted: a key is needed";
+}
+
+const KeyFile* StreamFiles::KeyOfBlock(uint64_t block) const {
+  const auto key = block_keys.find(block);
+  return key == block_keys.end() ? nullptr : &key->second;
+}
 
 bool StreamFiles::IsRemoved(uint64_t block, uint64_t sequence) const {
   const auto own = block_indexes.find(block);

@@ -124,6 +124,41 @@ void TellApart(std::vector<StreamFolder>& folders) {
   }
 }
 
+using FolderMap = std::map<std::string, StreamFolder>;
+
+// Adds ENTRY to the folder that PATH names. Returns false if PATH is no file of a stream.
+bool AddFile(const TreeEntry& entry, const std::string& path, FolderMap& found) {
+  const Parts parts = Split(path);
+  const std::string small_path = Small(path);
+  const Parts small = Split(small_path);
+  const auto above = parts.empty() ? std::nullopt : FolderParts(small);
+  if (!above || entry.kind != TreeEntry::Kind::kStored) return false;
+  // Stream templates, which existed up to 2.11, have metafiles too.
+  if (*above >= 2 && small[*above - 2] == "templates") return false;
+  const std::string top = Joined(parts, *above);
+  StreamFolder& folder = found[top];
+  folder.path = top;
+  std::string within = small_path.substr(top.size());
+  if (parts.size() == *above + 3) {
+    const std::string consumer(parts[*above + 1]);
+    within.replace(small[*above].size() + 1, consumer.size(), consumer);
+    folder.consumers.insert(consumer);
+  }
+  folder.files[within] = entry;
+  if (const auto number = NumberOf(small.back(), ".blk")) folder.blocks.insert(*number);
+  if (const auto number = NumberOf(small.back(), ".idx")) folder.indexed_blocks.insert(*number);
+  return true;
+}
+
+void FindOwners(const FolderMap& found, std::vector<OtherFile>& files) {
+  for (OtherFile& file : files) {
+    const Parts parts = Split(file.entry.path);
+    for (size_t count = parts.size(); count-- > 0 && !file.folder;) {
+      if (found.contains(Joined(parts, count))) file.folder = Joined(parts, count);
+    }
+  }
+}
+
 }  // namespace
 
 std::string OriginalName(Tree& tree, const StreamFolder& folder, const std::string& within,
@@ -146,36 +181,30 @@ std::string OriginalName(Tree& tree, const StreamFolder& folder, const std::stri
   return bare;
 }
 
-std::vector<StreamFolder> FoldersOf(const StoreToRead& store) {
-  std::map<std::string, StreamFolder> found;
+StoreLayout LayoutOf(const StoreToRead& store) {
+  StoreLayout layout;
+  FolderMap found;
+  const LeftoverFinder finder(store.files, store.place);
   for (const TreeEntry& entry : store.files) {
-    const Parts parts = Split(entry.path);
-    if (parts.empty() || entry.kind != TreeEntry::Kind::kStored) continue;
-    const std::string small_path = Small(entry.path);
-    const Parts small = Split(small_path);
-    const auto above = FolderParts(small);
-    if (!above) continue;
-    const std::string path = Joined(parts, *above);
-    StreamFolder& folder = found[path];
-    folder.path = path;
-    const bool is_of_consumer = parts.size() == *above + 3;
-    std::string within = small_path.substr(path.size());
-    if (is_of_consumer) {
-      const std::string consumer(parts[*above + 1]);
-      within.replace(small[*above].size() + 1, consumer.size(), consumer);
-      folder.consumers.insert(consumer);
+    if (entry.kind != TreeEntry::Kind::kStored && entry.kind != TreeEntry::Kind::kOther) continue;
+    if (const auto leftover = finder.KindOf(entry.path)) {
+      layout.leftovers.push_back({entry, leftover});
+    } else if (!AddFile(entry, LeftoverFinder::PathAfterPurge(entry.path), found)) {
+      layout.unknown.push_back({entry, std::nullopt});
     }
-    folder.files[within] = entry;
-    if (const auto number = NumberOf(small.back(), ".blk")) folder.blocks.insert(*number);
   }
-  std::vector<StreamFolder> folders;
+  FindOwners(found, layout.leftovers);
+  FindOwners(found, layout.unknown);
   for (auto& [path, folder] : found) {
     NameIt(store, folder);
-    folders.push_back(std::move(folder));
+    folder.has_interrupted_purge = finder.IsPurging(path);
+    layout.folders.push_back(std::move(folder));
   }
-  TellApart(folders);
-  return folders;
+  TellApart(layout.folders);
+  return layout;
 }
+
+std::vector<StreamFolder> FoldersOf(const StoreToRead& store) { return LayoutOf(store).folders; }
 
 bool IsStore(const std::vector<TreeEntry>& files) {
   return std::ranges::any_of(files, [](const TreeEntry& entry) {

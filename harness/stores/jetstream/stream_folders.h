@@ -8,11 +8,13 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "harness/stores/format.h"
+#include "harness/stores/jetstream/leftovers.h"
 
 namespace atrest::stores::jetstream {
 
@@ -26,11 +28,19 @@ struct StreamFolder {
   bool is_raft = false;
   std::map<std::string, TreeEntry> files;  // by path within, as a server writes it
   std::set<uint64_t> blocks;               // that have a file
+  std::set<uint64_t> indexed_blocks;       // that have an N.idx
   std::set<std::string> consumers;
+  // A purge was cut short. `files` shows the stream as a server finishes it, so the path of an
+  // entry may differ from its key.
+  bool has_interrupted_purge = false;
 
   const TreeEntry* Find(const std::string& file) const {
     const auto found = files.find(file);
     return found == files.end() ? nullptr : &found->second;
+  }
+  // REQUIRES: NUMBER is in `blocks`.
+  const TreeEntry& BlockEntry(uint64_t number) const {
+    return files.at("msgs/" + std::to_string(number) + ".blk");
   }
   // In the store, also of a file that is missing.
   std::string PathOf(const std::string& file) const {
@@ -39,6 +49,20 @@ struct StreamFolder {
   }
 };
 
+// A file of the store that is in no StreamFolder::files.
+struct OtherFile {
+  TreeEntry entry;
+  std::optional<Leftover> leftover;        // Empty if atrest does not know what the file is.
+  std::optional<std::string> folder = {};  // StreamFolder::path of the stream that contains it.
+};
+
+struct StoreLayout {
+  std::vector<StreamFolder> folders;
+  std::vector<OtherFile> leftovers;
+  std::vector<OtherFile> unknown;  // This includes links that were not followed, and devices.
+};
+
+StoreLayout LayoutOf(const StoreToRead& store);
 std::vector<StreamFolder> FoldersOf(const StoreToRead& store);
 
 // The name that the files in WITHIN ("" or "obs/C/") of FOLDER were written for, which is NAME or,

@@ -2,8 +2,7 @@
 
 #include <algorithm>
 #include <map>
-#include <mutex>
-#include <set>
+#include <memory>
 
 #include "harness/base/parse_json.h"
 #include "harness/stores/jetstream/block.h"
@@ -15,131 +14,92 @@ namespace {
 class StreamReader {
  public:
   StreamReader(const StoreToRead& store, const StreamFolder& folder, const StreamFiles& files,
-               MessageVisitor& visitor, std::string replica_of = "")
+               const StreamScan& scan, MessageVisitor& visitor, std::string replica_of = "")
       : store_(store),
         folder_(folder),
         files_(files),
+        scan_(scan),
         visitor_(visitor),
-        replica_of_(std::move(replica_of)),
-        blocks_(folder.blocks.begin(), folder.blocks.end()) {}
+        replica_of_(std::move(replica_of)) {}
 
-  // Tombstones come behind what they are for, so they are looked for first.
+  // The workers decrypt, decompress and check one block each; then the visitor gets them in order.
   Status Read() {
-    store_.workers.on_progress(0, kPasses * blocks_.size(), 0);
-    FindTombstones();
-    ATREST_TRY(GiveBlocks());
-    for (const uint64_t number : files_.missing_blocks) {
-      const std::string file = folder_.path + "msgs/" + std::to_string(number) + ".blk";
-      ATREST_TRY(visitor_.See(Unread{folder_.shown, file, 0, 0,
-                                     "the file is missing, so its messages are lost", false,
-                                     replica_of_}));
+    constexpr size_t kBlocksAtOnce = 8;
+    const std::vector<BlockScan>& blocks = scan_.blocks;
+    const size_t step = std::min(store_.workers.threads, kBlocksAtOnce);
+    uint64_t bytes = 0;
+    for (size_t first = 0; first < blocks.size(); first += step) {
+      std::vector<OpenBlock> open(std::min(step, blocks.size() - first));
+      store_.workers.ForEach(open.size(),
+                             [&](size_t i) { open[i] = Open(blocks[first + i], open.size() > 1); });
+      for (size_t i = 0; i < open.size(); ++i) {
+        ATREST_TRY(GiveBlock(blocks[first + i], open[i]));
+        bytes += blocks[first + i].file_bytes;
+        store_.workers.on_progress(first + i + 1, blocks.size(), bytes);
+      }
     }
-    return Status();
+    return SayMissing(MissingMessages::Cause::kNoFile);
   }
 
-  // An empty block looks right by itself. REQUIRES: Read has found the tombstones.
-  Status SayEmptied() {
-    for (const uint64_t number : folder_.blocks) {
-      const TreeEntry& entry = EntryOf(number);
-      const auto own = files_.block_indexes.find(number);
-      const BlockIndex* index = files_.index ? files_.index->Find(number) : nullptr;
-      if (own != files_.block_indexes.end()) index = &own->second;
-      const bool has_messages =
-          index != nullptr && index->bytes > 0 && !deleted_.contains(index->last.sequence);
-      if (entry.size == 0 && has_messages)
-        ATREST_TRY(Say(entry, 0, "the file is empty, but the index lists messages in it"));
-    }
-    return Status();
+  // These blocks look right by themselves.
+  Status SayShortened() {
+    ATREST_TRY(SayMissing(MissingMessages::Cause::kEmptyFile));
+    return SayMissing(MissingMessages::Cause::kShortFile);
   }
 
  private:
-  static constexpr size_t kPasses = 2;
+  struct OpenBlock {
+    std::unique_ptr<BlockFile> file;  // Null if no key opens it.
+    bool is_checked = false;          // It is in memory, and all its records are intact.
+  };
+
+  Status Say(Unread unread) {
+    unread.replica_of = replica_of_;
+    return visitor_.See(unread);
+  }
 
   Status Say(const TreeEntry& entry, uint64_t at, const std::string& why, bool is_locked = false) {
-    return visitor_.See(
-        Unread{folder_.shown, entry.path, at, entry.size - at, why, is_locked, replica_of_});
+    return Say(
+        {folder_.shown, entry.path, at, entry.size - std::min(at, entry.size), why, is_locked});
   }
 
-  std::string WhyLocked(const KeyFile& key) const {
-    const std::string file = key.path.substr(key.path.rfind('/') + 1);
-    if (!key.cipher)
-      return "the block is encrypted, and its key file " + file + " is damaged or missing";
-    return store_.keys.empty() ? "the block is encrypted: a key is needed"
-                               : "the block is encrypted, and no given key decrypts " + file;
-  }
-
-  const TreeEntry& EntryOf(uint64_t number) const {
-    return *folder_.Find("msgs/" + std::to_string(number) + ".blk");
-  }
-
-  // Null for a block in clear.
-  const KeyFile* KeyOf(uint64_t number) const {
-    const auto key = files_.block_keys.find(number);
-    return key == files_.block_keys.end() ? nullptr : &key->second;
-  }
-
-  // Null for a block that no key opens.
-  std::unique_ptr<BlockFile> Open(uint64_t number) const {
-    const KeyFile* key = KeyOf(number);
-    if (key != nullptr && !key->opened) return nullptr;
-    return std::make_unique<BlockFile>(store_.tree, EntryOf(number),
-                                       key != nullptr ? &key->opened->seed : nullptr);
-  }
-
-  void NoteRead(uint64_t number) {
-    bytes_read_ += EntryOf(number).size;
-    store_.workers.on_progress(++blocks_read_, kPasses * blocks_.size(), bytes_read_);
-  }
-
-  std::set<uint64_t> TombstonesIn(uint64_t number) const {
-    std::set<uint64_t> sequences;
-    const auto file = Open(number);
-    if (file == nullptr) return sequences;
-    BlockWalk walk(file->records(), folder_.stream, number);
-    std::optional<FoundMessage> message;
-    std::optional<Unread> unread;
-    while (walk.Next(message, unread) && file->status().ok()) {
-      if (message && message->kind == FoundKind::kTombstone && message->is_right)
-        sequences.insert(message->sequence);
-    }
-    return sequences;
-  }
-
-  void FindTombstones() {
-    std::mutex mutex;
-    store_.workers.ForEach(blocks_.size(), [&](size_t i) {
-      std::set<uint64_t> sequences = TombstonesIn(blocks_[i]);
-      const std::lock_guard lock(mutex);
-      deleted_.merge(sequences);
-      NoteRead(blocks_[i]);
-    });
-  }
-
-  // Each thread decrypts and decompresses a block; then the visitor gets them in their order.
-  Status GiveBlocks() {
-    const size_t threads = store_.workers.threads;
-    for (size_t first = 0; first < blocks_.size(); first += threads) {
-      std::vector<std::unique_ptr<BlockFile>> files(std::min(threads, blocks_.size() - first));
-      store_.workers.ForEach(files.size(), [&](size_t i) {
-        files[i] = Open(blocks_[first + i]);
-        if (files[i] == nullptr || files.size() == 1 || files[i]->ReadAhead()) return;
-        files[i] = Open(blocks_[first + i]);  // piece by piece, up to what cannot be read
-      });
-      for (size_t i = 0; i < files.size(); ++i) {
-        ATREST_TRY(GiveBlock(blocks_[first + i], files[i].get()));
-        NoteRead(blocks_[first + i]);
-      }
+  Status SayMissing(MissingMessages::Cause cause) {
+    for (const MissingMessages& missing : scan_.missing) {
+      if (missing.cause == cause) ATREST_TRY(Say(AsUnread(folder_, missing)));
     }
     return Status();
   }
 
-  Status GiveBlock(uint64_t number, BlockFile* file) {
-    const TreeEntry& entry = EntryOf(number);
-    const KeyFile* key = KeyOf(number);
-    if (file == nullptr) return Say(entry, 0, WhyLocked(*key), key->cipher.has_value());
+  OpenBlock Open(const BlockScan& block, bool is_ahead) const {
+    const KeyFile* key = files_.KeyOfBlock(block.number);
+    if (key != nullptr && !key->opened) return {};
+    const auto open = [&] {
+      return std::make_unique<BlockFile>(store_.tree, folder_.BlockEntry(block.number),
+                                         key != nullptr ? &key->opened->seed : nullptr);
+    };
+    auto file = open();
+    if (!is_ahead || block.damage) return {std::move(file)};
+    if (!file->ReadAhead()) return {open()};
+    BlockWalk walk(file->records(), folder_.stream, block.number);
+    std::optional<FoundMessage> message;
+    std::optional<Unread> unread;
+    bool is_intact = true;
+    while (is_intact && walk.Next(message, unread)) is_intact = message && message->is_right;
+    return {std::move(file), is_intact};
+  }
+
+  Status GiveBlock(const BlockScan& block, const OpenBlock& open) {
+    const TreeEntry& entry = folder_.BlockEntry(block.number);
+    const KeyFile* key = files_.KeyOfBlock(block.number);
+    BlockFile* const file = open.file.get();
+    if (file == nullptr) {
+      if (!block.is_locked) return Status();
+      return Say(entry, 0, WhyLocked(*key, !store_.keys.empty()), key->cipher.has_value());
+    }
     const S2Stream& trouble = file->trouble();
     if (!trouble.why.empty()) ATREST_TRY(Say(entry, trouble.at, trouble.why));
-    BlockWalk walk(file->records(), folder_.stream, number);
+    BlockWalk walk(file->records(), folder_.stream, block.number);
+    if (open.is_checked) walk.TrustChecksums();
     std::optional<FoundMessage> message;
     std::optional<Unread> unread;
     for (uint64_t at = 0; walk.Next(message, unread); at = walk.at()) {
@@ -147,36 +107,52 @@ class StreamReader {
         return Say(entry, at, "the file cannot be read: " + file->status().message());
       if (message) {
         message->opened_by = key != nullptr ? key->opened->by : nullptr;
-        ATREST_TRY(Give(entry, number, *message));
+        ATREST_TRY(Give(entry, block, *message));
       } else {
         unread->stream = folder_.shown;
         unread->file = entry.path;
-        unread->replica_of = replica_of_;
-        ATREST_TRY(visitor_.See(*unread));
+        ATREST_TRY(Say(*unread));
       }
     }
     return Status();
   }
 
-  Status Give(const TreeEntry& entry, uint64_t number, FoundMessage& message) {
-    message.stream = folder_.shown;
-    message.file = entry.path;
+  // The strings of the names are lent to each message, which saves their allocation.
+  Status Give(const TreeEntry& entry, const BlockScan& block, FoundMessage& message) {
+    stream_ = folder_.shown;
+    file_ = entry.path;
+    message.stream.swap(stream_);
+    message.file.swap(file_);
     message.replica_of = replica_of_;
     message.is_deleted =
-        message.kind != FoundKind::kTombstone &&
-        (deleted_.contains(message.sequence) || files_.IsRemoved(number, message.sequence));
-    return visitor_.See(message);
+        message.kind != FoundKind::kTombstone && (scan_.tombstones.Contains(message.sequence) ||
+                                                  files_.IsRemoved(block.number, message.sequence));
+    if (message.kind == FoundKind::kMessage && message.is_right) CheckOrder(block, message);
+    Status status = visitor_.See(message);
+    message.stream.swap(stream_);
+    message.file.swap(file_);
+    return status;
+  }
+
+  void CheckOrder(const BlockScan& block, FoundMessage& message) {
+    if (message.sequence > last_) {
+      last_ = message.sequence;
+    } else if (block.out_of_order == 0) {
+      message.is_superseded = true;
+    } else {
+      message.why_not_served = "a server may not deliver it, because its sequence is out of order";
+    }
   }
 
   const StoreToRead& store_;
   const StreamFolder& folder_;
   const StreamFiles& files_;
+  const StreamScan& scan_;
   MessageVisitor& visitor_;
   const std::string replica_of_;
-  const std::vector<uint64_t> blocks_;
-  std::set<uint64_t> deleted_;
-  size_t blocks_read_ = 0;
-  uint64_t bytes_read_ = 0;
+  uint64_t last_ = 0;  // The highest sequence of a message so far.
+  std::string stream_;
+  std::string file_;
 };
 
 // What the replicas of one stream have alike, and no other stream has; "" for a stream that is not
@@ -207,23 +183,30 @@ std::map<std::string, std::string> IdentitiesOf(const StoreToRead& store,
 
 }  // namespace
 
+Status ReadScanned(const StoreToRead& store, const StreamFolder& folder, const StreamFiles& files,
+                   const StreamScan& scan, MessageVisitor& visitor) {
+  StreamReader reader(store, folder, files, scan, visitor);
+  ATREST_TRY(reader.Read());
+  return reader.SayShortened();
+}
+
 Status ReadFolder(const StoreToRead& store, const StreamFolder& folder, const StreamFiles& files,
                   MessageVisitor& visitor) {
-  return StreamReader(store, folder, files, visitor).Read();
+  const StreamScan scan = ScanStream(store, folder, files, kTimeUnknown);
+  return StreamReader(store, folder, files, scan, visitor).Read();
 }
 
 std::vector<ListedStream> ListedStreams(const StoreToRead& store, Keyring& keys) {
   std::vector<StreamFolder> folders = FoldersOf(store);
   const auto identities = IdentitiesOf(store, folders, keys);
+  std::map<std::string, size_t> counts;
+  for (const auto& [path, identity] : identities) ++counts[identity];
   std::vector<ListedStream> streams;
   for (StreamFolder& folder : folders) {
     // The log of a Raft group is what a cluster agreed on, not the messages of a stream.
     if (folder.is_raft && !folder.path.empty()) continue;
     const auto own = identities.find(folder.path);
-    const bool is_replica =
-        own != identities.end() && std::ranges::count_if(identities, [&](const auto& other) {
-                                     return other.second == own->second;
-                                   }) > 1;
+    const bool is_replica = own != identities.end() && counts[own->second] > 1;
     std::string replica_of = is_replica ? folder.called : "";
     streams.push_back({std::move(folder), std::move(replica_of)});
   }
@@ -232,9 +215,10 @@ std::vector<ListedStream> ListedStreams(const StoreToRead& store, Keyring& keys)
 
 Status ReadListedStream(const StoreToRead& store, const ListedStream& stream,
                         const StreamFiles& files, MessageVisitor& visitor) {
-  StreamReader reader(store, stream.folder, files, visitor, stream.replica_of);
+  const StreamScan scan = ScanStream(store, stream.folder, files, kTimeUnknown);
+  StreamReader reader(store, stream.folder, files, scan, visitor, stream.replica_of);
   ATREST_TRY(reader.Read());
-  return reader.SayEmptied();
+  return reader.SayShortened();
 }
 
 Status ReadStore(const StoreToRead& store, MessageVisitor& visitor) {

@@ -10,8 +10,13 @@
 
 #include "harness/stores/format.h"
 #include "harness/stores/jetstream/stream_files.h"
+#include "harness/stores/jetstream/stream_scan.h"
 
 namespace atrest::stores::jetstream {
+
+// Passes on every record of a stream that SCAN describes, with its damage and missing messages.
+Status ReadScanned(const StoreToRead& store, const StreamFolder& folder, const StreamFiles& files,
+                   const StreamScan& scan, MessageVisitor& visitor);
 
 // The messages of one stream, or the log of a Raft group. FILES: what ReadStreamFiles gave of
 // FOLDER.
@@ -25,7 +30,7 @@ struct ListedStream {
 };
 std::vector<ListedStream> ListedStreams(const StoreToRead& store, Keyring& keys);
 
-// Like ReadFolder, but also reports empty blocks in which an index expects messages.
+// Like ReadFolder, but also reports blocks that hold fewer messages than an index lists.
 Status ReadListedStream(const StoreToRead& store, const ListedStream& stream,
                         const StreamFiles& files, MessageVisitor& visitor);
 

@@ -41,8 +41,6 @@ Writer WriterOf(const SurveyedStore& store) {
   writer.name = "nats-server 2." + std::to_string(writer.minor);
   if (writer.minor == kBlockIndexes) {
     writer.name += " or older";
-  } else if (writer.minor == 12 && is_exact) {
-    writer.name += " or 2.13";
   } else if (writer.minor >= 14 || !is_exact) {
     writer.name += " or later";
   }

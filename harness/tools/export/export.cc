@@ -33,7 +33,7 @@ class SequenceMarks {
 };
 
 std::string_view DoubtAbout(const FoundMessage& message) {
-  if (message.is_right) return "";
+  if (message.is_right) return message.why_not_served;
   if (message.ciphertext.empty() || message.is_locked()) return "the record's checksum is wrong";
   return "the record's checksum is wrong; its key vouches for the payload, for nothing else";
 }
@@ -75,6 +75,8 @@ class Exporter : public stores::MessageVisitor {
     ++summary_.written;
     if (message.is_locked()) ++summary_.sealed;
     if (!message.is_right) ++summary_.doubtful;
+    if (message.is_right && !message.why_not_served.empty())
+      ++summary_.not_served[std::string(message.why_not_served)];
     if (message.opened_by != nullptr) ++summary_.opened_by[message.opened_by->name];
     return sink_.Write(ExportedMessage{target.channel, message.sequence, message.timestamp_ns,
                                        message.subject, message.reply, message.header,

@@ -71,6 +71,9 @@ struct ExportSummary {
   uint64_t locked_files = 0;  // with messages that nobody can count, opened by no key
   uint64_t damaged = 0;       // stretches of bytes of which no more is known
   uint64_t replaced = 0;      // older records of sequences that were stored again, left out
+  // The number of intact messages that were written although a server does not serve them, by the
+  // reason.
+  std::map<std::string, uint64_t> not_served;
   // The number of messages that each key decrypted, by the name of the key.
   std::map<std::string, uint64_t> opened_by;
 };

@@ -117,7 +117,7 @@ bool StreamCopy::IsWhole() const {
     return damage.file.find("/msgs/") != std::string::npos || damage.file.starts_with("msgs/");
   });
   return unread.empty() && wrong.empty() && lacking == 0 && has_keys && is_uniform && has_index &&
-         has_meta && is_index_right && files.missing_blocks.empty();
+         has_meta && is_index_right;
 }
 
 bool StreamCopy::IsDeleted(uint64_t sequence) const {

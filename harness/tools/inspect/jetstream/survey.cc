@@ -40,11 +40,7 @@ Result<Survey> SurveyStore(const StoreToRead& store) {
   survey.is_misread =
       !count.opened.empty() &&
       std::ranges::none_of(count.opened, [](const auto& by) { return by.first->is_exact; });
-  size_t damaged = survey.damage.size();
-  for (const Surveyed& stream : surveyed) {
-    // Those of a Raft group are among the damage of its log.
-    if (!stream.raft) damaged += stream.files.missing_blocks.size();
-  }
+  const size_t damaged = survey.damage.size();
   survey.is_served = damaged == 0 && IsServed(surveyed);
   survey.says = Advise(surveyed, writer, store.keys, damaged);
   survey.details = SurveyJson(surveyed, writer);

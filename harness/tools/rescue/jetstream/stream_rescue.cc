@@ -20,8 +20,7 @@ constexpr size_t kRangesMax = 10;  // that are named
 constexpr size_t kPlacesMax = 50;
 
 bool IsDamaged(const StreamCopy& copy) {
-  return !copy.unread.empty() || !copy.wrong.empty() || copy.lacking > 0 ||
-         !copy.files.missing_blocks.empty();
+  return !copy.unread.empty() || !copy.wrong.empty() || copy.lacking > 0;
 }
 
 // The version that knows what the stream has.

@@ -1,0 +1,313 @@
+#include "harness/stores/jetstream/recovery.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/stores/jetstream/message_fates.h"
+
+namespace atrest::stores::jetstream {
+namespace {
+
+// The first releases with each behaviour.
+constexpr ServerRelease kStreamIndex = {10, 0};  // Also tombstones and first_seq.
+constexpr ServerRelease kKeepsFirstSequence10 = {10, 28};
+constexpr ServerRelease kMessageTtl = {11, 0};
+constexpr ServerRelease kKeepsFirstSequence11 = {11, 2};  // Also leaves max_age to delete markers.
+constexpr ServerRelease kKeepsLastOfIndex = {11, 4};
+constexpr ServerRelease kChecksAllBlocks = {11, 8};
+constexpr ServerRelease kSingleAcks11 = {11, 12};
+constexpr ServerRelease kIndexVersion3 = {12, 0};
+constexpr ServerRelease kSingleAcks12 = {12, 3};
+constexpr ServerRelease kIndexVersion4 = {14, 0};
+
+int HighestIndexVersion(const ServerRelease& release) {
+  return release >= kIndexVersion4   ? 4
+         : release >= kIndexVersion3 ? 3
+         : release >= kMessageTtl    ? 2
+                                     : 1;
+}
+
+// Whether the totals of an index are the sums of its blocks, as a server checks.
+bool IsConsistent(const StreamIndex& index) {
+  uint64_t messages = 0;
+  uint64_t bytes = 0;
+  uint64_t first = 0;
+  uint64_t last = 0;
+  for (const BlockIndex& block : index.blocks) {
+    const uint64_t span = SequenceRange{block.first.sequence, block.last.sequence}.size();
+    const uint64_t own = span - std::min(span, block.deleted.size());
+    if (own == 0 && &block != &index.blocks.back()) continue;
+    messages += own;
+    bytes += block.bytes;
+    if (first == 0) first = block.first.sequence;
+    last = std::max(last, block.last.sequence);
+  }
+  return messages == index.messages && bytes == index.bytes && last == index.last.sequence &&
+         (first <= 1 || first == index.first.sequence);
+}
+
+IndexUse UseOfIndex(const StreamFiles& files, const StreamScan& scan,
+                    const StartConditions& start) {
+  if (!files.has_index_file || start.release < kStreamIndex) return IndexUse::kAbsent;
+  if (!files.is_index_intact || files.is_index_clear || start.converts) return IndexUse::kRejected;
+  const StreamIndex& index = *files.index;
+  if (index.version > HighestIndexVersion(start.release) || index.has_invalid_subject)
+    return IndexUse::kRejected;
+  if (scan.blocks.empty() || index.blocks.empty()) return IndexUse::kStale;
+  const BlockScan& last = scan.blocks.back();
+  if (last.number != index.last_block || index.blocks.back().number != index.last_block ||
+      last.last_hash != index.last_hash) {
+    return IndexUse::kStale;
+  }
+  const bool lacks_block = std::ranges::any_of(index.blocks, [&](const BlockIndex& block) {
+    return block.bytes > 0 &&
+           !std::ranges::binary_search(scan.blocks, block.number, {}, &BlockScan::number);
+  });
+  if (lacks_block && start.release >= kChecksAllBlocks) return IndexUse::kStale;
+  return IsConsistent(index) ? IndexUse::kAccepted : IndexUse::kRejected;
+}
+
+// Follows the steps of a server's start, in their order.
+class Recoverer {
+ public:
+  Recoverer(const StreamFiles& files, const StreamScan& scan, const StartConditions& start)
+      : files_(files),
+        scan_(scan),
+        rules_(scan.rules),
+        start_(start),
+        release_(start.release),
+        index_(UseOfIndex(files, scan, start)),
+        fates_(scan) {}
+
+  Recovery Run() {
+    Load();
+    ApplyLimitsAndAge();
+    if (PurgesAtFirstSequence())
+      fates_.RemoveIf(Removal::kFirstSequence, [](auto&) { return true; });
+    if (release_ >= kMessageTtl)
+      fates_.RemoveIf(Removal::kPastTtl,
+                      [](const HeldMessage& it) { return it.marks().is_past_its_ttl; });
+    if (rules_.retention == Retention::kInterest) RemoveAcknowledged();
+    return Collect();
+  }
+
+ private:
+  // The index of 2.9 that a server takes for BLOCK, or null.
+  const BlockIndex* OwnIndexOf(const BlockScan& block) const {
+    const auto own = files_.block_indexes.find(block.number);
+    const bool is_read = index_ != IndexUse::kAccepted && !start_.converts;
+    return is_read && own != files_.block_indexes.end() ? &own->second : nullptr;
+  }
+
+  bool IsRebuilt(const BlockScan& block) const {
+    const BlockIndex* own = OwnIndexOf(block);
+    if (own == nullptr) return index_ != IndexUse::kAccepted;
+    return !own->is_consistent || own->last_hash != block.last_hash;
+  }
+
+  // The highest sequence that the server reads of BLOCK.
+  uint64_t ReadUpTo(const BlockScan& block) const {
+    if (!block.damage) return UINT64_MAX;
+    if (IsRebuilt(block)) return block.damage->sequence_before;
+    return block.damage->sequence_before_garbage.value_or(UINT64_MAX);
+  }
+
+  Sequences TombstonesRead() const {
+    if (release_ < kStreamIndex || index_ == IndexUse::kAccepted) return {};
+    std::vector<Sequences> cut;
+    cut.reserve(scan_.blocks.size());
+    std::vector<const Sequences*> all;
+    for (const BlockScan& block : scan_.blocks) {
+      if (block.damage) cut.push_back(block.tombstones.Without(block.damage->tombstones_behind));
+      all.push_back(block.damage ? &cut.back() : &block.tombstones);
+    }
+    return Sequences::UnionOf(all);
+  }
+
+  void Load() {
+    const Sequences tombstones = TombstonesRead();
+    fates_.RemoveIf(Removal::kDeleted, [&](const HeldMessage& it) {
+      if (index_ == IndexUse::kAccepted) return !scan_.indexed.Contains(it.sequence);
+      if (tombstones.Contains(it.sequence)) return true;
+      const BlockIndex* own = OwnIndexOf(it.block);
+      if (own == nullptr) return false;
+      // Of an index whose counts do not add up, a server keeps only the first sequence.
+      return own->is_consistent ? own->IsRemoved(it.sequence) : it.sequence < own->first.sequence;
+    });
+    const auto is_cut = [&](const HeldMessage& it) { return it.sequence > ReadUpTo(it.block); };
+    fates_.RemoveIf(Removal::kDeleted,
+                    [&](const HeldMessage& it) { return is_cut(it) && IsMarkedRemoved(it); });
+    fates_.RemoveIf(Removal::kBehindDamage, is_cut);
+  }
+
+  bool IsMarkedRemoved(const HeldMessage& it) const {
+    if (scan_.tombstones.Contains(it.sequence)) return true;
+    const bool has_index = files_.is_index_intact || !files_.block_indexes.empty();
+    return has_index && !scan_.indexed.Contains(it.sequence) &&
+           files_.IsRemoved(it.block.number, it.sequence);
+  }
+
+  // A server applies the limits of the whole stream before the limit per subject. While it ran, it
+  // kept both at all times, so the other order shows what it served then.
+  void ApplyLimitsAndAge() {
+    const Removal removal =
+        index_ == IndexUse::kAccepted ? Removal::kLoweredLimit : Removal::kOverLimit;
+    const bool has_totals = (rules_.max_messages > 0 || rules_.max_bytes > 0) &&
+                            (!rules_.discards_new || release_ < kStreamIndex);
+    const bool has_per_subject = rules_.max_messages_per_subject > 0;
+    std::optional<MessageFates> before;
+    if (has_totals && has_per_subject && index_ != IndexUse::kAccepted) {
+      before = fates_;
+      ApplyLimitPerSubject(*before, removal);
+      ApplyTotalLimits(*before, removal);
+    }
+    if (has_totals) ApplyTotalLimits(fates_, removal);
+    if (before) fates_.Relabel(removal, Removal::kDisplaced, *before);
+    // Both of these remove the oldest messages, so their order changes only the reason.
+    if (has_per_subject) ApplyLimitPerSubject(fates_, removal);
+    if (rules_.max_age_ns > 0) RemoveTooOld();
+  }
+
+  void RemoveTooOld() {
+    const bool keeps_forever = rules_.has_delete_markers && release_ >= kKeepsFirstSequence11;
+    bool is_leading = true;
+    fates_.Update([&](const HeldMessage& it) -> std::optional<Removal> {
+      is_leading = is_leading && it.marks().is_too_old;
+      if (!is_leading || (it.marks().lives_forever && keeps_forever)) return std::nullopt;
+      return it.marks().lives_forever ? Removal::kTooOldForever : Removal::kTooOld;
+    });
+  }
+
+  bool PurgesAtFirstSequence() const {
+    if (rules_.first_sequence == 0 || release_ < kStreamIndex) return false;
+    const bool is_strict = release_ >= kKeepsFirstSequence11 ||
+                           (release_ >= kKeepsFirstSequence10 && release_ < kMessageTtl);
+    const uint64_t first = fates_.FirstServed();
+    return is_strict ? first < rules_.first_sequence : first <= rules_.first_sequence;
+  }
+
+  void RemoveAcknowledged() {
+    if (release_ < kStreamIndex) return PurgeUpToLowestAckFloor();
+    const bool counts_single_acks =
+        release_ >= kSingleAcks12 || (release_ >= kSingleAcks11 && release_ < kIndexVersion3);
+    fates_.RemoveIf(Removal::kAcknowledged, [&](const HeldMessage& it) {
+      return counts_single_acks ? it.marks().is_acknowledged : it.marks().is_below_ack_floor;
+    });
+  }
+
+  void PurgeUpToLowestAckFloor() {
+    uint64_t floor = files_.consumers.empty() ? 0 : UINT64_MAX;
+    for (const ConsumerFiles& consumer : files_.consumers)
+      floor = std::min(floor, consumer.state ? consumer.state->acknowledged.stream : 0);
+    if (floor <= fates_.FirstServed()) return;
+    fates_.RemoveIf(Removal::kAcknowledged,
+                    [&](const HeldMessage& it) { return it.sequence <= floor; });
+  }
+
+  uint64_t LastSequence() const {
+    uint64_t last = rules_.first_sequence > 0 ? rules_.first_sequence - 1 : 0;
+    for (const BlockScan& block : scan_.blocks) {
+      last = std::max(last, std::min(block.highest.sequence, ReadUpTo(block)));
+      const BlockIndex* own = OwnIndexOf(block);
+      if (own != nullptr && (!IsRebuilt(block) || block.messages.empty()))
+        last = std::max(last, own->last.sequence);
+    }
+    const bool lacks_file = std::ranges::any_of(scan_.missing, [](const MissingMessages& it) {
+      return it.cause != MissingMessages::Cause::kShortFile &&
+             it.cause != MissingMessages::Cause::kEmptyFile;
+    });
+    const bool keeps_last =
+        index_ == IndexUse::kStale && (lacks_file || release_ >= kKeepsLastOfIndex);
+    if (index_ == IndexUse::kAccepted || keeps_last)
+      last = std::max(last, files_.index->last.sequence);
+    return last;
+  }
+
+  Recovery Collect() {
+    Recovery recovery{index_};
+    fates_.ForEach([&](const HeldMessage& it, std::optional<Removal> removal) {
+      (removal ? recovery.removed[*removal] : recovery.served).Add(it.sequence);
+      if (!removal && index_ != IndexUse::kAccepted && IsMarkedRemoved(it))
+        recovery.returned.Add(it.sequence);
+    });
+    const uint64_t last = recovery.last_sequence = LastSequence();
+    recovery.first_sequence =
+        recovery.served.empty() ? (last == 0 ? 0 : last + 1) : recovery.served.first();
+    return recovery;
+  }
+
+  const StreamFiles& files_;
+  const StreamScan& scan_;
+  const StreamRules& rules_;
+  const StartConditions start_;
+  const ServerRelease release_;
+  const IndexUse index_;
+  MessageFates fates_;
+};
+
+}  // namespace
+
+std::vector<ServerRelease> ReleasesToTry(const ServerRelease& first, const ServerRelease& last) {
+  std::vector<ServerRelease> releases = {first};
+  for (const ServerRelease& change :
+       {kStreamIndex, kKeepsFirstSequence10, kMessageTtl, kKeepsFirstSequence11, kKeepsLastOfIndex,
+        kChecksAllBlocks, kSingleAcks11, kIndexVersion3, kSingleAcks12, kIndexVersion4}) {
+    if (first < change && change <= last) releases.push_back(change);
+  }
+  return releases;
+}
+
+bool WasGoneBefore(Removal removal) { return removal <= Removal::kOverLimit; }
+bool IsLoss(Removal removal) { return removal >= Removal::kDisplaced; }
+
+const char* Explain(Removal removal) {
+  switch (removal) {
+    case Removal::kDeleted:
+      return "a server has deleted it";
+    case Removal::kOverLimit:
+    case Removal::kLoweredLimit:
+      return "a server removes it at its start, because the stream is over a limit";
+    case Removal::kTooOld:
+      return "a server removes it at its start, because it is older than max_age";
+    case Removal::kPastTtl:
+      return "a server removes it at its start, because its Nats-TTL has expired";
+    case Removal::kAcknowledged:
+      return "a server removes it at its start, because all consumers have acknowledged it";
+    case Removal::kDisplaced:
+      return "a server loses it at its start, because it counts overwritten messages against "
+             "max_msgs or max_bytes";
+    case Removal::kTooOldForever:
+      return "a server removes it at its start by max_age, although its Nats-TTL is never";
+    case Removal::kBehindDamage:
+      return "a server does not read it, because it follows damage in its block";
+    case Removal::kFirstSequence:
+      return "a server purges the stream at its start, because it does not begin above first_seq";
+  }
+  return "";
+}
+
+uint64_t Recovery::Count(Removal removal) const {
+  const auto found = removed.find(removal);
+  return found == removed.end() ? 0 : found->second.size();
+}
+
+std::optional<Removal> Recovery::RemovalOf(uint64_t sequence) const {
+  for (const auto& [removal, sequences] : removed) {
+    if (sequences.Contains(sequence)) return removal;
+  }
+  return std::nullopt;
+}
+
+Sequences Recovery::Held() const {
+  std::vector<const Sequences*> held = {&served};
+  for (const auto& [removal, sequences] : removed) {
+    if (!WasGoneBefore(removal)) held.push_back(&sequences);
+  }
+  return Sequences::UnionOf(held);
+}
+
+Recovery Recover(const StreamFiles& files, const StreamScan& scan, const StartConditions& start) {
+  return Recoverer(files, scan, start).Run();
+}
+
+}  // namespace atrest::stores::jetstream

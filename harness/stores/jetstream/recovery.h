@@ -1,0 +1,80 @@
+// Which messages of a stream a given release of nats-server serves after its start: whether it
+// accepts the index, and what its limits, expiry and retention then remove. This assumes that the
+// server opens the stream at all. No file is read, so trying several releases is cheap.
+// Threads: values and pure functions.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "harness/stores/jetstream/stream_scan.h"
+
+namespace atrest::stores::jetstream {
+
+// nats-server 2.MINOR.PATCH.
+struct ServerRelease {
+  int minor = 0;
+  int patch = 0;
+  friend auto operator<=>(const ServerRelease&, const ServerRelease&) = default;
+};
+
+// Returns releases from FIRST to LAST, at least one, that cover every result of Recover there.
+std::vector<ServerRelease> ReleasesToTry(const ServerRelease& first, const ServerRelease& last);
+
+// Why a server does not serve an intact message that a block holds.
+enum class Removal : uint8_t {
+  // These were gone before the server stopped.
+  kDeleted,    // A tombstone or the index says so.
+  kOverLimit,  // A limit removed it, which only a later index would have recorded.
+  // The stream's own rules remove these at the start.
+  kLoweredLimit,  // The index lists it, but the stream is over a limit.
+  kTooOld,
+  kPastTtl,
+  kAcknowledged,
+  // These are losses.
+  kDisplaced,      // Messages that the limit per subject had removed count against another limit.
+  kTooOldForever,  // max_age removes it at the start although it has "Nats-TTL: never".
+  kBehindDamage,   // The server reads a block only up to its first bad record.
+  kFirstSequence,  // The server purges a stream that still begins at its configured first_seq.
+};
+
+bool WasGoneBefore(Removal removal);
+bool IsLoss(Removal removal);
+// A clause that begins with "a server", for the removals that happen at the start.
+const char* Explain(Removal removal);
+
+enum class IndexUse {
+  kAccepted,
+  kAbsent,    // There is no index.db, or the release reads none.
+  kStale,     // It does not match the blocks, so the server rebuilds it.
+  kRejected,  // It is damaged or of a later version, or its key or a subject is wrong.
+};
+
+struct Recovery {
+  IndexUse index = IndexUse::kAbsent;
+  Sequences served = {};
+  std::map<Removal, Sequences> removed = {};  // The other intact messages. No set is empty.
+  // Served messages that a tombstone or an index marks as removed.
+  Sequences returned = {};
+  uint64_t first_sequence = 0;  // As the stream's state shows them.
+  uint64_t last_sequence = 0;
+
+  uint64_t Count(Removal removal) const;
+  // Empty for a message that is served, or that no block holds.
+  std::optional<Removal> RemovalOf(uint64_t sequence) const;
+  // The messages that are served, or that are removed only at the start.
+  Sequences Held() const;
+};
+
+struct StartConditions {
+  ServerRelease release = {};
+  // The server changes the cipher or the key of the stream, so it cannot read the indexes.
+  bool converts = false;
+};
+
+Recovery Recover(const StreamFiles& files, const StreamScan& scan, const StartConditions& start);
+
+}  // namespace atrest::stores::jetstream

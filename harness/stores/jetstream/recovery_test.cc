@@ -1,0 +1,165 @@
+// What each release serves of a stream after its start.
+#include "harness/stores/jetstream/recovery.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/stores/jetstream/testing/made_stream.h"
+
+namespace atrest::stores::jetstream {
+namespace {
+
+constexpr ServerRelease k2910 = {9, 10};
+constexpr ServerRelease k21029 = {10, 29};
+constexpr ServerRelease k2145 = {14, 5};
+
+std::string RemovedBy(Removal removal, Recovery recovery) {
+  return Shown(recovery.removed[removal]);
+}
+
+std::string TtlHeader(const std::string& ttl) {
+  return "NATS/1.0\r\nNats-TTL: " + ttl + "\r\n\r\n";
+}
+
+TEST(RecoveryTest, ACurrentIndexDecidesAndAStaleOneIsForgotten) {
+  MadeStream stream;
+  stream.Publish(1, 1, 5);
+  stream.Index({{1, 3, 5}});
+  EXPECT_EQ(stream.Start(k21029).index, IndexUse::kAccepted);
+  EXPECT_EQ(Shown(stream.Start(k21029).served), "3-5");
+  stream.Delete(1, 4);
+  const Recovery rebuilt = stream.Start(k21029);
+  EXPECT_EQ(rebuilt.index, IndexUse::kStale);
+  EXPECT_EQ(Shown(rebuilt.served), "1-3,5");
+  EXPECT_EQ(Shown(rebuilt.returned), "1-2");
+  EXPECT_EQ(rebuilt.last_sequence, 5U);
+}
+
+TEST(RecoveryTest, AnIndexOfALaterReleaseIsRejected) {
+  MadeStream stream;
+  stream.Publish(1, 1, 5);
+  stream.Index({{1, 3, 5}}, 3);
+  EXPECT_EQ(stream.Start({12, 0}).index, IndexUse::kAccepted);
+  EXPECT_EQ(stream.Start({11, 17}).index, IndexUse::kRejected);
+  EXPECT_EQ(stream.Start(k2910).index, IndexUse::kAbsent);
+  const StreamScan& scan = stream.Scan();
+  EXPECT_EQ(Shown(Recover(stream.read, scan, {k2145, true}).returned), "1-2");
+}
+
+TEST(RecoveryTest, LimitsAreAppliedAgainAfterAKill) {
+  for (const char* limit : {R"("max_msgs":2,)", R"("max_bytes":104,)"}) {
+    MadeStream stream(limit);
+    stream.Publish(1, 1, 6);
+    stream.Delete(1, 6);
+    EXPECT_EQ(Shown(stream.Start(k2145).Held()), "4-5") << limit;
+  }
+  MadeStream bucket(R"("max_msgs_per_subject":2,)");
+  bucket.Publish(1, 1, 1, "b");
+  bucket.Publish(1, 2, 40);
+  EXPECT_EQ(Shown(bucket.Start(k2145).Held()), "1,39-40");
+}
+
+TEST(RecoveryTest, AStreamThatDiscardsNewMessagesKeepsItsOldOnes) {
+  MadeStream stream(R"("max_msgs":2,"discard":"new",)");
+  stream.Publish(1, 1, 3);
+  EXPECT_EQ(Shown(stream.Start(k21029).served), "1-3");
+  EXPECT_EQ(Shown(stream.Start(k2910).served), "2-3");
+}
+
+TEST(RecoveryTest, OverwrittenValuesDisplaceOtherSubjects) {
+  MadeStream stream(R"("max_msgs":3,"max_msgs_per_subject":1,)");
+  stream.Publish(1, 1, 1, "b");
+  stream.Publish(1, 2, 6);
+  EXPECT_EQ(Shown(stream.Start(k2145).served), "6");
+  EXPECT_EQ(RemovedBy(Removal::kDisplaced, stream.Start(k2145)), "1");
+}
+
+TEST(RecoveryTest, AgeAndTimeToLive) {
+  const std::string settings = R"("max_age":100000000000,"allow_msg_ttl":true,)";
+  for (const bool has_markers : {false, true}) {
+    MadeStream stream(settings + (has_markers ? R"("subject_delete_marker_ttl":1,)" : ""));
+    stream.Publish(1, 1, 1, "a", TtlHeader("never"));
+    stream.Publish(1, 2, 3);
+    stream.Publish(1, 4, 4, "a", TtlHeader("1m"));
+    stream.Publish(1, 5, 5, "a", TtlHeader("1h"));
+    const Recovery recovery = stream.Start(k2145, 102);
+    EXPECT_EQ(Shown(recovery.served), has_markers ? "1,3,5" : "3,5");
+    EXPECT_EQ(RemovedBy(Removal::kTooOldForever, recovery), has_markers ? "" : "1");
+    EXPECT_EQ(RemovedBy(Removal::kTooOld, recovery), "2");
+    EXPECT_EQ(RemovedBy(Removal::kPastTtl, recovery), "4");
+    EXPECT_EQ(Shown(stream.Start(k21029, 102).served), "3-5");
+  }
+}
+
+TEST(RecoveryTest, InterestEndsWithTheLastMatchingConsumer) {
+  MadeStream stream(R"("retention":"interest",)");
+  stream.Publish(1, 1, 2, "b");
+  stream.Publish(1, 3, 6);
+  stream.Consume("all", "*", 3, 6, {4});
+  stream.Consume("slow", "b", 1, 1);
+  EXPECT_EQ(Shown(stream.Start(k21029).served), "2,4-6");
+  EXPECT_EQ(Shown(stream.Start(k2145).served), "2,4");
+  EXPECT_EQ(Shown(stream.Start(k2910).served), "1-6");
+}
+
+TEST(RecoveryTest, SomeReleasesPurgeAStreamAtItsFirstSequence) {
+  MadeStream stream(R"("first_seq":7,)");
+  stream.Publish(1, 7, 9);
+  EXPECT_EQ(RemovedBy(Removal::kFirstSequence, stream.Start({10, 27})), "7-9");
+  EXPECT_EQ(Shown(stream.Start(k21029).served), "7-9");
+  EXPECT_EQ(ReleasesToTry({10, 27}, k21029).size(), 2U);
+}
+
+TEST(RecoveryTest, ARebuildStopsAtTheFirstBadRecord) {
+  MadeStream stream;
+  stream.Publish(1, 1, 4);
+  stream.Block(1)[MadeStream::kRecordBytes + 24] ^= 1;
+  EXPECT_EQ(RemovedBy(Removal::kBehindDamage, stream.Start(k2145)), "3-4");
+  stream.Index({{1, 1, 4}});
+  EXPECT_EQ(Shown(stream.Start(k2145).served), "1,3-4");
+}
+
+TEST(RecoveryTest, OfAnInconsistentBlockIndexOnlyTheFirstSequenceCounts) {
+  for (const uint64_t counted : {1U, 3U}) {
+    MadeStream stream;
+    stream.Publish(1, 1, 6);
+    Bytes& index = stream.files["msgs/1.idx"] = {22, 1};
+    MadeStream::PutNumbers(index, {3, 3 * MadeStream::kRecordBytes, 3, 0, 6, 0, counted});
+    Append(index, ByteView(stream.Block(1)).last(8));
+    index.push_back(2);
+    EXPECT_EQ(Shown(stream.Start(k2910).served), counted == 1 ? "3-4,6" : "3-6");
+    EXPECT_TRUE(stream.read.damage.empty());
+  }
+}
+
+TEST(StreamRulesTest, TimesToLive) {
+  const std::map<std::string, int64_t> seconds = {
+      {"90", 90},   {"1h30m", 5400}, {"1.5m", 90}, {"2500ms", 2}, {"NEVER", kLivesForever},
+      {"500ms", 0}, {"-5s", 0},      {"5x", 0},    {"h", 0},      {"99999999999999999999h", 0}};
+  for (const auto& [text, expected] : seconds)
+    EXPECT_EQ(TimeToLive(AsBytes(TtlHeader(text))), expected) << text;
+  EXPECT_EQ(TimeToLive(AsBytes("NATS/1.0\r\nX-Nats-TTL: 5\r\nNats-TTL2: 5\r\n\r\n")), 0);
+  EXPECT_EQ(SecondsAfter(5, INT64_MAX), kNeverExpires);
+}
+
+TEST(StreamRulesTest, Filters) {
+  for (const char* filter : {"a.b", "a.*", "*.b", ">", "a.>"})
+    EXPECT_TRUE(MatchesFilter("a.b", filter)) << filter;
+  for (const char* filter : {"a", "*", "a.b.>", "a.b.*", "a.c"})
+    EXPECT_FALSE(MatchesFilter("a.b", filter)) << filter;
+}
+
+TEST(SequencesTest, SetOperationsAcrossWords) {
+  const Sequences set = Sequences::Of({200, 63, 1, 64, 65, uint64_t{1} << 40});
+  const Sequences other = Sequences::Of({2, 64});
+  EXPECT_EQ(set.size(), 6U);
+  EXPECT_EQ(set.last(), uint64_t{1} << 40);
+  EXPECT_TRUE(set.Contains(200));
+  EXPECT_FALSE(set.Contains(136));
+  EXPECT_EQ(Shown(set.Within({2, 64})), "63-64");
+  EXPECT_EQ(Shown(set.Within({65, 64})), "");
+  EXPECT_EQ(Shown(set.Without(other).Within({0, 200})), "1,63,65,200");
+  EXPECT_EQ(Shown(Sequences::UnionOf({&set, &other}).Within({0, 99})), "1-2,63-65");
+}
+
+}  // namespace
+}  // namespace atrest::stores::jetstream

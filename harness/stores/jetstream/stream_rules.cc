@@ -1,0 +1,204 @@
+#include "harness/stores/jetstream/stream_rules.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <utility>
+
+#include "harness/base/parse_json.h"
+#include "reference/base/utf8.h"
+
+namespace atrest::stores::jetstream {
+namespace {
+
+constexpr int64_t kSecondNs = 1'000'000'000;
+
+class StoredSettings {
+ public:
+  explicit StoredSettings(const std::string& text) {
+    if (text.empty()) return;
+    auto parsed = ParseJsonMessage(text);
+    if (parsed.ok() && parsed.value().is_object()) json_ = std::move(parsed).value();
+  }
+
+  const nlohmann::json& At(const char* member) const {
+    static const nlohmann::json kAbsent;
+    const auto found = json_.find(member);
+    return found == json_.end() ? kAbsent : *found;
+  }
+  uint64_t Limit(const char* member) const {
+    return At(member).is_number_unsigned() ? At(member).get<uint64_t>() : 0;
+  }
+
+ private:
+  nlohmann::json json_ = nlohmann::json::object();
+};
+
+// Removes the digits at the start of TEXT, and returns their value, which is at most INT64_MAX.
+std::optional<int64_t> TakeDigits(std::string_view& text) {
+  const std::string_view digits = text.substr(0, text.find_first_not_of("0123456789"));
+  text.remove_prefix(digits.size());
+  if (digits.empty()) return std::nullopt;
+  int64_t value = 0;
+  for (const char digit : digits)
+    value = value > (INT64_MAX - 9) / 10 ? INT64_MAX : value * 10 + (digit - '0');
+  return value;
+}
+
+// Reads a positive duration in Go's notation, such as "1h30m" or "1.5s", as nanoseconds.
+std::optional<int64_t> DurationNs(std::string_view text) {
+  constexpr std::pair<std::string_view, int64_t> kUnits[] = {
+      {"ns", 1},         {"us", 1000},     {"\xC2\xB5s", 1000},   {"\xCE\xBCs", 1000},
+      {"ms", 1'000'000}, {"s", kSecondNs}, {"m", 60 * kSecondNs}, {"h", 3600 * kSecondNs}};
+  if (text.starts_with('+')) text.remove_prefix(1);
+  int64_t total = 0;
+  while (!text.empty()) {
+    const auto whole = TakeDigits(text);
+    std::string_view fraction;
+    if (text.starts_with('.')) {
+      fraction = text.substr(1, text.find_first_not_of("0123456789", 1) - 1);
+      text.remove_prefix(1 + fraction.size());
+    }
+    const std::string_view name = text.substr(0, text.find_first_of(".0123456789"));
+    text.remove_prefix(name.size());
+    const auto* unit = std::ranges::find(kUnits, name, [](const auto& it) { return it.first; });
+    if (unit == std::end(kUnits) || (!whole && fraction.empty())) return std::nullopt;
+    if (whole.value_or(0) >= (INT64_MAX - total) / unit->second) return std::nullopt;
+    total += whole.value_or(0) * unit->second;
+    int64_t scale = unit->second;
+    for (const char digit : fraction) {
+      scale /= 10;
+      total += (digit - '0') * scale;
+    }
+  }
+  return total;
+}
+
+std::string_view TakeToken(std::string_view& subject) {
+  const std::string_view token = subject.substr(0, subject.find('.'));
+  subject.remove_prefix(std::min(subject.size(), token.size() + 1));
+  return token;
+}
+
+std::vector<std::string> FiltersOf(const StoredSettings& consumer) {
+  std::vector<std::string> filters;
+  const auto add = [&](const nlohmann::json& filter) {
+    if (filter.is_string() && !filter.get<std::string>().empty())
+      filters.push_back(filter.get<std::string>());
+  };
+  add(consumer.At("filter_subject"));
+  for (const nlohmann::json& filter : consumer.At("filter_subjects")) add(filter);
+  return filters;
+}
+
+}  // namespace
+
+StreamRules RulesOf(const std::string& configuration) {
+  const StoredSettings stream(configuration);
+  StreamRules rules;
+  rules.max_messages = stream.Limit("max_msgs");
+  rules.max_bytes = stream.Limit("max_bytes");
+  rules.max_messages_per_subject = stream.Limit("max_msgs_per_subject");
+  rules.max_age_ns = static_cast<int64_t>(std::min<uint64_t>(stream.Limit("max_age"), INT64_MAX));
+  rules.first_sequence = stream.Limit("first_seq");
+  if (stream.At("retention") == "interest") rules.retention = Retention::kInterest;
+  if (stream.At("retention") == "workqueue") rules.retention = Retention::kWorkQueue;
+  rules.discards_new = stream.At("discard") == "new";
+  rules.allows_ttl = stream.At("allow_msg_ttl") == true;
+  rules.allows_rollup = stream.At("allow_rollup_hdrs") == true;
+  rules.has_delete_markers = stream.Limit("subject_delete_marker_ttl") > 0;
+  rules.is_mirror = stream.At("mirror").is_object();
+  return rules;
+}
+
+std::string_view HeaderValue(ByteView headers, std::string_view name) {
+  std::string_view rest = AsText(headers);
+  for (size_t end = rest.find("\r\n"); end != std::string_view::npos; end = rest.find("\r\n")) {
+    rest.remove_prefix(end + 2);
+    if (!rest.starts_with(name) || !rest.substr(name.size()).starts_with(':')) continue;
+    rest.remove_prefix(std::min(rest.size(), rest.find_first_not_of(' ', name.size() + 1)));
+    return rest.substr(0, rest.find("\r\n"));
+  }
+  return {};
+}
+
+int64_t TimeToLive(ByteView headers) {
+  std::string_view value = HeaderValue(headers, "Nats-TTL");
+  if (value.empty()) return 0;
+  if (ToLower(value) == "never") return kLivesForever;
+  if (const auto duration = DurationNs(value)) return *duration / kSecondNs;
+  const auto seconds = TakeDigits(value);
+  return value.empty() ? seconds.value_or(0) : 0;
+}
+
+int64_t SecondsAfter(int64_t timestamp_ns, int64_t seconds) {
+  const bool fits = seconds < (kNeverExpires - std::max<int64_t>(timestamp_ns, 0)) / kSecondNs;
+  return fits ? timestamp_ns + seconds * kSecondNs : kNeverExpires;
+}
+
+bool MatchesFilter(std::string_view subject, std::string_view filter) {
+  while (!subject.empty() && !filter.empty()) {
+    const std::string_view wanted = TakeToken(filter);
+    if (wanted == ">") return true;
+    if (TakeToken(subject) != wanted && wanted != "*") return false;
+  }
+  return subject.empty() && filter.empty();
+}
+
+Acknowledgements::Acknowledgements(const std::vector<ConsumerFiles>& consumers) {
+  for (const ConsumerFiles& consumer : consumers) {
+    const StoredSettings settings(consumer.meta.json);
+    Reader reader{consumer.state ? &*consumer.state : nullptr,
+                  settings.At("ack_policy") == "explicit", FiltersOf(settings)};
+    if (consumer.state) {
+      last_delivered_ = std::max(
+          {last_delivered_, consumer.state->delivered.stream, consumer.state->acknowledged.stream});
+    }
+    const bool has_wildcard = std::ranges::any_of(reader.filters, [](const std::string& filter) {
+      return filter.find_first_of("*>") != std::string::npos;
+    });
+    if (has_wildcard || reader.filters.empty()) {
+      others_.push_back(readers_.size());
+    } else {
+      for (const std::string& filter : reader.filters)
+        by_subject_[filter].push_back(readers_.size());
+    }
+    readers_.push_back(std::move(reader));
+  }
+  // The slowest consumer is the most likely to need a message, which ends the search.
+  std::ranges::stable_sort(others_, {}, [this](size_t i) {
+    return readers_[i].state == nullptr ? 0 : readers_[i].state->acknowledged.stream;
+  });
+}
+
+bool Acknowledgements::Reader::Needs(uint64_t sequence) const {
+  if (state == nullptr || state->redelivered.contains(sequence)) return true;
+  if (sequence <= state->acknowledged.stream) return false;
+  return !acknowledges_each || sequence > state->delivered.stream ||
+         state->pending.contains(sequence);
+}
+
+Acknowledged Acknowledgements::Of(uint64_t sequence, std::string_view subject) const {
+  Acknowledged outcome = Acknowledged::kNo;
+  if (sequence > last_delivered_) return outcome;
+  const auto is_needed_by = [&](size_t i) {
+    const Reader& reader = readers_[i];
+    const auto matches = [&](const std::string& filter) { return MatchesFilter(subject, filter); };
+    if (!reader.filters.empty() && std::ranges::none_of(reader.filters, matches)) return false;
+    if (reader.Needs(sequence)) return true;
+    const bool is_below = sequence <= reader.state->acknowledged.stream;
+    outcome = std::max(outcome, is_below ? Acknowledged::kBelowFloor : Acknowledged::kAboveFloor);
+    return false;
+  };
+  const auto own = by_subject_.find(subject);
+  const bool is_needed =
+      std::ranges::any_of(others_, is_needed_by) ||
+      (own != by_subject_.end() && std::ranges::any_of(own->second, is_needed_by));
+  return is_needed ? Acknowledged::kNo : outcome;
+}
+
+bool Acknowledgements::MayBeAcknowledged(uint64_t sequence) const {
+  return std::ranges::any_of(readers_, [&](const Reader& it) { return !it.Needs(sequence); });
+}
+
+}  // namespace atrest::stores::jetstream

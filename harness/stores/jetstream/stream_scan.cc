@@ -1,0 +1,255 @@
+#include "harness/stores/jetstream/stream_scan.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "harness/stores/jetstream/block.h"
+#include "harness/stores/jetstream/block_file.h"
+#include "harness/stores/jetstream/index_check.h"
+
+namespace atrest::stores::jetstream {
+namespace {
+
+constexpr size_t kDamagePerBlockMax = 100;
+
+void Raise(Place& place, const Place& other) {
+  if (other.sequence > place.sequence) place = other;
+}
+
+// What the scans of all blocks of a stream share.
+struct ScanContext {
+  const StoreToRead& store;
+  const StreamFolder& folder;
+  const StreamFiles& files;
+  const StreamRules& rules;
+  int64_t now_ns = 0;
+  std::optional<Acknowledgements> acknowledgements = {};
+};
+
+class BlockScanner {
+ public:
+  BlockScanner(const ScanContext& context, BlockScan& block, std::vector<Unread>& damage)
+      : context_(context),
+        entry_(context.folder.BlockEntry(block.number)),
+        block_(block),
+        damage_(damage) {}
+
+  void Scan() {
+    block_.file_bytes = entry_.size;
+    block_.last_hash.assign(kLastHashBytes, 0);
+    const KeyFile* key = context_.files.KeyOfBlock(block_.number);
+    if (key != nullptr && !key->opened) {
+      block_.is_locked = entry_.size > 0;
+      if (block_.is_locked) Note(0, entry_.size, WhyLocked(*key, !context_.store.keys.empty()));
+      if (block_.is_locked) damage_.back().is_locked = key->cipher.has_value();
+      return;
+    }
+    BlockFile file(context_.store.tree, entry_, key != nullptr ? &key->opened->seed : nullptr);
+    block_.is_compressed = file.is_compressed();
+    const S2Stream& trouble = file.trouble();
+    if (!trouble.why.empty()) NoteGarbage(trouble.at, entry_.size - trouble.at, trouble.why);
+    Walk(file);
+    block_.last_hash = file.LastHash();
+    block_.is_undecipherable = key != nullptr && block_.intact_records == 0 &&
+                               !block_.is_compressed && file.status().ok() &&
+                               entry_.size >= kRecordBytesMin && !BeginsLikeRecord(file.records());
+    block_.tombstones = Sequences::Of(std::move(tombstones_));
+    block_.erased = Sequences::Of(std::move(erased_));
+    if (block_.damage)
+      block_.damage->tombstones_behind = Sequences::Of(std::move(late_tombstones_));
+    block_.marks.shrink_to_fit();
+    block_.sizes.shrink_to_fit();
+    block_.subject_hashes.shrink_to_fit();
+  }
+
+ private:
+  void Walk(BlockFile& file) {
+    BlockWalk walk(file.records(), context_.folder.stream, block_.number);
+    std::optional<FoundMessage> message;
+    std::optional<Unread> unread;
+    for (uint64_t at = 0; walk.Next(message, unread); at = walk.at()) {
+      if (!file.status().ok()) {
+        return NoteGarbage(at, entry_.size - std::min(at, entry_.size),
+                           "the file cannot be read: " + file.status().message());
+      }
+      if (unread) {
+        NoteGarbage(at, unread->bytes, unread->why);
+        const bool is_last = block_.number == *context_.folder.blocks.rbegin();
+        if (is_last && !block_.is_compressed && walk.at() == entry_.size)
+          damage_.back().is_tail = damage_.back().offset == at;
+      } else if (message->is_right) {
+        Add(*message, walk.at() - at);
+      } else {
+        Note(at, walk.at() - at, "the record's checksum is wrong");
+      }
+    }
+  }
+
+  void Note(uint64_t offset, uint64_t bytes, const std::string& why) {
+    if (!block_.damage) block_.damage = BlockDamage{offset, block_.last.sequence};
+    if (damage_.size() < kDamagePerBlockMax)
+      damage_.push_back({context_.folder.shown, entry_.path, offset, bytes, why});
+  }
+
+  void NoteGarbage(uint64_t offset, uint64_t bytes, const std::string& why) {
+    Note(offset, bytes, why);
+    auto& before = block_.damage->sequence_before_garbage;
+    if (!before) before = block_.last.sequence;
+  }
+
+  void Add(const FoundMessage& message, uint64_t size) {
+    const Place place{message.sequence, message.timestamp_ns};
+    ++block_.intact_records;
+    Raise(block_.highest, place);
+    if (message.kind == FoundKind::kTombstone) {
+      tombstones_.push_back(message.sequence);
+      if (block_.damage) late_tombstones_.push_back(message.sequence);
+    } else if (message.kind == FoundKind::kErased) {
+      erased_.push_back(message.sequence);
+      Raise(block_.last, place);
+    } else if (message.sequence <= block_.last.sequence) {
+      const bool is_copy = block_.messages.Contains(place.sequence) &&
+                           place.timestamp_ns <= block_.last.timestamp_ns;
+      ++(is_copy ? block_.duplicates : block_.out_of_order);
+    } else {
+      block_.last = place;
+      AddMessage(message, size);
+    }
+  }
+
+  void AddMessage(const FoundMessage& message, uint64_t size) {
+    const StreamRules& rules = context_.rules;
+    block_.messages.Add(message.sequence);
+    block_.marks.push_back(MarksOf(message));
+    if (rules.max_bytes > 0) block_.sizes.push_back(static_cast<uint32_t>(size));
+    if (rules.max_messages_per_subject > 0)
+      block_.subject_hashes.push_back(subject_hash_(AsBytes(message.subject)));
+    block_.ends_in_open_batch = !message.header.empty() &&
+                                !HeaderValue(message.header, "Nats-Batch-Id").empty() &&
+                                HeaderValue(message.header, "Nats-Batch-Commit").empty();
+  }
+
+  MessageMarks MarksOf(const FoundMessage& message) const {
+    const StreamRules& rules = context_.rules;
+    const int64_t now_ns = context_.now_ns;
+    const int64_t ttl = rules.allows_ttl ? TimeToLive(message.header) : 0;
+    MessageMarks marks;
+    marks.is_too_old = rules.max_age_ns > 0 && message.timestamp_ns <= now_ns - rules.max_age_ns;
+    marks.is_past_its_ttl = ttl > 0 && SecondsAfter(message.timestamp_ns, ttl) <= now_ns;
+    marks.lives_forever = ttl == kLivesForever;
+    if (context_.acknowledgements) {
+      const Acknowledged state = context_.acknowledgements->Of(message.sequence, message.subject);
+      marks.is_acknowledged = state != Acknowledged::kNo;
+      marks.is_below_ack_floor = state == Acknowledged::kBelowFloor;
+    }
+    return marks;
+  }
+
+  const ScanContext& context_;
+  const TreeEntry& entry_;
+  BlockScan& block_;
+  std::vector<Unread>& damage_;
+  const NamedHash subject_hash_{"subject"};
+  std::vector<uint64_t> tombstones_;
+  std::vector<uint64_t> late_tombstones_;
+  std::vector<uint64_t> erased_;
+};
+
+// Leaves out the messages of BLOCK up to the sequence END, which an earlier block has passed.
+void DropOverlap(BlockScan& block, uint64_t end, const Sequences& earlier, bool is_newer) {
+  const Sequences overlap = block.messages.Within({0, end});
+  const uint64_t count = overlap.size();
+  const uint64_t others = is_newer ? count : overlap.Without(earlier).size();
+  block.out_of_order += others;
+  block.duplicates += count - others;
+  block.messages = block.messages.Without(overlap);
+  const auto drop = [&](auto& values) {
+    if (values.empty()) return;
+    values.erase(values.begin(), values.begin() + static_cast<std::ptrdiff_t>(count));
+  };
+  drop(block.marks);
+  drop(block.sizes);
+  drop(block.subject_hashes);
+}
+
+void JoinBlocks(StreamScan& scan) {
+  std::vector<const Sequences*> tombstones;
+  const BlockScan* ahead = nullptr;  // The block with the highest message so far.
+  for (BlockScan& block : scan.blocks) {
+    tombstones.push_back(&block.tombstones);
+    Raise(scan.last, block.highest);
+    if (block.messages.empty()) continue;
+    if (ahead != nullptr && block.messages.first() <= ahead->messages.last()) {
+      // A block that only repeats the last record of the one before it goes on with newer ones.
+      const bool is_newer = block.messages.first() < ahead->messages.last() &&
+                            block.last.timestamp_ns > ahead->last.timestamp_ns;
+      DropOverlap(block, ahead->messages.last(), ahead->messages, is_newer);
+    }
+    if (!block.messages.empty()) ahead = &block;
+  }
+  scan.tombstones = Sequences::UnionOf(tombstones);
+}
+
+}  // namespace
+
+uint64_t StreamScan::MissingCount() const {
+  uint64_t count = 0;
+  for (const MissingMessages& messages : missing) count += messages.sequences.size();
+  return count;
+}
+
+uint64_t StreamScan::OutOfOrderCount() const {
+  uint64_t count = 0;
+  for (const BlockScan& block : blocks) count += block.out_of_order;
+  return count;
+}
+
+bool StreamScan::EndsInOpenBatch() const {
+  const auto found = std::find_if(blocks.rbegin(), blocks.rend(),
+                                  [](const BlockScan& block) { return !block.messages.empty(); });
+  return found != blocks.rend() && found->ends_in_open_batch;
+}
+
+StreamScan ScanStream(const StoreToRead& store, const StreamFolder& folder,
+                      const StreamFiles& files, int64_t now_ns) {
+  StreamScan scan{RulesOf(files.meta.json), now_ns};
+  ScanContext context{store, folder, files, scan.rules, now_ns};
+  if (scan.rules.retention == Retention::kInterest)
+    context.acknowledgements.emplace(files.consumers);
+  std::vector<uint64_t> sizes;
+  for (const uint64_t number : folder.blocks) {
+    scan.blocks.push_back({number});
+    sizes.push_back(folder.BlockEntry(number).size);
+  }
+  std::vector<std::vector<Unread>> damage(sizes.size());
+  (void)store.workers.ForEachFile(sizes, [&](size_t i) {
+    BlockScanner(context, scan.blocks[i], damage[i]).Scan();
+    return Status();
+  });
+  for (std::vector<Unread>& places : damage)
+    std::ranges::move(places, std::back_inserter(scan.damage));
+  JoinBlocks(scan);
+  CompareWithIndexes(folder, files, scan);
+  return scan;
+}
+
+Unread AsUnread(const StreamFolder& folder, const MissingMessages& missing) {
+  using Cause = MissingMessages::Cause;
+  const std::string file = "msgs/" + std::to_string(missing.block) + ".blk";
+  Unread unread{folder.shown, folder.PathOf(file), 0, 0,
+                "the file is missing, so its messages are lost"};
+  if (missing.cause == Cause::kNoFile) return unread;
+  if (missing.cause == Cause::kEmptyFile) {
+    unread.why = "the file is empty, but the index lists messages in it";
+    return unread;
+  }
+  const Sequences& lost = missing.sequences;
+  unread.offset = folder.BlockEntry(missing.block).size;
+  unread.why = "the file lacks " + std::to_string(lost.size()) +
+               " of the messages that the index lists in it, from sequence " +
+               std::to_string(lost.first()) + " to " + std::to_string(lost.last());
+  return unread;
+}
+
+}  // namespace atrest::stores::jetstream

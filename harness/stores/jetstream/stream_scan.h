@@ -1,0 +1,113 @@
+// What the blocks of one stream hold, found in one pass over them, and what its indexes list but
+// the blocks lack. None of this depends on a release; recovery.h tells what a release makes of it.
+// Memory: one byte for each message, four more if the stream limits its bytes, eight more if it
+// limits its messages per subject, and one block for each worker.
+// Errors: what cannot be read is in StreamScan::damage.
+// Threads: the blocks are shared among the store's workers. Several streams may be scanned at once
+// if the store has a single worker.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/stores/format.h"
+#include "harness/stores/jetstream/sequences.h"
+#include "harness/stores/jetstream/stream_files.h"
+#include "harness/stores/jetstream/stream_rules.h"
+
+namespace atrest::stores::jetstream {
+
+// What the rules of its stream say about one message at the time of the scan.
+struct MessageMarks {
+  bool is_too_old : 1 = false;  // By max_age.
+  bool is_past_its_ttl : 1 = false;
+  bool lives_forever : 1 = false;  // By "Nats-TTL: never".
+  // These two are set only in a stream with interest retention.
+  bool is_acknowledged : 1 = false;
+  bool is_below_ack_floor : 1 = false;
+};
+
+// The first bad record of a block. A server that rebuilds its index cuts the block off there.
+struct BlockDamage {
+  uint64_t offset = 0;
+  uint64_t sequence_before = 0;  // Of the last intact message before it, or 0.
+  // The same for the first bytes that are no record at all, which also stop a server that has an
+  // index. Empty if only checksums are wrong.
+  std::optional<uint64_t> sequence_before_garbage = {};
+  Sequences tombstones_behind = {};
+};
+
+struct BlockScan {
+  uint64_t number = 0;
+  uint64_t file_bytes = 0;
+  bool is_locked = false;  // It is encrypted, and its key file is damaged, missing or not opened.
+  bool is_compressed = false;
+  uint64_t intact_records = 0;  // Of every kind.
+  Bytes last_hash = {};         // The last 8 bytes of the decrypted file; zeros if it is shorter.
+  std::optional<BlockDamage> damage = {};
+
+  Sequences messages = {};  // The intact ones, whether or not they were removed later.
+  Sequences erased = {};
+  Sequences tombstones = {};
+  Place last = {};     // The highest sequence of a message, erased or not.
+  Place highest = {};  // The same, including tombstones.
+  bool ends_in_open_batch = false;
+
+  // These have an element for each of `messages`, or none if the stream's rules do not need them.
+  std::vector<MessageMarks> marks = {};
+  std::vector<uint32_t> sizes = {};
+  std::vector<uint64_t> subject_hashes = {};
+
+  // Its key file opens, but yields no record: the block was written under a key that was replaced.
+  bool is_undecipherable = false;
+  uint64_t duplicates = 0;    // Further copies of records, which are not in `messages`.
+  uint64_t out_of_order = 0;  // Other messages that follow a higher or equal sequence.
+};
+
+// Messages that an index lists in a block, and that are neither there nor known to be removed.
+struct MissingMessages {
+  enum class Cause { kNoFile, kEmptyFile, kShortFile, kDamage };
+  uint64_t block = 0;
+  Cause cause = Cause::kNoFile;
+  Sequences sequences = {};  // Empty if the index of a missing block cannot be read.
+};
+
+struct StreamScan {
+  StreamRules rules = {};
+  int64_t now_ns = 0;
+  std::vector<BlockScan> blocks = {};  // By number.
+  // The first places in each block that are damaged or locked. `is_tail` marks bytes at the end of
+  // the last block, which is what an interrupted write leaves.
+  std::vector<Unread> damage = {};
+  Sequences tombstones = {};  // Of all blocks.
+  Sequences indexed = {};     // The messages that an intact index lists as present.
+  Place last = {};            // The highest sequence in any block or intact index.
+  // Whether the blocks were written to after index.db, as is usual after a kill.
+  bool has_grown = false;
+  std::vector<MissingMessages> missing = {};
+  // Gaps between blocks that nothing explains. A server that was killed can leave them after a
+  // purge by subject, but so does the loss of a block that no current index lists.
+  std::vector<SequenceRange> unexplained_gaps = {};
+  // Blocks that begin later than index.db says, as after a purge that was interrupted.
+  std::vector<uint64_t> rewritten_blocks = {};
+
+  uint64_t MissingCount() const;
+  uint64_t OutOfOrderCount() const;
+  // Whether the last message belongs to an atomic batch and is not its commit. A server then
+  // appends the rest of the batch if it finds it among the stream's leftovers.
+  bool EndsInOpenBatch() const;
+};
+
+// As the time of a scan, this lets no message expire, and excuses missing blocks that may have.
+inline constexpr int64_t kTimeUnknown = 0;
+
+// FILES is what ReadStreamFiles returned for FOLDER. NOW_NS decides what has expired.
+StreamScan ScanStream(const StoreToRead& store, const StreamFolder& folder,
+                      const StreamFiles& files, int64_t now_ns);
+
+// Describes MISSING as damage of its block file.
+Unread AsUnread(const StreamFolder& folder, const MissingMessages& missing);
+
+}  // namespace atrest::stores::jetstream

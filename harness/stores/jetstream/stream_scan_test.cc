@@ -1,0 +1,168 @@
+// What counts as damage of a stream and what does not, and which files belong to one.
+#include "harness/stores/jetstream/stream_scan.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/stores/jetstream/testing/made_stream.h"
+
+namespace atrest::stores::jetstream {
+namespace {
+
+// Blocks 1 to 3 with three messages each, as a clean stop leaves them.
+MadeStream ThreeBlocks(const std::string& settings = "") {
+  MadeStream stream(settings);
+  for (uint64_t block = 1; block <= 3; ++block) stream.Publish(block, 3 * block - 2, 3 * block);
+  stream.Index({{1, 1, 3}, {2, 4, 6}, {3, 7, 9}});
+  return stream;
+}
+
+std::string MissingOf(const StreamScan& scan) {
+  std::vector<const Sequences*> all;
+  for (const MissingMessages& missing : scan.missing) all.push_back(&missing.sequences);
+  return Shown(Sequences::UnionOf(all));
+}
+
+TEST(StreamScanTest, WhatACurrentIndexListsMustBeThere) {
+  for (uint64_t block = 1; block <= 3; ++block) {
+    MadeStream stream = ThreeBlocks();
+    EXPECT_EQ(MissingOf(stream.Scan()), "");
+    stream.Block(block).resize(2 * MadeStream::kRecordBytes);
+    EXPECT_EQ(MissingOf(stream.Scan()), std::to_string(3 * block));
+    stream.Block(block).clear();
+    EXPECT_EQ(stream.Scan().MissingCount(), 3U);
+    stream.files.erase(MadeStream::BlockName(block));
+    EXPECT_EQ(stream.Scan().MissingCount(), 3U);
+  }
+}
+
+TEST(StreamScanTest, BlocksMayGoAfterTheIndexWasWritten) {
+  MadeStream bucket = ThreeBlocks(R"("max_msgs_per_subject":1,)");
+  bucket.Publish(3, 10, 10);
+  bucket.files.erase("msgs/2.blk");
+  bucket.files["msgs/2.key"] = Bytes(64);
+  EXPECT_EQ(MissingOf(bucket.Scan()), "");
+  EXPECT_TRUE(bucket.Scan().unexplained_gaps.empty());
+  EXPECT_TRUE(bucket.read.retired_keys.contains(2));
+
+  MadeStream aging = ThreeBlocks(R"("max_age":100000000000,)");
+  aging.files.erase("msgs/1.blk");
+  EXPECT_EQ(MissingOf(aging.Scan(102)), "1-3");
+  EXPECT_EQ(MissingOf(aging.Scan(103)), "");
+}
+
+TEST(StreamScanTest, AGapNeedsTombstonesInAStreamWithoutRules) {
+  MadeStream stream = ThreeBlocks();
+  stream.Publish(3, 10, 10);
+  stream.files.erase("msgs/2.blk");
+  EXPECT_EQ(stream.Scan().unexplained_gaps, (std::vector<SequenceRange>{{4, 6}}));
+  stream.Delete(3, 4);
+  stream.Delete(3, 5);
+  EXPECT_TRUE(stream.Scan().unexplained_gaps.empty());
+}
+
+TEST(StreamScanTest, AnIndexOfAMissingBlockIsALoss) {
+  MadeStream stream;
+  stream.Publish(2, 4, 6);
+  stream.files["msgs/1.idx"] = {22, 1, 3, 105, 1, 0, 3, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8};
+  EXPECT_EQ(MissingOf(stream.Scan()), "1-3");
+}
+
+TEST(StreamScanTest, ARepeatedRecordCountsOnce) {
+  MadeStream stream;
+  stream.Publish(1, 1, 3);
+  stream.Publish(1, 3, 3);
+  stream.Publish(2, 3, 4);
+  EXPECT_EQ(stream.Start({14, 0}).served.size(), 4U);
+  EXPECT_EQ(stream.Scan().OutOfOrderCount(), 0U);
+  stream.Publish(2, 2, 2);
+  EXPECT_EQ(stream.Scan().OutOfOrderCount(), 1U);
+}
+
+TEST(StreamScanTest, OnlyTheEndOfTheLastBlockIsATornWrite) {
+  for (const uint64_t block : {2U, 3U}) {
+    MadeStream stream = ThreeBlocks();
+    stream.Block(block).pop_back();
+    EXPECT_EQ(stream.Scan().damage.at(0).is_tail, block == 3);
+  }
+}
+
+TEST(StreamScanTest, UnusualButValidFiles) {
+  MadeStream stream;
+  stream.Publish(1, 1, 1, "a", "NATS/1.0\r\nA: b");
+  stream.files["msgs/1.key"] = Bytes(64);
+  constexpr uint64_t kEntries = 300'000;
+  Bytes& expiries = stream.files["msgs/thw.db"] = {1};
+  MadeStream::PutFixed(expiries, kEntries, 8);
+  expiries.resize(expiries.size() + 8);
+  const Bytes entry = {0x81, 0x81, 0x01, 0x81, 0x01};
+  for (uint64_t i = 0; i < kEntries; ++i) Append(expiries, entry);
+  EXPECT_TRUE(stream.Scan().damage.empty());
+  EXPECT_TRUE(stream.read.damage.empty());
+  EXPECT_TRUE(stream.read.plaintext_block_keys.contains(1));
+  expiries.pop_back();
+  stream.Scan();
+  EXPECT_EQ(stream.read.damage.size(), 1U);
+}
+
+TEST(StreamScanTest, ALaterIndexVersionIsNotUnderstood) {
+  MadeStream stream;
+  stream.Publish(1, 1, 1);
+  stream.Index({{1, 1, 1}}, 5);
+  stream.Scan();
+  EXPECT_EQ(stream.read.unknown_versions, (std::set<std::string>{"A/streams/S/msgs/index.db"}));
+}
+
+StoreLayout LayoutOfPaths(const std::vector<std::string>& paths) {
+  MemoryTree tree;
+  for (const std::string& path : paths) tree.Put(path, {});
+  return LayoutOf({tree, tree.List().value()});
+}
+
+TEST(StoreLayoutTest, LeftoversAreNoStreams) {
+  const std::map<std::string, Leftover> leftovers = {
+      {"A/streams/S/batches/x/meta.inf", Leftover::kAtomicBatch},
+      {"A/streams/S/batches/x/msgs/1.blk", Leftover::kAtomicBatch},
+      {"A/streams/.S/msgs/1.blk", Leftover::kDeletedStream},
+      {"A/__snapshots__/snap-1/msgs/1.blk", Leftover::kRestore},
+      {"A/streams/S/__msgs__/1.blk", Leftover::kPurge},
+      {"A/streams/S/msgs/2.blk.tmp", Leftover::kTemporary}};
+  for (const auto& [path, kind] : leftovers) {
+    const StoreLayout layout = LayoutOfPaths({"A/streams/S/msgs/2.blk", path});
+    ASSERT_EQ(layout.folders.size(), 1U) << path;
+    EXPECT_EQ(layout.folders[0].files.size(), 1U) << path;
+    EXPECT_EQ(layout.leftovers.at(0).leftover, kind) << path;
+  }
+}
+
+TEST(StoreLayoutTest, StreamsMayHaveTheNamesOfLeftovers) {
+  for (const std::string name : {"batches", "__msgs__", "__new_msgs__", "__snapshots__"}) {
+    for (const std::string& top : {"A/streams/" + name, "batches/streams/" + name}) {
+      const StoreLayout layout = LayoutOfPaths(
+          {top + "/meta.inf", top + "/msgs/1.blk", top + "/obs/" + name + "/meta.inf"});
+      ASSERT_EQ(layout.folders.size(), 1U) << top;
+      EXPECT_EQ(layout.folders[0].files.size(), 3U) << top;
+    }
+  }
+}
+
+TEST(StoreLayoutTest, APurgeIsFinishedOnceItsNewBlockHasMoved) {
+  const StreamFolder finished =
+      LayoutOfPaths({"S/msgs/1.blk", "S/msgs/index.db", "S/__new_msgs__/2.blk"}).folders.at(0);
+  EXPECT_EQ(finished.files.size(), 1U);
+  EXPECT_EQ(finished.BlockEntry(2).path, "S/__new_msgs__/2.blk");
+  EXPECT_TRUE(finished.has_interrupted_purge);
+  const StreamFolder undone =
+      LayoutOfPaths({"S/msgs/1.blk", "S/msgs/2.blk", "S/__new_msgs__/2.key"}).folders.at(0);
+  EXPECT_EQ(undone.blocks, std::set<uint64_t>{1});
+}
+
+TEST(StoreLayoutTest, OtherFilesAreUnknown) {
+  const StoreLayout layout =
+      LayoutOfPaths({"A/streams/S/msgs/1.blk", "A/streams/S/msgs/1.seg", "A/templates/T/meta.inf"});
+  ASSERT_EQ(layout.unknown.size(), 2U);
+  EXPECT_EQ(layout.unknown[0].folder, "A/streams/S/");
+  EXPECT_EQ(layout.unknown[1].folder, std::nullopt);
+}
+
+}  // namespace
+}  // namespace atrest::stores::jetstream
