@@ -5,6 +5,7 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/tools/store_access.h"
+#include "reference/base/utf8.h"
 
 namespace atrest::cli {
 namespace {
@@ -59,6 +60,14 @@ void RefuseBlankKey(const keys::GivenKey& key) {
                      key.source +
                          " contains no key, so the new store cannot be encrypted with it; omit the "
                          "option if the store is not encrypted"};
+}
+
+std::optional<stores::Cipher> CipherCalled(const std::string& given) {
+  const std::string name = ToLower(given);
+  if (name.empty()) return std::nullopt;
+  if (name == "aes") return stores::Cipher::kAes;
+  if (name == "chacha" || name == "chachapoly") return stores::Cipher::kChaCha;
+  throw CommandError{ExitCode::kUsage, "--cipher must be AES or CHACHA"};
 }
 
 void MustBeWritten(const Status& written) {

@@ -2,9 +2,11 @@
 // Errors: CommandError. Threads: one.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "harness/stores/keys/given_key.h"
+#include "harness/stores/sealing.h"
 #include "reference/base/status.h"
 
 namespace atrest::cli {
@@ -15,6 +17,8 @@ void RefuseOutWithin(const std::string& out, const std::string& store);
 void RefuseBlankKey(const keys::GivenKey& key);
 // What OUT is a link to: a folder cannot get the name of a link.
 std::string WithoutLink(std::string out);
+// The value of the option --cipher; nullopt if GIVEN is empty.
+std::optional<stores::Cipher> CipherCalled(const std::string& given);
 // Ends the verb unless WRITTEN is ok.
 void MustBeWritten(const Status& written);
 

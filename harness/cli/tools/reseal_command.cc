@@ -5,6 +5,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
+#include "harness/cli/tools/analysis_options.h"
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
@@ -13,7 +14,6 @@
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/reseal/reseal_report.h"
-#include "reference/base/utf8.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -31,7 +31,7 @@ constexpr char kResealFooter[] =
     "command once for each node.\n"
     "\n"
     "Exit codes:\n"
-    "  0   The copy is complete.\n"
+    "  0   The copy is complete, and a server serves all of it.\n"
     "  1   The copy was written, but something needs checking; see CHECK.\n"
     "  64  The input is not a store, it is damaged, or a key is missing.\n"
     "  70  Writing the copy failed.\n"
@@ -43,19 +43,12 @@ struct ResealArguments {
   std::vector<keys::GivenKey> keys;
   std::string new_key_file;
   std::string cipher;
+  std::optional<analysis::Releases> releases;
   uint32_t crc_polynomial = stores::Checksum::kIeee;
   bool decrypt = false;
   bool as_stored = false;
   bool json = false;
 };
-
-std::optional<stores::Cipher> CipherCalled(const std::string& given) {
-  const std::string name = ToLower(given);
-  if (name.empty()) return std::nullopt;
-  if (name == "aes") return stores::Cipher::kAes;
-  if (name == "chacha" || name == "chachapoly") return stores::Cipher::kChaCha;
-  throw CommandError{ExitCode::kUsage, "--cipher must be AES or CHACHA"};
-}
 
 std::optional<stores::NamedKey> NewKeyOf(const ResealArguments& arguments) {
   if (arguments.decrypt) return std::nullopt;
@@ -84,6 +77,7 @@ ExitCode ResealStore(const ResealArguments& arguments) {
   request.store.workers = AllProcessors(progress);
   request.key = NewKeyOf(arguments);
   request.cipher = CipherCalled(arguments.cipher);
+  request.question = QuestionAbout(directory, arguments.keys, arguments.releases);
   request.as_stored = arguments.as_stored;
   request.crc_polynomial = arguments.crc_polynomial;
   if (folder.kind == diagnosis::FolderKind::kOtherStore)
@@ -115,7 +109,7 @@ ExitCode ResealStore(const ResealArguments& arguments) {
     std::cout << report::Printable(reseal::PrintSummary(request, summary.value(), arguments.out),
                                    true);
   }
-  return summary.value().to_check.empty() ? ExitCode::kAsExpected : ExitCode::kConformanceFailed;
+  return summary.value().is_complete() ? ExitCode::kAsExpected : ExitCode::kConformanceFailed;
 }
 
 }  // namespace
@@ -150,6 +144,7 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--crc-poly", arguments->crc_polynomial,
             "CRC polynomial of a NATS Streaming store, in reversed notation")
       .ShowDefault();
+  AddServerVersionOption(verb, arguments->releases);
   verb.Flag("--json", arguments->json, "Print the report as JSON");
   verb.Footer(kResealFooter);
   verb.WhenChosen(

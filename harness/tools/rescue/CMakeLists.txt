@@ -5,5 +5,6 @@ atrest_library(harness_tools_rescue
   TESTS jetstream/configuration_test.cc jetstream/raft_rescue_test.cc jetstream/rescue_test.cc
         stan/rescue_test.cc
   DEPS harness_base harness_stores harness_stores_jetstream harness_stores_stan
+       harness_tools_analysis
        harness_tools_common reference_base reference_env nlohmann_json::nlohmann_json
   TEST_DEPS harness_drivers_tamper harness_tools_inspect)

@@ -39,6 +39,7 @@ void AddStream(diagnosis::Paragraphs& text, const Rescued& stream) {
   AddLines(text, "repaired: ", stream.mended);
   AddLines(text, "CHECK: ", stream.to_check);
   AddLines(text, "LOST: ", stream.lost);
+  AddLines(text, "note: ", stream.notes);
   std::vector<std::string> consumers;
   for (const stores::FoundConsumer& consumer : stream.consumers)
     consumers.push_back(Position(consumer));
@@ -56,7 +57,7 @@ uint64_t Report::messages() const {
 bool Report::has_any() const { return std::ranges::any_of(streams, &Rescued::is_written); }
 
 bool Report::is_all() const {
-  if (!to_check.empty() || !cluster.to_check.empty()) return false;
+  if (!to_check.empty() || !cluster.to_check.empty() || !judgement.is_safe()) return false;
   return std::ranges::all_of(streams, [](const Rescued& stream) {
     return stream.is_written && stream.lost.empty() && stream.to_check.empty();
   });
@@ -105,14 +106,17 @@ std::string PrintReport(const Report& report, const std::string& out) {
   } else if (report.locked > 0) {
     text.Add("Keys", opened(report.locked) + " could not be decrypted with any of the given keys.");
   }
+  for (const std::string& cause : report.causes) text.Add("Before", cause);
   for (const std::string& doubt : report.to_check) text.Add("CHECK", doubt);
   for (const Rescued& stream : report.streams) AddStream(text, stream);
   for (const std::string& repair : report.cluster.repaired)
     text.Add("Cluster", "repaired: " + repair + ".");
   for (const std::string& problem : report.cluster.to_check)
     text.Add("Cluster", "CHECK: " + problem + ".");
-  for (const std::string& next : report.next) text.Add("Next", next);
-  return text.text();
+  diagnosis::Paragraphs end;
+  for (const std::string& note : report.notes) end.Add("Note", note);
+  for (const std::string& next : report.next) end.Add("Next", next);
+  return text.text() + report.judgement.Text() + end.text();
 }
 
 std::string ReportJson(const Report& report, const std::string& out) {
@@ -145,11 +149,14 @@ std::string ReportJson(const Report& report, const std::string& out) {
                                {"mended", stream.mended},
                                {"to_check", stream.to_check},
                                {"lost", stream.lost},
+                               {"notes", stream.notes},
                                {"consumers", std::move(consumers)}});
   }
   json["cluster"] = {{"mended", report.cluster.repaired}, {"to_check", report.cluster.to_check}};
   json["to_check"] = report.to_check;
+  json["notes"] = report.notes;
   json["next"] = report.next;
+  report.judgement.AddTo(json);
   return JsonText(json, 2) + "\n";
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/stores/format.h"
+#include "harness/tools/analysis/judgement.h"
 
 namespace atrest::rescue {
 
@@ -24,6 +25,7 @@ struct Rescued {
   std::vector<std::string> to_check;  // what somebody has to look at
   std::vector<std::string> lost;      // what could not be had back
   std::vector<stores::FoundConsumer> consumers;
+  std::vector<std::string> notes = {};
 };
 
 // What concerns the Raft groups of a cluster node rather than one stream.
@@ -44,8 +46,11 @@ struct Report {
   uint64_t locked = 0;       // what no given key opens
   std::vector<Rescued> streams;
   ClusterFindings cluster;
-  std::vector<std::string> to_check;  // sentences about the new store as a whole
-  std::vector<std::string> next;      // what to do now
+  std::vector<std::string> to_check;     // sentences about the new store as a whole
+  std::vector<std::string> next;         // what to do now
+  std::vector<std::string> causes = {};  // What was wrong with the input, each kind once.
+  std::vector<std::string> notes = {};
+  analysis::Judgement judgement = {};
 
   uint64_t messages() const;
   bool has_any() const;

@@ -3,4 +3,4 @@ atrest_library(harness_tools_reseal
           stan/reseal.cc stan/slice_reseal.cc
   DEPS harness_base harness_stores harness_stores_jetstream harness_stores_raftlog
        harness_stores_stan harness_tools_common reference_base reference_env reference_raftlog
-       nlohmann_json::nlohmann_json)
+       harness_tools_analysis nlohmann_json::nlohmann_json)

@@ -16,6 +16,7 @@
 
 #include "harness/stores/checksum.h"
 #include "harness/stores/format.h"
+#include "harness/tools/analysis/judgement.h"
 #include "harness/tools/common/out_folder.h"
 #include "reference/env/env.h"
 
@@ -29,6 +30,7 @@ struct Request {
   bool as_stored = false;
   uint32_t crc_polynomial = stores::Checksum::kIeee;
   bool is_jetstream = false;  // Otherwise the files are those of NATS Streaming.
+  analysis::Question question = {};
 };
 
 struct Summary {
@@ -39,6 +41,9 @@ struct Summary {
   std::vector<std::string> notes;
   std::string start;                // how a server is started on the copy, but for its key
   bool is_unsafe_to_start = false;  // a cluster could delete streams of the store and of the copy
+  analysis::Judgement judgement = {};
+
+  bool is_complete() const { return to_check.empty() && judgement.is_safe(); }
 };
 
 // What the part for each kind of store works with.

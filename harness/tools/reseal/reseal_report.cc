@@ -36,19 +36,21 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
   if (summary.to_check.size() > kChecksMax)
     text.Add("CHECK", std::to_string(summary.to_check.size() - kChecksMax) +
                           " more; use --json to list them all.");
+  const std::string head = text.text() + summary.judgement.Text();
+  text = {};
   for (const std::string& note : summary.notes) text.Add("Note", note);
   if (summary.is_unsafe_to_start) {
     text.Add("Next",
              "Do not start a cluster on the copy or on the original store: it could delete "
              "streams. Run `atrest rescue` on the original store and follow its advice.");
-    return text.text();
+    return head + text.text();
   }
   text.Add("Next",
            "Move the copy to the store's location and make the server's user its owner. Start the "
            "server " +
                summary.start + (request.key ? ". Give it the new key." : ".") +
                " The original store is unchanged; delete it once the server works with the copy.");
-  return text.text();
+  return head + text.text();
 }
 
 std::string SummaryJson(const Request& request, const Summary& summary, const std::string& out) {
@@ -60,6 +62,7 @@ std::string SummaryJson(const Request& request, const Summary& summary, const st
   if (request.key) json["sealed_with"] = request.key->name;
   json["to_check"] = summary.to_check;
   json["notes"] = summary.notes;
+  summary.judgement.AddTo(json);
   return JsonText(json, 2) + "\n";
 }
 

@@ -1,0 +1,48 @@
+#include "harness/tools/analysis/judgement.h"
+
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "harness/base/paragraphs.h"
+#include "harness/tools/analysis/report.h"
+
+namespace atrest::analysis {
+namespace {
+
+Findings RemainingFindings(const Judgement& judgement) {
+  Findings findings = judgement.carried_over;
+  if (!judgement.output) return findings;
+  for (const Finding& finding : judgement.output->findings) {
+    if (finding.effect != Effect::kHarmless) findings.push_back(finding);
+  }
+  return findings;
+}
+
+}  // namespace
+
+void Judgement::SetInput(Analysis analysis) {
+  for (const Finding& finding : analysis.findings) {
+    if (finding.effect == Effect::kNotUnderstood) carried_over.push_back(finding);
+  }
+  input = std::move(analysis);
+}
+
+bool Judgement::is_safe() const { return AnswerOf(RemainingFindings(*this)) == Answer::kSafe; }
+
+std::string Judgement::Text() const {
+  diagnosis::Paragraphs head;
+  if (!is_safe()) head.Add("CHECK", "The new store does not settle these findings:");
+  // The commands that findings suggest are about the input.
+  const std::string text = head.text() + FindingsText(RemainingFindings(*this), false);
+  return output && output->answer() != Answer::kSafe ? text + AnswerText(*output) : text;
+}
+
+void Judgement::AddTo(nlohmann::ordered_json& report) const {
+  for (const Finding& finding : RemainingFindings(*this)) {
+    if (!IsSafe(finding.effect)) report["to_check"].push_back(WorstFindingText({finding}));
+  }
+  if (input) report["analysis"] = AnalysisJson(*input);
+  if (output) report["output_analysis"] = AnalysisJson(*output);
+}
+
+}  // namespace atrest::analysis

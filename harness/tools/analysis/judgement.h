@@ -1,0 +1,31 @@
+// The analyses of a store and of the new store that a verb has written from it, and what follows
+// from both for the verb's report and its exit code.
+// Threads: values.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <string>
+
+#include "harness/tools/analysis/analysis.h"
+
+namespace atrest::analysis {
+
+struct Judgement {
+  std::optional<Analysis> input = {};
+  std::optional<Analysis> output = {};
+  // The findings of the input that the new store does not settle, although its own analysis cannot
+  // show them.
+  Findings carried_over = {};
+
+  // Sets `input`, and carries over what was not understood there.
+  void SetInput(Analysis analysis);
+  bool is_safe() const;
+  // Paragraphs on what is not safe, and on the messages that expire at the first start.
+  std::string Text() const;
+  // Adds the members "analysis" and "output_analysis" to REPORT, and a sentence for each finding
+  // that is not safe to its array "to_check".
+  void AddTo(nlohmann::ordered_json& report) const;
+};
+
+}  // namespace atrest::analysis
