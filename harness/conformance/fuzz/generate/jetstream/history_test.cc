@@ -184,7 +184,7 @@ TEST(HistoryTest, ASeedIsTheSameHistoryEverywhere) {
     for (const char c : scenario::PrintScenario(WithShortPayloads(SampleHistories()[seed])))
       hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
   }
-  EXPECT_EQ(hash, 9712792442968850241U);
+  EXPECT_EQ(hash, 8709439024289663470U);
 }
 
 TEST(HistoryTest, ReleasesAreParsed) {
@@ -203,8 +203,10 @@ TEST(StreamStateTest, FollowsLimitsRollupsAndPurges) {
   for (int i = 0; i < 5; ++i) stream.Store(i % 2 == 0 ? first : second, payload);
   EXPECT_EQ(stream.bytes, 400U);
   EXPECT_EQ(stream.messages.begin()->first, 2U);
+  EXPECT_FALSE(stream.has_regained_room);
   second.headers["Nats-Rollup"] = "sub";
   stream.Store(second, "");
+  EXPECT_TRUE(stream.has_regained_room);
   EXPECT_EQ(stream.messages.size(), 3U);
   stream.Purge({"S", first.channel, 1});
   EXPECT_EQ(stream.messages.begin()->first, 5U);

@@ -37,7 +37,9 @@ void FillEmptyStreams(Draft& draft) {
 bool IsHarmedByConversion(const Draft& draft, const StreamState& stream) {
   if (stream.config.memory) return false;
   const bool loses_blocks = stream.was_compressed && draft.release() < Release{11, 7};
-  const bool restores_messages = stream.has_removals && draft.release() < Release{11, 0};
+  // A conversion rebuilds the index, which is the only record of what the limits have removed.
+  const bool restores_messages =
+      stream.has_regained_room || (stream.has_removals && draft.release() < Release{11, 0});
   return !stream.was_written || loses_blocks || restores_messages;
 }
 

@@ -1,6 +1,7 @@
 // Actions that create, update, back up, restore and remove streams.
 #include <algorithm>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "harness/conformance/fuzz/generate/jetstream/actions.h"
@@ -233,7 +234,12 @@ void CreateAgain(Draft& draft, StreamState& stream) {
 
 void UpdateStream(Draft& draft, StreamState& stream) {
   if (stream.config.sealed) return;
+  const auto limits = [&config = stream.config] {
+    return std::tuple(config.max_messages, config.max_bytes, config.max_messages_per_subject);
+  };
+  const auto old_limits = limits();
   ChangeOption(draft, stream);
+  if (stream.was_limited && limits() != old_limits) stream.has_regained_room = true;
   stream.ApplyLimits();
   draft.AddFor(stream, scenario::UpdateStream{stream.config});
 }

@@ -105,6 +105,7 @@ void StreamState::Remove(uint64_t sequence) {
   const auto found = messages.find(sequence);
   if (found == messages.end()) return;
   has_removals = true;
+  has_regained_room = was_limited;
   bytes -= found->second.bytes;
   by_subject_[found->second.subject].erase(sequence);
   messages.erase(found);
@@ -127,6 +128,8 @@ void StreamState::Purge(const scenario::Purge& purge) {
 }
 
 void StreamState::ApplyLimits() {
+  const size_t count = messages.size();
+  const bool had_room = has_regained_room;
   if (const uint64_t limit = LimitPerSubject(); limit != 0) {
     for (auto& [subject, sequences] : by_subject_) {
       while (sequences.size() > limit) {
@@ -139,6 +142,8 @@ void StreamState::ApplyLimits() {
   while ((config.max_messages != 0 && messages.size() > config.max_messages) ||
          (config.max_bytes != 0 && bytes > config.max_bytes))
     Remove(messages.begin()->first);
+  was_limited = was_limited || messages.size() < count;
+  has_regained_room = had_room;
 }
 
 void StreamState::ApplyInterest() {
