@@ -23,6 +23,7 @@ from machine import compilers, cores
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 REPORTS = ROOT / "build" / "reports"
+NATS = pathlib.Path("/usr/sbin/nats-server")
 USAGE = 64
 HARNESS_FAILED = 70
 INTERRUPTED = 128  # a higher exit code means that a signal ended the command
@@ -332,6 +333,22 @@ def job_rehearsals(run):
              run.options.server or "build/release/bin/atrest-server")
 
 
+def job_crosscheck(run):
+    """Check the store tools against real servers on generated histories."""
+    options = run.options
+    single, clusters, stan = options.histories
+    run.install()
+    run.build("release", "atrest", "atrest-crosscheck")
+    REPORTS.mkdir(parents=True, exist_ok=True)
+    against = options.against
+    of_stan = ["--stan-server", against.resolve(), "--stan", stan] if against else []
+    run.step("env", "TMPDIR=" + os.environ.get("TMPDIR", "/dev/shm"),
+             "build/release/bin/atrest-crosscheck", "--atrest", "build/release/bin/atrest",
+             "--server", *map(os.path.abspath, options.servers), "--seed", options.first_seed,
+             "--single", single, "--clusters", clusters, *of_stan,
+             "--out", REPORTS / "crosscheck", "--json", REPORTS / "crosscheck.json")
+
+
 def job_fuzz(run):
     """Run each libFuzzer target under sanitizers for --seconds N."""
     run.install("clang")
@@ -380,6 +397,16 @@ def job_speed(run):
     run.build("release", "atrest", "atrest-server", "atrest-load")
     jetstream = ["--jetstream", run.options.server.resolve()] if run.options.server else []
     run.step(sys.executable, "ci/bench/speed.py", run.options.against.resolve(), *jetstream)
+
+
+def job_tools_speed(run):
+    """Regenerate the store tools' section of docs/speed.md. This needs --against."""
+    if run.options.against is None:
+        raise Failed("tools-speed needs --against PROGRAM, the real nats-streaming-server")
+    run.install()
+    run.build("release", "atrest", "atrest-load")
+    run.step(sys.executable, "ci/bench/tools_speed.py", (run.options.server or NATS).resolve(),
+             run.options.against.resolve(), "--scale", run.options.scale)
 
 
 def server_and_load(run):
@@ -515,9 +542,16 @@ def parse(arguments):
                         help="fuzz, soak, campaign: how long to run (default: 60)")
     parser.add_argument("--server", type=pathlib.Path, metavar="PROGRAM",
                         help="soak, bench, rehearsals: the server to use (default: atrest-server); "
-                             "speed: the nats-server to measure (default: the installed one)")
+                             "speed, tools-speed: the nats-server (default: the installed one)")
     parser.add_argument("--against", type=pathlib.Path, metavar="PROGRAM",
-                        help="bench, speed: the nats-streaming-server program to compare with")
+                        help="bench, speed, tools-speed, crosscheck: the nats-streaming-server")
+    parser.add_argument("--servers", nargs="+", default=[NATS], metavar="PROGRAM",
+                        help="crosscheck: the releases of nats-server (default: the installed one)")
+    parser.add_argument("--histories", type=int, nargs=3, default=[200, 6, 50], metavar="N",
+                        help="crosscheck: of single servers, clusters and STAN (default: 200 6 50)")
+    parser.add_argument("--first-seed", type=int, default=int(time.time()), metavar="N",
+                        help="crosscheck: the seed of the first history (default: a fresh one)")
+    parser.add_argument("--scale", type=float, default=1, help="tools-speed: a factor on all sizes")
     parser.add_argument("--seeds", type=int, default=200,
                         help="seeds, simulate: the number of seeds (default: 200)")
     parser.add_argument("--base", metavar="REV",

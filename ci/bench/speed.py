@@ -36,6 +36,7 @@ JETSTREAM_MESSAGES = 20_000
 JETSTREAM_COLUMNS = {"publish_per_s": 0, "replay_per_s": 0, "cpu_us_per_message": 1, "open_ms": 0}
 KEY = "bench"
 UNLIMITED = ("-mm=0", "-mb=0")
+TOOLS_HEADING = "## The store tools"  # of the last section, which tools_speed.py writes
 PAGE = """\
 # Speed
 
@@ -246,7 +247,9 @@ def main() -> None:
         began = time.monotonic()
         figures |= measure(options)
         print(f"{measure.__name__} took {time.monotonic() - began:.0f} s\n", flush=True)
-    (ROOT / "docs/speed.md").write_text(PAGE.format(**figures))
+    page = ROOT / "docs/speed.md"
+    _, heading, tools = page.read_text().partition("\n" + TOOLS_HEADING)
+    page.write_text(PAGE.format(**figures) + heading + tools)
 
 
 if __name__ == "__main__":

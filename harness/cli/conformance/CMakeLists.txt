@@ -10,3 +10,12 @@ atrest_commands(harness_cli_conformance
        harness_conformance_suite harness_conformance_targets harness_drivers_process
        harness_drivers_server harness_drivers_stdio harness_scenario harness_scenario_verdict
        harness_stores_keys reference_base reference_env nlohmann_json::nlohmann_json)
+
+# Real servers judge the store tools. This program is not installed.
+if(ATREST_TESTS)
+  atrest_executable(atrest-crosscheck
+    SOURCES crosscheck_main.cc
+    DEPS harness_base harness_conformance_crosscheck harness_drivers_process harness_drivers_server
+         reference_base reference_env CLI11::CLI11)
+  atrest_unoptimised(atrest-crosscheck)
+endif()

@@ -170,6 +170,11 @@ ServerNodes::Member* JetstreamClusterDriver::FirstRunning() {
   return nullptr;
 }
 
+uint16_t JetstreamClusterDriver::port() {
+  const Member* const member = FirstRunning();
+  return member == nullptr ? uint16_t{0} : member->node->server().port();
+}
+
 void JetstreamClusterDriver::Refresh() {
   const Member* const member = FirstRunning();
   state_ = {};

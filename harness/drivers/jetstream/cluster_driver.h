@@ -40,6 +40,8 @@ class JetstreamClusterDriver : public ServerNodes {
   Result<verdict::Observation> Publish(const scenario::Publish& publish) override;
   Result<verdict::Observation> Read(const scenario::Read& read) override;
   Result<verdict::Observation> ActOnStream(const scenario::JetstreamStep& step) override;
+  // The client port of a node that runs; 0 if none does.
+  uint16_t port();
 
  private:
   JetstreamClusterDriver(TargetFile target, const std::string& older, TemporaryFolder scratch,

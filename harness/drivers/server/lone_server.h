@@ -24,6 +24,8 @@ class LoneServer : public Driver {
   std::optional<int> process() const override {
     return node().runs() ? node().server().process() : std::nullopt;
   }
+  // The port for clients; 0 if the server does not run.
+  uint16_t port() const { return node().runs() ? node().server().port() : uint16_t{0}; }
   void StartRecording() override {
     calls_ = std::make_shared<CallLog>(directory(), scratch_.path());
     if (calls_->Permits(target_.why_unrecorded)) node().RecordInto(calls_);

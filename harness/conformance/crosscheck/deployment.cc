@@ -1,0 +1,89 @@
+#include "harness/conformance/crosscheck/deployment.h"
+
+#include <chrono>
+#include <utility>
+
+#include "harness/conformance/crosscheck/jetstream/deployment.h"
+#include "harness/conformance/crosscheck/stan/deployment.h"
+#include "reference/base/assign.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::crosscheck {
+namespace {
+
+// A server looks for orphaned streams 30 seconds after its start.
+constexpr std::chrono::milliseconds kOrphanCheck(32'000);
+constexpr int64_t kCrashWaitMs = 300;
+
+// Returns `served`, or the crash that has kept the server from answering.
+Result<Served> OrCrash(Deployment& deployment, Result<Served> served) {
+  if (served.ok()) return served;
+  ATREST_ASSIGN(const verdict::Observation seen, deployment.driver().Wait({kCrashWaitMs}));
+  const std::string failure = FailureIn(seen);
+  if (failure.empty()) return served;
+  return Served{{}, failure};
+}
+
+Result<Served> StartAndRead(Deployment& deployment, const Setup& setup, int64_t wait_ms) {
+  ATREST_ASSIGN(verdict::Observation seen, deployment.driver().Start(setup.settings, setup.keys));
+  if (FailureIn(seen).empty() && !std::holds_alternative<verdict::Started>(seen.outcome))
+    return Status(Code::kIo, "the server was neither ready nor refused in time");
+  if (FailureIn(seen).empty() && wait_ms > 0) {
+    ATREST_ASSIGN(seen, deployment.driver().Wait({wait_ms}));
+  }
+  if (!FailureIn(seen).empty()) return Served{{}, FailureIn(seen)};
+  return OrCrash(deployment, deployment.Read(setup.settings));
+}
+
+}  // namespace
+
+std::vector<std::string> Setup::StoresIn(const std::string& directory) const {
+  if (nodes == 0) return {directory};
+  std::vector<std::string> stores;
+  for (uint64_t node = 0; node < nodes; ++node)
+    stores.push_back(directory + "/" + static_cast<char>('a' + node));
+  return stores;
+}
+
+Result<std::unique_ptr<Deployment>> Deployment::Make(const Setup& setup,
+                                                     const std::string& directory,
+                                                     const std::string& older) {
+  if (!driver::IsJetstream(setup.target)) return DeployStan(setup, directory);
+  ATREST_ASSIGN(std::unique_ptr<Deployment> made, DeployJetstream(setup, directory, older));
+  return made;
+}
+
+Result<Starts> StartThreeTimes(const Setup& setup, const std::string& directory) {
+  ATREST_ASSIGN(const auto deployment, Deployment::Make(setup, directory));
+  Starts starts;
+  ATREST_ASSIGN(starts.first,
+                StartAndRead(*deployment, setup, setup.nodes == 0 ? 0 : kOrphanCheck.count()));
+  if (!starts.first.refusal.empty()) return starts;
+  ATREST_TRY(deployment->driver().Stop().status());
+  ATREST_ASSIGN(const Served second, StartAndRead(*deployment, setup, 0));
+  starts.at_second = ChangesBetween(starts.first, second);
+  if (!second.refusal.empty()) return starts;
+
+  const Status published = deployment->PublishToEach(second);
+  ATREST_ASSIGN(const Served extended,
+                OrCrash(*deployment, published.ok() ? deployment->Read(setup.settings)
+                                                    : Result<Served>(published)));
+  if (!extended.refusal.empty()) {
+    starts.at_third = ChangesBetween(second, extended);
+    return starts;
+  }
+  ATREST_TRY(deployment->driver().Stop().status());
+  ATREST_ASSIGN(const Served third, StartAndRead(*deployment, setup, 0));
+  starts.at_third = ChangesBetween(extended, third);
+  return starts;
+}
+
+int64_t NextSecond() { return env::SystemClock().NowNs() / 1'000'000'000 + 1; }
+
+std::string FailureIn(const verdict::Observation& seen) {
+  if (const auto* crashed = std::get_if<verdict::Crashed>(&seen.outcome)) return crashed->how;
+  const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+  return started == nullptr || started->ok ? "" : "refused: " + started->refusal;
+}
+
+}  // namespace atrest::crosscheck

@@ -1,0 +1,60 @@
+// A real server or cluster on a store, with a client that reads everything that it serves.
+// Ownership: the servers end with the object. The store stays.
+// Errors: a Status if the servers could not be run or did not answer in time. A refused start and
+// a crash are part of what is served.
+// Threads: one, which lives as long as the object.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/crosscheck/served.h"
+#include "harness/drivers/server/driver.h"
+#include "harness/drivers/server/target_file.h"
+#include "harness/scenario/scenario.h"
+
+namespace atrest::crosscheck {
+
+// How servers are to run on a store.
+struct Setup {
+  driver::TargetFile target;
+  scenario::Settings settings = {};
+  std::map<std::string, std::string> keys = {};
+  uint64_t nodes = 0;  // 0 for a single server.
+
+  // The stores of the nodes in `directory`, or that directory itself.
+  std::vector<std::string> StoresIn(const std::string& directory) const;
+};
+
+class Deployment {
+ public:
+  // `older` is the program for the starts that ask for an older one, and may be empty.
+  static Result<std::unique_ptr<Deployment>> Make(const Setup& setup, const std::string& directory,
+                                                  const std::string& older = "");
+  virtual ~Deployment() = default;
+
+  virtual driver::Driver& driver() = 0;
+
+  // The remaining functions require that all nodes run with `settings`.
+  virtual Result<Served> Read(const scenario::Settings& settings) = 0;
+  // Like Read, but it leaves the consumers alone and omits their positions.
+  virtual Result<Served> ReadBeforeEnd(const scenario::Settings& settings, bool is_killed) = 0;
+  virtual Status PublishToEach(const Served& served) = 0;
+};
+
+// Starts servers three times on the store in `directory`, which they change. A cluster's first run
+// lasts until the servers have removed the streams that their metadata does not list.
+Result<Starts> StartThreeTimes(const Setup& setup, const std::string& directory);
+
+// Describes a refused start or a crash; empty for any other outcome.
+std::string FailureIn(const verdict::Observation& seen);
+
+// The wall-clock time in seconds since 1970, rounded up.
+int64_t NextSecond();
+
+// The factor on the drivers' time limits, because many histories run at once.
+inline constexpr int kTimeoutFactor = 2;
+
+}  // namespace atrest::crosscheck

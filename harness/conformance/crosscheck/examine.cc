@@ -1,0 +1,287 @@
+#include "harness/conformance/crosscheck/examine.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+#include <utility>
+
+#include "harness/conformance/crosscheck/jetstream/deployment.h"
+#include "harness/conformance/crosscheck/plans.h"
+#include "harness/conformance/crosscheck/stan/deployment.h"
+#include "harness/drivers/jetstream/driver.h"
+#include "harness/drivers/process/temporary_folder.h"
+#include "harness/drivers/server/fill_in.h"
+#include "reference/base/assign.h"
+#include "reference/env/folders.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::crosscheck {
+namespace {
+
+constexpr uint64_t kFetchAll = 100'000;
+
+void Append(Words& words, const Words& more) {
+  words.insert(words.end(), more.begin(), more.end());
+}
+
+// Reads a JetStream server as if it were the NATS Streaming server that it replaces.
+Result<Served> ReadAsChannels(Deployment& target) {
+  ATREST_ASSIGN(Served served, target.Read({}));
+  Served channels;
+  for (auto& [name, stream] : served.streams) {
+    for (auto& [consumer, position] : stream.consumers) {
+      const scenario::Fetch fetch{name.substr(name.find('/') + 1), consumer, kFetchAll};
+      ATREST_ASSIGN(const verdict::Observation seen, target.driver().ActOnStream(fetch));
+      const auto* read = std::get_if<verdict::Read>(&seen.outcome);
+      if (read == nullptr) return Status(Code::kIo, "JetStream did not answer a fetch");
+      position = PositionAfter(*read);
+    }
+    const std::string channel = stream.subject;
+    channels.streams[channel] = std::move(stream);
+  }
+  return channels;
+}
+
+class Examiner {
+ public:
+  Examiner(const Trial& trial, const Servers& servers, const Tool& tool, std::string folder)
+      : trial_(trial),
+        servers_(servers),
+        tool_(tool),
+        folder_(std::move(folder)),
+        setup_(trial.LastSetup(servers)),
+        stores_(setup_.StoresIn(folder_ + "/store")),
+        is_stan_(trial.family == Family::kStan) {}
+
+  Result<Examination> Run(const Served& before, const std::set<std::string>& verbs) {
+    ATREST_ASSIGN(scratch_, driver::TemporaryFolder::Make());
+    ATREST_TRY(WriteKeys());
+    truth_ = {before, {}, {}, trial_.IsKilled(), trial_.IsDamaged()};
+    ATREST_ASSIGN(truth_.source, StartOnCopy(setup_, "source"));
+    if (!is_stan_)
+      truth_.unserved = UnservedFolders(setup_, folder_ + "/store", truth_.source.first);
+    result_.is_served_in_full = truth_.IsServedInFull();
+    result_.has_loss = !truth_.Loss().empty();
+    Log("the store", truth_.source);
+    for (const Change& change : truth_.unserved) result_.log += "  " + change.Text() + "\n";
+
+    using Check = Result<Disagreements> (Examiner::*)();
+    const std::pair<const char*, Check> checks[] = {
+        {"inspect", &Examiner::Inspect},   {"export", &Examiner::Export},
+        {"reseal", &Examiner::Reseal},     {"rescue", &Examiner::Rescue},
+        {"rehearse", &Examiner::Rehearse}, {"move", &Examiner::Move}};
+    for (const auto& [verb, check] : checks) {
+      if (verbs.contains(verb) && (is_stan_ || check != &Examiner::Move))
+        Note(verb, (this->*check)());
+    }
+    result_.log = driver::Replaced(std::move(result_.log), scratch_.path() + "/", "");
+    result_.log = driver::Replaced(std::move(result_.log), folder_ + "/", "");
+    return std::move(result_);
+  }
+
+ private:
+  void Note(const std::string& verb, Result<Disagreements> found) {
+    if (!tool_failure_.ok())
+      found = Disagreements{{Disagreement::Kind::kToolFailed, tool_failure_.message()}};
+    tool_failure_ = {};
+    if (!found.ok()) {
+      result_.undecided[verb] = found.status().message();
+      return;
+    }
+    result_.judged.push_back(verb);
+    for (Disagreement& disagreement : found.value()) {
+      disagreement.verb = verb;
+      result_.disagreements.push_back(std::move(disagreement));
+    }
+  }
+
+  void Log(const std::string& what, const Starts& starts) {
+    constexpr size_t kChangesMax = 12;
+    result_.log +=
+        "What a server serves from " + what + ", compared with the end of the history:\n";
+    int number = 0;
+    for (const Changes& changes : {truth_.Since(starts.first), starts.at_second, starts.at_third}) {
+      const std::string start = "  start " + std::to_string(++number) + ": ";
+      for (size_t i = 0; i < changes.size() && i <= kChangesMax; ++i)
+        result_.log += start + (i < kChangesMax ? changes[i].Text() : "and more") + "\n";
+    }
+  }
+
+  Status WriteFile(const std::string& name, const std::string& text) {
+    return env::WriteWhole(files_, folder_ + "/" + name, AsBytes(text));
+  }
+
+  Status WriteKeys() {
+    for (const auto& key : {setup_.settings.previous_key, setup_.settings.key_option}) {
+      if (!key) continue;
+      ATREST_TRY(WriteFile(*key + ".key", setup_.keys.at(*key)));
+      Append(key_options_, {"--key-file", folder_ + "/" + *key + ".key"});
+    }
+    return WriteFile("new.key", kNewKey);
+  }
+
+  Result<Starts> StartOnCopy(const Setup& setup, const std::string& name) {
+    const std::string copy = scratch_.path() + "/" + name;
+    ATREST_TRY(env::CopyFolder(files_, folder_ + "/store", files_, copy));
+    return StartThreeTimes(setup, copy);
+  }
+
+  // The command line of `verb` up to its own options.
+  Words Command(const std::string& verb, const Words& stores) const {
+    Words words = {verb};
+    Append(words, stores);
+    Append(words, key_options_);
+    if (!is_stan_ && tool_.takes_server_version && verb != "rehearse")
+      Append(words, {"--server-version", servers_.releases[trial_.LastRelease()].name});
+    return words;
+  }
+
+  // Runs the tool and passes its output to `read`. A failure of either is the tool's.
+  Status Call(Words words, const Words& options,
+              const std::function<Status(const Printed&)>& read) {
+    Append(words, options);
+    const auto printed = tool_.Run(words, result_.log);
+    tool_failure_ = printed.ok() ? read(printed.value()) : printed.status();
+    return tool_failure_;
+  }
+
+  Status CallForAnswer(Words words, const Words& options, Answer& answer) {
+    return Call(std::move(words), options, [&](const Printed& printed) {
+      AddAnswer(printed, answer);
+      return Status();
+    });
+  }
+
+  Result<Disagreements> Inspect() {
+    Words options = {"--check"};
+    if (is_stan_) Append(options, ServerOptionsOf(setup_));
+    Answer answer;
+    for (const std::string& store : stores_)
+      ATREST_TRY(CallForAnswer(Command("inspect", {store}), options, answer));
+    return JudgeInspect(truth_, answer);
+  }
+
+  Result<Disagreements> Export() {
+    Exported exported;
+    exported.has_outside_limits =
+        is_stan_ && (setup_.settings.max_messages || setup_.settings.max_bytes);
+    for (const std::string& store : stores_) {
+      ATREST_TRY(Call(Command("export", {store}), {},
+                      [&](const Printed& printed) { return AddExport(printed, exported); }));
+    }
+    // More may have expired since the server was read.
+    Truth later = truth_;
+    later.source.first.read_at_s = NextSecond();
+    return JudgeExport(later, exported);
+  }
+
+  // Runs `verb` once for each store of `setup`, or once for all stores if that has no nodes.
+  Result<Disagreements> Rewrite(const std::string& verb, const Words& options, const Setup& setup) {
+    const bool merges = setup.nodes != setup_.nodes;
+    const std::string out = scratch_.path() + "/" + verb + (merges ? "-merged" : "");
+    if (setup.nodes != 0) std::filesystem::create_directories(out);
+    const Words outs = setup.StoresIn(out);
+    Rewritten report;
+    report.is_written = true;
+    for (size_t node = 0; node < outs.size(); ++node) {
+      Words words = Command(verb, merges ? stores_ : Words{stores_[node]});
+      Append(words, {"--json", "--out", outs[node]});
+      ATREST_TRY(Call(std::move(words), options,
+                      [&](const Printed& printed) { return AddRewrite(printed, report); }));
+      // A node that holds nothing joins the cluster with an empty store.
+      const bool is_needed = setup.nodes == 0 || report.exit_code > 1;
+      if (is_needed && !std::filesystem::exists(outs[node])) report.is_written = false;
+    }
+    Starts output;
+    if (report.is_written) {
+      ATREST_ASSIGN(output, StartThreeTimes(setup, out));
+      Log(out, output);
+    }
+    for (auto& [name, stream] : output.first.streams) {
+      if (merges) stream.config.clear();  // The number of replicas differs.
+    }
+    return JudgeRewrite(truth_, report, output);
+  }
+
+  Result<Disagreements> Reseal() {
+    const Setup resealed = PlanReseal(setup_, trial_.seed);
+    if (!resealed.settings.key_option) return Rewrite("reseal", {"--decrypt"}, resealed);
+    const std::string cipher = resealed.settings.cipher.value_or("");
+    return Rewrite("reseal", {"--seal-with", folder_ + "/new.key", "--cipher", cipher}, resealed);
+  }
+
+  Result<Disagreements> Rescue() {
+    Setup rescued = setup_;
+    rescued.settings.previous_key = rescued.settings.previous_key_spelling = {};
+    ATREST_ASSIGN(Disagreements found, Rewrite("rescue", {}, rescued));
+    if (rescued.nodes == 0) return found;
+    rescued.nodes = 0;
+    ATREST_ASSIGN(Disagreements merged, Rewrite("rescue", {}, rescued));
+    for (Disagreement& disagreement : merged) {
+      if (std::ranges::find(found, disagreement.kind, &Disagreement::kind) != found.end()) continue;
+      disagreement.what = "with all nodes merged, " + disagreement.what;
+      found.push_back(std::move(disagreement));
+    }
+    return found;
+  }
+
+  Result<Disagreements> Rehearse() {
+    const Setup planned = PlanChange(trial_, servers_);
+    Words options = {"--json", "--server", planned.target.program};
+    if (is_stan_) Append(options, ServerOptionsOf(planned));
+    for (size_t node = 0; !is_stan_ && node < stores_.size(); ++node) {
+      const std::string file = "planned-" + std::to_string(node + 1) + ".conf";
+      ATREST_ASSIGN(const std::string text, ConfigFileOf(planned, stores_[node]));
+      ATREST_TRY(WriteFile(file, text));
+      Append(options, {"--config", folder_ + "/" + file});
+    }
+    Rehearsed report;
+    ATREST_TRY(Call(Command("rehearse", stores_), options,
+                    [&](const Printed& printed) { return AddRehearsal(printed, report); }));
+    if (planned.settings == setup_.settings && planned.target.program == setup_.target.program)
+      return JudgeRehearse(truth_, report, truth_.source);
+    ATREST_ASSIGN(Starts changed, StartOnCopy(planned, "changed"));
+    Log("the store after the real change", changed);
+    // Each release describes a configuration in its own way.
+    for (auto& [name, stream] : changed.first.streams) stream.config.clear();
+    return JudgeRehearse(truth_, report, changed);
+  }
+
+  Result<Disagreements> Move() {
+    const std::string& program = servers_.releases[trial_.release].program;
+    const Setup setup{driver::WithProgram(servers_.jetstream, program)};
+    ATREST_ASSIGN(const auto target, DeployJetstream(setup, scratch_.path() + "/moved", ""));
+    ATREST_TRY(target->driver().Start({}, {}).status());
+    if (target->port() == 0) return Status(Code::kIo, "the JetStream server did not start");
+    Words options = {"--to", "nats://127.0.0.1:" + std::to_string(target->port())};
+    Append(options, ServerOptionsOf(setup_));
+    Answer answer;
+    ATREST_TRY(CallForAnswer(Command("move", stores_), options, answer));
+    ATREST_ASSIGN(const Served moved, ReadAsChannels(*target));
+    return JudgeMove(truth_, answer, moved);
+  }
+
+  const Trial& trial_;
+  const Servers& servers_;
+  const Tool& tool_;
+  const std::string folder_;
+  const Setup setup_;
+  const Words stores_;
+  const bool is_stan_;
+  env::PosixFileSystem files_;
+  driver::TemporaryFolder scratch_;
+  Words key_options_;
+  Truth truth_;
+  Status tool_failure_;
+  Examination result_;
+};
+
+}  // namespace
+
+Result<Examination> Examine(const Trial& trial, const Served& before, const Servers& servers,
+                            const Tool& tool, const std::set<std::string>& verbs,
+                            const std::string& folder) {
+  return Examiner(trial, servers, tool, folder).Run(before, verbs);
+}
+
+}  // namespace atrest::crosscheck

@@ -1,0 +1,298 @@
+#include "harness/conformance/crosscheck/jetstream/deployment.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <utility>
+#include <vector>
+
+#include "harness/base/print_json.h"
+#include "harness/drivers/client/jetstream/api.h"
+#include "harness/drivers/jetstream/cluster_driver.h"
+#include "harness/drivers/jetstream/configuration.h"
+#include "harness/drivers/jetstream/driver.h"
+#include "harness/drivers/jetstream/logins.h"
+#include "reference/base/assign.h"
+
+namespace atrest::crosscheck {
+namespace {
+
+using client::Connection;
+using client::NumberOf;
+using client::PartOf;
+using client::TextOf;
+using nlohmann::json;
+
+constexpr client::Duration kApiAnswerMax(10'000 * kTimeoutFactor);
+constexpr uint64_t kNsPerSecond = 1'000'000'000;
+constexpr uint64_t kSequencesMax = 20'000;
+constexpr uint64_t kRequestsInFlight = 32;
+constexpr uint64_t kLastingConsumerNs = 60 * kNsPerSecond;
+constexpr int kClusterReadsMax = 3;
+constexpr client::Duration kClusterReadPause(4'000);
+constexpr char kTailStream[] = "TAIL";
+constexpr uint64_t kTailMessages = 40;
+
+Result<json> List(Connection& connection, const std::string& endpoint, const char* member) {
+  ATREST_ASSIGN(client::Answered listed, client::ListAll(connection, endpoint, member));
+  if (!listed.ok()) return listed.refusal(endpoint);
+  if (!PartOf(listed.body, "missing").empty() && PartOf(listed.body, "offline").empty())
+    return Status(Code::kIo, "the answer to " + endpoint + " is incomplete");
+  return std::move(listed.body[member]);
+}
+
+// Returns how many seconds the stream keeps the message; -1 if there is no limit.
+int64_t LifetimeOf(const client::StreamMessage& message, const json& config) {
+  const std::string ttl = message.Header("Nats-TTL");
+  if (ttl == "never") return -1;
+  if (ttl.ends_with('s')) return static_cast<int64_t>(message.NumberIn("Nats-TTL"));
+  const uint64_t age_ns = NumberOf(config, "max_age");
+  return age_ns == 0 ? -1 : static_cast<int64_t>(age_ns / kNsPerSecond);
+}
+
+// Returns the sequence of the message in `answer`, or 0 if it has none.
+uint64_t AddMessage(const std::string& answer, const json& config, Stream& stream) {
+  const client::Answered answered = client::ReadAnswer(answer);
+  const auto stored = answered.ok() ? client::MessageIn(answered.body) : std::nullopt;
+  if (!stored) return 0;
+  Message message{Digest(stored->payload), EnvelopeOf(stored->subject, stored->headers),
+                  ParseTime(TextOf(PartOf(answered.body, "message"), "time"))};
+  if (const int64_t lifetime = LifetimeOf(*stored, config); lifetime >= 0)
+    message.expires_s = message.time_ns / static_cast<int64_t>(kNsPerSecond) + lifetime;
+  stream.messages[stored->sequence] = std::move(message);
+  return stored->sequence;
+}
+
+Status ReadMessages(Connection& connection, const json& info, Stream& stream) {
+  const json& config = PartOf(info, "config");
+  const std::string subject = client::ApiSubject("STREAM.MSG.GET." + TextOf(config, "name"));
+  const client::StreamState state = client::StateIn(info);
+  uint64_t next = std::max<uint64_t>(state.first, 1);
+  // Damage can give a stream any last sequence.
+  const uint64_t end = next + std::min(state.last + 1 - next, kSequencesMax);
+  while (next < end && next <= state.last) {
+    std::vector<std::string> requests;
+    for (; next < end && requests.size() < kRequestsInFlight; ++next)
+      requests.push_back(R"({"seq":)" + std::to_string(next) + "}");
+    ATREST_ASSIGN(const auto answers, connection.AskAll(subject, requests));
+    for (const std::string& answer : answers) AddMessage(answer, config, stream);
+  }
+  stream.undelivered = state.messages - std::min<uint64_t>(state.messages, stream.messages.size());
+  return {};
+}
+
+// Before 2.12, a lower limit per subject takes effect only at the next start.
+void MarkBeyondSubjectLimit(uint64_t limit, Stream& stream) {
+  std::map<std::string, uint64_t> counts;
+  for (auto at = stream.messages.rbegin(); limit != 0 && at != stream.messages.rend(); ++at) {
+    const std::string& envelope = at->second.envelope;
+    if (++counts[envelope.substr(0, envelope.rfind(' '))] > limit) at->second.expires_s = 1;
+  }
+}
+
+Status ReadConsumers(Connection& connection, const std::string& name, Stream& stream) {
+  ATREST_ASSIGN(const json consumers, List(connection, "CONSUMER.LIST." + name, "consumers"));
+  for (const json& info : consumers) {
+    const json& config = PartOf(info, "config");
+    const uint64_t threshold = NumberOf(config, "inactive_threshold");
+    if (PartOf(config, "mem_storage") == true || (threshold != 0 && threshold < kLastingConsumerNs))
+      continue;
+    const json& delivered = PartOf(info, "delivered");
+    stream.consumers[TextOf(info, "name")] =
+        std::to_string(NumberOf(delivered, "consumer_seq")) + " deliveries, " +
+        std::to_string(NumberOf(info, "num_ack_pending")) + " unacknowledged, " +
+        std::to_string(NumberOf(info, "num_pending")) + " waiting";
+  }
+  return {};
+}
+
+Result<Stream> ReadStream(Connection& connection, const json& info) {
+  json config = PartOf(info, "config");
+  Stream stream;
+  stream.last = client::StateIn(info).last;
+  if (!PartOf(config, "subjects").empty()) stream.subject = config["subjects"][0];
+  stream.appends = !PartOf(config, "mirror").is_null() || !PartOf(config, "sources").empty() ||
+                   PartOf(config, "allow_msg_schedules") == true ||
+                   NumberOf(config, "subject_delete_marker_ttl") != 0;
+  stream.is_async = TextOf(config, "persist_mode") == "async";
+  stream.is_queue = TextOf(config, "retention") != "limits";
+  ATREST_TRY(ReadMessages(connection, info, stream));
+  MarkBeyondSubjectLimit(NumberOf(config, "max_msgs_per_subject"), stream);
+  ATREST_TRY(ReadConsumers(connection, TextOf(config, "name"), stream));
+  stream.config = Digest(JsonText(config));
+  return stream;
+}
+
+Status ReadAccount(Connection& connection, const std::string& account, Served& served) {
+  ATREST_ASSIGN(const json streams, List(connection, "STREAM.LIST", "streams"));
+  const auto name_of = [&](const json& info) {
+    return account + "/" + TextOf(PartOf(info, "config"), "name");
+  };
+  std::map<std::string, client::StreamState> states;
+  for (const json& info : streams) {
+    if (TextOf(PartOf(info, "config"), "storage") == "memory") continue;
+    ATREST_ASSIGN(served.streams[name_of(info)], ReadStream(connection, info));
+    states[name_of(info)] = client::StateIn(info);
+  }
+  ATREST_ASSIGN(const json afterwards, List(connection, "STREAM.LIST", "streams"));
+  for (const json& info : afterwards) {
+    const auto found = states.find(name_of(info));
+    if (found == states.end()) continue;
+    Stream& stream = served.streams[found->first];
+    const client::StreamState state = client::StateIn(info);
+    // A server also corrects its count when it comes upon damage, which is a loss.
+    const bool may_change = stream.appends || stream.is_queue ||
+                            NumberOf(PartOf(info, "config"), "max_age") != 0 ||
+                            PartOf(PartOf(info, "config"), "allow_msg_ttl") == true;
+    stream.is_moving = may_change && (state.last != found->second.last ||
+                                      state.messages != found->second.messages);
+  }
+  return {};
+}
+
+class JetstreamServers : public JetstreamDeployment {
+ public:
+  JetstreamServers(std::unique_ptr<driver::Driver> driver, uint64_t nodes)
+      : driver_(std::move(driver)), nodes_(nodes) {}
+
+  driver::Driver& driver() override { return *driver_; }
+
+  uint16_t port() override {
+    return nodes_ == 0 ? dynamic_cast<driver::LoneServer&>(*driver_).port()
+                       : dynamic_cast<driver::JetstreamClusterDriver&>(*driver_).port();
+  }
+
+  Result<Served> Read(const scenario::Settings& settings) override {
+    Result<Served> served = ReadOnce(settings);
+    for (int reads = 1; !served.ok() && nodes_ != 0 && reads < kClusterReadsMax; ++reads) {
+      client::Pause(kClusterReadPause);  // An election may be under way.
+      served = ReadOnce(settings);
+    }
+    return served;
+  }
+
+  Result<Served> ReadBeforeEnd(const scenario::Settings& settings, bool is_killed) override {
+    const bool has_tail = is_killed && nodes_ != 0;
+    const std::string account = driver::JetstreamAccountsOf(settings).front();
+    if (has_tail) {
+      scenario::MakeStream tail{kTailStream};
+      tail.replicas = nodes_;
+      ATREST_TRY(driver_->ActOnStream(scenario::UseAccount{account}).status());
+      ATREST_TRY(driver_->ActOnStream(tail).status());
+    }
+    ATREST_ASSIGN(Served served, Read(settings));
+    for (auto& [name, stream] : served.streams) {
+      for (auto& [consumer, position] : stream.consumers) position.clear();
+      stream.config.clear();
+    }
+    const auto tail = served.streams.find(account + "/" + kTailStream);
+    if (has_tail && tail != served.streams.end()) ATREST_TRY(PublishTail(account, tail->second));
+    return served;
+  }
+
+  Status PublishToEach(const Served& served) override {
+    std::map<std::string, std::unique_ptr<Connection>> connections;
+    for (const auto& [name, stream] : served.streams) {
+      if (stream.subject.empty() || stream.subject.starts_with("$MQTT")) continue;
+      const std::string account = name.substr(0, name.find('/'));
+      if (!connections.contains(account)) {
+        ATREST_ASSIGN(connections[account], Connect(account));
+      }
+      std::string subject = stream.subject;
+      std::ranges::replace(subject, '*', 'x');
+      std::ranges::replace(subject, '>', 'x');
+      // Some streams refuse it, for example those that are sealed or full.
+      const auto answer = connections[account]->Ask(subject, "published between two starts");
+      if (answer.status().code() == Code::kIo) return answer.status();
+    }
+    return {};
+  }
+
+ private:
+  Result<std::unique_ptr<Connection>> Connect(const std::string& account) {
+    if (port() == 0) return Status(Code::kIo, "no server runs");
+    return Connection::OpenLocal(port(), kApiAnswerMax, driver::LoginOf(account));
+  }
+
+  Result<Served> ReadOnce(const scenario::Settings& settings) {
+    Served served;
+    for (const std::string& account : driver::JetstreamAccountsOf(settings)) {
+      ATREST_ASSIGN(const auto connection, Connect(account));
+      ATREST_TRY(ReadAccount(*connection, account, served));
+    }
+    served.read_at_s = NextSecond();
+    return served;
+  }
+
+  // Messages that are acknowledged right before a kill may be only in the Raft log.
+  Status PublishTail(const std::string& account, Stream& tail) {
+    ATREST_ASSIGN(const auto connection, Connect(account));
+    for (uint64_t number = 0; number < kTailMessages; ++number) {
+      const std::string payload = "acknowledged before the kill " + std::to_string(number);
+      ATREST_ASSIGN(const std::string answer, connection->Ask(kTailStream, payload));
+      const client::Answered ack = client::ReadAnswer(answer);
+      if (!ack.ok()) return ack.refusal(kTailStream);
+      tail.last = NumberOf(ack.body, "seq");
+      tail.messages[tail.last] = {Digest(payload), EnvelopeOf(kTailStream, "")};
+    }
+    return {};
+  }
+
+  const std::unique_ptr<driver::Driver> driver_;
+  const uint64_t nodes_;
+};
+
+std::vector<std::filesystem::path> EntriesOf(const std::filesystem::path& folder) {
+  std::error_code missing;
+  return {std::filesystem::directory_iterator(folder, missing), {}};
+}
+
+bool IsNonEmptyBlock(const std::filesystem::path& file) {
+  std::error_code ignored;
+  return file.extension() == ".blk" && !std::filesystem::is_empty(file, ignored);
+}
+
+}  // namespace
+
+Result<std::unique_ptr<JetstreamDeployment>> DeployJetstream(const Setup& setup,
+                                                             const std::string& directory,
+                                                             const std::string& older) {
+  using driver::JetstreamClusterDriver;
+  using driver::JetstreamDriver;
+  ATREST_ASSIGN(auto made,
+                setup.nodes == 0
+                    ? JetstreamDriver::Make(setup.target, older, directory, kTimeoutFactor)
+                    : JetstreamClusterDriver::Make(setup.target, older, directory, kTimeoutFactor));
+  if (setup.nodes != 0) ATREST_TRY(made->MakeNodes({setup.nodes, {}, {}}));
+  return std::unique_ptr<JetstreamDeployment>(
+      std::make_unique<JetstreamServers>(std::move(made), setup.nodes));
+}
+
+Changes UnservedFolders(const Setup& setup, const std::string& directory, const Served& served) {
+  Changes changes;
+  for (const std::string& store : setup.StoresIn(directory)) {
+    for (const std::string& account : driver::JetstreamAccountsOf(setup.settings)) {
+      for (const auto& folder : EntriesOf(store + "/jetstream/" + account + "/streams")) {
+        const std::string name = account + "/" + folder.filename().string();
+        const Stream* const stream = served.Find(name);
+        if (stream == nullptr) {
+          // A server renames a stream's folder before it deletes it, and a node may lag behind.
+          const bool is_lost = setup.nodes == 0 && !folder.filename().string().starts_with('.') &&
+                               std::ranges::any_of(EntriesOf(folder / "msgs"), IsNonEmptyBlock);
+          changes.push_back({is_lost ? Change::Kind::kLost : Change::Kind::kUnclear, name, 0,
+                             "the stream has files but is not served"});
+          continue;
+        }
+        for (const auto& consumer : EntriesOf(folder / "obs")) {
+          if (stream->consumers.contains(consumer.filename().string())) continue;
+          changes.push_back({Change::Kind::kUnclear, name, 0,
+                             "the consumer " + consumer.filename().string() + " is not served"});
+        }
+      }
+    }
+  }
+  return changes;
+}
+
+}  // namespace atrest::crosscheck

@@ -1,0 +1,27 @@
+// A Deployment of nats-server with JetStream. Streams and consumers in memory are not read.
+// Errors and threads: as in ../deployment.h.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "harness/conformance/crosscheck/deployment.h"
+
+namespace atrest::crosscheck {
+
+class JetstreamDeployment : public Deployment {
+ public:
+  // The client port of a running server.
+  virtual uint16_t port() = 0;
+};
+
+Result<std::unique_ptr<JetstreamDeployment>> DeployJetstream(const Setup& setup,
+                                                             const std::string& directory,
+                                                             const std::string& older);
+
+// Returns the streams and consumers that have files in `directory` but are not in `served`. Only
+// the names and sizes of the files are looked at.
+Changes UnservedFolders(const Setup& setup, const std::string& directory, const Served& served);
+
+}  // namespace atrest::crosscheck

@@ -1,0 +1,28 @@
+// The changes that a trial asks `reseal` and `rehearse` about, and how they are told to the tools.
+// Each plan is a function of the trial's seed.
+// Threads: pure functions.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/crosscheck/trial.h"
+
+namespace atrest::crosscheck {
+
+inline constexpr char kNewKey[] = "a_new_secret_that_no_history_has";
+
+// Returns `setup` with kNewKey and a cipher, or without encryption.
+Setup PlanReseal(Setup setup, uint64_t seed);
+
+// Returns the last setup of the trial with another key, cipher or release, or unchanged.
+Setup PlanChange(const Trial& trial, const Servers& servers);
+
+// Returns "--" and the command-line options of a NATS Streaming server.
+std::vector<std::string> ServerOptionsOf(const Setup& setup);
+
+// Returns the configuration file of the nats-server on `store`, whose folder is a node's name.
+Result<std::string> ConfigFileOf(const Setup& setup, const std::string& store);
+
+}  // namespace atrest::crosscheck

@@ -1,0 +1,311 @@
+#include "harness/conformance/crosscheck/properties.h"
+
+#include <algorithm>
+
+#include "harness/base/text.h"
+
+namespace atrest::crosscheck {
+namespace {
+
+using Kind = Disagreement::Kind;
+using Effect = Change::Kind;
+
+constexpr int kDoesNotStart = 2;
+constexpr int kNoMessages = 3;
+
+// Collects the first disagreement of each kind.
+class Judgement {
+ public:
+  Judgement(const Truth& truth, const Answer& answer) : truth_(truth), answer_(answer) {}
+
+  void Add(Kind kind, const std::string& what) {
+    if (std::ranges::find(found_, kind, &Disagreement::kind) != found_.end()) return;
+    found_.push_back({kind, "exit " + std::to_string(answer_.exit_code) + "; " + what});
+  }
+
+  // Notes an objection of the tool, unless the store gives a reason for it.
+  void AddAlarm(const std::string& what) {
+    if (truth_.IsServedInFull() && !truth_.before.streams.empty())
+      Add(truth_.is_damaged ? Kind::kCaution : Kind::kFalseAlarm, what);
+  }
+
+  void CheckExitCode() {
+    const auto is_empty = [](const auto& named) { return named.second.messages.empty(); };
+    const bool is_rightly_empty =
+        answer_.exit_code == kNoMessages && std::ranges::all_of(truth_.before.streams, is_empty);
+    if (answer_.exit_code != 0 && !is_rightly_empty) AddAlarm(answer_.text);
+  }
+
+  Disagreements Take() { return std::move(found_); }
+
+ private:
+  const Truth& truth_;
+  const Answer& answer_;
+  Disagreements found_;
+};
+
+bool IsLoss(const Change& change) {
+  return change.kind == Effect::kLost || change.kind == Effect::kAltered;
+}
+
+bool Concerns(const Changes& changes, const std::string& stream) {
+  return std::ranges::any_of(changes, [&](const Change& change) {
+    return change.stream == stream || change.stream.empty();
+  });
+}
+
+bool LosesIn(Changes changes, const std::string& stream) {
+  std::erase_if(changes, [](const Change& change) { return !IsLoss(change); });
+  return Concerns(changes, stream);
+}
+
+// Whether the server serves from the store the message that it served before it ended.
+bool IsIntact(const Truth& truth, const std::string& stream, uint64_t sequence) {
+  const Message* const before = truth.before.Find(stream, sequence);
+  const Message* const served = truth.source.first.Find(stream, sequence);
+  return before != nullptr && served != nullptr && before->IsSameAs(*served);
+}
+
+// Whether the server has added to the stream since the store was written.
+bool HasGrown(const Truth& truth, const std::string& name) {
+  const Stream* const before = truth.before.Find(name);
+  const Stream* const served = truth.source.first.Find(name);
+  if (before == nullptr || served == nullptr) return false;
+  return before->is_moving || served->is_moving ||
+         (served->appends && (served->last != before->last || truth.is_damaged));
+}
+
+bool IsBelowFirst(const Stream* stream, uint64_t sequence) {
+  return stream != nullptr && !stream->messages.empty() &&
+         sequence < stream->messages.begin()->first;
+}
+
+// Returns the messages of `served` that neither the old server nor one on a copy has served.
+Changes Returned(const Truth& truth, const Served& served) {
+  const Changes source = truth.Since(truth.source.first);
+  Changes changes = ChangesBetween(truth.source.first, served);
+  std::erase_if(changes, [&](const Change& change) {
+    return change.kind != Effect::kAdded || LosesIn(source, change.stream) ||
+           truth.before.Find(change.stream, change.sequence) != nullptr;
+  });
+  return changes;
+}
+
+bool NamesSequence(const Rewritten& report, const Change& change) {
+  const auto found = report.named_sequences.find(change.stream);
+  return found != report.named_sequences.end() &&
+         std::ranges::any_of(found->second, [&](const auto& range) {
+           return range.first <= change.sequence && change.sequence <= range.second;
+         });
+}
+
+std::string PositionsOf(const Stream& stream) {
+  std::multiset<std::string> positions;
+  for (const auto& [name, position] : stream.consumers) positions.insert("[" + position + "]");
+  return Join(positions, " ");
+}
+
+}  // namespace
+
+Changes Truth::Since(const Served& served) const {
+  Changes changes = ChangesBetween(before, served);
+  for (Change& change : changes) {
+    if (change.kind != Effect::kLost || change.sequence == 0) continue;
+    const Stream& stream = before.streams.at(change.stream);
+    const bool is_unwritten = stream.is_async && is_killed;
+    // At its start, the server removes what no consumer needs. It keeps the last sequence then.
+    const bool is_consumed =
+        stream.is_queue && !is_damaged && served.streams.at(change.stream).last >= stream.last;
+    if ((is_unwritten || is_consumed) &&
+        source.first.Find(change.stream, change.sequence) == nullptr)
+      change.kind = Effect::kUnclear;
+  }
+  return changes;
+}
+
+std::string Truth::Loss() const {
+  for (const Changes& changes : {Since(source.first), unserved}) {
+    const auto loss = std::ranges::find_if(changes, IsLoss);
+    if (loss != changes.end()) return "at the first start, " + loss->Text();
+  }
+  for (const auto& [name, stream] : source.first.streams) {
+    if (stream.undelivered == 0 || stream.is_moving) continue;
+    const Stream* const old = before.Find(name);
+    if (old == nullptr || old->undelivered == 0)
+      return name + ": the server does not deliver " + Counted(stream.undelivered, "message");
+  }
+  // Deleted messages may return for one run only.
+  for (const Change& change : source.at_second) {
+    if (IsLoss(change) && (change.sequence == 0 || IsIntact(*this, change.stream, change.sequence)))
+      return "at the second start, " + change.Text();
+  }
+  return "";
+}
+
+bool Truth::IsServedInFull() const {
+  const auto is_delivered = [](const auto& named) { return named.second.undelivered == 0; };
+  return Since(source.first).empty() && unserved.empty() && source.at_second.empty() &&
+         source.at_third.empty() && std::ranges::all_of(source.first.streams, is_delivered);
+}
+
+Disagreements JudgeInspect(const Truth& truth, const Answer& answer) {
+  Judgement judgement(truth, answer);
+  const std::string loss = truth.Loss();
+  if (answer.exit_code == 0 && !loss.empty()) judgement.Add(Kind::kFalseSafe, loss);
+  judgement.CheckExitCode();
+  return judgement.Take();
+}
+
+Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
+  Judgement judgement(truth, exported);
+  judgement.CheckExitCode();
+  const Served& served = truth.source.first;
+  const auto place = [](const std::string& stream, uint64_t sequence) {
+    return stream + ": message " + std::to_string(sequence);
+  };
+  std::set<std::pair<std::string, uint64_t>> given;
+  for (const Exported::Line& line : exported.lines) {
+    given.emplace(line.stream, line.sequence);
+    if (HasGrown(truth, line.stream)) continue;
+    const Message* const message = served.Find(line.stream, line.sequence);
+    const std::string where = place(line.stream, line.sequence);
+    if (line.has_doubt) {
+      if (message != nullptr && message->expires_s == 0 && message->IsSameAs(line.message))
+        judgement.AddAlarm(where + " is served, but marked with doubt");
+    } else if (message != nullptr) {
+      if (!message->IsSameAs(line.message))
+        judgement.Add(Kind::kWrongMessage, where + " differs from what is served");
+    } else if (!exported.has_outside_limits ||
+               !IsBelowFirst(served.Find(line.stream), line.sequence)) {
+      judgement.Add(Kind::kWrongMessage, where + " is not served, and not marked with doubt");
+    }
+  }
+  for (const auto& [name, stream] : served.streams) {
+    if (HasGrown(truth, name)) continue;
+    for (const auto& [sequence, message] : stream.messages) {
+      if (given.contains({name, sequence}) || served.MayHaveExpired(message)) continue;
+      // A server may serve a damaged record that the tool reports as unreadable.
+      if (exported.exit_code != 0 && truth.is_damaged && !IsIntact(truth, name, sequence)) continue;
+      judgement.Add(exported.exit_code == 0 ? Kind::kFalseSafe : Kind::kWrongMessage,
+                    place(name, sequence) + " is served, but not exported");
+    }
+  }
+  for (const Change& change : truth.Since(served)) {
+    const bool is_left_out = change.kind == Effect::kLost && change.sequence != 0 &&
+                             !given.contains({change.stream, change.sequence});
+    if (is_left_out && truth.is_damaged && exported.exit_code == 0)
+      judgement.Add(Kind::kFalseSafe, change.Text() + ", and not exported");
+  }
+  return judgement.Take();
+}
+
+Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const Starts& output) {
+  Judgement judgement(truth, report);
+  if (!report.is_written) {
+    if (report.exit_code == 0) judgement.Add(Kind::kToolFailed, "no store was written");
+    judgement.CheckExitCode();
+    return judgement.Take();
+  }
+  bool has_difference = false;
+  const auto require_named = [&](const Change& change, Kind kind, const std::string& when) {
+    has_difference = true;
+    // What the server itself still serves must be named exactly.
+    const bool is_named =
+        report.warns_of_all || (IsIntact(truth, change.stream, change.sequence)
+                                    ? NamesSequence(report, change)
+                                    : report.named_streams.contains(change.stream));
+    if (report.exit_code == 0 || !is_named) judgement.Add(kind, when + change.Text());
+  };
+  const std::string at_first = "at the first start on the output, ";
+  for (const Change& change : truth.Since(output.first)) {
+    if (change.kind == Effect::kLost) require_named(change, Kind::kFalseSafe, at_first);
+    if (change.kind == Effect::kAltered) require_named(change, Kind::kWrongMessage, at_first);
+  }
+  const Changes source = truth.Since(truth.source.first);
+  for (const Change& change : ChangesBetween(truth.source.first, output.first)) {
+    // Messages that a repair brings back change what the consumers have left to deliver.
+    if (change.kind == Effect::kMoved && !Concerns(source, change.stream))
+      require_named(change, Kind::kWrongMessage, at_first);
+  }
+  for (const Change& change : Returned(truth, output.first))
+    require_named(change, Kind::kWrongMessage, at_first);
+  const auto check_restart = [&](const Changes& changes, const Changes& excused, const char* when) {
+    for (Change change : changes) {
+      has_difference = true;
+      if (!IsLoss(change) || LosesIn(excused, change.stream)) continue;
+      change.sequence = 0;
+      require_named(change, Kind::kFalseSafe, when);
+    }
+  };
+  check_restart(output.at_second, {}, "at the second start on the output, ");
+  // Some releases lose what is published to any store of this kind.
+  check_restart(output.at_third, truth.source.at_third, "at the third start on the output, ");
+  if (!has_difference) judgement.CheckExitCode();
+  return judgement.Take();
+}
+
+Disagreements JudgeRehearse(const Truth& truth, const Rehearsed& report, const Starts& changed) {
+  Judgement judgement(truth, report);
+  const bool starts = changed.first.refusal.empty();
+  Changes changes = truth.Since(changed.first);
+  changes.insert(changes.end(), changed.at_second.begin(), changed.at_second.end());
+  Changes harms = Returned(truth, changed.first);
+  for (const Change& change : changes) {
+    const bool is_old =
+        change.sequence == 0 || truth.before.Find(change.stream, change.sequence) != nullptr;
+    if (IsLoss(change) && is_old) harms.push_back(change);
+  }
+  // A report on a store that the tool can read in full must name every stream that suffers.
+  const bool must_name = starts && report.exit_code == 1 && !truth.is_damaged &&
+                         !report.named_streams.empty() && truth.IsServedInFull();
+  for (const Change& harm : harms) {
+    const bool is_unnamed = !harm.stream.empty() && !report.named_streams.contains(harm.stream);
+    if (report.exit_code == 0 || (must_name && is_unnamed))
+      judgement.Add(Kind::kFalseSafe, "after the real change, " + harm.Text());
+  }
+  const auto has_moved = [](const Change& change) { return change.kind == Effect::kMoved; };
+  const bool is_harmless =
+      changes.empty() && changed.at_third.empty() &&
+      std::ranges::none_of(ChangesBetween(truth.source.first, changed.first), has_moved);
+  if (is_harmless && (!report.has_other_reason || report.exit_code == kDoesNotStart))
+    judgement.CheckExitCode();
+  return judgement.Take();
+}
+
+Disagreements JudgeMove(const Truth& truth, const Answer& answer, const Served& moved) {
+  Judgement judgement(truth, answer);
+  judgement.CheckExitCode();
+  const Served& served = truth.source.first;
+  for (const auto& [name, stream] : moved.streams) {
+    for (const auto& [sequence, message] : stream.messages) {
+      // Behind damage, the tool may reach messages that the server no longer delivers.
+      const Message* known = truth.before.Find(name, sequence);
+      if (known == nullptr) known = served.Find(name, sequence);
+      if (known != nullptr ? !known->IsSameAs(message) : served.Find(name) != nullptr)
+        judgement.Add(Kind::kWrongMessage,
+                      name + ": message " + std::to_string(sequence) + " was never served so");
+    }
+  }
+  if (answer.exit_code != 0) return judgement.Take();
+  for (const Served* const source : {&served, &truth.before}) {
+    for (const auto& [name, stream] : source->streams) {
+      for (const auto& [sequence, message] : stream.messages) {
+        if (moved.Find(name, sequence) == nullptr)
+          judgement.Add(Kind::kFalseSafe,
+                        name + ": message " + std::to_string(sequence) + " was not moved");
+      }
+    }
+  }
+  const Changes source = truth.Since(served);
+  for (const auto& [name, stream] : served.streams) {
+    const Stream* const target = moved.Find(name);
+    const std::string positions = target == nullptr ? "" : PositionsOf(*target);
+    if (positions != PositionsOf(stream) && !LosesIn(source, name)) {
+      judgement.Add(Kind::kWrongMessage, name + ": the consumers deliver " + positions +
+                                             " instead of " + PositionsOf(stream));
+    }
+  }
+  return judgement.Take();
+}
+
+}  // namespace atrest::crosscheck

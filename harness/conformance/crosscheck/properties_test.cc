@@ -1,0 +1,230 @@
+#include "harness/conformance/crosscheck/properties.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "harness/conformance/crosscheck/tally.h"
+#include "harness/conformance/crosscheck/tool.h"
+
+namespace atrest::crosscheck {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+constexpr char kOrders[] = "$G/ORDERS";
+
+Served ThreeOrders() {
+  Served served;
+  served.read_at_s = 100;
+  Stream& stream = served.streams[kOrders];
+  for (uint64_t sequence = 1; sequence <= 3; ++sequence) {
+    stream.messages[sequence] = {Digest("order " + std::to_string(sequence)),
+                                 EnvelopeOf("orders", ""), 1'000'000'000};
+  }
+  stream.last = 3;
+  stream.consumers["C"] = "2-3";
+  return served;
+}
+
+Served WithoutOrder(uint64_t sequence) {
+  Served served = ThreeOrders();
+  served.streams[kOrders].messages.erase(sequence);
+  return served;
+}
+
+Truth HealthyStore() { return {ThreeOrders(), {ThreeOrders()}}; }
+
+Truth StoreWithoutOrder(uint64_t sequence) {
+  Truth truth = {ThreeOrders(), {WithoutOrder(sequence)}};
+  truth.is_damaged = true;
+  return truth;
+}
+
+Exported ExportOf(const Served& served, int exit_code = 0) {
+  Exported exported;
+  exported.exit_code = exit_code;
+  for (const auto& [sequence, message] : served.streams.at(kOrders).messages)
+    exported.lines.push_back({kOrders, sequence, message});
+  return exported;
+}
+
+Rewritten WrittenWith(int exit_code) {
+  Rewritten report;
+  report.exit_code = exit_code;
+  report.is_written = true;
+  return report;
+}
+
+Rehearsed RehearsalWith(int exit_code) {
+  Rehearsed report;
+  report.exit_code = exit_code;
+  return report;
+}
+
+std::vector<std::string> KindsOf(const Disagreements& found) {
+  std::vector<std::string> kinds;
+  for (const Disagreement& each : found) kinds.emplace_back(NameOf(each.kind));
+  return kinds;
+}
+
+TEST(CrosscheckTest, RightAnswersAgree) {
+  const Truth truth = HealthyStore();
+  EXPECT_THAT(JudgeInspect(truth, {0}), IsEmpty());
+  EXPECT_THAT(JudgeInspect(StoreWithoutOrder(2), {1}), IsEmpty());
+  EXPECT_THAT(JudgeExport(truth, ExportOf(ThreeOrders())), IsEmpty());
+  EXPECT_THAT(JudgeRewrite(truth, WrittenWith(0), {ThreeOrders()}), IsEmpty());
+  EXPECT_THAT(JudgeRehearse(truth, RehearsalWith(0), {ThreeOrders()}), IsEmpty());
+  EXPECT_THAT(JudgeRehearse(truth, RehearsalWith(1), {WithoutOrder(1)}), IsEmpty());
+  EXPECT_THAT(JudgeMove(truth, {0}, ThreeOrders()), IsEmpty());
+}
+
+TEST(CrosscheckTest, InspectMustReportEveryLoss) {
+  std::vector<Truth> losses(6, HealthyStore());
+  losses[0].source.first = WithoutOrder(2);
+  losses[1].source.at_second = ChangesBetween(ThreeOrders(), {});
+  losses[2].source.first.streams[kOrders].consumers.clear();
+  losses[3].source.first = {{}, "exit 2"};
+  losses[4].source.first.streams[kOrders].messages[1].payload = Digest("garbage");
+  losses[5].unserved = {{Change::Kind::kLost, "$G/OLD"}};
+  for (const Truth& truth : losses)
+    EXPECT_THAT(KindsOf(JudgeInspect(truth, {0})), ElementsAre("false_safe")) << truth.Loss();
+}
+
+TEST(CrosscheckTest, AnAlarmNeedsAReason) {
+  Truth truth = HealthyStore();
+  EXPECT_THAT(KindsOf(JudgeInspect(truth, {1})), ElementsAre("false_alarm"));
+  truth.is_damaged = true;
+  EXPECT_THAT(KindsOf(JudgeInspect(truth, {1})), ElementsAre("caution"));
+  // A loss after a publish justifies a warning, but does not require one.
+  truth.source.at_third = ChangesBetween(ThreeOrders(), {});
+  EXPECT_THAT(JudgeInspect(truth, {1}), IsEmpty());
+  EXPECT_THAT(JudgeInspect(truth, {0}), IsEmpty());
+}
+
+TEST(CrosscheckTest, ExpiredAndUnwrittenMessagesAreNoLoss) {
+  Truth truth = {ThreeOrders(), {WithoutOrder(3)}};
+  Stream& stream = truth.before.streams[kOrders];
+  stream.messages[3].expires_s = 100;
+  EXPECT_TRUE(truth.IsServedInFull());
+  stream.messages[3].expires_s = 101;
+  EXPECT_THAT(truth.Loss(), HasSubstr("message 3 is gone"));
+  stream.is_async = true;
+  EXPECT_NE(truth.Loss(), "");
+  truth.is_killed = true;
+  EXPECT_EQ(truth.Loss(), "");
+}
+
+TEST(CrosscheckTest, ExportMustEqualWhatIsServed) {
+  const Truth truth = HealthyStore();
+  EXPECT_THAT(KindsOf(JudgeExport(truth, ExportOf(WithoutOrder(3)))), ElementsAre("false_safe"));
+  std::vector<Exported> wrong(4, ExportOf(ThreeOrders()));
+  wrong[0].lines[0].message.payload = Digest("order 2");
+  wrong[1].lines[0].message.envelope = EnvelopeOf("orders", "NATS/1.0\r\n\r\n");
+  wrong[2].lines[0].message.time_ns += 1;
+  wrong[3].lines.push_back({"$G/BATCH", 1});
+  for (const Exported& exported : wrong)
+    EXPECT_THAT(KindsOf(JudgeExport(truth, exported)), ElementsAre("wrong_message"));
+  wrong[3].lines.back().has_doubt = true;
+  EXPECT_THAT(JudgeExport(truth, wrong[3]), IsEmpty());
+  wrong[3].lines.front().has_doubt = true;
+  EXPECT_THAT(KindsOf(JudgeExport(truth, wrong[3])), ElementsAre("false_alarm"));
+}
+
+TEST(CrosscheckTest, ExportMustNotCallACutStoreComplete) {
+  const Truth truth = StoreWithoutOrder(3);
+  EXPECT_THAT(KindsOf(JudgeExport(truth, ExportOf(WithoutOrder(3)))), ElementsAre("false_safe"));
+  EXPECT_THAT(JudgeExport(truth, ExportOf(WithoutOrder(3), 1)), IsEmpty());
+}
+
+TEST(CrosscheckTest, ANewStoreMustServeTheSameThroughThreeStarts) {
+  const Truth truth = HealthyStore();
+  const Changes gone = ChangesBetween(ThreeOrders(), {});
+  for (const Starts& output :
+       {Starts{WithoutOrder(1)}, Starts{ThreeOrders(), gone}, Starts{ThreeOrders(), {}, gone}})
+    EXPECT_THAT(KindsOf(JudgeRewrite(truth, WrittenWith(0), output)), ElementsAre("false_safe"));
+  std::vector<Served> wrong(3, ThreeOrders());
+  wrong[0].streams[kOrders].consumers["C"] = "1-3";
+  wrong[1].streams[kOrders].messages[4] = {Digest("a deleted order")};
+  wrong[2].streams[kOrders].last = 2;
+  for (const Served& served : wrong) {
+    EXPECT_THAT(KindsOf(JudgeRewrite(truth, WrittenWith(0), {served})),
+                ElementsAre("wrong_message"));
+  }
+  Rewritten refusal;
+  refusal.exit_code = 64;
+  EXPECT_THAT(KindsOf(JudgeRewrite(truth, refusal, {})), ElementsAre("false_alarm"));
+}
+
+TEST(CrosscheckTest, RescueMustNameWhatItLoses) {
+  const Truth truth = StoreWithoutOrder(2);
+  Rewritten report = WrittenWith(1);
+  EXPECT_THAT(KindsOf(JudgeRewrite(truth, report, {WithoutOrder(2)})), ElementsAre("false_safe"));
+  const std::string printed =
+      R"({"streams": [{"name": "$G/ORDERS", "lost": ["4 messages, sequence 2, 7 to 9"]}]})";
+  ASSERT_TRUE(AddRewrite({1, printed}, report).ok());
+  EXPECT_THAT(report.named_sequences[kOrders], ElementsAre(std::pair(2U, 2U), std::pair(7U, 9U)));
+  EXPECT_THAT(JudgeRewrite(truth, report, {WithoutOrder(2)}), IsEmpty());
+  EXPECT_THAT(KindsOf(JudgeRewrite(truth, report, {WithoutOrder(3)})), ElementsAre("false_safe"));
+}
+
+TEST(CrosscheckTest, RehearseMustPredictTheRealChange) {
+  const Truth truth = HealthyStore();
+  for (const Starts& changed : {Starts{WithoutOrder(1)}, Starts{{{}, "refused"}},
+                                Starts{ThreeOrders(), ChangesBetween(ThreeOrders(), {})}})
+    EXPECT_THAT(KindsOf(JudgeRehearse(truth, RehearsalWith(0), changed)),
+                ElementsAre("false_safe"));
+  Rehearsed report = RehearsalWith(1);
+  EXPECT_THAT(KindsOf(JudgeRehearse(truth, report, {ThreeOrders()})), ElementsAre("false_alarm"));
+  report.named_streams = {"$G/OTHER"};
+  EXPECT_THAT(KindsOf(JudgeRehearse(truth, report, {WithoutOrder(1)})), ElementsAre("false_safe"));
+}
+
+TEST(CrosscheckTest, MoveMustLeaveTheSameMessagesAndPositions) {
+  EXPECT_THAT(KindsOf(JudgeMove(StoreWithoutOrder(3), {0}, WithoutOrder(3))),
+              ElementsAre("false_safe"));
+  EXPECT_THAT(JudgeMove(StoreWithoutOrder(3), {1}, WithoutOrder(3)), IsEmpty());
+  std::vector<Served> wrong(3, ThreeOrders());
+  wrong[0].streams[kOrders].consumers = {{"D", "3"}};
+  wrong[1].streams[kOrders].messages[1].payload = Digest("ciphertext");
+  wrong[2].streams[kOrders].messages[4] = {Digest("removed by a limit")};
+  for (const Served& moved : wrong)
+    EXPECT_THAT(KindsOf(JudgeMove(HealthyStore(), {0}, moved)), ElementsAre("wrong_message"));
+}
+
+TEST(CrosscheckTest, ExportedLinesAreRead) {
+  Exported exported;
+  const std::string lines =
+      R"({"channel":"$G/ORDERS","sequence":1,"time":"1970-01-01T00:00:01.000000000Z",)"
+      R"("subject":"orders","payload_base64":"b3JkZXIgMQ==","doubt":"why"})"
+      "\n"
+      R"({"channel":"$G/ORDERS","error":"unreadable"})";
+  ASSERT_TRUE(AddExport({1, lines}, exported).ok());
+  ASSERT_EQ(exported.lines.size(), 1U);
+  EXPECT_TRUE(exported.lines[0].has_doubt);
+  EXPECT_TRUE(exported.lines[0].message.IsSameAs(*ThreeOrders().Find(kOrders, 1)));
+  EXPECT_EQ(ParseTime("1970-01-01T00:00:02.05Z"), 2'050'000'000);
+  EXPECT_FALSE(AddExport({0, "{\"cut"}, exported).ok());
+}
+
+TEST(CrosscheckTest, ARunToleratesFalseAlarmsOnOnePercentAndNothingElse) {
+  TrialResult healthy{"single-1", "single"};
+  healthy.examination.is_served_in_full = true;
+  std::vector<TrialResult> results(100, healthy);
+  results[0].examination.disagreements = {{Disagreement::Kind::kFalseAlarm, "", "inspect"},
+                                          {Disagreement::Kind::kFalseAlarm, "", "export"}};
+  EXPECT_THAT(FailuresOf(results), IsEmpty());
+  results[1] = DecodeResult(Encode(results[0]));
+  results[2].examination.disagreements = {{Disagreement::Kind::kFalseSafe, "", "rescue"}};
+  EXPECT_THAT(FailuresOf(results),
+              ElementsAre("false_safe on 1 store", "false_alarm on 2 of 100 stores"));
+  healthy.error = "no answer";
+  EXPECT_THAT(FailuresOf({healthy}), ElementsAre("no complete result for 1 of 1 trial"));
+}
+
+}  // namespace
+}  // namespace atrest::crosscheck

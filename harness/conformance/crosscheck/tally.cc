@@ -1,0 +1,137 @@
+#include "harness/conformance/crosscheck/tally.h"
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <set>
+#include <utility>
+
+#include "harness/base/parse_json.h"
+#include "harness/base/print_json.h"
+#include "harness/base/table.h"
+#include "harness/base/text.h"
+
+namespace atrest::crosscheck {
+
+NLOHMANN_JSON_SERIALIZE_ENUM(Disagreement::Kind,
+                             {{Disagreement::Kind::kFalseSafe, kKindNames[0]},
+                              {Disagreement::Kind::kWrongMessage, kKindNames[1]},
+                              {Disagreement::Kind::kToolFailed, kKindNames[2]},
+                              {Disagreement::Kind::kFalseAlarm, kKindNames[3]},
+                              {Disagreement::Kind::kCaution, kKindNames[4]}})
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Disagreement, kind, what, verb)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Examination, is_served_in_full, has_loss, disagreements, judged,
+                                   undecided)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TrialResult, name, group, is_killed, is_damaged, error,
+                                   examination, saved)
+
+namespace {
+
+using Counts = std::map<std::string, uint64_t>;
+using CountTable = std::map<std::string, Counts>;
+
+constexpr uint64_t kFalseAlarmPercentMax = 1;
+constexpr uint64_t kUndecidedPercentMax = 10;
+constexpr char kTotalRow[] = "total";
+
+// Counts stores, so a store on which several commands are wrong in one way counts once.
+CountTable CountByGroup(const std::vector<TrialResult>& results) {
+  CountTable table = {{kTotalRow, {}}};
+  for (const TrialResult& result : results) {
+    const Examination& examined = result.examination;
+    std::set<std::string> facts = {"trials"};
+    if (!result.error.empty() || !examined.undecided.empty()) facts.insert("undecided");
+    if (result.is_killed) facts.insert("killed");
+    if (result.is_damaged) facts.insert("damaged");
+    if (examined.has_loss) facts.insert("with_loss");
+    if (examined.is_served_in_full) facts.insert(result.is_damaged ? "full_damaged" : "full");
+    for (const Disagreement& each : examined.disagreements) facts.insert(NameOf(each.kind));
+    for (const std::string& fact : facts) {
+      ++table[result.group][fact];
+      ++table[kTotalRow][fact];
+    }
+  }
+  return table;
+}
+
+CountTable CountByVerb(const std::vector<TrialResult>& results) {
+  CountTable table;
+  for (const TrialResult& result : results) {
+    for (const std::string& verb : result.examination.judged) ++table[verb]["judged"];
+    for (const Disagreement& each : result.examination.disagreements)
+      ++table[each.verb][NameOf(each.kind)];
+  }
+  return table;
+}
+
+std::string PrintCounts(CountTable counts, const char* title, std::vector<std::string> names) {
+  names.insert(names.end(), std::begin(kKindNames), std::end(kKindNames));
+  std::vector<inspect::Column> columns = {{title}};
+  for (const std::string& name : names) columns.push_back({name, inspect::Align::kRight});
+  inspect::Table table(std::move(columns));
+  for (auto& [row, values] : counts) {
+    std::vector<std::string> cells = {row};
+    for (const std::string& name : names) cells.push_back(std::to_string(values[name]));
+    table.Add(std::move(cells));
+  }
+  return table.Print(0);
+}
+
+}  // namespace
+
+std::string Encode(const TrialResult& result) { return JsonText(nlohmann::json(result)); }
+
+TrialResult DecodeResult(const std::string& text) { return ParseJsonMessage(text).value(); }
+
+std::string LinesOf(const TrialResult& result) {
+  const std::string trial = result.name + " (" + result.group +
+                            (result.is_killed ? ", killed" : "") +
+                            (result.is_damaged ? ", damaged" : "") + "): ";
+  std::string lines = result.error.empty() ? "" : trial + "undecided: " + result.error + "\n";
+  for (const auto& [verb, why] : result.examination.undecided)
+    lines += trial + verb + " undecided: " + why + "\n";
+  for (const Disagreement& each : result.examination.disagreements) {
+    if (each.kind != Disagreement::Kind::kCaution)
+      lines += trial + each.verb + " " + NameOf(each.kind) + ": " + each.what + "\n";
+  }
+  return lines;
+}
+
+std::vector<std::string> FailuresOf(const std::vector<TrialResult>& results) {
+  using Kind = Disagreement::Kind;
+  Counts total = CountByGroup(results)[kTotalRow];
+  std::vector<std::string> failures;
+  for (const Kind kind : {Kind::kFalseSafe, Kind::kWrongMessage, Kind::kToolFailed}) {
+    if (total[NameOf(kind)] > 0)
+      failures.push_back(NameOf(kind) + (" on " + Counted(total[NameOf(kind)], "store")));
+  }
+  const uint64_t alarms = total[NameOf(Kind::kFalseAlarm)];
+  if (100 * alarms > kFalseAlarmPercentMax * total["full"]) {
+    failures.push_back("false_alarm on " + std::to_string(alarms) + " of " +
+                       Counted(total["full"], "store"));
+  }
+  if (results.empty() || 100 * total["undecided"] > kUndecidedPercentMax * results.size()) {
+    failures.push_back("no complete result for " + std::to_string(total["undecided"]) + " of " +
+                       Counted(results.size(), "trial"));
+  }
+  return failures;
+}
+
+std::string SummaryText(const std::vector<TrialResult>& results) {
+  const std::vector<std::string> failures = FailuresOf(results);
+  return PrintCounts(
+             CountByGroup(results), "stores",
+             {"trials", "undecided", "killed", "damaged", "with_loss", "full", "full_damaged"}) +
+         "\n" + PrintCounts(CountByVerb(results), "command", {"judged"}) + "\n" +
+         (failures.empty() ? "Passed" : "FAILED: " + Join(failures, "; ")) + ".\n";
+}
+
+std::string SummaryJson(const std::vector<TrialResult>& results) {
+  const nlohmann::json json = {{"failures", FailuresOf(results)},
+                               {"stores", CountByGroup(results)},
+                               {"commands", CountByVerb(results)},
+                               {"trials", results}};
+  return JsonText(json, 1) + "\n";
+}
+
+}  // namespace atrest::crosscheck

@@ -1,0 +1,39 @@
+// Runs the `atrest` under test as a program, and reads what its commands print. Only documented
+// output is read, so that any release can be checked.
+// Errors: kIo if the program cannot be run, hangs, crashes or reports a failure of its own, and
+// kCorrupt if its output is malformed.
+// Threads: one.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/conformance/crosscheck/properties.h"
+#include "reference/base/status.h"
+
+namespace atrest::crosscheck {
+
+using Words = std::vector<std::string>;
+
+struct Printed {
+  int exit_code = 0;
+  std::string out = {};
+  std::string err = {};
+};
+
+struct Tool {
+  std::string program;
+  bool takes_server_version = false;  // Old releases lack that option.
+
+  static Result<Tool> At(const std::string& program);
+  // Appends the command and an excerpt of its output to `log`.
+  Result<Printed> Run(const Words& arguments, std::string& log) const;
+};
+
+// These add the result of one command to those of the other nodes.
+void AddAnswer(const Printed& printed, Answer& answer);
+Status AddExport(const Printed& printed, Exported& exported);
+Status AddRewrite(const Printed& printed, Rewritten& report);
+Status AddRehearsal(const Printed& printed, Rehearsed& report);
+
+}  // namespace atrest::crosscheck

@@ -1,0 +1,174 @@
+#include "harness/conformance/crosscheck/trial.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/conformance/crosscheck/damage.h"
+#include "harness/conformance/crosscheck/stan/history.h"
+#include "harness/conformance/fuzz/generate/jetstream/history.h"
+#include "harness/drivers/jetstream/driver.h"
+#include "harness/drivers/server/server_process.h"
+#include "harness/drivers/tamper/tamper.h"
+#include "harness/scenario/kinds.h"
+#include "reference/base/assign.h"
+#include "reference/base/random.h"
+
+namespace atrest::crosscheck {
+namespace {
+
+using scenario::Step;
+
+constexpr uint64_t kDamagedPercent = 30;
+constexpr uint64_t kKnownDefectsPercent = 50;
+constexpr char kVersionPrefix[] = "nats-server: v";
+
+generate::Release NumbersOf(const Servers::Release& release) {
+  return generate::ReleaseIn(kVersionPrefix + release.name);
+}
+
+bool IsEndOfAll(const Step& step) {
+  return step.node.empty() && scenario::Is<scenario::Stop, scenario::Kill>(step.action);
+}
+
+// Returns the index of the step that ends the last run, or the number of steps if there is none.
+size_t EndOf(const std::vector<Step>& steps) {
+  for (size_t at = steps.size(); at-- > 0;) {
+    if (IsEndOfAll(steps[at])) return at;
+    if (!scenario::Is<scenario::Tamper>(steps[at].action)) break;
+  }
+  return steps.size();
+}
+
+scenario::Settings LastSettings(const std::vector<Step>& steps) {
+  scenario::Settings settings;
+  for (const Step& step : steps) {
+    if (const auto* start = scenario::As<scenario::Start>(step.action)) settings = start->settings;
+  }
+  return settings;
+}
+
+// A generated history ends with a run that only reads, so it is cut where clients are still busy.
+void EndInLastThird(std::vector<Step>& steps, Random& random) {
+  std::vector<size_t> cuts;
+  bool runs = false;
+  for (size_t at = 0; at < steps.size(); ++at) {
+    if (runs && steps[at].node.empty()) cuts.push_back(at);
+    if (scenario::Is<scenario::Start>(steps[at].action)) runs = true;
+    if (scenario::Is<scenario::Stop, scenario::Kill>(steps[at].action)) runs = false;
+  }
+  steps.resize(cuts[cuts.size() - 1 - random.Below(cuts.size() / 3 + 1)]);
+  steps.push_back(random.Below(2) == 0 ? Step{"", scenario::Stop{}} : Step{"", scenario::Kill{}});
+}
+
+Status Perform(driver::Driver& driver, const scenario::Scenario& scenario, const Step& step) {
+  if (const auto* damage = scenario::As<scenario::Tamper>(step.action))
+    return tamper::Apply(damage->operations, driver.DirectoryOf(step.node), driver.files());
+  std::vector<verdict::Observation> all;
+  if (step.node.empty()) {
+    ATREST_ASSIGN(all.emplace_back(), driver::Do(driver, step.action, scenario.keys));
+  } else {
+    ATREST_ASSIGN(const auto nodes, driver.NodesOf(step.node));
+    ATREST_ASSIGN(all, driver.ActOn(nodes, step.action, scenario.keys));
+  }
+  (void)driver.TakeOutput();
+  for (const verdict::Observation& seen : all) {
+    std::string failure = FailureIn(seen);
+    if (scenario::Is<scenario::Start>(step.action) && failure.empty() &&
+        !std::holds_alternative<verdict::Started>(seen.outcome))
+      failure = "it did not start";
+    if (!failure.empty())
+      return Status(Code::kIo, "the server failed during the history: " + failure);
+  }
+  return {};
+}
+
+}  // namespace
+
+Status Servers::Add(const std::string& program) {
+  const std::string version = driver::VersionOf(driver::WithProgram(jetstream, program));
+  if (!version.starts_with(kVersionPrefix))
+    return Status(Code::kInvalid, program + " is not a nats-server that can be run");
+  releases.push_back({version.substr(sizeof kVersionPrefix - 1), program});
+  std::ranges::stable_sort(
+      releases, [](const Release& a, const Release& b) { return NumbersOf(a) < NumbersOf(b); });
+  return {};
+}
+
+std::string Trial::Name() const {
+  return kFamilyNames[static_cast<int>(family)] + ("-" + std::to_string(seed));
+}
+
+bool Trial::IsKilled() const {
+  const size_t end = EndOf(scenario.steps);
+  return end < scenario.steps.size() && scenario::Is<scenario::Kill>(scenario.steps[end].action);
+}
+
+bool Trial::IsDamaged() const {
+  return !scenario.steps.empty() && scenario::Is<scenario::Tamper>(scenario.steps.back().action);
+}
+
+size_t Trial::LastRelease() const { return LastSettings(scenario.steps).server ? older : release; }
+
+Setup Trial::LastSetup(const Servers& servers) const {
+  Setup setup{servers.stan, LastSettings(scenario.steps), scenario.keys};
+  if (family == Family::kStan) return setup;
+  setup.target = driver::WithProgram(servers.jetstream, servers.releases[LastRelease()].program);
+  setup.nodes = scenario.cluster ? scenario.cluster->nodes : 0;
+  // These settings have no effect on what is served.
+  scenario::Settings& settings = setup.settings;
+  settings.server = settings.log = settings.key_source = settings.previous_key_source = {};
+  settings.mqtt = settings.monitoring = settings.log_file = {};
+  return setup;
+}
+
+Trial MakeTrial(Family family, uint64_t seed, size_t steps, const Servers& servers) {
+  Random random(~seed);
+  Trial trial{family, seed, seed % servers.releases.size()};
+  trial.older = trial.release - random.Below(std::min<size_t>(trial.release, 2) + 1);
+  trial.other = random.Below(servers.releases.size());
+  trial.awaits_damage = random.Below(100) < kDamagedPercent;
+  if (family == Family::kStan) {
+    trial.scenario = StanHistory(random, steps);
+  } else {
+    generate::HistoryOptions options;
+    options.steps = steps;
+    options.cluster = family == Family::kCluster;
+    options.known_defects = random.Below(100) < kKnownDefectsPercent;
+    options.known_leaks = true;
+    options.server = NumbersOf(servers.releases[trial.release]);
+    if (trial.older != trial.release)
+      options.older_server = NumbersOf(servers.releases[trial.older]);
+    trial.scenario = generate::GenerateHistory(seed, options);
+  }
+  EndInLastThird(trial.scenario.steps, random);
+  return trial;
+}
+
+Result<Served> Record(Trial& trial, const Servers& servers, const std::string& directory) {
+  std::vector<Step>& steps = trial.scenario.steps;
+  const size_t end = EndOf(steps);
+  if (end == steps.size()) return Status(Code::kInvalid, "the history does not end its server");
+  Setup setup = trial.LastSetup(servers);
+  if (trial.family != Family::kStan) setup.target.program = servers.releases[trial.release].program;
+  ATREST_ASSIGN(const auto deployment,
+                Deployment::Make(setup, directory, servers.releases[trial.older].program));
+  driver::Driver& driver = deployment->driver();
+  Served before;
+  for (size_t at = 0; at < steps.size(); ++at) {
+    if (at == end) {
+      ATREST_ASSIGN(before, deployment->ReadBeforeEnd(setup.settings, trial.IsKilled()));
+    }
+    ATREST_TRY(Perform(driver, trial.scenario, steps[at]));
+  }
+  if (!std::exchange(trial.awaits_damage, false)) return before;
+  Random random(trial.seed);
+  std::string node;
+  if (setup.nodes != 0) node = static_cast<char>('a' + random.Below(setup.nodes));
+  scenario::Tamper damage = ChooseDamage(driver.DirectoryOf(node), trial.IsKilled(), random);
+  if (damage.operations.empty()) return before;
+  steps.push_back({"", std::move(damage), node});
+  ATREST_TRY(Perform(driver, trial.scenario, steps.back()));
+  return before;
+}
+
+}  // namespace atrest::crosscheck
