@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "harness/stores/jetstream/json_members.h"
-#include "harness/stores/jetstream/streams.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -53,21 +52,6 @@ void AssignGroups(ClusterNode& node) {
   }
 }
 
-class StoredMessageLister : public MessageVisitor {
- public:
-  explicit StoredMessageLister(const StoredStream::Visitor& visit) : visit_(visit) {}
-
-  Status See(const FoundMessage& message) override {
-    if (message.is_right && message.kind == FoundKind::kMessage && !message.is_deleted)
-      visit_(message.sequence, message.subject);
-    return {};
-  }
-  Status See(const Unread&) override { return {}; }
-
- private:
-  const StoredStream::Visitor& visit_;
-};
-
 }  // namespace
 
 const StreamAssignment* ClusterNode::FindAssignment(const std::string& stream) const {
@@ -99,8 +83,7 @@ bool IsReplicated(const std::string& configuration) {
 }
 
 ClusterNodes::ClusterNodes(const StoreToRead& store, const std::vector<StreamFolder>& folders,
-                           Keyring& keys)
-    : store_(store) {
+                           Keyring& keys) {
   for (const StreamFolder& folder : folders) {
     const auto directory = folder.is_raft ? NodeDirectoryOf(folder) : std::nullopt;
     if (!directory) continue;
@@ -129,24 +112,20 @@ const ClusterNode* ClusterNodes::NodeOf(const StreamFolder& folder) const {
   return node == nodes_.end() ? nullptr : &node->second;
 }
 
+const StreamAssignment* ClusterNodes::AssignmentOf(const StreamFolder& stream) const {
+  const ClusterNode* node = NodeOf(stream);
+  return node == nullptr ? nullptr
+                         : node->FindAssignment(QualifiedName(stream.account, stream.stream));
+}
+
 LogTail ClusterNodes::TailOf(const StreamFolder& stream, const StreamFiles& files,
-                             const Place& last) const {
-  StoredStream stored;
-  stored.last = last;
+                             const StoredStream& stored) const {
   const ClusterNode* node = NodeOf(stream);
   const std::string name = QualifiedName(stream.account, stream.stream);
   // A group that is left beside an unreplicated stream says nothing about that stream.
   const bool may_be_replicated = files.meta.json.empty() || IsReplicated(files.meta.json);
   if (node == nullptr || !node->groups.contains(name) || !may_be_replicated)
     return ReadLogTail(nullptr, {}, stored);
-  for (const auto& [path, entry] : stream.files) {
-    if (path.ends_with(".blk")) stored.bytes += entry.size;
-  }
-  stored.for_each = [&](const StoredStream::Visitor& visit) {
-    StoredMessageLister lister(visit);
-    // The lister never fails, and whoever reads the stream reports its damage.
-    static_cast<void>(ReadFolder(store_, stream, files, lister));
-  };
   std::string configuration = files.meta.json;
   std::optional<std::vector<std::string>> consumers;
   if (const StreamAssignment* assigned = node->FindAssignment(name)) {

@@ -1,7 +1,7 @@
 // The Raft groups in a store, by node, and the stream or consumer that each one replicates. A store
 // may hold several nodes.
 // Errors: none. Damage is part of the results.
-// Ownership: the store is borrowed. Threads: the const functions may run concurrently if the tree
+// Ownership: the tree is borrowed. Threads: the const functions may run concurrently if the tree
 // allows it.
 #pragma once
 
@@ -54,16 +54,18 @@ class ClusterNodes {
   const std::map<std::string, ClusterNode>& nodes() const { return nodes_; }
   // Null if the server of FOLDER has no Raft groups.
   const ClusterNode* NodeOf(const StreamFolder& folder) const;
+  // Null if the metadata of its node does not list STREAM.
+  const StreamAssignment* AssignmentOf(const StreamFolder& stream) const;
 
-  // What the Raft log adds to a stream whose blocks and index end at LAST.
-  LogTail TailOf(const StreamFolder& stream, const StreamFiles& files, const Place& last) const;
+  // What the Raft log adds to the blocks of a stream.
+  LogTail TailOf(const StreamFolder& stream, const StreamFiles& files,
+                 const StoredStream& stored) const;
   // Brings the position of each replicated consumer in FILES up to date with its Raft log, and
   // returns the states of these logs by the name of the consumer.
   std::map<std::string, RaftLogState> ReplayConsumers(const StreamFolder& stream,
                                                       StreamFiles& files) const;
 
  private:
-  const StoreToRead& store_;
   std::map<std::string, ClusterNode> nodes_;
 };
 

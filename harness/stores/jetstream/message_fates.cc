@@ -47,6 +47,16 @@ class SubjectCounts {
 MessageFates::MessageFates(const StreamScan& scan) : scan_(&scan) {
   for (const BlockScan& block : scan.blocks) served_ += block.marks.size();
   fates_.assign(served_, kServed);
+  fates_.resize(served_ + scan.log.block.marks.size(), static_cast<uint8_t>(Removal::kDeleted));
+}
+
+void MessageFates::AdmitLogged(uint64_t sequence) {
+  const BlockScan& logged = scan_->log.block;
+  const size_t first = fates_.size() - logged.marks.size();
+  for (const uint64_t count = logged.messages.Within({0, sequence}).size(); admitted_ < count;) {
+    fates_[first + admitted_++] = kServed;
+    ++served_;
+  }
 }
 
 uint64_t MessageFates::FirstServed() const {

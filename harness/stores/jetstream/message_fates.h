@@ -23,7 +23,7 @@ struct HeldMessage {
 // All functions visit the messages in the order of their sequences.
 class MessageFates {
  public:
-  // At first, every message is served.
+  // At first, every message of the blocks is served, and those of the Raft log count as deleted.
   explicit MessageFates(const StreamScan& scan);
 
   const StreamRules& rules() const { return scan_->rules; }
@@ -35,7 +35,8 @@ class MessageFates {
   template <typename Visit>
   void ForEach(Visit visit) const {
     const uint8_t* fate = fates_.data();
-    for (const BlockScan& block : scan_->blocks) {
+    for (size_t i = 0; i <= scan_->blocks.size(); ++i) {
+      const BlockScan& block = i < scan_->blocks.size() ? scan_->blocks[i] : scan_->log.block;
       size_t position = 0;
       block.messages.ForEach([&](uint64_t sequence) {
         const uint8_t own = *fate++;
@@ -60,6 +61,8 @@ class MessageFates {
   void RemoveIf(Removal removal, Test test) {
     Update([&](const HeldMessage& it) { return test(it) ? std::optional(removal) : std::nullopt; });
   }
+  // Serves the messages of the Raft log up to SEQUENCE that no earlier call has served.
+  void AdmitLogged(uint64_t sequence);
   // Changes the removal FROM to TO for the messages that OTHER still serves.
   void Relabel(Removal from, Removal to, const MessageFates& other);
 
@@ -69,6 +72,7 @@ class MessageFates {
   const StreamScan* scan_;
   std::vector<uint8_t> fates_;
   uint64_t served_ = 0;
+  uint64_t admitted_ = 0;
 };
 
 // These remove the oldest messages until the stream keeps max_msgs and max_bytes, or its

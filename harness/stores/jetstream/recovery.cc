@@ -88,6 +88,9 @@ class Recoverer {
       fates_.RemoveIf(Removal::kPastTtl,
                       [](const HeldMessage& it) { return it.marks().is_past_its_ttl; });
     if (rules_.retention == Retention::kInterest) RemoveAcknowledged();
+    if (rules_.retention == Retention::kWorkQueue && start_.log != LogUse::kNone)
+      fates_.RemoveIf(Removal::kAcknowledged,
+                      [](const HeldMessage& it) { return it.marks().is_acknowledged; });
     return Collect();
   }
 
@@ -165,7 +168,37 @@ class Recoverer {
     if (before) fates_.Relabel(removal, Removal::kDisplaced, *before);
     // Both of these remove the oldest messages, so their order changes only the reason.
     if (has_per_subject) ApplyLimitPerSubject(fates_, removal);
+    if (scan_.log.tail.group != nullptr && start_.log != LogUse::kNone) ReplayLog();
     if (rules_.max_age_ns > 0) RemoveTooOld();
+  }
+
+  uint64_t LastOfLog() const {
+    if (start_.log == LogUse::kNone) return 0;
+    const LogTail& tail = scan_.log.tail;
+    if (tail.group == nullptr) return 0;
+    const uint64_t last = start_.log == LogUse::kAll ? tail.last.sequence : tail.committed_last;
+    return last > tail.stored_last.sequence ? last : 0;
+  }
+
+  // The limits apply after each message, so they alternate with the removals.
+  void ReplayLog() {
+    const LogScan& log = scan_.log;
+    const auto apply_limits = [&] {
+      if (log.block.messages.empty()) return;
+      if (rules_.max_messages_per_subject > 0) ApplyLimitPerSubject(fates_, Removal::kOverLimit);
+      if (!rules_.discards_new) ApplyTotalLimits(fates_, Removal::kOverLimit);
+    };
+    for (const auto& stage : log.stages) {
+      fates_.AdmitLogged(std::min(stage.first, LastOfLog()));
+      // Where the order within a stage is not known, a limit must not remove too much.
+      if (log.stage_width == 1) apply_limits();
+      fates_.RemoveIf(Removal::kDeleted, [&](const HeldMessage& it) {
+        return stage.second.Contains(it.sequence) &&
+               (start_.log == LogUse::kAll || !log.removed_if_committed.Contains(it.sequence));
+      });
+    }
+    fates_.AdmitLogged(LastOfLog());
+    apply_limits();
   }
 
   void RemoveTooOld() {
@@ -227,10 +260,11 @@ class Recoverer {
     Recovery recovery{index_};
     fates_.ForEach([&](const HeldMessage& it, std::optional<Removal> removal) {
       (removal ? recovery.removed[*removal] : recovery.served).Add(it.sequence);
-      if (!removal && index_ != IndexUse::kAccepted && IsMarkedRemoved(it))
+      const bool is_logged = &it.block == &scan_.log.block;
+      if (!removal && index_ != IndexUse::kAccepted && !is_logged && IsMarkedRemoved(it))
         recovery.returned.Add(it.sequence);
     });
-    const uint64_t last = recovery.last_sequence = LastSequence();
+    const uint64_t last = recovery.last_sequence = std::max(LastSequence(), LastOfLog());
     recovery.first_sequence =
         recovery.served.empty() ? (last == 0 ? 0 : last + 1) : recovery.served.first();
     return recovery;

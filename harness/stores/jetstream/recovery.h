@@ -69,10 +69,15 @@ struct Recovery {
   Sequences Held() const;
 };
 
+// Which entries of the stream's Raft log a server applies. A cluster usually commits all entries
+// that a node has stored.
+enum class LogUse { kAll, kCommitted, kNone };
+
 struct StartConditions {
   ServerRelease release = {};
   // The server changes the cipher or the key of the stream, so it cannot read the indexes.
   bool converts = false;
+  LogUse log = LogUse::kAll;
 };
 
 Recovery Recover(const StreamFiles& files, const StreamScan& scan, const StartConditions& start);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/base/parse_json.h"
+#include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/streams.h"
 #include "harness/stores/probe.h"
 #include "reference/base/assign.h"
@@ -41,10 +42,17 @@ class StoredConfiguration {
 class ServerView {
  public:
   ServerView(const StreamFiles& files, const StreamScan& scan, const AssumedServer& server) {
+    const bool is_uncommitted = scan.log.tail.committed_last < scan.log.tail.last.sequence ||
+                                !scan.log.removed_if_committed.empty();
     for (const ServerRelease& release : ReleasesOf(files, scan, server)) {
       Recovery recovery = Recover(files, scan, {release});
-      if (recoveries_.empty() || recoveries_.back().removed != recovery.removed)
-        recoveries_.push_back(std::move(recovery));
+      if (!recoveries_.empty() && recoveries_.back().removed == recovery.removed) continue;
+      if (is_uncommitted) {
+        const Recovery committed = Recover(files, scan, {release, false, LogUse::kCommitted});
+        const Sequences lost = committed.served.Without(recovery.served);
+        removed_if_committed_ = Sequences::UnionOf({&removed_if_committed_, &lost});
+      }
+      recoveries_.push_back(std::move(recovery));
     }
   }
 
@@ -52,6 +60,13 @@ class ServerView {
   void Judge(FoundMessage& message) const {
     if (message.kind != FoundKind::kMessage || !message.is_right) return;
     if (!message.why_not_served.empty()) return;
+    if (removed_if_committed_.Contains(message.sequence)) {
+      message.is_deleted = false;
+      message.why_not_served =
+          "an entry of the Raft log removes it, but the files of this node do not show that the "
+          "cluster committed that entry";
+      return;
+    }
     size_t served = 0;
     size_t gone = 0;
     std::optional<Removal> reason;
@@ -82,6 +97,7 @@ class ServerView {
   }
 
   std::vector<Recovery> recoveries_;
+  Sequences removed_if_committed_;
 };
 
 // Passes on every record, and adds the size of unread bytes to their description.
@@ -209,6 +225,7 @@ class JetStreamStore : public Store {
   Status ListFiles() {
     ATREST_ASSIGN(store_.files, tree_.List());
     streams_ = ListedStreams(store_, keyring_);
+    nodes_.emplace(store_, FoldersOf(store_), keyring_);
     return Status();
   }
 
@@ -223,8 +240,9 @@ class JetStreamStore : public Store {
   Status ReadMessages(const ReadRequest& request, MessageVisitor& visitor) override {
     for (const ListedStream& stream : streams_) {
       if (!request.streams.contains(stream.folder.shown)) continue;
-      const StreamFiles files = ReadStreamFiles(tree_, stream.folder, keyring_);
-      const StreamScan scan = ScanStream(store_, stream.folder, files, server_.start_ns);
+      StreamFiles files = ReadStreamFiles(tree_, stream.folder, keyring_);
+      nodes_->ReplayConsumers(stream.folder, files);
+      const StreamScan scan = ScanStream(store_, stream.folder, files, server_.start_ns, &*nodes_);
       const ServerView view(files, scan, server_);
       if (request.mode == ReadMode::kSalvage) {
         SalvageFilter filter(view, stream, visitor);
@@ -241,8 +259,11 @@ class JetStreamStore : public Store {
   Result<ConsumerList> ListConsumers() override {
     ConsumerList list;
     for (const ListedStream& stream : streams_) {
-      for (const ConsumerFiles& files : ReadConsumerFiles(tree_, stream.folder, keyring_))
-        list.consumers.push_back(ToConsumer(stream.folder.shown, files));
+      StreamFiles files;
+      files.consumers = ReadConsumerFiles(tree_, stream.folder, keyring_);
+      nodes_->ReplayConsumers(stream.folder, files);
+      for (const ConsumerFiles& consumer : files.consumers)
+        list.consumers.push_back(ToConsumer(stream.folder.shown, consumer));
     }
     return list;
   }
@@ -253,6 +274,7 @@ class JetStreamStore : public Store {
   Keyring keyring_;
   const AssumedServer server_;
   std::vector<ListedStream> streams_;
+  std::optional<ClusterNodes> nodes_;
 };
 
 // Searches breadth first, deep enough for a directory that holds the stores of a cluster's nodes.

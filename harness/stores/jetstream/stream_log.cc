@@ -28,6 +28,7 @@ class LogReplay {
     const StreamOperation& operation = operations_.operation();
     has_message_ = false;
     outcome_.replaces.reset();
+    outcome_.may_differ = false;
     if (operations_.log().entry().follows_gap && is_after_anchor()) is_undecided_ = true;
     if (operation.kind == StreamOperation::Kind::kMessage) {
       Propose(operation);
@@ -179,6 +180,7 @@ void FindAnchor(LogTail& tail) {
         last.sequence > 0 && !message.is_skip() && message.timestamp_ns == last.timestamp_ns &&
         message.counter + 1 >= last.sequence + rejected) {
       tail.anchor = operation.number;
+      tail.forgotten_rejections = message.counter + 1 - last.sequence - rejected;
     }
   }
   batches.Abandon();
@@ -223,8 +225,9 @@ void ApplyKeepingPurge(const KeepingPurge& keeping, const StoredStream& stored, 
   for (LogCursor cursor(tail); cursor.Next();)
     see(cursor.message().sequence, cursor.message().subject);
   if (kept.size() < keeping.purge.keep) return;
-  (keeping.is_committed ? tail.removals : tail.uncommitted_removals)
-      .RemoveBefore(keeping.purge.filter, kept.front());
+  LoggedRemovals& removals = keeping.is_committed ? tail.removals : tail.uncommitted_removals;
+  removals.RemoveBefore(keeping.purge.filter, kept.front(), keeping.position);
+  removals.Sort();
 }
 
 void CountLoggedMessage(const LogReplay& replay, const FoundMessage& message, LogTail& tail) {
@@ -234,28 +237,37 @@ void CountLoggedMessage(const LogReplay& replay, const FoundMessage& message, Lo
   if (replay.doubt() == LogDoubt::kUndecided) ++tail.undecided;
   if (const auto& filter = replay.replaces()) {
     (replay.doubt() == LogDoubt::kNone ? tail.removals : tail.uncommitted_removals)
-        .RemoveBefore(*filter, message.sequence);
+        .RemoveBefore(*filter, message.sequence, message.sequence);
   }
 }
 
 }  // namespace
 
-void LoggedRemovals::RemoveBefore(const std::string& filter, uint64_t sequence) {
+void LoggedRemovals::RemoveBefore(const std::string& filter, uint64_t sequence, uint64_t position) {
   const bool is_literal = !filter.empty() && filter.find_first_of("*>") == std::string::npos;
-  uint64_t& before = is_literal ? by_subject_[filter] : by_filter_[filter];
-  before = std::max(before, sequence);
+  (is_literal ? by_subject_[filter] : by_filter_[filter]).emplace_back(sequence, position);
 }
 
-void LoggedRemovals::Sort() { std::ranges::sort(deleted_); }
+void LoggedRemovals::Sort() {
+  std::ranges::sort(deleted_);
+  for (auto& [subject, removals] : by_subject_) std::ranges::sort(removals);
+  for (auto& [filter, removals] : by_filter_) std::ranges::sort(removals);
+}
 
-bool LoggedRemovals::Contains(uint64_t sequence, std::string_view subject) const {
-  if (std::ranges::binary_search(deleted_, sequence)) return true;
-  const auto own = by_subject_.find(subject);
-  if (own != by_subject_.end() && sequence < own->second) return true;
-  return std::ranges::any_of(by_filter_, [&](const auto& purge) {
-    return sequence < purge.second &&
-           (purge.first.empty() || MatchSubjectFilter(purge.first, subject));
-  });
+std::optional<uint64_t> LoggedRemovals::Find(uint64_t sequence, std::string_view subject) const {
+  constexpr auto kSequence = &Removals::value_type::first;
+  std::optional<uint64_t> position;
+  const auto deleted = std::ranges::lower_bound(deleted_, sequence, {}, kSequence);
+  if (deleted != deleted_.end() && deleted->first == sequence) position = deleted->second;
+  const auto consider = [&](const Removals& purges) {
+    const auto purge = std::ranges::upper_bound(purges, sequence, {}, kSequence);
+    if (purge != purges.end()) position = std::min(position.value_or(UINT64_MAX), purge->second);
+  };
+  if (const auto own = by_subject_.find(subject); own != by_subject_.end()) consider(own->second);
+  for (const auto& [filter, purges] : by_filter_) {
+    if (filter.empty() || MatchSubjectFilter(filter, subject)) consider(purges);
+  }
+  return position;
 }
 
 std::string_view DescribeLogDoubt(LogDoubt doubt) {
@@ -268,8 +280,12 @@ std::string_view DescribeLogDoubt(LogDoubt doubt) {
 }
 
 bool LogTail::IsRemoved(uint64_t sequence, std::string_view subject) const {
-  return group != nullptr &&
-         (IsDeletedInSnapshot(snapshot, sequence) || removals.Contains(sequence, subject));
+  return FindRemoval(sequence, subject).has_value();
+}
+
+std::optional<uint64_t> LogTail::FindRemoval(uint64_t sequence, std::string_view subject) const {
+  if (group != nullptr && IsDeletedInSnapshot(snapshot, sequence)) return 0;
+  return removals.Find(sequence, subject);
 }
 
 LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules,
@@ -280,6 +296,7 @@ LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules
   tail.group = std::move(group);
   tail.rules = std::move(rules);
   tail.last = tail.stored_last = stored.last;
+  tail.committed_last = stored.last.sequence;
   tail.stored_bytes = stored.bytes;
   if (tail.group == nullptr) return tail;
   FindAnchor(tail);
@@ -287,17 +304,21 @@ LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules
   for (LogReplay replay(tail); replay.Next(); tail.last.sequence = replay.last_sequence()) {
     const StreamOperation& operation = replay.operation();
     LoggedRemovals& removals = replay.is_committed() ? tail.removals : tail.uncommitted_removals;
+    if (replay.doubt() == LogDoubt::kNone) tail.committed_last = replay.last_sequence();
     if (const FoundMessage* message = replay.message()) {
       CountLoggedMessage(replay, *message, tail);
     } else if (operation.kind == StreamOperation::Kind::kDelete) {
-      if (operation.sequence <= replay.position()) removals.Delete(operation.sequence);
+      if (operation.sequence <= replay.position())
+        removals.Delete(operation.sequence, replay.position());
     } else if (operation.kind == StreamOperation::Kind::kSnapshot) {
       NoteMissingMessages(operation.snapshot, tail.last.sequence, tail);
       tail.snapshot = operation.snapshot;
     } else if (operation.kind == StreamOperation::Kind::kPurge) {
       const Purge& purge = operation.purge;
+      tail.has_partial_purge = tail.has_partial_purge || purge.is_partial;
       if (purge.before > 0) {
-        removals.RemoveBefore(purge.filter, std::min(purge.before, replay.position() + 1));
+        removals.RemoveBefore(purge.filter, std::min(purge.before, replay.position() + 1),
+                              replay.position());
       } else if (replay.is_after_anchor() && replay.position() >= stored.last.sequence) {
         keeping.push_back({purge, replay.position(), replay.is_committed()});
       }
@@ -314,14 +335,13 @@ LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules
 }
 
 LogCursor::LogCursor(const LogTail& tail)
-    : tail_(tail), replay_(tail.messages > 0 ? std::make_unique<LogReplay>(tail) : nullptr) {}
+    : replay_(tail.messages > 0 ? std::make_unique<LogReplay>(tail) : nullptr) {}
 LogCursor::LogCursor(LogCursor&&) noexcept = default;
 LogCursor::~LogCursor() = default;
 
 bool LogCursor::Next() {
   while (replay_ != nullptr && replay_->Next()) {
-    const FoundMessage* message = replay_->message();
-    if (message != nullptr && !tail_.IsRemoved(message->sequence, message->subject)) return true;
+    if (replay_->message() != nullptr) return true;
   }
   replay_.reset();
   return false;

@@ -31,20 +31,28 @@ struct StoredStream {
   std::function<void(const Visitor&)> for_each = {};
 };
 
-// The messages that deletions, purges and rollups have removed.
+// The messages that deletions, purges and rollups have removed. A "position" is the last sequence
+// of the stream at the time of a removal.
 class LoggedRemovals {
  public:
-  void Delete(uint64_t sequence) { deleted_.push_back(sequence); }
+  void Delete(uint64_t sequence, uint64_t position) { deleted_.emplace_back(sequence, position); }
   // FILTER may have wildcards, and is empty for all subjects.
-  void RemoveBefore(const std::string& filter, uint64_t sequence);
-  // Must be called between Delete and Contains.
+  void RemoveBefore(const std::string& filter, uint64_t sequence, uint64_t position);
+  // Must be called between the two functions above and Find.
   void Sort();
-  bool Contains(uint64_t sequence, std::string_view subject) const;
+  // Returns the position at which a message is removed, or nullopt if it is not.
+  std::optional<uint64_t> Find(uint64_t sequence, std::string_view subject) const;
+  bool empty() const { return deleted_.empty() && by_subject_.empty() && by_filter_.empty(); }
+  bool depends_on_subjects() const {
+    return !by_subject_.empty() || by_filter_.size() > by_filter_.count("");
+  }
 
  private:
-  std::vector<uint64_t> deleted_;
-  std::map<std::string, uint64_t, std::less<>> by_subject_;
-  std::map<std::string, uint64_t> by_filter_;
+  using Removals = std::vector<std::pair<uint64_t, uint64_t>>;  // Sequences and positions.
+
+  Removals deleted_;
+  std::map<std::string, Removals, std::less<>> by_subject_;
+  std::map<std::string, Removals> by_filter_;
 };
 
 // Why a message from the log may not be what a cluster serves. Later values are more serious.
@@ -60,21 +68,25 @@ struct LogTail {
   std::shared_ptr<const RaftFolder> group = {};  // Null if the stream has no Raft log.
   RaftLogState log = {};
 
-  Place last = {};           // The highest sequence after the log is applied.
-  uint64_t messages = 0;     // That only the log has, including those that it removes again.
-  uint64_t first = 0;        // The sequence of the first of them.
-  uint64_t uncommitted = 0;  // Those among them with LogDoubt::kUncommitted,
-  uint64_t undecided = 0;    // and with LogDoubt::kUndecided.
+  Place last = {};              // The highest sequence after the log is applied.
+  uint64_t committed_last = 0;  // The same for the entries that are known to be committed.
+  uint64_t messages = 0;        // That only the log has, including those that it removes again.
+  uint64_t first = 0;           // The sequence of the first of them.
+  uint64_t uncommitted = 0;     // Those among them with LogDoubt::kUncommitted,
+  uint64_t undecided = 0;       // and with LogDoubt::kUndecided.
   // The first and last sequence of the messages that a snapshot lists and this node does not have.
   // The node fetches them from another one.
   std::optional<std::pair<uint64_t, uint64_t>> missing = {};
+  // The proposals that the node rejected after the snapshot and before its last stored message. A
+  // server forgets them at its start, and then takes as many of the newest entries for new ones.
+  uint64_t forgotten_rejections = 0;
+  bool has_partial_purge = false;
 
   // Whether the snapshot or a committed entry removes a message, be it in the log or in a block.
   bool IsRemoved(uint64_t sequence, std::string_view subject) const;
-  // The same for the entries that are not known to be committed.
-  bool MayBeRemoved(uint64_t sequence, std::string_view subject) const {
-    return uncommitted_removals.Contains(sequence, subject);
-  }
+  // The position of that removal, which is 0 for the snapshot.
+  std::optional<uint64_t> FindRemoval(uint64_t sequence, std::string_view subject) const;
+  LoggedRemovals uncommitted_removals = {};  // Of the entries that are not known to be committed.
 
   // The rest is what LogCursor and the two functions above work from.
   ProposalRules rules = {};
@@ -84,7 +96,6 @@ struct LogTail {
   std::vector<std::pair<uint64_t, uint64_t>> abandoned = {};  // Operations of incomplete batches.
   StreamSnapshot snapshot = {};
   LoggedRemovals removals = {};
-  LoggedRemovals uncommitted_removals = {};
 };
 
 // Reads the log of GROUP twice.
@@ -93,7 +104,7 @@ LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules
 
 class LogReplay;
 
-// The messages that only the log has and that it does not remove again, in ascending order.
+// The messages that only the log has, in ascending order, including those that it removes again.
 class LogCursor {
  public:
   // TAIL is borrowed.
@@ -109,7 +120,6 @@ class LogCursor {
   LogDoubt doubt() const;
 
  private:
-  const LogTail& tail_;
   std::unique_ptr<LogReplay> replay_;
 };
 

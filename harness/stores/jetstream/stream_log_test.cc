@@ -58,6 +58,7 @@ class RaftLogTest : public testing::Test {
                         ProposalRules(configuration, consumers_), stored);
     std::vector<std::string> found;
     for (LogCursor cursor(tail_); cursor.Next();) {
+      if (tail_.IsRemoved(cursor.message().sequence, cursor.message().subject)) continue;
       found.push_back(std::to_string(cursor.message().sequence) + " " + cursor.message().subject +
                       std::string(static_cast<size_t>(cursor.doubt()), '?'));
     }
@@ -83,6 +84,7 @@ TEST_F(RaftLogTest, LearnsOfEarlierRejectionsFromTheLastStoredMessage) {
   for (uint64_t i = 0; i < 5; ++i) Add(Message(i, "a"));
   Commit();
   EXPECT_THAT(Replay({2, 1003}), ElementsAre("3 a"));
+  EXPECT_EQ(tail_.forgotten_rejections, 2U);
 }
 
 TEST_F(RaftLogTest, GivesNoSequenceToARejectedMessage) {
@@ -128,7 +130,7 @@ TEST_F(RaftLogTest, AppliesDeletesPurgesAndRollups) {
   EXPECT_THAT(Replay({2, 1001}, R"({"allow_rollup_hdrs":true})"), ElementsAre("6 b.1", "7 c"));
   EXPECT_TRUE(tail_.IsRemoved(1, "a"));
   EXPECT_FALSE(tail_.IsRemoved(2, "a"));
-  EXPECT_TRUE(tail_.MayBeRemoved(2, "a"));
+  EXPECT_EQ(tail_.uncommitted_removals.Find(2, "a"), 7U);
 }
 
 TEST_F(RaftLogTest, SkipsWhatTheOriginOfAMirrorHasDeleted) {

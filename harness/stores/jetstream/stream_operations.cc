@@ -131,6 +131,7 @@ bool StreamOperations::DecodeRemoval(uint64_t code, ByteView body) {
     Purge& purge = operation_.purge;
     purge = {jm::Text(request, "filter"), jm::Number(request, "seq"), jm::Number(request, "keep")};
     if (purge.filter == ">") purge.filter.clear();
+    purge.is_partial = !purge.filter.empty() || purge.before > 0 || purge.keep > 0;
     if (purge.before == 0 && purge.keep == 0) purge.before = jm::Number(json, "last_seq") + 1;
     operation_.kind = StreamOperation::Kind::kPurge;
   }

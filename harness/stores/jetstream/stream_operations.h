@@ -38,6 +38,7 @@ struct Purge {
   std::string filter = {};  // Empty for all subjects.
   uint64_t before = 0;      // Messages below this sequence are removed; 0 if `keep` decides.
   uint64_t keep = 0;        // The number of matching messages that stay.
+  bool is_partial = false;  // It has a filter, a sequence or a number to keep.
 };
 
 struct StreamOperation {

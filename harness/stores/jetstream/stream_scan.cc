@@ -6,7 +6,9 @@
 
 #include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/block_file.h"
+#include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/index_check.h"
+#include "harness/stores/jetstream/log_scan.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -25,7 +27,37 @@ struct ScanContext {
   const StreamRules& rules;
   int64_t now_ns = 0;
   std::optional<Acknowledgements> acknowledgements = {};
+  NamedHash subject_hash = NamedHash("subject");
 };
+
+MessageMarks MarksOf(const ScanContext& context, const FoundMessage& message) {
+  const StreamRules& rules = context.rules;
+  const int64_t now_ns = context.now_ns;
+  const int64_t ttl = rules.allows_ttl ? TimeToLive(message.header) : 0;
+  MessageMarks marks;
+  marks.is_too_old = rules.max_age_ns > 0 && message.timestamp_ns <= now_ns - rules.max_age_ns;
+  marks.is_past_its_ttl = ttl > 0 && SecondsAfter(message.timestamp_ns, ttl) <= now_ns;
+  marks.lives_forever = ttl == kLivesForever;
+  if (context.acknowledgements) {
+    const Acknowledged state = context.acknowledgements->Of(message.sequence, message.subject);
+    marks.is_acknowledged = state != Acknowledged::kNo;
+    marks.is_below_ack_floor = state == Acknowledged::kBelowFloor;
+  }
+  return marks;
+}
+
+void AddMessage(const ScanContext& context, const FoundMessage& message, uint64_t size,
+                BlockScan& block) {
+  const StreamRules& rules = context.rules;
+  block.messages.Add(message.sequence);
+  block.marks.push_back(MarksOf(context, message));
+  if (rules.max_bytes > 0) block.sizes.push_back(static_cast<uint32_t>(size));
+  if (rules.max_messages_per_subject > 0)
+    block.subject_hashes.push_back(context.subject_hash(AsBytes(message.subject)));
+  block.ends_in_open_batch = !message.header.empty() &&
+                             !HeaderValue(message.header, "Nats-Batch-Id").empty() &&
+                             HeaderValue(message.header, "Nats-Batch-Commit").empty();
+}
 
 class BlockScanner {
  public:
@@ -114,43 +146,14 @@ class BlockScanner {
       ++(is_copy ? block_.duplicates : block_.out_of_order);
     } else {
       block_.last = place;
-      AddMessage(message, size);
+      AddMessage(context_, message, size, block_);
     }
-  }
-
-  void AddMessage(const FoundMessage& message, uint64_t size) {
-    const StreamRules& rules = context_.rules;
-    block_.messages.Add(message.sequence);
-    block_.marks.push_back(MarksOf(message));
-    if (rules.max_bytes > 0) block_.sizes.push_back(static_cast<uint32_t>(size));
-    if (rules.max_messages_per_subject > 0)
-      block_.subject_hashes.push_back(subject_hash_(AsBytes(message.subject)));
-    block_.ends_in_open_batch = !message.header.empty() &&
-                                !HeaderValue(message.header, "Nats-Batch-Id").empty() &&
-                                HeaderValue(message.header, "Nats-Batch-Commit").empty();
-  }
-
-  MessageMarks MarksOf(const FoundMessage& message) const {
-    const StreamRules& rules = context_.rules;
-    const int64_t now_ns = context_.now_ns;
-    const int64_t ttl = rules.allows_ttl ? TimeToLive(message.header) : 0;
-    MessageMarks marks;
-    marks.is_too_old = rules.max_age_ns > 0 && message.timestamp_ns <= now_ns - rules.max_age_ns;
-    marks.is_past_its_ttl = ttl > 0 && SecondsAfter(message.timestamp_ns, ttl) <= now_ns;
-    marks.lives_forever = ttl == kLivesForever;
-    if (context_.acknowledgements) {
-      const Acknowledged state = context_.acknowledgements->Of(message.sequence, message.subject);
-      marks.is_acknowledged = state != Acknowledged::kNo;
-      marks.is_below_ack_floor = state == Acknowledged::kBelowFloor;
-    }
-    return marks;
   }
 
   const ScanContext& context_;
   const TreeEntry& entry_;
   BlockScan& block_;
   std::vector<Unread>& damage_;
-  const NamedHash subject_hash_{"subject"};
   std::vector<uint64_t> tombstones_;
   std::vector<uint64_t> late_tombstones_;
   std::vector<uint64_t> erased_;
@@ -212,10 +215,14 @@ bool StreamScan::EndsInOpenBatch() const {
 }
 
 StreamScan ScanStream(const StoreToRead& store, const StreamFolder& folder,
-                      const StreamFiles& files, int64_t now_ns) {
+                      const StreamFiles& files, int64_t now_ns, const ClusterNodes* nodes) {
   StreamScan scan{RulesOf(files.meta.json), now_ns};
   ScanContext context{store, folder, files, scan.rules, now_ns};
-  if (scan.rules.retention == Retention::kInterest)
+  // A node removes acknowledged jobs when it applies the Raft logs of the consumers.
+  const bool is_replicated_queue = scan.rules.retention == Retention::kWorkQueue &&
+                                   nodes != nullptr && nodes->NodeOf(folder) != nullptr &&
+                                   IsReplicated(files.meta.json);
+  if (scan.rules.retention == Retention::kInterest || is_replicated_queue)
     context.acknowledgements.emplace(files.consumers);
   std::vector<uint64_t> sizes;
   for (const uint64_t number : folder.blocks) {
@@ -231,6 +238,12 @@ StreamScan ScanStream(const StoreToRead& store, const StreamFolder& folder,
     std::ranges::move(places, std::back_inserter(scan.damage));
   JoinBlocks(scan);
   CompareWithIndexes(folder, files, scan);
+  const auto add_logged = [&](const FoundMessage& message, BlockScan& block) {
+    const uint64_t header = message.header.empty() ? 0 : 4 + message.header.size();
+    AddMessage(context, message,
+               kRecordBytesMin + message.subject.size() + header + message.payload.size(), block);
+  };
+  if (nodes != nullptr) ScanLog(store, folder, files, *nodes, add_logged, scan);
   return scan;
 }
 

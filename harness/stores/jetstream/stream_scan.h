@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,6 +16,7 @@
 #include "harness/stores/format.h"
 #include "harness/stores/jetstream/sequences.h"
 #include "harness/stores/jetstream/stream_files.h"
+#include "harness/stores/jetstream/stream_log.h"
 #include "harness/stores/jetstream/stream_rules.h"
 
 namespace atrest::stores::jetstream {
@@ -24,7 +26,7 @@ struct MessageMarks {
   bool is_too_old : 1 = false;  // By max_age.
   bool is_past_its_ttl : 1 = false;
   bool lives_forever : 1 = false;  // By "Nats-TTL: never".
-  // These two are set only in a stream with interest retention.
+  // These two are set only in a stream with interest retention, or in a replicated work queue.
   bool is_acknowledged : 1 = false;
   bool is_below_ack_floor : 1 = false;
 };
@@ -74,6 +76,17 @@ struct MissingMessages {
   Sequences sequences = {};  // Empty if the index of a missing block cannot be read.
 };
 
+// What the Raft log of a replicated stream adds to the blocks.
+struct LogScan {
+  LogTail tail = {};
+  BlockScan block = {};  // The messages that only the log has.
+  // The messages that the log removes, by the last sequence of the stream at that time. In a long
+  // log, that sequence is rounded up to the end of a stage of `stage_width` sequences.
+  std::map<uint64_t, Sequences> stages = {};
+  uint64_t stage_width = 1;
+  Sequences removed_if_committed = {};  // Those whose removal is not known to be committed.
+};
+
 struct StreamScan {
   StreamRules rules = {};
   int64_t now_ns = 0;
@@ -92,6 +105,7 @@ struct StreamScan {
   std::vector<SequenceRange> unexplained_gaps = {};
   // Blocks that begin later than index.db says, as after a purge that was interrupted.
   std::vector<uint64_t> rewritten_blocks = {};
+  LogScan log = {};
 
   uint64_t MissingCount() const;
   uint64_t OutOfOrderCount() const;
@@ -103,9 +117,13 @@ struct StreamScan {
 // As the time of a scan, this lets no message expire, and excuses missing blocks that may have.
 inline constexpr int64_t kTimeUnknown = 0;
 
-// FILES is what ReadStreamFiles returned for FOLDER. NOW_NS decides what has expired.
+class ClusterNodes;
+
+// FILES is what ReadStreamFiles returned for FOLDER. NOW_NS decides what has expired. The Raft log
+// of the stream is read only if NODES is set.
 StreamScan ScanStream(const StoreToRead& store, const StreamFolder& folder,
-                      const StreamFiles& files, int64_t now_ns);
+                      const StreamFiles& files, int64_t now_ns,
+                      const ClusterNodes* nodes = nullptr);
 
 // Describes MISSING as damage of its block file.
 Unread AsUnread(const StreamFolder& folder, const MissingMessages& missing);

@@ -7,6 +7,8 @@
 #include "harness/base/parse_json.h"
 #include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/block_file.h"
+#include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/stores/jetstream/log_scan.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -157,7 +159,7 @@ class StreamReader {
 
 // What the replicas of one stream have alike, and no other stream has; "" for a stream that is not
 // replicated, and where nobody can read it.
-std::string IdentityOf(const StreamFolder& folder, const StreamFiles& files) {
+std::string IdentityOf(const StreamFolder& folder, const StreamFiles& files, const ClusterNodes& nodes) {
   const auto config = ParseJsonMessage(files.meta.json);
   if (files.meta.json.empty() || !config.ok() || !config.value().is_object()) return "";
   const auto replicas = config.value().find("num_replicas");
@@ -165,6 +167,9 @@ std::string IdentityOf(const StreamFolder& folder, const StreamFiles& files) {
   const bool is_replicated = replicas != config.value().end() && replicas->is_number_unsigned() &&
                              replicas->get<uint64_t>() > 1;
   if (!is_replicated || created == config.value().end() || !created->is_string()) return "";
+  // Up to 2.10, each replica has a time of creation of its own in meta.inf.
+  if (const StreamAssignment* assigned = nodes.AssignmentOf(folder))
+    return folder.called + " " + assigned->stream.created;
   return folder.called + " " + created->get<std::string>();
 }
 
@@ -173,9 +178,11 @@ std::map<std::string, std::string> IdentitiesOf(const StoreToRead& store,
                                                 const std::vector<StreamFolder>& folders,
                                                 Keyring& keys) {
   std::map<std::string, std::string> identities;
+  std::optional<ClusterNodes> nodes;
   for (const StreamFolder& folder : folders) {
     if (folder.is_raft || folder.shown == folder.called) continue;
-    const std::string identity = IdentityOf(folder, ReadStreamFiles(store.tree, folder, keys));
+    if (!nodes) nodes.emplace(store, folders, keys);
+    const std::string identity = IdentityOf(folder, ReadStreamFiles(store.tree, folder, keys), *nodes);
     if (!identity.empty()) identities[folder.path] = identity;
   }
   return identities;
@@ -187,7 +194,8 @@ Status ReadScanned(const StoreToRead& store, const StreamFolder& folder, const S
                    const StreamScan& scan, MessageVisitor& visitor) {
   StreamReader reader(store, folder, files, scan, visitor);
   ATREST_TRY(reader.Read());
-  return reader.SayShortened();
+  ATREST_TRY(reader.SayShortened());
+  return ReadLogged(folder, scan, visitor);
 }
 
 Status ReadFolder(const StoreToRead& store, const StreamFolder& folder, const StreamFiles& files,
