@@ -55,6 +55,7 @@ struct RouteMesh::Target {
 struct RouteMesh::Route {
   ConnectionId id = 0;
   Target* target = nullptr;  // null if the other side dialed
+  std::string peer_ip;
   int64_t opened_at = 0;
   RouteParser parser;
   Bytes output;
@@ -129,9 +130,9 @@ std::optional<NatsUrl> RouteMesh::TakeDial() {
   return std::nullopt;
 }
 
-void RouteMesh::Dialed(int64_t now, ConnectionId id) {
+void RouteMesh::Dialed(int64_t now, ConnectionId id, std::string_view peer_ip) {
   now_ = now;
-  if (Target* const target = std::exchange(dialing_, nullptr)) Open(id, target);
+  if (Target* const target = std::exchange(dialing_, nullptr)) Open(id, target, peer_ip);
 }
 
 void RouteMesh::DialFailed(int64_t now) {
@@ -148,17 +149,18 @@ void RouteMesh::DialLater(Target& target, int64_t pause_max_ns) {
       now_ + pause + static_cast<int64_t>(random_.Below(static_cast<uint64_t>(pause) / 2));
 }
 
-void RouteMesh::Accepted(int64_t now, ConnectionId id) {
+void RouteMesh::Accepted(int64_t now, ConnectionId id, std::string_view peer_ip) {
   now_ = now;
-  Open(id, nullptr);
+  Open(id, nullptr, peer_ip);
 }
 
-void RouteMesh::Open(ConnectionId id, Target* target) {
+void RouteMesh::Open(ConnectionId id, Target* target, std::string_view peer_ip) {
   auto owned = std::make_unique<Route>();
   Route& route = *owned;
   routes_[id] = std::move(owned);
   route.id = id;
   route.target = target;
+  route.peer_ip = peer_ip;
   route.is_welcome = target != nullptr || options_.user.empty();
   route.opened_at = now_;
   route.ping_at = now_ + kPingNs;
@@ -356,10 +358,9 @@ void RouteMesh::OnInfo(Route& route, const std::string& text) {
   server.needs_login = Text(json.value(), "auth_required") == "true";
   const std::string url = Text(json.value(), "ip");
   Adopts(Text(json.value(), "cluster"), Text(json.value(), "cluster_dynamic") == "true");
-  if (url.empty()) {
-    if (route.server.id.empty()) Register(route, server);
-    return;
-  }
+  // The first INFO describes the sender, and has a URL if the sender advertises one.
+  if (route.server.id.empty()) return Register(route, server, url);
+  if (url.empty()) return;
   // The other server has told of a third one.
   if (server.id == self_.id || FindServer(server.id) != nullptr) return;
   const auto urls = ParseNatsUrls(url.substr(0, url.find_last_not_of('/') + 1));
@@ -382,7 +383,7 @@ void RouteMesh::OnInfo(Route& route, const std::string& text) {
   targets_.back()->dial_at = now_;
 }
 
-void RouteMesh::Register(Route& route, const RouteServer& server) {
+void RouteMesh::Register(Route& route, const RouteServer& server, const std::string& advertised) {
   if (route.target != nullptr) route.target->server_id = server.id;
   if (server.id == self_.id) {
     // Its own address is among those that it was given.
@@ -394,9 +395,13 @@ void RouteMesh::Register(Route& route, const RouteServer& server) {
   if (FindServer(server.id) != nullptr) return Close(route, "");  // there is one already
   route.server = server;
   for (const auto& [interest, count] : own_) Put(route, InterestLine("RS+ ", interest));
+  // A server that listens on all addresses names its host 0.0.0.0, which others cannot dial.
+  const std::string& host = route.peer_ip.empty() ? server.host : route.peer_ip;
+  const std::string url =
+      advertised.empty() ? "nats-route://" + JoinHostPort(host, server.port) + "/" : advertised;
   for (const auto& [id, other] : routes_) {
     if (other.get() == &route || other->closed || other->server.id.empty()) continue;
-    Put(*other, InfoText(server, "nats-route://" + JoinHostPort(server.host, server.port) + "/"));
+    Put(*other, InfoText(server, url));
   }
 }
 

@@ -67,9 +67,10 @@ class RouteMesh {
   void Start(int64_t now, const std::string& host, uint32_t port);
   const std::string& cluster_name() const { return name_; }
 
-  void Accepted(int64_t now, ConnectionId id);
+  // PEER_IP is the address at the other end of the connection, or empty if it is not known.
+  void Accepted(int64_t now, ConnectionId id, std::string_view peer_ip = {});
   std::optional<NatsUrl> TakeDial();
-  void Dialed(int64_t now, ConnectionId id);
+  void Dialed(int64_t now, ConnectionId id, std::string_view peer_ip = {});
   void DialFailed(int64_t now);
 
   // As in nats_side.h. False of an id that is no route.
@@ -98,11 +99,12 @@ class RouteMesh {
 
   Route* Find(ConnectionId id) const;
   Route* FindServer(const std::string& server_id) const;
-  void Open(ConnectionId id, Target* target);
+  void Open(ConnectionId id, Target* target, std::string_view peer_ip);
   void Handle(Route& route, const RouteLine& line);
   void OnConnect(Route& route, const std::string& json);
   void OnInfo(Route& route, const std::string& json);
-  void Register(Route& route, const RouteServer& server);
+  // ADVERTISED is the URL under which SERVER wants to be dialed, or empty.
+  void Register(Route& route, const RouteServer& server, const std::string& advertised);
   void OnInterest(Route& route, const RouteLine& line);
   void Close(Route& route, const std::string& why);
   // The pause grows with each try in a row, up to PAUSE_MAX_NS.

@@ -116,6 +116,30 @@ TEST_F(RouteMeshTest, WhoIsToldOfAServerWithAPasswordPresentsIt) {
   }
 }
 
+TEST_F(RouteMeshTest, AServerThatAdvertisesAUrlIsRegistered) {
+  Start("");
+  Say(Hearsay("OTHER", 61007) + "RS+ $G foo\r\n");
+  wire::NatsMessageView message;
+  message.subject = "foo";
+  EXPECT_TRUE(mesh_->Forward(message, {}));
+  EXPECT_EQ(Dials(), std::vector<int>());
+}
+
+TEST_F(RouteMeshTest, OthersLearnTheAdvertisedUrlOrElseTheAddressOfTheConnection) {
+  Start("");
+  Say(kOther);
+  const auto told = [&](ConnectionId id, const std::string& info) {
+    mesh_->Accepted(now_, id, "10.0.0.9");
+    mesh_->Received(now_, id, AsBytes(info));
+    return std::string(AsText(mesh_->TakeOutput(kRoute)));
+  };
+  EXPECT_NE(told(kRoute + 1, "INFO {\"server_id\":\"A\",\"host\":\"0.0.0.0\",\"port\":61003}\r\n")
+                .find("\"ip\":\"nats-route://10.0.0.9:61003/\""),
+            std::string::npos);
+  EXPECT_NE(told(kRoute + 2, Hearsay("B", 61004)).find("\"ip\":\"nats-route://127.0.0.1:61004/\""),
+            std::string::npos);
+}
+
 TEST_F(RouteMeshTest, AServerThatEndsEachRouteIsDialedLessAndLess) {
   RouteOptions options;
   options.urls = ParseNatsUrls("nats://127.0.0.1:61002").value();

@@ -114,6 +114,14 @@ void TcpHost::AcceptRoute() {
   });
 }
 
+std::string TcpHost::PeerAddress(ConnectionId id) const {
+  const auto found = connections_.find(id);
+  if (found == connections_.end()) return "";
+  Error error;
+  const tcp::endpoint peer = found->second->socket.remote_endpoint(error);
+  return error ? "" : AddressText(peer.address());
+}
+
 void TcpHost::StopListening() {
   Error ignored;
   if (route_acceptor_) route_acceptor_->close(ignored);

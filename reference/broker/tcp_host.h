@@ -75,6 +75,8 @@ class TcpHost {
   // The same on one more port, for other servers.
   Result<uint16_t> ListenForRoutes(const std::string& host, int64_t port);
   void StopListening();  // on both
+  // Returns the IP address at the other end of a connection, or "" if the connection is gone.
+  std::string PeerAddress(ConnectionId id) const;
 
   // Begins to connect; OnDialed or OnDialFailed follows in a later Poll. A host name is resolved
   // before this returns, because Asio's asynchronous resolver starts a thread.

@@ -20,13 +20,13 @@ struct Event {
     kReceived = 6,          // `bytes` came
     kWritten = 7,           // `number` more bytes of output are with the operating system
     kClosed = 8,            // by the peer, or as the machine wanted
-    kDialed = 9,            // the connection that the machine asked for stands
+    kDialed = 9,            // the requested connection is open; `bytes` may hold the peer's IP
     kDialFailed = 10,       // or does not, for the reason in `bytes`
     kRound = 11,            // what came is to be acted on, and what is due
     kPart = 18,             // of a round: the first `number` messages that wait, and no timer
     kStop = 12,             // an orderly end
     kRoutesListening = 16,  // for other servers, on port `number`
-    kRouteAccepted = 17,    // a connection from one of them
+    kRouteAccepted = 17,    // a connection from one of them; `bytes` may hold its IP
     kEntropy = 13,          // recorded only: `bytes` were drawn
     kOutput = 14,           // recorded only: `bytes` were sent
     kCloseOutput = 15,      // recorded only: the connection was to be closed

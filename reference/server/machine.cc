@@ -105,7 +105,7 @@ Status Machine::Apply(const Event& event) {
     case Event::Kind::kRoutesListening:
       return StartRoutes(static_cast<uint16_t>(event.number));
     case Event::Kind::kRouteAccepted:
-      broker_->routes()->Accepted(now, event.connection);
+      broker_->routes()->Accepted(now, event.connection, AsText(event.bytes));
       return Status();
     case Event::Kind::kPart:
       Part(event.number);
@@ -128,7 +128,8 @@ void Machine::Dialed(const Event& event) {
   const bool stands = event.kind == Event::Kind::kDialed;
   if (!external_) {
     broker::RouteMesh& routes = *broker_->routes();
-    return stands ? routes.Dialed(now_ns_, event.connection) : routes.DialFailed(now_ns_);
+    if (stands) return routes.Dialed(now_ns_, event.connection, AsText(event.bytes));
+    return routes.DialFailed(now_ns_);
   }
   broker::ExternalNats* const asked = std::exchange(dialing_, nullptr);
   broker::ExternalNats& side = asked == nullptr ? *external_ : *asked;

@@ -79,7 +79,8 @@ class Server : private broker::TcpEvents {
     Happen({.kind = Kind::kAccepted, .connection = id, .number = port, .bytes = AsBytes(ip)});
   }
   void OnRouteAccepted(broker::ConnectionId id) override {
-    Happen({.kind = Kind::kRouteAccepted, .connection = id});
+    const std::string ip = host_.PeerAddress(id);
+    Happen({.kind = Kind::kRouteAccepted, .connection = id, .bytes = AsBytes(ip)});
   }
   void OnReceived(broker::ConnectionId id, ByteView bytes) override {
     Happen({.kind = Kind::kReceived, .connection = id, .bytes = bytes});
@@ -91,7 +92,8 @@ class Server : private broker::TcpEvents {
     Happen({.kind = Kind::kClosed, .connection = id});
   }
   void OnDialed(broker::ConnectionId id) override {
-    Happen({.kind = Kind::kDialed, .connection = id});
+    const std::string ip = host_.PeerAddress(id);
+    Happen({.kind = Kind::kDialed, .connection = id, .bytes = AsBytes(ip)});
   }
   void OnDialFailed(broker::ConnectionId id, const std::string& text) override {
     Happen({.kind = Kind::kDialFailed, .connection = id, .bytes = AsBytes(text)});
