@@ -19,7 +19,7 @@ import stan_store  # noqa: E402
 STOPS = {
     "copying": b"Nats-Streaming-Sequence: 8\r\n",
     # The sequences 4 to 6 are missing. A move stores placeholders for them and then deletes those.
-    "filling": b"Nats-Expected-Last-Sequence: 5\r\n",
+    "filling": b"Nats-Streaming-Placeholder: 6\r\n",
     "deleting": b'{"seq":5,"no_erase"',
     "subscribing": b"-NAK",
 }

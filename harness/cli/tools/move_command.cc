@@ -5,7 +5,9 @@
 #include <filesystem>
 #include <iostream>
 #include <memory>
+#include <utility>
 
+#include "harness/base/input_file.h"
 #include "harness/base/printable.h"
 #include "harness/base/table.h"
 #include "harness/base/text_parts.h"
@@ -39,6 +41,9 @@ constexpr char kMoveFooter[] =
     "run the command again to copy the remaining messages. An interrupted move\n"
     "resumes where it stopped.\n"
     "\n"
+    "Each message is published to the subject that has its channel's name, so plain\n"
+    "NATS subscribers of that subject receive the old messages. Stop them first.\n"
+    "\n"
     "Exit codes:\n"
     "  0   All messages are in JetStream, as verified by counting them there.\n"
     "  1   Some messages were not moved. The lines marked NOT MOVED say why.\n"
@@ -50,6 +55,7 @@ struct MoveArguments {
   std::vector<std::string> unfilled;
   std::vector<keys::GivenKey> keys;
   moving::MoveOptions options;
+  std::string credentials_file;
   uint32_t patience_s = 60;
 };
 
@@ -166,6 +172,8 @@ void PrintMissing(const moving::MovedChannel& channel) {
                   "  move resumes there. If the store was never encrypted, add --as-stored.\n"
                 : "  Use `atrest rescue` to write a repaired copy of the store, or add\n"
                   "  --skip-unreadable to continue without the unreadable messages.\n");
+  } else if (channel.is_interrupted) {
+    std::cout << about << " is incomplete, because the move ended with the error below.\n";
   } else if (channel.missing > 0) {
     std::cout << about << " is missing " << Counted(channel.missing, "message", "messages")
               << " in JetStream: " << inspect::Joined(channel.first_missing)
@@ -231,6 +239,33 @@ void CheckLocation(env::FileSystem& files, stores::Location& location) {
     throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(location.raft_log, log)};
 }
 
+client::Credentials ReadCredentials(const std::string& file) {
+  constexpr uint64_t kFileBytesMax = uint64_t{1} << 20;
+  if (file.empty()) return {};
+  const auto text = input::ReadFile(file, kFileBytesMax);
+  if (!text.ok()) throw CommandError{ExitCode::kUsage, text.status().message()};
+  auto credentials = client::ParseCredentials(AsText(text.value()));
+  if (credentials.ok()) return std::move(credentials).value();
+  throw CommandError{ExitCode::kUsage, file + ": " + credentials.status().message()};
+}
+
+void AddTargetOptions(options::Verb verb, MoveArguments& arguments) {
+  client::ServerAddress& server = arguments.options.server;
+  verb.Take("--to", server.url,
+            "URL of the JetStream server: nats://HOST:PORT, nats://USER:PASSWORD@HOST:PORT or "
+            "tls://HOST:PORT. The password may be percent-encoded")
+      .Required();
+  verb.Take("--creds,--nkey", arguments.credentials_file,
+            "Credentials file, or file with an NKey seed, for the JetStream server");
+  verb.Take("--domain", server.domain, "JetStream domain, if JetStream is behind a leaf node");
+  verb.Take("--tls-ca", server.trusted, "File with the CA certificates to trust");
+  verb.Take("--tls-cert", server.certificate, "File with the client certificate");
+  verb.Take("--tls-key", server.private_key, "File with the private key of the client certificate");
+  verb.Flag("--tls-first", server.is_tls_first,
+            "Begin with the TLS handshake. Without this option, a server that has handshake_first "
+            "set is detected after a short delay");
+}
+
 ExitCode MoveStore(MoveArguments& arguments) {
   TakeWords(arguments);
   env::PosixFileSystem files;
@@ -238,6 +273,7 @@ ExitCode MoveStore(MoveArguments& arguments) {
   env::SystemEntropy entropy;
   moving::MoveOptions& options = arguments.options;
   CheckLocation(files, options.source.location);
+  options.server.credentials = ReadCredentials(arguments.credentials_file);
   options.source.has_keys = !arguments.keys.empty();
   options.patience = std::chrono::seconds(arguments.patience_s);
   MoveProgress progress;
@@ -252,10 +288,11 @@ ExitCode MoveStore(MoveArguments& arguments) {
   std::cout.flush();
   if (!moved.ok()) {
     const bool is_refused = moved.code() == Code::kInvalid || moved.code() == Code::kCorrupt;
-    const std::string next =
-        summary.channels.empty()
-            ? ""
-            : ". The messages moved so far are kept; run the same command again to resume";
+    const std::string next = summary.channels.empty()
+                                 ? ""
+                                 : std::string(". The messages moved so far are kept; ") +
+                                       (is_refused ? "remove the cause and " : "") +
+                                       "run the same command again to resume";
     throw CommandError{is_refused ? ExitCode::kUsage : ExitCode::kHarnessFailed,
                        moved.message() + next};
   }
@@ -271,21 +308,13 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
       program.Add("move", "Migrate a NATS Streaming store to a JetStream server");
   auto arguments = std::make_shared<MoveArguments>();
   moving::MoveOptions& options = arguments->options;
-  client::ServerAddress& server = options.server;
   verb.Take("directory", arguments->words, "Store directory: the -dir of NATS Streaming")
       .Required();
   // See inspect_command.cc.
   verb.Take("server-options", arguments->unfilled,
             "After --: the options of the NATS Streaming server, so that its channel limits are "
             "applied. Without them, expired messages that are still in the store are also moved");
-  verb.Take("--to", server.url,
-            "URL of the JetStream server: nats://HOST:PORT, nats://USER:PASSWORD@HOST:PORT or "
-            "tls://HOST:PORT")
-      .Required();
-  verb.Take("--creds", server.credentials, "Credentials file for the JetStream server");
-  verb.Take("--tls-ca", server.trusted, "File with the CA certificates to trust");
-  verb.Take("--tls-cert", server.certificate, "File with the client certificate");
-  verb.Take("--tls-key", server.private_key, "File with the private key of the client certificate");
+  AddTargetOptions(verb, *arguments);
   AddKeyOptions(verb, arguments->keys);
   verb.Take("--raft-log", options.source.location.raft_log,
             "For a cluster node: the directory that contains its raft.log, from which the durable "
@@ -294,6 +323,10 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--replicas", options.replicas, "Number of replicas for each new stream")
       .Within(1, 5)
       .ShowDefault();
+  verb.Flag("--expect-sequences", options.guards_sequences,
+            "Let the server enforce the sequences, which is much faster for replicated streams. "
+            "Each message then keeps the header Nats-Expected-Last-Sequence, which makes other "
+            "streams refuse it if it is republished to them");
   verb.Flag("--skip-unreadable", options.skips_unreadable,
             "Skip unreadable messages. By default, a channel is copied only up to its first "
             "unreadable message");
@@ -301,7 +334,7 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
             "If a payload cannot be decrypted, move it as it is. Use this if the store was never "
             "encrypted but some payloads look like ciphertext");
   verb.Take("--wait", arguments->patience_s,
-            "Seconds to wait for the JetStream server after the connection is lost")
+            "Seconds to wait for a JetStream server that has gone away or is electing a leader")
       .ShowDefault();
   verb.Footer(kMoveFooter);
   verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return MoveStore(*arguments); }; });

@@ -4,8 +4,11 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <cstring>
 #include <utility>
 
+#include "harness/drivers/client/server_url.h"
+#include "harness/drivers/client/tls_tunnel.h"
 #include "reference/base/assign.h"
 
 namespace atrest::client {
@@ -32,6 +35,32 @@ Code CodeOf(natsStatus status, Code rejected) {
 Status Failure(natsStatus status, Code rejected = Code::kInvalid) {
   if (status == NATS_OK) return Status();
   return Status(CodeOf(status, rejected), natsStatus_GetText(status));
+}
+
+// Returns the permission that the server has denied on `connection`, or else Failure(status).
+Status FailureOn(natsConnection* connection, natsStatus status, Code rejected) {
+  const char* text = nullptr;
+  const bool is_denied = status != NATS_OK && rejected == Code::kInvalid && connection != nullptr &&
+                         natsConnection_GetLastError(connection, &text) == NATS_NOT_PERMITTED;
+  if (!is_denied || text == nullptr) return Failure(status, rejected);
+  return Status(Code::kInvalid, std::string("the server denied a permission (") + text + ")");
+}
+
+// A server never answers a request that it denies. Closing the connection ends the wait at once.
+void CloseIfDenied(natsConnection* connection, natsSubscription* /*subscription*/,
+                   natsStatus status, void* /*closure*/) {
+  if (status == NATS_NOT_PERMITTED) natsConnection_Close(connection);
+}
+
+// Like Failure, but with the details that libnats keeps for the thread's last error.
+Status DetailedFailure(natsStatus status) {
+  Status failure = Failure(status);
+  if (status != NATS_SSL_ERROR) return failure;
+  const char* const last = nats_GetLastError(nullptr);
+  const std::string details = last == nullptr ? "" : last;
+  const size_t place = details.find("): ");  // The text begins with a place in libnats's source.
+  if (place == std::string::npos) return failure;
+  return Status(failure.code(), details.substr(place + 3, details.rfind(": (null)") - place - 3));
 }
 
 template <typename T, void (*kDestroy)(T*)>
@@ -76,13 +105,15 @@ class LibraryAnswers : public Answers {
 
   // Subscribes to subject() followed by `suffix`.
   Status Listen(natsConnection* connection, const std::string& suffix = "") {
+    connection_ = connection;
     natsInbox* inbox = nullptr;
     ATREST_TRY(Failure(natsInbox_Create(&inbox), rejected_));
     const Inbox owned(inbox);
     subject_ = inbox;
     natsSubscription* opened = nullptr;
-    ATREST_TRY(Failure(
-        natsConnection_SubscribeSync(&opened, connection, (subject_ + suffix).c_str()), rejected_));
+    const natsStatus status =
+        natsConnection_SubscribeSync(&opened, connection, (subject_ + suffix).c_str());
+    ATREST_TRY(FailureOn(connection, status, rejected_));
     subscription_.reset(opened);
     return Failure(natsSubscription_SetPendingLimits(opened, -1, -1), rejected_);
   }
@@ -93,7 +124,7 @@ class LibraryAnswers : public Answers {
     natsMsg* came = nullptr;
     const natsStatus status = natsSubscription_NextMsg(&came, subscription_.get(), max.count());
     if (status == NATS_TIMEOUT) return std::optional<Received>();
-    ATREST_TRY(Failure(status, rejected_));
+    ATREST_TRY(FailureOn(connection_, status, rejected_));
     const Message message(came);
     Received received;
     received.subject = TextOrNone(natsMsg_GetSubject(came));
@@ -107,69 +138,94 @@ class LibraryAnswers : public Answers {
 
  private:
   const Code rejected_;
+  natsConnection* connection_ = nullptr;
   std::string subject_;
   Subscription subscription_;
 };
 
-std::vector<std::string> Split(const std::string& urls) {
-  std::vector<std::string> parts;
-  for (size_t at = 0; at <= urls.size();) {
-    const size_t end = std::min(urls.find(',', at), urls.size());
-    parts.push_back(urls.substr(at, end - at));
-    at = end + 1;
-  }
-  return parts;
-}
-
 Status SetTls(const ServerAddress& address, natsOptions* options) {
-  const bool is_secure = address.url.find("tls://") != std::string::npos ||
-                         !address.trusted.empty() || !address.certificate.empty();
-  if (!is_secure) return Status();
+  if (!address.is_secure()) return Status();
   ATREST_TRY(Failure(natsOptions_SetSecure(options, true)));
   if (!address.trusted.empty()) {
-    ATREST_TRY(Failure(natsOptions_LoadCATrustedCertificates(options, address.trusted.c_str()))
-                   .WithPrefix(address.trusted + ": "));
+    ATREST_TRY(
+        DetailedFailure(natsOptions_LoadCATrustedCertificates(options, address.trusted.c_str()))
+            .WithPrefix(address.trusted + ": "));
   }
   if (address.certificate.empty()) return Status();
-  return Failure(natsOptions_LoadCertificatesChain(options, address.certificate.c_str(),
-                                                   address.private_key.c_str()))
+  return DetailedFailure(natsOptions_LoadCertificatesChain(options, address.certificate.c_str(),
+                                                           address.private_key.c_str()))
       .WithPrefix(address.certificate + ": ");
 }
 
+// In the two callbacks, `closure` points to the Credentials, and libnats frees the result.
+natsStatus GiveJwt(char** jwt, char** /*error*/, void* closure) {
+  *jwt = ::strdup(static_cast<const Credentials*>(closure)->jwt.c_str());
+  return *jwt == nullptr ? NATS_NO_MEMORY : NATS_OK;
+}
+
+natsStatus SignNonce(char** /*error*/, unsigned char** signature, int* length, const char* nonce,
+                     void* closure) {
+  return nats_Sign(static_cast<const Credentials*>(closure)->seed.c_str(), nonce, signature,
+                   length);
+}
+
+// `credentials` must outlive the connection.
+natsStatus SetCredentials(Credentials& credentials, natsOptions* options) {
+  if (credentials.seed.empty()) return NATS_OK;
+  if (credentials.jwt.empty())
+    return natsOptions_SetNKey(options, credentials.public_key.c_str(), SignNonce, &credentials);
+  return natsOptions_SetUserCredentialsCallbacks(options, GiveJwt, &credentials, SignNonce,
+                                                 &credentials);
+}
+
+// One way to reach one server.
+struct Attempt {
+  ServerUrl url;
+  std::string client_name = {};
+  bool is_tls_first = false;
+};
+
 class LibraryConnection : public Connection {
  public:
-  LibraryConnection(Duration answer_max, Code rejected)
-      : answer_max_(answer_max), rejected_(rejected) {}
+  LibraryConnection(ServerAddress address, Duration answer_max, Code rejected)
+      : address_(std::move(address)), answer_max_(answer_max), rejected_(rejected) {}
   ~LibraryConnection() override { natsConnection_Destroy(connection_); }
   LibraryConnection(const LibraryConnection&) = delete;
   LibraryConnection& operator=(const LibraryConnection&) = delete;
 
-  Status Connect(const ServerAddress& address, const std::string& name, const Login& login) {
+  Status Connect(const Attempt& attempt) {
     natsOptions* made = nullptr;
     ATREST_TRY(StatusOf(natsOptions_Create(&made)));
     const Options options(made);
-    const std::vector<std::string> urls = Split(address.url);
-    std::vector<const char*> servers;
-    servers.reserve(urls.size());
-    for (const std::string& url : urls) servers.push_back(url.c_str());
-    ATREST_TRY(
-        StatusOf(natsOptions_SetServers(made, servers.data(), static_cast<int>(servers.size()))));
-    ATREST_TRY(SetTls(address, made));
-    if (!address.credentials.empty()) {
-      ATREST_TRY(StatusOf(
-          natsOptions_SetUserCredentialsFromFiles(made, address.credentials.c_str(), nullptr)));
+    const ServerUrl& url = attempt.url;
+    std::string endpoint = url.scheme + url.endpoint;
+    if (attempt.is_tls_first) {
+      ATREST_ASSIGN(tunnel_, TlsTunnel::Open(url, address_, answer_max_));
+      endpoint = "nats://127.0.0.1:" + std::to_string(tunnel_->port());
+    } else {
+      ATREST_TRY(SetTls(address_, made));
     }
-    if (!login.user.empty())
-      natsOptions_SetUserInfo(made, login.user.c_str(), login.password.c_str());
-    if (!name.empty()) natsOptions_SetName(made, name.c_str());
+    ATREST_TRY(StatusOf(natsOptions_SetURL(made, endpoint.c_str())));
+    ATREST_TRY(StatusOf(SetCredentials(address_.credentials, made)));
+    if (url.password) {
+      natsOptions_SetUserInfo(made, url.user.c_str(), url.password->c_str());
+    } else if (!url.user.empty()) {
+      natsOptions_SetToken(made, url.user.c_str());
+    }
+    if (!attempt.client_name.empty()) natsOptions_SetName(made, attempt.client_name.c_str());
     natsOptions_SetTimeout(made, answer_max_.count());
     // After a break, the caller must find out what the server has received before it sends more.
     natsOptions_SetAllowReconnect(made, false);
     natsOptions_SetFailRequestsOnDisconnect(made, true);
     natsOptions_SetIgnoreDiscoveredServers(made, true);
-    return StatusOf(natsConnection_Connect(&connection_, made));
+    if (rejected_ == Code::kInvalid) natsOptions_SetErrorHandler(made, CloseIfDenied, nullptr);
+    connected_ = natsConnection_Connect(&connection_, made);
+    return rejected_ == Code::kInvalid ? DetailedFailure(connected_) : StatusOf(connected_);
   }
 
+  // What libnats returned for the connection attempt.
+  natsStatus connected() const { return connected_; }
+  const std::string& domain() const override { return address_.domain; }
   bool IsClosed() const override { return natsConnection_IsClosed(connection_); }
 
   uint64_t payload_max() const override {
@@ -221,7 +277,7 @@ class LibraryConnection : public Connection {
   }
 
  private:
-  Status StatusOf(natsStatus status) const { return Failure(status, rejected_); }
+  Status StatusOf(natsStatus status) const { return FailureOn(connection_, status, rejected_); }
 
   Result<Message> MakeMessage(const std::string& subject, const std::string& reply_to,
                               std::span<const Header> headers, ByteView payload) const {
@@ -236,10 +292,46 @@ class LibraryConnection : public Connection {
     return message;
   }
 
+  ServerAddress address_;
   const Duration answer_max_;
   const Code rejected_;
+  std::unique_ptr<TlsTunnel> tunnel_;
+  natsStatus connected_ = NATS_OK;
   natsConnection* connection_ = nullptr;
 };
+
+Result<std::unique_ptr<Connection>> OpenOne(const ServerAddress& address, Attempt attempt,
+                                            Duration answer_max) {
+  std::unique_ptr<LibraryConnection> connection;
+  const auto connect = [&] {
+    connection = std::make_unique<LibraryConnection>(address, answer_max, Code::kInvalid);
+    return connection->Connect(attempt);
+  };
+  const auto ended_with = [&](std::initializer_list<natsStatus> statuses) {
+    return std::ranges::find(statuses, connection->connected()) != statuses.end();
+  };
+  Status status = connect();
+  // A server that expects the TLS handshake first stays silent, and then closes the connection.
+  if (address.is_secure() && !attempt.is_tls_first &&
+      ended_with({NATS_CONNECTION_CLOSED, NATS_TIMEOUT, NATS_IO_ERROR})) {
+    attempt.is_tls_first = true;
+    const Status second = connect();
+    if (second.ok() || second.code() == Code::kInvalid) status = second;
+  }
+  // A password may contain text that merely looks percent-encoded.
+  if (ended_with({NATS_CONNECTION_AUTH_FAILED}) && attempt.url.UndoDecoding()) status = connect();
+  if (status.ok()) return std::unique_ptr<Connection>(std::move(connection));
+  if (address.is_secure() && address.certificate.empty() && ended_with({NATS_PROTOCOL_ERROR})) {
+    return Status(
+        Code::kInvalid,
+        "the server closed the TLS connection; it probably requires a client certificate");
+  }
+  if (!address.is_secure() && ended_with({NATS_CONNECTION_CLOSED})) {
+    return Status(Code::kIo,
+                  "the server closed the connection; if it requires TLS, use a tls:// URL");
+  }
+  return status;
+}
 
 }  // namespace
 
@@ -256,32 +348,40 @@ Result<Received> Answers::Require(Duration max) {
   return *std::move(received);
 }
 
+bool ServerAddress::is_secure() const {
+  return is_tls_first || !trusted.empty() || !certificate.empty() ||
+         std::ranges::any_of(ParseServerUrls(url),
+                             [](const ServerUrl& one) { return one.scheme == "tls://"; });
+}
+
 std::string ServerAddress::Shown() const {
   std::string shown;
-  for (const std::string& one : Split(url)) {
-    const size_t scheme = one.find("://");
-    const size_t begin = scheme == std::string::npos ? 0 : scheme + 3;
-    const size_t user = one.rfind('@');
-    if (!shown.empty()) shown += ',';
-    shown += one.substr(0, begin) + one.substr(user == std::string::npos ? begin : user + 1);
-  }
+  for (const ServerUrl& one : ParseServerUrls(url))
+    shown += (shown.empty() ? "" : ",") + one.scheme + one.endpoint;
   return shown;
 }
 
 Result<std::unique_ptr<Connection>> Connection::Open(const ServerAddress& address,
                                                      const std::string& client_name,
                                                      Duration answer_max) {
-  auto connection = std::make_unique<LibraryConnection>(answer_max, Code::kInvalid);
-  ATREST_TRY(connection->Connect(address, client_name, {}));
-  return std::unique_ptr<Connection>(std::move(connection));
+  Status status(Code::kInvalid, "the URL is empty");
+  bool is_refused = false;  // A refusal says more than a server that is down.
+  for (const ServerUrl& url : ParseServerUrls(address.url)) {
+    auto opened = OpenOne(address, {url, client_name, address.is_tls_first}, answer_max);
+    if (opened.ok()) return opened;
+    if (!is_refused) status = opened.status();
+    is_refused = status.code() == Code::kInvalid;
+  }
+  return status;
 }
 
 Result<std::unique_ptr<Connection>> Connection::OpenLocal(uint16_t port, Duration answer_max,
                                                           const Login& login) {
-  ServerAddress address;
-  address.url = "nats://127.0.0.1:" + std::to_string(port);
-  auto connection = std::make_unique<LibraryConnection>(answer_max, Code::kIo);
-  ATREST_TRY(connection->Connect(address, "", login));
+  ServerUrl url = {.scheme = "nats://", .endpoint = "127.0.0.1:" + std::to_string(port)};
+  url.user = login.user;
+  if (!login.user.empty()) url.password = login.password;
+  auto connection = std::make_unique<LibraryConnection>(ServerAddress(), answer_max, Code::kIo);
+  ATREST_TRY(connection->Connect({url}));
   return std::unique_ptr<Connection>(std::move(connection));
 }
 

@@ -2,7 +2,7 @@
 // breaks is never reopened. The JetStream API on top of it is in jetstream/api.h.
 // Errors: kNotFound if nobody listens on a subject. kInvalid if the address, a file or the server's
 // rules forbid the operation, so that a retry cannot help. kIo for everything else. The messages
-// are those of libnats, and lists of known failures match them.
+// of OpenLocal's connections are those of libnats, and lists of known failures match them.
 // Threads: one.
 #pragma once
 
@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/drivers/client/credentials.h"
 #include "reference/base/bytes.h"
 #include "reference/base/status.h"
 
@@ -23,13 +24,16 @@ namespace atrest::client {
 using Duration = std::chrono::milliseconds;
 
 struct ServerAddress {
-  std::string url;  // Several URLs are separated by commas.
+  std::string url;     // Several URLs are separated by commas.
+  std::string domain;  // The JetStream domain; empty for the server's own JetStream.
+  Credentials credentials;
+  bool is_tls_first = false;  // If false, a server that needs this is detected after a delay.
   // The remaining members are paths of files, and may be empty.
-  std::string credentials;
   std::string trusted;  // The certificates of trusted authorities.
   std::string certificate;
   std::string private_key;
 
+  bool is_secure() const;
   // Returns the URLs without user names and passwords.
   std::string Shown() const;
 };
@@ -71,7 +75,8 @@ class Answers {
 class Connection {
  public:
   // Connects to a server that the user has named, which lists the client as `client_name`.
-  // `answer_max` limits the wait for each answer.
+  // `answer_max` limits the wait for each answer. If the server denies a permission, the connection
+  // is closed, and every later operation fails with kInvalid and the server's message.
   static Result<std::unique_ptr<Connection>> Open(const ServerAddress& address,
                                                   const std::string& client_name,
                                                   Duration answer_max);
@@ -82,6 +87,8 @@ class Connection {
   virtual ~Connection() = default;
 
   virtual bool IsClosed() const = 0;
+  // The JetStream domain that API requests address.
+  virtual const std::string& domain() const = 0;
   // The size limit of a message, including its headers.
   virtual uint64_t payload_max() const = 0;
 

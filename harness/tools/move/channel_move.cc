@@ -4,7 +4,6 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/tools/move/target_stream.h"
 #include "reference/base/assign.h"
 
 namespace atrest::moving {
@@ -29,27 +28,32 @@ std::vector<Header> HeadersOf(const std::string& channel, const MessageToMove& m
 
 }  // namespace
 
-Status CheckSize(const std::string& channel, const MessageToMove& message, uint64_t payload_max) {
-  // What stands around the headers, and the two that tell where a message belongs.
+Status CheckSize(const std::string& channel, const MessageToMove& message, uint64_t payload_max,
+                 const StreamRules& rules) {
+  // The text around the headers, and the headers that mark a gap and guard the sequence.
   constexpr uint64_t kAround = 128;
   uint64_t size = kAround + message.payload.size();
   for (const Header& header : HeadersOf(channel, message)) {
     size += std::string_view(header.name).size() + header.value.size() + 4;
   }
-  if (size <= payload_max) return Status();
-  return Status(
-      Code::kInvalid,
-      "message " + std::to_string(message.sequence) + " of channel " + channel + " is " +
-          std::to_string(size) + " bytes including its headers, but the server accepts at most " +
-          std::to_string(payload_max) + "; raise max_payload in the server's configuration");
+  const uint64_t most = std::min(payload_max, rules.message_bytes_max);
+  if (size <= most) return Status();
+  return Status(Code::kInvalid,
+                "message " + std::to_string(message.sequence) + " of channel " + channel + " is " +
+                    std::to_string(size) +
+                    " bytes including its headers, but the server accepts at most " +
+                    std::to_string(most) + "; raise " +
+                    (most == payload_max ? "max_payload in the server's configuration"
+                                         : "max_msg_size in the stream's configuration"));
 }
 
-Status ChannelMove::Bring(Connection& connection, bool is_careful, Brought& brought) {
+Status ChannelMove::Bring(Connection& connection, Brought& brought) {
   connection_ = &connection;
   hole_from_ = 0;
   ATREST_ASSIGN(const StreamState state, StateOf(connection, channel_.stream));
   ATREST_TRY(Begin(state));
-  ATREST_ASSIGN(MessageWindow window, MessageWindow::Open(connection, channel_.name, is_careful));
+  ATREST_ASSIGN(MessageWindow window,
+                MessageWindow::Open(connection, channel_.name, channel_.pacing));
   window_ = &window;
   brought.stopped_at = 0;
   brought.stopped_why.clear();
@@ -92,7 +96,7 @@ Status ChannelMove::Take(const MessageToMove& message, Brought& brought) {
     return Status(Code::kCorrupt, kStopped);
   }
   if (message.sequence > next_) ATREST_TRY(FillHole(message.sequence));
-  ATREST_TRY(CheckSize(channel_.name, message, connection_->payload_max()));
+  ATREST_TRY(CheckSize(channel_.name, message, connection_->payload_max(), channel_.rules));
   std::vector<Header> headers = HeadersOf(channel_.name, message);
   if (hole_from_ != 0) headers.push_back({kMissingHeader, std::to_string(hole_from_)});
   ATREST_TRY(window_->Send(message.sequence, std::move(headers), message.payload));
@@ -108,12 +112,20 @@ Status ChannelMove::Take(const MessageToMove& message, Brought& brought) {
 // A stream gives sequences without holes, so messages stand in until the one behind them is there.
 Status ChannelMove::FillHole(uint64_t to) {
   if (hole_from_ == 0) hole_from_ = next_;
-  const bool is_at_the_beginning = hole_from_ <= begins_at_;
-  const std::vector<Header> marks = {{kChannelHeader, channel_.name},
-                                     {kMissingHeader, std::to_string(hole_from_)}};
+  if (channel_.rules.denies_delete && !CanPurge(hole_from_)) {
+    ATREST_TRY(window_->Flush());
+    return Status(Code::kInvalid,
+                  "the sequences " + std::to_string(hole_from_) + " to " + std::to_string(to - 1) +
+                      " have no messages to move, and stream " + channel_.stream +
+                      " cannot skip them because it has deny_delete set. Move the channel into a "
+                      "stream without that setting, and set it afterwards");
+  }
   for (; next_ < to; ++next_) {
+    const std::vector<Header> marks = {{kChannelHeader, channel_.name},
+                                       {kMissingHeader, std::to_string(hole_from_)},
+                                       {kPlaceholderHeader, std::to_string(next_)}};
     ATREST_TRY(window_->Send(next_, marks, ByteView()));
-    if (!is_at_the_beginning || next_ % kPurgeEvery != 0) continue;
+    if (!CanPurge(hole_from_) || next_ % kPurgeEvery != 0) continue;
     ATREST_TRY(window_->Flush());
     ATREST_TRY(Purge(next_));
   }
@@ -127,10 +139,12 @@ Status ChannelMove::Purge(uint64_t up_to) {
 }
 
 Status ChannelMove::DeletePlaceholders(uint64_t first, uint64_t behind) {
-  if (first <= begins_at_) return Purge(behind);
+  if (CanPurge(first)) return Purge(behind);
   ATREST_ASSIGN(const auto answers, connection_->Listen());
-  const std::string subject = ApiSubject("STREAM.MSG.DELETE." + channel_.stream);
+  const std::string subject =
+      ApiSubject("STREAM.MSG.DELETE." + channel_.stream, connection_->domain());
   uint64_t awaited = 0;
+  Status refusal;
   for (uint64_t at = behind; at > first || awaited > 0;) {
     if (at > first && awaited < kDeletesAtOnce) {
       --at;
@@ -139,11 +153,16 @@ Status ChannelMove::DeletePlaceholders(uint64_t first, uint64_t behind) {
       ++awaited;
       continue;
     }
-    ATREST_ASSIGN(const auto received, answers->Next(kDeleteMax));
-    if (!received) return Status(Code::kIo, "the server did not respond");
+    ATREST_ASSIGN(const auto received, answers->Require(kDeleteMax));
+    const Answered deleted = ReadAnswer(received.payload);
+    if (!deleted.ok() && refusal.ok()) refusal = deleted.refusal("cannot delete a placeholder");
     --awaited;
   }
-  return Status();
+  if (refusal.ok()) return refusal;
+  // Releases differ in their errors for a message that an earlier attempt has already deleted.
+  ATREST_ASSIGN(const StreamMessage left,
+                MessageOf(*connection_, channel_.stream, {{"seq", first}, {"next_by_subj", ">"}}));
+  return left.is_there && left.sequence < behind ? refusal : Status();
 }
 
 }  // namespace atrest::moving

@@ -15,12 +15,15 @@
 #include "harness/tools/move/client_names.h"
 #include "harness/tools/move/message_window.h"
 #include "harness/tools/move/source_store.h"
+#include "harness/tools/move/target_stream.h"
 
 namespace atrest::moving {
 
 struct ChannelToMove {
   std::string name;
   std::string stream;
+  StreamRules rules;
+  Pacing pacing = Pacing::kOneByOne;
   bool skips_unreadable = false;
 };
 
@@ -32,8 +35,9 @@ struct Brought {
   bool is_locked = false;   // no key opens it
 };
 
-// Ok where a server takes MESSAGE that takes no more than PAYLOAD_MAX bytes.
-Status CheckSize(const std::string& channel, const MessageToMove& message, uint64_t payload_max);
+// Checks that MESSAGE fits the server's PAYLOAD_MAX and the stream's RULES.
+Status CheckSize(const std::string& channel, const MessageToMove& message, uint64_t payload_max,
+                 const StreamRules& rules);
 
 class ChannelMove {
  public:
@@ -43,7 +47,7 @@ class ChannelMove {
       : store_(store), channel_(channel), progress_(std::move(progress)) {}
 
   // To be called again with a new connection where one broke.
-  Status Bring(Connection& connection, bool is_careful, Brought& brought);
+  Status Bring(Connection& connection, Brought& brought);
   // Where the stream ended when the last attempt began.
   uint64_t begun_behind() const { return begun_behind_; }
 
@@ -54,6 +58,10 @@ class ChannelMove {
   // Of the hole before BEHIND.
   Status DeletePlaceholders(uint64_t first, uint64_t behind);
   Status Purge(uint64_t up_to);
+  // Whether a purge can remove the placeholders from FIRST on.
+  bool CanPurge(uint64_t first) const {
+    return first <= begins_at_ && !channel_.rules.denies_purge;
+  }
 
   SourceStore& store_;
   const ChannelToMove channel_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 #include <utility>
 
 #include "harness/base/print_json.h"
@@ -15,6 +16,7 @@ namespace {
 using nlohmann::json;
 
 constexpr uint64_t kBatch = 500;
+constexpr int kAckPendingAboveLimit = 10121;  // Its description ends with the limit.
 constexpr int kAsksMax = 1'000;
 constexpr Duration kAskEvery{20};
 constexpr Duration kDeliveryMax{20'000};
@@ -63,6 +65,21 @@ uint64_t SequenceOf(const std::string& reply) {
 }
 
 }  // namespace
+
+std::optional<uint64_t> LastToDeliver(const Durable& durable, const SequenceRanges& present,
+                                      uint64_t pending_max) {
+  const std::set<uint64_t>& owed = durable.unacknowledged;
+  if (owed.size() < pending_max) return durable.last_sent;
+  // Unacknowledged messages after the last acknowledged one can count as never sent.
+  uint64_t last = durable.last_sent;
+  uint64_t pending = owed.size();
+  for (auto one = owed.rbegin(); one != owed.rend() && present.CountWithin(*one, last) == 1;
+       ++one) {
+    last = *one - 1;
+    --pending;
+  }
+  return pending < pending_max ? std::optional(last) : std::nullopt;
+}
 
 Result<ConsumerMove> ConsumerMove::Open(Connection& connection, const std::string& stream,
                                         const SequenceRanges& present) {
@@ -115,7 +132,26 @@ Result<MovedDurable> ConsumerMove::Move(const Durable& durable, const std::vecto
   }
   ATREST_TRY(Make(kept, moved.consumer));
   known_[moved.consumer] = {Identity(durable), 0};
+  if (std::cmp_less(ack_pending_limit_, durable.max_in_flight))
+    moved.ack_pending_limit = ack_pending_limit_;
   return moved;
+}
+
+Result<json> ConsumerMove::Create(const std::string& name, json configuration) {
+  const auto ask = [&] {
+    configuration["max_ack_pending"] =
+        std::min(NumberOf(configuration, "max_ack_pending"), ack_pending_limit_);
+    return AskApi(connection_, "CONSUMER.DURABLE.CREATE." + stream_ + "." + name,
+                  {{"stream_name", stream_}, {"config", configuration}});
+  };
+  ATREST_ASSIGN(Answered made, ask());
+  if (made.error == kAckPendingAboveLimit) {
+    const std::string limit = made.why.substr(made.why.rfind(' ') + 1);
+    std::from_chars(limit.data(), limit.data() + limit.size(), ack_pending_limit_);
+    ATREST_ASSIGN(made, ask());
+  }
+  if (!made.ok()) return made.refusal("consumer " + name);
+  return PartOf(made.body, "config");
 }
 
 Status ConsumerMove::Make(const Durable& durable, const std::string& name) {
@@ -129,14 +165,8 @@ Status ConsumerMove::Make(const Durable& durable, const std::string& name) {
       {"ack_policy", "explicit"},
       {"ack_wait", static_cast<uint64_t>(std::max(durable.ack_wait_s, 1)) * kNsInS},
       {"max_deliver", -1},
-      {"max_ack_pending", std::max(durable.max_in_flight, 1)},
+      {"max_ack_pending", static_cast<uint64_t>(std::max(durable.max_in_flight, 1))},
       {"replay_policy", "instant"}};
-  const auto create = [&](const json& configuration) -> Status {
-    ATREST_ASSIGN(const Answered made,
-                  AskApi(connection_, "CONSUMER.DURABLE.CREATE." + stream_ + "." + name,
-                         {{"stream_name", stream_}, {"config", configuration}}));
-    return made.ok() ? Status() : made.refusal("consumer " + name);
-  };
   uint64_t deliveries = 0;
   if (!is_all_acknowledged) {
     json meanwhile = wanted;
@@ -144,26 +174,42 @@ Status ConsumerMove::Make(const Durable& durable, const std::string& name) {
     meanwhile["headers_only"] = true;
     meanwhile["ack_wait"] = kAckWaitMeanwhileS * kNsInS;
     meanwhile["max_ack_pending"] = durable.unacknowledged.size() + 2 * kBatch;
-    ATREST_TRY(create(meanwhile));
-    ATREST_ASSIGN(deliveries, PassAcknowledged(durable, name));
+    ATREST_ASSIGN(const json accepted, Create(name, meanwhile));
+    const Result<uint64_t> passed = PassAcknowledged(durable, name, accepted);
+    // An application must not find the unfinished consumer under the durable's name.
+    if (!passed.ok()) (void)AskApi(connection_, "CONSUMER.DELETE." + stream_ + "." + name);
+    ATREST_ASSIGN(deliveries, passed);
   }
   json finished = wanted;
   finished["description"] =
       Identity(durable) + StateText(durable) + kDeliveries + std::to_string(deliveries);
-  return create(finished);
+  return Create(name, finished).status();
 }
 
 // The consumer delivers all up to the last that the durable was sent; what that had acknowledged is
 // acknowledged, the rest is given back, to be delivered again at once.
-Result<uint64_t> ConsumerMove::PassAcknowledged(const Durable& durable, const std::string& name) {
+Result<uint64_t> ConsumerMove::PassAcknowledged(const Durable& durable, const std::string& name,
+                                                const json& configuration) {
+  const std::optional<uint64_t> last = LastToDeliver(durable, present_, ack_pending_limit_);
+  if (!last) {
+    const size_t owed = durable.unacknowledged.size();
+    return Status(Code::kInvalid,
+                  Describe(durable) + " has " + std::to_string(owed) +
+                      " unacknowledged messages, but the server limits max_ack_pending to " +
+                      std::to_string(ack_pending_limit_) + "; raise that limit to at least " +
+                      std::to_string(owed + 1));
+  }
+  const uint64_t server_batch = NumberOf(configuration, "max_batch");
+  const uint64_t batch_max = server_batch == 0 ? kBatch : std::min(kBatch, server_batch);
   ATREST_ASSIGN(const auto answers, connection_.Listen());
-  const std::string ask = ApiSubject("CONSUMER.MSG.NEXT." + stream_ + "." + name);
+  const std::string ask =
+      ApiSubject("CONSUMER.MSG.NEXT." + stream_ + "." + name, connection_.domain());
   const uint64_t first = *durable.unacknowledged.begin();
-  const uint64_t all = present_.CountWithin(first, durable.last_sent);
+  const uint64_t all = present_.CountWithin(first, *last);
   std::vector<std::string> owed;
   uint64_t delivered = 0;
   while (delivered < all) {
-    const uint64_t batch = std::min(kBatch, all - delivered);
+    const uint64_t batch = std::min(batch_max, all - delivered);
     const json request = {{"batch", batch}, {"expires", kDeliveryMax.count() * 1'000'000}};
     ATREST_TRY(connection_.Send(ask, answers->subject(), {}, AsBytes(JsonText(request))));
     for (uint64_t left = batch; left > 0; --left) {

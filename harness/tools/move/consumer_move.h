@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,7 +25,15 @@ struct MovedDurable {
   std::string consumer;
   uint64_t owed = 0;       // messages of the stream that were not acknowledged
   bool is_in_use = false;  // its consumer is left as it is
+  // The server's limit for max_ack_pending, if it is below the durable's MaxInFlight; otherwise 0.
+  uint64_t ack_pending_limit = 0;
 };
+
+// Returns the last sequence that must be delivered to give a consumer the position of DURABLE,
+// with at most PENDING_MAX messages unacknowledged at any time. Returns nullopt if that cannot be
+// done. PRESENT has the stream's sequences, among them all that DURABLE has not acknowledged.
+std::optional<uint64_t> LastToDeliver(const Durable& durable, const SequenceRanges& present,
+                                      uint64_t pending_max);
 
 class ConsumerMove {
  public:
@@ -44,14 +53,19 @@ class ConsumerMove {
       : connection_(connection), stream_(std::move(stream)), present_(present) {}
   std::string NameFor(const Durable& durable, const std::vector<Durable>& all) const;
   Status Make(const Durable& durable, const std::string& name);
-  // The deliveries that it took.
-  Result<uint64_t> PassAcknowledged(const Durable& durable, const std::string& name);
+  // Creates or updates a consumer, within the server's limit for max_ack_pending. Returns the
+  // configuration that the server has accepted.
+  Result<nlohmann::json> Create(const std::string& name, nlohmann::json configuration);
+  // Returns the number of deliveries that it took.
+  Result<uint64_t> PassAcknowledged(const Durable& durable, const std::string& name,
+                                    const nlohmann::json& configuration);
   Status WaitForPending(const std::string& name, uint64_t pending);
 
   Connection& connection_;
   const std::string stream_;
   const SequenceRanges& present_;
-  std::map<std::string, Known> known_;  // by name
+  std::map<std::string, Known> known_;       // by name
+  uint64_t ack_pending_limit_ = UINT64_MAX;  // Learnt from a refusal.
 };
 
 }  // namespace atrest::moving

@@ -27,5 +27,11 @@ TEST(DurablesTest, ConsumersOfOneNameAreToldApartByTheirClients) {
   EXPECT_EQ(ConsumerName(durables[2], durables), "own_one");
 }
 
+TEST(DurablesTest, ALongNameIsCutBetweenCharacters) {
+  const std::string start(249, 'a');
+  EXPECT_EQ(PlainName(start + "bc"), start + "b");
+  EXPECT_EQ(PlainName(start + "\xC3\xA9"), start);
+}
+
 }  // namespace
 }  // namespace atrest::moving

@@ -1,76 +1,73 @@
 #include "harness/tools/move/message_window.h"
 
-#include <utility>
+#include <algorithm>
 
 #include "harness/drivers/client/jetstream/api.h"
-#include "harness/tools/move/target_stream.h"
 #include "reference/base/assign.h"
 
 namespace atrest::moving {
 namespace {
 
-// Of messages for one answer, and of answers that are awaited: with messages of 1 KiB some 2,000
-// are on their way, well below the 10,000 at which servers begin to refuse.
-constexpr size_t kMessagesMax = 128;
-constexpr size_t kBytesMax = size_t{512} << 10;
-constexpr size_t kAwaitedMax = 16;
-constexpr int kCareful = 10;
-constexpr Duration kAnswerMax{20'000};
+// Servers begin to drop messages when 10,000 of them, or 128 MiB, wait for a stream.
+constexpr size_t kBatchMessagesMax = 1024;
+constexpr size_t kBatchBytesMax = size_t{4} << 20;
+constexpr Duration kAcknowledgementMax{10'000};
+
+Status CheckAcknowledgement(const std::string& payload, const std::string& expected) {
+  const Answered answered = ReadAnswer(payload);
+  // In a guarded batch, this error means that an earlier message was dropped.
+  if (answered.error == client::kWrongLastSequence) return Status(Code::kIo, answered.why);
+  if (!answered.ok()) return answered.refusal("message " + expected);
+  const std::string assigned = std::to_string(NumberOf(answered.body, "seq"));
+  if (assigned == expected) return Status();
+  // The next attempt examines the stream, and explains what to do.
+  return Status(Code::kIo, "message " + expected + " was stored with sequence " + assigned);
+}
 
 }  // namespace
 
 Result<MessageWindow> MessageWindow::Open(Connection& connection, const std::string& subject,
-                                          bool is_careful) {
-  ATREST_ASSIGN(auto answers, connection.Listen());
-  return MessageWindow(connection, subject, is_careful ? kCareful : 0, std::move(answers));
+                                          Pacing pacing) {
+  ATREST_ASSIGN(auto answers, connection.Listen(".*"));
+  return MessageWindow(connection, subject, pacing, std::move(answers));
 }
 
-Status MessageWindow::SendHeld(bool is_answered) {
-  if (held_ == 0) return Status();
-  const uint64_t sequence = std::exchange(held_, 0);
-  ATREST_TRY(connection_->Send(subject_, is_answered ? answers_->subject() : "", held_headers_,
-                               held_payload_));
-  if (!is_answered) return Status();
-  unanswered_messages_ = unanswered_bytes_ = 0;
-  awaited_.push_back(sequence);
-  const size_t awaited_max = careful_ > 0 ? 0 : kAwaitedMax;
-  if (careful_ > 0) --careful_;
-  while (awaited_.size() > awaited_max) ATREST_TRY(TakeAnswer());
-  return Status();
+Status MessageWindow::Explained(const Status& failure) const {
+  if (failure.code() != Code::kNotFound) return failure;
+  return Status(Code::kNotFound, "no stream receives the subject " + subject_);
 }
 
+// The reply subject of a message ends with its sequence.
 Status MessageWindow::TakeAnswer() {
-  ATREST_ASSIGN(const auto received, answers_->Next(kAnswerMax));
-  if (!received) return Status(Code::kIo, "the server did not respond");
-  if (!received->status.empty()) {
-    return Status(Code::kInvalid, "no stream captures the subject " + subject_);
-  }
-  const Answered answered = ReadAnswer(received->payload);
-  if (!answered.ok()) return Status(Code::kInvalid, answered.why);
-  const uint64_t sequence = NumberOf(answered.body, "seq");
-  if (sequence != awaited_.front()) {
-    return Status(Code::kInvalid, "message " + std::to_string(awaited_.front()) +
-                                      " was stored with sequence " + std::to_string(sequence));
-  }
-  awaited_.pop_front();
-  return Status();
+  const auto received = answers_->Require(kAcknowledgementMax);
+  if (!received.ok()) return Explained(received.status());
+  return CheckAcknowledgement(received.value().payload,
+                              received.value().subject.substr(answers_->subject().size() + 1));
 }
 
 Status MessageWindow::Send(uint64_t sequence, std::vector<Header> headers, ByteView payload) {
-  ATREST_TRY(SendHeld(careful_ > 0 || unanswered_messages_ >= kMessagesMax ||
-                      unanswered_bytes_ >= kBytesMax));
-  held_ = sequence;
-  held_headers_ = std::move(headers);
-  held_headers_.push_back({kExpectedHeader, std::to_string(sequence - 1)});
-  held_payload_.assign(payload.begin(), payload.end());
-  ++unanswered_messages_;
-  unanswered_bytes_ += payload.size();
-  return Status();
+  if (pacing_ == Pacing::kOneByOne) {
+    const auto answer = connection_->Ask(subject_, std::string(AsText(payload)), headers);
+    if (!answer.ok()) return Explained(answer.status());
+    return CheckAcknowledgement(answer.value(), std::to_string(sequence));
+  }
+  if (pacing_ == Pacing::kGuardedBatches)
+    headers.push_back({"Nats-Expected-Last-Sequence", std::to_string(sequence - 1)});
+  const std::string reply = answers_->subject() + "." + std::to_string(sequence);
+  ATREST_TRY(connection_->Send(subject_, reply, headers, payload));
+  ++batch_messages_;
+  batch_bytes_ += payload.size();
+  const bool is_full = batch_messages_ >= batch_messages_max_ || batch_bytes_ >= kBatchBytesMax;
+  return is_full ? Flush() : Status();
 }
 
 Status MessageWindow::Flush() {
-  ATREST_TRY(SendHeld(true));
-  while (!awaited_.empty()) ATREST_TRY(TakeAnswer());
+  if (batch_messages_ == 0) return Status();
+  // The library would otherwise wait for more data before it writes.
+  ATREST_TRY(connection_->Flush());
+  for (; batch_messages_ > 0; --batch_messages_) ATREST_TRY(TakeAnswer());
+  batch_bytes_ = 0;
+  batch_messages_max_ = std::min(batch_messages_max_ * 4, kBatchMessagesMax);
   return Status();
 }
 

@@ -1,53 +1,59 @@
-// Messages on their way to a stream, many at a time: every one says which sequence it follows, so
-// the stream takes all of them in order or none from the first refused on, and one answer in a
-// hundred is enough.
-// Errors: as connection.h; kInvalid where the stream refused, in the server's words.
+// Publishes messages to a stream, and checks that each was stored under its sequence. A stream
+// cannot reuse a sequence, so it must never store a message after one that it has dropped.
+// Errors: as connection.h; kInvalid if the stream refuses a message.
 // Threads: one.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/tools/move/client_names.h"
 
 namespace atrest::moving {
 
+enum class Pacing {
+  // A batch is sent when all of the previous one is confirmed. This suffices for a stream on one
+  // server, where a failure loses the end of a batch and leaves no gap.
+  kBatches,
+  // A new leader of a replicated stream may take the rest of a batch that the old one has dropped.
+  kOneByOne,
+  // The server enforces the sequences through the header Nats-Expected-Last-Sequence. That header
+  // stays in the message, and makes other streams refuse it if it is republished to them.
+  kGuardedBatches,
+};
+
 class MessageWindow {
  public:
-  // IS_CAREFUL: the first messages wait for an answer each, which says why it was refused.
   static Result<MessageWindow> Open(Connection& connection, const std::string& subject,
-                                    bool is_careful);
+                                    Pacing pacing);
 
-  // HEADERS: without the expected sequence.
+  // SEQUENCE must follow that of the previous call.
   Status Send(uint64_t sequence, std::vector<Header> headers, ByteView payload);
-  // All that was sent is stored.
+  // Waits until everything that was sent is stored.
   Status Flush();
 
  private:
-  MessageWindow(Connection& connection, std::string subject, int careful,
+  MessageWindow(Connection& connection, std::string subject, Pacing pacing,
                 std::unique_ptr<Answers> answers)
       : connection_(&connection),
         subject_(std::move(subject)),
-        careful_(careful),
+        pacing_(pacing),
         answers_(std::move(answers)) {}
-  Status SendHeld(bool is_answered);
   Status TakeAnswer();
+  Status Explained(const Status& failure) const;
 
   Connection* connection_;
   std::string subject_;
-  int careful_;  // messages that wait yet
+  Pacing pacing_;
   std::unique_ptr<Answers> answers_;
-  // The newest waits until it is known whether it is the last, which has to be answered.
-  uint64_t held_ = 0;
-  std::vector<Header> held_headers_;
-  Bytes held_payload_;
-  size_t unanswered_messages_ = 0;
-  size_t unanswered_bytes_ = 0;
-  std::deque<uint64_t> awaited_;  // sequences that an answer is to come for
+  size_t batch_messages_ = 0;
+  size_t batch_bytes_ = 0;
+  // The first batch has one message, so that a refusal of all messages costs only one.
+  size_t batch_messages_max_ = 1;
 };
 
 }  // namespace atrest::moving

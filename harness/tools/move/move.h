@@ -25,7 +25,8 @@ struct MoveOptions {
   std::vector<std::string> channels;  // only these; empty: all
   bool skips_unreadable = false;
   int replicas = 1;
-  Duration patience{60'000};  // for a server that went away
+  bool guards_sequences = false;  // See Pacing::kGuardedBatches.
+  Duration patience{60'000};      // for a server that went away
 };
 
 struct MovedChannel {
@@ -39,7 +40,8 @@ struct MovedChannel {
   uint64_t stopped_at = 0;  // the message that cannot be read; 0 if it is not known which
   std::string stopped_why;  // "" where none ended it
   bool is_locked = false;
-  bool is_in_use = false;  // others publish to the stream since all was there
+  bool is_interrupted = false;  // The server refused or did not answer before the channel ended.
+  bool is_in_use = false;       // others publish to the stream since all was there
   // Counted at the end.
   uint64_t missing = 0;  // that the store had when this run began, and the stream does not have
   std::vector<uint64_t> first_missing;

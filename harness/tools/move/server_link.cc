@@ -7,7 +7,6 @@ namespace {
 
 constexpr Duration kAnswerMax{10'000};
 constexpr Duration kTryEvery{500};
-constexpr int kTriesMax = 5;
 constexpr int64_t kNsInMs = 1'000'000;
 
 }  // namespace
@@ -19,26 +18,22 @@ Status Link::Open() {
   return Status();
 }
 
-Status Link::Reach() {
-  const int64_t until = clock_.NowNs() + patience_.count() * kNsInMs;
-  while (!connection_) {
-    Status opened = Open();
-    if (!IsPassing(opened) || clock_.NowNs() > until) return opened;
-    Pause(kTryEvery);
-  }
-  return Status();
-}
-
 Status Link::Do(const std::function<Status(Connection&)>& work) {
-  Status status;
-  for (int tries = 0; tries < kTriesMax; ++tries) {
-    ATREST_TRY(Reach());
-    status = work(*connection_);
+  is_failing_ = false;
+  for (int64_t until_ns = 0;;) {
+    Status status = connection_ && !connection_->IsClosed() ? Status() : Open();
+    if (status.ok()) status = work(*connection_);
     if (!IsPassing(status)) return status;
-    Close();
+    connection_.reset();
+    if (!std::exchange(is_failing_, true)) {
+      until_ns = clock_.NowNs() + patience_.count() * kNsInMs;
+      on_retry_(status);
+    } else if (clock_.NowNs() >= until_ns) {
+      return status;
+    }
+    // The pause also lets the server finish what it received on the old connection.
     Pause(kTryEvery);
   }
-  return status;
 }
 
 }  // namespace atrest::moving

@@ -1,42 +1,47 @@
-// The connection of a move, made anew where it broke. A server that went away is waited for, within
-// bounds.
+// The connection of a move, which is opened again if it breaks. A server that has gone away, or a
+// cluster that is electing a leader, is waited for up to a time limit.
 // Errors: as connection.h.
 // Threads: one.
 #pragma once
 
 #include <functional>
 #include <memory>
+#include <utility>
 
 #include "harness/tools/move/client_names.h"
 #include "reference/env/env.h"
 
 namespace atrest::moving {
 
-// Whether another try may mend it.
+// Whether another attempt may succeed.
 inline bool IsPassing(const Status& status) {
   return status.code() == Code::kIo || status.code() == Code::kNotFound;
 }
 
 class Link {
  public:
-  // PATIENCE: how long one that went away is waited for.
-  Link(env::Clock& clock, const ServerAddress& address, Duration patience)
-      : clock_(clock), address_(address), patience_(patience) {}
+  // PATIENCE is how long a failure may last. ON_RETRY is told when the waiting begins.
+  Link(env::Clock& clock, ServerAddress address, Duration patience,
+       std::function<void(const Status&)> on_retry)
+      : clock_(clock),
+        address_(std::move(address)),
+        patience_(patience),
+        on_retry_(std::move(on_retry)) {}
 
+  // Makes one attempt to connect.
   Status Open();
-  // Open, however long that takes within the patience.
-  Status Reach();
-  void Close() { connection_.reset(); }
-  // REQUIRES: it is open.
-  Connection& connection() { return *connection_; }
-  // WORK, which may be done twice; again where the connection breaks.
+  // Runs WORK, and runs it again on a new connection after each failure that may pass.
   Status Do(const std::function<Status(Connection&)>& work);
+  // WORK calls this when it has made progress, so that the next failure gets the whole patience.
+  void NoteProgress() { is_failing_ = false; }
 
  private:
   env::Clock& clock_;
   const ServerAddress address_;
   const Duration patience_;
+  const std::function<void(const Status&)> on_retry_;
   std::unique_ptr<Connection> connection_;
+  bool is_failing_ = false;
 };
 
 }  // namespace atrest::moving

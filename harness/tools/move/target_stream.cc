@@ -1,5 +1,7 @@
 #include "harness/tools/move/target_stream.h"
 
+#include <algorithm>
+
 #include "harness/tools/move/durables.h"
 #include "reference/base/assign.h"
 
@@ -9,14 +11,6 @@ namespace {
 using nlohmann::json;
 
 constexpr int kNamesMax = 100;  // that are tried
-
-// Whether MESSAGE came from CHANNEL, and has kept its sequence.
-bool IsMoved(const StreamMessage& message, const std::string& channel) {
-  if (message.Header(kChannelHeader) != channel) return false;
-  const bool is_placeholder =
-      message.NumberIn(kMissingHeader) != 0 && message.NumberIn(kSequenceHeader) == 0;
-  return is_placeholder || message.NumberIn(kSequenceHeader) == message.sequence;
-}
 
 Status CheckConfiguration(const json& configuration, const std::string& name,
                           const std::string& channel) {
@@ -32,6 +26,11 @@ Status CheckConfiguration(const json& configuration, const std::string& name,
                       ", but each channel needs its own stream. Remove the subject from that "
                       "stream, or use --channel to move only the other channels");
   }
+  if (PartOf(configuration, "no_ack") == true) {
+    return Status(Code::kInvalid, "stream " + name +
+                                      " has no_ack set, so it would not confirm the messages; "
+                                      "unset it until the move is complete");
+  }
   const std::string retention = TextOf(configuration, "retention");
   if (retention == "limits") return Status();
   return Status(Code::kInvalid, "stream " + name + " has the retention policy " + retention +
@@ -41,6 +40,30 @@ Status CheckConfiguration(const json& configuration, const std::string& name,
 
 }  // namespace
 
+Result<StreamRules> RulesOf(const json& info, const std::string& channel) {
+  const json& configuration = PartOf(info, "config");
+  ATREST_TRY(CheckConfiguration(configuration, TextOf(configuration, "name"), channel));
+  StreamRules rules;
+  rules.denies_delete = PartOf(configuration, "deny_delete") == true;
+  rules.denies_purge = PartOf(configuration, "deny_purge") == true;
+  rules.replicas = std::max<uint64_t>(NumberOf(configuration, "num_replicas"), 1);
+  if (const uint64_t most = NumberOf(configuration, "max_msg_size"); most > 0)
+    rules.message_bytes_max = most;
+  const uint64_t max_bytes = NumberOf(configuration, "max_bytes");
+  if (max_bytes > 0 && TextOf(configuration, "discard") == "new")
+    rules.free_bytes = max_bytes - std::min(max_bytes, NumberOf(PartOf(info, "state"), "bytes"));
+  return rules;
+}
+
+Origin OriginOf(const StreamMessage& message, const std::string& channel) {
+  if (message.Header(kChannelHeader) != channel) return Origin::kForeign;
+  const uint64_t meant =
+      std::max(message.NumberIn(kSequenceHeader), message.NumberIn(kPlaceholderHeader));
+  // The placeholders of release 0.2 do not name their sequence.
+  if (meant == 0) return message.NumberIn(kMissingHeader) != 0 ? Origin::kMoved : Origin::kForeign;
+  return meant == message.sequence ? Origin::kMoved : Origin::kMisplaced;
+}
+
 Result<TargetStream> FindStream(Connection& connection, const std::string& channel, uint64_t last) {
   ATREST_ASSIGN(const Answered names, AskApi(connection, "STREAM.NAMES", {{"subject", channel}}));
   if (!names.ok()) return names.refusal("channel " + channel);
@@ -49,12 +72,20 @@ Result<TargetStream> FindStream(Connection& connection, const std::string& chann
   const std::string name = found[0].get<std::string>();
   ATREST_ASSIGN(const Answered info, AskApi(connection, "STREAM.INFO." + name));
   if (!info.ok()) return info.refusal("stream " + name);
-  ATREST_TRY(CheckConfiguration(PartOf(info.body, "config"), name, channel));
+  ATREST_ASSIGN(const StreamRules rules, RulesOf(info.body, channel));
+  TargetStream stream{name, false, client::StateIn(info.body).last, rules};
   ATREST_ASSIGN(const StreamMessage newest,
                 MessageOf(connection, name, {{"last_by_subj", channel}}));
-  if (!newest.is_there || IsMoved(newest, channel)) return TargetStream{name, false};
+  if (!newest.is_there || OriginOf(newest, channel) == Origin::kMoved) return stream;
   ATREST_ASSIGN(const StreamMessage moved, MessageOf(connection, name, {{"seq", last}}));
-  if (last != 0 && moved.is_there && IsMoved(moved, channel)) return TargetStream{name, true};
+  stream.is_in_use = last != 0 && moved.is_there && OriginOf(moved, channel) == Origin::kMoved;
+  if (stream.is_in_use) return stream;
+  if (OriginOf(newest, channel) == Origin::kMisplaced) {
+    return Status(Code::kInvalid,
+                  "stream " + name + " holds messages of channel " + channel +
+                      " under the wrong sequences, because the server dropped a message or another "
+                      "client published during a move. Delete that stream");
+  }
   return Status(Code::kInvalid, "stream " + name +
                                     " contains messages that did not come from channel " + channel +
                                     " (the last has sequence " + std::to_string(newest.sequence) +
@@ -62,29 +93,29 @@ Result<TargetStream> FindStream(Connection& connection, const std::string& chann
                                     "not publish to the stream until the move is complete");
 }
 
-Result<std::string> MakeStream(Connection& connection, const std::string& channel, uint64_t first,
-                               int replicas) {
+Result<std::string> MakeStream(Connection& connection, const NewStream& stream) {
+  const std::string& channel = stream.channel;
   json wish = {{"subjects", json::array({channel})},
                {"retention", "limits"},
                {"storage", "file"},
-               {"discard", "old"},
-               {"num_replicas", replicas},
+               {"discard", stream.max_bytes > 0 ? "new" : "old"},
+               {"num_replicas", stream.replicas},
                {"description", "NATS Streaming channel " + channel}};
-  if (first > 1) wish["first_seq"] = first;
-  std::string why;
+  if (stream.first > 1) wish["first_seq"] = stream.first;
+  if (stream.max_bytes > 0) wish["max_bytes"] = stream.max_bytes;
+  const std::string failure = "cannot create a stream for channel " + channel;
   for (int number = 1; number <= kNamesMax; ++number) {
     std::string name = PlainName(channel) + (number == 1 ? "" : "-" + std::to_string(number));
     // Servers of all versions answer with the stream that is there if it has the same settings.
     ATREST_ASSIGN(const Answered known, AskApi(connection, "STREAM.INFO." + name));
-    if (known.error != kStreamNotFound) continue;
+    if (known.ok()) continue;
+    if (known.error != kStreamNotFound) return known.refusal(failure);
     wish["name"] = name;
     ATREST_ASSIGN(const Answered made, AskApi(connection, "STREAM.CREATE." + name, wish));
     if (made.ok()) return name;
-    why = made.why;
-    if (made.error != kStreamNameInUse) break;
+    if (made.error != kStreamNameInUse) return made.refusal(failure);
   }
-  return Status(Code::kInvalid, "cannot create a stream for channel " + channel + ": " +
-                                    (why.empty() ? "all candidate names are in use" : why));
+  return Status(Code::kInvalid, failure + ": all candidate names are in use");
 }
 
 }  // namespace atrest::moving

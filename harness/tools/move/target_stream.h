@@ -20,18 +20,45 @@ inline constexpr char kReplyHeader[] = "Nats-Streaming-Reply";
 // Of a message behind a hole, and of those that stand in for the missing until they are deleted:
 // the first that is missing.
 inline constexpr char kMissingHeader[] = "Nats-Streaming-Missing";
-inline constexpr char kExpectedHeader[] = "Nats-Expected-Last-Sequence";
+// The sequence that such a placeholder stands in for.
+inline constexpr char kPlaceholderHeader[] = "Nats-Streaming-Placeholder";
+
+// The parts of a stream's configuration that a move must respect.
+struct StreamRules {
+  bool denies_delete = false;
+  bool denies_purge = false;
+  uint64_t replicas = 1;
+  uint64_t message_bytes_max = UINT64_MAX;
+  uint64_t free_bytes = UINT64_MAX;  // How much more the stream takes before it refuses messages.
+};
 
 struct TargetStream {
   std::string name;        // "": there is none yet
   bool is_in_use = false;  // all of the channel is there, and messages of others behind it
+  uint64_t last = 0;
+  StreamRules rules = {};
 };
+
+// Returns the rules of a stream from the answer to STREAM.INFO, or why it cannot take CHANNEL.
+Result<StreamRules> RulesOf(const nlohmann::json& info, const std::string& channel);
+
+enum class Origin {
+  kMoved,      // A move stored it under its own sequence.
+  kMisplaced,  // A move stored it under another sequence.
+  kForeign,    // Somebody else published it.
+};
+Origin OriginOf(const StreamMessage& message, const std::string& channel);
 
 // LAST: the channel's last sequence.
 Result<TargetStream> FindStream(Connection& connection, const std::string& channel, uint64_t last);
 
-// The name that it got. FIRST: the channel's first sequence; servers before 2.10 begin at 1.
-Result<std::string> MakeStream(Connection& connection, const std::string& channel, uint64_t first,
-                               int replicas);
+struct NewStream {
+  std::string channel;
+  uint64_t first = 1;  // The channel's first sequence. Servers before 2.10 begin at 1.
+  int replicas = 1;
+  uint64_t max_bytes = 0;  // 0 for no limit. A full stream refuses messages and deletes none.
+};
+// Returns the name that the stream got.
+Result<std::string> MakeStream(Connection& connection, const NewStream& stream);
 
 }  // namespace atrest::moving

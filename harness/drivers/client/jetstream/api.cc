@@ -1,6 +1,7 @@
 #include "harness/drivers/client/jetstream/api.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <utility>
 
@@ -47,16 +48,27 @@ Answered ReadAnswer(const std::string& payload) {
   return answered;
 }
 
+Status Answered::refusal(const std::string& what) const {
+  // In this order: incomplete results, temporarily unavailable, not the leader, stream offline,
+  // consumer offline, and too many requests.
+  constexpr std::array kTemporary = {10004, 10008, 10009, 10118, 10119, 10167};
+  const bool is_temporary = std::ranges::find(kTemporary, error) != kTemporary.end();
+  return Status(is_temporary ? Code::kIo : Code::kInvalid, what + ": " + why);
+}
+
 bool HasErrorCode(const Status& status, int code) {
   return status.message().ends_with("(" + std::to_string(code) + ")");
 }
 
-std::string ApiSubject(const std::string& endpoint) { return "$JS.API." + endpoint; }
+std::string ApiSubject(const std::string& endpoint, const std::string& domain) {
+  return "$JS." + (domain.empty() ? "" : domain + ".") + "API." + endpoint;
+}
 
 Result<Answered> AskApi(Connection& connection, const std::string& endpoint,
                         const nlohmann::json& request) {
   ATREST_ASSIGN(const std::string answer,
-                connection.Ask(ApiSubject(endpoint), request.is_null() ? "" : JsonText(request)));
+                connection.Ask(ApiSubject(endpoint, connection.domain()),
+                               request.is_null() ? "" : JsonText(request)));
   return ReadAnswer(answer);
 }
 

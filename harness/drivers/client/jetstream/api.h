@@ -37,16 +37,15 @@ struct Answered {
   bool is_malformed() const { return !body.is_object(); }
   // The next two functions require !ok(). An example of the first is "stream not found (10059)".
   std::string error_text() const { return why + " (" + std::to_string(error) + ")"; }
-  Status refusal(const std::string& what) const {
-    return Status(Code::kInvalid, what + ": " + why);
-  }
+  // Returns kIo if the error passes by itself, as during an election, and otherwise kInvalid.
+  Status refusal(const std::string& what) const;
 };
 Answered ReadAnswer(const std::string& payload);
 // Whether the message of `status` is an error_text() with this code.
 bool HasErrorCode(const Status& status, int code);
 
 // Returns the subject of an API endpoint such as "STREAM.INFO.orders".
-std::string ApiSubject(const std::string& endpoint);
+std::string ApiSubject(const std::string& endpoint, const std::string& domain = "");
 
 // A null request is sent as an empty payload.
 Result<Answered> AskApi(Connection& connection, const std::string& endpoint,
@@ -64,7 +63,7 @@ struct StreamState {
 };
 // Decodes the body of an answer to STREAM.INFO.
 StreamState StateIn(const nlohmann::json& info);
-// Asks for the state. An error of the server is returned as kInvalid.
+// Asks for the state. An error of the server is returned as its refusal().
 Result<StreamState> StateOf(Connection& connection, const std::string& stream,
                             bool with_deleted = false);
 
@@ -83,7 +82,7 @@ struct StreamMessage {
 // Decodes the body of an answer to STREAM.MSG.GET. Returns nullopt if its base64 is invalid.
 std::optional<StreamMessage> MessageIn(const nlohmann::json& body);
 // Asks for the message that `which` selects: {"seq": N} or {"last_by_subj": SUBJECT}. A missing
-// message is not an error. Other errors of the server are returned as kInvalid.
+// message is not an error. Other errors of the server are returned as their refusal().
 Result<StreamMessage> MessageOf(Connection& connection, const std::string& stream,
                                 const nlohmann::json& which);
 

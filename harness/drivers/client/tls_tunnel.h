@@ -1,0 +1,27 @@
+// A connection to a NATS server that expects the TLS handshake before it sends its INFO
+// (`handshake_first`), which libnats 3.4 cannot open. The tunnel does the TLS, and offers the
+// plaintext on a loopback port to one connection from this process. Other processes are refused.
+// Errors: kInvalid if a certificate or a file is refused; kIo if the server cannot be reached.
+// Threads: the tunnel runs one thread, which its destructor ends.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "harness/drivers/client/connection.h"
+#include "harness/drivers/client/server_url.h"
+#include "reference/base/status.h"
+
+namespace atrest::client {
+
+class TlsTunnel {
+ public:
+  // Connects to URL with the certificates of ADDRESS. WAIT_MAX limits each step.
+  static Result<std::unique_ptr<TlsTunnel>> Open(const ServerUrl& url, const ServerAddress& address,
+                                                 Duration wait_max);
+  virtual ~TlsTunnel() = default;
+
+  virtual uint16_t port() const = 0;
+};
+
+}  // namespace atrest::client
