@@ -39,7 +39,8 @@ add_subdirectory(tools/inspect)
 atrest_begin_union(harness_tools)
 atrest_add_folders(tools/common tools/common/dry_run tools/analysis tools/inspect/diagnosis
                    tools/export tools/rescue tools/reseal tools/rehearse tools/move)
-atrest_add_folders(tools/analysis/jetstream/config)
+atrest_add_folders(tools/analysis/jetstream/config
+                   tools/analysis/jetstream)
 atrest_end_union()
 
 atrest_add_folders(cli/conformance cli/tools cli)

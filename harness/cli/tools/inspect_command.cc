@@ -12,24 +12,20 @@
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
-#include "harness/cli/tools/place.h"
+#include "harness/cli/tools/analysis_options.h"
+#include "harness/cli/tools/inspect_jetstream.h"
 #include "harness/cli/tools/server_words.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/keys/key_readings.h"
 #include "harness/stores/raftlog/inspect.h"
 #include "harness/stores/stan/inspect.h"
 #include "harness/tools/common/folder.h"
-#include "harness/tools/common/opener.h"
 #include "harness/tools/inspect/diagnosis/diagnosis.h"
 #include "harness/tools/inspect/diagnosis/diagnosis_text.h"
-#include "harness/tools/inspect/found_messages.h"
-#include "harness/tools/inspect/jetstream/survey.h"
 #include "harness/tools/inspect/raftlog/json.h"
 #include "harness/tools/inspect/raftlog/text.h"
 #include "harness/tools/inspect/stan/json.h"
 #include "harness/tools/inspect/stan/text.h"
-#include "harness/tools/inspect/survey_text.h"
-#include "harness/tools/inspect/surveys.h"
 #include "reference/crypto/secret.h"
 #include "reference/env/posix_env.h"
 
@@ -49,6 +45,7 @@ struct InspectArguments {
   std::vector<std::string> directories;
   std::vector<std::string> server;
   std::vector<keys::GivenKey> keys;
+  std::optional<analysis::Releases> releases;
   bool json = false;
   bool messages = false;
   bool check = false;
@@ -197,36 +194,6 @@ ExitCode PrintStoreJson(env::FileSystem& files, const InspectArguments& argument
   return arguments.check ? CheckedCode(Diagnose(files, arguments)) : ExitCode::kAsExpected;
 }
 
-ExitCode InspectJetStream(const stores::Format& format, const InspectArguments& arguments) {
-  const std::string& directory = arguments.directories[0];
-  RefuseUnreadableFiles(directory);
-  stores::PosixTree tree(directory, {.follow_links = true});
-  const auto files = ValueOr(tree.List());
-  const stores::StoreToRead store{tree, files, PlaceOf(directory),
-                                  exporting::AllReadings(arguments.keys),
-                                  arguments.options.workers};
-  const auto survey = ValueOr(stores::jetstream::SurveyStore(store));
-  if (!arguments.json)
-    std::cout << report::Printable(diagnosis::PrintSurvey(format, directory, survey), true) << "\n";
-  const auto found = ValueOr(inspect::PrintFound(
-      store, survey, {arguments.json, arguments.messages, arguments.options.keep_payloads},
-      std::cout));
-  if (survey.is_locked && !arguments.keys.empty()) {
-    return Complain("no given key decrypts anything in the store");
-  }
-  if (survey.is_misread)
-    return Complain("the keys, exactly as given, decrypt nothing in the store");
-  const bool is_whole = found.damaged == 0 && survey.is_served;
-  std::vector<std::string> unchecked = SkippedLinks(directory, true);
-  if (!arguments.server.empty()) {
-    unchecked.emplace_back(
-        "the options after -- apply only to NATS Streaming; use `atrest rehearse` to test the "
-        "configuration of a JetStream server");
-  }
-  const ExitCode code = arguments.check && !is_whole ? kStartsWithLoss : ExitCode::kAsExpected;
-  return WithUnchecked(code, unchecked, arguments);
-}
-
 ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments) {
   const std::string& directory = arguments.directories[0];
   const auto folder = ValueOr(diagnosis::Recognise(files, directory));
@@ -234,7 +201,11 @@ ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments)
   // What a server would do with an empty folder is a question that can be meant.
   const bool is_asked = kind == FolderKind::kEmpty && !arguments.server.empty();
   const bool is_store = kind == FolderKind::kStore || is_asked;
-  if (kind == FolderKind::kJetStreamStore) return InspectJetStream(*folder.format, arguments);
+  if (kind == FolderKind::kJetStreamStore) {
+    return InspectJetStream({directory, arguments.server, arguments.keys, arguments.releases,
+                             arguments.options.workers, arguments.json, arguments.messages,
+                             arguments.options.keep_payloads, arguments.check});
+  }
   if (arguments.json && kind != FolderKind::kFile && kind != FolderKind::kOtherStore) {
     const ExitCode code = PrintStoreJson(files, arguments);
     if (!is_store) return Complain(diagnosis::WhatIs(directory, folder));
@@ -285,9 +256,10 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
   // The parser gives every word to the first list. It reads on behind "--" only because of the
   // second, which is never filled.
   verb.Take("server-options", arguments->unfilled,
-            "After --: the command-line options of your NATS Streaming server, which are used to "
+            "After --: the command-line options of your server, which are used to "
             "predict what it would do");
   AddKeyOptions(verb, arguments->keys);
+  AddServerVersionOption(verb, arguments->releases);
   verb.Take("--crc-poly", arguments->options.crc_polynomial,
             "CRC-32 polynomial of a NATS Streaming store, in reversed notation. Needed only if the "
             "server ran with -file_crc_poly")

@@ -78,6 +78,7 @@ std::optional<StreamIndex> ReadStreamIndex(ByteView file) {
     const bool has_last = index.version >= 4 || subject.messages > 1;
     subject.last_block = has_last ? from.Uvarint() : subject.first_block;
     index.most_per_subject = std::max(index.most_per_subject, subject.messages);
+    index.subject_messages += subject.messages;
     index.has_invalid_subject = index.has_invalid_subject || !IsValidInIndex(name);
     if (index.subjects.size() == kSubjectsMax) continue;
     subject.subject = name;

@@ -54,6 +54,7 @@ struct StreamIndex {
   uint64_t subject_count = 0;
   std::vector<SubjectIndex> subjects;  // the first kSubjectsMax
   uint64_t most_per_subject = 0;
+  uint64_t subject_messages = 0;  // The sum over all subjects, which should equal `messages`.
   bool has_invalid_subject = false;  // A server stores such subjects, but rejects their index.
   std::vector<BlockIndex> blocks;    // by number
   uint64_t last_block = 0;

@@ -6,6 +6,7 @@
 
 #include "harness/stores/jetstream/block_file.h"
 #include "harness/stores/jetstream/streams.h"
+#include "reference/base/assign.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -60,20 +61,27 @@ std::vector<uint64_t> CompressedBlocks(const StoreToRead& store, const Surveyed&
 
 }  // namespace
 
+Result<Surveyed> SurveyFolder(const StoreToRead& store, StreamFolder folder, Keyring& keys,
+                              std::vector<Unread>& damage) {
+  Surveyed stream;
+  stream.files = ReadStreamFiles(store.tree, folder, keys);
+  stream.folder = std::move(folder);
+  std::ranges::move(stream.files.damage, std::back_inserter(damage));
+  stream.compressed = CompressedBlocks(store, stream);
+  if (!stream.folder.is_raft) return stream;
+  stream.raft = ReadRaftGroup(store.tree, stream.folder);
+  std::ranges::move(stream.raft->damage, std::back_inserter(damage));
+  LogReader log(stream, damage);
+  ATREST_TRY(ReadFolder(store, stream.folder, stream.files, log));
+  return stream;
+}
+
 Result<SurveyedStore> ReadSurveyed(const StoreToRead& store, std::vector<Unread>& damage) {
   SurveyedStore surveyed;
   Keyring keys(store.keys);
   for (StreamFolder& folder : FoldersOf(store)) {
-    Surveyed& stream = surveyed.emplace_back();
-    stream.files = ReadStreamFiles(store.tree, folder, keys);
-    stream.folder = std::move(folder);
-    std::ranges::move(stream.files.damage, std::back_inserter(damage));
-    stream.compressed = CompressedBlocks(store, stream);
-    if (!stream.folder.is_raft) continue;
-    stream.raft = ReadRaftGroup(store.tree, stream.folder);
-    std::ranges::move(stream.raft->damage, std::back_inserter(damage));
-    LogReader log(stream, damage);
-    ATREST_TRY(ReadFolder(store, stream.folder, stream.files, log));
+    ATREST_ASSIGN(Surveyed stream, SurveyFolder(store, std::move(folder), keys, damage));
+    surveyed.push_back(std::move(stream));
   }
   return surveyed;
 }

@@ -36,6 +36,9 @@ struct Surveyed {
 };
 using SurveyedStore = std::vector<Surveyed>;
 
+// Reads the files of one folder as ReadSurveyed does.
+Result<Surveyed> SurveyFolder(const StoreToRead& store, StreamFolder folder, Keyring& keys,
+                              std::vector<Unread>& damage);
 // Reads every file except the message blocks of streams, and appends what is damaged to DAMAGE.
 Result<SurveyedStore> ReadSurveyed(const StoreToRead& store, std::vector<Unread>& damage);
 
@@ -43,7 +46,6 @@ Result<SurveyedStore> ReadSurveyed(const StoreToRead& store, std::vector<Unread>
 struct Writer {
   std::string name;
   int minor = 0;           // 2.MINOR at least; 0: not known
-  bool was_older = false;  // 2.9 or older wrote into a store of a later one
 };
 Writer WriterOf(const SurveyedStore& store);
 

@@ -28,10 +28,6 @@ Writer WriterOf(const SurveyedStore& store) {
   bool is_exact = false;
   for (const Surveyed& stream : store) {
     const int minor = MinorOf(stream);
-    const bool has_own = std::ranges::any_of(stream.folder.files, [](const auto& file) {
-      return file.first.ends_with(".fss") && file.first.starts_with("msgs/");
-    });
-    writer.was_older |= has_own && minor > kBlockIndexes;
     if (minor < writer.minor) continue;
     is_exact = minor > writer.minor ? stream.files.index.has_value()
                                     : is_exact || stream.files.index.has_value();

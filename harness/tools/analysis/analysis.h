@@ -35,6 +35,20 @@ struct StreamOutcome {
   std::optional<uint64_t> served_at_first_start = {};
   std::optional<uint64_t> served_at_second_start = {};
   std::vector<stores::FoundConsumer> consumers = {};
+
+  // These are only for reports.
+  bool is_locked = false;  // No given key decrypts some of its messages.
+  uint64_t removed = 0;    // The messages that were removed, but are still in the files.
+  uint64_t stored_bytes = 0;
+  uint64_t last_held = 0;  // The sequence of the last held message.
+  int64_t first_ns = 0;    // The times of the first and the last held message.
+  int64_t last_ns = 0;
+};
+
+// A sentence about the store that is no finding, such as which key decrypts what.
+struct Remark {
+  std::string label;  // "Store" or "Keys".
+  std::string text;
 };
 
 struct Analysis {
@@ -42,6 +56,7 @@ struct Analysis {
   Releases releases = {};   // The releases for which the findings hold.
   std::vector<StreamOutcome> streams = {};
   Findings findings = {};
+  std::vector<Remark> remarks = {};
 
   Answer answer() const { return AnswerOf(findings); }
 };

@@ -1,8 +1,8 @@
 atrest_library(harness_tools_inspect
-  SOURCES found_messages.cc json_parts.cc survey_text.cc jetstream/advice.cc
-          jetstream/survey.cc jetstream/survey_json.cc raftlog/json.cc raftlog/text.cc stan/json.cc
+  SOURCES found_messages.cc json_parts.cc
+          jetstream/survey_json.cc raftlog/json.cc raftlog/text.cc stan/json.cc
           stan/text.cc
-  TESTS found_messages_test.cc jetstream/advice_test.cc jetstream/copies_test.cc
+  TESTS found_messages_test.cc jetstream/copies_test.cc
         jetstream/damage_ladder_test.cc jetstream/golden_streams_test.cc raftlog/inspect_test.cc
         stan/damage_test.cc stan/golden_test.cc stan/inspect_test.cc stan/readers_agree_test.cc
   DEPS harness_base harness_stores harness_stores_jetstream harness_stores_raftlog

@@ -1,16 +1,17 @@
 #include "harness/tools/inspect/found_messages.h"
 
-#include <algorithm>
-#include <map>
-#include <optional>
 #include <ostream>
+#include <utility>
+#include <vector>
 
 #include "harness/base/print_json.h"
 #include "harness/base/table.h"
 #include "harness/base/text_parts.h"
 #include "harness/stores/jetstream/store.h"
 #include "harness/stores/jetstream/streams.h"
+#include "harness/tools/inspect/jetstream/survey_json.h"
 #include "harness/tools/inspect/json_parts.h"
+#include "reference/base/assign.h"
 #include "reference/base/go_quote.h"
 
 namespace atrest::inspect {
@@ -20,8 +21,6 @@ using std::to_string;
 using stores::FoundKind;
 using stores::FoundMessage;
 using stores::Unread;
-
-constexpr char kWrongChecksum[] = "the record's checksum is wrong";
 
 const char* KindOf(const FoundMessage& message) {
   if (message.kind == FoundKind::kErased) return "erased";
@@ -64,13 +63,14 @@ class JsonPrinter : public stores::MessageVisitor {
                        {"problem", unread.why}});
     return Status();
   }
-  // DETAILS: more members.
-  void Finish(const std::string& details) {
-    out_ << (is_first_ ? "]" : "\n ]") << ",\n \"damage\": [";
+  void FinishMessages() { out_ << (is_first_ ? "],\n " : "\n ],\n "); }
+  // MORE is further members.
+  void Finish(const std::string& more) {
+    out_ << ",\n \"damage\": [";
     for (size_t i = 0; i < damage_.size(); ++i) {
       out_ << (i == 0 ? "\n  " : ",\n  ") << JsonText(damage_[i]);
     }
-    out_ << (damage_.empty() ? "]" : "\n ]") << ",\n " << details << "\n}\n";
+    out_ << (damage_.empty() ? "]" : "\n ]") << ",\n " << more << "\n}\n";
   }
 
  private:
@@ -80,135 +80,74 @@ class JsonPrinter : public stores::MessageVisitor {
   std::vector<Json> damage_;
 };
 
-// What is known of one stream.
-struct StreamSummary {
-  uint64_t live = 0;
-  uint64_t deleted = 0;  // and erased
-  uint64_t bytes = 0;    // of payloads
-  uint64_t first = 0;
-  uint64_t last = 0;
-  int64_t first_ns = 0;
-  int64_t last_ns = 0;
-  bool is_locked = false;  // some of it is opened by no given key
-};
-
-class TextPrinter : public stores::MessageVisitor {
+// Prints the records as a series of tables, so that few are in memory.
+class RecordLister : public stores::MessageVisitor {
  public:
-  explicit TextPrinter(const FoundOptions& options) : options_(options) {}
+  RecordLister(bool with_payloads, std::ostream& out) : with_payloads_(with_payloads), out_(out) {}
 
   Status See(const FoundMessage& message) override {
-    StreamSummary& stream = streams_[message.stream];
-    if (!message.is_right) {
-      damage_.Add({GoQuote(message.file), to_string(message.offset), "", kWrongChecksum});
-    } else if (message.kind == FoundKind::kMessage && !message.is_deleted) {
-      if (++stream.live == 1) stream.first_ns = message.timestamp_ns;
-      if (stream.live == 1) stream.first = message.sequence;
-      stream.last = std::max(stream.last, message.sequence);
-      stream.last_ns = message.timestamp_ns;
-      stream.bytes += message.payload.size();
-    } else if (message.kind != FoundKind::kTombstone) {
-      ++stream.deleted;
-    }
-    if (options_.messages || options_.payloads) {
-      messages_.Add({GoQuote(message.stream), to_string(message.sequence), KindOf(message),
-                     message.kind == FoundKind::kErased ? "" : Utc(message.timestamp_ns),
-                     GoQuote(message.subject), to_string(message.payload.size()),
-                     options_.payloads ? ShownPayload(message.payload) : ""});
-    }
+    const std::string payload = with_payloads_ ? ShownPayload(message.payload) : "";
+    Add({GoQuote(message.stream), to_string(message.sequence),
+         message.is_right ? KindOf(message) : "DAMAGED",
+         message.kind == FoundKind::kErased ? "" : Utc(message.timestamp_ns),
+         GoQuote(message.subject), to_string(message.payload.size()), payload});
     return Status();
   }
   Status See(const Unread& unread) override {
-    streams_[unread.stream].is_locked |= unread.is_locked;
-    damage_.Add(
-        {GoQuote(unread.file), to_string(unread.offset), to_string(unread.bytes), unread.why});
+    Add({GoQuote(unread.stream), "", "UNREAD", "", "", to_string(unread.bytes),
+         GoQuote(unread.file) + " at byte " + to_string(unread.offset) + ": " + unread.why});
     return Status();
   }
 
-  std::string text() const {
-    Table table({{"stream"},
-                 {"messages", Align::kRight},
-                 {"deleted", Align::kRight},
-                 {"bytes", Align::kRight},
-                 {"sequences"},
-                 {"from"},
-                 {"to"}});
-    for (const auto& [name, it] : streams_) {
-      const bool has_any = it.live > 0;
-      const bool is_unknown = it.is_locked && !has_any && it.deleted == 0;
-      const auto shown = [&](uint64_t count) { return is_unknown ? "?" : to_string(count); };
-      table.Add({GoQuote(name), shown(it.live), shown(it.deleted), shown(it.bytes),
-                 has_any ? to_string(it.first) + " to " + to_string(it.last) : "",
-                 has_any ? Utc(it.first_ns) : "", has_any ? Utc(it.last_ns) : ""});
-    }
-    std::string text = table.Print(2);
-    text += damage_.empty() ? "No damage found.\n" : "UNREADABLE OR DAMAGED:\n" + damage_.Print(2);
-    if (!messages_.empty()) text += "Messages:\n" + messages_.Print(2);
-    return text;
+  void Flush() {
+    if (rows_ > 0) out_ << table_.Print(2);
+    table_ = EmptyTable();
+    rows_ = 0;
   }
 
  private:
-  const FoundOptions& options_;
-  std::map<std::string, StreamSummary> streams_;
-  Table damage_{{{"file"}, {"offset", Align::kRight}, {"bytes", Align::kRight}, {"problem"}}};
-  Table messages_{{{"stream"},
-                   {"sequence", Align::kRight},
-                   {"kind"},
-                   {"time"},
-                   {"subject"},
-                   {"bytes", Align::kRight},
-                   {""}}};
-};
+  static constexpr size_t kRowsPerTable = 10'000;
 
-std::string ConsumersText(const std::vector<stores::FoundConsumer>& consumers) {
-  Table table({{"stream"},
-               {"consumer"},
-               {"acknowledged", Align::kRight},
-               {"delivered", Align::kRight},
-               {"pending", Align::kRight},
-               {""}});
-  for (const stores::FoundConsumer& it : consumers) {
-    const bool is_known = it.remark.empty();
-    table.Add({GoQuote(it.stream), GoQuote(it.name), is_known ? to_string(it.acknowledged) : "",
-               is_known ? to_string(it.delivered) : "", is_known ? to_string(it.pending) : "",
-               it.remark});
+  static Table EmptyTable() {
+    return Table({{"stream"},
+                  {"sequence", Align::kRight},
+                  {"kind"},
+                  {"time"},
+                  {"subject"},
+                  {"bytes", Align::kRight},
+                  {""}});
   }
-  return table.empty() ? "" : "Consumers:\n" + table.Print(2);
-}
 
-// Counts for the exit code, and passes on.
-class Counter : public stores::MessageVisitor {
- public:
-  explicit Counter(stores::MessageVisitor& next) : next_(next) {}
-  Status See(const FoundMessage& message) override {
-    ++(message.is_right ? summary.messages : summary.damaged);
-    return next_.See(message);
+  void Add(std::vector<std::string> row) {
+    table_.Add(std::move(row));
+    if (++rows_ == kRowsPerTable) Flush();
   }
-  Status See(const Unread& unread) override {
-    ++summary.damaged;
-    return next_.See(unread);
-  }
-  FoundSummary summary;
 
- private:
-  stores::MessageVisitor& next_;
+  const bool with_payloads_;
+  std::ostream& out_;
+  Table table_ = EmptyTable();
+  size_t rows_ = 0;
 };
 
 }  // namespace
 
-Result<FoundSummary> PrintFound(const stores::StoreToRead& store, const stores::Survey& survey,
-                                const FoundOptions& options, std::ostream& out) {
-  std::optional<JsonPrinter> json;
-  if (options.json) json.emplace(stores::kJetStreamFormat.name, options.payloads, out);
-  TextPrinter text(options);
-  Counter counter(json ? static_cast<stores::MessageVisitor&>(*json) : text);
-  for (const Unread& unread : survey.damage) ATREST_TRY(counter.See(unread));
-  ATREST_TRY(stores::jetstream::ReadStore(store, counter));
-  if (json) {
-    json->Finish(survey.details);
-  } else {
-    out << text.text() << ConsumersText(survey.consumers);
-  }
-  return counter.summary;
+Status PrintStoreAsJson(const stores::StoreToRead& store, bool with_payloads,
+                        const std::string& more, std::ostream& out) {
+  JsonPrinter json(stores::kJetStreamFormat.name, with_payloads, out);
+  ATREST_TRY(stores::jetstream::ReadStore(store, json));
+  json.FinishMessages();
+  ATREST_ASSIGN(const std::vector<Unread> damage, stores::jetstream::PrintSurvey(store, out));
+  for (const Unread& unread : damage) ATREST_TRY(json.See(unread));
+  json.Finish(more);
+  return Status();
+}
+
+Status ListRecords(const stores::StoreToRead& store, bool with_payloads, std::ostream& out) {
+  out << "Messages:\n";
+  RecordLister lister(with_payloads, out);
+  ATREST_TRY(stores::jetstream::ReadStore(store, lister));
+  lister.Flush();
+  return Status();
 }
 
 }  // namespace atrest::inspect

@@ -1,30 +1,21 @@
-// What `atrest inspect` lists of a JetStream store: its messages as they lie in the files, its
-// consumers, and what could not be read.
-// docs/inspect-json.md has the JSON. A message at a time is in memory.
+// What `atrest inspect` lists of a JetStream store: its records as they lie in the files, and what
+// could not be read. docs/inspect-json.md describes the JSON.
 // Errors: those of the tree; a store that nobody can read is no error.
-// Threads: one.
+// Memory: a block for each worker. Threads: one, and the store's workers.
 #pragma once
 
-#include <cstdint>
 #include <iosfwd>
+#include <string>
 
-#include "harness/tools/inspect/surveys.h"
+#include "harness/stores/format.h"
 
 namespace atrest::inspect {
 
-struct FoundOptions {
-  bool json = false;
-  bool messages = false;  // list each, in the text form
-  bool payloads = false;
-};
+// MORE is further members of the JSON object, and must not be empty.
+Status PrintStoreAsJson(const stores::StoreToRead& store, bool with_payloads,
+                        const std::string& more, std::ostream& out);
 
-struct FoundSummary {
-  uint64_t messages = 0;  // whole ones
-  uint64_t damaged = 0;   // places: records with a wrong checksum, and bytes that are no record
-};
-
-// SURVEY: what SurveyStore gave of STORE. Its paragraphs are for harness/tools/inspect/diagnosis.
-Result<FoundSummary> PrintFound(const stores::StoreToRead& store, const stores::Survey& survey,
-                                const FoundOptions& options, std::ostream& out);
+// Prints a line for each record, and for each place that is none.
+Status ListRecords(const stores::StoreToRead& store, bool with_payloads, std::ostream& out);
 
 }  // namespace atrest::inspect

@@ -7,4 +7,4 @@ atrest_library(harness_tools_rescue
   DEPS harness_base harness_stores harness_stores_jetstream harness_stores_stan
        harness_tools_analysis
        harness_tools_common reference_base reference_env nlohmann_json::nlohmann_json
-  TEST_DEPS harness_drivers_tamper harness_tools_inspect)
+  TEST_DEPS harness_drivers_tamper harness_tools_analysis_jetstream)

@@ -15,9 +15,10 @@ namespace atrest::analysis::jetstream {
 
 struct Request {
   Question question = {};
-  // Without a configuration, the server is taken to fit the store: it has the store's accounts and cipher,
-  // no limits, and the one given key that decrypts most of the store.
+  // Without a configuration, the server is taken to fit the store: it has the store's accounts and
+  // cipher, no limits, and the one given key that decrypts most of the store.
   std::optional<ServerConfig> config = {};
+  bool check_store_dir = true;  // Whether the store must lie in the configuration's store_dir.
 };
 
 // STORE.files must have been listed with PosixTree::Options::follow_links.

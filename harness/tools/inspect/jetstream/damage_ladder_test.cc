@@ -3,10 +3,12 @@
 // tried; with ATREST_FULL_LADDER (the job "ladder") it is every one.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include <sstream>
 #include <sys/resource.h>
 
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
-#include "harness/tools/inspect/jetstream/survey.h"
+#include "harness/tools/inspect/jetstream/survey_json.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -37,11 +39,11 @@ bool HasIdleBytes(const std::string& path) {
 class Transcript : public MessageVisitor {
  public:
   explicit Transcript(const StoreToRead& store) {
-    const auto survey = SurveyStore(store);
-    EXPECT_TRUE(survey.ok());
-    text = survey.value().details;
-    for (const Unread& unread : survey.value().damage) (void)See(unread);
-    for (const Said& said : survey.value().says) text += said.text;
+    std::ostringstream details;
+    const auto damage = PrintSurvey(store, details);
+    EXPECT_TRUE(damage.ok());
+    text = details.str();
+    for (const Unread& unread : damage.value()) (void)See(unread);
     EXPECT_TRUE(ReadStore(store, *this).ok());
   }
   Status See(const FoundMessage& message) override {

@@ -4,12 +4,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <sstream>
+
 #include <map>
 #include <set>
 
 #include "harness/stores/base64.h"
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
-#include "harness/tools/inspect/jetstream/survey.h"
+#include "harness/tools/inspect/jetstream/survey_json.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -56,13 +58,12 @@ struct ReadAll {
     const StoreToRead store{tree, tree.List().value(), place, keys};
     EXPECT_TRUE(IsStore(store.files));
     EXPECT_TRUE(ReadStore(store, found).ok());
-    auto surveyed = SurveyStore(store);
-    EXPECT_TRUE(surveyed.ok());
-    survey = std::move(surveyed).value();
-    details = json::parse("{" + survey.details + "}");
+    std::ostringstream out;
+    file_damage = PrintSurvey(store, out).value();
+    details = json::parse("{" + out.str() + "}");
   }
   Recorder found;
-  Survey survey;
+  std::vector<Unread> file_damage;
   json details;
 };
 
@@ -249,7 +250,7 @@ TEST_P(GoldenStreamsTest, EveryFileIsAsAnotherDecoderHasIt) {
   ReadAll read(tree, "", KeysOf(GetParam()));
   EXPECT_EQ(read.found.wrong, 0U);
   EXPECT_THAT(read.found.unreads, IsEmpty());
-  for (const Unread& unread : read.survey.damage) ADD_FAILURE() << unread.file << unread.why;
+  for (const Unread& unread : read.file_damage) ADD_FAILURE() << unread.file << unread.why;
   const json said = GoldenJson(GetParam(), "disk.json");
   const size_t streams = read.details.at("streams").size() + read.details.at("raft_groups").size();
   size_t compared = 0;

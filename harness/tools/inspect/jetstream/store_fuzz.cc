@@ -3,9 +3,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
+#include <sstream>
 
 #include "harness/stores/jetstream/streams.h"
-#include "harness/tools/inspect/jetstream/survey.h"
+#include "harness/tools/inspect/jetstream/survey_json.h"
 #include "reference/base/check.h"
 
 namespace atrest::stores::jetstream {
@@ -38,7 +39,8 @@ void ReadStrange(size_t which, ByteView bytes) {
   const StoreToRead store{tree, tree.List().value(), "", {{"key", Secret(AsBytes("k")), true}}};
   Checker checker;
   ATREST_CHECK(ReadStore(store, checker).ok());
-  ATREST_CHECK(SurveyStore(store).ok());
+  std::ostringstream out;
+  ATREST_CHECK(PrintSurvey(store, out).ok());
 }
 
 }  // namespace

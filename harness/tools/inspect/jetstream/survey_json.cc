@@ -2,8 +2,12 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <ostream>
+#include <utility>
 
 #include "harness/base/print_json.h"
+#include "harness/stores/jetstream/surveyed.h"
+#include "reference/base/assign.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -192,21 +196,34 @@ Json StreamJson(const Surveyed& stream) {
   return json;
 }
 
+// Keeps only what WriterOf needs.
+Surveyed Stripped(Surveyed stream) {
+  Surveyed stripped;
+  stripped.folder = std::move(stream.folder);
+  if (stream.files.index) stripped.files.index.emplace().version = stream.files.index->version;
+  return stripped;
+}
+
 }  // namespace
 
-std::string SurveyJson(const SurveyedStore& store, const Writer& writer) {
-  std::string text = "\"written_by\": " + JsonText(Json(writer.name));
+Result<std::vector<Unread>> PrintSurvey(const StoreToRead& store, std::ostream& out) {
+  std::vector<Unread> damage;
+  const std::vector<StreamFolder> folders = FoldersOf(store);
+  SurveyedStore printed;
+  Keyring keys(store.keys);
   for (const bool is_raft : {false, true}) {
-    text += is_raft ? ",\n \"raft_groups\": [" : ",\n \"streams\": [";
-    bool is_first = true;
-    for (const Surveyed& stream : store) {
-      if (stream.raft.has_value() != is_raft) continue;
-      text += (is_first ? "\n  " : ",\n  ") + JsonText(StreamJson(stream));
-      is_first = false;
+    out << (is_raft ? "\"raft_groups\": [" : "\"streams\": [");
+    const size_t before = printed.size();
+    for (const StreamFolder& folder : folders) {
+      if (folder.is_raft != is_raft) continue;
+      ATREST_ASSIGN(Surveyed stream, SurveyFolder(store, folder, keys, damage));
+      out << (printed.size() == before ? "\n  " : ",\n  ") << JsonText(StreamJson(stream));
+      printed.push_back(Stripped(std::move(stream)));
     }
-    text += is_first ? "]" : "\n ]";
+    out << (printed.size() == before ? "],\n " : "\n ],\n ");
   }
-  return text;
+  out << "\"written_by\": " << JsonText(Json(WriterOf(printed).name));
+  return damage;
 }
 
 }  // namespace atrest::stores::jetstream

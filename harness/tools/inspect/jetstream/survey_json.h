@@ -1,14 +1,16 @@
-// A survey for programs: docs/inspect-json.md has the members.
-// Threads: pure functions.
+// What the files of a JetStream store hold besides messages, as JSON (docs/inspect-json.md).
+// Errors: those of the tree. Memory: the metadata of one stream or Raft group. Threads: one.
 #pragma once
 
-#include <string>
+#include <iosfwd>
+#include <vector>
 
-#include "harness/stores/jetstream/surveyed.h"
+#include "harness/stores/format.h"
 
 namespace atrest::stores::jetstream {
 
-// Members of a JSON object, a line each.
-std::string SurveyJson(const SurveyedStore& store, const Writer& writer);
+// Writes the members "streams", "raft_groups" and "written_by" of a JSON object, and returns the
+// damage to the files that hold no messages of streams.
+Result<std::vector<Unread>> PrintSurvey(const StoreToRead& store, std::ostream& out);
 
 }  // namespace atrest::stores::jetstream

@@ -9,7 +9,7 @@
 
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
 #include "harness/tools/common/jetstream/stream_writer.h"
-#include "harness/tools/inspect/jetstream/survey.h"
+#include "harness/tools/analysis/jetstream/analyze.h"
 #include "reference/env/posix_env.h"
 #include "reference/env/temporary_directory.h"
 
@@ -110,9 +110,11 @@ class JetstreamRescueTest : public testing::Test {
     ASSERT_TRUE(stores::jetstream::IsStore(store.files));
     ASSERT_TRUE(stores::jetstream::ReadStore(store, live).ok());
     sequences_ = live.sequences;
-    const auto survey = stores::jetstream::SurveyStore(store).value();
-    is_served_ = survey.is_served;
-    for (const auto& consumer : survey.consumers) positions_.push_back(PositionOf(consumer));
+    const auto found = analysis::jetstream::Analyze(store, {}).value();
+    is_served_ = found.answer() == analysis::Answer::kSafe;
+    for (const auto& stream : found.streams) {
+      for (const auto& consumer : stream.consumers) positions_.push_back(PositionOf(consumer));
+    }
   }
 
   env::TemporaryDirectory folder_;

@@ -1,0 +1,178 @@
+// The analysis reads the metadata of the store twice. The first pass finds out which releases can
+// have written the store and which key its server has. The second judges each stream by that.
+#include "harness/tools/analysis/jetstream/analyze.h"
+
+#include <algorithm>
+#include <iterator>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+#include "harness/tools/analysis/jetstream/key_use.h"
+#include "harness/tools/analysis/jetstream/release_findings.h"
+#include "harness/tools/analysis/jetstream/store_findings.h"
+#include "harness/tools/analysis/jetstream/stream_outcome.h"
+
+namespace atrest::analysis::jetstream {
+namespace {
+
+namespace js = stores::jetstream;
+
+// The workers share the blocks of a stream that has this many, and else take a stream each.
+constexpr size_t kBlocksToShare = 8;
+
+struct Overview {
+  WriterEvidence writer = {};
+  KeyUse keys = {};
+  std::vector<StoredSettings> settings = {};  // For each folder.
+};
+
+Overview ReadOverview(const stores::StoreToRead& store,
+                      const std::vector<js::StreamFolder>& folders) {
+  Overview overview;
+  overview.settings.resize(folders.size());
+  std::mutex mutex;
+  store.workers.ForEach(folders.size(), [&](size_t i) {
+    js::Keyring keys(store.keys);
+    const js::StreamFiles files = js::ReadStreamFiles(store.tree, folders[i], keys);
+    overview.settings[i] = StreamSettingsOf(files.meta.json);
+    const std::lock_guard lock(mutex);
+    overview.writer.Add(folders[i], files, overview.settings[i]);
+    overview.keys.Add(folders[i], files);
+  });
+  return overview;
+}
+
+// Returns the known releases that come closest to those that are asked about.
+Releases ReleasesToJudge(const Releases& asked, Findings& findings) {
+  constexpr Releases kNeverReleased = {{2, 13, 0}, {2, 13, kAnyNumber}};
+  if (!kKnownReleases.Contains(asked) || kNeverReleased.Contains(asked)) {
+    Finding& finding = findings.emplace_back(Finding{"unknown-release", Effect::kUnpredictable});
+    finding.cause =
+        "atrest knows the series 2.9 to 2.12, 2.14 and 2.15 of nats-server, and cannot "
+        "tell what " +
+        ToText(asked) + " does.";
+    finding.advice = "Try that server on a copy of the store with `atrest rehearse`.";
+  }
+  const Release first = std::clamp(asked.first, kKnownReleases.first, Release{2, 15, 0});
+  return {first, std::clamp(asked.last, first, kKnownReleases.last)};
+}
+
+void Append(Findings more, Findings& findings) {
+  std::ranges::move(more, std::back_inserter(findings));
+}
+
+AnalysedStream AnalyzeFolder(const stores::StoreToRead& store, const js::StreamFolder& folder,
+                             const Surroundings& surroundings, const StoreContext& context) {
+  if (!folder.is_raft) return AnalyzeStream(store, folder, surroundings, context);
+  js::Keyring keys(store.keys);
+  const js::StreamFiles files = js::ReadStreamFiles(store.tree, folder, keys);
+  FindingsByRelease findings(context.ranges);
+  for (const Releases& range : context.ranges) {
+    findings.Add(
+        GroupKeyFindings(folder, files, context.server, range.first, context.question.commands));
+  }
+  return {{}, std::move(findings).Combined()};
+}
+
+// Tells the store's workers how many blocks of all streams are read.
+class BlockProgress {
+ public:
+  BlockProgress(const stores::Workers& workers, const std::vector<js::StreamFolder>& folders)
+      : workers_(workers) {
+    for (const js::StreamFolder& folder : folders)
+      all_ += folder.is_raft ? 0 : folder.blocks.size();
+    workers_.on_progress(0, all_, 0);
+  }
+
+  // Workers for one stream, with THREADS threads.
+  stores::Workers ForStream(size_t threads) {
+    return {threads, workers_.parallel_for,
+            [this, before = uint64_t{0}](size_t done, size_t, uint64_t bytes) mutable {
+              if (done == 0) return;
+              const std::lock_guard lock(mutex_);
+              bytes_ += bytes - std::exchange(before, bytes);
+              workers_.on_progress(++done_, all_, bytes_);
+            }};
+  }
+
+ private:
+  const stores::Workers& workers_;
+  std::mutex mutex_;
+  size_t all_ = 0;
+  size_t done_ = 0;
+  uint64_t bytes_ = 0;
+};
+
+std::vector<AnalysedStream> AnalyzeFolders(const stores::StoreToRead& store,
+                                           const std::vector<js::StreamFolder>& folders,
+                                           const std::vector<Surroundings>& surroundings,
+                                           const StoreContext& context) {
+  std::vector<AnalysedStream> results(folders.size());
+  BlockProgress progress(store.workers, folders);
+  const auto analyze = [&](size_t i, size_t threads) {
+    const stores::StoreToRead part{
+        store.tree, {}, store.place, store.keys, progress.ForStream(threads)};
+    results[i] = AnalyzeFolder(part, folders[i], surroundings[i], context);
+  };
+  store.workers.ForEach(folders.size(), [&](size_t i) {
+    if (folders[i].blocks.size() < kBlocksToShare) analyze(i, 1);
+  });
+  for (size_t i = 0; i < folders.size(); ++i) {
+    if (folders[i].blocks.size() >= kBlocksToShare) analyze(i, store.workers.threads);
+  }
+  return results;
+}
+
+void AddConfigurationFindings(const ServerConfig& config, const std::vector<Releases>& ranges,
+                              Analysis& analysis) {
+  FindingsByRelease by_release(ranges);
+  for (const Releases& range : ranges) by_release.Add(StartFindings(config, range.first));
+  Append(std::move(by_release).Combined(), analysis.findings);
+  AddConfigurationDoubts(config, analysis.findings);
+}
+
+// A server that does not start serves nothing.
+void ApplyFailedStart(Analysis& analysis) {
+  if (!PreventsStart(analysis.findings)) return;
+  const bool is_certain = std::ranges::any_of(analysis.findings, [](const Finding& it) {
+    return it.effect == Effect::kNoStart && !it.depends_on_release;
+  });
+  for (StreamOutcome& stream : analysis.streams) {
+    stream.served_at_first_start = is_certain ? std::optional<uint64_t>(0) : std::nullopt;
+    stream.served_at_second_start = stream.served_at_first_start;
+  }
+}
+
+}  // namespace
+
+Result<Analysis> Analyze(const stores::StoreToRead& given, const Request& request) {
+  const ServerConfig* config = request.config ? &*request.config : nullptr;
+  if (config != nullptr && !config->refusal.empty()) config = nullptr;
+  const stores::StoreToRead store{given.tree, given.files, given.place,
+                                  WithConfiguredKeys(given.keys, config), given.workers};
+  const js::StoreLayout layout = js::LayoutOf(store);
+  const Overview overview = ReadOverview(store, layout.folders);
+  const Releases writers = overview.writer.PossibleWriters();
+
+  Analysis analysis{"nats-server", request.question.releases.value_or(writers)};
+  analysis.remarks.push_back({"Store", "It was written by nats-server " + ToText(writers) + "."});
+  DescribeKeys(overview.keys, store.keys, analysis);
+  const std::vector<Releases> ranges =
+      AlikeRanges(ReleasesToJudge(analysis.releases, analysis.findings));
+  if (request.config) AddConfigurationFindings(*request.config, ranges, analysis);
+  const std::vector<Surroundings> surroundings =
+      SurveySurroundings(store, layout.folders, overview.settings, request, analysis.findings);
+  const AssumedServer server = AssumeServer(overview.keys, store.keys, config);
+  std::vector<AnalysedStream> results =
+      AnalyzeFolders(store, layout.folders, surroundings, {request.question, server, ranges});
+  for (size_t i = 0; i < results.size(); ++i) {
+    if (!layout.folders[i].is_raft) analysis.streams.push_back(std::move(results[i].outcome));
+    Append(std::move(results[i].findings), analysis.findings);
+  }
+  AddOtherFileFindings(layout, analysis.findings);
+  ApplyFailedStart(analysis);
+  return analysis;
+}
+
+}  // namespace atrest::analysis::jetstream

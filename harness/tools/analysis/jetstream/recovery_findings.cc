@@ -1,0 +1,262 @@
+// What a server that loads a stream does to its messages, at its first and its second start.
+#include <algorithm>
+#include <string>
+
+#include "harness/tools/analysis/jetstream/stream_case.h"
+
+namespace atrest::analysis::jetstream {
+namespace {
+
+namespace js = stores::jetstream;
+
+std::string BlockFileName(const js::BlockScan& block) {
+  return "msgs/" + std::to_string(block.number) + ".blk";
+}
+
+uint64_t ServedIn(const StreamCase& stream, const js::BlockScan& block) {
+  if (block.messages.empty()) return 0;
+  return stream.recovery.served.Within({block.messages.first(), block.messages.last()}).size();
+}
+
+void LoseBlock(StreamCase& stream, const js::BlockScan& block, const char* id, std::string cause,
+               Step step, int start = 1) {
+  const uint64_t count = ServedIn(stream, block);
+  if (count == 0) return;
+  Finding& finding = stream.Add(id, Effect::kDeleted, BlockFileName(block), std::move(cause), step);
+  finding.messages = count;
+  finding.start = start;
+  stream.Lose(count, start);
+}
+
+bool RebuildsIndex(const StreamCase& stream) {
+  return stream.recovery.index != js::IndexUse::kAccepted;
+}
+
+// Whether the server encrypts BLOCK, or changes its key or cipher.
+bool IsBlockConverted(const StreamCase& stream, const js::BlockScan& block) {
+  const js::StreamFiles& files = stream.facts.files;
+  const js::KeyFile* key = files.KeyOfBlock(block.number);
+  if (key == nullptr) {
+    return stream.server.has_key && !files.plaintext_block_keys.contains(block.number);
+  }
+  const KeyFit fit = stream.server.FitOf(*key);
+  return fit == KeyFit::kPreviousKey || fit == KeyFit::kOtherCipher;
+}
+
+void CheckEmptyBlock(StreamCase& stream, const js::BlockScan& block) {
+  const js::StreamFiles& files = stream.facts.files;
+  const js::KeyFile* key = files.KeyOfBlock(block.number);
+  if (key != nullptr && !key->opened && stream.release < kHasStreamIndex) {
+    stream.Refuse("empty-block-key", Effect::kNotServed, BlockFileName(block),
+                  "The key file of a new, empty block is incomplete. A server starts without the "
+                  "stream.",
+                  Step::kRescue);
+  }
+  if (stream.release < kStrictRecovery || !IsBlockConverted(stream, block)) return;
+  const std::string fate =
+      " A server logs \"corrupt state file (10077)\" and DELETES the whole stream.";
+  if (key == nullptr && files.meta.key && RebuildsIndex(stream)) {
+    stream.Refuse("block-without-key", Effect::kDeleted, BlockFileName(block),
+                  "The server was killed as it began a new block, before it wrote the block's key "
+                  "file." +
+                      fate,
+                  Step::kRescue);
+  } else if (RebuildsIndex(stream)) {
+    stream.Refuse("empty-block-conversion", Effect::kDeleted, BlockFileName(block),
+                  "The stream has an empty block, which a server fails to convert to its key and "
+                  "cipher." +
+                      fate,
+                  Step::kReseal);
+  }
+}
+
+void CheckBlock(StreamCase& stream, const js::BlockScan& block) {
+  const js::StreamFiles& files = stream.facts.files;
+  const js::KeyFile* key = files.KeyOfBlock(block.number);
+  const Release& release = stream.release;
+  if (block.file_bytes == 0) {
+    CheckEmptyBlock(stream, block);
+  } else if (files.plaintext_block_keys.contains(block.number)) {
+    if (!stream.server.has_key) return;
+    LoseBlock(stream, block, "interrupted-encryption",
+              "A block has a key file but is in plaintext. The server was ended while it enabled "
+              "encryption, or a release before 2.11.6 wrote to a stream that was empty at its "
+              "start. A server takes the block for damaged and DELETES its messages.",
+              Step::kRescue);
+  } else if (key != nullptr && stream.server.FitOf(*key) == KeyFit::kOtherKey) {
+    LoseBlock(stream, block, "interrupted-rotation",
+              "A key rotation or the encryption of the store was interrupted: this block needs " +
+                  key->opened->by->name + ", which the server lacks. A server loses its messages.",
+              Step::kRescueWithBothKeys);
+  } else if (block.is_compressed && release < kHasStreamIndex) {
+    LoseBlock(stream, block, "downgrade-compressed",
+              "Releases before 2.10 cannot read a compressed block, and lose its messages.",
+              Step::kExport);
+  } else if (block.is_compressed && release < kConvertsCompressed &&
+             IsBlockConverted(stream, block)) {
+    LoseBlock(stream, block, "compressed-conversion",
+              "Releases 2.10.0 to 2.11.6 DESTROY a compressed block when they encrypt it or change "
+              "its key or cipher.",
+              Step::kReseal);
+  } else if (block.is_compressed && block.damage && block.damage->sequence_before_garbage &&
+             release >= kStrictRecovery && RebuildsIndex(stream)) {
+    stream.Refuse("damaged-compression", Effect::kDeleted, BlockFileName(block),
+                  "A server that fails to decompress a block while it rebuilds the index DELETES "
+                  "the whole stream.",
+                  Step::kRescue);
+  }
+}
+
+// A server that rebuilds its index drops the blocks without records, and appends to the last one
+// that is left. It begins a new block only to keep a last sequence that the index alone has.
+void CheckLastBlock(StreamCase& stream) {
+  const StreamFacts& facts = stream.facts;
+  const js::BlockScan* last = nullptr;
+  uint64_t highest = 0;
+  for (const js::BlockScan& block : facts.scan.blocks) {
+    if (block.intact_records > 0 || !RebuildsIndex(stream)) last = &block;
+    highest = std::max(highest, block.highest.sequence);
+  }
+  if (last == nullptr || !last->is_compressed || stream.release < kHasStreamIndex) return;
+  if (IsBlockConverted(stream, *last) && RebuildsIndex(stream)) return;
+  if (RebuildsIndex(stream) && stream.recovery.last_sequence > highest) return;
+  const bool deletes_all = stream.release >= kStrictRecovery && facts.files.meta.key;
+  Finding& finding = stream.Add(
+      "last-block-compressed", Effect::kDeleted, BlockFileName(*last),
+      "The server was ended after it had compressed a full block, and before it wrote to the next "
+      "one. A server appends the next message to the compressed block, which corrupts it. At the "
+      "second start that block is lost; 2.14 and later can DELETE the whole stream.",
+      Step::kRescue);
+  finding.start = 2;
+  finding.messages = deletes_all ? stream.recovery.served.size() : ServedIn(stream, *last);
+  stream.Lose(finding.messages, 2);
+}
+
+// If the totals of the subjects do not add up, a server rebuilds its blocks without having loaded
+// their keys, and truncates them. An index that predates a purge gets such totals at the first
+// start.
+void CheckSubjectTotals(StreamCase& stream) {
+  const StreamFacts& facts = stream.facts;
+  if (RebuildsIndex(stream) || !facts.files.meta.key ||
+      facts.scan.rules.max_messages_per_subject == 0) {
+    return;
+  }
+  const bool is_skewed = facts.files.index->subject_messages != facts.files.index->messages;
+  const bool gets_skewed =
+      !facts.scan.rewritten_blocks.empty() && stream.release >= kStrictRecovery;
+  if (!is_skewed && !gets_skewed) return;
+  for (const js::BlockScan& block : facts.scan.blocks) {
+    if (&block == &facts.scan.blocks.back()) break;
+    LoseBlock(stream, block, "interrupted-purge",
+              "The index does not fit the blocks, as happens when the server is killed during a "
+              "purge. A server accepts it, then logs \"Detected skew in subject-based total\" and "
+              "EMPTIES this block, by its second start at the latest.",
+              Step::kRescue, is_skewed ? 1 : 2);
+  }
+}
+
+void CheckStreamKey(StreamCase& stream) {
+  const StreamFacts& facts = stream.facts;
+  if (!facts.files.meta.key || IsConverted(facts.files, stream.server)) return;
+  const bool is_empty = !facts.scan.blocks.empty() && facts.scan.blocks.back().file_bytes == 0;
+  if (!RebuildsIndex(stream) && is_empty && stream.release < kLoadsKeyBeforeWriting) {
+    stream.Add("plaintext-after-restart", Effect::kHarmless, "",
+               "The stream's last block is empty. Releases 2.10.0 to 2.11.5 can write new messages "
+               "into such a block in PLAINTEXT, and lose them at their next start.",
+               Step::kNone);
+  }
+  if (facts.is_index_checksum_right || !ReplacesStreamKey(stream.release) ||
+      facts.surroundings.is_in_cluster) {
+    return;
+  }
+  Finding& finding = stream.Add(
+      "stream-key-at-risk", Effect::kNotServed, "",
+      "The encrypted stream has no intact index.db, as after an early kill or an upgrade from 2.9. "
+      "Releases 2.10.0 to 2.11.11 and 2.12.0 to 2.12.3 then overwrite the key of its "
+      "configuration. "
+      "They load the stream only ONCE: from the second start on it is missing.",
+      Step::kRescue);
+  finding.advice = "Start 2.11.12, 2.12.4 or a later release instead, or write a repaired copy.";
+  finding.start = 2;
+  finding.messages = stream.recovery.served.size();
+  stream.Lose(UINT64_MAX, 2);
+}
+
+// Changes that this release would not survive, although nobody has asked for them yet.
+void WarnOfChanges(StreamCase& stream) {
+  const StreamFacts& facts = stream.facts;
+  if (AnswerOf(stream.findings) != Answer::kSafe) return;
+  if (stream.release < kHasStreamIndex && facts.files.meta.key &&
+      !facts.surroundings.is_in_cluster) {
+    stream.Add("upgrade-trap", Effect::kHarmless, "",
+               "When you upgrade, go directly to 2.11.12, 2.12.4 or later. Releases 2.10.0 to "
+               "2.11.11 and 2.12.0 to 2.12.3 load the encrypted streams of 2.9 only ONCE.",
+               Step::kNone);
+  }
+  if (stream.release < kConvertsCompressed &&
+      std::ranges::any_of(facts.scan.blocks, &js::BlockScan::is_compressed)) {
+    stream.Add("conversion-trap", Effect::kHarmless, "",
+               "Do not let the server enable encryption or change the key or cipher, because it "
+               "would lose compressed message blocks. Use `atrest reseal` for that.",
+               Step::kNone);
+  }
+}
+
+void ReportRemovals(StreamCase& stream) {
+  using js::Removal;
+  for (const auto& [removal, sequences] : stream.recovery.removed) {
+    if (js::WasGoneBefore(removal) || removal == Removal::kAcknowledged) continue;
+    const char* id = removal == Removal::kLoweredLimit    ? "over-limit"
+                     : removal == Removal::kDisplaced     ? "displaced-messages"
+                     : removal == Removal::kTooOldForever ? "ttl-ignored"
+                     : removal == Removal::kBehindDamage  ? "behind-damage"
+                     : removal == Removal::kFirstSequence ? "purged-at-first-sequence"
+                                                          : "expired";
+    const Step step = removal == Removal::kBehindDamage || removal == Removal::kDisplaced
+                          ? Step::kRescue
+                          : Step::kExport;
+    const std::string cause =
+        "The files hold a message, but " + std::string(js::Explain(removal)) + ".";
+    stream.Add(id, js::IsLoss(removal) ? Effect::kDeleted : Effect::kExpired, "", cause, step)
+        .messages = sequences.size();
+  }
+}
+
+void ReportReturns(StreamCase& stream) {
+  const StreamFacts& facts = stream.facts;
+  if (stream.release < kHasStreamIndex && !facts.scan.tombstones.empty()) {
+    stream
+        .Add("downgrade-tombstones", Effect::kServedWrongly, "",
+             "Releases before 2.10 mistake the records of deletions for messages. They deliver "
+             "deleted messages again, and the stream's sequence jumps beyond 2^62.",
+             Step::kNone)
+        .advice = "Use nats-server 2.10 or later.";
+    stream.served_first = stream.served_second = std::nullopt;
+    return;
+  }
+  if (stream.recovery.returned.empty()) return;
+  // Without damage or a change, this is what the server that wrote the store would do by itself.
+  const bool is_converted = IsConverted(facts.files, stream.server);
+  const bool is_avoidable = is_converted || !facts.scan.damage.empty() ||
+                            stream.recovery.index == js::IndexUse::kRejected;
+  stream
+      .Add("removed-messages-return", is_avoidable ? Effect::kServedWrongly : Effect::kHarmless, "",
+           "A server does not use the index, and so delivers messages again that were removed.",
+           is_converted ? Step::kReseal : Step::kRescue)
+      .messages = stream.recovery.returned.size();
+}
+
+}  // namespace
+
+void AddRecoveryFindings(StreamCase& stream) {
+  ReportRemovals(stream);
+  for (const js::BlockScan& block : stream.facts.scan.blocks) {
+    if (stream.is_loaded) CheckBlock(stream, block);
+  }
+  for (const auto check :
+       {CheckLastBlock, CheckSubjectTotals, CheckStreamKey, ReportReturns, WarnOfChanges}) {
+    if (stream.is_loaded) check(stream);
+  }
+}
+
+}  // namespace atrest::analysis::jetstream

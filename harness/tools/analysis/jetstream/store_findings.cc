@@ -1,0 +1,265 @@
+#include "harness/tools/analysis/jetstream/store_findings.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "harness/base/shell_word.h"
+#include "harness/base/text.h"
+#include "harness/stores/jetstream/config_check.h"
+
+namespace atrest::analysis::jetstream {
+namespace {
+
+namespace js = stores::jetstream;
+
+// The store_dir of the server that would find FOLDER, as a full path if the store has one. It is
+// empty if the path is not STORE_DIR/jetstream/ACCOUNT/streams/STREAM, or the same for a group.
+std::optional<std::string> StoreDirOf(const stores::StoreToRead& store,
+                                      const js::StreamFolder& folder) {
+  const std::string path = store.place + "/" + folder.path;
+  const std::string end = "/jetstream/" + folder.account +
+                          (folder.is_raft ? "/_js_/" : "/streams/") + folder.name + "/";
+  if (!path.ends_with(end)) return std::nullopt;
+  return path.substr(0, path.size() - end.size());
+}
+
+Finding AboutStream(const js::StreamFolder& folder, const char* id, std::string cause,
+                    std::string advice) {
+  Finding finding{id, Effect::kNotServed, folder.shown};
+  finding.folder = folder.path;
+  finding.cause = std::move(cause);
+  finding.advice = std::move(advice);
+  return finding;
+}
+
+// Decides for each stream whether the server looks where it lies.
+class PlaceCheck {
+ public:
+  PlaceCheck(const stores::StoreToRead& store, const Request& request)
+      : store_(store),
+        request_(request),
+        is_store_dir_(std::ranges::any_of(store.files, [](const stores::TreeEntry& entry) {
+          return entry.path.starts_with("jetstream/");
+        })) {}
+
+  std::optional<Finding> WhyNotFound(const js::StreamFolder& folder) const {
+    const std::optional<std::string> store_dir = StoreDirOf(store_, folder);
+    if (store_dir && is_store_dir_ && *store_dir != store_.place) {
+      const std::string below =
+          store_dir->substr(std::min(store_dir->size(), store_.place.size() + 1));
+      return AboutStream(folder, "misplaced-stream",
+                         "The stream lies too deep. A server whose store_dir is this directory "
+                         "reads only jetstream/ACCOUNT/streams/STREAM, and starts without it.",
+                         "Set store_dir to " + request_.question.commands.Path(below) +
+                             ", or move the accounts' directories.");
+    }
+    if (!store_dir) {
+      Finding finding =
+          AboutStream(folder, "misplaced-stream",
+                      "The stream does not lie where a server looks for it, which is "
+                      "STORE_DIR/jetstream/ACCOUNT/streams/STREAM.",
+                      "Move the directories to such a path, or write a copy that has it.");
+      finding.command = request_.question.commands.Rescue();
+      return finding;
+    }
+    return request_.config ? WhyNotConfigured(folder, *request_.config) : std::nullopt;
+  }
+
+ private:
+  static std::optional<Finding> WhyNotConfigured(const js::StreamFolder& folder,
+                                                 const ServerConfig& config) {
+    if (!config.refusal.empty()) return std::nullopt;
+    if (!config.has_jetstream) {
+      return AboutStream(folder, "jetstream-off", "The configuration does not enable JetStream.",
+                         "Add a `jetstream` section, or the option -js.");
+    }
+    const std::optional<AccountConfig> account = config.AccountNamed(folder.account);
+    if (!account || account->has_jetstream) return std::nullopt;
+    return AboutStream(folder, "account-gone",
+                       "The configuration has no account " + folder.account +
+                           " with JetStream. A server loads only the streams of its accounts.",
+                       "Define the account with `jetstream: enabled`. To move streams to another "
+                       "account, rename the account's directory and run `atrest rescue`.");
+  }
+
+  const stores::StoreToRead& store_;
+  const Request& request_;
+  const bool is_store_dir_;
+};
+
+// What the streams that one server has loaded so far take up.
+class LoadedStreams {
+ public:
+  void Load(const js::StreamFolder& folder, const StoredSettings& settings,
+            const ServerConfig* config, Surroundings& surroundings) {
+    Account& account = accounts_[folder.account];
+    for (const std::string& subject : settings.subjects) {
+      if (auto rival = account.subjects.Rival(subject, folder.shown)) {
+        surroundings.rival = std::move(*rival);
+        return;
+      }
+    }
+    for (const std::string& subject : settings.subjects) {
+      account.subjects.Claim(subject, folder.shown);
+    }
+    if (config == nullptr || settings.is_in_memory) return;
+    const int64_t needed = std::max<int64_t>(settings.max_bytes, 1);
+    const int64_t of_account =
+        config->AccountNamed(folder.account).value_or(AccountConfig()).max_store;
+    if (config->max_file_store.value_or(-1) >= 0 && needed > *config->max_file_store - reserved_) {
+      surroundings.exceeded_limit = "max_file_store";
+    } else if (of_account >= 0 && needed > of_account - account.reserved) {
+      surroundings.exceeded_limit = "the account's max_file";
+    } else if (settings.max_bytes > 0) {
+      reserved_ += std::min(needed, INT64_MAX - reserved_);
+      account.reserved += std::min(needed, INT64_MAX - account.reserved);
+    }
+  }
+
+ private:
+  struct Account {
+    js::SubjectClaims subjects;
+    int64_t reserved = 0;
+  };
+  std::map<std::string, Account> accounts_;
+  int64_t reserved_ = 0;
+};
+
+void CheckStoreDir(const std::set<std::string>& store_dirs, const Request& request,
+                   Findings& findings) {
+  if (!request.config || !request.check_store_dir || store_dirs.size() != 1) return;
+  const ServerConfig& config = *request.config;
+  const std::string& store_dir = *store_dirs.begin();
+  const StoreDirMatch match = MatchStoreDir(config, store_dir);
+  if (match == StoreDirMatch::kSame || !config.refusal.empty() || !config.has_jetstream) return;
+  const bool is_unset = match == StoreDirMatch::kUnset;
+  Finding finding{is_unset ? "store-dir-unset" : "store-dir-differs",
+                  is_unset ? Effect::kHarmless : Effect::kUnpredictable};
+  finding.cause = (is_unset ? "The configuration has no store_dir"
+                            : "The configuration's store_dir is " + config.store_dir) +
+                  ", and this store lies in " + store_dir +
+                  ". A server that does not find the store in its directory starts empty.";
+  finding.advice = "Correct store_dir. If this is a copy of the server's store, add `-sd " +
+                   report::ShellWord(store_dir) + "` to the options after `--`.";
+  findings.push_back(std::move(finding));
+}
+
+// Files that desktops and file systems leave in any directory.
+bool IsLitter(const stores::TreeEntry& entry) {
+  const std::string name = std::filesystem::path(entry.path).filename();
+  return entry.size == 0 || name == ".DS_Store" || name.starts_with("._") || name == "Thumbs.db" ||
+         name == "desktop.ini";
+}
+
+}  // namespace
+
+std::vector<Surroundings> SurveySurroundings(const stores::StoreToRead& store,
+                                             const std::vector<js::StreamFolder>& folders,
+                                             const std::vector<StoredSettings>& settings,
+                                             const Request& request, Findings& findings) {
+  std::set<std::optional<std::string>> nodes;
+  for (const js::StreamFolder& folder : folders) {
+    if (folder.is_raft) nodes.insert(StoreDirOf(store, folder));
+  }
+  const PlaceCheck places(store, request);
+  const ServerConfig* config = request.config ? &*request.config : nullptr;
+  std::map<std::string, LoadedStreams> servers;
+  std::set<std::string> store_dirs;
+  std::vector<Surroundings> all(folders.size());
+  for (size_t i = 0; i < folders.size(); ++i) {
+    if (folders[i].is_raft) continue;
+    const std::optional<std::string> store_dir = StoreDirOf(store, folders[i]);
+    all[i].is_in_cluster = nodes.contains(store_dir);
+    if (auto finding = places.WhyNotFound(folders[i])) {
+      all[i].is_misplaced = true;
+      findings.push_back(std::move(*finding));
+    } else if (store_dir) {
+      store_dirs.insert(*store_dir);
+      // A renamed copy of a stream is not loaded, and so is no rival of its original.
+      if (folders[i].stream != folders[i].name) continue;
+      servers[*store_dir].Load(folders[i], settings[i], config, all[i]);
+    }
+  }
+  CheckStoreDir(store_dirs, request, findings);
+  return all;
+}
+
+void AddOtherFileFindings(const js::StoreLayout& layout, Findings& findings) {
+  const auto add = [&](const js::OtherFile& file, const char* id, Effect effect,
+                       std::string cause) -> Finding& {
+    Finding& finding = findings.emplace_back(Finding{id, effect});
+    finding.file = file.entry.path;
+    finding.folder = file.folder.value_or("");
+    finding.cause = std::move(cause);
+    return finding;
+  };
+  for (const js::OtherFile& file : layout.leftovers) {
+    add(file, "leftover", Effect::kHarmless,
+        "A server removes or ignores the files of " + std::string(js::Describe(*file.leftover)) +
+            ".");
+  }
+  const bool is_store_dir = std::ranges::any_of(
+      layout.folders, [](const js::StreamFolder& it) { return it.path.starts_with("jetstream/"); });
+  for (const js::OtherFile& file : layout.unknown) {
+    const std::string path = "/" + file.entry.path;
+    const bool is_beside = is_store_dir && !path.starts_with("/jetstream/");
+    const bool is_among_streams = file.folder || path.find("/streams/") != std::string::npos ||
+                                  path.find("/_js_/") != std::string::npos;
+    if (file.entry.kind == stores::TreeEntry::Kind::kOther && !is_beside) {
+      add(file, "unread-link", Effect::kNotUnderstood,
+          "This is a symbolic link that leads nowhere or forms a loop, or it is not a regular "
+          "file.")
+          .advice = "Mount the volume that the link leads to, or remove the link.";
+    } else if (is_among_streams && !is_beside && !IsLitter(file.entry)) {
+      add(file, "unknown-file", Effect::kNotUnderstood,
+          "atrest does not know this file, which lies among those of the streams and may hold "
+          "data.")
+          .advice = "If the file does not belong to the store, move it elsewhere.";
+    } else {
+      add(file, "foreign-file", Effect::kHarmless,
+          "This file is not a part of the JetStream store.");
+    }
+  }
+}
+
+Findings StartFindings(const ServerConfig& config, const Release& release) {
+  std::string refusal = config.RefusalBy(release.minor);
+  int64_t room = config.max_file_store.value_or(-1);
+  const bool is_limited = room >= 0 && config.ClusteredBy().empty();
+  for (const auto& [name, account] : config.accounts) {
+    if (!is_limited || !account.has_jetstream || account.max_store <= 0 || room < 0) continue;
+    room -= account.max_store;
+  }
+  if (refusal.empty() && is_limited && room < 0) {
+    refusal = "the storage limits of the accounts add up to more than max_file_store";
+  }
+  if (refusal.empty()) return {};
+  Finding finding{"configuration-refused", Effect::kNoStart};
+  finding.cause = "A server does not start with this configuration: " + refusal + ".";
+  finding.advice = "Correct the configuration.";
+  return {finding};
+}
+
+void AddConfigurationDoubts(const ServerConfig& config, Findings& findings) {
+  if (!config.refusal.empty()) return;
+  if (config.is_operator_mode) {
+    Finding& finding = findings.emplace_back(Finding{"operator-mode", Effect::kUnpredictable});
+    finding.cause =
+        "In operator mode, a stream is served only if the resolver has its account, and the "
+        "account's JWT enables JetStream with sufficient limits. atrest does not read these JWTs.";
+    finding.advice = "Check the accounts yourself, and inspect the store without a configuration.";
+  }
+  if (!config.not_understood.empty()) {
+    Finding& finding = findings.emplace_back(Finding{"unknown-setting", Effect::kUnpredictable});
+    finding.cause = "atrest cannot tell the effect of these settings on the store: " +
+                    Join(config.not_understood) + ".";
+    finding.advice = "Try the configuration on a copy of the store with `atrest rehearse`.";
+  }
+}
+
+}  // namespace atrest::analysis::jetstream

@@ -1,0 +1,46 @@
+// The members of a stream's or a consumer's meta.inf that decide whether a server loads it.
+// Errors: a member that is missing or has another type reads as absent. Threads: values.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "harness/tools/analysis/releases.h"
+
+namespace atrest::analysis::jetstream {
+
+// A limit that is not positive is no limit.
+struct StoredSettings {
+  std::string name = {};
+  bool has_api_level = false;
+  int64_t api_level = 0;             // That a server must have to load it.
+  std::string newest_member = {};    // The member that was introduced last,
+  Release newest_member_since = {};  // and the first release that knows it.
+  std::string unknown_member = {};   // One that no release knows.
+  // For a stream, these two are the limits on its consumers.
+  int64_t max_ack_pending = 0;
+  int64_t inactive_threshold_ns = 0;
+
+  // Of a stream.
+  std::vector<std::string> subjects = {};
+  bool is_in_memory = false;
+  bool has_template = false;
+  int64_t replicas = 1;
+  int64_t max_bytes = 0;
+  int64_t max_consumers = 0;
+  int64_t duplicate_window_ns = 0;
+
+  // Of a consumer.
+  bool is_internal = false;  // The server made it for a mirror or a source.
+  bool is_filtered = false;
+  bool acknowledges_each = false;
+  bool delivers_all = false;
+  int64_t start_sequence = 0;
+  int64_t max_batch = 0;
+};
+
+StoredSettings StreamSettingsOf(const std::string& json);
+StoredSettings ConsumerSettingsOf(const std::string& json);
+
+}  // namespace atrest::analysis::jetstream

@@ -1,0 +1,64 @@
+#include "harness/tools/analysis/tables.h"
+
+#include "harness/base/printable.h"
+#include "harness/base/table.h"
+#include "harness/base/text_parts.h"
+
+namespace atrest::analysis {
+namespace {
+
+using inspect::Align;
+
+std::string ServedText(const StreamOutcome& stream) {
+  const auto text = [](const std::optional<uint64_t>& count) {
+    return count ? std::to_string(*count) : "?";
+  };
+  const std::string first = text(stream.served_at_first_start);
+  const std::string second = text(stream.served_at_second_start);
+  return first == second ? first : first + ", then " + second;
+}
+
+}  // namespace
+
+std::string StreamsTable(const Analysis& analysis) {
+  using std::to_string;
+  inspect::Table table({{"stream"},
+                        {"messages", Align::kRight},
+                        {"deleted", Align::kRight},
+                        {"served", Align::kRight},
+                        {"bytes", Align::kRight},
+                        {"sequences"},
+                        {"from"},
+                        {"to"}});
+  for (const StreamOutcome& it : analysis.streams) {
+    const bool has_any = it.held > 0;
+    const bool is_unknown = it.is_locked && !has_any && it.removed == 0;
+    const auto time = [](int64_t ns) { return ns == 0 ? "" : inspect::Utc(ns); };
+    table.Add({report::Printable(it.name), is_unknown ? "?" : to_string(it.held),
+               is_unknown ? "?" : to_string(it.removed), ServedText(it), to_string(it.stored_bytes),
+               has_any ? to_string(it.first_sequence) + " to " + to_string(it.last_held) : "",
+               time(it.first_ns), time(it.last_ns)});
+  }
+  return table.Print(2);
+}
+
+std::string ConsumersTable(const Analysis& analysis) {
+  inspect::Table table({{"stream"},
+                        {"consumer"},
+                        {"acknowledged", Align::kRight},
+                        {"delivered", Align::kRight},
+                        {"pending", Align::kRight},
+                        {""}});
+  for (const StreamOutcome& stream : analysis.streams) {
+    for (const stores::FoundConsumer& it : stream.consumers) {
+      const auto known = [&](uint64_t value) {
+        return it.remark.empty() ? std::to_string(value) : "";
+      };
+      table.Add({report::Printable(it.stream), report::Printable(it.name), known(it.acknowledged),
+                 known(it.delivered), known(it.pending), it.remark});
+    }
+  }
+  return table.empty() ? "" : "Consumers:\n" + table.Print(2);
+}
+
+}  // namespace atrest::analysis
