@@ -202,6 +202,16 @@ class MoveTargetTest(program.ProgramTest):
         stored = self.client().ask("STREAM.MSG.GET.c", seq=10)["message"]["data"]
         self.assertEqual(payload_of(10), base64.b64decode(stored))
 
+    def test_a_stream_that_begins_late_survives_a_restart(self):
+        self.store.append("late", range(101, 111))
+        self.serve()
+        self.move(0)
+        self.server.stop()
+        self.server.start()
+        info = self.client().ask("STREAM.INFO.late")
+        self.assertNotIn("first_seq", info["config"])
+        self.assertEqual((101, 10), (info["state"]["first_seq"], info["state"]["messages"]))
+
     def test_an_election_is_waited_for(self):
         self.serve()
         refused = []

@@ -272,6 +272,8 @@ Status Mover::MoveChannel(const std::string& name, Plan& plan) {
       return Status();
     }));
   }
+  ATREST_TRY(link_.Do(
+      [&](Connection& connection) { return ForgetFirstSequence(connection, plan.stream.name); }));
   MovedChannel& moved = summary_.channels.emplace_back();
   moved.name = name;
   moved.stream = plan.stream.name;

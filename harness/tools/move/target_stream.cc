@@ -11,6 +11,7 @@ namespace {
 using nlohmann::json;
 
 constexpr int kNamesMax = 100;  // that are tried
+constexpr char kDescriptionStart[] = "NATS Streaming channel ";
 
 Status CheckConfiguration(const json& configuration, const std::string& name,
                           const std::string& channel) {
@@ -100,7 +101,7 @@ Result<std::string> MakeStream(Connection& connection, const NewStream& stream) 
                {"storage", "file"},
                {"discard", stream.max_bytes > 0 ? "new" : "old"},
                {"num_replicas", stream.replicas},
-               {"description", "NATS Streaming channel " + channel}};
+               {"description", kDescriptionStart + channel}};
   if (stream.first > 1) wish["first_seq"] = stream.first;
   if (stream.max_bytes > 0) wish["max_bytes"] = stream.max_bytes;
   const std::string failure = "cannot create a stream for channel " + channel;
@@ -116,6 +117,18 @@ Result<std::string> MakeStream(Connection& connection, const NewStream& stream) 
     if (made.error != kStreamNameInUse) return made.refusal(failure);
   }
   return Status(Code::kInvalid, failure + ": all candidate names are in use");
+}
+
+Status ForgetFirstSequence(Connection& connection, const std::string& stream) {
+  ATREST_ASSIGN(const Answered info, AskApi(connection, "STREAM.INFO." + stream));
+  if (!info.ok()) return info.refusal("stream " + stream);
+  json configuration = PartOf(info.body, "config");
+  const bool is_ours = TextOf(configuration, "description").starts_with(kDescriptionStart);
+  if (!is_ours || NumberOf(configuration, "first_seq") == 0) return Status();
+  configuration.erase("first_seq");
+  ATREST_ASSIGN(const Answered updated,
+                AskApi(connection, "STREAM.UPDATE." + stream, configuration));
+  return updated.ok() ? Status() : updated.refusal("stream " + stream);
 }
 
 }  // namespace atrest::moving

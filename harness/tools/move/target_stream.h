@@ -61,4 +61,8 @@ struct NewStream {
 // Returns the name that the stream got.
 Result<std::string> MakeStream(Connection& connection, const NewStream& stream);
 
+// Removes first_seq from the configuration of a stream that a move has created. nats-server 2.10.0
+// to 2.10.27, 2.11.0 and 2.11.1 purge a stream at every start while it begins at its first_seq.
+Status ForgetFirstSequence(Connection& connection, const std::string& stream);
+
 }  // namespace atrest::moving
