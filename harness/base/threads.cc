@@ -30,4 +30,22 @@ void ParallelFor(size_t count, size_t threads, const std::function<void(size_t)>
   take_all();
 }
 
+struct BackgroundWork::Thread {
+  std::jthread running;
+};
+
+BackgroundWork::BackgroundWork() = default;
+BackgroundWork::~BackgroundWork() = default;
+
+void BackgroundWork::Start(const std::function<void()>& work) {
+  Wait();
+  try {
+    thread_ = std::make_unique<Thread>(Thread{std::jthread(work)});
+  } catch (const std::system_error&) {
+    work();
+  }
+}
+
+void BackgroundWork::Wait() { thread_.reset(); }
+
 }  // namespace atrest

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <memory>
 
 namespace atrest {
 
@@ -11,5 +12,20 @@ size_t Processors();
 
 // Calls WORK with each number below COUNT, on at most THREADS threads, the caller's among them.
 void ParallelFor(size_t count, size_t threads, const std::function<void(size_t)>& work);
+
+// One piece of work at a time that runs beside its owner, or at once if the system gives no thread.
+class BackgroundWork {
+ public:
+  BackgroundWork();
+  ~BackgroundWork();  // Waits.
+
+  // Waits for the previous work first.
+  void Start(const std::function<void()>& work);
+  void Wait();
+
+ private:
+  struct Thread;
+  std::unique_ptr<Thread> thread_;
+};
 
 }  // namespace atrest

@@ -7,6 +7,7 @@
 
 #include "harness/base/print_json.h"
 #include "harness/base/text_parts.h"
+#include "harness/base/threads.h"
 #include "harness/stores/base64.h"
 #include "harness/tools/export/file_names.h"
 #include "reference/base/utf8.h"
@@ -32,26 +33,6 @@ bool IsText(std::string_view bytes) {
 
 std::string Line(const Json& line) { return JsonText(line) + "\n"; }
 
-// BYTES as text, if they are, under NAME, else in base64 under "NAME_base64".
-void AddBytes(const std::string& name, std::string_view bytes, Json& line) {
-  if (IsText(bytes)) {
-    line[name] = bytes;
-  } else {
-    line[name + "_base64"] = stores::ToBase64(AsBytes(bytes));
-  }
-}
-
-Json HeadOf(const ExportedMessage& message) {
-  Json line = {{"channel", ReplaceBadUtf8(message.channel)},
-               {"sequence", message.sequence},
-               {"time", inspect::Utc(message.timestamp_ns)}};
-  if (message.subject != message.channel) line["subject"] = ReplaceBadUtf8(message.subject);
-  if (!message.reply.empty()) line["reply"] = ReplaceBadUtf8(message.reply);
-  if (message.is_sealed) line["sealed"] = true;
-  if (!message.header.empty()) AddBytes("header", AsText(message.header), line);
-  return line;
-}
-
 std::string LineOf(const Unreadable& unreadable) {
   Json line = {{"channel", ReplaceBadUtf8(unreadable.channel)}};
   if (unreadable.sequence != 0) line["sequence"] = unreadable.sequence;
@@ -74,32 +55,100 @@ void AppendEscaped(std::string_view text, std::string& to) {
   }
 }
 
-// The payload goes past the library's printer, which would take most of an export's time.
-std::string LineOf(const ExportedMessage& message) {
-  std::string line = JsonText(HeadOf(message));
-  line.back() = ',';
-  if (IsText(AsText(message.payload))) {
-    line += R"("payload":")";
-    AppendEscaped(AsText(message.payload), line);
+// Appends the member NAME, whose value is text unless the library has to escape it.
+void AppendText(std::string_view name, std::string_view text, std::string& to) {
+  to.append("\"").append(name).append("\":");
+  if (IsText(text)) {
+    to += '"';
+    AppendEscaped(text, to);
+    to += '"';
   } else {
-    line += R"("payload_base64":")" + stores::ToBase64(message.payload);
+    to += JsonText(Json(ReplaceBadUtf8(text)));
   }
-  line += '"';
-  if (!message.doubt.empty()) line += ",\"doubt\":" + JsonText(Json(message.doubt));
-  line += "}\n";
-  return line;
+  to += ',';
 }
 
-// Printing takes longer than reading and decrypting, so the workers share it, a batch at a time.
+void AppendBytes(std::string_view name, ByteView bytes, std::string& to) {
+  to.append("\"").append(name);
+  if (IsText(AsText(bytes))) {
+    to += "\":\"";
+    AppendEscaped(AsText(bytes), to);
+  } else {
+    to.append("_base64\":\"").append(stores::ToBase64(bytes));
+  }
+  to += "\",";
+}
+
+// The library's printer would take most of an export's time. PAYLOAD_FILE replaces the payload.
+void AppendLine(const ExportedMessage& message, std::string_view payload_file, std::string& to) {
+  to += '{';
+  AppendText("channel", message.channel, to);
+  to.append("\"sequence\":").append(std::to_string(message.sequence));
+  to.append(",\"time\":\"").append(inspect::Utc(message.timestamp_ns)).append("\",");
+  if (message.subject != message.channel) AppendText("subject", message.subject, to);
+  if (!message.reply.empty()) AppendText("reply", message.reply, to);
+  if (message.is_sealed) to += "\"sealed\":true,";
+  if (!message.header.empty()) AppendBytes("header", message.header, to);
+  if (payload_file.empty()) {
+    AppendBytes("payload", message.payload, to);
+  } else {
+    AppendText("payload_file", payload_file, to);
+  }
+  if (!message.doubt.empty()) AppendText("doubt", message.doubt, to);
+  to.back() = '}';
+  to += '\n';
+}
+
+// Messages together with the memory that their views refer to.
+class Batch {
+ public:
+  static constexpr size_t kFullBytes = 2 << 20;
+
+  // Whether MESSAGE can be added without moving the bytes of the others.
+  bool Fits(const ExportedMessage& message) const {
+    return messages_.empty() || size() + SizeOf(message) <= kFullBytes;
+  }
+  void Add(const ExportedMessage& message) {
+    if (messages_.empty()) bytes_.reserve(std::max(kFullBytes, SizeOf(message)));
+    ExportedMessage& copy = messages_.emplace_back(message);
+    for (std::string_view* text : {&copy.channel, &copy.subject, &copy.reply, &copy.doubt})
+      *text = AsText(Keep(AsBytes(*text)));
+    copy.header = Keep(message.header);
+    copy.payload = Keep(message.payload);
+  }
+  void Clear() {
+    messages_.clear();
+    bytes_.clear();
+  }
+
+  const std::vector<ExportedMessage>& messages() const { return messages_; }
+  size_t size() const { return bytes_.size() + messages_.size() * sizeof(ExportedMessage); }
+
+ private:
+  static size_t SizeOf(const ExportedMessage& message) {
+    return message.channel.size() + message.subject.size() + message.reply.size() +
+           message.doubt.size() + message.header.size() + message.payload.size();
+  }
+  ByteView Keep(ByteView bytes) {
+    Append(bytes_, bytes);
+    return ByteView(bytes_).last(bytes.size());
+  }
+
+  std::vector<ExportedMessage> messages_;
+  Bytes bytes_;
+};
+
+// Printing and writing take longer than reading and decrypting. The workers print one batch while
+// the caller fills the next.
 class JsonLines : public Sink {
  public:
   JsonLines(std::unique_ptr<Output> output, stores::Workers workers)
       : output_(std::move(output)), workers_(std::move(workers)) {}
 
   Status Write(const ExportedMessage& message) override {
-    batch_.emplace_back(message);
-    batch_bytes_ += sizeof(Copy) + message.payload.size() + message.header.size();
-    return batch_bytes_ < kBatchBytes ? Status() : Flush();
+    if (!filling_.Fits(message)) ATREST_TRY(StartPrinting());
+    filling_.Add(message);
+    return Status();
   }
   Status Write(const Unreadable& unreadable) override {
     ATREST_TRY(Flush());
@@ -111,54 +160,48 @@ class JsonLines : public Sink {
   }
 
  private:
-  static constexpr size_t kBatchBytes = 2 << 20;
   static constexpr size_t kPartBytes = 64 << 10;  // what a worker takes at a time
 
-  // A message together with the memory that its views refer to.
-  class Copy {
-   public:
-    explicit Copy(const ExportedMessage& message) : message_(message) {
-      bytes_.reserve(message.channel.size() + message.subject.size() + message.reply.size() +
-                     message.doubt.size() + message.header.size() + message.payload.size());
-      for (std::string_view* text :
-           {&message_.channel, &message_.subject, &message_.reply, &message_.doubt})
-        *text = AsText(Keep(AsBytes(*text)));
-      message_.header = Keep(message.header);
-      message_.payload = Keep(message.payload);
-    }
-    // Moving a vector keeps its memory in place; copying would leave the views behind.
-    Copy(Copy&&) = default;
+  Status AwaitPrinting() {
+    printer_.Wait();
+    return printed_;
+  }
 
-    const ExportedMessage& View() const { return message_; }
-
-   private:
-    ByteView Keep(ByteView bytes) {
-      Append(bytes_, bytes);
-      return ByteView(bytes_).last(bytes.size());
-    }
-
-    ExportedMessage message_;
-    Bytes bytes_;
-  };
+  Status StartPrinting() {
+    ATREST_TRY(AwaitPrinting());
+    std::swap(filling_, printing_);
+    if (workers_.threads == 1) return Print();
+    printer_.Start([this] { printed_ = Print(); });
+    return Status();
+  }
 
   Status Flush() {
-    parts_.resize(std::exchange(batch_bytes_, 0) / kPartBytes + 1);
-    workers_.ForEach(parts_.size(), [this](size_t part) {
+    ATREST_TRY(AwaitPrinting());
+    std::swap(filling_, printing_);
+    return Print();
+  }
+
+  Status Print() {
+    const std::vector<ExportedMessage>& messages = printing_.messages();
+    parts_.resize(std::min(messages.size(), printing_.size() / kPartBytes + 1));
+    workers_.ForEach(parts_.size(), [&](size_t part) {
       parts_[part].clear();
-      const size_t end = batch_.size() * (part + 1) / parts_.size();
-      for (size_t i = batch_.size() * part / parts_.size(); i < end; ++i)
-        parts_[part] += LineOf(batch_[i].View());
+      const size_t end = messages.size() * (part + 1) / parts_.size();
+      for (size_t i = messages.size() * part / parts_.size(); i < end; ++i)
+        AppendLine(messages[i], "", parts_[part]);
     });
-    batch_.clear();
+    printing_.Clear();
     for (const std::string& part : parts_) ATREST_TRY(output_->Write(part));
     return Status();
   }
 
   std::unique_ptr<Output> output_;
   const stores::Workers workers_;
-  std::vector<Copy> batch_;
-  size_t batch_bytes_ = 0;
+  Batch filling_;
+  Batch printing_;
   std::vector<std::string> parts_;  // kept for their memory
+  Status printed_;
+  BackgroundWork printer_;  // Last, because its destructor waits for Print.
 };
 
 class PayloadFiles : public Sink {
@@ -195,10 +238,9 @@ class PayloadFiles : public Sink {
     }
     while (files_.Exists(channel + "/" + file)) file += "~";
     ATREST_TRY(env::WriteWhole(files_, channel + "/" + file, message.payload));
-    Json line = HeadOf(message);
-    line["payload_file"] = name + "/" + file;
-    if (!message.doubt.empty()) line["doubt"] = message.doubt;
-    return lines_->Write(Line(line));
+    std::string line;
+    AppendLine(message, name + "/" + file, line);
+    return lines_->Write(line);
   }
   Status Write(const Unreadable& unreadable) override { return lines_->Write(LineOf(unreadable)); }
 

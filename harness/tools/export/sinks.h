@@ -1,11 +1,11 @@
 // The forms of an export. JSON lines, one object a message:
 //     {"channel", "sequence", "time", "subject" (if not the channel), "reply" (if there is one),
-//      "payload" (text) or "payload_base64", "doubt" (why it may be damaged)}
+//      "payload" (text) or "payload_base64", "doubt" (why it may be damaged, or is not served)}
 //     {"channel", "sequence", "time", "file", "offset", "error"}
 // The second is what could not be read, without sequence and time where they are not known.
 // Files: FOLDER/CHANNEL/SEQUENCE holds a payload's bytes, and FOLDER/messages.jsonl the lines, with
 // "payload_file" in the place of the payload.
-// Errors: Status of a write. Threads: one.
+// Errors: Status of a write. Threads: one caller; JSON lines are printed by the workers.
 #pragma once
 
 #include <functional>
