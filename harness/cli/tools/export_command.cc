@@ -6,6 +6,8 @@
 #include <cstdio>
 #include <cstring>
 #include <memory>
+#include <optional>
+#include <set>
 
 #include "harness/base/printable.h"
 #include "harness/base/shell_word.h"
@@ -13,11 +15,16 @@
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
+#include "harness/cli/tools/analysis_options.h"
 #include "harness/cli/tools/new_store.h"
+#include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/formats/store_formats.h"
 #include "harness/stores/jetstream/store.h"
+#include "harness/stores/jetstream/store_tree.h"
+#include "harness/tools/analysis/jetstream/analyze.h"
+#include "harness/tools/analysis/report.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/export/export.h"
@@ -35,10 +42,11 @@ constexpr char kExportFooter[] =
     "  atrest export /var/lib/stan --key-file old.key --key-file new.key --files out\n"
     "\n"
     "Exit codes:\n"
-    "  0   The whole store was read.\n"
-    "  1   Some data could not be read or may be damaged. The output has a line with\n"
-    "      an \"error\" or \"doubt\" member for each case, except for symbolic links,\n"
-    "      which the summary names.\n"
+    "  0   The whole store was read. Messages that a server would not serve, such\n"
+    "      as expired ones, are marked with \"doubt\".\n"
+    "  1   Some data is missing, could not be read or may be damaged. The summary\n"
+    "      names each case, and the output has a line with an \"error\" or \"doubt\"\n"
+    "      member for those that concern messages.\n"
     "  3   The store contains no messages.\n"
     "  64  The arguments are wrong: there is no store, or the output already exists.\n"
     "  70  The output could not be written.";
@@ -51,6 +59,7 @@ struct ExportArguments {
   std::string folder;
   std::vector<keys::GivenKey> keys;
   uint32_t crc_polynomial = stores::Checksum::kIeee;
+  std::optional<analysis::Releases> releases;
   stores::Workers workers;
   exporting::ExportOptions options;
 };
@@ -60,11 +69,37 @@ void Say(const std::string& line) {
   std::fprintf(stderr, "%s\n", report::Printable(line, true).c_str());
 }
 
+// Returns nothing for a format that has no analysis.
+std::optional<analysis::Analysis> AnalyzeForExport(const stores::Format* format,
+                                                   const ExportArguments& arguments,
+                                                   const analysis::Question& question) {
+  if (format != &stores::kJetStreamFormat) return std::nullopt;
+  stores::jetstream::StoreTree tree(arguments.directory, {.follow_links = true});
+  const stores::StoreToRead store{tree, ValueOr(tree.List()), PlaceOf(arguments.directory),
+                                  exporting::AllReadings(arguments.keys), arguments.workers};
+  return ValueOr(analysis::jetstream::Analyze(store, {question}));
+}
+
+stores::jetstream::ServerRelease AsServerRelease(const analysis::Release& release) {
+  if (release.major == 2) return {release.minor, release.patch};
+  return {release.major < 2 ? 0 : analysis::kAnyNumber, 0};
+}
+
 std::unique_ptr<stores::Store> OpenStoreToExport(env::FileSystem& files,
-                                                 const ExportArguments& arguments) {
+                                                 const stores::Format* format,
+                                                 const ExportArguments& arguments,
+                                                 const std::optional<analysis::Analysis>& analyzed,
+                                                 int64_t now_ns) {
   const std::string& address = arguments.directory;
-  auto store = stores::OpenStore({address}, {files, exporting::AllReadings(arguments.keys),
-                                             arguments.workers, arguments.crc_polynomial});
+  const stores::OpenOptions options{files, exporting::AllReadings(arguments.keys),
+                                    arguments.workers, arguments.crc_polynomial};
+  if (format == &stores::kJetStreamFormat && analyzed) {
+    const analysis::Releases& releases = analyzed->releases;
+    return ValueOr(stores::jetstream::OpenStoreAs(
+        address, options,
+        {AsServerRelease(releases.first), AsServerRelease(releases.last), now_ns}));
+  }
+  auto store = stores::OpenStore({address, format}, options);
   if (store.status().code() != Code::kUnsupported) return ValueOr(std::move(store));
   const auto folder = ValueOr(diagnosis::Recognise(files, address));
   throw CommandError{ExitCode::kUsage, folder.format != nullptr
@@ -126,6 +161,9 @@ void PrintExported(const exporting::ExportSummary& summary, const std::string& w
     Say("  Wrote " + Counted(summary.doubtful, "message", "messages") +
         " with an invalid checksum, marked with \"doubt\".");
   }
+  for (const auto& [reason, count] : summary.not_served) {
+    Say("  Marked " + Counted(count, "message", "messages") + " with \"doubt\": " + reason + ".");
+  }
   if (summary.replaced > 0) {
     Say("Skipped " + Counted(summary.replaced, "old record", "old records") +
         " that the server later replaced.");
@@ -153,18 +191,50 @@ void PrintNotExported(const exporting::ExportSummary& summary) {
     Say("For details, see the exported lines that have an \"error\" member.");
 }
 
+// Returns the findings that concern the messages of the exported streams, or the store as a whole.
+analysis::Findings FindingsOfExport(const analysis::Analysis& analyzed, stores::Store& store,
+                                    const std::vector<std::string>& channels) {
+  std::set<std::string> skipped;
+  for (const stores::StreamInfo& stream : ValueOr(store.ListStreams())) {
+    const auto is_named = [&](const std::string& channel) {
+      return channel == stream.name || channel == stream.replica_of;
+    };
+    if (!channels.empty() && std::ranges::none_of(channels, is_named)) skipped.insert(stream.name);
+  }
+  analysis::Findings findings = analyzed.findings;
+  std::erase_if(findings, [&](const analysis::Finding& finding) {
+    return !analysis::IsAboutFiles(finding.effect) || !finding.consumer.empty() ||
+           skipped.contains(finding.stream);
+  });
+  return findings;
+}
+
+void MarkUnserved(const analysis::Analysis& analyzed, exporting::ExportOptions& options) {
+  for (const analysis::StreamOutcome& stream : analyzed.streams) {
+    if (stream.served_at_first_start == 0) options.unserved_streams.insert(stream.name);
+  }
+  for (const analysis::Finding& finding : analyzed.findings) {
+    const bool is_lost = finding.effect == analysis::Effect::kDeleted ||
+                         finding.effect == analysis::Effect::kNotServed;
+    if (is_lost && finding.start == 1) options.unserved_files.insert(finding.file);
+  }
+}
+
 ExitCode ExportStore(ExportArguments arguments) {
   ProgressLine progress;
   arguments.workers = AllProcessors(progress, (arguments.out + arguments.folder).empty());
   arguments.options.has_keys = !arguments.keys.empty();
   env::PosixFileSystem files;
-  const auto store = OpenStoreToExport(files, arguments);
+  const stores::Format* format = stores::DetectFormat(files, arguments.directory);
+  const auto question = QuestionAbout(arguments.directory, arguments.keys, arguments.releases);
+  const auto analyzed = AnalyzeForExport(format, arguments, question);
+  const auto store = OpenStoreToExport(files, format, arguments, analyzed, question.now_ns);
+  if (analyzed) MarkUnserved(*analyzed, arguments.options);
   std::string output = arguments.out + arguments.folder;
   while (output.size() > 1 && output.ends_with('/')) output.pop_back();
   if (!output.empty()) RefuseOutWithin(output, arguments.directory);
   const std::vector<std::string> links =
-      SkippedLinks(arguments.directory,
-                   stores::DetectFormat(files, arguments.directory) == &stores::kJetStreamFormat);
+      analyzed ? std::vector<std::string>() : SkippedLinks(arguments.directory, false);
   const std::vector<std::string> channels = ValueOr(exporting::ChannelNames(*store));
   for (std::string& name : arguments.options.channels)
     name = ChannelNamed(name, channels, arguments.directory);
@@ -180,7 +250,12 @@ ExitCode ExportStore(ExportArguments arguments) {
   PrintExported(summary, arguments.out + arguments.folder);
   PrintNotExported(summary);
   for (const std::string& link : links) Say("NOT READ: " + link + ".");
-  if (!links.empty()) return kIncomplete;
+  const analysis::Findings findings =
+      analyzed ? FindingsOfExport(*analyzed, *store, arguments.options.channels)
+               : analysis::Findings();
+  std::fputs(analysis::FindingsText(findings).c_str(), stderr);
+  if (!links.empty() || analysis::AnswerAboutFiles(findings) != analysis::Answer::kSafe)
+    return kIncomplete;
   if (summary.unreadable + summary.damaged + summary.locked_files + summary.doubtful > 0)
     return kIncomplete;
   return summary.written == 0 ? ExitCode::kNothingRun : ExitCode::kAsExpected;
@@ -193,9 +268,11 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
       program.Add("export", "Decrypt the messages of a store and write them as JSON or files");
   auto arguments = std::make_shared<ExportArguments>();
   verb.Take("directory", arguments->directory,
-            "Store directory: the -dir of NATS Streaming, or the store_dir of JetStream")
+            "Store directory: the -dir of NATS Streaming, the store_dir of JetStream, or a "
+            "folder of `nats stream backup`")
       .Required();
   AddKeyOptions(verb, arguments->keys);
+  AddServerVersionOption(verb, arguments->releases);
   const options::Option out = verb.Take(
       "--out", arguments->out,
       "Output file for the JSON lines, which must not exist yet (default: standard output)");

@@ -10,6 +10,7 @@
 #include "harness/cli/tools/analysis_options.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/store_access.h"
+#include "harness/stores/jetstream/store_tree.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
 #include "harness/tools/analysis/jetstream/key_use.h"
 #include "harness/tools/analysis/report.h"
@@ -66,13 +67,18 @@ verdict::ExitCode InspectJetStream(const JetStreamInspection& inspection) {
   if (!inspection.server_options.empty()) {
     request.config = ValueOr(analysis::ReadServerConfig(inspection.server_options));
   }
-  stores::PosixTree tree(directory, {.follow_links = true});
+  stores::jetstream::StoreTree tree(directory, {.follow_links = true});
   const stores::StoreToRead store{
       tree, ValueOr(tree.List()), PlaceOf(directory),
       analysis::jetstream::WithConfiguredKeys(exporting::AllReadings(inspection.keys),
                                               request.config ? &*request.config : nullptr),
       inspection.workers};
-  const analysis::Analysis found = ValueOr(analysis::jetstream::Analyze(store, request));
+  analysis::Analysis found = ValueOr(analysis::jetstream::Analyze(store, request));
+  if (tree.is_backup()) {
+    found.remarks.push_back({"Backup",
+                             "This is a backup, shown as the store that it restores to. Load it "
+                             "with `nats stream restore`, or unpack it with `atrest rescue`."});
+  }
   if (inspection.json) {
     const std::string member = "\"analysis\": " + JsonText(analysis::AnalysisJson(found));
     Must(inspect::PrintStoreAsJson(store, inspection.payloads, member, std::cout));

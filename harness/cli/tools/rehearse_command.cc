@@ -10,6 +10,7 @@
 #include "harness/cli/key_options.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/stores/jetstream/store_tree.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/rehearse/jetstream/plan.h"
@@ -107,6 +108,12 @@ bool AreStoresOfJetstream(const std::vector<std::string>& directories) {
     const bool is_other = folder.kind == diagnosis::FolderKind::kJetStreamStore;
     if (!is_other && folder.kind != diagnosis::FolderKind::kStore)
       throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
+    if (is_other && stores::jetstream::IsBackup(ValueOr(stores::PosixTree(directory).List()))) {
+      throw CommandError{ExitCode::kUsage,
+                         directory +
+                             " is a backup, on which no server can start; unpack it into a "
+                             "store with `atrest rescue` first"};
+    }
     others += is_other ? 1 : 0;
   }
   if (others == 0 || others == directories.size()) return others != 0;

@@ -12,6 +12,7 @@
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/store_access.h"
+#include "harness/stores/jetstream/store_tree.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/rescue/jetstream/rescue.h"
@@ -81,7 +82,7 @@ bool AreOfJetstream(env::FileSystem& files, const RescueArguments& arguments) {
 
 struct OpenedStore {
   explicit OpenedStore(const std::string& directory) : tree(directory) {}
-  stores::PosixTree tree;
+  stores::jetstream::StoreTree tree;
   std::vector<stores::TreeEntry> files;
 };
 

@@ -10,6 +10,7 @@
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/store_access.h"
+#include "harness/stores/jetstream/store_tree.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/common/opener.h"
@@ -70,7 +71,7 @@ ExitCode ResealStore(const ResealArguments& arguments) {
   env::SystemEntropy entropy;
   const std::string& directory = arguments.directory;
   const auto folder = ValueOr(diagnosis::Recognise(files, directory));
-  stores::PosixTree tree(directory);
+  stores::jetstream::StoreTree tree(directory);
   ProgressLine progress;
   // Member by member: g++ 12 destroys a nested aggregate twice where a later initialiser throws.
   reseal::Request request{{tree, {}, PlaceOf(directory), exporting::AllReadings(arguments.keys)}};

@@ -1,5 +1,5 @@
 atrest_library(harness_stores_jetstream
-  SOURCES block.cc block_file.cc config_check.cc
+  SOURCES backup.cc backup_archive.cc store_tree.cc block.cc block_file.cc config_check.cc
           consumer_state.cc index.cc index_check.cc
           leftovers.cc message_fates.cc recovery.cc sequences.cc stream_rules.cc stream_scan.cc
           keyring.cc meta_group.cc named_hash.cc
@@ -9,6 +9,7 @@ atrest_library(harness_stores_jetstream
           stream_operations.cc log_scan.cc
   TESTS block_test.cc recovery_test.cc stream_scan_test.cc config_check_test.cc s2_test.cc
         stream_log_test.cc
+        backup_test.cc
   DEPS harness_base harness_stores reference_base reference_env atrest::highwayhash
        nlohmann_json::nlohmann_json OpenSSL::Crypto
   LABELS codec)

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "harness/base/parse_json.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/stores/jetstream/store_tree.h"
 #include "harness/stores/jetstream/streams.h"
 #include "harness/stores/probe.h"
 #include "reference/base/assign.h"
@@ -182,6 +184,32 @@ class ServedFilter : public MessageVisitor {
   FoundMessage served_;  // Reused for the memory of its strings.
 };
 
+// Joins the progress of the two passes over each stream into that of the whole request.
+class RequestProgress {
+ public:
+  explicit RequestProgress(Workers& workers) : report_(workers.on_progress) {
+    workers.on_progress = [this](size_t done, size_t, uint64_t bytes) {
+      if (done == 0 || done_ >= all_) return;
+      if (done == 1) bytes_of_pass_ = 0;
+      bytes_ += bytes - std::exchange(bytes_of_pass_, bytes);
+      report_(++done_, all_, bytes_);
+    };
+  }
+
+  void Begin(size_t blocks) {
+    all_ = 2 * blocks;
+    done_ = bytes_ = 0;
+    report_(0, all_, 0);
+  }
+
+ private:
+  const std::function<void(size_t, size_t, uint64_t)> report_;
+  size_t all_ = 0;
+  size_t done_ = 0;
+  uint64_t bytes_ = 0;
+  uint64_t bytes_of_pass_ = 0;
+};
+
 int32_t ClampedToInt32(int64_t number) {
   return static_cast<int32_t>(std::clamp<int64_t>(number, 0, INT32_MAX));
 }
@@ -238,6 +266,10 @@ class JetStreamStore : public Store {
   }
 
   Status ReadMessages(const ReadRequest& request, MessageVisitor& visitor) override {
+    size_t blocks = 0;
+    for (const ListedStream& stream : streams_)
+      blocks += request.streams.contains(stream.folder.shown) ? stream.folder.blocks.size() : 0;
+    progress_.Begin(blocks);
     for (const ListedStream& stream : streams_) {
       if (!request.streams.contains(stream.folder.shown)) continue;
       StreamFiles files = ReadStreamFiles(tree_, stream.folder, keyring_);
@@ -269,8 +301,9 @@ class JetStreamStore : public Store {
   }
 
  private:
-  PosixTree tree_;
+  StoreTree tree_;
   StoreToRead store_;
+  RequestProgress progress_{store_.workers};
   Keyring keyring_;
   const AssumedServer server_;
   std::vector<ListedStream> streams_;
@@ -297,7 +330,7 @@ bool IsJetStreamStore(Probe& probe, const std::string& address) {
         }
       }
     }
-    if (IsStore(files)) return true;
+    if (IsStore(files) || IsBackup(files)) return true;
     level = std::move(next);
   }
   return false;

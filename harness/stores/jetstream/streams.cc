@@ -159,7 +159,8 @@ class StreamReader {
 
 // What the replicas of one stream have alike, and no other stream has; "" for a stream that is not
 // replicated, and where nobody can read it.
-std::string IdentityOf(const StreamFolder& folder, const StreamFiles& files, const ClusterNodes& nodes) {
+std::string IdentityOf(const StreamFolder& folder, const StreamFiles& files,
+                       const ClusterNodes& nodes) {
   const auto config = ParseJsonMessage(files.meta.json);
   if (files.meta.json.empty() || !config.ok() || !config.value().is_object()) return "";
   const auto replicas = config.value().find("num_replicas");
@@ -182,7 +183,8 @@ std::map<std::string, std::string> IdentitiesOf(const StoreToRead& store,
   for (const StreamFolder& folder : folders) {
     if (folder.is_raft || folder.shown == folder.called) continue;
     if (!nodes) nodes.emplace(store, folders, keys);
-    const std::string identity = IdentityOf(folder, ReadStreamFiles(store.tree, folder, keys), *nodes);
+    const std::string identity =
+        IdentityOf(folder, ReadStreamFiles(store.tree, folder, keys), *nodes);
     if (!identity.empty()) identities[folder.path] = identity;
   }
   return identities;

@@ -32,7 +32,9 @@ class SequenceMarks {
   std::map<uint64_t, std::array<uint64_t, kWords>> pages_;
 };
 
-std::string_view DoubtAbout(const FoundMessage& message) {
+std::string_view DoubtAbout(const FoundMessage& message, bool is_served) {
+  if (message.is_right && message.why_not_served.empty() && !is_served)
+    return "a server does not serve its stream or file; run atrest inspect to see why";
   if (message.is_right) return message.why_not_served;
   if (message.ciphertext.empty() || message.is_locked()) return "the record's checksum is wrong";
   return "the record's checksum is wrong; its key vouches for the payload, for nothing else";
@@ -52,7 +54,8 @@ class Exporter : public stores::MessageVisitor {
       if (!options_.channels.empty() && !IsRequested(channel)) continue;
       request.streams.insert(stream.name);
       channels.insert(channel);
-      targets_[stream.name] = {channel, is_merged ? &merged_[channel] : nullptr};
+      targets_[stream.name] = {channel, is_merged ? &merged_[channel] : nullptr,
+                               !options_.unserved_streams.contains(stream.name)};
     }
     summary_.channels = channels.size();
     ATREST_TRY(store.ReadMessages(request, *this));
@@ -75,13 +78,14 @@ class Exporter : public stores::MessageVisitor {
     ++summary_.written;
     if (message.is_locked()) ++summary_.sealed;
     if (!message.is_right) ++summary_.doubtful;
-    if (message.is_right && !message.why_not_served.empty())
-      ++summary_.not_served[std::string(message.why_not_served)];
+    const std::string_view doubt =
+        DoubtAbout(message, target.is_served && !options_.unserved_files.contains(message.file));
+    if (message.is_right && !doubt.empty()) ++summary_.not_served[std::string(doubt)];
     if (message.opened_by != nullptr) ++summary_.opened_by[message.opened_by->name];
     return sink_.Write(ExportedMessage{target.channel, message.sequence, message.timestamp_ns,
                                        message.subject, message.reply, message.header,
-                                       message.payload, message.is_locked(), DoubtAbout(message),
-                                       message.slice, message.offset});
+                                       message.payload, message.is_locked(), doubt, message.slice,
+                                       message.offset});
   }
 
   Status See(const Unread& unread) override {
@@ -100,6 +104,7 @@ class Exporter : public stores::MessageVisitor {
   struct Target {
     std::string channel;
     SequenceMarks* seen = nullptr;  // Shared by the replicas that are merged into the channel.
+    bool is_served = true;
   };
 
   bool IsRequested(const std::string& name) const {

@@ -1,6 +1,6 @@
 // Writes the messages of a store to a sink without a server, even if no server can open the store.
-// It reads in salvage mode, which continues after damage. Deleted messages are left out, but
-// messages that a server's limits have removed are included as long as the store still holds them.
+// It reads in salvage mode, which continues after damage. Removed messages are left out. Those
+// that the reader knows a server will not serve, such as expired ones, are marked with a doubt.
 // Replicas of a stream are merged into one, unless a single replica is requested by its own name.
 // Memory: that of the store's reader, and one bit for each message of a replicated stream.
 // Errors: a Status if the store cannot be read at all or the sink cannot write. Everything else
@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,7 +30,7 @@ struct ExportedMessage {
   ByteView header;
   ByteView payload;
   bool is_sealed = false;  // The payload is ciphertext, because no key decrypts it.
-  std::string_view doubt;  // Why the message may be damaged; empty if it is intact.
+  std::string_view doubt;  // Why the message may be damaged or is not served; usually empty.
   // The place of the record, which distinguishes several records with one sequence.
   uint64_t slice = 0;
   uint64_t offset = 0;
@@ -59,6 +60,9 @@ struct ExportOptions {
   std::vector<std::string> channels;  // Only these; all if empty.
   bool as_stored = false;             // Write payloads that no key decrypts as ciphertext.
   bool has_keys = false;              // Whether the store was opened with any key.
+  // The streams and the files of which a server serves nothing, as FoundMessage names them.
+  std::set<std::string> unserved_streams = {};
+  std::set<std::string> unserved_files = {};
 };
 
 struct ExportSummary {
