@@ -143,9 +143,12 @@ std::string Truth::Loss() const {
 }
 
 bool Truth::IsServedInFull() const {
-  const auto is_delivered = [](const auto& named) { return named.second.undelivered == 0; };
+  const auto is_sound = [](const auto& named) {
+    return named.second.undelivered == 0 && !named.second.has_consumer_ahead;
+  };
   return Since(source.first).empty() && unserved.empty() && source.at_second.empty() &&
-         source.at_third.empty() && std::ranges::all_of(source.first.streams, is_delivered);
+         source.at_third.empty() && std::ranges::all_of(before.streams, is_sound) &&
+         std::ranges::all_of(source.first.streams, is_sound);
 }
 
 Disagreements JudgeInspect(const Truth& truth, const Answer& answer) {

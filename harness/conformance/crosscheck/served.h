@@ -40,6 +40,7 @@ struct Stream {
   bool is_async = false;     // Messages are acknowledged before they are written.
   bool is_queue = false;     // Messages are removed when consumers no longer need them.
   bool is_moving = false;    // It changed while it was being read.
+  bool has_consumer_ahead = false;  // A consumer has delivered sequences beyond the last one.
 };
 
 struct Served {

@@ -20,6 +20,8 @@ using scenario::Step;
 
 constexpr uint64_t kDamagedPercent = 30;
 constexpr uint64_t kKnownDefectsPercent = 50;
+constexpr uint64_t kLargePercent = 10;
+constexpr uint64_t kMessagesPerStep = 3;
 constexpr char kVersionPrefix[] = "nats-server: v";
 
 generate::Release NumbersOf(const Servers::Release& release) {
@@ -135,6 +137,12 @@ Trial MakeTrial(Family family, uint64_t seed, size_t steps, const Servers& serve
     options.cluster = family == Family::kCluster;
     options.known_defects = random.Below(100) < kKnownDefectsPercent;
     options.known_leaks = true;
+    options.messages = kMessagesPerStep * steps;
+    // Every store is read some twenty times, so large ones are kept rare.
+    if (random.Below(100) >= kLargePercent)
+      options.features.erase(generate::Feature::kLargePayloads);
+    // A cluster does not start again after a key change, so its history would end there.
+    if (options.cluster) options.features.erase(generate::Feature::kKeyChanges);
     options.server = NumbersOf(servers.releases[trial.release]);
     if (trial.older != trial.release)
       options.older_server = NumbersOf(servers.releases[trial.older]);

@@ -4,6 +4,8 @@
 #include <filesystem>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <optional>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -13,6 +15,7 @@
 #include "harness/drivers/jetstream/configuration.h"
 #include "harness/drivers/jetstream/driver.h"
 #include "harness/drivers/jetstream/logins.h"
+#include "harness/stores/base64.h"
 #include "reference/base/assign.h"
 
 namespace atrest::crosscheck {
@@ -51,17 +54,27 @@ int64_t LifetimeOf(const client::StreamMessage& message, const json& config) {
   return age_ns == 0 ? -1 : static_cast<int64_t>(age_ns / kNsPerSecond);
 }
 
-// Returns the sequence of the message in `answer`, or 0 if it has none.
-uint64_t AddMessage(const std::string& answer, const json& config, Stream& stream) {
+// Removes the base64 text of the payload from `answer`, because parsing it as JSON is slow.
+std::string TakePayload(std::string& answer) {
+  constexpr std::string_view kMember = R"("data":")";
+  const size_t member = answer.find(kMember);
+  if (member == std::string::npos) return "";
+  const size_t begin = member + kMember.size();
+  std::string payload = answer.substr(begin, answer.find('"', begin) - begin);
+  answer.erase(begin, payload.size());
+  return payload;
+}
+
+void AddMessage(std::string& answer, const json& config, Stream& stream) {
+  const std::optional<Bytes> payload = stores::FromBase64(TakePayload(answer));
   const client::Answered answered = client::ReadAnswer(answer);
   const auto stored = answered.ok() ? client::MessageIn(answered.body) : std::nullopt;
-  if (!stored) return 0;
-  Message message{Digest(stored->payload), EnvelopeOf(stored->subject, stored->headers),
+  if (!stored || !payload) return;
+  Message message{Digest(AsText(*payload)), EnvelopeOf(stored->subject, stored->headers),
                   ParseTime(TextOf(PartOf(answered.body, "message"), "time"))};
   if (const int64_t lifetime = LifetimeOf(*stored, config); lifetime >= 0)
     message.expires_s = message.time_ns / static_cast<int64_t>(kNsPerSecond) + lifetime;
   stream.messages[stored->sequence] = std::move(message);
-  return stored->sequence;
 }
 
 Status ReadMessages(Connection& connection, const json& info, Stream& stream) {
@@ -75,8 +88,8 @@ Status ReadMessages(Connection& connection, const json& info, Stream& stream) {
     std::vector<std::string> requests;
     for (; next < end && requests.size() < kRequestsInFlight; ++next)
       requests.push_back(R"({"seq":)" + std::to_string(next) + "}");
-    ATREST_ASSIGN(const auto answers, connection.AskAll(subject, requests));
-    for (const std::string& answer : answers) AddMessage(answer, config, stream);
+    ATREST_ASSIGN(auto answers, connection.AskAll(subject, requests));
+    for (std::string& answer : answers) AddMessage(answer, config, stream);
   }
   stream.undelivered = state.messages - std::min<uint64_t>(state.messages, stream.messages.size());
   return {};
@@ -99,6 +112,8 @@ Status ReadConsumers(Connection& connection, const std::string& name, Stream& st
     if (PartOf(config, "mem_storage") == true || (threshold != 0 && threshold < kLastingConsumerNs))
       continue;
     const json& delivered = PartOf(info, "delivered");
+    if (NumberOf(delivered, "consumer_seq") != 0 && NumberOf(delivered, "stream_seq") > stream.last)
+      stream.has_consumer_ahead = true;
     stream.consumers[TextOf(info, "name")] =
         std::to_string(NumberOf(delivered, "consumer_seq")) + " deliveries, " +
         std::to_string(NumberOf(info, "num_ack_pending")) + " unacknowledged, " +
