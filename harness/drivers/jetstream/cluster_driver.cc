@@ -76,6 +76,10 @@ bool MovesLeaders(const Step&) {
 
 TargetFile AsNode(TargetFile target) {
   target.ready_line = kReady;
+  // At its start, release 2.10 can read its system account before it has stored it. The node's Raft
+  // messages then reach nobody. With one thread, the server almost never loses that race.
+  if (!target.program.empty() && VersionOf(target).find(" v2.10.") != std::string::npos)
+    target.environment.try_emplace("GOMAXPROCS", "1");
   return target;
 }
 
@@ -102,8 +106,8 @@ JetstreamClusterDriver::JetstreamClusterDriver(TargetFile target, const std::str
                                                const std::string& directory, int patience)
     : ServerNodes(kAlone, kStuck, directory.empty() ? scratch.path() + "/nodes" : directory,
                   patience),
-      target_(AsNode(std::move(target))),
-      older_(WithProgram(target_, older)),
+      target_(AsNode(target)),
+      older_(AsNode(WithProgram(std::move(target), older))),
       scratch_(std::move(scratch)),
       clients_(target_.answer_max * patience),
       poller_(kLookMax * patience),
@@ -302,8 +306,7 @@ bool JetstreamClusterDriver::Settle() {
   return Unsettled().empty();
 }
 
-// In release 2.10, the Raft messages of a node sometimes reach nobody from its start on. The leader
-// then never counts it as a peer.
+// The leader never counts a node as a peer if its Raft messages reach nobody; see AsNode.
 void JetstreamClusterDriver::RestartFollowers() {
   NoteDisturbance("the leader did not find all nodes, so the followers were restarted");
   const auto leader = Leader();
