@@ -15,7 +15,7 @@ import sys
 import unittest
 
 import program
-from jetstream_client import SERVER as NATS_SERVER, free_port, golden_stores
+from jetstream_client import SERVER as NATS_SERVER, Client, Server, free_port, golden_stores
 from program import ROOT, contents, wait_until
 
 JETSTREAM = ROOT / "fixtures/jetstream"
@@ -48,7 +48,7 @@ class JetstreamTest(RehearsalTest):
         return self.write("planned.conf", "port: 4222\nhttp: 8222\n" + text)
 
     def planned(self, code, store, section, *arguments):
-        config = self.configured("jetstream { store_dir: /elsewhere, " + section + " }")
+        config = self.configured("jetstream { " + section + " }")
         return self.rehearsed(code, golden_stores() / store / "store", NATS_SERVER, "--config",
                               config, *arguments)
 
@@ -102,6 +102,48 @@ class JetstreamTest(RehearsalTest):
         report = self.planned(2, "plain", "key: k, cipher: rot13")
         self.assertIn('Unknown cipher type: "rot13"', report["refusal"])
 
+    def test_a_refused_configuration_is_not_blamed_on_the_key(self):
+        config = self.configured(f"jetstream {{ key: {KEY} }}\nmax_payload: 8MB\nmax_pending: 2MB")
+        report = self.rehearsed(2, golden_stores() / "aes/store", NATS_SERVER, "--config", config)
+        self.assertIn("max_pending", report["refusal"])
+        self.assertIn("rejects its configuration", report["cause"]["evidence"])
+
+    def test_another_store_directory_is_unknown(self):
+        report = self.planned(1, "plain", "store_dir: /elsewhere")
+        self.assertEqual("unknown", report["answer"])
+
+    def test_a_linked_stream_is_rehearsed_on_a_copy_of_its_target(self):
+        store, other = self.folder / "store", self.folder / "other disk"
+        shutil.copytree(golden_stores() / "plain/store", store)
+        (store / "jetstream/$G/streams/ORDERS").rename(other)
+        (store / "jetstream/$G/streams/ORDERS").symlink_to(other)
+        before = contents(other)
+        self.assertEqual(13, self.rehearsed(0, store, NATS_SERVER)["messages"])
+        self.assertEqual(before, contents(other))
+
+    def test_reading_changes_no_kind_of_stream(self):
+        kinds = {"LIMITS": {}, "WORK": {"retention": "workqueue"}, "FULL": {"max_consumers": 1},
+                 "INTEREST": {"retention": "interest"}, "SEALED": {}}
+        server = Server(self.folder)
+        self.addCleanup(server.stop)
+        with contextlib.closing(Client(server.port)) as client:
+            for name, more in kinds.items():
+                config = {"name": name, "subjects": [f"{name}.>"], **more}
+                client.ask(f"STREAM.CREATE.{name}", **config)
+                client.ask(f"CONSUMER.DURABLE.CREATE.{name}.C", stream_name=name,
+                           config={"durable_name": "C", "ack_policy": "explicit"})
+                # Enough bytes for the server's flow control.
+                for number in range(150):
+                    client.publish(f"{name}.{number}", bytes([number]) * 20000, "answer")
+                    client.next()
+            self.assertNotIn("error", client.ask("STREAM.UPDATE.SEALED", **config, sealed=True))
+        server.stop()
+        report = self.rehearsed(0, self.folder / "target", NATS_SERVER, "--config",
+                                server.configuration)
+        self.assertEqual([(150, 0)] * len(kinds),
+                         [(it["messages"], it["removed_by_its_rules"]["count"])
+                          for it in report["streams"]])
+
     def test_accounts_that_the_store_does_not_have(self):
         config = self.configured("jetstream: enabled\naccounts { NEW { jetstream: enabled } }")
         report = self.rehearsed(1, JETSTREAM / "2.9.10/plain/store", NATS_SERVER, "--config",
@@ -122,7 +164,9 @@ class JetstreamTest(RehearsalTest):
             config = self.write(node, f"jetstream {{}}\nserver_name: new-{node}")
             arguments += [golden_stores() / "cluster-plain/store" / node, "--config", config,
                           "--node", node]
-        self.assertIn("renamed nodes", self.ended(64, *arguments).stderr)
+        report = json.loads(self.ended(1, *arguments, "--json").stdout)
+        self.assertEqual("not_safe", report["answer"])
+        self.assertIn("renamed-nodes", [finding["id"] for finding in report["findings"]])
 
     def test_a_cluster_that_does_not_list_its_streams_at_first(self):
         first, *others = sorted((golden_stores() / "cluster-aes/store").iterdir())
@@ -148,8 +192,8 @@ class StanTest(RehearsalTest):
 
     def test_the_same_key(self):
         report = self.opened(0, "aes", "-encrypt", "-encryption_key",
-                             "correct horse battery staple", "-dir", "/elsewhere", "-p", "4222",
-                             "-m", "8222")
+                             "correct horse battery staple", "-store", "file", "-dir",
+                             STAN / "aes/store", "-p", "4222", "-m", "8222")
         self.assertTrue(report["safe"])
 
     def test_no_encryption_delivers_what_nobody_can_read(self):

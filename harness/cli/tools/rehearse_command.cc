@@ -8,6 +8,8 @@
 #include "harness/base/printable.h"
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
+#include "harness/cli/progress_line.h"
+#include "harness/cli/tools/analysis_options.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/server_words.h"
 #include "harness/stores/jetstream/store_tree.h"
@@ -17,6 +19,7 @@
 #include "harness/tools/rehearse/rehearsal.h"
 #include "harness/tools/rehearse/rehearsal_report.h"
 #include "harness/tools/rehearse/stan/plan.h"
+#include "harness/tools/rehearse/store_copies.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -33,7 +36,8 @@ constexpr char kRehearseFooter[] =
     "\n"
     "The store is never modified. The server runs on a copy in TMPDIR and listens\n"
     "only on the loopback interface. Settings that would contact other servers, run\n"
-    "a script or write outside the copy are left out.\n"
+    "a script or write outside the copy are left out. If such a setting could\n"
+    "matter, or the planned store directory is not this store, the answer is unknown.\n"
     "\n"
     "If you plan to change the key, pass the current key with --key-file. atrest\n"
     "needs it to count the messages that would be lost and to confirm the cause.\n"
@@ -73,8 +77,8 @@ bool IsFolder(const std::filesystem::path& path) {
 rehearse::StoreCopies::Wanted JetstreamStore(const std::string& given) {
   std::error_code error;
   const std::filesystem::path path = std::filesystem::canonical(given, error);
-  if (!error && IsFolder(path / "jetstream")) return {path.string(), ""};
-  if (!error && path.filename() == "jetstream") return {path.string(), "jetstream"};
+  if (!error && IsFolder(path / "jetstream")) return {path / "jetstream", "jetstream", true};
+  if (!error && path.filename() == "jetstream") return {path, "jetstream", true};
   throw CommandError{ExitCode::kUsage, given +
                                            " is only a part of a store; specify the server's "
                                            "store_dir, which contains the directory \"jetstream\""};
@@ -84,19 +88,6 @@ std::string NewPassword() {
   Bytes bytes(kPasswordBytes);
   env::SystemEntropy().Fill(bytes);
   return ToHex(bytes);
-}
-
-// The configuration file that the options of a nats-server name.
-std::string ConfigIn(const std::vector<std::string>& options) {
-  std::string config;
-  for (size_t i = 0; i < options.size(); ++i) {
-    const std::string name =
-        options[i].substr(std::min(options[i].find_first_not_of('-'), options[i].size()));
-    if (name.starts_with("c=") || name.starts_with("config="))
-      config = name.substr(name.find('=') + 1);
-    if ((name == "c" || name == "config") && i + 1 < options.size()) config = options[i + 1];
-  }
-  return config;
 }
 
 // Whether they are JetStream's; else they are NATS Streaming's.
@@ -139,28 +130,26 @@ std::string ConfigOfNode(const RehearseArguments& arguments, size_t node) {
   return configs.empty() ? "" : configs[std::min(node, configs.size() - 1)];
 }
 
-std::unique_ptr<rehearse::Plan> JetstreamPlanOf(const RehearseArguments& arguments) {
+std::unique_ptr<rehearse::Plan> JetstreamPlanOf(const RehearseArguments& arguments,
+                                                const rehearse::Setup& setup) {
   std::vector<rehearse::JetstreamPlan::Node> nodes(arguments.directories.size());
   for (size_t i = 0; i < nodes.size(); ++i) {
-    nodes[i].config_file =
-        arguments.configs.empty() ? ConfigIn(arguments.options) : ConfigOfNode(arguments, i);
+    nodes[i].config_file = ConfigOfNode(arguments, i);
     if (!arguments.nodes.empty()) {
       nodes[i].name = arguments.nodes[i];
     } else if (arguments.configs.size() < nodes.size()) {
       nodes[i].name = std::filesystem::path(PlaceOf(arguments.directories[i])).filename();
     }
   }
-  return ValueOr(rehearse::JetstreamPlan::Make({arguments.server, nodes,
-                                                exporting::AllReadings(arguments.keys),
-                                                NewPassword(), arguments.options}));
+  return ValueOr(rehearse::JetstreamPlan::Make({setup, nodes, NewPassword(), arguments.options}));
 }
 
-std::unique_ptr<rehearse::Plan> StanPlanOf(const RehearseArguments& arguments) {
+std::unique_ptr<rehearse::Plan> StanPlanOf(const RehearseArguments& arguments,
+                                           const rehearse::Setup& setup) {
   std::vector nodes(arguments.directories.size(), arguments.options);
   for (size_t i = 0; i < nodes.size() && !arguments.configs.empty(); ++i)
     nodes[i].insert(nodes[i].end(), {"-sc", ConfigOfNode(arguments, i)});
-  return ValueOr(
-      rehearse::StanPlan::Make({arguments.server, nodes, exporting::AllReadings(arguments.keys)}));
+  return ValueOr(rehearse::StanPlan::Make({setup, nodes}));
 }
 
 rehearse::StoreCopies::Wanted RaftLogIn(const std::string& given) {
@@ -176,21 +165,32 @@ ExitCode RehearseStart(RehearseArguments& arguments) {
   arguments.directories = words.folders;
   arguments.options = words.server;
   const bool is_jetstream = AreStoresOfJetstream(arguments.directories);
+  ProgressLine line;
+  rehearse::Setup setup{arguments.server, exporting::AllReadings(arguments.keys)};
+  setup.workers = AllProcessors(line);
+  setup.progress = [&](uint64_t done, uint64_t all, const char* what) {
+    line.Show(done, all, what);
+  };
   std::vector<rehearse::StoreCopies::Wanted> stores;
   for (const std::string& directory : arguments.directories) {
     stores.push_back(is_jetstream ? JetstreamStore(directory)
                                   : rehearse::StoreCopies::Wanted{PlaceOf(directory), ""});
+    const std::filesystem::path copied = stores.back().from;
+    setup.originals.push_back(is_jetstream ? copied.parent_path() : copied);
+    setup.questions.push_back(QuestionAbout(directory, arguments.keys, std::nullopt));
   }
   CheckCounts(arguments, is_jetstream);
   for (const std::string& log : arguments.raft_logs) stores.push_back(RaftLogIn(log));
-  rehearse::StoreCopies copies(std::move(stores));
-  const auto plan = is_jetstream ? JetstreamPlanOf(arguments) : StanPlanOf(arguments);
-  const auto done = rehearse::Rehearse(copies, *plan);
+  rehearse::StoreCopies copies(std::move(stores), setup.progress);
+  const auto plan = is_jetstream ? JetstreamPlanOf(arguments, setup) : StanPlanOf(arguments, setup);
+  const auto done = rehearse::Rehearse([&] { return copies.Make(); }, *plan);
   const bool is_usage = done.status().code() == Code::kInvalid;
   Must(done.status(), is_usage ? ExitCode::kUsage : ExitCode::kHarnessFailed);
   const rehearse::Rehearsal& rehearsal = done.value();
   std::cout << (arguments.json ? rehearse::ReportJson(rehearsal)
-                               : report::Printable(rehearse::PrintReport(rehearsal), true));
+                               : report::Printable(rehearse::PrintReport(
+                                                       rehearsal, setup.questions.front().commands),
+                                                   true));
   if (!rehearsal.outcome.refusal.empty()) return kNoStart;
   return rehearsal.IsSafe() ? ExitCode::kAsExpected : kNotSafe;
 }

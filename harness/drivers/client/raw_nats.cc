@@ -179,6 +179,12 @@ RawNats::Received RawNats::Read(size_t size, Duration limit) {
   return {std::move(bytes), come == Come::kEnd, come == Come::kLate};
 }
 
+RawNats::Received RawNats::ReadSome(Duration limit) {
+  std::string bytes = std::exchange(unread_, {});
+  const Come come = bytes.empty() ? ReadMore(Clock::now() + limit, bytes) : Come::kMore;
+  return {std::move(bytes), come == Come::kEnd, come == Come::kLate};
+}
+
 Result<std::optional<std::string>> RawNats::Request(const std::string& subject,
                                                     const std::string& payload, Duration limit) {
   std::string bytes =

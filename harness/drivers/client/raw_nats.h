@@ -50,6 +50,8 @@ class RawNats {
   Received ReadUntil(const std::string& text, Duration limit);
   // Likewise, until there are `size` bytes.
   Received Read(size_t size, Duration limit);
+  // Likewise, until there is at least one byte. Returns all that has arrived.
+  Received ReadSome(Duration limit);
 
   // The payload of the reply to one request, nullopt if none came within LIMIT. Only as the first
   // thing said on the connection.

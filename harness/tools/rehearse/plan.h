@@ -6,16 +6,33 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "harness/stores/workers.h"
+#include "harness/tools/analysis/analysis.h"
 #include "harness/tools/rehearse/store_contents.h"
+#include "harness/tools/rehearse/stream_difference.h"
 #include "reference/base/status.h"
 
 namespace atrest::rehearse {
 
 using Folders = std::vector<std::string>;
+
+// Is told how many of ALL units are done. WHAT names the unit: "messages read from the server".
+using Progress = std::function<void(uint64_t done, uint64_t all, const char* what)>;
+
+// What every kind of plan is given.
+struct Setup {
+  std::string program;
+  stores::NamedKeys keys = {};  // The keys that the user gave for the stores.
+  Folders originals = {};       // The stores that were copied, as a server's option names them.
+  std::vector<analysis::Question> questions = {};  // One for each store.
+  stores::Workers workers = {};
+  Progress progress = [](uint64_t, uint64_t, const char*) {};
+};
 
 // One start, and what clients got.
 struct Seen {
@@ -23,13 +40,15 @@ struct Seen {
   // Of a cluster, one for each node that clients may be served by.
   std::vector<Contents> views;
   std::vector<std::string> log;  // warnings and errors, each once, the first ones
-  int64_t now_ns = 0;            // when it was read
+  ReadTime time;
 };
 
 // A setting that is as the store has it, in place of the planned one.
 struct Trial {
   std::string setting;  // "the cipher"
   std::string instead;  // "cipher: aes, which the store has"
+  // The options with which `atrest reseal` makes the planned change; "" if it cannot.
+  std::string reseal_options = {};
 };
 
 inline constexpr char kKeyOnPlaintextStore[] = "the key, which encrypts a store in clear";
@@ -40,6 +59,7 @@ struct Use {
   std::vector<std::string> in_clear;   // what is stored in clear from then on
   std::vector<std::string> destroyed;  // streams whose messages are gone when one creates them
   std::vector<std::string> notes;
+  analysis::Findings findings;
 };
 
 // What the files alone say of the planned settings.
@@ -58,6 +78,10 @@ class Plan {
   virtual std::string server() const = 0;
   // What of its configuration was left out, and all else that has to be known.
   virtual std::vector<std::string> Notes() const = 0;
+  // What the analysis of the stores has found, and the settings that a rehearsal cannot test.
+  virtual analysis::Findings Findings() const = 0;
+  // False if starting the server would show nothing about the plan. A finding says why.
+  virtual bool CanBeStarted() const { return true; }
 
   // Starts the server on COPIES, reads all that clients can, and ends it. TRIAL: of Trials().
   virtual Result<Seen> Start(const Folders& copies, std::optional<size_t> trial) = 0;

@@ -1,9 +1,14 @@
 // Tests how a rehearsal interprets the options and the configuration of the planned server.
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
 #include "harness/tools/analysis/jetstream/config/config_text.h"
 #include "harness/tools/rehearse/jetstream/config.h"
+#include "harness/tools/rehearse/jetstream/consumer_read.h"
+#include "harness/tools/rehearse/jetstream/findings.h"
 #include "harness/tools/rehearse/stan/config.h"
+#include "harness/tools/rehearse/stan/findings.h"
 #include "reference/env/posix_env.h"
 #include "reference/env/temporary_directory.h"
 
@@ -21,9 +26,20 @@ class PlannedSettings : public testing::Test {
   }
 
   std::string ClusteredBy(const std::string& text, const Arguments& options = {}) {
-    JetstreamConfig config = ReadJetstreamConfig(WriteFile("nats.conf", text)).value();
-    ApplyOptions(options, config);
-    return config.ClusteredBy();
+    return JetstreamConfigOf(text, options).planned.ClusteredBy();
+  }
+
+  JetstreamConfig JetstreamConfigOf(const std::string& text, const Arguments& options = {}) {
+    return ReadJetstreamConfig(WriteFile("nats.conf", text), options).value();
+  }
+
+  // The IDs of the findings about a store in this test's directory.
+  template <typename Config, typename Stored>
+  Arguments Untested(const Config& config, const Stored& stored) {
+    Arguments ids;
+    for (const auto& finding : UntestedSettings(config, stored, directory_.path()))
+      ids.push_back(finding.id);
+    return ids;
   }
 
   StanConfig StanConfigOf(const std::string& text, Arguments options = {}) {
@@ -103,6 +119,61 @@ TEST_F(PlannedSettings, TheResolverOfTheCheckedFileUsesTheScratchDirectory) {
       WriteFile("expected.conf",
                 "port: 1\nResolver { type: full, dir: \"" + scratch.path() + "/resolver\" }"));
   EXPECT_EQ(analysis::MembersText(checked.value()), analysis::MembersText(expected.value()));
+}
+
+TEST_F(PlannedSettings, TheRehearsalServerGetsTheLimitsButNoUnusedVariable) {
+  const JetstreamConfig config = JetstreamConfigOf(
+      "max_payload: 2MB\njetstream { ROOM: 1024, max_mem: $ROOM, limits { N: 5, max_ack_pending: "
+      "$N "
+      "} }\naccounts { A { jetstream { M: 7, max_streams: $M } }, S {} }\nsystem_account: S");
+  const Logins logins = LoginsOf(config, {}, "password");
+  EXPECT_FALSE(logins.contains("S"));
+  const std::string text = TextOf(config, {{}, "/copy", 12345}, logins);
+  const analysis::ServerConfig given = JetstreamConfigOf(text).planned;
+  EXPECT_EQ(given.refusal, "");
+  EXPECT_EQ(given.not_understood, Arguments());
+  EXPECT_EQ(given.store_dir, "/copy");
+  EXPECT_EQ(given.max_file_store, 12345);
+  EXPECT_EQ(given.max_payload, 2 << 20);
+  EXPECT_EQ(given.max_ack_pending, 5);
+  EXPECT_EQ(given.accounts.at("A").max_streams, 7);
+  EXPECT_EQ(given.system_account, "S");
+}
+
+TEST_F(PlannedSettings, AReplacedJetstreamSettingIsUnknownWhereItCouldMatter) {
+  std::filesystem::create_directory(directory_.path() + "/jetstream");
+  JetstreamStored stored;
+  stored.largest_message = 2 << 20;
+  const auto untested = [&](const std::string& text, const Arguments& options = {}) {
+    return Untested(JetstreamConfigOf(text, options), stored);
+  };
+  EXPECT_EQ(untested("http: 8222\nmax_pending: 4MB\nno_header_support: true"), Arguments());
+  EXPECT_EQ(untested("max_pending: 1MB"), Arguments{"max-pending-replaced"});
+  EXPECT_EQ(untested("store_dir: /elsewhere"), Arguments{"store-dir-replaced"});
+  EXPECT_EQ(untested("store_dir: /elsewhere", {"-sd", directory_.path()}), Arguments());
+  EXPECT_EQ(untested("of_a_later_release: 1"), Arguments{"settings-left-out"});
+  stored.peers = {"a", "b"};
+  EXPECT_EQ(untested("jetstream {}"), Arguments{"cluster-added"});
+}
+
+TEST_F(PlannedSettings, AReplacedStreamingSettingIsUnknownWhereItCouldMatter) {
+  StanStored stored;
+  const std::string here = "dir: \"" + directory_.path() + "\"\n";
+  EXPECT_EQ(Untested(StanConfigOf(here + "store: FILE\nns: \"nats://n\""), stored), Arguments());
+  EXPECT_EQ(Untested(StanConfigOf(here), stored), Arguments{"store-type-replaced"});
+  EXPECT_EQ(Untested(StanConfigOf("store: file", {"-dir", "/elsewhere"}), stored),
+            Arguments{"store-dir-replaced"});
+  stored.largest_message = 2 << 20;
+  EXPECT_EQ(Untested(StanConfigOf("ns: \"nats://n\""), stored), Arguments{"nats-server-replaced"});
+  EXPECT_EQ(StanConfigOf("max_payload: 100KB\nstreaming { id: a }").max_payload, 100 << 10);
+}
+
+TEST(AckSubjectTest, BothFormsGiveTheSequence) {
+  for (const char* subject : {"$JS.ACK.S.C.1.42.7.1700.3", "$JS.ACK._.HASH.S.C.1.42.7.1700.3"}) {
+    EXPECT_EQ(ParseAckSubject(subject).sequence, 42u);
+    EXPECT_EQ(ParseAckSubject(subject).pending, 3u);
+  }
+  EXPECT_EQ(ParseAckSubject("$JS.ACK.S.C.1").sequence, 0u);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "harness/tools/rehearse/rehearsal.h"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "reference/base/assign.h"
@@ -18,14 +19,17 @@ void Add(std::vector<Difference> differences, size_t start, Outcome& outcome) {
   }
   for (size_t i = 0; i < differences.size(); ++i) {
     if (differences[i].IsBad() && outcome.since[i] == 0) outcome.since[i] = start;
-    if (differences[i].Weight() >= outcome.differences[i].Weight())
-      outcome.differences[i] = std::move(differences[i]);
+    Difference& worst = outcome.differences[i];
+    const bool is_unanswered = worst.is_unanswered || differences[i].is_unanswered;
+    if (differences[i].Weight() >= worst.Weight()) worst = std::move(differences[i]);
+    worst.is_unanswered = is_unanswered;
   }
 }
 
 Result<Outcome> Open(Plan& plan, const Folders& copies, const Contents& stored,
                      std::optional<size_t> trial) {
   Outcome outcome;
+  ReadTime time;
   for (size_t start = 1; start <= kStarts; ++start) {
     ATREST_ASSIGN(Seen seen, plan.Start(copies, trial));
     for (std::string& line : seen.log) {
@@ -37,25 +41,30 @@ Result<Outcome> Open(Plan& plan, const Folders& copies, const Contents& stored,
       outcome.refused_at = start;
       break;
     }
-    for (const Contents& view : seen.views) Add(Compare(stored, view, seen.now_ns), start, outcome);
+    time = {seen.time.now_ns, std::max(time.uptime_ns, seen.time.uptime_ns)};
+    for (const Contents& view : seen.views) {
+      ATREST_ASSIGN(auto differences, Compare(stored, view, time));
+      Add(std::move(differences), start, outcome);
+    }
   }
   return outcome;
 }
 
 // Settings are taken back until one of them explains all.
-Result<Cause> FindCause(StoreCopies& copies, Plan& plan, const Contents& stored,
+Result<Cause> FindCause(const Copier& copy, Plan& plan, const Contents& stored,
                         const Outcome& outcome) {
   Cause cause;
   cause.evidence = plan.Look();
   uint64_t least = outcome.Weight();
   const std::vector<Trial> trials = plan.Trials();
   for (size_t i = 0; i < trials.size(); ++i) {
-    ATREST_ASSIGN(const Folders folders, copies.Make());
+    ATREST_ASSIGN(const Folders folders, copy());
     ATREST_ASSIGN(const Outcome tried, Open(plan, folders, stored, i));
-    if (tried.Weight() >= least) continue;
+    if (tried.Weight() >= least || tried.HasUnanswered()) continue;
     least = tried.Weight();
     cause.setting = trials[i].setting;
     cause.instead = trials[i].instead;
+    cause.reseal_options = trials[i].reseal_options;
     cause.is_whole = !tried.IsBad();
     if (cause.is_whole) break;
   }
@@ -68,6 +77,10 @@ bool Outcome::IsBad() const {
   return !refusal.empty() || std::ranges::any_of(differences, &Difference::IsBad);
 }
 
+bool Outcome::HasUnanswered() const {
+  return std::ranges::any_of(differences, &Difference::is_unanswered);
+}
+
 uint64_t Outcome::Weight() const {
   if (!refusal.empty()) return std::numeric_limits<uint64_t>::max();
   uint64_t weight = 0;
@@ -75,11 +88,7 @@ uint64_t Outcome::Weight() const {
   return weight;
 }
 
-uint64_t Rehearsal::messages() const {
-  uint64_t sum = 0;
-  for (const auto& [name, stream] : stored) sum += stream.messages.size();
-  return sum;
-}
+uint64_t Rehearsal::messages() const { return CountMessages(stored); }
 
 uint64_t Rehearsal::unread() const {
   uint64_t sum = 0;
@@ -87,25 +96,34 @@ uint64_t Rehearsal::unread() const {
   return sum;
 }
 
-bool Rehearsal::IsSafe() const {
-  return !outcome.IsBad() && unread() == 0 && use.in_clear.empty() && use.destroyed.empty();
+analysis::Answer Rehearsal::answer() const {
+  using analysis::Answer;
+  if (outcome.IsBad() || !use.in_clear.empty() || !use.destroyed.empty()) return Answer::kNotSafe;
+  const Answer found = analysis::AnswerOf(findings);
+  const bool is_incomplete = !was_started || unread() > 0 || outcome.HasUnanswered();
+  return found == Answer::kSafe && is_incomplete ? Answer::kUnknown : found;
 }
 
-Result<Rehearsal> Rehearse(StoreCopies& copies, Plan& plan) {
+Result<Rehearsal> Rehearse(const Copier& copy, Plan& plan) {
   Rehearsal rehearsal;
-  ATREST_ASSIGN(const Folders folders, copies.Make());
+  ATREST_ASSIGN(const Folders folders, copy());
   ATREST_ASSIGN(rehearsal.stored, plan.Read(folders));
   rehearsal.server = plan.server();
+  rehearsal.findings = plan.Findings();
+  rehearsal.was_started = plan.CanBeStarted();
+  if (!rehearsal.was_started) return rehearsal;
   ATREST_ASSIGN(rehearsal.outcome, Open(plan, folders, rehearsal.stored, std::nullopt));
-  if (rehearsal.outcome.refusal.empty()) {
+  if (rehearsal.outcome.refusal.empty() && !rehearsal.outcome.HasUnanswered()) {
     std::vector<std::string> absent;
     for (const Difference& difference : rehearsal.outcome.differences) {
       if (difference.is_absent) absent.push_back(difference.stream);
     }
     ATREST_ASSIGN(rehearsal.use, plan.TryUse(folders, absent));
+    for (const analysis::Finding& finding : rehearsal.use.findings)
+      rehearsal.findings.push_back(finding);
   }
   if (rehearsal.outcome.IsBad()) {
-    ATREST_ASSIGN(rehearsal.cause, FindCause(copies, plan, rehearsal.stored, rehearsal.outcome));
+    ATREST_ASSIGN(rehearsal.cause, FindCause(copy, plan, rehearsal.stored, rehearsal.outcome));
   }
   rehearsal.notes = plan.Notes();
   return rehearsal;

@@ -5,12 +5,12 @@
 // Errors: those of copies and plan. Threads: one.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/tools/rehearse/plan.h"
-#include "harness/tools/rehearse/store_copies.h"
 #include "harness/tools/rehearse/stream_difference.h"
 
 namespace atrest::rehearse {
@@ -25,6 +25,7 @@ struct Outcome {
   std::vector<std::string> log;
 
   bool IsBad() const;
+  bool HasUnanswered() const;
   // Worse ones have more.
   uint64_t Weight() const;
 };
@@ -34,6 +35,7 @@ struct Cause {
   std::string instead;   // with which nothing is lost, or less
   bool is_whole = true;  // nothing at all
   Evidence evidence;
+  std::string reseal_options;  // As in Trial.
 };
 
 struct Rehearsal {
@@ -43,14 +45,21 @@ struct Rehearsal {
   std::optional<Cause> cause;  // of a bad outcome
   Use use;
   std::vector<std::string> notes;
+  analysis::Findings findings;
+  bool was_started = true;
 
   uint64_t messages() const;
   // What nobody could read before, so that nobody can say whether it is lost.
   uint64_t unread() const;
-  // All that was stored comes, as it was, and nothing more is in clear than before.
-  bool IsSafe() const;
+  // Safe means that all that was stored is served as it was, that nothing more is in plaintext than
+  // before, and that no finding raises a doubt.
+  analysis::Answer answer() const;
+  bool IsSafe() const { return answer() == analysis::Answer::kSafe; }
 };
 
-Result<Rehearsal> Rehearse(StoreCopies& copies, Plan& plan);
+// Makes new copies of the stores, in place of the previous ones.
+using Copier = std::function<Result<Folders>()>;
+
+Result<Rehearsal> Rehearse(const Copier& copy, Plan& plan);
 
 }  // namespace atrest::rehearse

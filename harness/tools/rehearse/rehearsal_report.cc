@@ -6,6 +6,7 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/print_json.h"
 #include "harness/base/text.h"
+#include "harness/tools/analysis/report.h"
 
 namespace atrest::rehearse {
 namespace {
@@ -58,8 +59,11 @@ std::string WhatIsLost(const Difference& difference) {
         (is_all ? "all " : "") + Counted(difference.lost.count, "message") +
         (is_all ? "" : " of " + to_string(difference.stored) + " (" + difference.lost.Text() + ")");
   }
-  if (difference.is_absent)
-    return (text.empty() ? "the stream" : text) + "; the server does not list the stream";
+  if (difference.is_absent) {
+    return (text.empty() ? "the stream" : text) +
+           (difference.trouble.empty() ? "; the server does not list the stream"
+                                       : "; the server answers: " + difference.trouble);
+  }
   if (!difference.lost_consumers.empty()) {
     const size_t count = difference.lost_consumers.size();
     text += (text.empty() ? "" : "; ") +
@@ -86,6 +90,9 @@ void AddDifferences(const Outcome& outcome, Paragraphs& text) {
       add("a subscriber that starts at the beginning would stall at message " +
           to_string(difference.stalls_at) + " and receive nothing after it");
     }
+  });
+  each("Unknown", [](const Difference& difference, const auto& add) {
+    if (difference.is_unanswered) add("the server did not answer requests about it in time");
   });
   each("Wrong", [](const Difference& difference, const auto& add) {
     if (difference.returned.count > 0) {
@@ -114,6 +121,16 @@ void AddUse(const Use& use, Paragraphs& text) {
     lines.Add("Readable on disk without a key: " + what + ".");
 }
 
+// Whether the analysis or the server itself has said what is wrong.
+bool HasOtherCause(const Rehearsal& rehearsal) {
+  const auto is_offline = [](const Difference& difference) {
+    return difference.is_absent && !difference.trouble.empty();
+  };
+  return !rehearsal.outcome.refusal.empty() ||
+         analysis::AnswerOf(rehearsal.findings) != analysis::Answer::kSafe ||
+         std::ranges::any_of(rehearsal.outcome.differences, is_offline);
+}
+
 void AddCause(const Rehearsal& rehearsal, Paragraphs& text) {
   const Cause& cause = *rehearsal.cause;
   if (!cause.setting.empty()) {
@@ -121,7 +138,7 @@ void AddCause(const Rehearsal& rehearsal, Paragraphs& text) {
                           ". When the rehearsal was repeated " + cause.instead + ", " +
                           (cause.is_whole ? "none of these problems occurred."
                                           : "only some of these problems occurred."));
-  } else if (!cause.evidence.blames_key) {
+  } else if (!cause.evidence.blames_key && !HasOtherCause(rehearsal)) {
     text.Add("Cause",
              "Neither the key nor the cipher is the cause. It may be another setting, the state of "
              "the store, or " +
@@ -132,10 +149,23 @@ void AddCause(const Rehearsal& rehearsal, Paragraphs& text) {
   for (const std::string& line : rehearsal.outcome.log) lines.Add(line);
 }
 
+std::string PreservedText(const Rehearsal& rehearsal) {
+  uint64_t removed = 0;
+  for (const Difference& difference : rehearsal.outcome.differences)
+    removed += difference.passed.count;
+  const bool has_consumers = std::ranges::any_of(
+      rehearsal.stored, [](const auto& stream) { return !stream.second.consumers.empty(); });
+  const std::string preserved = std::string(has_consumers ? " and consumers" : "") +
+                                " are preserved (" +
+                                Counted(rehearsal.messages() - removed, "message") + " in " +
+                                Counted(rehearsal.stored.size(), "stream") + ")";
+  if (removed == 0) return "All messages" + preserved;
+  return "The server REMOVES " + Counted(removed, "message") +
+         " by the streams' own rules, such as max_age. All other messages" + preserved;
+}
+
 std::string ResultOf(const Rehearsal& rehearsal) {
   const Outcome& outcome = rehearsal.outcome;
-  const std::string all = "(" + Counted(rehearsal.messages(), "message") + " in " +
-                          Counted(rehearsal.stored.size(), "stream") + ")";
   if (!outcome.refusal.empty()) {
     return "THE SERVER DOES NOT START" +
            (outcome.refused_at < 2 ? std::string()
@@ -146,16 +176,61 @@ std::string ResultOf(const Rehearsal& rehearsal) {
   if (has_loss) return "NOT SAFE: messages or consumers would be lost.";
   if (outcome.IsBad()) return "NOT SAFE: clients would receive the wrong messages.";
   if (!rehearsal.use.destroyed.empty()) return "NOT SAFE: the server could delete messages.";
+  const analysis::Answer found = analysis::AnswerOf(rehearsal.findings);
+  if (found == analysis::Answer::kNotSafe)
+    return "NOT SAFE: data is missing from the store or at risk, as described below.";
   if (rehearsal.unread() > 0) {
     return "UNKNOWN: parts of the store could not be read before the rehearsal, so atrest cannot "
            "tell whether all messages are preserved.";
   }
   if (!rehearsal.use.in_clear.empty())
-    return "All messages are preserved " + all + ", but some data would be stored in PLAINTEXT.";
-  const bool has_consumers = std::ranges::any_of(
-      rehearsal.stored, [](const auto& stream) { return !stream.second.consumers.empty(); });
-  return std::string(has_consumers ? "All messages and consumers" : "All messages") +
-         " are preserved " + all + ".";
+    return PreservedText(rehearsal) + ", but some data would be stored in PLAINTEXT.";
+  if (!rehearsal.IsSafe())
+    return "UNKNOWN: the rehearsal could not test everything that matters, as described below.";
+  return PreservedText(rehearsal) + ".";
+}
+
+// Harmless leftovers are of no interest here; `inspect` lists them.
+analysis::Findings FindingsToShow(const Rehearsal& rehearsal) {
+  analysis::Findings findings = rehearsal.findings;
+  std::erase_if(findings, [](const analysis::Finding& finding) {
+    return finding.effect == analysis::Effect::kHarmless;
+  });
+  return findings;
+}
+
+void AddResealAdvice(const Rehearsal& rehearsal, const analysis::Commands& commands,
+                     Paragraphs& text) {
+  if (!rehearsal.cause || rehearsal.cause->reseal_options.empty()) return;
+  text.Add("Next",
+           "Let atrest make this change instead of the server, and then rehearse on the result. In "
+           "a cluster, reseal every node.");
+  text.AddLine("Next",
+               "  " + commands.Of("reseal", rehearsal.cause->reseal_options + " --out DIR"));
+}
+
+void AddNotes(const Rehearsal& rehearsal, Paragraphs& text) {
+  Lines notes(text, "Note");
+  for (const auto& [name, stream] : rehearsal.stored) {
+    if (stream.unread > 0) {
+      notes.Add(name + ": " + Counted(stream.unread, "part") + " could not be read. " +
+                stream.unread_why + ".");
+    }
+  }
+  for (const Difference& difference : rehearsal.outcome.differences) {
+    if (difference.passed.count > 0) {
+      notes.Add(
+          difference.stream + ": the stream's own retention rules, such as max_age, removed " +
+          Counted(difference.passed.count, "message") + ". The planned change did not cause this.");
+    }
+    if (difference.added.count > 0) {
+      notes.Add(difference.stream + ": the server itself added " +
+                Counted(difference.added.count, "message") +
+                ", for example from a schedule, a source or its Raft log.");
+    }
+  }
+  for (const std::string& note : rehearsal.use.notes) notes.Add(note);
+  for (const std::string& note : rehearsal.notes) notes.Add(note);
 }
 
 nlohmann::ordered_json DifferenceJson(const Difference& difference, size_t since) {
@@ -172,16 +247,21 @@ nlohmann::ordered_json DifferenceJson(const Difference& difference, size_t since
           {"invented", difference.more},
           {"delivered_sealed", sequences(difference.sealed)},
           {"removed_by_its_rules", sequences(difference.passed)},
+          {"added", sequences(difference.added)},
+          {"answered", !difference.is_unanswered},
           {"lost_consumers", difference.lost_consumers},
           {"wrong_consumers", difference.wrong_consumers}};
 }
 
 }  // namespace
 
-std::string PrintReport(const Rehearsal& rehearsal) {
+std::string PrintReport(const Rehearsal& rehearsal, const analysis::Commands& commands) {
   Paragraphs text;
-  text.Add("Rehearsed", rehearsal.server + " was tested on a copy of the store, with up to " +
-                            to_string(kStarts) + " starts. The original was not modified.");
+  text.Add("Rehearsed",
+           rehearsal.was_started
+               ? rehearsal.server + " was tested on a copy of the store, with up to " +
+                     to_string(kStarts) + " starts. The original was not modified."
+               : rehearsal.server + " was not started, because the plan cannot be reproduced.");
   text.Add("Result", ResultOf(rehearsal));
   AddDifferences(rehearsal.outcome, text);
   for (const std::string& stream : rehearsal.use.destroyed) {
@@ -191,23 +271,10 @@ std::string PrintReport(const Rehearsal& rehearsal) {
   }
   AddUse(rehearsal.use, text);
   if (rehearsal.cause) AddCause(rehearsal, text);
-  Lines notes(text, "Note");
-  for (const auto& [name, stream] : rehearsal.stored) {
-    if (stream.unread > 0) {
-      notes.Add(name + ": " + Counted(stream.unread, "part") + " could not be read. " +
-                stream.unread_why + ".");
-    }
-  }
-  for (const Difference& difference : rehearsal.outcome.differences) {
-    if (difference.passed.count > 0) {
-      notes.Add(
-          difference.stream + ": the stream's own retention rules, such as max_age, removed " +
-          Counted(difference.passed.count, "message") + ". The planned change did not cause this.");
-    }
-  }
-  for (const std::string& note : rehearsal.use.notes) notes.Add(note);
-  for (const std::string& note : rehearsal.notes) notes.Add(note);
-  return text.text();
+  Paragraphs rest;
+  AddResealAdvice(rehearsal, commands, rest);
+  AddNotes(rehearsal, rest);
+  return text.text() + analysis::FindingsText(FindingsToShow(rehearsal)) + rest.text();
 }
 
 std::string ReportJson(const Rehearsal& rehearsal) {
@@ -230,6 +297,8 @@ std::string ReportJson(const Rehearsal& rehearsal) {
                      {"explains_all", rehearsal.cause->is_whole},
                      {"evidence", rehearsal.cause->evidence.text}};
   }
+  json["answer"] = analysis::NameOf(rehearsal.answer());
+  json["findings"] = analysis::FindingsJson(rehearsal.findings);
   json["log"] = rehearsal.outcome.log;
   json["notes"] = rehearsal.notes;
   return JsonText(json, 2) + "\n";

@@ -8,7 +8,7 @@
 
 namespace atrest::rehearse {
 
-std::string PrintReport(const Rehearsal& rehearsal);
+std::string PrintReport(const Rehearsal& rehearsal, const analysis::Commands& commands);
 std::string ReportJson(const Rehearsal& rehearsal);
 
 }  // namespace atrest::rehearse

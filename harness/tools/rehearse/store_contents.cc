@@ -1,8 +1,7 @@
 #include "harness/tools/rehearse/store_contents.h"
 
-#include <algorithm>
-#include <functional>
 #include <tuple>
+#include <utility>
 
 #include "reference/base/assign.h"
 
@@ -14,31 +13,32 @@ class ContentsCollector : public stores::MessageVisitor {
   explicit ContentsCollector(const ContentsOptions& options) : options_(options) {}
 
   // NAME is the name of the stream within the store.
-  void Register(const std::string& name, Stream& stream) { streams_[name] = &stream; }
-  Stream& StreamNamed(const std::string& name) { return *streams_.at(name); }
+  void Register(const std::string& name, Stream& stream) {
+    streams_.try_emplace(name, Collected{&stream, MessageListBuilder(spool_)});
+  }
+  Stream& StreamNamed(const std::string& name) { return *streams_.at(name).stream; }
 
   Status See(const stores::FoundMessage& found) override {
     if (found.kind != stores::FoundKind::kMessage || found.is_deleted) return Status();
     options_.on_message(found);
-    Stream& stream = StreamNamed(found.stream);
+    Collected& collected = streams_.at(found.stream);
     // Of several records with one sequence in a slice, the one that was written last counts.
-    const auto identity = std::tuple(&stream, found.slice, found.sequence);
+    const auto identity = std::tuple(collected.stream, found.slice, found.sequence);
     const bool is_salvage = options_.mode == stores::ReadMode::kSalvage;
     if (is_salvage && identity == last_identity_ && found.offset < last_offset_) return Status();
     last_identity_ = identity;
     last_offset_ = found.offset;
 
-    Message& message = stream.messages.emplace_back();
-    message.sequence = found.sequence;
-    message.ends_ns = found.expires_ns;
-    message.is_known = !found.is_locked();
-    if (message.is_known) {
-      const std::string_view subject = found.subject;
-      message.sum = SumOf(options_.compares_subjects ? subject : std::string_view(),
-                          AsText(found.header), AsText(found.payload));
-    }
-    if (!found.ciphertext.empty()) message.sealed_sum = SumOf("", "", AsText(found.ciphertext));
-    return Status();
+    Message message{found.sequence, kUnknownDigest, found.expires_ns};
+    const std::string_view subject =
+        options_.compares_subjects ? found.subject : std::string_view();
+    if (!found.is_locked())
+      message.digest = DigestOf(subject, AsText(found.header), AsText(found.payload));
+    if (!found.ciphertext.empty())
+      message.ciphertext_digest = ShortDigest(DigestOf("", "", AsText(found.ciphertext)));
+    message.subject_digest = SubjectDigest(subject);
+    collected.messages.Add(message);
+    return spool_->status();
   }
 
   Status See(const stores::Unread& unread) override {
@@ -51,33 +51,38 @@ class ContentsCollector : public stores::MessageVisitor {
     return Status();
   }
 
+  // Merges the collected messages into those that the streams had from other replicas.
+  Status Finish() {
+    for (auto& [name, collected] : streams_) {
+      const MessageList earlier = std::move(collected.stream->messages);
+      MessageListBuilder all(spool_);
+      if (!earlier.empty()) all.Add(earlier);
+      all.Add(collected.messages.Finish());
+      collected.stream->messages = all.Finish();
+      ATREST_TRY(earlier.status());
+    }
+    return spool_->status();
+  }
+
  private:
+  struct Collected {
+    Stream* stream;
+    MessageListBuilder messages;
+  };
+
   const ContentsOptions& options_;
-  std::map<std::string, Stream*> streams_;
+  std::shared_ptr<Spool> spool_ = std::make_shared<Spool>();
+  std::map<std::string, Collected> streams_;
   std::tuple<Stream*, uint64_t, uint64_t> last_identity_;
   uint64_t last_offset_ = 0;
 };
 
 }  // namespace
 
-uint64_t SumOf(std::string_view subject, std::string_view header, std::string_view payload) {
-  constexpr uint64_t kFactor = 0x9e3779b97f4a7c15;
-  const std::hash<std::string_view> hash;
-  uint64_t sum = payload.size();
-  for (const std::string_view part : {subject, header, payload})
-    sum = (sum ^ hash(part)) * kFactor + (sum >> 29);
-  return sum;
-}
-
-void Sort(std::vector<Message>& messages) {
-  std::ranges::stable_sort(messages, {}, &Message::sequence);
-  size_t kept = 0;
-  for (size_t i = 0; i < messages.size(); ++i) {
-    const bool is_last =
-        i + 1 == messages.size() || messages[i + 1].sequence != messages[i].sequence;
-    if (is_last) messages[kept++] = messages[i];
-  }
-  messages.resize(kept);
+uint64_t CountMessages(const Contents& contents) {
+  uint64_t count = 0;
+  for (const auto& [name, stream] : contents) count += stream.messages.size();
+  return count;
 }
 
 Status AddContents(stores::Store& store, const ContentsOptions& options, Contents& contents) {
@@ -89,7 +94,7 @@ Status AddContents(stores::Store& store, const ContentsOptions& options, Content
     request.streams.insert(stream.name);
   }
   ATREST_TRY(store.ReadMessages(request, collector));
-  for (const stores::StreamInfo& stream : streams) Sort(contents[stream.served_as].messages);
+  ATREST_TRY(collector.Finish());
   ATREST_ASSIGN(const stores::ConsumerList list, store.ListConsumers());
   for (const stores::Consumer& consumer : list.consumers)
     AddConsumer(consumer, collector.StreamNamed(consumer.stream));
@@ -100,8 +105,10 @@ Status AddContents(stores::Store& store, const ContentsOptions& options, Content
 void AddConsumer(const stores::Consumer& consumer, Stream& stream) {
   Consumer& known = stream.consumers[consumer.id];
   if (known.is_known && consumer.last_sent <= known.delivered) return;
-  known = {consumer.has_position, consumer.ack_floor, consumer.last_sent,
-           consumer.unacknowledged.size(), consumer.is_temporary};
+  known.is_known = consumer.has_position;
+  known.acknowledged = consumer.ack_floor;
+  known.delivered = consumer.last_sent;
+  known.pending = consumer.unacknowledged.size();
 }
 
 }  // namespace atrest::rehearse

@@ -1,55 +1,65 @@
-// What a store holds for clients, in short: the messages of each stream or channel by sequence, and
-// how far its consumers are. Made from the files before a rehearsal, and again from what a server
-// gives; stream_difference.h compares the two.
-// Memory: 40 bytes a message. Errors: those of the store. Threads: none shared.
+// A summary of what a store holds for clients: the digests of the messages of each stream or
+// channel, and the positions of its consumers. It is made from the files before a rehearsal, and
+// again from what a server serves; stream_difference.h compares the two.
+// Errors: those of the store and of the Spool. Threads: one.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
+#include <optional>
+#include <set>
 #include <string>
-#include <string_view>
-#include <vector>
 
 #include "harness/stores/store.h"
+#include "harness/tools/rehearse/message_list.h"
 
 namespace atrest::rehearse {
 
-struct Message {
-  uint64_t sequence = 0;
-  uint64_t sum = 0;                         // SumOf: equal messages have equal ones
-  int64_t ends_ns = stores::kNeverExpires;  // from then on the stream's own rules may remove it
-  // The same of the bytes on the disk, where they are sealed and their server opens them; else 0.
-  uint64_t sealed_sum = 0;
-  bool is_known = true;  // else no key opened it, and SUM says nothing
-};
-uint64_t SumOf(std::string_view subject, std::string_view header, std::string_view payload);
-
 struct Consumer {
-  bool is_known = false;      // how far it is
-  uint64_t acknowledged = 0;  // all up to this sequence
+  bool is_known = false;      // Whether the position is known.
+  uint64_t acknowledged = 0;  // All messages up to this sequence are acknowledged.
   uint64_t delivered = 0;
-  uint64_t pending = 0;     // delivered and not acknowledged
-  bool is_passing = false;  // servers remove it when nobody uses it
+  uint64_t pending = 0;     // The number of messages that are delivered and not acknowledged.
+  uint64_t deliveries = 0;  // JetStream's count of deliveries; 0 for NATS Streaming.
+  // A server removes the consumer when it has been unused for this long.
+  int64_t idle_limit_ns = stores::kNeverExpires;
+};
+
+// What explains why a stream has changed while the server ran: it stores messages of its own, from
+// schedules, sources or its Raft log, and each of them can remove older ones.
+struct Additions {
+  std::map<uint32_t, uint64_t> by_subject = {};  // Counted only under max_msgs_per_subject.
+  std::set<uint32_t> fired_schedules = {};       // The digests of their subjects.
+  uint64_t oldest_removed_max = 0;               // How many max_msgs or max_bytes can have removed.
 };
 
 struct Stream {
-  std::vector<Message> messages;  // by sequence
+  MessageList messages;
   std::map<std::string, Consumer> consumers;
-  uint64_t unread = 0;  // places in the files that could not be read
-  std::string unread_why;
-  std::string trouble;     // why a server does not give it all, in its words
-  uint64_t more = 0;       // messages that a server counts besides, too far away to be asked for
-  uint64_t stalls_at = 0;  // who reads from the beginning gets nothing from this sequence on
-};
-using Contents = std::map<std::string, Stream>;  // by the name that people use
 
-// By sequence, each once: the last one that was added stands.
-void Sort(std::vector<Message>& messages);
+  // These members describe the files.
+  uint64_t unread = 0;  // The number of places that could not be read.
+  std::string unread_why;
+  // The highest sequence that was ever used, if a server may add messages after it by itself.
+  std::optional<uint64_t> last_used;
+
+  // These members describe what a server serves.
+  std::string trouble;         // Why it does not serve everything, in its own words.
+  bool is_offline = false;     // It lists the stream, but refuses all requests about it.
+  bool is_unanswered = false;  // It did not answer in time, so nothing is known.
+  uint64_t more = 0;           // Messages that it counts, but whose sequences were not found.
+  uint64_t stalls_at = 0;      // A subscriber from the beginning gets nothing from here on.
+  Additions additions;
+};
+using Contents = std::map<std::string, Stream>;  // By StreamInfo::served_as.
+
+uint64_t CountMessages(const Contents& contents);
 
 struct ContentsOptions {
   stores::ReadMode mode = stores::ReadMode::kServed;
-  bool compares_subjects = true;  // Whether the subject is part of Message::sum.
+  bool compares_subjects = true;  // Whether the subject is part of Message::digest.
   // Called with every record that is not a deletion.
   std::function<void(const stores::FoundMessage&)> on_message;
 };

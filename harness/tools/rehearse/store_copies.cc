@@ -10,9 +10,9 @@
 #include <cstring>
 #include <filesystem>
 #include <map>
+#include <set>
 #include <system_error>
 
-#include "harness/stores/file_tree.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rehearse {
@@ -33,6 +33,7 @@ struct FileState {
 struct Listing {
   std::vector<std::string> folders;  // each behind the one that it is in
   std::map<std::string, FileState> files;
+  std::set<std::string> links;  // Those of the folders and files that are symbolic links.
   bool operator==(const Listing&) const = default;
 };
 
@@ -40,21 +41,37 @@ Status Trouble(const std::string& what, const std::string& path, const std::erro
   return Status(Code::kIo, "cannot " + what + " " + path + ": " + error.message());
 }
 
-Result<Listing> ListAll(const std::string& store) {
+Status CheckLink(const fs::directory_entry& link, const StoreCopies::Wanted& store) {
+  const std::string path = link.path().string();
+  if (!store.follows_links) {
+    return {Code::kInvalid, path +
+                                " is a symbolic link, and links are not followed; copy the "
+                                "store with `cp -rL` and use the copy"};
+  }
+  std::error_code error;
+  const std::string target = fs::canonical(path, error).string() + "/";
+  if (error) return {Code::kInvalid, "cannot follow the link " + path + ": " + error.message()};
+  if ((fs::canonical(link.path().parent_path(), error).string() + "/").starts_with(target))
+    return {Code::kInvalid, "the link " + path + " forms a loop"};
+  return {};
+}
+
+Result<Listing> ListAll(const StoreCopies::Wanted& wanted) {
+  const std::string& store = wanted.from;
   Listing listing;
   std::error_code error;
-  fs::recursive_directory_iterator entry(store, error);
+  fs::recursive_directory_iterator entry(store, fs::directory_options::follow_directory_symlink,
+                                         error);
   for (const fs::recursive_directory_iterator end; !error && entry != end; entry.increment(error)) {
     const std::string path = entry->path().string().substr(store.size() + 1);
     std::error_code gone;  // a server may remove files meanwhile
-    if (path == "lost+found" && stores::IsJetStreamStoreDir(store)) {
+    if (path == "lost+found" && ::access(entry->path().c_str(), R_OK) != 0) {
       entry.disable_recursion_pending();
       continue;
     }
     if (entry->is_symlink(gone)) {
-      return Status(Code::kInvalid, entry->path().string() +
-                                        " is a symbolic link, and links are not followed; copy the "
-                                        "store with `cp -rL` and use the copy");
+      ATREST_TRY(CheckLink(*entry, wanted));
+      listing.links.insert(path);
     }
     if (entry->is_directory(gone)) {
       listing.folders.push_back(path);
@@ -131,20 +148,33 @@ bool CanShare(const std::string& store, const Listing& listing, const std::strin
   return is_shared;
 }
 
+// The targets of links are placed in TARGETS, so that a server meets the links as they were.
 Status CopyAll(const std::string& store, const Listing& listing, const std::string& copy,
-               bool shares_blocks) {
+               const std::string& targets, bool shares_blocks, const Progress& progress) {
   std::error_code error;
   fs::create_directories(copy, error);
+  if (!error && !listing.links.empty()) fs::create_directories(targets, error);
+  size_t links = 0;
+  const auto place_of = [&](const std::string& path) {
+    if (!listing.links.contains(path)) return copy + "/" + path;
+    std::string target = fs::absolute(targets).string() + "/" + std::to_string(++links);
+    fs::create_symlink(target, copy + "/" + path, error);
+    return target;
+  };
   for (const std::string& folder : listing.folders) {
-    if (!error) fs::create_directories(copy + "/" + folder, error);
+    const std::string to = error ? "" : place_of(folder);
+    if (!error) fs::create_directories(to, error);
   }
-  if (error) return Trouble("write", copy, error);
+  uint64_t copied = 0;
   for (const auto& [file, state] : listing.files) {
+    progress(copied++, listing.files.size(), "files copied");
     const std::string from = store + "/" + file;
-    const std::string to = copy + "/" + file;
+    const std::string to = error ? "" : place_of(file);
+    if (error) break;
     if (!shares_blocks || !ShareBlocks(from, to)) ATREST_TRY(CopyBytes(from, to));
   }
-  return Status();
+  progress(copied, copied, "files copied");
+  return error ? Trouble("write", copy, error) : Status();
 }
 
 }  // namespace
@@ -181,7 +211,7 @@ Result<std::vector<std::string>> StoreCopies::CopyOnce(bool& has_changed) {
   bytes_ = 0;
   std::vector<bool> shares;
   for (const Wanted& store : stores_) {
-    ATREST_ASSIGN(Listing listing, ListAll(store.from));
+    ATREST_ASSIGN(Listing listing, ListAll(store));
     uint64_t size = 0;
     for (const auto& [path, state] : listing.files) size += state.size;
     shares.push_back(CanShare(store.from, listing, folder_.path()));
@@ -195,8 +225,9 @@ Result<std::vector<std::string>> StoreCopies::CopyOnce(bool& has_changed) {
     const Wanted& store = stores_[i];
     copies.push_back(folder_.path() + "/store" + std::to_string(i + 1));
     const std::string within = store.within.empty() ? "" : "/" + store.within;
-    ATREST_TRY(CopyAll(store.from, listings[i], copies.back() + within, shares[i]));
-    ATREST_ASSIGN(const Listing now, ListAll(store.from));
+    ATREST_TRY(CopyAll(store.from, listings[i], copies.back() + within, copies.back() + "-links",
+                       shares[i], progress_));
+    ATREST_ASSIGN(const Listing now, ListAll(store));
     has_changed = has_changed || !(now == listings[i]);
   }
   return copies;

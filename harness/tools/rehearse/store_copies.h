@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/drivers/process/temporary_folder.h"
+#include "harness/tools/rehearse/plan.h"
 #include "reference/base/status.h"
 
 namespace atrest::rehearse {
@@ -21,8 +22,11 @@ class StoreCopies {
   struct Wanted {
     std::string from;    // a folder
     std::string within;  // where in the copy its contents are to be: "" or "jetstream"
+    // Whether a symbolic link is copied as a link to a copy of its target. Otherwise it is refused.
+    bool follows_links = false;
   };
-  explicit StoreCopies(std::vector<Wanted> stores) : stores_(std::move(stores)) {}
+  StoreCopies(std::vector<Wanted> stores, Progress progress)
+      : stores_(std::move(stores)), progress_(std::move(progress)) {}
 
   // New ones, in place of the last: a folder for each store. They lie in the folder for temporary
   // files.
@@ -36,6 +40,7 @@ class StoreCopies {
   Status CheckRoom(uint64_t needed) const;
 
   const std::vector<Wanted> stores_;
+  const Progress progress_;
   driver::TemporaryFolder folder_;
   uint64_t bytes_ = 0;
 };

@@ -1,34 +1,30 @@
 #include "harness/tools/rehearse/stream_difference.h"
 
 #include <algorithm>
+#include <utility>
+
+#include "harness/base/text.h"
 
 namespace atrest::rehearse {
 namespace {
 
 using std::to_string;
 
-// Messages of STREAM from behind AFTER up to LAST.
-uint64_t CountWithin(const Stream& stream, uint64_t after, uint64_t last) {
-  if (after >= last) return 0;
-  const auto from = std::ranges::upper_bound(stream.messages, after, {}, &Message::sequence);
-  const auto to = std::ranges::upper_bound(stream.messages, last, {}, &Message::sequence);
-  return static_cast<uint64_t>(to - from);
-}
+std::string Messages(uint64_t count) { return Counted(count, "message"); }
 
-std::string Messages(uint64_t count) {
-  return to_string(count) + (count == 1 ? " message" : " messages");
-}
-
-// What is wrong with where a consumer is; "" where nothing is. Servers move one past what is gone.
-std::string WhatIsWrong(const Stream& stream, const Consumer& stored, const Consumer& seen) {
+// Describes how the position of a consumer is wrong, or returns "". Only the messages in SERVED
+// count, because a server moves a consumer past those that are gone.
+std::string WhatIsWrong(const MessageList& served, const Consumer& stored, const Consumer& seen) {
   if (!stored.is_known || !seen.is_known) return "";
-  if (const uint64_t again = CountWithin(stream, seen.acknowledged, stored.acknowledged))
+  if (const uint64_t again = served.CountWithin(seen.acknowledged, stored.acknowledged))
     return "would again receive " + Messages(again) + " that it has already acknowledged";
-  if (const uint64_t skipped = CountWithin(stream, stored.delivered, seen.delivered))
+  // The server has replayed deliveries from a Raft log, or has made them to one of its own streams.
+  if (seen.deliveries > stored.deliveries && seen.delivered >= stored.delivered) return "";
+  if (const uint64_t skipped = served.CountWithin(stored.delivered, seen.delivered))
     return "would never receive " + Messages(skipped);
-  if (const uint64_t again = CountWithin(stream, seen.delivered, stored.delivered))
+  if (const uint64_t again = served.CountWithin(seen.delivered, stored.delivered))
     return "would receive " + Messages(again) + " a second time, marked as new";
-  const uint64_t there = CountWithin(stream, stored.acknowledged, stored.delivered);
+  const uint64_t there = served.CountWithin(stored.acknowledged, stored.delivered);
   const uint64_t owed = std::min(stored.pending, there);
   if (seen.pending < owed) {
     return "would miss the redelivery of " + Messages(owed - seen.pending) +
@@ -37,40 +33,70 @@ std::string WhatIsWrong(const Stream& stream, const Consumer& stored, const Cons
   return "";
 }
 
-void CompareConsumers(const Stream& stored, const Stream& seen, Difference& difference) {
+void CompareConsumers(const Stream& stored, const Stream& seen, const ReadTime& time,
+                      Difference& difference) {
   for (const auto& [name, consumer] : stored.consumers) {
     const auto found = seen.consumers.find(name);
     if (found == seen.consumers.end()) {
-      if (!consumer.is_passing) difference.lost_consumers.push_back(name);
+      const bool has_timed_out = !difference.is_absent && consumer.idle_limit_ns <= time.uptime_ns;
+      if (!has_timed_out) difference.lost_consumers.push_back(name);
       continue;
     }
-    const std::string wrong = WhatIsWrong(stored, consumer, found->second);
+    const std::string wrong = WhatIsWrong(seen.messages, consumer, found->second);
     if (!wrong.empty()) difference.wrong_consumers.push_back(name + " " + wrong);
   }
 }
 
+// Decides whether there is evidence that the stream's own rules removed a missing message.
+class Excuses {
+ public:
+  Excuses(const Stream& seen, int64_t now_ns) : left_(seen.additions), now_ns_(now_ns) {
+    if (!seen.messages.empty()) first_served_ = seen.messages.From()->sequence;
+  }
+
+  bool Covers(const Message& message) {
+    if (message.expires_ns <= now_ns_) return true;
+    if (left_.fired_schedules.contains(message.subject_digest)) return true;
+    const auto newer = left_.by_subject.find(message.subject_digest);
+    if (newer != left_.by_subject.end() && UseOne(newer->second)) return true;
+    return message.sequence < first_served_ && UseOne(left_.oldest_removed_max);
+  }
+
+ private:
+  static bool UseOne(uint64_t& count) { return count > 0 && count-- > 0; }
+
+  Additions left_;
+  const int64_t now_ns_;
+  uint64_t first_served_ = 0;
+};
+
 void CompareMessages(const Stream& stored, const Stream& seen, int64_t now_ns,
                      Difference& difference) {
-  auto given = seen.messages.begin();
-  const auto end = seen.messages.end();
+  Excuses excuses(seen, now_ns);
   Sequences returned;
-  for (const Message& message : stored.messages) {
-    for (; given != end && given->sequence < message.sequence; ++given)
-      returned.Add(given->sequence);
-    if (given == end || given->sequence != message.sequence) {
-      (message.ends_ns <= now_ns ? difference.passed : difference.lost).Add(message.sequence);
+  auto served = seen.messages.From();
+  for (auto message = stored.messages.From(); !message.done(); message.Next()) {
+    for (; !served.done() && served->sequence < message->sequence; served.Next())
+      returned.Add(served->sequence);
+    if (served.done() || served->sequence != message->sequence) {
+      (excuses.Covers(*message) ? difference.passed : difference.lost).Add(message->sequence);
       continue;
     }
-    if (message.sealed_sum != 0 && given->sum == message.sealed_sum) {
-      difference.sealed.Add(message.sequence);
-    } else if (!message.is_known) {
+    if (served->digest == message->digest) {
+      // The message is served as it was stored.
+    } else if (ShortDigest(served->digest) == message->ciphertext_digest) {
+      difference.sealed.Add(message->sequence);
+    } else if (message->digest == kUnknownDigest) {
       ++difference.unchecked;
-    } else if (given->sum != message.sum) {
-      difference.changed.Add(message.sequence);
+    } else {
+      difference.changed.Add(message->sequence);
     }
-    ++given;
+    served.Next();
   }
-  for (; given != end; ++given) returned.Add(given->sequence);
+  for (; !served.done(); served.Next()) {
+    const bool is_new = stored.last_used && served->sequence > *stored.last_used;
+    (is_new ? difference.added : returned).Add(served->sequence);
+  }
   // Of a store that could not be read, nobody knows what was in it.
   if (stored.unread > 0) {
     difference.unchecked += returned.count;
@@ -106,25 +132,26 @@ uint64_t Difference::Weight() const {
          wrong_consumers.size() + (is_absent ? 1 : 0);
 }
 
-std::vector<Difference> Compare(const Contents& stored, const Contents& seen, int64_t now_ns) {
+Result<std::vector<Difference>> Compare(const Contents& stored, const Contents& seen,
+                                        const ReadTime& time) {
+  const Stream none;
   std::vector<Difference> differences;
   for (const auto& [name, stream] : stored) {
+    const auto found = seen.find(name);
+    const Stream& served = found == seen.end() ? none : found->second;
     Difference& difference = differences.emplace_back();
     difference.stream = name;
     difference.stored = stream.messages.size();
-    const auto found = seen.find(name);
-    if (found == seen.end()) {
-      difference.is_absent = true;
-      CompareMessages(stream, {}, now_ns, difference);
-      for (const auto& [consumer, unused] : stream.consumers)
-        difference.lost_consumers.push_back(consumer);
-      continue;
-    }
-    difference.trouble = found->second.trouble;
-    difference.stalls_at = found->second.stalls_at;
-    difference.more = found->second.more;
-    CompareMessages(stream, found->second, now_ns, difference);
-    CompareConsumers(stream, found->second, difference);
+    difference.is_absent = found == seen.end() || served.is_offline;
+    difference.is_unanswered = served.is_unanswered;
+    difference.trouble = served.trouble;
+    if (served.is_unanswered) continue;
+    difference.stalls_at = served.stalls_at;
+    difference.more = served.more;
+    CompareMessages(stream, served, time.now_ns, difference);
+    CompareConsumers(stream, served, time, difference);
+    ATREST_TRY(stream.messages.status());
+    ATREST_TRY(served.messages.status());
   }
   return differences;
 }

@@ -29,16 +29,18 @@ struct Sequences {
 
 struct Difference {
   std::string stream;
-  uint64_t stored = 0;     // messages
-  bool is_absent = false;  // the server does not show the stream
-  std::string trouble;     // the server's words
-  uint64_t stalls_at = 0;  // who reads from the beginning gets nothing from this sequence on
+  uint64_t stored = 0;         // messages
+  bool is_absent = false;      // the server does not show the stream
+  bool is_unanswered = false;  // The server did not answer in time, so nothing was compared.
+  std::string trouble;         // the server's words
+  uint64_t stalls_at = 0;      // who reads from the beginning gets nothing from this sequence on
   Sequences lost;
   Sequences returned;  // deleted before, and given again
   Sequences changed;
   Sequences sealed;   // given as they are on the disk, which no client can read
   uint64_t more = 0;  // that were never published, with sequences far away
   Sequences passed;   // gone by the stream's own rules
+  Sequences added;    // stored by the server itself, after the last sequence of the files
   std::vector<std::string> lost_consumers;
   std::vector<std::string> wrong_consumers;  // with what is wrong
   uint64_t unchecked = 0;  // given, and not to be compared, since the files could not be read
@@ -53,7 +55,14 @@ struct Difference {
   uint64_t Weight() const;
 };
 
-// Of each stream in STORED, in their order. NOW_NS: when SEEN was read.
-std::vector<Difference> Compare(const Contents& stored, const Contents& seen, int64_t now_ns);
+// When a server's contents were read.
+struct ReadTime {
+  int64_t now_ns = 0;
+  int64_t uptime_ns = 0;  // The longest time for which a server has run on this copy.
+};
+
+// Returns a Difference for each stream in STORED, in their order. Fails only if a Spool does.
+Result<std::vector<Difference>> Compare(const Contents& stored, const Contents& seen,
+                                        const ReadTime& time);
 
 }  // namespace atrest::rehearse

@@ -1,7 +1,9 @@
 #include "harness/tools/rehearse/jetstream/cluster.h"
 
 #include <algorithm>
+#include <memory>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/configuration.h"
@@ -14,6 +16,9 @@ namespace {
 constexpr std::chrono::milliseconds kLeadersMax(10'000);
 // Where nobody leads, no answer comes.
 constexpr std::chrono::milliseconds kInfoMax(1'000);
+
+// A consumer with a lower inactive_threshold may be gone before it has a leader.
+constexpr int64_t kLastingNs = 60'000'000'000;
 
 // As servers derive it from their names.
 std::string PeerId(const std::string& name) {
@@ -43,22 +48,46 @@ std::vector<Group> GroupsOf(const Contents& stored, const Logins& logins) {
     if (!logins.contains(account)) continue;
     groups.push_back({account, called, "STREAM.INFO." + name});
     for (const auto& [consumer, position] : stream.consumers) {
-      if (!position.is_passing)
+      if (position.idle_limit_ns > kLastingNs)
         groups.push_back({account, "", "CONSUMER.INFO." + name + "." + consumer});
     }
   }
   return groups;
 }
 
-Group::State StateAt(uint16_t port, const client::Login& login, const std::string& subject) {
+// Asks about the groups of one account after the other, over one connection.
+class GroupProbe {
+ public:
+  GroupProbe(uint16_t port, const Logins& logins) : port_(port), logins_(logins) {}
+  Group::State StateOf(const Group& asked);
+
+ private:
+  bool Connect(const std::string& account) {
+    if (connection_ && account == account_ && !connection_->IsClosed()) return true;
+    connection_.reset();
+    auto connection = client::Connection::OpenLocal(port_, kInfoMax, logins_.at(account));
+    if (!connection.ok()) return false;
+    // The leader of a stream may be elected before that of the cluster, who lists the streams.
+    const auto names = client::AskApi(*connection.value(), "STREAM.NAMES");
+    if (!names.ok() || !names.value().ok()) return false;
+    connection_ = std::move(connection).value();
+    account_ = account;
+    return true;
+  }
+
+  const uint16_t port_;
+  const Logins& logins_;
+  std::string account_;
+  std::unique_ptr<client::Connection> connection_;
+};
+
+Group::State GroupProbe::StateOf(const Group& asked) {
   using enum Group::State;
-  const auto connection = client::Connection::OpenLocal(port, kInfoMax, login);
-  if (!connection.ok()) return kLeaderless;
-  // The leader of a stream may be elected before that of the cluster, who lists the streams.
-  const auto names = client::AskApi(*connection.value(), "STREAM.NAMES");
-  if (!names.ok() || !names.value().ok()) return kLeaderless;
-  const auto info = client::AskApi(*connection.value(), subject);
+  if (!Connect(asked.account)) return kLeaderless;
+  const auto info = client::AskApi(*connection_, asked.subject);
   if (!info.ok() || info.value().is_malformed()) return kLeaderless;
+  // There is nothing to wait for if the server keeps the stream or consumer offline.
+  if (info.value().why.find("is offline: ") != std::string::npos) return kSettled;
   const nlohmann::json group = info.value().body.value("cluster", nlohmann::json::object());
   if (group.value("leader", "").empty()) return kLeaderless;
   for (const auto& replica : group.value("replicas", nlohmann::json::array())) {
@@ -89,16 +118,13 @@ Status CheckNodeNames(const std::vector<std::string>& names, const std::set<std:
   return {};
 }
 
-Status CheckPlannedNames(const std::vector<std::string>& names,
-                         const std::set<std::string>& peers) {
+std::vector<std::string> UnknownNames(const std::vector<std::string>& names,
+                                      const std::set<std::string>& peers) {
+  std::vector<std::string> unknown;
   for (const std::string& name : names) {
-    if (peers.empty() || peers.contains(PeerId(name))) continue;
-    return {Code::kInvalid,
-            "the cluster has no node \"" + name +
-                "\", which is a planned server_name. A cluster identifies its nodes by name, and "
-                "renamed nodes can delete their streams: keep the current names"};
+    if (!peers.empty() && !peers.contains(PeerId(name))) unknown.push_back(name);
   }
-  return {};
+  return unknown;
 }
 
 std::vector<uint16_t> FreePorts(size_t count) {
@@ -128,9 +154,9 @@ std::string RoutesText(const Routes& routes, size_t node, const std::string& nam
 std::set<std::string> AwaitLeaders(NodeGroup& nodes, const Logins& logins, const Contents& stored,
                                    int patience) {
   std::vector<Group> groups = GroupsOf(stored, logins);
+  GroupProbe probe(nodes.port(), logins);
   const auto is_settled = [&](Group& group) {
-    if (group.state != Group::State::kSettled)
-      group.state = StateAt(nodes.port(), logins.at(group.account), group.subject);
+    if (group.state != Group::State::kSettled) group.state = probe.StateOf(group);
     return group.state == Group::State::kSettled;
   };
   nodes.Await(kLeadersMax * patience,

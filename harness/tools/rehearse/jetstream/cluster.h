@@ -18,9 +18,9 @@ namespace atrest::rehearse {
 // one. PEERS: their ids, as the stores have them.
 Status CheckNodeNames(const std::vector<std::string>& names, const std::set<std::string>& peers);
 
-// NAMES are the server names that the planned configurations and options state. A rehearsal under
-// the old names would say nothing about a cluster whose nodes are renamed.
-Status CheckPlannedNames(const std::vector<std::string>& names, const std::set<std::string>& peers);
+// Returns those of NAMES that the cluster with these PEERS does not have.
+std::vector<std::string> UnknownNames(const std::vector<std::string>& names,
+                                      const std::set<std::string>& peers);
 
 struct Routes {
   std::string cluster;

@@ -2,141 +2,98 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <string_view>
 #include <utility>
 #include <variant>
 
 #include "harness/base/input_file.h"
 #include "harness/drivers/jetstream/configuration.h"
 #include "harness/tools/analysis/jetstream/config/config_text.h"
-#include "harness/tools/rehearse/server_options.h"
+#include "harness/tools/analysis/jetstream/config/file_settings.h"
 #include "reference/base/assign.h"
-#include "reference/base/utf8.h"
 #include "reference/env/posix_env.h"
-#include "reference/options/option_table.h"
 
 namespace atrest::rehearse {
 namespace {
 
+using analysis::IsSetting;
+using analysis::kGlobalAccount;
+using analysis::MembersText;
 using driver::QuotedForNats;
 using server::ConfigMap;
 using server::ConfigMember;
-using server::ConfigValue;
-using Words = std::vector<std::string>;
 
-bool Is(const ConfigMember& member, const Words& names) {
-  return std::ranges::find(names, ToLower(member.key)) != names.end();
+// The rehearsal's own requests must fit, and its reading must not make it a slow consumer.
+constexpr int64_t kMaxPayloadMin = 4096;
+constexpr int64_t kMaxPendingMin = 256 << 20;
+
+// The settings that can stand in a section "jetstream", of the server or of an account.
+constexpr std::string_view kJetstreamSettings =
+    "max_memory_store max_mem_store max_mem max_file_store max_file domain extension_hint limits "
+    "sync sync_interval strict max_outstanding_catchup max_buffered_size max_buffered_msgs "
+    "request_queue_limit info_queue_limit meta_compact meta_compact_size meta_compact_sync "
+    "max_concurrent_io max_ack_pending max_ha_assets max_request_batch duplicate_window batch "
+    "max_inflight_per_stream max_inflight_total max_msgs timeout max_memory mem memory max_store "
+    "max_disk store disk max_streams streams max_consumers consumers max_bytes_required "
+    "max_stream_bytes max_bytes mem_max_stream_bytes memory_max_stream_bytes disk_max_stream_bytes "
+    "store_max_stream_bytes cluster_traffic";
+
+// The parser has replaced all references, and a server rejects a variable that nothing refers to.
+ConfigMember WithoutVariables(ConfigMember section) {
+  auto* members = std::get_if<ConfigMap>(&section.value.data);
+  if (members == nullptr) return section;
+  std::erase_if(*members, [](const ConfigMember& member) {
+    return member.is_variable && !IsSetting(member, kJetstreamSettings);
+  });
+  for (ConfigMember& member : *members) member = WithoutVariables(member);
+  return section;
 }
 
-const std::string* TextIn(const ConfigMember& member) {
-  return std::get_if<std::string>(&member.value.data);
+ConfigMap MembersOf(const ConfigMember& section) {
+  const auto* members = std::get_if<ConfigMap>(&section.value.data);
+  return members == nullptr ? ConfigMap() : *members;
 }
 
-// Whether an address such as "host:6222" or "nats://host:6222" makes a server listen.
-bool NamesPort(const std::string& address) {
-  return address.find_first_not_of("0/", address.rfind(':') + 1) != std::string::npos;
-}
-
-// A server ignores a cluster or gateway section that has no port.
-bool HasPort(const ConfigValue& section) {
-  const auto* members = std::get_if<ConfigMap>(&section.data);
-  return members != nullptr && std::ranges::any_of(*members, [](const ConfigMember& member) {
-           if (!Is(member, {"listen", "port"})) return false;
-           const auto* number = std::get_if<int64_t>(&member.value.data);
-           if (number != nullptr) return *number != 0;
-           return TextIn(member) != nullptr && NamesPort(*TextIn(member));
-         });
-}
-
-void TakeLeafRemotes(const ConfigValue& section, JetstreamConfig& config) {
-  const auto* members = std::get_if<ConfigMap>(&section.data);
-  if (members == nullptr) return;
-  for (const ConfigMember& member : *members) {
-    const auto* remotes = std::get_if<server::ConfigArray>(&member.value.data);
-    if (remotes == nullptr || !Is(member, {"remotes"})) continue;
-    for (const ConfigValue& remote : *remotes) {
-      const auto* settings = std::get_if<ConfigMap>(&remote.data);
-      if (settings == nullptr) continue;
-      for (const ConfigMember& setting : *settings) {
-        if (Is(setting, {"account", "local"}) && TextIn(setting) != nullptr)
-          config.leaf_accounts.push_back(*TextIn(setting));
-      }
-    }
-  }
-}
-
-void TakeJetstream(const ConfigValue& section, JetstreamConfig& config) {
-  const auto* members = std::get_if<ConfigMap>(&section.data);
-  const auto* is_on = std::get_if<bool>(&section.data);
-  const auto* word = std::get_if<std::string>(&section.data);
-  config.is_on =
-      !(is_on != nullptr && !*is_on) && !(word != nullptr && ToLower(*word).starts_with("disable"));
-  if (members == nullptr) return;
-  for (const ConfigMember& member : *members) {
-    const std::string* text = TextIn(member);
-    if (Is(member, {"extension_hint"}) && text != nullptr)
-      config.extends_domain = ToLower(*text) == "will_extend";
-    if (Is(member, {"key", "ek", "encryption_key"}) && text != nullptr) {
-      config.sealing.key = *text;
-    } else if (Is(member, {"prev_key", "prev_ek", "prev_encryption_key"}) && text != nullptr) {
-      config.sealing.previous_key = *text;
-    } else if (Is(member, {"cipher"}) && text != nullptr) {
-      config.sealing.cipher = *text;
-    } else if (!Is(member, {"store_dir", "storedir", "store", "unique_tag"})) {
+void TakeJetstream(const ConfigMember& section, JetstreamConfig& config) {
+  for (const ConfigMember& member : MembersOf(WithoutVariables(section))) {
+    if (IsSetting(member,
+                  "key ek encryption_key prev_key prev_ek prev_encryption_key cipher store_dir "
+                  "storedir store unique_tag enable enabled max_file_store max_file"))
+      continue;
+    if (IsSetting(member, kJetstreamSettings)) {
       config.jetstream.push_back(member);
+    } else {
+      config.untested.push_back("jetstream." + member.key);
     }
   }
 }
 
-void TakeAccounts(const ConfigValue& section, JetstreamConfig& config) {
-  config.has_accounts = true;
-  const auto add = [&](const std::string& name, const ConfigValue* value) {
-    ConfigMap& kept = config.accounts[name];
-    const auto* members = value == nullptr ? nullptr : std::get_if<ConfigMap>(&value->data);
-    if (members == nullptr) return;
-    for (const ConfigMember& member : *members) {
-      if (Is(member, {"jetstream"})) kept.push_back(member);
+void TakeAccounts(const ConfigMember& section, JetstreamConfig& config) {
+  for (const ConfigMember& account : MembersOf(section)) {
+    for (const ConfigMember& member : MembersOf(account)) {
+      if (IsSetting(member, "jetstream"))
+        config.accounts[account.key].push_back(WithoutVariables(member));
     }
-  };
-  if (const auto* names = std::get_if<server::ConfigArray>(&section.data)) {
-    for (const ConfigValue& name : *names) {
-      if (const auto* text = std::get_if<std::string>(&name.data)) add(*text, nullptr);
-    }
-  }
-  if (const auto* accounts = std::get_if<ConfigMap>(&section.data)) {
-    for (const ConfigMember& account : *accounts) add(account.key, &account.value);
-  }
-}
-
-void TakeCluster(const ConfigValue& section, JetstreamConfig& config) {
-  config.left_out.emplace_back("the cluster's addresses and routes");
-  config.has_cluster_port = config.has_cluster_port || HasPort(section);
-  const auto* members = std::get_if<ConfigMap>(&section.data);
-  if (members == nullptr) return;
-  for (const ConfigMember& member : *members) {
-    if (Is(member, {"name"}) && TextIn(member) != nullptr) config.cluster_name = *TextIn(member);
   }
 }
 
 void Take(const ConfigMember& member, JetstreamConfig& config) {
-  // What only says where a server is reached, and what it logs, is nothing that anybody misses.
-  const Words silent = {"port",    "host",        "listen",  "net",       "debug",
-                        "trace",   "log_file",    "logfile", "logtime",   "pid_file",
-                        "pidfile", "logtime_utc", "syslog",  "store_dir", "storedir"};
-  if (Is(member, {"jetstream"})) {
-    TakeJetstream(member.value, config);
-  } else if (Is(member, {"accounts"})) {
-    TakeAccounts(member.value, config);
-  } else if (Is(member, {"system_account", "system"}) && TextIn(member) != nullptr) {
-    config.system_account = *TextIn(member);
-  } else if (Is(member, {"server_name"}) && TextIn(member) != nullptr) {
-    config.server_name = *TextIn(member);
-  } else if (Is(member, {"cluster"})) {
-    TakeCluster(member.value, config);
-  } else if (!Is(member, silent)) {
-    config.has_operator = config.has_operator || Is(member, {"operator", "operators"});
-    if (Is(member, {"gateway"}) && HasPort(member.value)) config.has_gateway_port = true;
-    if (Is(member, {"leaf", "leafnodes"})) TakeLeafRemotes(member.value, config);
+  const bool is_unknown = std::ranges::count(config.planned.not_understood, member.key) > 0;
+  if (IsSetting(member, "jetstream")) {
+    TakeJetstream(member, config);
+  } else if (IsSetting(member, "accounts")) {
+    TakeAccounts(member, config);
+  } else if (IsSetting(member, "feature_flags lame_duck_duration lame_duck_grace_period")) {
+    config.top_level.push_back(member);
+  } else if (IsSetting(member, "cluster")) {
+    config.left_out.emplace_back("the cluster's addresses and routes");
+  } else if (!member.is_variable &&
+             !IsSetting(member,
+                        "port host listen net debug trace log_file logfile logtime pid_file "
+                        "pidfile logtime_utc syslog store_dir storedir system_account system "
+                        "server_name max_payload")) {
     config.left_out.push_back(member.key);
+    if (is_unknown) config.untested.push_back(member.key);
   }
 }
 
@@ -145,34 +102,53 @@ std::string UsersText(const client::Login& login) {
          ", password: " + QuotedForNats(login.password) + " } ]\n";
 }
 
+std::string JetstreamText(const JetstreamConfig& config, const NodeSetup& setup) {
+  const auto& [key, previous_key, cipher] = setup.encryption;
+  std::string text = "jetstream {\nstore_dir: " + QuotedForNats(setup.directory) + "\n";
+  if (cipher) text += "cipher: " + QuotedForNats(*cipher) + "\n";
+  if (key) text += "key: " + QuotedForNats(*key) + "\n";
+  if (previous_key) text += "prev_key: " + QuotedForNats(*previous_key) + "\n";
+  if (config.planned.max_file_store || setup.default_max_file_store > 0) {
+    const int64_t limit = config.planned.max_file_store.value_or(setup.default_max_file_store);
+    text += "max_file_store: " + std::to_string(limit) + "\n";
+  }
+  return text + MembersText(config.jetstream) + "}\n";
+}
+
+std::string AccountsText(const JetstreamConfig& config, const Logins& logins) {
+  const analysis::ServerConfig& planned = config.planned;
+  std::set<std::string> names;
+  for (const auto& [account, unused] : planned.accounts) names.insert(account);
+  for (const auto& [account, unused] : logins) names.insert(account);
+  // The Raft logs of a cluster lie under the name of the system account.
+  if (!planned.system_account.empty()) names.insert(planned.system_account);
+  names.erase(kGlobalAccount);
+  if (names.empty()) return "";
+  std::string text = "accounts {\n";
+  for (const std::string& account : names) {
+    const char quote = account.find('"') == std::string::npos ? '"' : '\'';
+    text += quote + account + quote + " {\n";
+    const auto login = logins.find(account);
+    if (login != logins.end()) text += UsersText(login->second);
+    if (config.accounts.contains(account)) text += MembersText(config.accounts.at(account));
+    if (planned.is_operator_mode && login != logins.end()) text += "jetstream: enabled\n";
+    text += "}\n";
+  }
+  text += "}\n";
+  if (planned.system_account.empty()) return text;
+  return text + "system_account: " + QuotedForNats(planned.system_account) + "\n";
+}
+
 }  // namespace
 
-std::string JetstreamConfig::ClusteredBy() const {
-  if (has_cluster_port) return "the cluster";
-  if (has_gateway_port) return "the gateway";
-  const std::string system = system_account.empty() ? "$SYS" : system_account;
-  const bool shares_system = std::ranges::find(leaf_accounts, system) != leaf_accounts.end();
-  return extends_domain && shares_system ? "the leaf node connection of the system account" : "";
-}
-
-void ApplyOptions(const Words& options, JetstreamConfig& config) {
-  for (const ServerOption& option : SplitOptions(options)) {
-    if (option.row == nullptr) continue;
-    const auto is = [&](const char* flag) { return server::HasWord(option.row->flags, flag); };
-    if (is("cluster")) config.has_cluster_port = NamesPort(option.value);
-    if (is("cluster_name")) config.cluster_name = option.value;
-    if (is("server_name")) config.server_name = option.value;
-    if (is("js")) config.is_on = option.is_true();
-  }
-}
-
-Result<JetstreamConfig> ReadJetstreamConfig(const std::string& file) {
-  ATREST_ASSIGN(const ConfigMap members, analysis::ReadConfigFile(file));
+Result<JetstreamConfig> ReadJetstreamConfig(const std::string& file,
+                                            const std::vector<std::string>& options) {
   JetstreamConfig config;
+  ATREST_ASSIGN(config.planned, analysis::ReadServerConfig(options, file));
+  if (config.planned.file.empty()) config.planned.has_jetstream = true;
+  if (config.planned.file.empty() || !config.planned.refusal.empty()) return config;
+  ATREST_ASSIGN(const ConfigMap members, analysis::ReadConfigFile(config.planned.file));
   for (const ConfigMember& member : members) Take(member, config);
-  // The Raft logs of a cluster lie under that account's name.
-  if (config.has_operator && !config.system_account.empty())
-    config.accounts.try_emplace(config.system_account);
   return config;
 }
 
@@ -184,10 +160,10 @@ Result<std::string> FileToCheck(const std::string& file, const std::string& scra
   ConfigMap resolvers;
   for (ConfigMember& member : members.value()) {
     auto* settings = std::get_if<ConfigMap>(&member.value.data);
-    if (settings == nullptr || !Is(member, {"resolver", "account_resolver", "accounts_resolver"}))
+    if (settings == nullptr || !IsSetting(member, "resolver account_resolver accounts_resolver"))
       continue;
     for (ConfigMember& setting : *settings) {
-      if (Is(setting, {"dir"})) setting.value.data = scratch + "/resolver";
+      if (IsSetting(setting, "dir")) setting.value.data = scratch + "/resolver";
     }
     resolvers.push_back(member);
   }
@@ -203,48 +179,31 @@ Result<std::string> FileToCheck(const std::string& file, const std::string& scra
   return wrapper;
 }
 
-Logins LoginsOf(const JetstreamConfig& config, const Words& stored, const std::string& password) {
+Logins LoginsOf(const JetstreamConfig& config, const std::set<std::string>& stored,
+                const std::string& password) {
+  const analysis::ServerConfig& planned = config.planned;
+  std::set<std::string> accounts = planned.is_operator_mode ? stored : std::set<std::string>();
+  for (const auto& [account, unused] : planned.accounts) accounts.insert(account);
+  // The system account cannot have streams, and 2.9 does not answer its requests about them.
+  accounts.erase(planned.system_account.empty() ? "$SYS" : planned.system_account);
+  accounts.insert(kGlobalAccount);
   Logins logins;
-  const auto add = [&](const std::string& account) {
-    logins[account] = {"rehearsal-" + std::to_string(logins.size()), password};
-  };
-  add(kOnlyAccount);
-  for (const auto& [account, unused] : config.accounts) {
-    if (account != kOnlyAccount) add(account);
-  }
-  if (!config.has_operator) return logins;
-  for (const std::string& account : stored) {
-    if (!logins.contains(account)) add(account);
-  }
+  for (const std::string& account : accounts)
+    logins.emplace(account, client::Login{"rehearsal-" + std::to_string(logins.size()), password});
   return logins;
 }
 
-std::string TextOf(const JetstreamConfig& config, const Sealing& sealing,
-                   const std::string& directory, const Logins& logins) {
-  std::string text;
-  if (config.is_on) {
-    text += "jetstream {\nstore_dir: " + QuotedForNats(directory) + "\n";
-    if (sealing.cipher) text += "cipher: " + QuotedForNats(*sealing.cipher) + "\n";
-    if (sealing.key) text += "key: " + QuotedForNats(*sealing.key) + "\n";
-    if (sealing.previous_key) text += "prev_key: " + QuotedForNats(*sealing.previous_key) + "\n";
-    text += analysis::MembersText(config.jetstream) + "}\n";
-  }
-  std::string accounts;
-  for (const auto& [account, login] : logins) {
-    if (account == kOnlyAccount) {
-      text += "authorization {\n" + UsersText(login) + "}\n";
-      continue;
-    }
-    const auto found = config.accounts.find(account);
-    accounts += '"' + account + "\" {\n" + UsersText(login);
-    accounts += found == config.accounts.end() ? "jetstream: enabled\n"
-                                               : analysis::MembersText(found->second);
-    accounts += "}\n";
-  }
-  if (!accounts.empty()) text += "accounts {\n" + accounts + "}\n";
-  if (logins.contains(config.system_account))
-    text += "system_account: " + QuotedForNats(config.system_account) + "\n";
-  return text;
+std::string TextOf(const JetstreamConfig& config, const NodeSetup& setup, const Logins& logins) {
+  const analysis::ServerConfig& planned = config.planned;
+  std::string text = MembersText(config.top_level);
+  if (planned.max_payload.value_or(0) != 0)
+    text += "max_payload: " + std::to_string(std::max(*planned.max_payload, kMaxPayloadMin)) + "\n";
+  text +=
+      "max_pending: " + std::to_string(std::max(planned.max_pending.value_or(0), kMaxPendingMin)) +
+      "\n";
+  if (planned.has_jetstream) text += JetstreamText(config, setup);
+  text += "authorization {\n" + UsersText(logins.at(kGlobalAccount)) + "}\n";
+  return text + AccountsText(config, logins);
 }
 
 }  // namespace atrest::rehearse

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/base/parse_json.h"
+#include "harness/drivers/client/jetstream/api.h"
 #include "harness/stores/formats/store_formats.h"
 #include "harness/stores/jetstream/store.h"
 #include "harness/stores/jetstream/surveyed.h"
@@ -21,17 +23,33 @@ using stores::jetstream::StreamFolder;
 using PlaintextCounts = std::map<std::string, uint64_t>;
 
 Result<PlaintextCounts> AddJetstreamContents(const std::string& directory,
-                                             const stores::NamedKeys& keys, Contents& contents) {
+                                             const stores::NamedKeys& keys,
+                                             const stores::Workers& workers,
+                                             JetstreamStored& stored) {
   env::PosixFileSystem files;
   ATREST_ASSIGN(const auto store,
-                stores::OpenStore({directory, &stores::kJetStreamFormat}, {files, keys}));
+                stores::OpenStore({directory, &stores::kJetStreamFormat}, {files, keys, workers}));
   PlaintextCounts plaintext;
   ContentsOptions options;
   options.on_message = [&](const stores::FoundMessage& message) {
     if (message.opened_by == nullptr) ++plaintext[message.stream];
+    stored.has_headers = stored.has_headers || !message.header.empty();
+    stored.largest_message =
+        std::max<uint64_t>(stored.largest_message, message.header.size() + message.payload.size());
   };
-  ATREST_TRY(AddContents(*store, options, contents));
+  ATREST_TRY(AddContents(*store, options, stored.contents));
   return plaintext;
+}
+
+// A durable consumer without an inactive_threshold stays for ever.
+int64_t IdleLimitOf(const ConsumerFiles& consumer) {
+  constexpr int64_t kEphemeralDefaultNs = 5'000'000'000;
+  const auto config = ParseJsonMessage(consumer.meta.json);
+  if (!config.ok()) return stores::kNeverExpires;
+  const uint64_t threshold = client::NumberOf(config.value(), "inactive_threshold");
+  if (threshold > 0) return static_cast<int64_t>(std::min<uint64_t>(threshold, INT64_MAX));
+  const bool is_durable = !client::TextOf(config.value(), "durable_name").empty();
+  return is_durable ? stores::kNeverExpires : kEphemeralDefaultNs;
 }
 
 // Collects what only JetStream's own files tell: accounts, peers, key files and ciphers.
@@ -61,6 +79,16 @@ class StoreTaker {
 
   void TakeStream(const StreamFolder& folder, const StreamFiles& files) {
     const std::string name = StreamName(folder.account, folder.stream);
+    const auto stream = stored_.contents.find(name);
+    if (stream == stored_.contents.end()) return;
+    for (const ConsumerFiles& consumer : files.consumers) {
+      const auto known = stream->second.consumers.find(consumer.name);
+      if (known == stream->second.consumers.end()) continue;
+      known->second.idle_limit_ns = IdleLimitOf(consumer);
+      if (!consumer.state) continue;
+      known->second.deliveries =
+          std::max(known->second.deliveries, consumer.state->delivered.consumer);
+    }
     stored_.accounts.insert(folder.account.empty() ? "$G" : folder.account);
     if (files.meta.key || !files.block_keys.empty()) {
       SeeClear(name, files, plaintext_[folder.shown]);
@@ -115,16 +143,24 @@ std::string JetstreamStored::MainKey() const {
 }
 
 Result<JetstreamStored> ReadJetstream(const std::vector<std::string>& stores,
-                                      const stores::NamedKeys& keys) {
+                                      const stores::NamedKeys& keys,
+                                      const stores::Workers& workers) {
   JetstreamStored stored;
   for (const std::string& directory : stores) {
-    ATREST_ASSIGN(auto plaintext, AddJetstreamContents(directory, keys, stored.contents));
-    stores::PosixTree tree(directory);
+    ATREST_ASSIGN(auto plaintext, AddJetstreamContents(directory, keys, workers, stored));
+    stores::PosixTree tree(directory, {.follow_links = true});
     ATREST_ASSIGN(auto files, tree.List());
     const stores::StoreToRead store{tree, std::move(files), directory, keys};
     StoreTaker(store, std::move(plaintext), stored).Take();
   }
   return stored;
+}
+
+Result<Contents> ReadJetstreamContents(const std::string& store, const stores::NamedKeys& keys,
+                                       const stores::Workers& workers) {
+  JetstreamStored stored;
+  ATREST_TRY(AddJetstreamContents(store, keys, workers, stored).status());
+  return std::move(stored.contents);
 }
 
 }  // namespace atrest::rehearse

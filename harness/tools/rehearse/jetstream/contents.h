@@ -25,6 +25,8 @@ struct JetstreamStored {
   std::map<std::string, uint64_t> opened;  // key files, by the name of the key
   std::set<std::string> ciphers;           // "aes", "chacha": of streams
   std::set<std::string> clear_streams;
+  uint64_t largest_message = 0;  // In bytes, with its headers.
+  bool has_headers = false;
   // What is in clear in encrypted streams, and where: "the subjects of its messages" by file.
   std::map<std::string, std::string> in_clear;
 
@@ -33,7 +35,11 @@ struct JetstreamStored {
 };
 
 Result<JetstreamStored> ReadJetstream(const std::vector<std::string>& stores,
-                                      const stores::NamedKeys& keys);
+                                      const stores::NamedKeys& keys,
+                                      const stores::Workers& workers = {});
+// Reads only the messages and consumers, of one store.
+Result<Contents> ReadJetstreamContents(const std::string& store, const stores::NamedKeys& keys,
+                                       const stores::Workers& workers);
 
 // How people call a stream.
 inline std::string StreamName(const std::string& account, const std::string& stream) {

@@ -2,15 +2,18 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "harness/drivers/process/child_process.h"
+#include "harness/tools/analysis/jetstream/config/config_text.h"
 #include "harness/tools/rehearse/jetstream/cluster.h"
+#include "harness/tools/rehearse/jetstream/findings.h"
 #include "harness/tools/rehearse/jetstream/reader.h"
-#include "harness/tools/rehearse/jetstream/use.h"
 #include "harness/tools/rehearse/last_words.h"
+#include "harness/tools/rehearse/plan_findings.h"
 #include "reference/base/assign.h"
-#include "reference/base/utf8.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::rehearse {
@@ -69,25 +72,35 @@ Result<std::string> RefusalOf(const std::string& program, const std::string& fil
   return text.substr(0, text.find('\n'));
 }
 
-std::string CipherIn(const Sealing& sealing) {
-  return sealing.cipher && ToLower(*sealing.cipher) == "aes" ? "aes" : "chacha";
+bool HasKey(const JetstreamConfig& config) { return config.planned.encryption.has_key(); }
+
+// A server without max_file_store uses three quarters of the free space on its disk.
+int64_t DefaultMaxFileStore(const std::string& store) {
+  std::error_code error;
+  const auto space = std::filesystem::space(store, error);
+  return error ? 0 : static_cast<int64_t>(space.available / 4 * 3);
 }
 
-bool HasKey(const Sealing& sealing) { return sealing.key && !sealing.key->empty(); }
+std::string ResealOptionsFor(const EncryptionConfig& planned) {
+  if (!planned.has_key()) return "--decrypt";
+  return std::string("--seal-with PLANNED-KEY-FILE --cipher ") +
+         (planned.cipher == "aes" ? "AES" : "CHACHA");
+}
 
 // Without a key where none of KEYS opens STORED.
-Sealing SealingOf(const JetstreamStored& stored, const stores::NamedKeys& keys) {
-  Sealing sealing;
+EncryptionConfig EncryptionOf(const JetstreamStored& stored, const stores::NamedKeys& keys) {
+  EncryptionConfig encryption;
   const auto main = std::ranges::find(keys, stored.MainKey(), &stores::NamedKey::name);
-  if (main != keys.end()) sealing.key = std::string(AsText(main->key.view()));
-  if (stored.ciphers.size() == 1) sealing.cipher = *stored.ciphers.begin();
-  return sealing;
+  if (main != keys.end()) encryption.key = std::string(AsText(main->key.view()));
+  if (stored.ciphers.size() == 1) encryption.cipher = *stored.ciphers.begin();
+  return encryption;
 }
 
 // PLANNED, with the key or the cipher of the PRESENT store.
-Sealing TakenBack(Sealing planned, const Sealing& present, bool key, bool cipher) {
+EncryptionConfig TakenBack(EncryptionConfig planned, const EncryptionConfig& present, bool key,
+                           bool cipher) {
   if (key && present.key) planned = {present.key, std::nullopt, planned.cipher};
-  if (cipher && present.cipher && present.cipher != CipherIn(planned))
+  if (cipher && present.cipher && present.cipher != planned.cipher.value_or("chacha"))
     planned.cipher = present.cipher;
   return planned;
 }
@@ -97,73 +110,86 @@ Sealing TakenBack(Sealing planned, const Sealing& present, bool key, bool cipher
 Result<std::unique_ptr<Plan>> JetstreamPlan::Make(Planned planned) {
   std::unique_ptr<JetstreamPlan> plan(new JetstreamPlan(std::move(planned)));
   const Planned& its = plan->planned_;
-  plan->target_ = TargetOf(its.program);
+  plan->target_ = TargetOf(its.setup.program);
   ATREST_ASSIGN(plan->scratch_, driver::TemporaryFolder::Make());
   plan->server_ = NameIn(driver::VersionOf(plan->target_));
   if (!plan->server_.starts_with("nats-server")) {
-    return Status(
-        Code::kInvalid,
-        its.program + " is not a nats-server: it reports its version as \"" + plan->server_ + "\"");
+    return Status(Code::kInvalid, its.setup.program +
+                                      " is not a nats-server: it reports its version as \"" +
+                                      plan->server_ + "\"");
   }
   for (const Node& node : its.nodes) ATREST_TRY(plan->Configure(node));
   if (plan->is_cluster()) plan->target_.ready_line = "Listening for route connections";
-  plan->keys_.insert(plan->keys_.end(), its.keys.begin(), its.keys.end());
+  plan->keys_.insert(plan->keys_.end(), its.setup.keys.begin(), its.setup.keys.end());
   return std::unique_ptr<Plan>(std::move(plan));
 }
 
 Status JetstreamPlan::Configure(const Node& node) {
-  JetstreamConfig& config = configs_.emplace_back();
-  config.is_on = true;
-  if (!node.config_file.empty() && refused_config_.empty()) {
-    ATREST_ASSIGN(const std::string checked, FileToCheck(node.config_file, scratch_.path()));
-    ATREST_ASSIGN(refused_config_, RefusalOf(planned_.program, checked));
-    if (!refused_config_.empty()) return {};
-    ATREST_ASSIGN(config, ReadJetstreamConfig(node.config_file));
+  ATREST_ASSIGN(JetstreamConfig read, ReadJetstreamConfig(node.config_file, planned_.options));
+  JetstreamConfig& config = configs_.emplace_back(std::move(read));
+  analysis::ServerConfig& planned = config.planned;
+  if (!planned.file.empty() && refused_config_.empty()) {
+    ATREST_ASSIGN(const std::string checked, FileToCheck(planned.file, scratch_.path()));
+    ATREST_ASSIGN(refused_config_, RefusalOf(planned_.setup.program, checked));
+    // Syntax that only the server understands cannot be rehearsed.
+    if (refused_config_.empty()) ATREST_TRY(analysis::ReadConfigFile(planned.file).status());
   }
-  const std::string name_in_file = config.server_name;
-  ApplyOptions(planned_.options, config);
-  if (!config.server_name.empty()) planned_names_.push_back(config.server_name);
+  if (refused_config_.empty()) refused_config_ = planned.refusal;
+  if (!planned.server_name.empty()) planned_names_.push_back(planned.server_name);
   // A name in a configuration that several nodes share is that of only one of them.
   const bool has_own_name =
-      !name_in_file.empty() && config.server_name == name_in_file &&
+      !planned.server_name.empty() &&
       std::ranges::count(planned_.nodes, node.config_file, &Node::config_file) == 1;
-  if (!node.name.empty() && !has_own_name) config.server_name = node.name;
-  const std::string whose = configs_.size() == 1 ? "" : " of " + config.server_name;
+  if (!node.name.empty() && !has_own_name) planned.server_name = node.name;
+  const std::string whose = configs_.size() == 1 ? "" : " of " + config.planned.server_name;
   const auto add = [&](const std::string& name, const std::optional<std::string>& text) {
     if (!text || text->empty()) return;
     const stores::Secret key(AsBytes(*text));
     if (std::ranges::find(keys_, key, &stores::NamedKey::key) == keys_.end())
       keys_.push_back({name + whose, key, true});
   };
-  add(kPlannedKey, config.sealing.key);
-  add("the prev_key in the new configuration", config.sealing.previous_key);
+  add(kPlannedKey, config.planned.encryption.key);
+  add("the prev_key in the new configuration", config.planned.encryption.previous_key);
   return {};
 }
 
-bool JetstreamPlan::HasAnyKey() const {
-  return std::ranges::any_of(configs_, HasKey, &JetstreamConfig::sealing);
+bool JetstreamPlan::HasAnyKey() const { return std::ranges::any_of(configs_, HasKey); }
+
+Status JetstreamPlan::CheckNodes() {
+  std::vector<std::string> names;
+  for (const JetstreamConfig& config : configs_) names.push_back(config.planned.server_name);
+  if (is_cluster()) renamed_ = UnknownNames(planned_names_, stored_.peers);
+  if (!renamed_.empty()) return {};
+  ATREST_TRY(CheckNodeNames(names, stored_.peers));
+  if (!joins_cluster() || stored_.peers.empty()) return {};
+  return {Code::kInvalid,
+          "the store knows no other node of its cluster, so the planned cluster cannot be "
+          "rehearsed"};
+}
+
+Status JetstreamPlan::Analyze(const Folders& copies) {
+  std::vector<analysis::ServerConfig> planned;
+  for (size_t i = 0; i < copies.size(); ++i) {
+    planned.push_back(configs_[i].planned);
+    for (analysis::Finding& finding :
+         UntestedSettings(configs_[i], stored_, planned_.setup.originals[i]))
+      findings_.push_back(std::move(finding));
+  }
+  if (!renamed_.empty()) findings_.push_back(RenamedNodesFinding(renamed_));
+  return AnalyzeCopies(copies, planned, planned_.setup, server_, stored_.contents, findings_);
 }
 
 Result<Contents> JetstreamPlan::Read(const Folders& copies) {
-  ATREST_ASSIGN(stored_, ReadJetstream(copies, keys_));
-  std::vector<std::string> names;
-  for (const JetstreamConfig& config : configs_) names.push_back(config.server_name);
-  if (refused_config_.empty()) {
-    if (is_cluster()) ATREST_TRY(CheckPlannedNames(planned_names_, stored_.peers));
-    ATREST_TRY(CheckNodeNames(names, stored_.peers));
-  }
-  if (joins_cluster() && !stored_.peers.empty()) {
-    return Status(Code::kInvalid,
-                  "the store knows no other node of its cluster, so the planned cluster cannot be "
-                  "rehearsed");
-  }
-  if (!is_cluster()) present_ = {SealingOf(stored_, keys_)};
+  ATREST_ASSIGN(stored_, ReadJetstream(copies, keys_, planned_.setup.workers));
+  if (!refused_config_.empty()) return stored_.contents;
+  ATREST_TRY(CheckNodes());
+  ATREST_TRY(Analyze(copies));
+  if (!is_cluster()) present_ = {EncryptionOf(stored_, keys_)};
   for (size_t i = present_.size(); i < copies.size(); ++i) {
-    ATREST_ASSIGN(const JetstreamStored own, ReadJetstream({copies[i]}, keys_));
-    present_.push_back(SealingOf(own, keys_));
+    ATREST_ASSIGN(const auto own, ReadJetstream({copies[i]}, keys_, planned_.setup.workers));
+    present_.push_back(EncryptionOf(own, keys_));
   }
-  logins_ = LoginsOf(configs_.front(), {stored_.accounts.begin(), stored_.accounts.end()},
-                     planned_.password);
+  logins_ = LoginsOf(configs_.front(), stored_.accounts, planned_.password);
   patience_ = PatienceFor(copies);
   FindTrials();
   return stored_.contents;
@@ -171,27 +197,28 @@ Result<Contents> JetstreamPlan::Read(const Folders& copies) {
 
 void JetstreamPlan::FindTrials() {
   if (joins_cluster()) {
-    trials_.push_back({configs_.front().ClusteredBy(), "as a single server"});
-    tried_.push_back({configs_.front().sealing});
+    trials_.push_back({configs_.front().planned.ClusteredBy(), "as a single server"});
+    tried_.push_back({configs_.front().planned.encryption});
     return;
   }
   const auto with = [&](bool key, bool cipher) {
-    std::vector<Sealing> sealings;
+    std::vector<EncryptionConfig> settings;
     for (size_t i = 0; i < configs_.size(); ++i)
-      sealings.push_back(TakenBack(configs_[i].sealing, present_[i], key, cipher));
-    return sealings;
+      settings.push_back(TakenBack(configs_[i].planned.encryption, present_[i], key, cipher));
+    return settings;
   };
-  const auto add = [&](Trial trial, std::vector<Sealing> sealings) {
-    if (sealings == with(false, false) || std::ranges::find(tried_, sealings) != tried_.end())
+  const auto add = [&](Trial trial, std::vector<EncryptionConfig> settings) {
+    if (settings == with(false, false) || std::ranges::find(tried_, settings) != tried_.end())
       return;
+    trial.reseal_options = ResealOptionsFor(configs_.front().planned.encryption);
     trials_.push_back(std::move(trial));
-    tried_.push_back(std::move(sealings));
+    tried_.push_back(std::move(settings));
   };
   const std::string the_key = "with the store's current key, which is " + stored_.MainKey();
   const std::string the_cipher = "with the store's current cipher";
   if (stored_.key_files == 0) {
-    add({kKeyOnPlaintextStore, "without a key"}, std::vector<Sealing>(configs_.size()));
-  } else if (!std::ranges::all_of(configs_, HasKey, &JetstreamConfig::sealing)) {
+    add({kKeyOnPlaintextStore, "without a key"}, std::vector<EncryptionConfig>(configs_.size()));
+  } else if (!std::ranges::all_of(configs_, HasKey)) {
     if (!stored_.opened.empty()) add({"the missing key", the_key}, with(true, true));
   } else {
     add({"the cipher", the_cipher}, with(false, true));
@@ -203,6 +230,11 @@ void JetstreamPlan::FindTrials() {
 std::vector<Trial> JetstreamPlan::Trials() const { return trials_; }
 
 Evidence JetstreamPlan::Look() const {
+  if (!refused_config_.empty()) {
+    return {
+        "The server rejects its configuration before it looks at the store. The files and "
+        "environment variables that the configuration names must also exist on this machine."};
+  }
   Evidence evidence = LookAtKeys();
   if (!joins_cluster()) return evidence;
   evidence.text = kOrphansText + (evidence.blames_key ? " " + evidence.text : "");
@@ -225,15 +257,11 @@ Evidence JetstreamPlan::LookAtKeys() const {
 }
 
 std::vector<std::string> JetstreamPlan::Notes() const {
-  std::vector<std::string> notes;
-  if (!configs_.front().left_out.empty()) {
-    std::string names;
-    for (const std::string& name : configs_.front().left_out)
-      names += (names.empty() ? "" : ", ") + name;
-    notes.push_back(
-        "The rehearsal server was isolated from other servers and clients. These settings were "
-        "left out: " +
-        names + ".");
+  if (!refused_config_.empty()) return {};
+  std::vector<std::string> notes = IsolationNotes(configs_.front().left_out);
+  if (!configs_.front().planned.file.empty() && configs_.front().planned.store_dir.empty()) {
+    notes.emplace_back(
+        "The plan has no store_dir. Give the server one, or it uses a temporary directory.");
   }
   if (joins_cluster()) {
     notes.emplace_back(
@@ -241,10 +269,10 @@ std::vector<std::string> JetstreamPlan::Notes() const {
         "configuration and the store.");
   }
   for (size_t i = 0; is_cluster() && i < configs_.size(); ++i) {
-    const Sealing& planned = configs_[i].sealing;
+    const EncryptionConfig& planned = configs_[i].planned.encryption;
     const auto& key = present_[i].key;
     if (!key || key == planned.key || key == planned.previous_key) continue;
-    notes.push_back("Node " + configs_[i].server_name +
+    notes.push_back("Node " + configs_[i].planned.server_name +
                     " cannot decrypt its own store with the planned key. At best, it copies "
                     "everything from the other nodes again.");
   }
@@ -253,18 +281,21 @@ std::vector<std::string> JetstreamPlan::Notes() const {
 
 Result<NodeGroup> JetstreamPlan::StartNodes(const Folders& copies, std::optional<size_t> trial) {
   for (int attempt = 1;; ++attempt) {
-    const Routes routes{configs_.front().cluster_name, planned_.password, FreePorts(copies.size())};
+    const std::string& name = configs_.front().planned.cluster_name;
+    const Routes routes{name.empty() ? "rehearsal" : name, planned_.password,
+                        FreePorts(copies.size())};
     NodeGroup nodes;
     for (size_t i = 0; i < copies.size(); ++i) {
       const JetstreamConfig& config = configs_[i];
       driver::Place place{copies[i], scratch_.path()};
       place.patience = patience_;
       scenario::Settings settings;
-      settings.config =
-          TextOf(config, trial ? tried_[*trial][i] : config.sealing, place.store, logins_);
-      if (is_cluster()) *settings.config += RoutesText(routes, i, config.server_name);
+      const NodeSetup setup{trial ? tried_[*trial][i] : config.planned.encryption, place.store,
+                            DefaultMaxFileStore(planned_.setup.originals[i])};
+      settings.config = TextOf(config, setup, logins_);
+      if (is_cluster()) *settings.config += RoutesText(routes, i, config.planned.server_name);
       ATREST_ASSIGN(auto server, driver::ServerProcess::Start(target_, place, settings, {}));
-      nodes.Add(is_cluster() ? config.server_name : "", std::move(server));
+      nodes.Add(is_cluster() ? config.planned.server_name : "", std::move(server));
     }
     if (!nodes.Refusal().ends_with("address already in use")) return nodes;
     if (attempt == kPortAttempts) return Status(Code::kIo, nodes.Refusal());
@@ -276,16 +307,11 @@ std::set<std::string> JetstreamPlan::Settle(NodeGroup& nodes) const {
   return AwaitLeaders(nodes, logins_, stored_.contents, patience_);
 }
 
-Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> trial) {
-  Seen seen;
-  seen.refusal = refused_config_;
-  if (!seen.refusal.empty()) return seen;
-  ATREST_ASSIGN(NodeGroup nodes, StartNodes(copies, trial));
-  const std::set<std::string> leaderless = Settle(nodes);
-  seen.refusal = nodes.Refusal();
-  if (!seen.refusal.empty()) return seen;
+Result<Contents> JetstreamPlan::ReadNodes(NodeGroup& nodes,
+                                          const std::set<std::string>& leaderless) const {
   const auto read = [&] {
-    return ReadServer(nodes.port(), logins_, stored_.contents, leaderless, patience_);
+    return ReadServer({nodes.port(), logins_, patience_}, stored_.contents, leaderless,
+                      planned_.setup.progress);
   };
   auto contents = read();
   const auto is_listed = [&] {
@@ -295,13 +321,27 @@ Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> t
     return false;
   };
   if (is_cluster()) nodes.Await(kListedMax * patience_, is_listed);
+  return contents;
+}
+
+Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> trial) {
+  Seen seen;
+  seen.refusal = refused_config_;
+  if (!seen.refusal.empty()) return seen;
+  const int64_t started_ns = env::SystemClock().NowNs();
+  ATREST_ASSIGN(NodeGroup nodes, StartNodes(copies, trial));
+  const std::set<std::string> leaderless = Settle(nodes);
+  seen.refusal = nodes.Refusal();
+  if (!seen.refusal.empty()) return seen;
+  auto contents = ReadNodes(nodes, leaderless);
   if (!nodes.Refusal(contents.ok() ? NodeGroup::Duration(0) : kEndMax).empty()) {
     seen.refusal = "it crashed while clients were reading: " + nodes.Refusal();
     return seen;
   }
   ATREST_TRY(contents.status());
   ATREST_ASSIGN(seen.log, nodes.Stop());
-  seen.now_ns = env::SystemClock().NowNs();
+  seen.time.now_ns = env::SystemClock().NowNs();
+  seen.time.uptime_ns = seen.time.now_ns - started_ns;
   // The rehearsal server runs alone. The planned cluster would delete all streams as orphans.
   if (joins_cluster() && !trial) contents = Contents();
   if (is_cluster()) ATREST_TRY(AddReplicas(copies, contents.value(), seen));
@@ -311,10 +351,11 @@ Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> t
 
 Status JetstreamPlan::AddReplicas(const Folders& copies, const Contents& served, Seen& seen) const {
   for (const std::string& copy : copies) {
-    ATREST_ASSIGN(JetstreamStored own, ReadJetstream({copy}, keys_));
+    ATREST_ASSIGN(Contents own, ReadJetstreamContents(copy, keys_, planned_.setup.workers));
     for (auto& [name, stream] : seen.views.emplace_back(served)) {
-      const auto replica = own.contents.find(name);
-      if (replica != own.contents.end()) stream.messages = std::move(replica->second.messages);
+      const auto replica = own.find(name);
+      if (replica != own.end() && !stream.is_offline)
+        stream.messages = std::move(replica->second.messages);
     }
   }
   return {};
@@ -325,8 +366,10 @@ Result<Use> JetstreamPlan::TryUse(const Folders& copies, const std::vector<std::
   if (joins_cluster()) return use;
   ATREST_ASSIGN(NodeGroup nodes, StartNodes(copies, std::nullopt));
   Settle(nodes);
-  if (!nodes.Refusal().empty())
-    return Status(Code::kIo, "the server did not start a fourth time: " + nodes.Refusal());
+  if (!nodes.Refusal().empty()) {
+    use.findings.push_back(LateRefusalFinding(nodes.Refusal()));
+    return use;
+  }
   JetstreamUse clients(nodes.port(), copies, logins_, patience_);
   Status used;
   // A new leader places no stream before it has heard of all nodes.
@@ -334,6 +377,7 @@ Result<Use> JetstreamPlan::TryUse(const Folders& copies, const std::vector<std::
     used = clients.Publish();
     return !is_cluster() || clients.has_published();
   });
+  if (used.ok() && !is_cluster()) used = clients.PublishToStreams(stored_.contents);
   if (used.ok()) used = clients.Create(absent);
   // A cluster that has lost streams may leave requests unanswered.
   if (absent.empty() || !is_cluster()) ATREST_TRY(used);
@@ -349,13 +393,23 @@ Result<Use> JetstreamPlan::TryUse(const Folders& copies, const std::vector<std::
     use.notes.push_back("The store is not encrypted, either before or after the change.");
   }
   ATREST_TRY(SeeClear(copies, absent, use));
+  if (clients.has_published_to_streams()) {
+    ATREST_ASSIGN(use.findings, RestartAfterUse(copies, clients));
+  }
   return use;
+}
+
+Result<analysis::Findings> JetstreamPlan::RestartAfterUse(const Folders& copies,
+                                                          const JetstreamUse& clients) {
+  ATREST_ASSIGN(NodeGroup nodes, StartNodes(copies, std::nullopt));
+  if (nodes.Refusal().empty()) return clients.CheckAfterRestart(nodes.port());
+  return analysis::Findings{LateRefusalFinding(nodes.Refusal())};
 }
 
 Status JetstreamPlan::SeeClear(const Folders& copies, const std::vector<std::string>& absent,
                                Use& use) const {
   if (!HasAnyKey()) return Status();
-  ATREST_ASSIGN(const JetstreamStored now, ReadJetstream(copies, keys_));
+  ATREST_ASSIGN(const JetstreamStored now, ReadJetstream(copies, keys_, planned_.setup.workers));
   for (const auto& [where, what] : now.in_clear) {
     if (where.find(kOwnStream) != std::string::npos) continue;
     const std::string text = where + ": " + what;

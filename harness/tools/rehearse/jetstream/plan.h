@@ -1,5 +1,5 @@
 // A planned nats-server with JetStream, or a cluster of them: the program, and each node's
-// configuration as far as that decides what becomes of the store (jetstream_config.h). They listen
+// configuration as far as that decides what becomes of the store (config.h). They listen
 // on this machine alone, with a password, and reach nobody but each other.
 // Errors and threads: as plan.h.
 #pragma once
@@ -15,6 +15,7 @@
 #include "harness/drivers/server/target_file.h"
 #include "harness/tools/rehearse/jetstream/config.h"
 #include "harness/tools/rehearse/jetstream/contents.h"
+#include "harness/tools/rehearse/jetstream/use.h"
 #include "harness/tools/rehearse/node_group.h"
 #include "harness/tools/rehearse/plan.h"
 
@@ -27,9 +28,8 @@ class JetstreamPlan : public Plan {
     std::string name;         // in a cluster; "" for the one in its configuration
   };
   struct Planned {
-    std::string program;
+    Setup setup;
     std::vector<Node> nodes;           // beside the stores
-    stores::NamedKeys keys;            // by which the store may be sealed now
     std::string password;              // of the clients of the rehearsal
     std::vector<std::string> options;  // the command line that is planned for each node
   };
@@ -38,6 +38,8 @@ class JetstreamPlan : public Plan {
   Result<Contents> Read(const Folders& copies) override;
   std::string server() const override { return server_; }
   std::vector<std::string> Notes() const override;
+  analysis::Findings Findings() const override { return findings_; }
+  bool CanBeStarted() const override { return renamed_.empty(); }
   Result<Seen> Start(const Folders& copies, std::optional<size_t> trial) override;
   std::vector<Trial> Trials() const override;
   Evidence Look() const override;
@@ -47,11 +49,18 @@ class JetstreamPlan : public Plan {
   explicit JetstreamPlan(Planned planned) : planned_(std::move(planned)) {}
   bool is_cluster() const { return configs_.size() > 1; }
   // Whether the store of a single server is planned to run in clustered mode.
-  bool joins_cluster() const { return !is_cluster() && !configs_.front().ClusteredBy().empty(); }
+  bool joins_cluster() const {
+    return !is_cluster() && !configs_.front().planned.ClusteredBy().empty();
+  }
   bool HasAnyKey() const;
   Evidence LookAtKeys() const;
   Status Configure(const Node& node);
+  Status CheckNodes();
+  Status Analyze(const Folders& copies);
   void FindTrials();
+  Result<Contents> ReadNodes(NodeGroup& nodes, const std::set<std::string>& leaderless) const;
+  // Restarts a single server after CLIENTS have published to its streams.
+  Result<analysis::Findings> RestartAfterUse(const Folders& copies, const JetstreamUse& clients);
   Result<NodeGroup> StartNodes(const Folders& copies, std::optional<size_t> trial);
   // Of the streams that got no leader.
   std::set<std::string> Settle(NodeGroup& nodes) const;
@@ -67,13 +76,15 @@ class JetstreamPlan : public Plan {
   driver::TemporaryFolder scratch_;
   std::vector<JetstreamConfig> configs_;    // of each node
   std::vector<std::string> planned_names_;  // the server names that the plan itself states
-  stores::NamedKeys keys_;                  // the planned ones, and those given
+  std::vector<std::string> renamed_;        // those of them that the cluster does not have
+  analysis::Findings findings_;
+  stores::NamedKeys keys_;  // the planned ones, and those given
   JetstreamStored stored_;
-  std::vector<Sealing> present_;  // of each node's store, as far as the keys tell
+  std::vector<EncryptionConfig> present_;  // of each node's store, as far as the keys tell
   Logins logins_;
   int patience_ = 1;
   std::vector<Trial> trials_;
-  std::vector<std::vector<Sealing>> tried_;  // beside them, for each node
+  std::vector<std::vector<EncryptionConfig>> tried_;  // beside them, for each node
 };
 
 }  // namespace atrest::rehearse

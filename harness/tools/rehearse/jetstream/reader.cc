@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <utility>
+#include <vector>
 
-#include "harness/base/print_json.h"
 #include "harness/drivers/client/jetstream/api.h"
+#include "harness/tools/rehearse/jetstream/consumer_read.h"
 #include "harness/tools/rehearse/jetstream/contents.h"
 #include "reference/base/assign.h"
 
@@ -16,167 +20,275 @@ namespace {
 using Json = nlohmann::json;
 using client::Answered;
 using client::Connection;
+using client::NumberOf;
+using client::PartOf;
 
 constexpr std::chrono::milliseconds kAnswerMax(10'000);
-constexpr size_t kAskedMax = 500;           // messages at once
-constexpr size_t kBytesAtOnce = 16u << 20;  // about, of answers
-constexpr uint64_t kOthersMax = 200'000;    // sequences without a message, of a stream
-constexpr uint64_t kBehindMax = 1'000;      // of them behind the last message
+constexpr uint64_t kConsumerWorthFrom = 10;  // Fewer messages are requested one by one.
+constexpr size_t kAskedMax = 500;            // Requests at once.
+constexpr size_t kBytesAtOnce = 16u << 20;   // The approximate size of their answers.
+constexpr uint64_t kOthersMax = 200'000;     // Requests for sequences that the files do not have.
+// No server adds this many messages by itself. Sequences further ahead are misread marks.
+constexpr uint64_t kAddedMax = uint64_t{1} << 32;
+constexpr uint64_t kProgressStep = 4096;
+constexpr char kReadUnit[] = "messages read from the server";
 
 Status CheckIsJson(const Answered& answer) {
   return answer.is_malformed() ? Status(Code::kIo, "the server's answer is no JSON") : Status();
 }
 
-class AccountReader {
+bool IsTimeout(const Status& status) {
+  return !status.ok() && status.message() == client::NoAnswerInTime().message();
+}
+
+// Returns all entries of a listing. An error of the server is returned as kInvalid.
+Result<Json> List(Connection& connection, const std::string& endpoint, const char* member) {
+  ATREST_ASSIGN(Answered listed, client::ListAll(connection, endpoint, member));
+  ATREST_TRY(CheckIsJson(listed));
+  if (!listed.ok()) return Status(Code::kInvalid, listed.error_text());
+  return std::move(listed.body[member]);
+}
+
+bool HasLimit(const Json& config, const char* name) {
+  const Json& limit = PartOf(config, name);
+  return limit.is_number_integer() && limit.get<int64_t>() > 0;
+}
+
+// What the readers of all streams share.
+struct ServerReading {
+  const JetstreamServer& server;
+  const Progress& progress;
+  uint64_t all = 0;
+  uint64_t done = 0;
+  bool is_silent = false;  // A request has timed out, so no further one is made.
+  std::shared_ptr<Spool> spool = std::make_shared<Spool>();
+};
+
+class StreamReader {
  public:
-  explicit AccountReader(Connection& connection) : connection_(connection) {}
+  StreamReader(ServerReading& reading, Connection& api, std::string name, const Stream& stored,
+               Stream& seen)
+      : reading_(reading),
+        api_(api),
+        name_(std::move(name)),
+        stored_(stored),
+        seen_(seen),
+        messages_(reading.spool) {}
 
-  // All entries of a listing. An error of the server is returned as kInvalid.
-  Result<Json> List(const std::string& endpoint, const char* member) {
-    ATREST_ASSIGN(Answered listed, client::ListAll(connection_, endpoint, member));
-    ATREST_TRY(CheckIsJson(listed));
-    if (!listed.ok()) return Status(Code::kInvalid, listed.error_text());
-    return std::move(listed.body[member]);
-  }
-
-  Status Read(const std::string& name, const Stream& stored, Stream& seen) {
-    subject_ = client::ApiSubject("STREAM.MSG.GET." + name);
-    seen_ = &seen;
-    ATREST_TRY(GetStored(stored));
-    ATREST_TRY(GetOthers(name, stored));
-    Sort(seen.messages);
-    return ReadConsumers(name);
+  // DELIVERIES is opened with LOGIN when it is first needed.
+  Status Read(std::optional<BulkClient>& deliveries, const client::Login& login) {
+    ATREST_ASSIGN(const Answered info, client::AskApi(api_, "STREAM.INFO." + name_));
+    ATREST_TRY(CheckIsJson(info));
+    if (!info.ok()) {
+      seen_.is_offline = true;
+      seen_.trouble = info.error_text();
+      return Status();
+    }
+    config_ = PartOf(info.body, "config");
+    state_ = client::StateIn(info.body);
+    const uint64_t end = stored_.last_used.value_or(stored_.messages.last_sequence());
+    // A consumer would search for ever among sequences of 2^62 and more.
+    if (state_.messages >= kConsumerWorthFrom && state_.last < end + kAddedMax)
+      ATREST_TRY(Consume(deliveries, login));
+    ATREST_TRY(GetMissing());
+    ATREST_TRY(GetOthers());
+    seen_.messages = Collected();
+    return ReadConsumers();
   }
 
  private:
+  Status Consume(std::optional<BulkClient>& deliveries, const client::Login& login) {
+    if (!deliveries) {
+      ATREST_ASSIGN(deliveries, BulkClient::Open(reading_.server.port, login));
+    }
+    const ConsumerRead read{name_, client::TextOf(config_, "retention") != "limits", state_.last,
+                            kAnswerMax * reading_.server.patience};
+    const auto add = [&](const ServedMessage& message) { Add(message); };
+    // If the server has dropped the connection, the remaining messages are requested one by one.
+    if (!ReadThroughConsumer(api_, *deliveries, read, add).ok()) deliveries.reset();
+    return Status();
+  }
+
+  void Add(const ServedMessage& served) {
+    messages_.Add({served.sequence, DigestOf(served.subject, served.header, served.payload)});
+    ++count_;
+    if (stored_.last_used && served.sequence > *stored_.last_used) NoteAddition(served);
+    if (++reading_.done % kProgressStep == 0 || served.payload.size() > kBytesAtOnce / kAskedMax)
+      reading_.progress(std::min(reading_.done, reading_.all), reading_.all, kReadUnit);
+  }
+
+  void NoteAddition(const ServedMessage& served) {
+    Additions& additions = seen_.additions;
+    if (HasLimit(config_, "max_msgs_per_subject"))
+      ++additions.by_subject[SubjectDigest(served.subject)];
+    if (HasLimit(config_, "max_msgs") || HasLimit(config_, "max_bytes"))
+      ++additions.oldest_removed_max;
+    if (served.header.empty()) return;
+    client::StreamMessage message;
+    message.headers = served.header;
+    if (message.Header("Nats-Schedule-Next") == "purge")
+      additions.fired_schedules.insert(SubjectDigest(message.Header("Nats-Scheduler")));
+  }
+
+  // Returns the messages that have arrived so far.
+  MessageList Collected() {
+    MessageList list = messages_.Finish();
+    messages_.Add(list);
+    return list;
+  }
+
   // Adds the message in ANSWER, if there is one.
   Status Take(const std::string& answer) {
     const Answered answered = client::ReadAnswer(answer);
     ATREST_TRY(CheckIsJson(answered));
     if (!answered.ok()) {
       const bool is_plain = answered.error == client::kMessageNotFound;
-      if (!is_plain && seen_->trouble.empty()) seen_->trouble = answered.error_text();
+      if (!is_plain && seen_.trouble.empty()) seen_.trouble = answered.error_text();
       return Status();
     }
     const auto message = client::MessageIn(answered.body);
     if (!message) return Status(Code::kIo, "a message has no payload in Base64");
-    seen_->messages.push_back(
-        {message->sequence, SumOf(message->subject, message->headers, message->payload)});
+    Add({message->sequence, message->subject, message->headers, message->payload});
     return Status();
   }
 
-  Status AskAll(const std::vector<Json>& requests) {
-    for (size_t at = 0; at < requests.size();) {
-      std::vector<std::string> texts;
-      const size_t end = std::min(requests.size(), at + at_once_);
-      for (size_t i = at; i < end; ++i) texts.push_back(JsonText(requests[i]));
-      ATREST_ASSIGN(const auto answers, connection_.AskAll(subject_, texts));
-      size_t bytes = 0;
-      for (const std::string& answer : answers) {
-        bytes += answer.size();
-        ATREST_TRY(Take(answer));
-      }
-      at_once_ = std::clamp(kBytesAtOnce / (bytes / answers.size() + 1), size_t{1}, kAskedMax);
-      at = end;
+  // Requests are sent in batches; Flush sends the last one.
+  Status Get(uint64_t sequence) {
+    requests_.push_back("{\"seq\":" + std::to_string(sequence) + "}");
+    return requests_.size() < at_once_ ? Status() : Flush();
+  }
+
+  Status Flush() {
+    if (requests_.empty()) return Status();
+    ATREST_ASSIGN(const auto answers, api_.AskAll(client::ApiSubject("STREAM.MSG.GET." + name_),
+                                                  std::exchange(requests_, {})));
+    for (const std::string& answer : answers) {
+      largest_answer_ = std::max(largest_answer_, answer.size());
+      ATREST_TRY(Take(answer));
     }
+    at_once_ = std::clamp(kBytesAtOnce / largest_answer_, size_t{1}, kAskedMax);
     return Status();
   }
 
-  Status GetStored(const Stream& stored) {
-    std::vector<Json> requests;
-    for (size_t i = 0; i < stored.messages.size(); ++i) {
-      requests.push_back({{"seq", stored.messages[i].sequence}});
-      if (requests.size() < kAskedMax && i + 1 < stored.messages.size()) continue;
-      ATREST_TRY(AskAll(requests));
-      requests.clear();
+  // Asks for the stored messages that the consumer has not delivered.
+  Status GetMissing() {
+    if (count_ >= state_.messages && state_.messages > 0) return Status();
+    const MessageList delivered = Collected();
+    auto known = delivered.From();
+    for (auto message = stored_.messages.From(state_.first);
+         !message.done() && message->sequence <= state_.last; message.Next()) {
+      while (!known.done() && known->sequence < message->sequence) known.Next();
+      if (known.done() || known->sequence != message->sequence) ATREST_TRY(Get(message->sequence));
     }
-    return Status();
+    return Flush();
   }
 
-  // Where the server counts more messages than came, those are looked for among the other
-  // sequences, one by one: to be asked for the next that there is makes a server search, which
-  // never ends where it has taken a mark of 2^62 and more for a sequence.
-  Status GetOthers(const std::string& name, const Stream& stored) {
-    ATREST_ASSIGN(const Answered info, client::AskApi(connection_, "STREAM.INFO." + name));
-    ATREST_TRY(CheckIsJson(info));
-    const client::StreamState state = client::StateIn(info.body);
-    const uint64_t counted = state.messages;
-    const uint64_t end = stored.messages.empty() ? 0 : stored.messages.back().sequence;
-    const uint64_t last = std::min(state.last, end + kBehindMax);
-    uint64_t sequence = std::max<uint64_t>(state.first, 1);
-    auto message = stored.messages.begin();
-    for (uint64_t asked = 0; sequence <= last && asked < kOthersMax;) {
-      if (seen_->messages.size() >= counted) return Status();
-      std::vector<Json> requests;
-      for (; sequence <= last && requests.size() < kAskedMax; ++sequence) {
-        while (message != stored.messages.end() && message->sequence < sequence) ++message;
-        const bool is_stored = message != stored.messages.end() && message->sequence == sequence;
-        if (!is_stored) requests.push_back({{"seq", sequence}});
-      }
-      asked += requests.size();
-      ATREST_TRY(AskAll(requests));
+  // If the server counts more messages than have arrived, they are looked for one by one among the
+  // other sequences. A request for the next message would make the server search, without end if it
+  // has taken a mark of 2^62 or more for a sequence.
+  Status GetOthers() {
+    if (count_ >= state_.messages) return Status();
+    const MessageList arrived = Collected();
+    auto known = arrived.From();
+    constexpr uint64_t kMisreadTail = 1'000;
+    const uint64_t end = stored_.messages.last_sequence();
+    const uint64_t last = state_.last < end + kAddedMax ? state_.last : end + kMisreadTail;
+    uint64_t sequence = std::max<uint64_t>(state_.first, 1);
+    for (uint64_t asked = 0; sequence <= last && asked < kOthersMax && count_ < state_.messages;
+         ++sequence) {
+      while (!known.done() && known->sequence < sequence) known.Next();
+      if (!known.done() && known->sequence == sequence) continue;
+      ++asked;
+      ATREST_TRY(Get(sequence));
     }
-    const bool is_cut = sequence <= state.last;
-    if (is_cut && counted > seen_->messages.size()) seen_->more = counted - seen_->messages.size();
+    ATREST_TRY(Flush());
+    if (sequence <= state_.last && count_ < state_.messages) seen_.more = state_.messages - count_;
     return Status();
   }
 
-  Status ReadConsumers(const std::string& name) {
-    const auto consumers = List("CONSUMER.LIST." + name, "consumers");
+  Status ReadConsumers() {
+    if (stored_.consumers.empty()) return Status();
+    const auto consumers = List(api_, "CONSUMER.LIST." + name_, "consumers");
     if (consumers.status().code() == Code::kInvalid) {
-      seen_->trouble = consumers.status().message();
+      seen_.trouble = consumers.status().message();
       return Status();
     }
     ATREST_TRY(consumers.status());
     for (const Json& info : consumers.value()) {
-      const auto place = [&](const char* member) {
-        return info.value(member, Json::object()).value("stream_seq", uint64_t{0});
-      };
-      Consumer& consumer = seen_->consumers[info.value("name", "")];
+      Consumer& consumer = seen_.consumers[client::TextOf(info, "name")];
       consumer.is_known = true;
-      consumer.acknowledged = place("ack_floor");
-      consumer.delivered = place("delivered");
-      consumer.pending = info.value("num_ack_pending", uint64_t{0});
+      consumer.acknowledged = NumberOf(PartOf(info, "ack_floor"), "stream_seq");
+      consumer.delivered = NumberOf(PartOf(info, "delivered"), "stream_seq");
+      consumer.deliveries = NumberOf(PartOf(info, "delivered"), "consumer_seq");
+      consumer.pending = NumberOf(info, "num_ack_pending");
     }
     return Status();
   }
 
-  Connection& connection_;
-  std::string subject_;
-  Stream* seen_ = nullptr;
-  size_t at_once_ = 16;
+  ServerReading& reading_;
+  Connection& api_;
+  const std::string name_;
+  const Stream& stored_;
+  Stream& seen_;
+  Json config_;
+  client::StreamState state_;
+  MessageListBuilder messages_;
+  uint64_t count_ = 0;
+  std::vector<std::string> requests_;
+  size_t at_once_ = 10;
+  size_t largest_answer_ = 1;
 };
 
-Status ReadAccount(Connection& connection, const std::string& account, const Contents& stored,
-                   const std::set<std::string>& silent, Contents& seen) {
-  AccountReader reader(connection);
-  const auto names = reader.List("STREAM.NAMES", "streams");
-  // An account without JetStream, or a server without it.
-  const bool is_off =
-      names.status().code() == Code::kInvalid || names.status().code() == Code::kNotFound;
-  if (is_off) return Status();
+// STREAMS holds the stored streams of the account, by their names within it.
+Status ReadAccount(ServerReading& reading, const std::string& account,
+                   const std::map<std::string, const Stream*>& streams, Contents& seen) {
+  const client::Login& login = reading.server.logins.at(account);
+  ATREST_ASSIGN(const auto api, Connection::OpenLocal(reading.server.port,
+                                                      kAnswerMax * reading.server.patience, login));
+  const auto names = reading.is_silent ? Result<Json>(client::NoAnswerInTime())
+                                       : List(*api, "STREAM.NAMES", "streams");
+  if (IsTimeout(names.status())) {
+    reading.is_silent = true;
+    for (const auto& [name, stored] : streams) seen[StreamName(account, name)].is_unanswered = true;
+    return Status();
+  }
+  // The account or the server has no JetStream.
+  if (names.status().code() == Code::kInvalid || names.status().code() == Code::kNotFound)
+    return Status();
   ATREST_TRY(names.status());
-  for (const Json& each : names.value()) {
-    if (!each.is_string()) continue;
-    const auto name = each.get<std::string>();
-    const std::string called = StreamName(account, name);
-    const auto known = stored.find(called);
-    if (known == stored.end()) continue;  // such as one that a server makes for itself
-    if (!silent.contains(called)) ATREST_TRY(reader.Read(name, known->second, seen[called]));
+  std::optional<BulkClient> deliveries;
+  for (const Json& name : names.value()) {
+    const auto stored = streams.find(name.is_string() ? name.get<std::string>() : "");
+    if (stored == streams.end()) continue;  // A server makes some streams for itself.
+    Stream& stream = seen[StreamName(account, stored->first)];
+    const Status read = reading.is_silent
+                            ? client::NoAnswerInTime()
+                            : StreamReader(reading, *api, stored->first, *stored->second, stream)
+                                  .Read(deliveries, login);
+    reading.is_silent = stream.is_unanswered = IsTimeout(read);
+    if (!reading.is_silent) ATREST_TRY(read);
+    reading.progress(std::min(reading.done, reading.all), reading.all, kReadUnit);
   }
   return Status();
 }
 
 }  // namespace
 
-Result<Contents> ReadServer(uint16_t port, const Logins& logins, const Contents& stored,
-                            const std::set<std::string>& silent, int patience) {
-  Contents seen;
-  if (silent.size() == stored.size()) return seen;
-  for (const auto& [account, login] : logins) {
-    ATREST_ASSIGN(const auto connection, Connection::OpenLocal(port, kAnswerMax * patience, login));
-    ATREST_TRY(ReadAccount(*connection, account, stored, silent, seen));
+Result<Contents> ReadServer(const JetstreamServer& server, const Contents& stored,
+                            const std::set<std::string>& leaderless, const Progress& progress) {
+  std::map<std::string, std::map<std::string, const Stream*>> accounts;
+  for (const auto& [name, stream] : stored) {
+    const size_t slash = name.find('/');
+    if (leaderless.contains(name) || !server.logins.contains(name.substr(0, slash))) continue;
+    accounts[name.substr(0, slash)][name.substr(slash + 1)] = &stream;
   }
+  ServerReading reading{server, progress, CountMessages(stored)};
+  progress(0, reading.all, kReadUnit);
+  Contents seen;
+  for (const auto& [account, streams] : accounts)
+    ATREST_TRY(ReadAccount(reading, account, streams, seen));
+  progress(reading.all, reading.all, kReadUnit);
+  ATREST_TRY(reading.spool->status());
   return seen;
 }
 

@@ -1,7 +1,7 @@
-// All that clients can get from a JetStream server: each stream of each account message by message,
-// those that should be there and those that should not, and where its consumers are. Nothing is
-// changed by it: no consumer is made, and a work queue keeps what it has.
-// Errors: kIo where the server ends or falls silent; what it refuses is data.
+// Reads all that clients can get from a JetStream server: the messages of each stream, those that
+// should be there and those that should not, and the positions of its consumers. No message is
+// acknowledged, so work queues and interest streams keep what they have.
+// Errors: kIo if the connection ends. What the server refuses or leaves unanswered is data.
 // Threads: one.
 #pragma once
 
@@ -10,14 +10,19 @@
 #include <string>
 
 #include "harness/tools/rehearse/jetstream/config.h"
-#include "harness/tools/rehearse/store_contents.h"
+#include "harness/tools/rehearse/plan.h"
 #include "reference/base/status.h"
 
 namespace atrest::rehearse {
 
-// PORT: of a server on this machine. STORED: what should be there. PATIENCE: a factor on how long
-// its answers are waited for. SILENT: streams about which no answer would come.
-Result<Contents> ReadServer(uint16_t port, const Logins& logins, const Contents& stored,
-                            const std::set<std::string>& silent, int patience);
+struct JetstreamServer {
+  uint16_t port = 0;  // On the loopback interface.
+  const Logins& logins;
+  int patience = 1;  // A factor on how long its answers are waited for.
+};
+
+// STORED is what should be there. LEADERLESS names streams about which no answer would come.
+Result<Contents> ReadServer(const JetstreamServer& server, const Contents& stored,
+                            const std::set<std::string>& leaderless, const Progress& progress);
 
 }  // namespace atrest::rehearse

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <system_error>
+#include <utility>
 
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/tools/rehearse/canary.h"
@@ -36,7 +38,88 @@ std::string FolderOf(const std::string& account, const std::string& stream) {
   return "/jetstream/" + account + "/streams/" + stream + "/msgs";
 }
 
+// Returns a subject that the stream with this configuration stores, or "" if it has none.
+std::string SubjectOf(const nlohmann::json& config) {
+  const nlohmann::json& subjects = client::PartOf(config, "subjects");
+  if (!subjects.is_array() || subjects.empty() || !subjects.front().is_string()) return "";
+  std::string subject = "." + subjects.front().get<std::string>() + ".";
+  for (const char* wildcard : {".*.", ".>."}) {
+    for (size_t at = subject.find(wildcard); at != std::string::npos; at = subject.find(wildcard))
+      subject.replace(at + 1, 1, kOwnStream);
+  }
+  // Such a subject could be a request to the server.
+  if (subject.starts_with(".$JS.") || subject.starts_with(".$SYS.")) return "";
+  return subject.substr(1, subject.size() - 2);
+}
+
+// Whether the number of a stream's messages can fall while no client uses it.
+bool CanShrink(const nlohmann::json& config) {
+  return client::TextOf(config, "retention") != "limits" ||
+         client::NumberOf(config, "max_age") > 0 ||
+         client::PartOf(config, "allow_msg_ttl") == true ||
+         client::PartOf(config, "allow_msg_schedules") == true ||
+         client::PartOf(config, "sources").is_array();
+}
+
+// Calls VISIT with the qualified name and the description of each stream of the server.
+Status ForEachStream(
+    uint16_t port, const Logins& logins, client::Duration answer_max,
+    const std::function<Status(Connection&, const std::string&, const nlohmann::json&)>& visit) {
+  for (const auto& [account, login] : logins) {
+    ATREST_ASSIGN(const auto connection, Connection::OpenLocal(port, answer_max, login));
+    const auto listed = client::ListAll(*connection, "STREAM.LIST", "streams");
+    if (listed.status().code() == Code::kNotFound) continue;  // The account has no JetStream.
+    ATREST_TRY(listed.status());
+    for (const nlohmann::json& info : client::PartOf(listed.value().body, "streams")) {
+      const std::string name = client::TextOf(client::PartOf(info, "config"), "name");
+      ATREST_TRY(visit(*connection, account + "/" + name, info));
+    }
+  }
+  return Status();
+}
+
 }  // namespace
+
+Status JetstreamUse::PublishToStreams(const Contents& stored) {
+  const auto publish = [&](Connection& connection, const std::string& name,
+                           const nlohmann::json& info) {
+    const nlohmann::json& config = client::PartOf(info, "config");
+    const std::string subject = SubjectOf(config);
+    if (!stored.contains(name) || subject.empty() || client::PartOf(config, "no_ack") == true)
+      return Status();
+    const auto answer = connection.Ask(subject, "1");
+    if (answer.ok() && client::ReadAnswer(answer.value()).ok()) counts_[name] = 0;
+    return Status();
+  };
+  ATREST_TRY(ForEachStream(port_, logins_, kUseMax * patience_, publish));
+  const auto count = [&](Connection&, const std::string& name, const nlohmann::json& info) {
+    if (counts_.contains(name) && !CanShrink(client::PartOf(info, "config")))
+      counts_[name] = client::StateIn(info).messages;
+    return Status();
+  };
+  return ForEachStream(port_, logins_, kUseMax * patience_, count);
+}
+
+Result<analysis::Findings> JetstreamUse::CheckAfterRestart(uint16_t port) const {
+  std::map<std::string, uint64_t> left;
+  const auto count = [&](Connection&, const std::string& name, const nlohmann::json& info) {
+    left[name] = client::StateIn(info).messages;
+    return Status();
+  };
+  ATREST_TRY(ForEachStream(port, logins_, kUseMax * patience_, count));
+  analysis::Findings findings;
+  for (const auto& [name, expected] : counts_) {
+    if (left.contains(name) && left[name] >= expected) continue;
+    analysis::Finding finding{"lost-after-publish", analysis::Effect::kDeleted, name};
+    finding.cause =
+        "After one message was published to the stream and the server was restarted, the stream or "
+        "some of its messages were gone.";
+    finding.messages = expected - left[name];
+    finding.start = 2;
+    findings.push_back(std::move(finding));
+  }
+  return findings;
+}
 
 Status JetstreamUse::Publish() {
   for (const auto& [account, login] : logins_) {

@@ -9,7 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "harness/tools/analysis/finding.h"
 #include "harness/tools/rehearse/jetstream/config.h"
+#include "harness/tools/rehearse/store_contents.h"
 #include "reference/base/status.h"
 
 namespace atrest::rehearse {
@@ -29,6 +31,13 @@ class JetstreamUse {
   // STREAMS: by the names that people use.
   Status Create(const std::vector<std::string>& streams);
 
+  // Publishes a message to each stream of STORED that accepts one, because some stores are lost
+  // only at the start after their next write.
+  Status PublishToStreams(const Contents& stored);
+  bool has_published_to_streams() const { return !counts_.empty(); }
+  // REQUIRES: the server was started again, on PORT. Returns what it has lost since the publishes.
+  Result<analysis::Findings> CheckAfterRestart(uint16_t port) const;
+
   // REQUIRES, below: the server has ended.
   bool IsInClear() const;
   std::vector<std::string> Destroyed() const;
@@ -40,7 +49,9 @@ class JetstreamUse {
   const std::vector<std::string> stores_;
   const Logins& logins_;
   const int patience_;
-  std::string marked_;                   // the folder of the stream with our message; "" for none
+  std::string marked_;  // the folder of the stream with our message; "" for none
+  // The streams that got a message, and how many they must still have after a restart.
+  std::map<std::string, uint64_t> counts_;
   std::map<std::string, uint64_t> had_;  // bytes of messages, by the name of the stream
 };
 

@@ -89,6 +89,34 @@ ConfigMap MembersWithout(const ConfigMap& members, const IsDropped& is_dropped,
   return kept;
 }
 
+// Returns the value that the option FLAG has in ARGUMENTS, or else in the file; "" if it has none.
+std::string PlannedText(std::string_view flag, const Words& arguments, const ConfigMap& streaming) {
+  const OptionRow* row = server::FindFlag(flag);
+  std::string text;
+  for (const ConfigMember& member : streaming) {
+    const auto* value = std::get_if<std::string>(&member.value.data);
+    if (value != nullptr && server::HasWord(row->keys, ToLower(member.key))) text = *value;
+  }
+  for (const ServerOption& option : SplitOptions(arguments)) {
+    if (option.row == row) text = option.value;
+  }
+  return text;
+}
+
+Status ReadNatsLimits(const std::string& file, StanConfig& config) {
+  // An external NATS server has limits of its own, which the rehearsal does not know.
+  if (!config.nats_url.empty()) config.max_payload = config.max_pending;
+  if (file.empty() || !config.nats_url.empty()) return {};
+  ATREST_ASSIGN(const ConfigMap members, analysis::ReadConfigFile(file));
+  for (const ConfigMember& member : members) {
+    const auto* number = std::get_if<int64_t>(&member.value.data);
+    if (number == nullptr || *number <= 0) continue;
+    if (ToLower(member.key) == "max_payload") config.max_payload = *number;
+    if (ToLower(member.key) == "max_pending") config.max_pending = *number;
+  }
+  return {};
+}
+
 bool IsOfEncryption(const OptionRow& row) {
   return HasAnyWord(row.flags, {"encrypt", "encryption_cipher", "encryption_key"});
 }
@@ -101,7 +129,12 @@ bool IsOfLimits(const OptionRow& row) {
 }  // namespace
 
 std::string StanConfig::Text() const {
-  return members.empty() ? "" : "streaming {\n" + analysis::MembersText(members) + "}\n";
+  return NatsText() + "streaming {\n" + analysis::MembersText(members) + "}\n";
+}
+
+std::string StanConfig::NatsText() const {
+  return "max_payload: " + std::to_string(max_payload) +
+         "\nmax_pending: " + std::to_string(max_pending) + "\n";
 }
 
 StanConfig StanConfig::WithoutEncryption() const {
@@ -151,6 +184,11 @@ Result<StanConfig> ReadStanConfig(const Words& arguments) {
     streaming = StreamingPart(whole);
   }
   config.members = MembersWithout(streaming, drop);
+  config.directory = PlannedText("dir", arguments, streaming);
+  config.store_type = ToLower(PlannedText("store", arguments, streaming));
+  config.nats_url = PlannedText("ns", arguments, streaming);
+  const std::string& nats_file = choice.options.config_file;
+  ATREST_TRY(ReadNatsLimits(nats_file.empty() ? file : nats_file, config));
   config.is_clustered = IsClustered(arguments, streaming);
   return config;
 }

@@ -5,6 +5,7 @@
 // Threads: values and pure functions.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,8 +22,16 @@ struct StanConfig {
   std::optional<std::string> key;  // with which it encrypts, wherever that comes from
   std::vector<std::string> left_out;
   bool is_clustered = false;  // by an option or by the configuration file
+  // These are empty if the plan does not state them. The rehearsal replaces all three.
+  std::string directory;
+  std::string store_type;
+  std::string nats_url;
+  // Of the NATS server that carries the messages.
+  int64_t max_payload = 1 << 20;
+  int64_t max_pending = 64 << 20;
 
-  std::string Text() const;  // of the configuration file; "" for none
+  std::string NatsText() const;  // The settings of the NATS server, for a configuration file.
+  std::string Text() const;      // of the configuration file
   // The same without what it says of encryption.
   StanConfig WithoutEncryption() const;
   // Without limits of messages, bytes and age.

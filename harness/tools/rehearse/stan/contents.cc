@@ -11,10 +11,11 @@
 namespace atrest::rehearse {
 namespace {
 
-Status AddStore(const std::string& directory, const stores::NamedKeys& keys, StanStored& stored) {
+Status AddStore(const std::string& directory, const stores::NamedKeys& keys,
+                const stores::Workers& workers, StanStored& stored) {
   env::PosixFileSystem files;
   ATREST_ASSIGN(const auto store,
-                stores::OpenStore({directory, &stores::kStanFileFormat}, {files, keys}));
+                stores::OpenStore({directory, &stores::kStanFileFormat}, {files, keys, workers}));
   ContentsOptions options;
   // Damaged records count too, so that those which a server does not deliver are reported as lost.
   options.mode = stores::ReadMode::kSalvage;
@@ -25,6 +26,7 @@ Status AddStore(const std::string& directory, const stores::NamedKeys& keys, Sta
     } else if (!message.payload.empty()) {
       ++stored.in_clear;
     }
+    stored.largest_message = std::max<uint64_t>(stored.largest_message, message.payload.size());
     if (message.opened_by != nullptr) ++stored.opened[message.opened_by->name];
   };
   ATREST_TRY(AddContents(*store, options, stored.contents));
@@ -40,11 +42,12 @@ std::string StanStored::MainKey() const {
   return most == opened.end() ? "" : most->first;
 }
 
-Result<StanStored> ReadStan(const std::vector<std::string>& stores, const stores::NamedKeys& keys) {
+Result<StanStored> ReadStan(const std::vector<std::string>& stores, const stores::NamedKeys& keys,
+                            const stores::Workers& workers) {
   StanStored stored;
   std::map<std::string, uint64_t> opened;
   for (const std::string& store : stores) {
-    ATREST_TRY(AddStore(store, keys, stored));
+    ATREST_TRY(AddStore(store, keys, workers, stored));
     stored.main_keys.push_back(stored.MainKey());
     for (const auto& [key, count] : std::exchange(stored.opened, {})) opened[key] += count;
   }

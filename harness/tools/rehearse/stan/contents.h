@@ -1,6 +1,5 @@
 // What is in the files of a NATS Streaming store before a server opens it: what clients should get,
 // and how it lies on the disk.
-// Memory: 40 bytes for each message, and that of the store's reader.
 // Errors: those of reading files. Threads: none shared.
 #pragma once
 
@@ -22,12 +21,14 @@ struct StanStored {
   uint64_t sealed = 0;                     // messages, as they look
   uint64_t in_clear = 0;                   // messages that have something to seal
   std::map<std::string, uint64_t> opened;  // by the name of the key
+  uint64_t largest_message = 0;            // The size of its payload.
 
   std::string MainKey() const;  // the one that opens most; "" for none
 };
 
 // Of several nodes, what any of them has.
-Result<StanStored> ReadStan(const std::vector<std::string>& stores, const stores::NamedKeys& keys);
+Result<StanStored> ReadStan(const std::vector<std::string>& stores, const stores::NamedKeys& keys,
+                            const stores::Workers& workers);
 // Gives each channel of SEEN the durable subscriptions that the store in DIRECTORY has now. A
 // client that asked the server for one would move it on.
 void AddDurables(const std::string& directory, Contents& seen);

@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <chrono>
+#include <variant>
 
+#include "harness/drivers/client/connection.h"
 #include "harness/drivers/stan/wire_clients.h"
 #include "harness/tools/rehearse/canary.h"
 #include "harness/tools/rehearse/last_words.h"
+#include "harness/tools/rehearse/plan_findings.h"
 #include "harness/tools/rehearse/stan/durables.h"
+#include "harness/tools/rehearse/stan/findings.h"
 #include "harness/tools/rehearse/stan/reader.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
@@ -16,6 +20,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kEndMax(2'000);
 constexpr char kOwnKey[] = "the planned key";
+constexpr char kWithPlannedKey[] = "--seal-with PLANNED-KEY-FILE";
 constexpr char kOwnChannel[] = "atrest.rehearsal";
 
 driver::TargetFile StanTarget(const std::string& program) {
@@ -40,11 +45,19 @@ std::string NameIn(std::string version) {
   return version;
 }
 
+uint64_t InFlightMax(const StanConfig& config, const StanStored& stored) {
+  constexpr int64_t kBytesMax = 16 << 20;
+  constexpr uint64_t kMessagesMax = 4096;
+  constexpr uint64_t kEnvelopeBytes = 256;
+  const auto bytes = static_cast<uint64_t>(std::min(kBytesMax, config.max_pending / 2));
+  return std::clamp(bytes / (stored.largest_message + kEnvelopeBytes), uint64_t{1}, kMessagesMax);
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Plan>> StanPlan::Make(Planned planned) {
   std::unique_ptr<StanPlan> plan(new StanPlan(std::move(planned)));
-  plan->nats_target_ = plan->target_ = StanTarget(plan->planned_.program);
+  plan->nats_target_ = plan->target_ = StanTarget(plan->planned_.setup.program);
   ATREST_ASSIGN(plan->scratch_, driver::TemporaryFolder::Make());
   plan->server_ = NameIn(driver::VersionOf(plan->target_));
   for (const auto& arguments : plan->planned_.arguments) {
@@ -55,19 +68,28 @@ Result<std::unique_ptr<Plan>> StanPlan::Make(Planned planned) {
       plan->keys_.push_back({kOwnKey + whose, stores::Secret(AsBytes(*config.key)), true});
     plan->configs_.push_back(config);
   }
-  plan->keys_.insert(plan->keys_.end(), plan->planned_.keys.begin(), plan->planned_.keys.end());
+  plan->keys_.insert(plan->keys_.end(), plan->planned_.setup.keys.begin(),
+                     plan->planned_.setup.keys.end());
   return std::unique_ptr<Plan>(std::move(plan));
 }
 
 Result<Contents> StanPlan::Read(const Folders& copies) {
   const auto logs = copies.begin() + std::ssize(configs_);
-  ATREST_ASSIGN(stored_, ReadStan({copies.begin(), logs}, keys_));
+  ATREST_ASSIGN(stored_, ReadStan({copies.begin(), logs}, keys_, planned_.setup.workers));
   ATREST_TRY(CheckStanNodes(stored_.nodes, copies.size() - configs_.size()));
   if (logs != copies.end()) {
     cluster_ = StanCluster{configs_.front().cluster_id, stored_.nodes};
     durables_read_ =
         AddLoggedDurables(copies.front(), {logs, copies.end()}, keys_, stored_.contents);
+    // A Raft log may have messages that had not reached any store yet.
+    for (auto& [channel, stream] : stored_.contents)
+      stream.last_used = stream.messages.last_sequence();
     target_.ready_line = "Store location";  // a node may need the others to get any further
+  }
+  for (size_t i = 0; i < configs_.size(); ++i) {
+    for (analysis::Finding& finding :
+         UntestedSettings(configs_[i], stored_, planned_.setup.originals[i]))
+      findings_.push_back(std::move(finding));
   }
   patience_ = PatienceFor(copies);
   FindTrials();
@@ -98,7 +120,8 @@ void StanPlan::FindTrials() {
     if (main == keys_.end() || config.key == AsText(main->key.view())) continue;
     with_key[i] = {config.WithoutEncryption(), std::string(AsText(main->key.view()))};
     of_key = {config.key ? "the key" : "the missing key",
-              "with the key that decrypts most messages, " + main->name};
+              "with the key that decrypts most messages, " + main->name,
+              config.key ? kWithPlannedKey : "--decrypt"};
   }
   const auto add = [&](const Trial& trial, const Variants& variants) {
     trials_.push_back(trial);
@@ -112,7 +135,15 @@ void StanPlan::FindTrials() {
   }
   if (of_key) add(*of_key, with_key);
   if (HasAnyKey() && stored_.in_clear > 0)
-    add({kKeyOnPlaintextMessages, "without a key"}, in_clear);
+    add({kKeyOnPlaintextMessages, "without a key", kWithPlannedKey}, in_clear);
+  if (ExceedsMaxPayload(configs_.front(), stored_)) {
+    Variants larger = AsPlanned();
+    for (Variant& variant : larger) {
+      variant.config.max_payload = 2 * static_cast<int64_t>(stored_.largest_message) + (1 << 20);
+      variant.config.max_pending = 4 * variant.config.max_payload;
+    }
+    add({"max_payload", "with a max_payload above the size of the largest message"}, larger);
+  }
   add({"a limit", "without limits on message count, size and age"}, unlimited);
 }
 
@@ -129,16 +160,7 @@ Evidence StanPlan::Look() const {
 }
 
 std::vector<std::string> StanPlan::Notes() const {
-  std::vector<std::string> notes;
-  if (!configs_.front().left_out.empty()) {
-    std::string names;
-    for (const std::string& name : configs_.front().left_out)
-      names += (names.empty() ? "" : ", ") + name;
-    notes.push_back(
-        "The rehearsal server was isolated from other servers and clients. These settings were "
-        "left out: " +
-        names + ".");
-  }
+  std::vector<std::string> notes = IsolationNotes(configs_.front().left_out);
   if (cluster_) {
     notes.push_back("The messages were read from each node in turn. Durable subscriptions " +
                     (durables_read_.ok() ? "were compared by name only, not by position."
@@ -153,6 +175,7 @@ Result<StanPlan::Running> StanPlan::StartNodes(const Folders& copies, const Vari
     scenario::Settings settings;
     settings.store = "memory";
     settings.arguments = {"-cluster_id", "between-the-nodes"};
+    settings.config = variants.front().config.NatsText() + "streaming {}\n";
     ATREST_ASSIGN(running.nats,
                   driver::ServerProcess::Start(nats_target_, {"", scratch_.path()}, settings, {}));
     if (running.nats->refusal()) return Status(Code::kIo, LastWordsOf(*running.nats));
@@ -191,27 +214,21 @@ Result<std::unique_ptr<driver::Server>> StanPlan::StartServer(const std::string&
     settings.key_variable = "other";
     keys["other"] = *variant.key;
   }
-  const std::string text = variant.config.Text();
-  if (!text.empty()) settings.config = text;
+  // The copy need not survive a power loss, and every subscription would cost a sync.
+  settings.arguments.emplace_back("-file_sync=false");
+  // A single server recovers its channels whatever the limit is, and the rehearsal needs two more.
+  if (!cluster_) settings.arguments.emplace_back("-mc=0");
+  settings.config = variant.config.Text();
   return driver::ServerProcess::Start(target, place, settings, keys);
 }
 
 Result<Contents> StanPlan::ReadNode(Running& running, size_t node) const {
   if (cluster_) ATREST_TRY(cluster_->Elect(running.nodes, node, running.port(), patience_));
-  driver::WireClients clients(patience_);
-  clients.Meet({running.port(), configs_.front().cluster_id}, nullptr);
-  ATREST_ASSIGN(Contents served, ReadStanServer(clients, stored_.contents));
-  clients.DisconnectOwn();
-  clients.Forget();
+  const StanServer server{running.port(), configs_.front().cluster_id, patience_,
+                          InFlightMax(configs_[node], stored_)};
+  ATREST_ASSIGN(Contents served, ReadStanServer(server, stored_.contents, planned_.setup.progress));
   if (!cluster_) return served;
   ATREST_TRY(AddMonitoredDurables(running.monitoring[node], patience_, served));
-  // A Raft log may have messages that had not reached any store yet.
-  for (auto& [channel, stream] : served) {
-    const auto& stored = stored_.contents.at(channel).messages;
-    std::erase_if(stream.messages, [&](const Message& message) {
-      return stored.empty() || message.sequence > stored.back().sequence;
-    });
-  }
   return served;
 }
 
@@ -223,12 +240,15 @@ Result<Seen> StanPlan::Start(const Folders& copies, std::optional<size_t> trial)
     if (served.ok()) {
       seen.views.push_back(std::move(served).value());
     } else if (running.nodes.Refusal(kEndMax).empty()) {
-      return served.status();
+      if (served.status().message() != client::NoAnswerInTime().message()) return served.status();
+      Contents& unanswered = seen.views.emplace_back();
+      for (const auto& [channel, stream] : stored_.contents)
+        unanswered[channel].is_unanswered = true;
     }
   }
   seen.refusal = running.nodes.Refusal();
   if (!seen.refusal.empty()) return seen;
-  seen.now_ns = env::SystemClock().NowNs();
+  seen.time.now_ns = env::SystemClock().NowNs();
   ATREST_ASSIGN(seen.log, running.nodes.Stop());
   for (size_t i = 0; i < configs_.size(); ++i) AddDurables(copies[i], seen.views[i]);
   return seen;
@@ -237,8 +257,10 @@ Result<Seen> StanPlan::Start(const Folders& copies, std::optional<size_t> trial)
 Result<Use> StanPlan::TryUse(const Folders& copies, const std::vector<std::string>&) {
   Use use;
   ATREST_ASSIGN(Running running, StartNodes(copies, AsPlanned()));
-  if (!running.nodes.Refusal().empty())
-    return Status(Code::kIo, "the server did not start a fourth time: " + running.nodes.Refusal());
+  if (!running.nodes.Refusal().empty()) {
+    use.findings.push_back(LateRefusalFinding(running.nodes.Refusal()));
+    return use;
+  }
   // The leader has stored a message before it is acked: so let one lead that has no key.
   const auto keyless =
       std::ranges::find_if(configs_, [](const StanConfig& config) { return !config.key; });
@@ -250,11 +272,16 @@ Result<Use> StanPlan::TryUse(const Folders& copies, const std::vector<std::strin
   scenario::Publish publish;
   publish.channel = kOwnChannel;
   publish.payloads = {kCanary};
-  ATREST_TRY(clients.Publish(publish).trouble);
+  const driver::WireClients::Answer answer = clients.Publish(publish);
+  ATREST_TRY(answer.trouble);
   clients.DisconnectOwn();
   clients.Forget();
   ATREST_TRY(running.nodes.Stop().status());
-  const bool is_clear = HasCanary(copies[leader] + "/" + kOwnChannel);
+  const auto* published = std::get_if<verdict::Published>(&answer.outcome);
+  const bool is_stored = published != nullptr && published->acked > 0;
+  // If the server takes no further channel, the configuration has to tell.
+  const bool is_clear =
+      is_stored ? HasCanary(copies[leader] + "/" + kOwnChannel) : !configs_[leader].key;
   if (is_clear && stored_.sealed > 0) {
     use.in_clear.push_back("every message that is published after the change");
   } else if (is_clear) {

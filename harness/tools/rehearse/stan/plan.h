@@ -1,5 +1,5 @@
-// A planned NATS Streaming server, or any program that takes its options (stan_config.h), alone or
-// as a cluster (stan_cluster.h). It listens on this machine alone.
+// A planned NATS Streaming server, or any program that takes its options (config.h), alone or
+// as a cluster (cluster.h). It listens on this machine alone.
 // The copies of a cluster are the stores of all nodes, then their Raft logs.
 // Errors and threads: as plan.h.
 #pragma once
@@ -23,15 +23,15 @@ namespace atrest::rehearse {
 class StanPlan : public Plan {
  public:
   struct Planned {
-    std::string program;
+    Setup setup;
     std::vector<std::vector<std::string>> arguments;  // of each node
-    stores::NamedKeys keys;                           // by which messages may be sealed now
   };
   static Result<std::unique_ptr<Plan>> Make(Planned planned);
 
   Result<Contents> Read(const Folders& copies) override;
   std::string server() const override { return server_; }
   std::vector<std::string> Notes() const override;
+  analysis::Findings Findings() const override { return findings_; }
   Result<Seen> Start(const Folders& copies, std::optional<size_t> trial) override;
   std::vector<Trial> Trials() const override { return trials_; }
   Evidence Look() const override;
@@ -74,6 +74,7 @@ class StanPlan : public Plan {
   driver::TargetFile target_;
   stores::NamedKeys keys_;  // the planned one, and those given
   StanStored stored_;
+  analysis::Findings findings_;
   Status durables_read_;  // of a cluster
   int patience_ = 1;
   std::vector<Trial> trials_;

@@ -1,86 +1,123 @@
 #include "harness/tools/rehearse/stan/reader.h"
 
 #include <algorithm>
-#include <string>
-#include <utility>
-#include <variant>
+#include <chrono>
+#include <memory>
+#include <span>
+#include <vector>
 
+#include "harness/drivers/stan/wire_clients.h"
+#include "harness/tools/rehearse/stan/session.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rehearse {
 namespace {
 
-// Of neighbours that do not come, so many are asked for one by one. A server decides by a message's
-// seal: then the next that is sealed otherwise is asked for.
+constexpr std::chrono::milliseconds kStanAnswerMax(10'000);
+constexpr uint64_t kChannelsAtOnce = 32;
+// So many neighbours that do not arrive are asked for one by one. A server treats all encrypted or
+// all plaintext messages alike, so the reading then skips to the next message of the other kind.
 constexpr int kSilentMax = 50;
+constexpr char kStanReadUnit[] = "messages read from the server";
 
-class ChannelReader {
+struct ChannelReading {
+  const std::string& name;
+  const Stream& stored;
+  Stream& seen;
+  MessageListBuilder messages;
+  uint64_t start = 0;  // Where the next subscription begins; 0 for the first message.
+  uint64_t last = 0;   // The highest sequence that has arrived.
+};
+
+class StanReader {
  public:
-  ChannelReader(driver::WireClients& clients, const std::string& channel, const Stream& stored,
-                Stream& seen)
-      : clients_(clients), channel_(channel), stored_(stored), seen_(seen) {}
+  StanReader(StanSession& session, const StanServer& server, const Progress& progress, uint64_t all)
+      : session_(session), server_(server), progress_(progress), all_(all) {}
 
-  Status Read() {
-    ATREST_ASSIGN(uint64_t next, ReadFrom(scenario::From::kFirst, 0));
-    int silent = 0;
-    // By the messages that should be there; what else comes, comes between them.
-    auto message = stored_.messages.begin();
-    while (true) {
-      message =
-          std::ranges::lower_bound(message, stored_.messages.end(), next, {}, &Message::sequence);
-      if (message == stored_.messages.end()) return Status();
-      ATREST_ASSIGN(const uint64_t after, ReadFrom(scenario::From::kSequence, message->sequence));
-      if (after > message->sequence) {
-        silent = 0;
-        next = after;
+  // Subscribes to CHANNELS at their start, and receives until nothing more arrives.
+  Status Read(std::span<ChannelReading> channels) {
+    std::vector<uint64_t> subscriptions;
+    uint64_t unfinished = 0;
+    for (ChannelReading& channel : channels) {
+      const uint64_t end = channel.stored.messages.last_sequence();
+      if (channel.last < end) ++unfinished;
+      const auto add = [&, end](uint64_t sequence, std::string_view payload) {
+        channel.messages.Add({sequence, DigestOf("", "", payload)});
+        if (channel.last < end && sequence >= end) --unfinished;
+        channel.last = std::max(channel.last, sequence);
+        if (++done_ % kProgressEvery == 0) progress_(std::min(done_, all_), all_, kStanReadUnit);
+      };
+      const auto id = session_.Subscribe(channel.name, channel.start,
+                                         server_.in_flight_max / channels.size(), add);
+      if (id.status().code() == Code::kInvalid) {
+        channel.seen.trouble = id.status().message();
         continue;
       }
-      if (seen_.stalls_at == 0) seen_.stalls_at = message->sequence;
-      if (++silent > kSilentMax) {
-        const bool is_sealed = message->sealed_sum != 0;
-        message = std::find_if(message, stored_.messages.end(), [&](const Message& other) {
-          return (other.sealed_sum != 0) != is_sealed;
-        });
-        silent = 0;
-        if (message == stored_.messages.end()) return Status();
-        next = message->sequence;
-      } else {
-        next = message->sequence + 1;
-      }
+      ATREST_TRY(id.status());
+      subscriptions.push_back(id.value());
     }
+    ATREST_TRY(session_.Drain([&] { return unfinished > 0; }));
+    for (const uint64_t id : subscriptions) ATREST_TRY(session_.Close(id));
+    return {};
+  }
+
+  // Subscribes again at each stored message after the last one that arrived.
+  Status ReadPastStalls(ChannelReading& channel) {
+    int silent = 0;
+    for (auto message = channel.stored.messages.From(channel.last + 1); !message.done();) {
+      channel.start = message->sequence;
+      ATREST_TRY(Read({&channel, 1}));
+      if (channel.last >= channel.start) {
+        silent = 0;
+        message = channel.stored.messages.From(channel.last + 1);
+        continue;
+      }
+      if (channel.seen.stalls_at == 0) channel.seen.stalls_at = channel.start;
+      const bool is_encrypted = message->ciphertext_digest != 0;
+      message.Next();
+      if (++silent <= kSilentMax) continue;
+      silent = 0;
+      while (!message.done() && (message->ciphertext_digest != 0) == is_encrypted) message.Next();
+    }
+    return {};
   }
 
  private:
-  // The sequence behind the last that came; 0 where none did.
-  Result<uint64_t> ReadFrom(scenario::From from, uint64_t sequence) {
-    const auto answer = clients_.Read({channel_, from, sequence}, /*may_fail=*/false);
-    ATREST_TRY(answer.trouble);
-    const auto& read = std::get<verdict::Read>(answer.outcome);
-    if (!read.error.empty()) seen_.trouble = read.error;
-    uint64_t last = 0;
-    for (const verdict::Delivery& delivery : read.deliveries) {
-      seen_.messages.push_back({delivery.sequence, SumOf("", "", delivery.payload)});
-      last = std::max(last, delivery.sequence);
-    }
-    return read.deliveries.empty() ? 0 : last + 1;
-  }
+  static constexpr uint64_t kProgressEvery = 256;
 
-  driver::WireClients& clients_;
-  const std::string& channel_;
-  const Stream& stored_;
-  Stream& seen_;
+  StanSession& session_;
+  const StanServer& server_;
+  const Progress& progress_;
+  const uint64_t all_;
+  uint64_t done_ = 0;
 };
 
 }  // namespace
 
-Result<Contents> ReadStanServer(driver::WireClients& clients, const Contents& stored) {
+Result<Contents> ReadStanServer(const StanServer& server, const Contents& stored,
+                                const Progress& progress) {
+  ATREST_ASSIGN(const auto session, StanSession::Connect(server.port, server.cluster_id,
+                                                         kStanAnswerMax * server.patience));
+  const auto spool = std::make_shared<Spool>();
   Contents seen;
-  for (const auto& [channel, stream] : stored) {
-    if (channel == driver::WireClients::kBarrierChannel) continue;
-    Stream& its = seen[channel];
-    ATREST_TRY(ChannelReader(clients, channel, stream, its).Read());
-    Sort(its.messages);
+  std::vector<ChannelReading> channels;
+  for (const auto& [name, stream] : stored) {
+    if (name != driver::WireClients::kBarrierChannel)
+      channels.push_back({name, stream, seen[name], MessageListBuilder(spool)});
   }
+  const uint64_t all = CountMessages(stored);
+  progress(0, all, kStanReadUnit);
+  StanReader reader(*session, server, progress, all);
+  const size_t at_once = std::min(kChannelsAtOnce, server.in_flight_max);
+  for (size_t i = 0; i < channels.size(); i += at_once)
+    ATREST_TRY(reader.Read(std::span(channels).subspan(i, std::min(at_once, channels.size() - i))));
+  for (ChannelReading& channel : channels) {
+    ATREST_TRY(reader.ReadPastStalls(channel));
+    channel.seen.messages = channel.messages.Finish();
+  }
+  progress(all, all, kStanReadUnit);
+  ATREST_TRY(session->Disconnect());
+  ATREST_TRY(spool->status());
   return seen;
 }
 

@@ -1,19 +1,28 @@
-// All that new subscribers can get from a streaming server, channel by channel. Where one waits for
-// good at a message, the next begins behind it.
-// Memory: the payloads of one channel.
-// Errors: kIo where the server ends or falls silent; what it refuses is data.
+// Reads all that new subscribers can get from a NATS Streaming server, several channels at a time.
+// If a subscription stalls at a message, the next one begins after that message.
+// Memory: the digests only, and a bounded number of bytes on their way.
+// Errors: kIo if the server ends or falls silent; what it refuses is data.
 // Threads: one.
 #pragma once
 
 #include <cstdint>
+#include <string>
 
-#include "harness/drivers/stan/wire_clients.h"
-#include "harness/tools/rehearse/store_contents.h"
+#include "harness/tools/rehearse/plan.h"
 #include "reference/base/status.h"
 
 namespace atrest::rehearse {
 
-// STORED: what should be there.
-Result<Contents> ReadStanServer(driver::WireClients& clients, const Contents& stored);
+struct StanServer {
+  uint16_t port = 0;  // On the loopback interface.
+  std::string cluster_id;
+  int patience = 1;  // A factor on how long its answers are waited for.
+  // How many messages may be on their way at once, so that they stay within its max_pending.
+  uint64_t in_flight_max = 1;
+};
+
+// STORED is what should be there.
+Result<Contents> ReadStanServer(const StanServer& server, const Contents& stored,
+                                const Progress& progress);
 
 }  // namespace atrest::rehearse

@@ -1,0 +1,46 @@
+#include "harness/tools/rehearse/stan/findings.h"
+
+#include <cstdint>
+#include <filesystem>
+#include <system_error>
+
+#include "harness/base/text.h"
+#include "harness/tools/rehearse/plan_findings.h"
+
+namespace atrest::rehearse {
+
+bool ExceedsMaxPayload(const StanConfig& config, const StanStored& stored) {
+  constexpr uint64_t kEnvelopeMax = 1024;
+  return stored.largest_message + kEnvelopeMax > static_cast<uint64_t>(config.max_payload);
+}
+
+analysis::Findings UntestedSettings(const StanConfig& config, const StanStored& stored,
+                                    const std::string& original) {
+  analysis::Findings findings;
+  std::error_code error;
+  if (!config.directory.empty() && !std::filesystem::equivalent(config.directory, original, error))
+    findings.push_back(OtherDirectoryFinding(config.directory, original, "-dir"));
+  // The default is a store in memory. A plan that names no store at all is taken to mean this one.
+  const bool names_store = !config.store_type.empty() || !config.directory.empty();
+  if (names_store && config.store_type != "file") {
+    const bool is_default = config.store_type.empty();
+    analysis::Finding finding{"store-type-replaced", is_default ? analysis::Effect::kUnpredictable
+                                                                : analysis::Effect::kNotServed};
+    finding.cause = "The planned store type is " +
+                    (is_default ? "memory, the default" : config.store_type) +
+                    ", so the server would not open these files. The rehearsal used a file store.";
+    finding.advice = "Start the server with `-store file`.";
+    findings.push_back(finding);
+  }
+  if (!config.nats_url.empty() && ExceedsMaxPayload(StanConfig(), stored)) {
+    findings.push_back(UntestedFinding(
+        "nats-server-replaced",
+        "The largest message has " + Counted(stored.largest_message, "byte") +
+            ". It is delivered only if the max_payload of the external NATS server is higher than "
+            "its default, and the rehearsal used a NATS server of its own.",
+        "Check the max_payload of the NATS server."));
+  }
+  return findings;
+}
+
+}  // namespace atrest::rehearse
