@@ -34,7 +34,9 @@ constexpr VerbText kVerbs[] = {
      "clustered NATS Streaming node. If you name several Raft directories, their logs are "
      "compared.\n\n"
      "If a key does not work as given, common mistakes are tried, such as a trailing newline, "
-     "surrounding quotes or base64 encoding. The report says which form of the key works."},
+     "surrounding quotes or base64 encoding. The report says which form of the key works.\n\n"
+     "The answer is safe, not safe or unknown. It covers a server's first and second start, and "
+     "can depend on the release and the configuration, so name them if you know them."},
     {"export", kOperators,
      "Reads a NATS Streaming or JetStream store, decrypts its messages, and writes one line of "
      "JSON per message or one file per payload. Messages are exported even if a server would no "
@@ -151,6 +153,9 @@ constexpr VerbExample kExamples[] = {
     {"inspect",
      {"atrest inspect /data/nats --key-file old.key --key-file new.key",
       "Check a JetStream store after a key change."}},
+    {"inspect",
+     {"atrest inspect /data/nats --check --server-version 2.14.5 -- -c nats.conf",
+      "Check whether this nats-server would serve everything."}},
     {"run",
      {"atrest run --target nats-streaming-server --server ./my-server",
       "Run all scenarios against your own build of the server."}},
@@ -219,11 +224,11 @@ struct VerbExitCode {
 constexpr VerbExitCode kExitCodes[] = {
     {"inspect",
      {"0",
-      "The report was printed. With --check: there is no damage, and a server would start and "
-      "deliver every message."}},
+      "The report was printed. With --check: nothing is lost, and a server would deliver every "
+      "message at its first and second start."}},
     {"inspect",
-     {"1", "With --check: something is damaged, or a server would not deliver every message."}},
-    {"inspect", {"2", "With --check: a NATS Streaming server would not start."}},
+     {"1", "With --check: something is lost or would not be delivered, or that is unknown."}},
+    {"inspect", {"2", "With --check: a server would not start."}},
     {"inspect",
      {"64",
       "The command line is invalid, the directory is not a store, or none of the keys works as "

@@ -241,24 +241,34 @@ class JetStreamTest(ProgramTest):
         for keys, code, expected in (
                 ([], 0, "No key was given"),
                 (["other"], 64, "decrypts none of the key files"),
-                ([new], 0, "consumers are encrypted with a different key"),
+                ([new], 0, "No given key decrypts the consumer"),
                 ([new + "\n"], 64, "Key 1 (--key), without its trailing newline, decrypts"),
-                ([old, new], 0, "Recreate the consumers at the positions")):
+                ([old, new], 0, "unlike its stream")):
             given = [part for key in keys for part in ("--key", key)]
             self.assertIn(expected, self.atrest("inspect", store, *given, code=code))
         output = self.atrest("inspect", store, "--key", old, "--key", new)
-        self.assertRegex(output, r'"PEND" +1 +6 +3')
+        self.assertRegex(output, r"PEND +1 +6 +3")
         self.atrest("export", store, "--key", new, "--out", "all.jsonl")
         self.assertIn("canary-rotated-1", (self.folder / "all.jsonl").read_text())
 
     def test_what_a_server_will_do(self):
         golden = ROOT / "fixtures/jetstream"
-        for store, expected in (("2.9.10/aes", "load this store only ONCE"),
-                                ("2.10.27/upgraded-aes", "can no longer load these streams"),
-                                ("2.10.27/aes", "would deliver all messages"),
-                                ("2.15.1/plain-to-aes", "nats-server 2.14 or later")):
+        for store, expected in (("2.9.10/aes", "streams of 2.9 only ONCE"),
+                                ("2.10.27/upgraded-aes", "configuration is lost"),
+                                ("2.10.27/aes", "Answer SAFE"),
+                                ("2.15.1/plain-to-aes", "nats-server 2.14 to 2.15")):
             output = self.atrest("inspect", golden / store / "store", "--key", "golden-key-1")
             self.assertIn(expected, output)
+
+    def test_the_exit_code_of_check_follows_the_release(self):
+        crashes = ROOT / "fixtures/jetstream/crashes"
+        for store, release, code in (("new-block-without-key", "2.12.15", 0),
+                                     ("new-block-without-key", "2.14", 1),
+                                     ("key-beside-clear-consumer", "2.15.1", 2),
+                                     ("keys-never-synced", "2.15.1", 1),
+                                     ("keys-never-synced", "latest", 64)):
+            self.atrest("inspect", crashes / store / "store", "--key", "crash-key-one", "--check",
+                        "--server-version", release, code=code)
 
     def test_a_block_that_cannot_be_read(self):
         if os.geteuid() == 0:

@@ -49,7 +49,8 @@ class StoreSafetyTest(program.ProgramTest):
         for target, cause in ((self.folder / "unmounted", "cannot be reached"), ("..", "a loop")):
             link.symlink_to(target)
             for words in (("inspect", "--check"), ("export",)):
-                self.assertIn(cause, self.ended(1, *words, self.js, *KEY).stderr)
+                done = self.ended(1, *words, self.js, *KEY)
+                self.assertIn(cause, " ".join((done.stdout + done.stderr).split()))
             for words in (("rescue",), ("reseal", "--decrypt")):
                 shutil.rmtree(self.out, ignore_errors=True)
                 done = self.ended(64 if target == ".." else 1, *words, self.js, *KEY,
@@ -134,9 +135,15 @@ class StoreSafetyTest(program.ProgramTest):
         self.assertIn(f"'$G/{name}' or B/{name}",
                       self.ended(64, "export", self.js, *KEY, "--channel", name).stderr)
 
-    def test_server_options_that_are_not_checked_are_not_safe(self):
-        done = self.ended(1, "inspect", self.js, "--check", *KEY, "--", "-c", "other.conf")
-        self.assertIn("atrest rehearse", done.stderr)
+    def test_the_configuration_of_the_server_decides_what_is_safe(self):
+        config = self.folder / "nats.conf"
+        for key, store_dir, code in (("golden-key-1", self.js, 0), ("another", self.js, 1),
+                                     ("golden-key-1", self.js / "jetstream", 1)):
+            config.write_text(
+                f'jetstream {{ store_dir: "{store_dir}", cipher: aes, key: "{key}" }}')
+            self.ended(code, "inspect", self.js, "--check", "--", "-c", config)
+        self.ended(2, "inspect", self.js, "--check", *KEY, "--", "--nonsense")
+        self.ended(64, "inspect", self.js, "--check", *KEY, "--", "-c", "absent.conf")
 
     def test_the_limit_of_open_files_is_not_blamed_on_the_store(self):
         for number in range(40):

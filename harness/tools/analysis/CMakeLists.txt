@@ -1,4 +1,5 @@
 atrest_library(harness_tools_analysis
   SOURCES commands.cc finding.cc judgement.cc releases.cc report.cc tables.cc
-  DEPS harness_base harness_stores harness_stores_jetstream harness_stores_keys reference_base
+  TESTS analysis_test.cc
+  DEPS harness_base harness_stores harness_stores_keys reference_base
        nlohmann_json::nlohmann_json)

@@ -157,7 +157,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const Request& reques
 
   Analysis analysis{"nats-server", request.question.releases.value_or(writers)};
   analysis.remarks.push_back({"Store", "It was written by nats-server " + ToText(writers) + "."});
-  DescribeKeys(overview.keys, store.keys, analysis);
+  DescribeKeys(overview.keys, store.keys, writers, analysis);
   const std::vector<Releases> ranges =
       AlikeRanges(ReleasesToJudge(analysis.releases, analysis.findings));
   if (request.config) AddConfigurationFindings(*request.config, ranges, analysis);

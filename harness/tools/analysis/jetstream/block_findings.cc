@@ -10,6 +10,10 @@ namespace {
 
 namespace js = stores::jetstream;
 
+constexpr char kOnlyRecordOfDeletions[] =
+    " Before 2.10 it is the only record of deletions, so a server delivers any deleted messages of "
+    "that block again.";
+
 std::string FileOfBlock(uint64_t number, const char* suffix = ".blk") {
   return "msgs/" + std::to_string(number) + suffix;
 }
@@ -203,6 +207,21 @@ void ReportSequences(StreamCase& stream) {
   }
 }
 
+// Before 2.10, a server writes the index of a block when it closes the block, and at a stop.
+void ReportMissingBlockIndexes(StreamCase& stream) {
+  const StreamFacts& facts = stream.facts;
+  if (stream.release >= kHasStreamIndex || facts.files.has_index_file) return;
+  for (const js::BlockScan& block : facts.scan.blocks) {
+    const std::string file = FileOfBlock(block.number, ".idx");
+    if (&block == &facts.scan.blocks.back() || block.messages.empty() || facts.SizeOf(file) > 0) {
+      continue;
+    }
+    stream.Add("damaged-block-index", Effect::kUnpredictable, file,
+               "The index of a block is missing or empty." + std::string(kOnlyRecordOfDeletions),
+               Step::kRescue);
+  }
+}
+
 // The files that hold neither messages nor configurations: indexes and the like.
 void ReportOtherFiles(StreamCase& stream, bool is_locked) {
   const StreamFacts& facts = stream.facts;
@@ -218,8 +237,7 @@ void ReportOtherFiles(StreamCase& stream, bool is_locked) {
                  Step::kNone);
     } else if (is(".idx") && place.bytes > 0) {
       stream.Add("damaged-block-index", Effect::kUnpredictable, "",
-                 "The index of a block is damaged. Before 2.10 it is the only record of deletions, "
-                 "so a server delivers any deleted messages of that block again.",
+                 "The index of a block is damaged." + std::string(kOnlyRecordOfDeletions),
                  Step::kRescue);
     } else if ((is(".db") || is(".fss")) && !is_locked) {
       stream.Add("damaged-index", Effect::kHarmless, "",
@@ -243,6 +261,7 @@ void AddBlockFindings(StreamCase& stream) {
   const bool is_locked = ReportLockedStream(stream);
   ReportBlocks(stream, is_locked);
   ReportSequences(stream);
+  ReportMissingBlockIndexes(stream);
   ReportOtherFiles(stream, is_locked);
 }
 

@@ -102,7 +102,7 @@ class ConsumerCheck {
   }
 
   void ReportOtherKey(KeyFit fit) {
-    const bool deletes = DeletesFailedConsumers(stream_.release);
+    const bool deletes = kDeleteFailedConsumers.Contains(stream_.release);
     const std::string fate = deletes ? "DELETES it." : "starts without it.";
     const Effect effect = deletes ? Effect::kDeleted : Effect::kNotServed;
     if (fit == KeyFit::kOtherKey) {

@@ -57,6 +57,21 @@ void DescribeKey(const KeyUse& use, const stores::NamedKey& key, Analysis& analy
   analysis.findings.push_back(std::move(finding));
 }
 
+// A server converts the streams of a rotation at once, and leaves no trace of the consumers that it
+// deletes. The only sign is an earlier key that no file needs any longer.
+void WarnOfDeletedConsumers(const KeyUse& use, const stores::NamedKeys& keys,
+                            const Releases& writers, Analysis& analysis) {
+  const stores::NamedKey* best = BestKey(use.opened_of_streams, keys);
+  const auto exact = std::ranges::count_if(keys, &stores::NamedKey::is_exact);
+  if (best == nullptr || exact < 2 || use.opened.size() > 1) return;
+  if (!writers.Overlaps(kDeleteFailedConsumers)) return;
+  Finding& finding = analysis.findings.emplace_back(Finding{"unused-key", Effect::kHarmless});
+  finding.cause =
+      "Only one of the keys is in use. If a server has changed from one to the other with prev_key "
+      "and logged error 10104, check the consumers: releases 2.11 to 2.14 DELETE them then, and "
+      "only an older copy of the store has them.";
+}
+
 // The worst of the key files that a server needs for the log of a Raft group.
 KeyFit WorstFit(const js::StreamFiles& files, const AssumedServer& server) {
   KeyFit worst = KeyFit::kFits;
@@ -121,7 +136,8 @@ AssumedServer AssumeServer(const KeyUse& use, const stores::NamedKeys& keys,
   return server;
 }
 
-void DescribeKeys(const KeyUse& use, const stores::NamedKeys& keys, Analysis& analysis) {
+void DescribeKeys(const KeyUse& use, const stores::NamedKeys& keys, const Releases& writers,
+                  Analysis& analysis) {
   const auto say = [&](std::string text) { analysis.remarks.push_back({"Keys", std::move(text)}); };
   if (use.files == 0) return say("The store is not encrypted.");
   say("The store is encrypted" + CiphersText(use) + ". It has " + Counted(use.files, "key file") +
@@ -136,6 +152,7 @@ void DescribeKeys(const KeyUse& use, const stores::NamedKeys& keys, Analysis& an
   if (use.damaged == use.files) return;
   if (keys.empty()) return say("No key was given, so only names and sizes can be shown.");
   for (const stores::NamedKey& key : keys) DescribeKey(use, key, analysis);
+  WarnOfDeletedConsumers(use, keys, writers, analysis);
 }
 
 Findings GroupKeyFindings(const js::StreamFolder& group, const js::StreamFiles& files,

@@ -37,10 +37,6 @@ bool ReplacesStreamKey(const Release& release) {
          (release >= kSeries12 && release < kKeepsStreamKey12);
 }
 
-bool DeletesFailedConsumers(const Release& release) {
-  return release >= kApiLevels[1] && release < kSeries15;
-}
-
 std::string WhyOffline(const StoredSettings& settings, const Release& release) {
   if (release < kChecksApiLevel) return "";
   if (settings.api_level > ApiLevelOf(release)) {

@@ -23,10 +23,11 @@ inline constexpr Release kLoadsConsumersOverLimit = {2, 12, 8};
 // It deletes a stream of which it cannot recover a block, and resets consumers that are ahead.
 inline constexpr Release kStrictRecovery = {2, 14, 0};
 
+// These remove the directory of a consumer that they fail to load.
+inline constexpr Releases kDeleteFailedConsumers = {{2, 11, 0}, {2, 14, kAnyNumber}};
+
 // Whether RELEASE replaces the meta.key of a stream that has no intact index.db.
 bool ReplacesStreamKey(const Release& release);
-// Whether RELEASE removes the directory of a consumer that it fails to load.
-bool DeletesFailedConsumers(const Release& release);
 // Why RELEASE keeps a stream or consumer with SETTINGS offline; empty if it does not.
 std::string WhyOffline(const StoredSettings& settings, const Release& release);
 

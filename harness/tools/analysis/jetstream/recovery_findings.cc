@@ -52,10 +52,20 @@ void CheckEmptyBlock(StreamCase& stream, const js::BlockScan& block) {
                   "stream.",
                   Step::kRescue);
   }
-  if (stream.release < kStrictRecovery || !IsBlockConverted(stream, block)) return;
+  if (!IsBlockConverted(stream, block)) return;
+  if (stream.release < kStrictRecovery) {
+    if (key != nullptr || RebuildsIndex(stream) || stream.release.minor != 11) return;
+    stream.Add("unconverted-empty-block", Effect::kHarmless, BlockFileName(block),
+               "When 2.11 enables encryption for a stream with an empty block, it can lose the "
+               "messages that it then writes into that block.",
+               Step::kReseal);
+    return;
+  }
   const std::string fate =
       " A server logs \"corrupt state file (10077)\" and DELETES the whole stream.";
-  if (key == nullptr && files.meta.key && RebuildsIndex(stream)) {
+  const std::string conversion =
+      "The stream has an empty block, which a server fails to convert to its key and cipher.";
+  if (key == nullptr && files.meta.key && !files.is_index_clear && RebuildsIndex(stream)) {
     stream.Refuse("block-without-key", Effect::kDeleted, BlockFileName(block),
                   "The server was killed as it began a new block, before it wrote the block's key "
                   "file." +
@@ -63,10 +73,17 @@ void CheckEmptyBlock(StreamCase& stream, const js::BlockScan& block) {
                   Step::kRescue);
   } else if (RebuildsIndex(stream)) {
     stream.Refuse("empty-block-conversion", Effect::kDeleted, BlockFileName(block),
-                  "The stream has an empty block, which a server fails to convert to its key and "
-                  "cipher." +
-                      fate,
-                  Step::kReseal);
+                  conversion + fate,
+                  key == nullptr && files.meta.key ? Step::kRescue : Step::kReseal);
+  } else if (!files.meta.key) {
+    // The first start accepts the plaintext index, and so does not touch the block.
+    Finding& finding = stream.Add(
+        "empty-block-conversion", Effect::kDeleted, BlockFileName(block),
+        conversion + fate + " It does so at its second start, unless a message arrives before.",
+        Step::kReseal);
+    finding.start = 2;
+    finding.messages = stream.recovery.served.size();
+    stream.Lose(UINT64_MAX, 2);
   }
 }
 

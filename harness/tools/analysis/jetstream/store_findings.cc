@@ -212,8 +212,8 @@ void AddOtherFileFindings(const js::StoreLayout& layout, Findings& findings) {
                                   path.find("/_js_/") != std::string::npos;
     if (file.entry.kind == stores::TreeEntry::Kind::kOther && !is_beside) {
       add(file, "unread-link", Effect::kNotUnderstood,
-          "This is a symbolic link that leads nowhere or forms a loop, or it is not a regular "
-          "file.")
+          "This is a symbolic link whose target cannot be reached, a link that forms a loop, or "
+          "another file that is not a regular one.")
           .advice = "Mount the volume that the link leads to, or remove the link.";
     } else if (is_among_streams && !is_beside && !IsLitter(file.entry)) {
       add(file, "unknown-file", Effect::kNotUnderstood,

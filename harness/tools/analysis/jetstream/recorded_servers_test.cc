@@ -1,0 +1,75 @@
+// The analysis against what real servers did with the stores in fixtures/jetstream.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+#include <string>
+
+#include "harness/tools/analysis/jetstream/testing/analysed_store.h"
+
+namespace atrest::analysis::jetstream {
+namespace {
+
+using stores::jetstream::GoldenJson;
+using stores::jetstream::KeyOf;
+
+class RecordedServersTest : public testing::Test, protected AnalysedStore {};
+
+TEST_F(RecordedServersTest, AStoreIsSafeIfAndOnlyIfItsOwnServerGaveAll) {
+  size_t visits = 0;
+  for (const std::string& name : stores::jetstream::GoldenNames()) {
+    // The consumers of a rotated store were lost before its contents were recorded.
+    if (name.find("/cluster-") != std::string::npos || name.ends_with("/rotated")) continue;
+    const std::string version = name.substr(0, name.find('/'));
+    const auto expect = GoldenJson(name, "expect.json");
+    Load(name);
+    const FindingIds problems = Problems(version);
+    for (const auto& visit : expect.at("opening")) {
+      if (visit.at("by") != "nats-server " + version || visit.at("as") != "same") continue;
+      ++visits;
+      const bool gave_all = visit.at("gives").dump().find("\"all\"") != std::string::npos;
+      EXPECT_EQ(problems.empty(), gave_all) << name << testing::PrintToString(problems);
+    }
+    Problems();
+    EXPECT_TRUE(found_.releases.Contains(ParseReleases(version).value())) << name;
+  }
+  EXPECT_GT(visits, 35U);
+}
+
+TEST_F(RecordedServersTest, EachCrashIsNamedAndTheMessagesOfBothStartsArePredicted) {
+  const std::map<std::string, std::string> causes = {
+      {"key-beside-clear-block", "interrupted-encryption"},
+      {"key-beside-clear-consumer", "consumer-crashes-server"},
+      {"key-beside-clear-meta", "interrupted-encryption"},
+      {"keys-never-synced", "lost-block-key"},
+      {"last-block-compressed", "last-block-compressed"},
+      {"new-block-without-key", "block-without-key"},
+      {"new-key-old-block", "interrupted-rotation"},
+      {"purge-before-index", "interrupted-purge"},
+      {"rotation-half-done", "interrupted-rotation"},
+      {"update-before-checksum", "interrupted-update"}};
+  for (const auto& [name, cause] : causes) {
+    const auto expect = GoldenJson("crashes/" + name, "expect.json");
+    Load("crashes/" + name);
+    keys_ = {KeyOf(expect.at("settings_before").value("key", "crash-key-one")),
+             KeyOf(expect.at("settings").at("key"))};
+    for (const auto& [server, starts] : expect.at("servers").items()) {
+      SCOPED_TRACE(name + " " + server);
+      const FindingIds problems = Problems(server.substr(server.rfind('-') + 1));
+      const size_t first = starts[0].at("messages").size();
+      const size_t second = starts[1].at("messages").size();
+      EXPECT_EQ(found_.streams.at(0).served_at_first_start, first);
+      EXPECT_EQ(found_.streams.at(0).served_at_second_start, second);
+      EXPECT_EQ(PreventsStart(found_.findings), !starts[0].at("started").get<bool>());
+      if (second > 0 && second == found_.streams.at(0).held) {
+        EXPECT_THAT(problems, testing::IsEmpty());
+        continue;
+      }
+      EXPECT_EQ(found_.answer(), Answer::kNotSafe);
+      EXPECT_THAT(Found(cause).command, testing::StartsWith("atrest rescue "));
+    }
+  }
+}
+
+}  // namespace
+}  // namespace atrest::analysis::jetstream
