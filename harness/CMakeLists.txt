@@ -40,7 +40,7 @@ atrest_begin_union(harness_tools)
 atrest_add_folders(tools/common tools/common/dry_run tools/analysis tools/inspect/diagnosis
                    tools/export tools/rescue tools/reseal tools/rehearse tools/move)
 atrest_add_folders(tools/analysis/jetstream/config
-                   tools/analysis/jetstream)
+                   tools/analysis/jetstream tools/common/jetstream)
 atrest_end_union()
 
 atrest_add_folders(cli/conformance cli/tools cli)

@@ -137,7 +137,10 @@ class JetstreamTest(ResealTest):
                 for path, data in contents(sealed).items():
                     self.assertFalse(path.suffix == ".blk" and b"canary" in data, path)
                 self.reseal(0, sealed, "--key", NEW_KEY, "--decrypt")
-                self.assertEqual(contents(store), contents(self.out))
+                if store.parent.parent.name != "2.9.10":
+                    self.assertEqual(contents(store), contents(self.out))
+                else:  # Its streams were given new blocks and an index.db.
+                    self.assertEqual(self.messages(store), self.messages(self.out))
 
     def test_the_old_key_files_open_nothing_in_the_copy(self):
         store = JETSTREAM / "2.15.1/s2-aes/store"

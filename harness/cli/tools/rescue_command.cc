@@ -8,6 +8,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
+#include "harness/cli/tools/analysis_options.h"
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
@@ -39,7 +40,7 @@ constexpr char kRescueFooter[] =
     "for a single server.\n"
     "\n"
     "Exit codes:\n"
-    "  0   Everything was recovered, as far as atrest can tell from the files.\n"
+    "  0   Everything was recovered, and a server serves all of it.\n"
     "  1   Something was lost or needs checking; see LOST and CHECK in the report.\n"
     "  3   Nothing could be recovered, and nothing was written.\n"
     "  64  The input is not a store, or the output directory cannot be used.\n"
@@ -53,6 +54,8 @@ struct RescueArguments {
   std::vector<keys::GivenKey> keys;
   std::string standing;  // file
   std::vector<std::string> configurations;
+  std::string cipher;
+  std::optional<analysis::Releases> releases;
   uint32_t crc_polynomial = stores::Checksum::kIeee;
   bool json = false;
 };
@@ -98,10 +101,13 @@ std::vector<std::unique_ptr<OpenedStore>> OpenStores(const RescueArguments& argu
 
 std::vector<rescue::GivenConfiguration> ReadConfigurations(const RescueArguments& arguments) {
   std::vector<rescue::GivenConfiguration> configurations;
+  // Later releases are stricter. Unless the user names one, only the analysis of the new store
+  // applies their rules.
+  const int minor = arguments.releases ? arguments.releases->last.minor : 10;
   for (const std::string& path : arguments.configurations) {
     const Bytes text = ValueOr(input::ReadFile(path, kConfigurationMax));
     configurations.push_back(
-        ValueOr(rescue::ReadConfiguration("--stream-config " + path, AsText(text))));
+        ValueOr(rescue::ReadConfiguration("--stream-config " + path, AsText(text), minor)));
   }
   return configurations;
 }
@@ -117,11 +123,15 @@ ExitCode Finish(const RescueArguments& arguments, const rescue::Report& report,
 }
 
 Result<rescue::Report> RescueJetstream(RescueArguments& arguments, rescue::OutFolder& out) {
+  rescue::JetstreamRequest request;
+  request.question =
+      QuestionAbout(arguments.directories.front(), arguments.keys, arguments.releases);
+  request.cipher = CipherCalled(arguments.cipher);
+  request.has_earlier_key = arguments.keys.size() > 1;
   if (!arguments.standing.empty()) arguments.keys.push_back(KeyToSealWith(arguments.standing));
   if (!arguments.keys.empty()) RefuseBlankKey(arguments.keys.back());
   const auto opened = OpenStores(arguments);
   ProgressLine progress;
-  rescue::JetstreamRequest request;
   request.names = arguments.directories;
   request.configurations = ReadConfigurations(arguments);
   const stores::NamedKeys all = exporting::AllReadings(arguments.keys);
@@ -138,10 +148,12 @@ Result<rescue::Report> RescueJetstream(RescueArguments& arguments, rescue::OutFo
 
 Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments& arguments,
                                   rescue::OutFolder& out) {
-  if (!arguments.standing.empty() || !arguments.configurations.empty()) {
-    throw CommandError{ExitCode::kUsage,
-                       "--seal-with and --stream-config apply only to JetStream; use `atrest "
-                       "reseal` to change the key of a NATS Streaming store"};
+  if (!arguments.standing.empty() || !arguments.configurations.empty() ||
+      !arguments.cipher.empty()) {
+    throw CommandError{
+        ExitCode::kUsage,
+        "--seal-with, --cipher and --stream-config apply only to JetStream; use `atrest "
+        "reseal` to change the key of a NATS Streaming store"};
   }
   ProgressLine progress;
   const rescue::StanRequest request{arguments.directories, exporting::AllReadings(arguments.keys),
@@ -180,6 +192,9 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   verb.Take(
       "--seal-with", arguments->standing,
       "Encrypt the new JetStream store with the key in this file (default: the last key given)");
+  verb.Take("--cipher", arguments->cipher,
+            "Cipher of the new JetStream store: AES or CHACHA (default: the cipher of the input)")
+      .Called("NAME");
   verb.Take("--stream-config", arguments->configurations,
             "Restore a lost stream configuration from this file, which holds the saved output of "
             "`nats stream info STREAM --json` or just the configuration. May be repeated")
@@ -188,6 +203,7 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--crc-poly", arguments->crc_polynomial,
             "CRC polynomial of a NATS Streaming store, in reversed notation")
       .ShowDefault();
+  AddServerVersionOption(verb, arguments->releases);
   verb.Flag("--json", arguments->json, "Print the report as JSON");
   verb.Footer(kRescueFooter);
   verb.WhenChosen(

@@ -164,8 +164,8 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const Request& reques
   const std::vector<Surroundings> surroundings =
       SurveySurroundings(store, layout.folders, overview.settings, request, analysis.findings);
   const AssumedServer server = AssumeServer(overview.keys, store.keys, config);
-  std::vector<AnalysedStream> results =
-      AnalyzeFolders(store, layout.folders, surroundings, {request.question, server, ranges});
+  std::vector<AnalysedStream> results = AnalyzeFolders(
+      store, layout.folders, surroundings, {request.question, server, ranges, request.observe});
   for (size_t i = 0; i < results.size(); ++i) {
     if (!layout.folders[i].is_raft) analysis.streams.push_back(std::move(results[i].outcome));
     Append(std::move(results[i].findings), analysis.findings);

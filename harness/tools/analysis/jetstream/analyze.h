@@ -5,13 +5,19 @@
 // Threads: those of StoreToRead::workers.
 #pragma once
 
+#include <functional>
 #include <optional>
 
 #include "harness/stores/format.h"
+#include "harness/stores/jetstream/stream_scan.h"
 #include "harness/tools/analysis/analysis.h"
 #include "harness/tools/analysis/jetstream/config/server_config.h"
 
 namespace atrest::analysis::jetstream {
+
+using StreamObserver = std::function<void(const stores::jetstream::StreamFolder&,
+                                          const stores::jetstream::StreamFiles&,
+                                          const stores::jetstream::StreamScan&)>;
 
 struct Request {
   Question question = {};
@@ -19,6 +25,8 @@ struct Request {
   // cipher, no limits, and the one given key that decrypts most of the store.
   std::optional<ServerConfig> config = {};
   bool check_store_dir = true;  // Whether the store must lie in the configuration's store_dir.
+  // If set, it is shown what was read of each stream. Several threads may call it at once.
+  StreamObserver observe = {};
 };
 
 // STORE.files must have been listed with PosixTree::Options::follow_links.

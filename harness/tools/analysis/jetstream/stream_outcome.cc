@@ -76,6 +76,7 @@ AnalysedStream AnalyzeStream(const stores::StoreToRead& store, const js::StreamF
   js::Keyring keys(store.keys);
   const js::StreamFiles files = js::ReadStreamFiles(store.tree, folder, keys);
   const js::StreamScan scan = js::ScanStream(store, folder, files, context.question.now_ns);
+  if (context.observe) context.observe(folder, files, scan);
   StreamFacts facts{store.tree, folder, files, scan, surroundings};
   facts.Complete();
   FindingsByRelease findings(context.ranges);

@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "harness/tools/analysis/jetstream/analyze.h"
 #include "harness/tools/analysis/jetstream/stream_case.h"
 
 namespace atrest::analysis::jetstream {
@@ -13,6 +14,7 @@ struct StoreContext {
   const Question& question;
   const AssumedServer& server;
   const std::vector<Releases>& ranges;  // Of AlikeRanges.
+  const StreamObserver& observe;
 };
 
 struct AnalysedStream {

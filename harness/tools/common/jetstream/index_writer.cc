@@ -19,43 +19,39 @@ void AppendSigned(Bytes& to, int64_t value) {
   AppendVarint(to, static_cast<uint64_t>(value) << 1 ^ static_cast<uint64_t>(value >> 63));
 }
 
-struct SetNode {
-  uint64_t base = 0;
-  Bytes bits = Bytes(kNodeBits / 8);
-};
+}  // namespace
 
-// The nodes of a balanced tree, each before those below it, and its height.
-uint16_t AppendTree(const std::vector<SetNode>& nodes, size_t from, size_t to, Bytes& out) {
+void DeletedSequences::Add(uint64_t sequence) {
+  const uint64_t base = sequence / kNodeBits * kNodeBits;
+  if (nodes_.empty() || nodes_.back().base != base) nodes_.push_back({base, Bytes(kNodeBits / 8)});
+  const uint64_t bit = sequence - base;
+  nodes_.back().bits[bit / 8] |= static_cast<uint8_t>(1 << bit % 8);
+  ++size_;
+}
+
+// Appends the nodes as a balanced tree, each before its children, and returns the tree's height.
+uint16_t DeletedSequences::AppendTree(size_t from, size_t to, Bytes& index) const {
   if (from == to) return 0;
   const size_t middle = from + (to - from) / 2;
-  AppendLe(out, nodes[middle].base, 8);
-  Append(out, nodes[middle].bits);
-  const size_t height_at = out.size();
-  AppendLe(out, 0, 2);
-  const uint16_t left = AppendTree(nodes, from, middle, out);
-  const uint16_t right = AppendTree(nodes, middle + 1, to, out);
+  AppendLe(index, nodes_[middle].base, 8);
+  Append(index, nodes_[middle].bits);
+  const size_t height_at = index.size();
+  AppendLe(index, 0, 2);
+  const uint16_t left = AppendTree(from, middle, index);
+  const uint16_t right = AppendTree(middle + 1, to, index);
   const auto height = static_cast<uint16_t>(std::max(left, right) + 1);
-  out[height_at] = static_cast<uint8_t>(height);
-  out[height_at + 1] = static_cast<uint8_t>(height >> 8);
+  index[height_at] = static_cast<uint8_t>(height);
+  index[height_at + 1] = static_cast<uint8_t>(height >> 8);
   return height;
 }
 
-void AppendSet(Bytes& to, const std::vector<uint64_t>& sequences) {
-  std::vector<SetNode> nodes;
-  for (const uint64_t sequence : sequences) {
-    const uint64_t base = sequence / kNodeBits * kNodeBits;
-    if (nodes.empty() || nodes.back().base != base) nodes.push_back({base});
-    const uint64_t bit = sequence - base;
-    nodes.back().bits[bit / 8] |= static_cast<uint8_t>(1 << bit % 8);
-  }
-  to.push_back(kSetMagic);
-  to.push_back(kSetVersion);
-  AppendLe(to, nodes.size(), 4);
-  AppendLe(to, sequences.size(), 4);
-  AppendTree(nodes, 0, nodes.size(), to);
+void DeletedSequences::AppendTo(Bytes& index) const {
+  index.push_back(kSetMagic);
+  index.push_back(kSetVersion);
+  AppendLe(index, nodes_.size(), 4);
+  AppendLe(index, size_, 4);
+  AppendTree(0, nodes_.size(), index);
 }
-
-}  // namespace
 
 void AppendLe(Bytes& to, uint64_t value, size_t size) {
   for (size_t i = 0; i < size; ++i) to.push_back(static_cast<uint8_t>(value >> 8 * i));
@@ -88,7 +84,7 @@ Bytes EncodeIndex(const IndexOfStream& index) {
     AppendVarint(to, block.deleted.size());
     if (index.version >= 2) AppendVarint(to, block.with_ttl);
     if (index.version >= 3) AppendVarint(to, block.scheduled);
-    if (!block.deleted.empty()) AppendSet(to, block.deleted);
+    if (block.deleted.size() > 0) block.deleted.AppendTo(to);
   }
   AppendVarint(to, index.blocks.back().number);
   Append(to, index.last_hash);

@@ -12,6 +12,25 @@
 
 namespace atrest::rescue {
 
+// A set of sequences in the form that the index stores: one bit each.
+class DeletedSequences {
+ public:
+  // SEQUENCE must be higher than all that were added before.
+  void Add(uint64_t sequence);
+  uint64_t size() const { return size_; }
+  void AppendTo(Bytes& index) const;
+
+ private:
+  struct Node {
+    uint64_t base = 0;
+    Bytes bits = {};
+  };
+  uint16_t AppendTree(size_t from, size_t to, Bytes& index) const;
+
+  std::vector<Node> nodes_;
+  uint64_t size_ = 0;
+};
+
 struct IndexedBlock {
   uint64_t number = 0;
   uint64_t bytes = 0;  // of its messages
@@ -19,7 +38,7 @@ struct IndexedBlock {
   stores::jetstream::Place last;
   uint64_t with_ttl = 0;
   uint64_t scheduled = 0;
-  std::vector<uint64_t> deleted;  // between the two, in ascending order
+  DeletedSequences deleted;  // Those between the two.
 };
 
 struct IndexedSubject {

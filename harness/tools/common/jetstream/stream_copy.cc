@@ -1,209 +1,221 @@
 #include "harness/tools/common/jetstream/stream_copy.h"
 
 #include <algorithm>
+#include <map>
+#include <mutex>
+#include <utility>
 
-#include "harness/stores/jetstream/streams.h"
+#include "harness/tools/analysis/jetstream/analyze.h"
+#include "reference/base/assign.h"
 
 namespace atrest::rescue {
 namespace {
 
-using stores::FoundKind;
-using stores::FoundMessage;
-using stores::Unread;
-using stores::jetstream::BlockIndex;
-using stores::jetstream::StreamIndex;
+using analysis::Finding;
+using stores::jetstream::BlockFile;
+using stores::jetstream::KeyFile;
+using stores::jetstream::StreamFiles;
+using stores::jetstream::StreamFolder;
 
-bool IsInIndex(const StreamIndex& index, uint64_t sequence) {
-  if (sequence > index.last.sequence) return false;
-  if (sequence < index.first.sequence) return true;
-  const auto behind = std::ranges::upper_bound(
-      index.blocks, sequence, {}, [](const BlockIndex& block) { return block.first.sequence; });
-  if (behind == index.blocks.begin()) return false;
-  const BlockIndex& block = *std::prev(behind);
-  // What lies between two blocks was in one that was emptied.
-  return sequence > block.last.sequence || block.deleted.Contains(sequence);
+constexpr uint64_t kLargeStreamBytes = 8 << 20;
+constexpr size_t kBlocksAheadMax = 8;
+
+StreamFiles WithoutLargeTables(StreamFiles files) {
+  if (files.index) files.index->subjects = decltype(files.index->subjects)();
+  for (auto& [path, entries] : files.side_files) entries = decltype(entries)();
+  return files;
 }
 
-// Whether an index has this message, and not as a deleted one.
-bool IsIndexed(const stores::jetstream::StreamFiles& files, uint64_t sequence) {
-  if (files.index)
-    return sequence <= files.index->last.sequence && !IsInIndex(*files.index, sequence);
-  return std::ranges::any_of(files.block_indexes, [&](const auto& block) {
-    const BlockIndex& index = block.second;
-    return sequence >= index.first.sequence && sequence <= index.last.sequence &&
-           !index.deleted.Contains(sequence);
+// The analysis opens key files with its own copy of the keys, which does not outlive it.
+void ReferToKeys(const stores::NamedKeys& keys, StreamFiles& files) {
+  const auto refer = [&](KeyFile& file) {
+    if (!file.opened) return;
+    file.opened->by = &*std::ranges::find_if(keys, [&](const stores::NamedKey& key) {
+      return key.name == file.opened->by->name && key.key == file.opened->by->key;
+    });
+  };
+  if (files.meta.key) refer(*files.meta.key);
+  for (auto* of_blocks : {&files.block_keys, &files.retired_keys, &files.plaintext_block_keys}) {
+    for (auto& [number, file] : *of_blocks) refer(file);
+  }
+  for (stores::jetstream::ConsumerFiles& consumer : files.consumers) {
+    if (consumer.meta.key) refer(*consumer.meta.key);
+  }
+}
+
+// Where the analysis calls it a fault that removed messages return, the new store repairs it.
+void LeaveOutReturned(StreamCopy& copy) {
+  const bool is_fault = std::ranges::any_of(copy.findings, [](const Finding& finding) {
+    return finding.effect == analysis::Effect::kServedWrongly && finding.consumer.empty();
   });
-}
-
-uint64_t IndexedMessages(const stores::jetstream::StreamFiles& files) {
-  if (files.index) return files.index->messages;
-  uint64_t sum = 0;
-  for (const auto& [number, index] : files.block_indexes) sum += index.messages;
-  return sum;
-}
-
-// Messages that the index has in blocks before the first one that is there.
-struct Dropped {
-  uint64_t messages = 0;
-  uint64_t end = 0;  // the sequence behind them
-};
-
-Dropped DroppedOf(const StreamCopy& copy) {
-  Dropped dropped;
-  if (!copy.files.index || copy.folder.blocks.empty()) return dropped;
-  for (const BlockIndex& block : copy.files.index->blocks) {
-    if (block.number >= *copy.folder.blocks.begin()) break;
-    if (block.last.sequence < block.first.sequence) continue;
-    const auto deleted = block.deleted.First(block.deleted.size());
-    const auto in_block = static_cast<uint64_t>(std::ranges::count_if(
-        deleted, [&](uint64_t sequence) { return sequence >= block.first.sequence; }));
-    const uint64_t span = block.last.sequence - block.first.sequence + 1;
-    dropped.messages += span - std::min(span, in_block);
-    dropped.end = block.last.sequence + 1;
-  }
-  return dropped;
-}
-
-class Looker : public stores::MessageVisitor {
- public:
-  explicit Looker(StreamCopy& copy) : copy_(copy) {}
-
-  Status See(const FoundMessage& message) override {
-    if (!message.is_right) {
-      copy_.wrong.push_back(message.sequence);
-      return Status();
-    }
-    if (message.sequence > copy_.last.sequence)
-      copy_.last = {message.sequence, message.timestamp_ns};
-    if (message.is_deleted || message.kind != FoundKind::kMessage) {
-      copy_.deleted.push_back(message.sequence);
-    } else {
-      copy_.live.Add(message);
-      indexed_ += IsIndexed(copy_.files, message.sequence) ? 1 : 0;
-    }
-    return Status();
-  }
-  Status See(const Unread& unread) override {
-    copy_.unread.push_back(unread);
-    return Status();
-  }
-  // Live messages that an index has, too.
-  uint64_t indexed() const { return indexed_; }
-
- private:
-  StreamCopy& copy_;
-  uint64_t indexed_ = 0;
-};
-
-}  // namespace
-
-void ContentSum::Add(const FoundMessage& message) {
-  Bytes head(3 * 8);
-  StoreLe64(head.data(), message.sequence);
-  StoreLe64(head.data() + 8, static_cast<uint64_t>(message.timestamp_ns));
-  StoreLe64(head.data() + 16, message.subject.size() << 32 | message.header.size());
-  sum_ = stores::Sha256({sum_, head, AsBytes(message.subject), message.header, message.payload});
-  ++count_;
-}
-
-bool StreamCopy::IsWhole() const {
-  const bool has_keys = std::ranges::all_of(
-      files.block_keys, [](const auto& key) { return key.second.opened.has_value(); });
-  // Blocks in clear would be encrypted by the server, which not every version does without loss.
-  const bool is_uniform = !is_sealed() || files.block_keys.size() == folder.blocks.size();
-  const bool has_index = files.index.has_value() && !files.is_index_clear;
-  const bool has_meta = !is_sealed() || (files.meta.key && files.meta.key->opened);
-  const bool is_index_right = std::ranges::none_of(files.damage, [](const Unread& damage) {
-    return damage.file.find("/msgs/") != std::string::npos || damage.file.starts_with("msgs/");
-  });
-  return unread.empty() && wrong.empty() && lacking == 0 && has_keys && is_uniform && has_index &&
-         has_meta && is_index_right;
-}
-
-bool StreamCopy::IsDeleted(uint64_t sequence) const {
-  if (std::ranges::binary_search(deleted, sequence)) return true;
-  if (files.index) return IsInIndex(*files.index, sequence);
-  return std::ranges::any_of(files.block_indexes, [&](const auto& block) {
-    const BlockIndex& index = block.second;
-    return sequence >= index.first.sequence && sequence <= index.last.sequence &&
-           index.deleted.Contains(sequence);
-  });
-}
-
-namespace {
-
-// What an index has and no block: a block that is empty, or ends between two records, looks right
-// by itself. INDEXED: live messages that both have.
-void Compare(StreamCopy& copy, uint64_t indexed) {
-  const Dropped dropped = DroppedOf(copy);
-  uint64_t before = 0;
-  for (const uint64_t sequence : copy.deleted) {
-    if (IsIndexed(copy.files, sequence)) ++(sequence < dropped.end ? before : indexed);
-  }
-  const uint64_t wanted = IndexedMessages(copy.files);
-  const uint64_t kept = wanted - std::min(wanted, dropped.messages);
-  copy.lacking = kept - std::min(kept, indexed);
-  copy.dropped = dropped.messages - std::min(dropped.messages, before);
-  // Until 2.9 a block has an index of its own, which goes with it.
-  for (const auto& [path, entry] : copy.folder.files) {
-    if (!path.starts_with("msgs/") || !path.ends_with(".idx")) continue;
-    const std::string block = path.substr(0, path.size() - 4) + ".blk";
-    const std::string file = copy.folder.path + block;
-    const bool is_known = std::ranges::find(copy.unread, file, &Unread::file) != copy.unread.end();
-    if (copy.folder.Find(block) != nullptr || is_known) continue;
-    Unread& unread = copy.unread.emplace_back();
-    unread.stream = copy.folder.shown;
-    unread.file = file;
-    unread.why = "the file is missing, so its messages are lost";
-  }
+  StreamContents& contents = copy.contents;
+  if (!is_fault || contents.returned.empty()) return;
+  contents.held = contents.held.Without(contents.returned);
+  contents.removed = StreamContents::Sequences::UnionOf({&contents.removed, &contents.returned});
+  contents.is_settled = false;
 }
 
 }  // namespace
 
-Status Look(StreamCopy& copy) {
-  Looker looker(copy);
-  ATREST_TRY(stores::jetstream::ReadFolder(*copy.store, copy.folder, copy.files, looker));
-  std::ranges::sort(copy.deleted);
-  copy.deleted.erase(std::unique(copy.deleted.begin(), copy.deleted.end()), copy.deleted.end());
-  Compare(copy, looker.indexed());
-  if (copy.files.index && copy.files.index->last.sequence > copy.last.sequence)
-    copy.last = copy.files.index->last;
-  for (const auto& [number, index] : copy.files.block_indexes) {
-    if (index.last.sequence > copy.last.sequence) copy.last = index.last;
+std::vector<const KeyFile*> StreamCopy::KeyFiles() const {
+  std::vector<const KeyFile*> keys;
+  for (const auto& [number, key] : files.block_keys) keys.push_back(&key);
+  if (files.meta.key) keys.push_back(&*files.meta.key);
+  for (const auto& [number, key] : files.plaintext_block_keys) keys.push_back(&key);
+  for (const auto& consumer : files.consumers) {
+    if (consumer.meta.key) keys.push_back(&*consumer.meta.key);
   }
-  return Status();
+  return keys;
+}
+
+uint64_t StreamCopy::SizeOnDisk() const {
+  uint64_t bytes = 0;
+  for (const auto& [path, entry] : folder.files) bytes += entry.size;
+  return bytes;
+}
+
+bool StreamCopy::LacksMessages() const {
+  return std::ranges::any_of(findings, [](const Finding& finding) {
+    return finding.effect == analysis::Effect::kMissing && finding.consumer.empty();
+  });
+}
+
+bool StreamCopy::IsLeftover() const {
+  return !folder.is_raft && files.meta.json.empty() && contents.last.sequence == 0 &&
+         analysis::AnswerOf(findings) == analysis::Answer::kSafe;
+}
+
+Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::string& name,
+                                   const analysis::Question& question) {
+  std::mutex mutex;
+  std::map<std::string, StreamCopy> copies;
+  analysis::jetstream::Request request{question};
+  request.observe = [&](const StreamFolder& folder, const StreamFiles& files,
+                        const stores::jetstream::StreamScan& scan) {
+    if (folder.is_raft) return;
+    StreamCopy copy{&store, name, folder, WithoutLargeTables(files)};
+    ReferToKeys(store.keys, copy.files);
+    copy.contents = ContentsOf(folder, files, scan, question.releases);
+    const std::lock_guard lock(mutex);
+    copies[folder.path] = std::move(copy);
+  };
+  ExaminedStore examined;
+  ATREST_ASSIGN(examined.analysis, analysis::jetstream::Analyze(store, request));
+  stores::jetstream::Keyring keys(store.keys);
+  for (const StreamFolder& folder : stores::jetstream::FoldersOf(store)) {
+    if (!folder.is_raft) continue;
+    copies[folder.path] = {&store, name, folder, ReadStreamFiles(store.tree, folder, keys)};
+  }
+  for (const Finding& finding : examined.analysis.findings) {
+    // The top directory is a stream's only if that stream was named by itself.
+    const auto copy = copies.find(finding.folder);
+    if (copy != copies.end()) copy->second.findings.push_back(finding);
+  }
+  for (auto& [path, copy] : copies) {
+    LeaveOutReturned(copy);
+    examined.copies.push_back(std::move(copy));
+  }
+  return examined;
+}
+
+Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey* key,
+                                    const stores::Workers& workers,
+                                    const analysis::Question& question) {
+  stores::PosixTree tree(out.path());
+  stores::StoreToRead store{tree, {}, out.path()};
+  ATREST_ASSIGN(store.files, tree.List());
+  if (key != nullptr) store.keys = {*key};
+  store.workers = workers;
+  ATREST_ASSIGN(ExaminedStore examined, ExamineStore(store, out.path(), question));
+  for (StreamCopy& copy : examined.copies) copy.store = nullptr;
+  return examined;
+}
+
+Result<FilesBeside> CopyFilesBeside(const stores::StoreToRead& store, OutFolder* out) {
+  FilesBeside beside;
+  for (const stores::jetstream::OtherFile& file : stores::jetstream::LayoutOf(store).unknown) {
+    const stores::TreeEntry& entry = file.entry;
+    if (entry.kind != stores::TreeEntry::Kind::kStored || entry.size == 0) continue;
+    const bool is_copied = out != nullptr && !file.folder && entry.path.ends_with(".jwt");
+    if (is_copied) ATREST_TRY(out->Copy(store.tree, entry, entry.path));
+    (is_copied ? beside.copied : beside.left_out).push_back(entry.path);
+  }
+  return beside;
+}
+
+Status ForEachStream(const stores::Workers& workers, const std::vector<uint64_t>& sizes,
+                     const std::function<Status(size_t, const stores::Workers&)>& work) {
+  std::vector<size_t> small;
+  std::vector<uint64_t> small_sizes;
+  uint64_t total = 0;
+  for (size_t i = 0; i < sizes.size(); ++i) {
+    total += sizes[i];
+    if (sizes[i] >= kLargeStreamBytes) continue;
+    small.push_back(i);
+    small_sizes.push_back(sizes[i]);
+  }
+  const stores::Workers alone;
+  ATREST_TRY(workers.ForEachFile(small_sizes, [&](size_t i) { return work(small[i], alone); }));
+  // Progress is counted in pieces of the size of a block, across all large streams.
+  const auto pieces = [](uint64_t bytes) { return static_cast<size_t>(bytes / kLargeStreamBytes); };
+  for (const uint64_t size : small_sizes) total -= size;
+  uint64_t done = 0;
+  stores::Workers all = workers;
+  all.on_progress = [&](size_t, size_t, uint64_t bytes) {
+    const size_t finished = std::min(pieces(done + bytes), pieces(total));
+    workers.on_progress(finished, pieces(total), done + bytes);
+  };
+  for (size_t i = 0; i < sizes.size(); ++i) {
+    if (sizes[i] < kLargeStreamBytes) continue;
+    ATREST_TRY(work(i, all));
+    done += sizes[i];
+  }
+  workers.on_progress(pieces(total), pieces(total), total);
+  return {};
 }
 
 bool CopyCursor::NextBlock() {
-  for (; block_ != copy_.folder.blocks.end(); ++block_) {
-    const uint64_t number = *block_;
-    const auto key = copy_.files.block_keys.find(number);
-    const bool is_sealed = key != copy_.files.block_keys.end();
-    if (is_sealed && !key->second.opened) continue;
-    const auto& entry = *copy_.folder.Find("msgs/" + std::to_string(number) + ".blk");
-    file_ = std::make_unique<stores::jetstream::BlockFile>(
-        copy_.store->tree, entry, is_sealed ? &key->second.opened->seed : nullptr);
-    walk_ = std::make_unique<stores::jetstream::BlockWalk>(file_->records(), copy_.folder.stream,
-                                                           number);
-    ++block_;
-    return true;
+  const auto open = [&](uint64_t number) -> std::unique_ptr<BlockFile> {
+    const KeyFile* key = copy_.files.KeyOfBlock(number);
+    if (key != nullptr && !key->opened) return nullptr;
+    return std::make_unique<BlockFile>(copy_.store->tree, copy_.folder.BlockEntry(number),
+                                       key != nullptr ? &key->opened->seed : nullptr);
+  };
+  for (file_.reset(); file_ == nullptr && next_block_ < blocks_.size(); ++next_block_) {
+    if (ahead_.empty()) {
+      ahead_.resize(std::min({workers_.threads, kBlocksAheadMax, blocks_.size() - next_block_}));
+      workers_.ForEach(ahead_.size(), [&](size_t i) {
+        ahead_[i] = open(blocks_[next_block_ + i]);
+        // After a read error, the block is read piece by piece up to that place.
+        if (ahead_[i] != nullptr && ahead_.size() > 1 && !ahead_[i]->ReadAhead())
+          ahead_[i] = open(blocks_[next_block_ + i]);
+      });
+    }
+    file_ = std::move(ahead_.front());
+    ahead_.erase(ahead_.begin());
+    bytes_read_ += copy_.folder.BlockEntry(blocks_[next_block_]).size;
+    workers_.on_progress(next_block_ + 1, blocks_.size(), bytes_read_);
   }
-  return false;
+  if (file_ == nullptr) return false;
+  walk_ = std::make_unique<stores::jetstream::BlockWalk>(file_->records(), copy_.folder.stream,
+                                                         blocks_[next_block_ - 1]);
+  return true;
 }
 
 bool CopyCursor::Next() {
-  std::optional<Unread> unread;
-  while (walk_ || NextBlock()) {
-    if (!walk_->Next(message_, unread)) {
+  std::optional<stores::Unread> unread;
+  while (walk_ != nullptr || NextBlock()) {
+    if (!walk_->Next(message_, unread) || !file_->status().ok()) {
       walk_.reset();
       continue;
     }
-    if (!message_ || !message_->is_right || message_->kind != FoundKind::kMessage) continue;
-    if (message_->sequence <= last_) {
-      ++passed_over_;
+    if (!message_ || !message_->is_right || message_->kind != stores::FoundKind::kMessage ||
+        message_->sequence <= last_) {
       continue;
     }
     last_ = message_->sequence;
+    if (!copy_.contents.held.Contains(last_)) continue;
+    ++delivered_;
     return true;
   }
   message_.reset();

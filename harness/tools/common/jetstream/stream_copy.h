@@ -1,9 +1,11 @@
-// One stream as one of the given stores has it: what of its messages can be read, what is known to
-// be deleted, and what is damaged.
-// Ownership: the store is borrowed. Threads: none shared.
+// The streams and Raft groups of one store, each with what the analysis has found about it. rescue
+// and reseal write their output from these, and examine the output in the same way.
+// Errors: a Status if the store cannot be read at all.
+// Ownership: the store is borrowed. Threads: those of the store's workers.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,70 +16,90 @@
 #include "harness/stores/jetstream/block_file.h"
 #include "harness/stores/jetstream/stream_files.h"
 #include "harness/stores/jetstream/stream_folders.h"
+#include "harness/tools/analysis/analysis.h"
+#include "harness/tools/common/jetstream/stream_contents.h"
+#include "harness/tools/common/out_folder.h"
 
 namespace atrest::rescue {
 
-// Of messages in their order, to compare what was read with what was written.
-class ContentSum {
- public:
-  void Add(const stores::FoundMessage& message);
-  uint64_t count() const { return count_; }
-  friend bool operator==(const ContentSum&, const ContentSum&) = default;
-
- private:
-  uint64_t count_ = 0;
-  stores::Digest32 sum_{};
-};
-
+// One stream or Raft group as one store has it.
 struct StreamCopy {
   const stores::StoreToRead* store = nullptr;
-  std::string store_name;  // as it was given
-  stores::jetstream::StreamFolder folder;
-  stores::jetstream::StreamFiles files;
-  std::vector<std::string> repaired;  // files of it that had one wrong bit
+  std::string store_name = {};  // As the user gave it.
+  stores::jetstream::StreamFolder folder = {};
+  // Without the subjects of the index and the entries of the side files, which can be large.
+  stores::jetstream::StreamFiles files = {};
+  std::vector<std::string> repaired = {};  // Its files that had one flipped bit.
+  StreamContents contents = {};            // Empty for a Raft group.
+  analysis::Findings findings = {};
 
-  // What Look finds.
-  ContentSum live;
-  std::vector<stores::Unread> unread;
-  std::vector<uint64_t> wrong;    // sequences of messages whose checksum is not right
-  std::vector<uint64_t> deleted;  // as records say, in ascending order
-  uint64_t lacking = 0;           // messages that an index has, and no block
-  uint64_t dropped = 0;           // the same of blocks before the first one that is there
-  stores::jetstream::Place last;  // the highest sequence, and its time
-
+  // Those of the stream, its blocks and its consumers.
+  std::vector<const stores::jetstream::KeyFile*> KeyFiles() const;
   bool is_sealed() const { return files.meta.key || !files.block_keys.empty(); }
-  // All its messages, key files and indexes are as a server left them.
-  bool IsWhole() const;
-  // Whether the copy knows that this message was deleted.
-  bool IsDeleted(uint64_t sequence) const;
+  uint64_t SizeOnDisk() const;
+  // Whether the analysis has found that messages are missing from the files.
+  bool LacksMessages() const;
+  // Whether the folder is all that an interrupted creation or deletion of a stream has left.
+  bool IsLeftover() const;
 };
 
-// Reads all messages of COPY, whose store, folder and files are set.
-Status Look(StreamCopy& copy);
+struct ExaminedStore {
+  analysis::Analysis analysis = {};
+  std::vector<StreamCopy> copies = {};  // Ordered by path.
+};
 
-// The messages of a copy that are right and not deleted, one after the other with rising
-// sequences.
+Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::string& name,
+                                   const analysis::Question& question);
+// Examines what was written to OUT, as a server with KEY sees it. KEY is null for no key. The store
+// of each copy is null.
+Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey* key,
+                                    const stores::Workers& workers,
+                                    const analysis::Question& question);
+
+struct FilesBeside {
+  std::vector<std::string> copied = {};
+  std::vector<std::string> left_out = {};
+};
+// Deals with the files of STORE that are neither a part of JetStream nor its leftovers. Those of an
+// account resolver, which a server needs and which hold no messages, are copied if OUT is set.
+Result<FilesBeside> CopyFilesBeside(const stores::StoreToRead& store, OutFolder* out);
+
+// Calls WORK for streams of these SIZES, with progress. Small streams run side by side. A large one
+// runs alone, and WORK gets all workers for it. Returns the first failure.
+Status ForEachStream(const stores::Workers& workers, const std::vector<uint64_t>& sizes,
+                     const std::function<Status(size_t, const stores::Workers&)>& work);
+
+// The held messages of a copy, in ascending order.
 class CopyCursor {
  public:
-  explicit CopyCursor(const StreamCopy& copy) : copy_(copy), block_(copy.folder.blocks.begin()) {}
+  // WORKERS decrypt the next blocks. Both are borrowed.
+  CopyCursor(const StreamCopy& copy, const stores::Workers& workers)
+      : copy_(copy),
+        workers_(workers),
+        blocks_(copy.folder.blocks.begin(), copy.folder.blocks.end()) {}
 
-  // False at the end.
+  // Returns false at the end.
   bool Next();
   // Valid until the next call.
   const stores::FoundMessage& message() const { return *message_; }
-  // Messages that came behind later ones and were passed over.
-  uint64_t passed_over() const { return passed_over_; }
+  // Whether every held message was delivered. It was not if the store has changed meanwhile.
+  bool is_complete() const { return delivered_ == copy_.contents.held.size(); }
 
  private:
   bool NextBlock();
 
   const StreamCopy& copy_;
-  std::set<uint64_t>::const_iterator block_;
+  const stores::Workers& workers_;
+  const std::vector<uint64_t> blocks_;
+  size_t next_block_ = 0;
+  uint64_t bytes_read_ = 0;
+  // The blocks from next_block_ on. A block that no key decrypts is null.
+  std::vector<std::unique_ptr<stores::jetstream::BlockFile>> ahead_;
   std::unique_ptr<stores::jetstream::BlockFile> file_;
   std::unique_ptr<stores::jetstream::BlockWalk> walk_;
   std::optional<stores::FoundMessage> message_;
   uint64_t last_ = 0;
-  uint64_t passed_over_ = 0;
+  uint64_t delivered_ = 0;
 };
 
 }  // namespace atrest::rescue

@@ -1,5 +1,8 @@
 #include "harness/tools/common/jetstream/stream_writer.h"
 
+#include <algorithm>
+#include <array>
+#include <string_view>
 #include <utility>
 
 #include "harness/stores/jetstream/named_hash.h"
@@ -11,50 +14,79 @@ namespace {
 using stores::FoundMessage;
 using stores::jetstream::NamedHash;
 
-// As servers have it.
-constexpr size_t kBlockBytes = 8 << 20;
-// Each sequence that is missing in a block has a record, without which 2.9 does not find those
-// behind it. A longer gap lies between two blocks.
+// The sizes that servers use. They decrypt a whole block to read one message.
+constexpr size_t kPlaintextBlockBytes = 8 << 20;
+constexpr size_t kEncryptedBlockBytes = 2 << 20;
+constexpr size_t kBlocksAtOnce = 8;
+// A longer gap between sequences lies between two blocks.
 constexpr uint64_t kGapMax = 10'000;
+// A server that loads a block takes memory for each sequence in it, including deleted ones.
+constexpr uint64_t kBlockSpanMax = 1 << 20;
+constexpr uint64_t kBytesPerSubject = 128;  // In the table, besides the subject itself.
 constexpr uint64_t kErased = uint64_t{1} << 63;
 constexpr uint32_t kHasHeaders = uint32_t{1} << 31;
+constexpr size_t kHeadBytes = 22;  // Size, sequence, time and the length of the subject.
+constexpr size_t kHeaderSizeBytes = 4;
 constexpr size_t kHashBytes = 8;
 
 bool HasHeader(const FoundMessage& message, std::string_view name) {
   return AsText(message.header).find(name) != std::string_view::npos;
 }
 
+size_t RecordSize(const FoundMessage& message) {
+  const size_t header = message.header.empty() ? 0 : kHeaderSizeBytes + message.header.size();
+  return kHeadBytes + message.subject.size() + header + message.payload.size() + kHashBytes;
+}
+
+// Servers take a block for compressed if the size of its first record spells "cmp".
+bool LooksCompressed(const FoundMessage& message) {
+  constexpr size_t kLettersAsSize = 'c' | 'm' << 8 | 'p' << 16;
+  return (RecordSize(message) & 0xffffff) == kLettersAsSize;
+}
+
+// The checksum of a record covers everything but its sizes.
+void FillInChecksums(const NamedHash& hash, Bytes& records) {
+  Bytes covered;
+  for (size_t at = 0; at < records.size();) {
+    const uint32_t word = LoadLe32(&records[at]);
+    const ByteView record = ByteView(records).subspan(at, (word & ~kHasHeaders) - kHashBytes);
+    const auto subject = static_cast<size_t>(record[kHeadBytes - 2] | record[kHeadBytes - 1] << 8);
+    const size_t header_size = (word & kHasHeaders) != 0 ? kHeaderSizeBytes : 0;
+    covered.assign(record.begin() + 4, record.begin() + kHeadBytes - 2);
+    Append(covered, record.subspan(kHeadBytes, subject));
+    Append(covered, record.subspan(kHeadBytes + subject + header_size));
+    StoreLe64(&records[at + record.size()], hash(covered));
+    at += record.size() + kHashBytes;
+  }
+}
+
 }  // namespace
 
 StreamWriter::StreamWriter(OutFolder& out, Place place, JetstreamSealer* sealer,
-                           stores::Cipher cipher, uint8_t index_version)
-    : out_(out), place_(std::move(place)), sealer_(sealer), cipher_(cipher) {
+                           stores::Cipher cipher, uint8_t index_version, WriterTuning tuning)
+    : out_(out),
+      place_(std::move(place)),
+      sealer_(sealer),
+      cipher_(cipher),
+      tuning_(std::move(tuning)) {
   index_.version = index_version;
 }
 
 void StreamWriter::AppendRecord(const FoundMessage& message, uint64_t flags) {
-  Bytes content;
-  AppendLe(content, message.sequence | flags, 8);
-  AppendLe(content, static_cast<uint64_t>(message.timestamp_ns), 8);
-  const size_t head = content.size();
-  Append(content, AsBytes(message.subject));
-  Append(content, message.header);
-  Append(content, message.payload);
-  // All but the sizes.
-  const uint64_t hash =
-      NamedHash(place_.stream + "-" + std::to_string(index_.blocks.back().number))(content);
   const bool has_headers = !message.header.empty();
-  const size_t size = 4 + head + 2 + (content.size() - head) + (has_headers ? 4 : 0) + kHashBytes;
-  AppendLe(block_, size | (has_headers ? kHasHeaders : 0), 4);
-  Append(block_, ByteView(content).first(head));
-  AppendLe(block_, message.subject.size(), 2);
+  std::array<uint8_t, kHeadBytes> head{};
+  StoreLe32(head.data(),
+            static_cast<uint32_t>(RecordSize(message)) | (has_headers ? kHasHeaders : 0));
+  StoreLe64(&head[4], message.sequence | flags);
+  StoreLe64(&head[12], static_cast<uint64_t>(message.timestamp_ns));
+  head[kHeadBytes - 2] = static_cast<uint8_t>(message.subject.size());
+  head[kHeadBytes - 1] = static_cast<uint8_t>(message.subject.size() >> 8);
+  Append(block_, head);
   Append(block_, AsBytes(message.subject));
-  if (has_headers) AppendLe(block_, message.header.size(), 4);
+  if (has_headers) AppendLe(block_, message.header.size(), kHeaderSizeBytes);
   Append(block_, message.header);
   Append(block_, message.payload);
-  index_.last_hash.clear();
-  AppendLe(index_.last_hash, hash, kHashBytes);
-  Append(block_, index_.last_hash);
+  block_.resize(block_.size() + kHashBytes);
 }
 
 void StreamWriter::AppendErased(const stores::jetstream::Place& at) {
@@ -64,83 +96,121 @@ void StreamWriter::AppendErased(const stores::jetstream::Place& at) {
   AppendRecord(erased, kErased);
 }
 
-// Makes room for SEQUENCE: what is missing before it is deleted, or lies between two blocks.
-Status StreamWriter::Begin(uint64_t sequence) {
-  const bool is_far =
-      !index_.blocks.empty() && sequence - index_.blocks.back().last.sequence > kGapMax;
-  if (!block_.empty() && (is_far || block_.size() >= kBlockBytes)) ATREST_TRY(EndBlock());
+// The sequences that are missing before SEQUENCE become deleted ones, or lie between two blocks.
+Status StreamWriter::MakeRoomFor(uint64_t sequence, bool may_end_full_block) {
   if (!block_.empty()) {
     IndexedBlock& block = index_.blocks.back();
-    for (uint64_t missing = block.last.sequence + 1; missing < sequence; ++missing) {
-      AppendErased({missing, block.last.timestamp_ns});
-      block.deleted.push_back(missing);
+    const size_t capacity = sealer_ != nullptr ? kEncryptedBlockBytes : kPlaintextBlockBytes;
+    const bool is_full =
+        block_.size() >= capacity || sequence - block.first.sequence > kBlockSpanMax;
+    if (sequence - block.last.sequence <= kGapMax && !(is_full && may_end_full_block)) {
+      for (uint64_t missing = block.last.sequence + 1; missing < sequence; ++missing) {
+        if (tuning_.fills_gaps) AppendErased({missing, block.last.timestamp_ns});
+        block.deleted.Add(missing);
+      }
+      return {};
     }
-    return Status();
+    EndBlock();
+    if (full_.size() >= std::min(tuning_.workers.threads, kBlocksAtOnce))
+      ATREST_TRY(WriteFullBlocks());
   }
   IndexedBlock& block = index_.blocks.emplace_back();
   block.number = index_.blocks.size();
-  return Status();
+  return {};
+}
+
+void StreamWriter::IndexSubject(const std::string& subject, uint64_t block) {
+  // The entries of a Raft log have no subject.
+  if (subject.empty() || subject_bytes_ > tuning_.subject_bytes_max) return;
+  IndexedSubject& indexed = index_.subjects[subject];
+  indexed.last_block = block;
+  if (indexed.messages++ > 0) return;
+  indexed.first_block = block;
+  subject_bytes_ += kBytesPerSubject + subject.size();
+  if (subject_bytes_ > tuning_.subject_bytes_max) index_.subjects.clear();
 }
 
 Status StreamWriter::Add(const FoundMessage& message) {
   ATREST_CHECK(message.sequence > index_.last.sequence);
-  ATREST_TRY(Begin(message.sequence));
-  const size_t before = block_.size();
-  AppendRecord(message, 0);
+  ATREST_TRY(MakeRoomFor(message.sequence, !LooksCompressed(message)));
   IndexedBlock& block = index_.blocks.back();
   const stores::jetstream::Place at = {message.sequence, message.timestamp_ns};
-  if (before == 0) block.first = at;
+  if (block_.empty()) {
+    block.first = at;
+    if (LooksCompressed(message)) AppendErased({at.sequence - 1, at.timestamp_ns});
+  }
+  AppendRecord(message, 0);
   if (index_.messages == 0) index_.first = at;
   block.last = index_.last = at;
-  block.bytes += block_.size() - before;
-  index_.bytes += block_.size() - before;
+  block.bytes += RecordSize(message);
+  index_.bytes += RecordSize(message);
   ++index_.messages;
   if (HasHeader(message, "Nats-TTL:")) ++block.with_ttl;
   if (HasHeader(message, "Nats-Schedule:")) ++block.scheduled;
-  if (message.subject.empty()) return Status();  // an entry of a Raft log
-  IndexedSubject& subject = index_.subjects[message.subject];
-  if (subject.messages++ == 0) subject.first_block = block.number;
-  subject.last_block = block.number;
-  return Status();
+  IndexSubject(message.subject, block.number);
+  return {};
 }
 
-Status StreamWriter::EndBlock() {
-  const std::string number = std::to_string(index_.blocks.back().number);
-  if (sealer_ != nullptr) {
-    const auto seed = sealer_->NewSeed(cipher_);
-    ATREST_TRY(out_.Put(place_.folder + "msgs/" + number + ".key",
-                        sealer_->KeyFile(seed, place_.account, place_.stream + ":" + number)));
-    stores::jetstream::Decrypt(seed, 0, block_);
+void StreamWriter::EndBlock() {
+  FullBlock& block = full_.emplace_back();
+  block.number = index_.blocks.back().number;
+  block.records = std::exchange(block_, {});
+  if (sealer_ != nullptr) block.seed = sealer_->NewSeed(cipher_);
+}
+
+Status StreamWriter::WriteBlock(FullBlock& block) const {
+  const std::string number = std::to_string(block.number);
+  FillInChecksums(NamedHash(place_.stream + "-" + number), block.records);
+  block.last_hash.resize(kHashBytes);
+  if (!block.records.empty())
+    block.last_hash.assign(block.records.end() - kHashBytes, block.records.end());
+  if (block.seed) {
+    ATREST_TRY(
+        out_.Put(place_.folder + "msgs/" + number + ".key",
+                 sealer_->KeyFile(*block.seed, place_.account, place_.stream + ":" + number)));
+    stores::jetstream::Decrypt(*block.seed, 0, block.records);
   }
-  ATREST_TRY(out_.Put(place_.folder + "msgs/" + number + ".blk", block_));
-  block_.clear();
-  return Status();
+  return out_.Put(place_.folder + "msgs/" + number + ".blk", block.records);
+}
+
+Status StreamWriter::WriteFullBlocks() {
+  std::vector<Status> written(full_.size());
+  tuning_.workers.ForEach(full_.size(), [&](size_t i) { written[i] = WriteBlock(full_[i]); });
+  index_.last_hash = full_.back().last_hash;
+  full_.clear();
+  for (const Status& status : written) ATREST_TRY(status);
+  return {};
 }
 
 Status StreamWriter::Finish(const stores::jetstream::Place& last,
                             const std::optional<stores::jetstream::Seed>& meta) {
-  // The last sequence must not be given to another message, so it has a record, if only an erased
-  // one.
+  // An erased record keeps a server from giving the last sequence to another message.
   if (last.sequence > index_.last.sequence) {
-    ATREST_TRY(Begin(last.sequence));
+    ATREST_TRY(MakeRoomFor(last.sequence, false));
     const bool is_alone = block_.empty();
-    AppendErased(last);
+    const stores::jetstream::Place at = {last.sequence,
+                                         std::max(last.timestamp_ns, index_.last.timestamp_ns)};
+    AppendErased(at);
     IndexedBlock& block = index_.blocks.back();
-    block.last = index_.last = last;
+    block.last = index_.last = at;
     if (is_alone) {
       block.first = {last.sequence + 1, 0};
     } else {
-      block.deleted.push_back(last.sequence);
+      block.deleted.Add(last.sequence);
     }
     if (index_.messages == 0) index_.first = {last.sequence + 1, 0};
   }
-  if (index_.blocks.empty()) {  // nothing was ever published
+  if (index_.blocks.empty()) {  // Nothing was ever published.
     IndexedBlock& block = index_.blocks.emplace_back();
     block.number = 1;
     block.first.sequence = 1;
-    index_.last_hash.resize(kHashBytes);
   }
-  ATREST_TRY(EndBlock());
+  // Releases before 2.11.6 load the key of an empty block only if they rebuild the index.
+  const bool is_key_at_risk = block_.empty() && sealer_ != nullptr;
+  EndBlock();
+  ATREST_TRY(WriteFullBlocks());
+  // A server rebuilds an index that does not end with the checksum of the last record.
+  if (is_key_at_risk || subject_bytes_ > tuning_.subject_bytes_max) index_.last_hash.front() ^= 1;
   Bytes file = EncodeIndex(index_);
   if (meta) file = sealer_->Seal(*meta, file);
   const uint64_t hash = NamedHash(place_.stream)(file);

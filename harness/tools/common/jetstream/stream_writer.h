@@ -1,11 +1,15 @@
-// Writes a stream's messages into blocks of its own, with an index that every server since 2.10
-// reads and 2.9 does not need. Deleted messages are not written: what is not there cannot return.
-// Memory: one block, and what the index says.
-// Errors: a Status of the folder. Ownership: folder and sealer are borrowed. Threads: none shared.
+// Writes a stream's messages into new blocks, with an index that every server since 2.10 reads and
+// 2.9 does not need. The blocks alone give the same messages, because removed messages are not
+// written and the last sequence always has a record. No block is compressed.
+// Memory: one block for each thread, and the index, whose table of subjects is bounded.
+// Errors: a Status of the folder. Ownership: folder and sealer are borrowed.
+// Threads: one caller; the workers checksum, encrypt and write full blocks.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/stores/format.h"
 #include "harness/stores/jetstream/sealed_file.h"
@@ -15,6 +19,16 @@
 
 namespace atrest::rescue {
 
+struct WriterTuning {
+  stores::Workers workers = {};
+  // Whether each sequence that is missing within a block gets an erased record. nats-server 2.9
+  // needs that to find the messages behind it, but it makes a sparse stream large.
+  bool fills_gaps = true;
+  // Above this size, the index gets no table of subjects and is marked as outdated, so that the
+  // server builds its own from the blocks.
+  uint64_t subject_bytes_max = 96 << 20;
+};
+
 class StreamWriter {
  public:
   struct Place {
@@ -22,29 +36,44 @@ class StreamWriter {
     std::string account;  // "$G"
     std::string stream;   // "ORDERS"
   };
-  // SEALER: null for a stream in clear.
+  // SEALER is null for a plaintext stream.
   StreamWriter(OutFolder& out, Place place, JetstreamSealer* sealer, stores::Cipher cipher,
-               uint8_t index_version);
+               uint8_t index_version, WriterTuning tuning = {});
 
   // REQUIRES: its sequence is higher than that of the one before.
   Status Add(const stores::FoundMessage& message);
-  // LAST: the highest sequence that the stream ever had, and its time. META: what the index is
-  // sealed with; nullopt for a stream in clear.
+  // LAST is the highest sequence that the stream has used, and its time. META encrypts the index,
+  // and is empty for a plaintext stream.
   Status Finish(const stores::jetstream::Place& last,
                 const std::optional<stores::jetstream::Seed>& meta);
 
+  uint64_t messages() const { return index_.messages; }
+
  private:
-  Status Begin(uint64_t sequence);
-  Status EndBlock();
+  struct FullBlock {
+    uint64_t number = 0;
+    Bytes records = {};  // Their checksums are still zeros.
+    std::optional<stores::jetstream::Seed> seed = {};
+    Bytes last_hash = {};
+  };
+
+  Status MakeRoomFor(uint64_t sequence, bool may_end_full_block);
   void AppendErased(const stores::jetstream::Place& at);
   void AppendRecord(const stores::FoundMessage& message, uint64_t flags);
+  void IndexSubject(const std::string& subject, uint64_t block);
+  void EndBlock();
+  Status WriteFullBlocks();
+  Status WriteBlock(FullBlock& block) const;
 
   OutFolder& out_;
   const Place place_;
   JetstreamSealer* const sealer_;
   const stores::Cipher cipher_;
+  const WriterTuning tuning_;
   IndexOfStream index_;
+  uint64_t subject_bytes_ = 0;
   Bytes block_;
+  std::vector<FullBlock> full_;
 };
 
 }  // namespace atrest::rescue

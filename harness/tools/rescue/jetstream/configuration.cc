@@ -8,7 +8,7 @@
 
 #include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
-#include "harness/base/text.h"
+#include "harness/stores/jetstream/config_check.h"
 #include "reference/base/saved_text.h"
 
 namespace atrest::rescue {
@@ -16,10 +16,25 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-// "Created" has up to nine digits behind its point, without the zeros at their end.
-constexpr uint64_t kZerosMax = 3;
+std::string Stored(const GivenConfiguration& given, int64_t first_ns) {
+  Json json = {{"Created", given.created.empty() ? TimeText(first_ns) : given.created}};
+  const Json config = ParseOrderedJson(given.config);
+  for (const auto& [name, value] : config.items()) {
+    // Servers add two members to what they tell clients.
+    if (name == "metadata" && value.is_object()) {
+      Json kept = value;
+      kept.erase("_nats.ver");
+      kept.erase("_nats.level");
+      if (!kept.empty()) json[name] = kept;
+    } else if (name != "Created" && name != "created") {
+      json[name] = value;
+    }
+  }
+  return AsServersWrite(json);
+}
 
-// As Go's encoding/json has it.
+}  // namespace
+
 std::string AsServersWrite(const Json& json) {
   std::string text;
   for (const char c : JsonText(json)) {
@@ -53,171 +68,8 @@ std::string TimeText(int64_t time_ns) {
   return std::string(text.data()) + fraction.data() + "Z";
 }
 
-std::vector<std::string> Tokens(const std::string& subject) {
-  std::vector<std::string> tokens(1);
-  for (const char c : subject) {
-    if (c == '.') {
-      tokens.emplace_back();
-    } else {
-      tokens.back() += c;
-    }
-  }
-  return tokens;
-}
-
-// Whether a message can belong to both.
-bool Collide(const std::string& a, const std::string& b) {
-  const auto left = Tokens(a);
-  const auto right = Tokens(b);
-  for (size_t i = 0; i < std::min(left.size(), right.size()); ++i) {
-    if (left[i] == ">" || right[i] == ">") return true;
-    if (left[i] != "*" && right[i] != "*" && left[i] != right[i]) return false;
-  }
-  return left.size() == right.size();
-}
-
-bool IsFree(const std::vector<std::string>& subjects, const std::vector<std::string>& taken) {
-  return std::ranges::none_of(subjects, [&](const std::string& subject) {
-    return std::ranges::any_of(taken, [&](const auto& other) { return Collide(subject, other); });
-  });
-}
-
-// "a.>" for each first word.
-std::vector<std::string> Widened(const std::vector<std::string>& subjects, const char* rest) {
-  std::vector<std::string> wide;
-  for (const std::string& subject : subjects) {
-    const size_t point = subject.find('.');
-    const std::string one = point == std::string::npos ? subject : subject.substr(0, point) + rest;
-    if (std::ranges::find(wide, one) == wide.end()) wide.push_back(one);
-  }
-  return wide;
-}
-
-// The versions write different members.
-enum class Form { k2_9, k2_10, k2_11 };
-
-Json Built(const KnownOfStream& known, const std::vector<std::string>& subjects,
-           const std::string& retention, Form form) {
-  const bool is_bucket = known.name.starts_with("KV_");
-  const bool is_special = is_bucket || known.name.starts_with("OBJ_");
-  Json json = {{"Created", TimeText(known.first_ns)}, {"name", known.name}};
-  if (!subjects.empty()) json["subjects"] = subjects;
-  json["retention"] = retention;
-  json["max_consumers"] = -1;
-  json["max_msgs"] = -1;
-  json["max_bytes"] = -1;
-  json["max_age"] = 0;
-  // A lower number than the lost one would delete messages.
-  json["max_msgs_per_subject"] =
-      is_bucket ? static_cast<int64_t>(std::max<uint64_t>(known.most_of_subject, 1)) : int64_t{-1};
-  json["max_msg_size"] = -1;
-  json["discard"] = is_special ? "new" : "old";
-  json["storage"] = "file";
-  json["num_replicas"] = 1;
-  json["duplicate_window"] = 120'000'000'000;
-  if (form != Form::k2_9) json["compression"] = "none";
-  json["allow_direct"] = is_special;
-  json["mirror_direct"] = false;
-  json["sealed"] = false;
-  json["deny_delete"] = false;
-  json["deny_purge"] = false;
-  json["allow_rollup_hdrs"] = is_special;
-  if (form != Form::k2_9) json["consumer_limits"] = Json::object();
-  if (form == Form::k2_11) {
-    json["allow_msg_ttl"] = false;
-    json["metadata"] = {{"_nats.req.level", "0"}};
-  }
-  return json;
-}
-
-std::vector<std::vector<std::string>> Candidates(const KnownOfStream& known) {
-  if (known.name.starts_with("KV_")) return {{"$KV." + known.name.substr(3) + ".>"}};
-  if (known.name.starts_with("OBJ_")) {
-    const std::string bucket = "$O." + known.name.substr(4);
-    return {{bucket + ".C.>", bucket + ".M.>"}};
-  }
-  std::vector<std::vector<std::string>> all = {Widened(known.subjects, ".>"),
-                                               Widened(known.subjects, ".*"), known.subjects};
-  std::erase_if(all, [&](const auto& subjects) { return !IsFree(subjects, known.taken); });
-  // What another stream has cannot be this one's as well.
-  std::vector<std::string> rest;
-  std::ranges::copy_if(known.subjects, std::back_inserter(rest),
-                       [&](const std::string& subject) { return IsFree({subject}, known.taken); });
-  all.push_back(rest);
-  return all;
-}
-
-// "*" covers one word only.
-bool Covers(const std::vector<std::string>& subjects, const KnownOfStream& known) {
-  return std::ranges::all_of(known.subjects, [&](const std::string& subject) {
-    return std::ranges::any_of(subjects, [&](const auto& one) { return Collide(one, subject); });
-  });
-}
-
-// What gives a configuration of the lost one's length, or nearly.
-struct Fit {
-  uint64_t too_long = kZerosMax + 1;
-  std::vector<std::string> subjects;
-  std::string retention = "limits";
-  Form form = Form::k2_10;
-};
-
-Fit BestFit(const KnownOfStream& known, const std::vector<std::vector<std::string>>& candidates) {
-  Fit best;
-  const auto covering = std::ranges::find_if(
-      candidates, [&](const auto& subjects) { return Covers(subjects, known); });
-  best.subjects = covering == candidates.end() ? candidates.back() : *covering;
-  if (known.length == 0) return best;
-  for (const std::string retention : {"limits", "workqueue", "interest"}) {
-    for (const auto& subjects : candidates) {
-      for (const Form form : {Form::k2_10, Form::k2_9, Form::k2_11}) {
-        const size_t size = AsServersWrite(Built(known, subjects, retention, form)).size();
-        if (size < known.length || size - known.length >= best.too_long) continue;
-        if (Covers(subjects, known)) best = {size - known.length, subjects, retention, form};
-      }
-    }
-  }
-  return best;
-}
-
-NewConfiguration Guess(const KnownOfStream& known) {
-  const Fit best = BestFit(known, Candidates(known));
-  NewConfiguration guess{AsServersWrite(Built(known, best.subjects, "limits", best.form)), "", true,
-                         best.subjects};
-  if (known.length == 0) {
-    guess.remark = "There is nothing to check this guess against";
-  } else if (best.too_long > kZerosMax) {
-    guess.remark =
-        "Its length differs from that of the lost file, so at least one setting is different";
-  } else if (best.retention == "limits") {
-    guess.remark = "Its length matches that of the lost file";
-  } else {
-    guess.remark =
-        "Its length would match that of the lost file with `retention: " + best.retention + "`";
-  }
-  return guess;
-}
-
-std::string Stored(const GivenConfiguration& given, const KnownOfStream& known) {
-  Json json = {{"Created", given.created.empty() ? TimeText(known.first_ns) : given.created}};
-  const Json config = ParseOrderedJson(given.config);
-  for (const auto& [name, value] : config.items()) {
-    // Servers add two members to what they tell clients.
-    if (name == "metadata" && value.is_object()) {
-      Json kept = value;
-      kept.erase("_nats.ver");
-      kept.erase("_nats.level");
-      if (!kept.empty()) json[name] = kept;
-    } else if (name != "Created" && name != "created") {
-      json[name] = value;
-    }
-  }
-  return AsServersWrite(json);
-}
-
-}  // namespace
-
-Result<GivenConfiguration> ReadConfiguration(const std::string& source, std::string_view text) {
+Result<GivenConfiguration> ReadConfiguration(const std::string& source, std::string_view text,
+                                             int minor) {
   const auto strict = ParseJsonFile(source, text);
   ATREST_TRY(strict.status());
   // The strict parser names what is wrong, the other one keeps the order.
@@ -235,29 +87,28 @@ Result<GivenConfiguration> ReadConfiguration(const std::string& source, std::str
   for (const char* const name : {"created", "Created"}) {
     if (json.contains(name) && json[name].is_string()) given.created = json[name];
   }
+  const std::string why = stores::jetstream::WhyServerRefuses(Stored(given, 0), minor);
+  if (!why.empty())
+    return Status(Code::kInvalid, source + " has a configuration that nats-server refuses: " + why);
+  if (config.contains("storage") && config["storage"] == "memory") {
+    return Status(Code::kInvalid, source +
+                                      " has `storage: memory`, with which a server ignores the "
+                                      "rescued messages; it must be `file`");
+  }
   return given;
 }
 
-NewConfiguration MakeConfiguration(const KnownOfStream& known,
-                                   const std::optional<GivenConfiguration>& given) {
-  if (!given) {
-    NewConfiguration guess = Guess(known);
-    guess.remark = "the stream configuration was lost and had to be guessed (subjects: " +
-                   (guess.subjects.empty() ? "none" : Join(guess.subjects)) +
-                   "; `retention: limits`; no limits set). " + guess.remark +
-                   ". If you have the original, run the command again with --stream-config";
-    return guess;
-  }
-  NewConfiguration made{Stored(*given, known), "", false, SubjectsOf(given->config)};
-  made.remark = "restored the lost configuration from " + given->source;
-  const uint64_t difference = made.json.size() > known.length ? made.json.size() - known.length
-                                                              : known.length - made.json.size();
-  if (known.length > 0 && difference > kZerosMax) {
+NewConfiguration RestoreConfiguration(const GivenConfiguration& given, uint64_t lost_length,
+                                      int64_t first_ns) {
+  NewConfiguration made{Stored(given, first_ns),
+                        "restored the lost configuration from " + given.source, false};
+  const uint64_t length = made.json.size();
+  if (lost_length > 0 &&
+      std::max(length, lost_length) - std::min(length, lost_length) > kCreatedZerosMax) {
     made.is_guess = true;
     made.remark +=
         ". It may be outdated or come from another server version: the lost configuration had " +
-        std::to_string(known.length) + " bytes and this one has " +
-        std::to_string(made.json.size());
+        std::to_string(lost_length) + " bytes and this one has " + std::to_string(length);
   }
   return made;
 }
@@ -275,10 +126,15 @@ std::string ForSingleServer(const std::string& json) {
 std::vector<std::string> SubjectsOf(const std::string& json) {
   std::vector<std::string> subjects;
   const Json parsed = ParseOrderedJson(json);
-  if (!parsed.is_object() || !parsed.contains("subjects")) return subjects;
-  for (const Json& subject : parsed["subjects"]) {
+  if (!parsed.is_object()) return subjects;
+  for (const Json& subject : parsed.value("subjects", Json::array())) {
     if (subject.is_string()) subjects.push_back(subject);
   }
+  // A stream that gets its messages nowhere else listens on its name.
+  const bool has_origin =
+      !parsed.value("mirror", Json()).empty() || !parsed.value("sources", Json()).empty();
+  if (subjects.empty() && !has_origin && parsed.value("name", Json()).is_string())
+    subjects.push_back(parsed["name"]);
   return subjects;
 }
 

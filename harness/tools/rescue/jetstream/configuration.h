@@ -1,10 +1,11 @@
-// The configuration of a stream that nobody can read any more: from a file that its owner has, or
-// guessed from the messages. Both are held against the length of the lost one, which is known.
-// Errors: kInvalid for a file that has no configuration. Threads: values and pure functions.
+// Stream configurations that rescue writes: one that the user gives for a lost one, or a stored one
+// adapted to a single server. configuration_guess.h makes one where the user has none.
+// Errors: kInvalid for a file whose configuration a server would refuse.
+// Threads: values and pure functions.
 #pragma once
 
 #include <cstdint>
-#include <optional>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,31 +20,31 @@ struct GivenConfiguration {
   std::string created;  // "" where it does not say
   std::string config;   // JSON
 };
-// TEXT: what `nats stream info --json` prints, or the configuration alone.
-Result<GivenConfiguration> ReadConfiguration(const std::string& source, std::string_view text);
+// TEXT is what `nats stream info --json` prints, or the configuration alone. It must be acceptable
+// to nats-server 2.MINOR, and describe a stream that is stored in files.
+Result<GivenConfiguration> ReadConfiguration(const std::string& source, std::string_view text,
+                                             int minor);
 
-// What is known of the stream without its configuration.
-struct KnownOfStream {
-  std::string name;
-  std::vector<std::string> subjects;  // of its messages, each once, in order
-  uint64_t most_of_subject = 0;       // messages that one of them has
-  int64_t first_ns = 0;               // when the first was published
-  uint64_t length = 0;                // of the lost JSON; 0 where it is not known
-  std::vector<std::string> taken;     // subjects of the other streams of the account
-};
+// "Created" has up to nine decimal places, and Go drops the zeros at their end.
+inline constexpr uint64_t kCreatedZerosMax = 3;
 
 struct NewConfiguration {
   std::string json;       // as servers store it
   std::string remark;     // what it was made from, and whether its length fits
   bool is_guess = false;  // not all of it is known to be right
-  std::vector<std::string> subjects;
 };
-NewConfiguration MakeConfiguration(const KnownOfStream& known,
-                                   const std::optional<GivenConfiguration>& given);
+// LOST_LENGTH is the length of the lost JSON, or 0 if that is unknown. FIRST_NS is the time of the
+// stream's first message.
+NewConfiguration RestoreConfiguration(const GivenConfiguration& given, uint64_t lost_length,
+                                      int64_t first_ns);
 
 // JSON of a configuration for a server without a cluster; the same text if nothing has to change.
 std::string ForSingleServer(const std::string& json);
-// The subjects that it names.
+// The subjects on which a stream with this configuration listens.
 std::vector<std::string> SubjectsOf(const std::string& json);
+
+// JSON and a time in the forms that Go writes.
+std::string AsServersWrite(const nlohmann::ordered_json& json);
+std::string TimeText(int64_t time_ns);
 
 }  // namespace atrest::rescue

@@ -1,12 +1,13 @@
 #include "harness/tools/rescue/jetstream/consumer_rescue.h"
 
 #include <algorithm>
-#include <iterator>
-#include <optional>
-#include <set>
+#include <filesystem>
+#include <map>
+#include <string>
 #include <utility>
 
 #include "harness/tools/rescue/jetstream/configuration.h"
+#include "harness/tools/rescue/jetstream/losses.h"
 
 namespace atrest::rescue {
 namespace {
@@ -14,9 +15,16 @@ namespace {
 using stores::jetstream::ConsumerFiles;
 using stores::jetstream::ConsumerState;
 
-struct Found {
-  const StreamCopy* copy = nullptr;
-  const ConsumerFiles* files = nullptr;
+// A plaintext o.dat has no checksum. A position this far ahead of its stream is damage.
+constexpr uint64_t kAheadMax = uint64_t{1} << 40;
+
+struct ConsumerCopies {
+  const ConsumerFiles* any = nullptr;
+  const ConsumerFiles* best = nullptr;  // Of those with a configuration.
+  // These repeat the findings of the analysis.
+  bool has_problem = false;
+  bool has_lost_position = false;
+  bool is_ahead = false;
 };
 
 bool IsFurther(const std::optional<ConsumerState>& a, const std::optional<ConsumerState>& b) {
@@ -25,96 +33,85 @@ bool IsFurther(const std::optional<ConsumerState>& a, const std::optional<Consum
          std::pair(b->acknowledged.stream, b->delivered.stream);
 }
 
-const ConsumerFiles* In(const StreamCopy& copy, const std::string& name) {
-  const auto found = std::ranges::find(copy.files.consumers, name, &ConsumerFiles::name);
-  return found == copy.files.consumers.end() ? nullptr : &*found;
+std::map<std::string, ConsumerCopies> ConsumersIn(const std::vector<const StreamCopy*>& copies) {
+  std::map<std::string, ConsumerCopies> consumers;
+  for (const StreamCopy* copy : copies) {
+    for (const ConsumerFiles& files : copy->files.consumers) {
+      ConsumerCopies& found = consumers[files.name];
+      found.any = &files;
+      if (files.meta.json.empty()) continue;
+      if (found.best == nullptr || IsFurther(files.state, found.best->state)) found.best = &files;
+    }
+    for (const analysis::Finding& finding : copy->findings) {
+      const auto found = consumers.find(finding.consumer);
+      if (found == consumers.end() || analysis::IsSafe(finding.effect)) continue;
+      found->second.has_problem = true;
+      found->second.has_lost_position |= finding.id == "lost-position";
+      found->second.is_ahead |= finding.id == "consumer-ahead";
+    }
+    // The analysis does not look at the position of a consumer that a server cannot load.
+    for (const stores::Unread& damage : copy->files.damage) {
+      const std::filesystem::path file = damage.file;
+      if (file.filename() != "o.dat" || damage.bytes == 0) continue;
+      const auto found = consumers.find(file.parent_path().filename().string());
+      if (found != consumers.end()) found->second.has_lost_position = true;
+    }
+  }
+  return consumers;
 }
 
-std::string WhyLost(const ConsumerFiles& files) {
+bool IsEncryptedForOthers(const stores::jetstream::Metafile& meta) {
+  return meta.is_of_other_key || (meta.key && meta.key->cipher && !meta.key->opened);
+}
+
+std::string WhyConsumerIsLost(const ConsumerFiles& files) {
   if (files.meta.is_of_other_key)
     return "its configuration is encrypted with a key that no longer exists";
-  const bool is_locked = files.meta.key && files.meta.key->cipher && !files.meta.key->opened;
-  return is_locked ? "none of the given keys decrypts it"
-                   : "its configuration is missing or damaged";
-}
-
-// o.dat; null where there is none. The folder can have another name than the consumer: those of
-// both lists are in the same order.
-const stores::TreeEntry* StateFileOf(const Found& found) {
-  const auto at = found.files - found.copy->files.consumers.data();
-  const auto folder = std::next(found.copy->folder.consumers.begin(), at);
-  return found.copy->folder.Find("obs/" + *folder + "/o.dat");
-}
-
-// The bytes of it in clear; nullopt where there are none that can be read.
-std::optional<Bytes> StateOf(const Found& found) {
-  const auto* file = StateFileOf(found);
-  if (file == nullptr || !found.files->state) return std::nullopt;
-  auto bytes = found.copy->store->tree.Read(*file, 0);
-  if (!bytes.ok()) return std::nullopt;
-  const auto& key = found.files->meta.key;
-  if (!key) return std::move(bytes).value();
-  return key->opened ? stores::jetstream::OpenWithNonce(key->opened->seed, bytes.value())
-                     : std::nullopt;
+  std::string why = IsEncryptedForOthers(files.meta) ? "none of the given keys decrypts it"
+                                                     : "its configuration is missing or damaged";
+  if (!files.state) return why;
+  return why + ". It had acknowledged all messages up to " +
+         std::to_string(files.state->acknowledged.stream);
 }
 
 }  // namespace
 
-Status ConsumerRescue::Run(Rescued& outcome) {
-  std::set<std::string> names;
-  for (const StreamCopy* copy : copies_) {
-    for (const ConsumerFiles& consumer : copy->files.consumers) names.insert(consumer.name);
-  }
-  for (const std::string& name : names) ATREST_TRY(WriteOne(name, outcome));
-  return Status();
-}
-
-Status ConsumerRescue::WriteOne(const std::string& name, Rescued& outcome) {
-  Found best;
-  std::string why;
-  for (const StreamCopy* copy : copies_) {
-    const ConsumerFiles* files = In(*copy, name);
-    if (files == nullptr) continue;
-    if (files->meta.json.empty()) {
-      why = WhyLost(*files);
-    } else if (best.files == nullptr || IsFurther(files->state, best.files->state)) {
-      best = {copy, files};
+Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
+                                 bool is_single_server, StreamOutput& output, Rescued& outcome) {
+  const uint64_t last = LastOf(copies).sequence;
+  uint64_t passed = 0;
+  for (const auto& [name, found] : ConsumersIn(copies)) {
+    if (found.best == nullptr) {
+      // An interrupted creation or deletion leaves a folder that the analysis calls harmless.
+      if (found.has_problem || IsEncryptedForOthers(found.any->meta))
+        outcome.lost.push_back("consumer " + name + ": " + WhyConsumerIsLost(*found.any));
+      continue;
     }
+    const std::optional<ConsumerState>& state = found.best->state;
+    const uint64_t reached =
+        state ? std::max(state->delivered.stream, state->acknowledged.stream) : 0;
+    const bool has_position = state && reached - std::min(reached, last) <= kAheadMax;
+    stores::FoundConsumer& consumer = outcome.consumers.emplace_back();
+    consumer.stream = outcome.name;
+    consumer.name = name;
+    if (has_position) {
+      consumer.acknowledged = state->acknowledged.stream;
+      consumer.delivered = state->delivered.stream;
+      consumer.pending = state->pending.size();
+      // A consumer that has received nothing may have been told to start at a future sequence.
+      if (state->delivered.consumer > 0 || found.is_ahead) passed = std::max(passed, reached);
+    } else if (state || found.has_lost_position) {
+      consumer.remark = kStartsOver;
+      outcome.lost.push_back("the position of consumer " + name +
+                             ": its state file o.dat is damaged or missing");
+    } else {
+      consumer.remark = "nothing was delivered yet";
+    }
+    const std::string& json = found.best->meta.json;
+    ATREST_TRY(output.WriteConsumer(name, is_single_server ? ForSingleServer(json) : json,
+                                    has_position ? found.best->state_bytes : Bytes()));
   }
-  if (best.files == nullptr) {
-    outcome.lost.push_back("consumer " + name + ": " + why);
-    return Status();
-  }
-  const std::string folder = options_.folder + "obs/" + name + "/";
-  const std::string hashed = options_.stream + "/" + name;
-  const std::string& own = best.files->meta.json;
-  const std::string json = options_.is_single_server ? ForSingleServer(own) : own;
-  const std::optional<Bytes> state = StateOf(best);
-  const bool had_state = StateFileOf(best) != nullptr;
-  stores::FoundConsumer& consumer = outcome.consumers.emplace_back();
-  consumer.stream = outcome.name;
-  consumer.name = name;
-  if (state) {
-    consumer.acknowledged = best.files->state->acknowledged.stream;
-    consumer.delivered = best.files->state->delivered.stream;
-    consumer.pending = best.files->state->pending.size();
-  } else if (had_state) {
-    consumer.remark = kStartsOver;
-    outcome.lost.push_back("the position of consumer " + name +
-                           ": its state file o.dat is damaged");
-  } else {
-    consumer.remark = "nothing was delivered yet";
-  }
-  if (!options_.is_sealed) {
-    ATREST_TRY(PutMetafile(out_, folder, hashed, AsBytes(json)));
-    return state ? out_.Put(folder + "o.dat", *state) : Status();
-  }
-  const auto seed = options_.sealer->NewSeed(options_.cipher);
-  ATREST_TRY(
-      out_.Put(folder + "meta.key",
-               options_.sealer->NewKeyFile(seed, options_.account, options_.stream + "." + name)));
-  ATREST_TRY(PutMetafile(out_, folder, hashed, options_.sealer->Seal(seed, AsBytes(json))));
-  return state ? out_.Put(folder + "o.dat", options_.sealer->Seal(seed, *state)) : Status();
+  return passed;
 }
 
 }  // namespace atrest::rescue

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 
+#include "harness/base/text.h"
 #include "harness/stores/jetstream/keyring.h"
 #include "harness/tools/common/jetstream/cluster_check.h"
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/rescue/jetstream/raft_rescue.h"
-#include "harness/tools/rescue/jetstream/stream_rescue.h"
+#include "reference/base/assign.h"
 
 namespace atrest::rescue {
 namespace {
@@ -25,14 +27,43 @@ constexpr char kUnsafeMetadataAdvice[] =
     "Otherwise, pass all nodes to one `atrest rescue` command and run the result as a single "
     "server, without a cluster configuration.";
 
-std::vector<const KeyFile*> KeyFilesOf(const StreamCopy& copy) {
-  std::vector<const KeyFile*> keys;
-  if (copy.files.meta.key) keys.push_back(&*copy.files.meta.key);
-  for (const auto& [number, key] : copy.files.block_keys) keys.push_back(&key);
-  for (const auto& consumer : copy.files.consumers) {
-    if (consumer.meta.key) keys.push_back(&*consumer.meta.key);
+constexpr size_t kCausesShownMax = 10;
+constexpr size_t kFilesShownMax = 10;
+
+// The keys that decrypt something in COPIES.
+NamedKeys ProvenKeys(const std::vector<StreamCopy>& copies) {
+  NamedKeys proven;
+  for (const StreamCopy& copy : copies) {
+    for (const KeyFile* key : copy.KeyFiles()) {
+      if (!key->opened) continue;
+      const NamedKey& by = *key->opened->by;
+      if (std::ranges::find(proven, by.name, &NamedKey::name) == proven.end()) proven.push_back(by);
+    }
   }
-  return keys;
+  return proven;
+}
+
+// Returns the paths of the files that were repaired in TREE.
+std::vector<std::string> RepairFlippedBits(const StreamCopy& copy, const NamedKeys& proven,
+                                           RepairedTree& tree) {
+  std::vector<std::string> repaired;
+  if (copy.folder.is_raft) repaired = RepairSnapshotBits(copy.folder, tree);
+  if (proven.empty()) return repaired;
+  const std::vector<std::string> first = RepairBits(copy.folder, copy.files, proven, tree);
+  if (first.empty()) return repaired;
+  repaired.insert(repaired.end(), first.begin(), first.end());
+  // What a repaired key file encrypts may have a flipped bit too.
+  Keyring keys(copy.store->keys);
+  const auto files = stores::jetstream::ReadStreamFiles(tree, copy.folder, keys);
+  for (std::string& path : RepairBits(copy.folder, files, proven, tree))
+    repaired.push_back(std::move(path));
+  return repaired;
+}
+
+std::string FileList(const std::vector<std::string>& paths) {
+  const size_t shown = std::min(paths.size(), kFilesShownMax);
+  return Join(std::span(paths).first(shown)) +
+         (shown < paths.size() ? " and " + std::to_string(paths.size() - shown) + " more" : "");
 }
 
 std::string AccountOf(const StreamCopy& copy) {
@@ -41,26 +72,32 @@ std::string AccountOf(const StreamCopy& copy) {
 
 }  // namespace
 
+Result<ExaminedStore> JetstreamRescue::ReadStore(size_t number) {
+  const StoreToRead& given = request_.stores[number];
+  RepairedTree& tree = trees_.emplace_back(given.tree);
+  const StoreToRead& store =
+      stores_.emplace_back(StoreToRead{tree, given.files, given.place, given.keys, given.workers});
+  ATREST_ASSIGN(ExaminedStore examined,
+                ExamineStore(store, request_.names[number], request_.question));
+  const NamedKeys proven = ProvenKeys(examined.copies);
+  std::map<std::string, std::vector<std::string>> repaired;
+  for (const StreamCopy& copy : examined.copies) {
+    if (auto paths = RepairFlippedBits(copy, proven, tree); !paths.empty())
+      repaired[copy.folder.path] = std::move(paths);
+  }
+  if (repaired.empty()) return examined;
+  ATREST_ASSIGN(examined, ExamineStore(store, request_.names[number], request_.question));
+  for (StreamCopy& copy : examined.copies) copy.repaired = repaired[copy.folder.path];
+  return examined;
+}
+
 Status JetstreamRescue::ReadAll() {
   for (size_t i = 0; i < request_.stores.size(); ++i) {
-    const StoreToRead& given = request_.stores[i];
-    RepairedTree& tree = trees_.emplace_back(given.tree);
-    const StoreToRead& store = stores_.emplace_back(
-        StoreToRead{tree, given.files, given.place, given.keys, given.workers});
-    Keyring keys(store.keys);
-    const size_t first = copies_.size();
-    for (auto& folder : stores::jetstream::FoldersOf(store)) {
-      StreamCopy& copy = copies_.emplace_back();
-      copy.store = &store;
-      copy.store_name = request_.names[i];
-      copy.files = stores::jetstream::ReadStreamFiles(tree, folder, keys);
-      copy.folder = std::move(folder);
-      if (copy.folder.is_raft) copy.repaired = RepairSnapshotBits(copy.folder, tree);
-    }
-    RepairStore(first, tree, keys);
-    for (size_t at = first; at < copies_.size(); ++at) {
-      if (!copies_[at].folder.is_raft) ATREST_TRY(Look(copies_[at]));
-      CountKeys(copies_[at]);
+    ATREST_ASSIGN(ExaminedStore examined, ReadStore(i));
+    analyses_.push_back(std::move(examined.analysis));
+    for (StreamCopy& copy : examined.copies) {
+      CountKeys(copy);
+      if (!copy.IsLeftover()) copies_.push_back(std::move(copy));
     }
   }
   std::set<Group> raft_names;
@@ -79,31 +116,8 @@ Status JetstreamRescue::ReadAll() {
   return Status();
 }
 
-// With the keys that open something in the store, which COPIES from FIRST on are of.
-void JetstreamRescue::RepairStore(size_t first, RepairedTree& tree, Keyring& keys) {
-  NamedKeys proven;
-  for (size_t i = first; i < copies_.size(); ++i) {
-    for (const KeyFile* key : KeyFilesOf(copies_[i])) {
-      if (!key->opened) continue;
-      const NamedKey& by = *key->opened->by;
-      if (std::ranges::find(proven, by.name, &NamedKey::name) == proven.end()) proven.push_back(by);
-    }
-  }
-  if (proven.empty()) return;
-  constexpr int kRounds = 2;  // what a repaired key file seals may have a wrong bit, too
-  for (size_t i = first; i < copies_.size(); ++i) {
-    StreamCopy& copy = copies_[i];
-    for (int round = 0; round < kRounds; ++round) {
-      const auto repaired = RepairBits(copy.folder, copy.files, proven, tree);
-      if (repaired.empty()) break;
-      copy.repaired.insert(copy.repaired.end(), repaired.begin(), repaired.end());
-      copy.files = stores::jetstream::ReadStreamFiles(tree, copy.folder, keys);
-    }
-  }
-}
-
 void JetstreamRescue::CountKeys(const StreamCopy& copy) {
-  for (const KeyFile* key : KeyFilesOf(copy)) {
+  for (const KeyFile* key : copy.KeyFiles()) {
     if (key->opened) {
       ++opened_[key->opened->by->name];
     } else if (key->cipher) {
@@ -129,33 +143,67 @@ void JetstreamRescue::ChooseStanding() {
   sealer_.emplace(standing_->key, entropy_);
 }
 
-std::vector<std::string> JetstreamRescue::TakenIn(const Group& but) const {
-  std::vector<std::string> taken;
-  for (const auto& [group, copies] : streams_) {
-    if (group == but || group.first != but.first) continue;
-    for (const StreamCopy* copy : copies) {
-      const auto subjects = SubjectsOf(copy->files.meta.json);
-      taken.insert(taken.end(), subjects.begin(), subjects.end());
-      if (!subjects.empty()) break;
+// The whole store gets one key and one cipher, so that the server has nothing to convert: an
+// interrupted conversion destroys data, and so do some that finish. A server converts the streams
+// in order, so the first key file has the cipher that it was last configured with.
+void JetstreamRescue::ChooseCipher() {
+  std::optional<stores::Cipher> cipher = request_.cipher;
+  bool is_encrypted = false;
+  for (const StreamCopy& copy : copies_) {
+    for (const KeyFile* key : copy.KeyFiles()) {
+      is_encrypted = true;
+      if (!cipher && !copy.folder.is_raft) cipher = key->cipher;
     }
   }
-  return taken;
+  // Without a key, only what is in plaintext can be written, and it stays so.
+  JetstreamSealer* const sealer = is_encrypted && sealer_ ? &*sealer_ : nullptr;
+  analysis::Releases releases = analyses_.front().releases;
+  for (const analysis::Analysis& other : analyses_) {
+    if (other.releases.first > releases.first) releases = other.releases;
+  }
+  settings_.emplace(
+      OutputSettings{out_, sealer, cipher.value_or(stores::Cipher::kChaCha), true, releases});
 }
 
 Status JetstreamRescue::WriteStreams() {
+  std::map<std::string, const GivenConfiguration*> given;
+  for (const GivenConfiguration& one : request_.configurations) given[one.stream] = &one;
+  std::vector<uint64_t> sizes;
   for (const auto& [group, copies] : streams_) {
-    StreamRescue stream(out_, copies,
-                        {sealer_ ? &*sealer_ : nullptr, standing_, is_single_server_,
-                         request_.configurations, TakenIn(group)});
-    auto rescued = stream.Run();
-    ATREST_TRY(rescued.status());
-    if (rescued.value().is_written) {
-      written_[stream.place().folder] = stream.written();
-      is_sealed_ = is_sealed_ || stream.is_sealed();
-    }
-    report_.streams.push_back(std::move(rescued).value());
+    const StreamRescue::Options options{is_single_server_, given[group.second]};
+    sizes.push_back(rescues_.emplace_back(*settings_, copies, options).SizeOnDisk());
   }
-  return Status();
+  ATREST_TRY(ForEachStream(
+      request_.stores.front().workers, sizes,
+      [&](size_t i, const stores::Workers& workers) { return rescues_[i].Write(workers); }));
+  ATREST_TRY(GuessLostConfigurations());
+  for (StreamRescue& stream : rescues_) report_.streams.push_back(stream.outcome());
+  return {};
+}
+
+Status JetstreamRescue::GuessLostConfigurations() {
+  std::map<std::string, std::vector<StreamRescue*>> accounts;
+  for (StreamRescue& stream : rescues_) {
+    if (stream.outcome().is_written) accounts[stream.place().account].push_back(&stream);
+  }
+  for (const auto& [account, streams] : accounts) {
+    std::vector<StreamRescue*> lost;
+    std::vector<KnownOfStream> known;
+    for (StreamRescue* stream : streams) {
+      if (!stream->unconfigured()) continue;
+      lost.push_back(stream);
+      known.push_back(*stream->unconfigured());
+    }
+    if (lost.empty()) continue;
+    stores::jetstream::SubjectClaims claims;
+    for (const StreamRescue* stream : streams) {
+      for (const std::string& subject : SubjectsOf(stream->written().configuration))
+        claims.Claim(subject, stream->place().stream);
+    }
+    const std::vector<NewConfiguration> guesses = GuessConfigurations(known, std::move(claims));
+    for (size_t i = 0; i < lost.size(); ++i) ATREST_TRY(lost[i]->Configure(guesses[i]));
+  }
+  return {};
 }
 
 Status JetstreamRescue::WriteRaftGroups() {
@@ -177,69 +225,104 @@ Status JetstreamRescue::CheckCluster() {
   return Status();
 }
 
-// By the one key that the server will have.
-Status JetstreamRescue::Verify() {
-  stores::PosixTree tree(out_.path());
-  auto files = tree.List();
-  ATREST_TRY(files.status());
-  const StoreToRead store{
-      tree, std::move(files).value(), out_.path(),
-      standing_ == nullptr ? stores::NamedKeys() : stores::NamedKeys{*standing_},
-      request_.stores.front().workers};
-  Keyring keys(store.keys);
-  size_t found = 0;
-  ClusterCheck cluster;
-  for (auto& folder : stores::jetstream::FoldersOf(store)) {
-    if (folder.is_raft && folder.name != stores::jetstream::kMetaGroupName) continue;
-    StreamCopy copy;
-    copy.store = &store;
-    copy.files = stores::jetstream::ReadStreamFiles(tree, folder, keys);
-    copy.folder = std::move(folder);
-    ATREST_TRY(cluster.Add(copy));
-    if (copy.folder.is_raft) continue;
-    ATREST_TRY(Look(copy));
-    const auto wanted = written_.find(copy.folder.path);
-    const bool is_same = wanted != written_.end() && wanted->second == copy.live &&
-                         copy.unread.empty() && !copy.files.meta.json.empty();
-    if (!is_same) {
-      const std::string why = !copy.unread.empty() ? copy.unread[0].file + ": " + copy.unread[0].why
-                              : !copy.files.damage.empty()
-                                  ? copy.files.damage[0].file + ": " + copy.files.damage[0].why
-                                  : std::to_string(copy.live.count()) + " messages";
-      return Status(Code::kCorrupt, "verification of the new copy of " + copy.folder.shown +
-                                        " failed (" + why + ")");
-    }
-    ++found;
-  }
-  if (!is_single_server_ && !is_metadata_unsafe_) {
-    // The new store must pass the check that the input passed.
-    for (std::string& problem : cluster.Problems()) {
-      report_.cluster.to_check.push_back(std::move(problem));
-      is_metadata_unsafe_ = true;
+Status JetstreamRescue::HandleOtherFiles() {
+  for (size_t i = 0; i < stores_.size(); ++i) {
+    ATREST_ASSIGN(const FilesBeside beside, CopyFilesBeside(stores_[i], i == 0 ? &out_ : nullptr));
+    const std::string of = stores_.size() > 1 ? " of " + request_.names[i] : "";
+    if (!beside.copied.empty())
+      report_.notes.push_back("Copied the account resolver's files" + of + ": " +
+                              FileList(beside.copied) + ".");
+    if (!beside.left_out.empty()) {
+      report_.notes.push_back(
+          "These files" + of +
+          " are not part of JetStream and were not copied: " + FileList(beside.left_out) + ".");
     }
   }
-  return found == written_.size()
-             ? Status()
-             : Status(Code::kCorrupt,
-                      "verification failed: a stream is missing from the new store");
+  return {};
 }
 
-// Somebody who gives a configuration takes it to be used.
-void JetstreamRescue::SayUnused() {
-  for (const GivenConfiguration& given : request_.configurations) {
-    bool is_there = false;
-    bool is_used = false;
-    for (const auto& [group, copies] : streams_) {
-      if (group.second != given.stream) continue;
-      is_there = true;
-      is_used = is_used || std::ranges::all_of(copies, [](const StreamCopy* copy) {
-                  return copy->files.meta.json.empty();
-                });
+// Examines the new store with the one key that the server will have.
+Status JetstreamRescue::Verify() {
+  analysis::Question question = request_.question;
+  question.releases = settings_->releases;
+  ATREST_ASSIGN(ExaminedStore examined,
+                ExamineOutput(out_, settings_->sealer != nullptr ? standing_ : nullptr,
+                              request_.stores.front().workers, question));
+  std::map<std::string, const StreamCopy*> copies;
+  for (const StreamCopy& copy : examined.copies) copies[copy.folder.path] = &copy;
+  std::map<std::string, const analysis::StreamOutcome*> outcomes;
+  for (const auto& outcome : examined.analysis.streams) outcomes[outcome.name] = &outcome;
+  for (size_t i = 0; i < rescues_.size(); ++i) {
+    Rescued& stream = report_.streams[i];
+    if (!stream.is_written) continue;
+    const StreamCopy* copy = copies[rescues_[i].place().folder];
+    const std::string difference =
+        copy == nullptr ? "it is missing" : DifferenceFrom(rescues_[i].written(), *copy);
+    if (!difference.empty()) {
+      return {Code::kCorrupt,
+              "verification of the new copy of " + stream.name + " failed (" + difference + ")"};
     }
-    if (is_used) continue;
+    const analysis::StreamOutcome* outcome = outcomes[copy->folder.shown];
+    if (outcome == nullptr || !rescues_[i].uses_given()) continue;
+    const uint64_t served =
+        outcome->served_at_first_start.value_or(outcome->held - outcome->expired);
+    if (served >= stream.messages) continue;
+    stream.to_check.push_back("by the limits in the given configuration, a server removes " +
+                              Counted(stream.messages - served, "message") +
+                              " at its first start. Raise the limits if you need them");
+  }
+  report_.judgement.output = std::move(examined.analysis);
+  return {};
+}
+
+// The new store repairs what a server would have done wrong with the input, and the streams have
+// reported their own losses. That leaves what nobody has understood.
+void JetstreamRescue::ReportFindingsOfInput() {
+  std::set<std::string> causes;
+  for (size_t i = 0; i < analyses_.size(); ++i) {
+    for (const analysis::Finding& finding : analyses_[i].findings) {
+      if (analysis::IsSafe(finding.effect)) continue;
+      // The stream reports the messages of such a block as lost unless another copy has them.
+      const bool is_accounted_for = finding.id == "locked-block" && finding.messages > 0;
+      const bool is_open =
+          (finding.effect == analysis::Effect::kNotUnderstood && !is_accounted_for) ||
+          (finding.effect == analysis::Effect::kMissing && finding.folder.empty() &&
+           finding.stream.empty());
+      if (is_open) {
+        report_.judgement.carried_over.push_back(finding);
+      } else if (causes.size() < kCausesShownMax && causes.insert(finding.id).second) {
+        report_.causes.push_back(finding.cause);
+      }
+    }
+  }
+  report_.judgement.input = std::move(analyses_.front());
+}
+
+// Some releases delete a consumer that they cannot decrypt after a rotation, and leave no trace of
+// it. An earlier key that decrypts nothing at all is the only sign.
+void JetstreamRescue::WarnOfDeletedConsumers() {
+  constexpr analysis::Releases kDeleting = {{2, 11, 0}, {2, 14, analysis::kAnyNumber}};
+  const bool is_rotated = request_.has_earlier_key && opened_.size() == 1 && report_.locked == 0;
+  if (!is_rotated || !settings_->releases.Overlaps(kDeleting)) return;
+  const auto has_none = [](const Rescued& stream) { return stream.consumers.empty(); };
+  (std::ranges::all_of(report_.streams, has_none) ? report_.to_check : report_.notes)
+      .push_back(
+          "Only one of the keys decrypts anything. If nats-server 2.11 to 2.14 was started with "
+          "`prev_key` and logged error 10104, it has deleted the consumers that it could not "
+          "decrypt. Only a copy of the store from before the rotation still has them: name that "
+          "copy as a second directory to get them back.");
+}
+
+// A user who gives a configuration expects it to be used.
+void JetstreamRescue::SayUnused() {
+  std::map<std::string, bool> is_used;
+  for (const StreamRescue& stream : rescues_) is_used[stream.place().stream] |= stream.uses_given();
+  for (const GivenConfiguration& given : request_.configurations) {
+    const auto found = is_used.find(given.stream);
+    if (found != is_used.end() && found->second) continue;
     report_.next.push_back(given.source + " was not used because " +
-                           (is_there ? "the store still has the configuration of "
-                                     : "the store has no stream named ") +
+                           (found != is_used.end() ? "the store still has the configuration of "
+                                                   : "the store has no stream named ") +
                            given.stream + ".");
   }
 }
@@ -250,14 +333,17 @@ void JetstreamRescue::SayNext() {
   if (is_metadata_unsafe_) report_.next.emplace_back(kUnsafeMetadataAdvice);
   std::string start = is_metadata_unsafe_ ? "When it is safe to start, run" : "Start";
   start += " the server with the new directory as its store_dir";
-  if (is_sealed_) {
-    start += ". Keep the same cipher and use " + standing_->name;
+  const bool is_encrypted = settings_->sealer != nullptr;
+  if (is_encrypted) {
+    start += std::string(". Configure `cipher: ") +
+             (settings_->cipher == stores::Cipher::kAes ? "aes" : "chacha") +
+             "`, no `prev_key`, and " + standing_->name;
   } else if (standing_ != nullptr) {
     start += " and without a key, because the store is not encrypted";
   }
   start += ".";
   report_.next.push_back(start);
-  if (is_sealed_ && !HasOpened(*standing_)) {
+  if (is_encrypted && !HasOpened(*standing_)) {
     report_.next.push_back(
         "That key is new: it decrypted nothing in the input. If the server is configured with a "
         "different key, run the command again and pass that key with --seal-with.");
@@ -283,11 +369,17 @@ Result<Report> JetstreamRescue::Run() {
   report_.opened = "key file";
   ATREST_TRY(ReadAll());
   ChooseStanding();
+  ChooseCipher();
   report_.keys = UsesOf(request_.stores.front().keys, opened_);
   ATREST_TRY(WriteStreams());
   if (!is_merged_ && report_.has_any()) ATREST_TRY(CheckCluster());
   if (!is_single_server_) ATREST_TRY(WriteRaftGroups());
-  if (report_.has_any()) ATREST_TRY(Verify());
+  if (report_.has_any()) {
+    ATREST_TRY(HandleOtherFiles());
+    ATREST_TRY(Verify());
+    WarnOfDeletedConsumers();
+  }
+  ReportFindingsOfInput();
   SayNext();
   return std::move(report_);
 }

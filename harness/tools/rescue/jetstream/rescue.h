@@ -1,11 +1,12 @@
-// A JetStream store that a server opens, from one or several that none opens any more: whatever the
-// given keys open is sealed with one of them, lost configurations are made again, damaged blocks
-// and indexes written anew. Several stores (nodes of a cluster, older copies) give one for a single
-// server, with the messages that any of them has.
-// What was written is read again and compared before it is called done.
-// Errors: a Status of the disk; kCorrupt where what was written reads otherwise. What cannot be had
-// back is in the report.
-// Ownership: all is borrowed. Threads: none shared.
+// Makes a JetStream store that a server opens from one or several that none opens any more.
+// Whatever the given keys decrypt is encrypted with one of them, lost configurations are replaced,
+// and damaged blocks and indexes are rewritten. Several stores (nodes of a cluster, older copies)
+// give one for a single server, with the messages that any of them holds.
+// The analysis says what the input holds. It also judges the new store, which is complete only if
+// it is safe and has exactly what was written.
+// Errors: a Status of the disk; kCorrupt if the new store differs from what was written. What
+// cannot be recovered is in the report.
+// Ownership: all is borrowed. Threads: the workers of the first store.
 #pragma once
 
 #include <deque>
@@ -16,12 +17,12 @@
 #include <vector>
 
 #include "harness/stores/format.h"
-#include "harness/stores/jetstream/keyring.h"
 #include "harness/tools/common/jetstream/sealer.h"
 #include "harness/tools/common/jetstream/stream_copy.h"
 #include "harness/tools/common/out_folder.h"
 #include "harness/tools/rescue/jetstream/bit_repair.h"
 #include "harness/tools/rescue/jetstream/configuration.h"
+#include "harness/tools/rescue/jetstream/stream_rescue.h"
 #include "harness/tools/rescue/report.h"
 #include "reference/env/env.h"
 
@@ -34,6 +35,9 @@ struct JetstreamRequest {
   // The key that is to stand, as it was given, then what it may stand for; empty: none was given.
   stores::NamedKeys standing;
   std::vector<GivenConfiguration> configurations;
+  analysis::Question question = {};
+  std::optional<stores::Cipher> cipher = {};  // Of the new store; by default, that of the input.
+  bool has_earlier_key = false;  // The user gave the key that the store had before a rotation.
 };
 
 class JetstreamRescue {
@@ -47,15 +51,19 @@ class JetstreamRescue {
   using Group = std::pair<std::string, std::string>;  // account and stream
 
   Status ReadAll();
-  void RepairStore(size_t first, RepairedTree& tree, stores::jetstream::Keyring& keys);
+  Result<ExaminedStore> ReadStore(size_t number);
   void CountKeys(const StreamCopy& copy);
   bool HasOpened(const stores::NamedKey& key) const;
   void ChooseStanding();
+  void ChooseCipher();
   Status WriteStreams();
+  Status GuessLostConfigurations();
   Status CheckCluster();
   Status WriteRaftGroups();
-  std::vector<std::string> TakenIn(const Group& but) const;
+  Status HandleOtherFiles();
   Status Verify();
+  void ReportFindingsOfInput();
+  void WarnOfDeletedConsumers();
   void SayUnused();
   void SayNext();
 
@@ -70,11 +78,12 @@ class JetstreamRescue {
   std::map<std::string, uint64_t> opened_;  // key files, by the name of the key
   const stores::NamedKey* standing_ = nullptr;
   std::optional<JetstreamSealer> sealer_;
-  std::map<std::string, ContentSum> written_;  // by the folder in the new store
-  bool is_merged_ = false;                     // the input holds several nodes or copies
+  std::vector<analysis::Analysis> analyses_;  // Of each store.
+  std::optional<OutputSettings> settings_;
+  std::deque<StreamRescue> rescues_;  // In the order of streams_.
+  bool is_merged_ = false;            // the input holds several nodes or copies
   bool is_single_server_ = false;
   bool is_metadata_unsafe_ = false;  // a cluster that relied on this node could delete streams
-  bool is_sealed_ = false;           // something in the new store is
   Report report_;
 };
 

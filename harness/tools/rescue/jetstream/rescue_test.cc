@@ -8,8 +8,8 @@
 #include <functional>
 
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
-#include "harness/tools/common/jetstream/stream_writer.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
+#include "harness/tools/common/jetstream/stream_writer.h"
 #include "reference/env/posix_env.h"
 #include "reference/env/temporary_directory.h"
 
@@ -25,7 +25,6 @@ using stores::jetstream::KeyOf;
 using stores::jetstream::KeysOf;
 using stores::jetstream::kFirstKey;
 using stores::jetstream::kGolden;
-using testing::AnyOf;
 using testing::Contains;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -93,6 +92,7 @@ class JetstreamRescueTest : public testing::Test {
     }
     if (!keys.empty()) request.standing = {keys.back()};
     request.configurations = configurations_;
+    request.has_earlier_key = keys.size() > 1;
     out_ = OutFolder::Make(files_, folder_.path() + "/new").value();
     auto report = JetstreamRescue(request, *out_, entropy_).Run();
     EXPECT_TRUE(report.ok()) << report.status().message();
@@ -163,7 +163,7 @@ TEST_P(OverwrittenKeys, TakeTheConfigurationThatIsGiven) {
   Give(GetParam());
   const auto streams = GoldenJson(GetParam(), "expect.json").at("accounts").at("$G");
   for (const char* const name : {"ORDERS", "WORK"}) {
-    configurations_.push_back(ReadConfiguration("given.json", streams.at(name).dump()).value());
+    configurations_.push_back(ReadConfiguration("given.json", streams.at(name).dump(), 10).value());
   }
   const Report report = Rescue(KeysOf(GetParam()));
   EXPECT_TRUE(report.is_all()) << PrintReport(report, "new");
@@ -178,8 +178,7 @@ TEST_P(OverwrittenKeys, AreGuessedFromTheMessagesOtherwise) {
   EXPECT_FALSE(report.is_all());
   EXPECT_EQ(sequences_, Truth(GetParam()));
   ASSERT_THAT(report.streams, SizeIs(2));
-  EXPECT_THAT(report.streams[0].to_check,
-              ElementsAre(HasSubstr("Its length matches that of the lost file")));
+  EXPECT_THAT(report.streams[0].to_check, ElementsAre(HasSubstr("does not rule this guess out")));
   EXPECT_THAT(report.streams[1].to_check, ElementsAre(HasSubstr("`retention: workqueue`")));
   EXPECT_THAT(positions_, SizeIs(4));
 }
@@ -199,7 +198,7 @@ TEST_F(JetstreamRescueTest, WritesNothingWithoutTheRightKey) {
 TEST_F(JetstreamRescueTest, SaysWhichConfigurationsWereNotUsed) {
   Give("2.10.27/plain");
   for (const char* const text : {R"({"name": "ORDERS"})", R"({"name": "orders"})"})
-    configurations_.push_back(ReadConfiguration("given.json", text).value());
+    configurations_.push_back(ReadConfiguration("given.json", text, 10).value());
   const Report report = Rescue({});
   EXPECT_TRUE(report.is_all());
   EXPECT_THAT(report.next, Contains(HasSubstr("the store still has the configuration of ORDERS")));
@@ -281,7 +280,7 @@ TEST_F(JetstreamRescueTest, SaysWhatAnEmptyBlockHad) {
     const Report report = Rescue(KeysOf(store));
     EXPECT_FALSE(report.is_all()) << PrintReport(report, "new");
     EXPECT_THAT(report.streams.at(0).lost, Contains(HasSubstr("sequence ")));
-    EXPECT_THAT(report.streams.at(0).lost, Contains(HasSubstr("that the index lists")));
+    EXPECT_THAT(report.streams.at(0).lost, Contains(HasSubstr("the index lists")));
     // A whole copy beside it has them.
     Give(store);
     const Report both = Rescue(KeysOf(store));
@@ -297,8 +296,7 @@ TEST_F(JetstreamRescueTest, SaysThatTheFirstBlockIsNotThere) {
     const Report report = Rescue(KeysOf(store));
     EXPECT_FALSE(report.is_all()) << PrintReport(report, "new");
     const auto& stream = report.streams.at(0);
-    EXPECT_THAT(store.starts_with("2.9") ? stream.lost : stream.to_check,
-                Contains(AnyOf(HasSubstr("the first 1 message"), HasSubstr("file is missing"))));
+    EXPECT_THAT(stream.lost, Contains(HasSubstr("file is missing")));
   }
 }
 
@@ -334,6 +332,114 @@ TEST_F(JetstreamRescueTest, BringsNoMessageBackThatANewerCopyHasDeleted) {
   const Report report = Rescue(KeysOf(store));
   EXPECT_THAT(report.streams.at(0).lost, IsEmpty()) << PrintReport(report, "new");
   EXPECT_EQ(sequences_, Truth(store));
+}
+
+// The states below are those that a kill or a power loss leaves.
+TEST_F(JetstreamRescueTest, DropsAnEmptyBlockThatHasNoKeyYet) {
+  const std::string store = "2.15.1/aes";
+  Give(store, [](MemoryTree& tree) { tree.Put(std::string(kOrders) + "msgs/2.blk", {}); });
+  const Report report = Rescue(KeysOf(store));
+  EXPECT_TRUE(report.is_all()) << PrintReport(report, "new");
+  EXPECT_THAT(report.causes, Contains(HasSubstr("began a new block")));
+  EXPECT_TRUE(is_served_);
+  EXPECT_EQ(sequences_, Truth(store));
+}
+
+TEST_F(JetstreamRescueTest, NeverEndsAStreamWithACompressedBlock) {
+  const std::string store = "2.15.1/s2-plain";
+  const std::string blocks = "jetstream/$G/streams/CMP/msgs/";
+  Give(store, [&](MemoryTree& tree) {
+    tree.Put(blocks + "5.blk", {});
+    tree.Remove(blocks + "index.db");
+  });
+  const Report report = Rescue({});
+  EXPECT_TRUE(is_served_) << PrintReport(report, "new");
+  EXPECT_THAT(report.streams.at(0).mended, Contains(HasSubstr("without compression")));
+  EXPECT_FALSE(sequences_["$G/CMP"].empty());
+}
+
+TEST_F(JetstreamRescueTest, FinishesAnInterruptedEncryption) {
+  const std::string store = "2.15.1/plain";
+  Give("2.15.1/aes");
+  const std::unique_ptr<MemoryTree> encrypted = std::move(trees_.back());
+  trees_.clear();
+  Give(store, [&](MemoryTree& tree) {
+    for (const std::string file : {"meta.key", "msgs/1.key", "obs/PEND/meta.key"})
+      tree.Put(kOrders + file, encrypted->At(kOrders + file));
+  });
+  const Report report = Rescue({KeyOf(kFirstKey)});
+  EXPECT_TRUE(report.is_all()) << PrintReport(report, "new");
+  EXPECT_TRUE(is_served_);
+  EXPECT_EQ(sequences_, Truth(store));
+  EXPECT_THAT(positions_, Contains("$G/ORDERS PEND 1 6 3 "));
+  EXPECT_TRUE(files_.Exists(out_->path() + "/jetstream/$G/streams/WORK/msgs/1.key"));
+}
+
+TEST_F(JetstreamRescueTest, RaisesAStreamToAConsumerThatIsAheadOfIt) {
+  Give("2.10.27/plain", [](MemoryTree& tree) {
+    tree.Put(std::string(kOrders) + "msgs/1.blk", {});
+    tree.Remove(std::string(kOrders) + "msgs/index.db");
+  });
+  const Report report = Rescue({});
+  EXPECT_THAT(report.streams.at(0).lost, Contains(HasSubstr("6 messages, sequence 1 to 6")));
+  EXPECT_EQ(report.judgement.output->streams.at(0).last_sequence, 6);
+  EXPECT_TRUE(is_served_);
+}
+
+TEST_F(JetstreamRescueTest, WarnsThatARotationMayHaveDeletedTheConsumers) {
+  const std::string store = "2.15.1/rotated";
+  Give(store, [](MemoryTree& tree) {
+    for (const auto& entry : tree.List().value()) {
+      if (entry.path.find("/obs/") != std::string::npos) tree.Remove(entry.path);
+    }
+  });
+  const Report report = Rescue({KeyOf(kFirstKey), KeysOf(store)[0]});
+  EXPECT_THAT(report.to_check, ElementsAre(HasSubstr("has deleted the consumers")));
+}
+
+TEST_F(JetstreamRescueTest, SaysWhatTheLimitsOfAGivenConfigurationRemove) {
+  Give("2.10.27/plain", [](MemoryTree& tree) { tree.Remove(std::string(kOrders) + "meta.inf"); });
+  configurations_ = {
+      ReadConfiguration("given.json", R"({"name": "ORDERS", "max_msgs": 3})", 10).value()};
+  const Report report = Rescue({});
+  EXPECT_THAT(report.streams.at(0).to_check, Contains(HasSubstr("removes 7 messages")));
+  EXPECT_EQ(sequences_, Truth("2.10.27/plain"));
+}
+
+TEST_F(JetstreamRescueTest, CopiesTheAccountResolverAndSkipsLeftovers) {
+  const std::string store = "2.15.1/plain";
+  Give(store, [](MemoryTree& tree) {
+    tree.Put("jwt/ACCOUNT.jwt", ToBytes("a token"));
+    tree.Put("notes.txt", ToBytes("a note"));
+    const Bytes block = tree.At(std::string(kOrders) + "msgs/1.blk");
+    tree.Put(std::string(kOrders) + "batches/1Fnvk8Zh/msgs/1.blk", block);
+    tree.Put("jetstream/$G/streams/.ORDERS/msgs/1.blk", block);
+  });
+  const Report report = Rescue({});
+  EXPECT_TRUE(report.is_all()) << PrintReport(report, "new");
+  EXPECT_EQ(sequences_, Truth(store));
+  EXPECT_TRUE(files_.Exists(out_->path() + "/jwt/ACCOUNT.jwt"));
+  EXPECT_THAT(report.notes, Contains(HasSubstr("were not copied: notes.txt")));
+}
+
+TEST_F(JetstreamRescueTest, LeavesAnIndexWithTooManySubjectsToTheServer) {
+  out_ = OutFolder::Make(files_, folder_.path() + "/new").value();
+  StreamWriter writer(*out_, {kOrders, "$G", "ORDERS"}, nullptr, stores::Cipher::kAes, 1,
+                      {{}, false, 200});
+  const std::vector<uint64_t> wanted = {1, 4, 9000};
+  for (const uint64_t sequence : wanted) {
+    FoundMessage message;
+    message.sequence = sequence;
+    message.subject = "orders." + std::to_string(sequence);
+    ASSERT_TRUE(writer.Add(message).ok());
+  }
+  ASSERT_TRUE(writer.Finish({}, std::nullopt).ok());
+  ASSERT_TRUE(PutMetafile(*out_, kOrders, "ORDERS", AsBytes(R"({"name":"ORDERS"})")).ok());
+  const StreamCopy copy = ExamineOutput(*out_, nullptr, {}, {}).value().copies.at(0);
+  EXPECT_EQ(copy.contents.held, stores::jetstream::Sequences::Of(wanted));
+  EXPECT_EQ(copy.files.index->subject_count, 0);
+  EXPECT_FALSE(copy.contents.is_settled);
+  EXPECT_LT(copy.folder.BlockEntry(1).size, 200);
 }
 
 TEST_F(JetstreamRescueTest, PutsALongGapBetweenTwoBlocks) {

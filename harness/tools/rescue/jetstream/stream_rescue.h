@@ -1,19 +1,16 @@
-// One stream, of one store or of several, in the new store. Where a single copy is whole, its
-// blocks are taken as they are; else the messages that any copy has are written anew. Key files are
-// sealed with the one key that is to stand.
-// Errors: a Status of the disk; what cannot be had back is in the outcome.
-// Ownership: all is borrowed. Threads: none shared.
+// Writes one stream of the new store from its copies in one or several stores. The files of a
+// single, settled copy are taken as they are. Otherwise the messages that any copy holds are
+// written to new blocks.
+// Errors: a Status of the disk. What cannot be recovered is in the outcome.
+// Ownership: all is borrowed. Threads: one at a time. Several streams may be written at once.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "harness/tools/common/jetstream/sealer.h"
-#include "harness/tools/common/jetstream/stream_copy.h"
-#include "harness/tools/common/jetstream/stream_writer.h"
-#include "harness/tools/common/out_folder.h"
-#include "harness/tools/rescue/jetstream/configuration.h"
+#include "harness/tools/common/jetstream/stream_output.h"
+#include "harness/tools/rescue/jetstream/configuration_guess.h"
 #include "harness/tools/rescue/report.h"
 
 namespace atrest::rescue {
@@ -21,51 +18,44 @@ namespace atrest::rescue {
 class StreamRescue {
  public:
   struct Options {
-    // Null where no key opens anything: then only what is in clear can be written.
-    JetstreamSealer* sealer = nullptr;
-    const stores::NamedKey* standing = nullptr;  // what SEALER seals with
-    bool is_single_server = false;               // the new store is for a server without a cluster
-    std::vector<GivenConfiguration> configurations;
-    std::vector<std::string> taken;  // subjects of other streams of the account
+    bool is_single_server = false;              // The new store is for a server without a cluster.
+    const GivenConfiguration* given = nullptr;  // Used only if the stream's own one is lost.
   };
-  // COPIES: the one to prefer first; at least one.
-  StreamRescue(OutFolder& out, const std::vector<const StreamCopy*>& copies, Options options);
+  // COPIES are at least one, with the preferred one first.
+  StreamRescue(const OutputSettings& settings, std::vector<const StreamCopy*> copies,
+               Options options);
 
-  Result<Rescued> Run();
-  // The messages that the new store is to have, and where.
-  const ContentSum& written() const { return written_; }
+  // Writes everything, unless the configuration has to be guessed. Then `unconfigured()` is set,
+  // and Configure must follow.
+  Status Write(const stores::Workers& workers);
+  const std::optional<KnownOfStream>& unconfigured() const { return unconfigured_; }
+  Status Configure(const NewConfiguration& made);
+
+  uint64_t SizeOnDisk() const;
   const StreamWriter::Place& place() const { return place_; }
-  bool is_sealed() const { return is_sealed_; }
+  bool uses_given() const { return uses_given_; }
+  // REQUIRES: outcome().is_written.
+  const WrittenStream& written() const { return output_->written(); }
+  Rescued& outcome() { return outcome_; }
 
  private:
-  using Seed = stores::jetstream::Seed;
-
-  bool IsLocked() const;
-  void SayWhyLocked();
-  std::string Configuration();
-  KnownOfStream Known() const;
+  bool IsUnreadable() const;
+  void ExplainUnreadable();
+  std::string StoredConfiguration();
   uint64_t LostLength() const;
-  Status WriteMeta(const std::string& json, const std::optional<Seed>& seed);
-  Status KeepBlocks();
-  Status WriteAnew(const std::string& json, const std::optional<Seed>& meta);
-  Status Merge(StreamWriter& writer);
-  bool IsDeleted(uint64_t sequence) const;
-  void CountMissing(uint64_t from, uint64_t to);
-  void SayDamage();
-  Status WriteConsumers();
-  Status WriteConsumer(const std::string& name);
+  stores::jetstream::Place LastPlace(uint64_t delivered, const std::string& json);
+  Status CopyMessages();
+  Status RewriteMessages(const stores::jetstream::Place& last, const std::string& json,
+                         const StreamOutput::Visitor& visit);
 
-  OutFolder& out_;
+  const OutputSettings& settings_;
   const std::vector<const StreamCopy*> copies_;
   const StreamCopy& first_;
-  Options options_;
+  const Options options_;
   StreamWriter::Place place_;
-  stores::Cipher cipher_ = stores::Cipher::kAes;
-  bool is_sealed_ = false;
-  bool is_damaged_ = false;  // every copy is
-  ContentSum written_;
-  std::vector<std::pair<uint64_t, uint64_t>> missing_;  // first and last
-  uint64_t missing_count_ = 0;
+  std::optional<StreamOutput> output_;
+  std::optional<KnownOfStream> unconfigured_;
+  bool uses_given_ = false;
   Rescued outcome_;
 };
 

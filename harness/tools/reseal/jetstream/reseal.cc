@@ -1,313 +1,236 @@
 #include "harness/tools/reseal/jetstream/reseal.h"
 
 #include <algorithm>
-#include <functional>
-#include <mutex>
+#include <map>
+#include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
-#include "harness/stores/jetstream/named_hash.h"
+#include "harness/base/text.h"
+#include "harness/stores/jetstream/streams.h"
 #include "harness/tools/common/jetstream/cluster_check.h"
-#include "harness/tools/common/jetstream/index_writer.h"
-#include "harness/tools/common/jetstream/sealer.h"
-#include "harness/tools/common/jetstream/stream_copy.h"
+#include "harness/tools/common/jetstream/stream_output.h"
+#include "harness/tools/reseal/jetstream/refusal.h"
 #include "reference/base/assign.h"
 
 namespace atrest::reseal {
 namespace {
 
 namespace jetstream = stores::jetstream;
-using jetstream::KeyFile;
-using jetstream::Seed;
-using jetstream::StreamFolder;
 using rescue::StreamCopy;
 using stores::Cipher;
 
-constexpr size_t kHashBytes = 8;  // behind index.db
-
-// How a file of a stream or Raft group is sealed.
-struct Part {
-  enum class Form { kClear, kDerived, kMetafile, kState, kIndex, kBlock, kBlockIndex };
-  Form form = Form::kClear;
-  std::string folder = {};    // within the stream's: "", "msgs/" or "obs/C/"
-  std::string key_file = {};  // within the stream's folder
-  std::string consumer = {};
-  std::string block = {};
-};
-
-Part PartAt(const std::string& path) {
-  using enum Part::Form;
-  const std::string folder = path.substr(0, path.rfind('/') + 1);
-  const std::string name = path.substr(folder.size());
-  if (name.ends_with(".key") || name == "meta.sum") return {kDerived};
-  if (name == "index.db") return {kIndex, folder, "meta.key"};
-  if (name == "meta.inf" || name == "o.dat") {
-    const size_t begin = folder.find('/') + 1;
-    const std::string consumer = folder.substr(begin, folder.rfind('/') - begin);
-    return {name == "o.dat" ? kState : kMetafile, folder, folder + "meta.key", consumer};
-  }
-  if (folder != "msgs/" || !(name.ends_with(".blk") || name.ends_with(".idx"))) return {kClear};
-  const std::string block = name.substr(0, name.find('.'));
-  return {name.ends_with(".blk") ? kBlock : kBlockIndex, folder, folder + block + ".key", "",
-          block};
-}
-
-// By their paths in the store.
-std::map<std::string, const KeyFile*> KeyFilesOf(const jetstream::StreamFiles& files) {
-  std::map<std::string, const KeyFile*> all;
-  if (files.meta.key) all[files.meta.key->path] = &*files.meta.key;
-  for (const auto& [number, key] : files.block_keys) all[key.path] = &key;
-  for (const jetstream::ConsumerFiles& consumer : files.consumers) {
-    if (consumer.meta.key) all[consumer.meta.key->path] = &*consumer.meta.key;
-  }
-  return all;
-}
-
-// With all its messages read, and found whole.
-Result<StreamCopy> ReadWholeStream(const stores::StoreToRead& store, const StreamFolder& folder) {
-  jetstream::Keyring keys(store.keys);
-  StreamCopy copy;
-  copy.store = &store;
-  copy.folder = folder;
-  copy.files = ReadStreamFiles(store.tree, folder, keys);
-  if (!copy.files.damage.empty())
-    return Damaged(copy.files.damage.front().file, copy.files.damage.front().why);
-  for (const auto& [path, key] : KeyFilesOf(copy.files)) {
-    if (key->opened) continue;
-    return Status(Code::kInvalid,
-                  "none of the given keys decrypts " + path +
-                      "; pass every key that the store has used, each with its own --key-file");
-  }
-  ATREST_TRY(rescue::Look(copy));
-  if (!copy.unread.empty()) return Damaged(copy.unread.front().file, copy.unread.front().why);
-  if (!copy.wrong.empty()) return Damaged(folder.shown, "the checksum of a message is wrong");
-  // The index of a Raft log is often older than its last compaction.
-  if (copy.lacking > 0 && !folder.is_raft)
-    return Damaged(folder.shown, "its index lists messages that are in no block file");
-  return copy;
-}
-
-// SEED: null for a file in clear.
-std::optional<Bytes> Unsealed(Part::Form form, const Seed* seed, Bytes bytes) {
-  if (form == Part::Form::kIndex) bytes.resize(bytes.size() - std::min(bytes.size(), kHashBytes));
-  if (seed == nullptr || bytes.empty()) return bytes;
-  if (form == Part::Form::kBlockIndex) return jetstream::OpenWithout(*seed, bytes);
-  if (form != Part::Form::kBlock) return jetstream::OpenWithNonce(*seed, bytes);
-  jetstream::Decrypt(*seed, 0, bytes);
-  return bytes;
-}
-
-using VisitPart = std::function<Status(const std::string& path, const Part& part, Bytes plain)>;
-
-Result<Bytes> ReadPart(const StreamCopy& copy, const std::map<std::string, const KeyFile*>& keys,
-                       const stores::TreeEntry& entry, const Part& part) {
-  const auto key = keys.find(copy.folder.PathOf(part.key_file));
-  const bool is_clear =
-      key == keys.end() || (part.form == Part::Form::kIndex && copy.files.is_index_clear);
-  ATREST_ASSIGN(Bytes stored, copy.store->tree.Read(entry, 0));
-  auto plain =
-      Unsealed(part.form, is_clear ? nullptr : &key->second->opened->seed, std::move(stored));
-  if (plain) return std::move(*plain);
-  // Servers replace the key file of a Raft group's configuration, which they never read.
-  if (copy.folder.is_raft && part.form == Part::Form::kMetafile) return ToBytes("{}");
-  return Damaged(entry.path, "its key file does not decrypt it");
-}
-
-// Each file but those that follow from others, in clear, on several threads. Returns their digests.
-Result<std::vector<Digest>> ReadParts(const StreamCopy& copy, const VisitPart& visit) {
-  std::vector<std::string> paths;
-  std::vector<uint64_t> sizes;
-  for (const auto& [path, entry] : copy.folder.files) {
-    if (PartAt(path).form == Part::Form::kDerived) continue;
-    paths.push_back(path);
-    sizes.push_back(entry.size);
-  }
-  const auto keys = KeyFilesOf(copy.files);
-  std::vector<Digest> digests(paths.size());
-  const auto read = [&](size_t i) -> Status {
-    const Part part = PartAt(paths[i]);
-    ATREST_ASSIGN(Bytes plain, ReadPart(copy, keys, *copy.folder.Find(paths[i]), part));
-    digests[i].Add(AsBytes(paths[i]), plain);
-    return visit(paths[i], part, std::move(plain));
-  };
-  ATREST_TRY(copy.store->workers.ForEachFile(sizes, read));
-  return digests;
-}
-
-// Writes the files of one stream or Raft group, and a key file when it is first needed.
-class PartWriter {
+class EntryCounter : public stores::MessageVisitor {
  public:
-  PartWriter(Work& work, const StreamFolder& folder, Cipher cipher)
-      : out_(work.out), folder_(folder), cipher_(cipher) {
-    if (work.request.key) sealer_.emplace(work.request.key->key, work.env.entropy);
+  Status See(const stores::FoundMessage& message) override {
+    if (message.is_right && !message.is_deleted && message.kind == stores::FoundKind::kMessage)
+      ++entries;
+    return {};
   }
+  Status See(const stores::Unread&) override { return {}; }
 
-  Status Put(const std::string& path, const Part& part, Bytes bytes) {
-    if (sealer_ && part.form != Part::Form::kClear) {
-      ATREST_ASSIGN(const Seed seed, SeedOf(part));
-      Seal(part.form, seed, bytes);
-    }
-    if (part.form == Part::Form::kMetafile) {
-      const std::string name = folder_.stream + (part.consumer.empty() ? "" : "/" + part.consumer);
-      return rescue::PutMetafile(out_, folder_.path + part.folder, name, bytes);
-    }
-    if (part.form == Part::Form::kIndex)
-      rescue::AppendLe(bytes, jetstream::NamedHash(folder_.stream)(bytes), kHashBytes);
-    return out_.Put(folder_.path + path, bytes);
-  }
-
- private:
-  Result<Seed> SeedOf(const Part& part) {
-    const std::lock_guard lock(mutex_);
-    if (const auto made = seeds_.find(part.key_file); made != seeds_.end()) return made->second;
-    const Seed& seed = seeds_[part.key_file] = sealer_->NewSeed(cipher_);
-    std::string context = folder_.stream;
-    if (!part.consumer.empty()) context += "." + part.consumer;
-    if (!part.block.empty()) context += ":" + part.block;
-    const std::string& info = folder_.is_raft ? folder_.name : folder_.account;
-    ATREST_TRY(out_.Put(folder_.path + part.key_file, sealer_->KeyFile(seed, info, context)));
-    return seed;
-  }
-
-  void Seal(Part::Form form, const Seed& seed, Bytes& bytes) {
-    if (bytes.empty()) return;
-    if (form == Part::Form::kBlock) {
-      jetstream::Decrypt(seed, 0, bytes);
-    } else if (form == Part::Form::kBlockIndex) {
-      bytes = jetstream::SealWithNonce(seed.cipher, seed.key, seed.nonce, bytes);
-      bytes.erase(bytes.begin(), bytes.begin() + std::ssize(seed.nonce));
-    } else {
-      bytes = sealer_->Seal(seed, bytes);
-    }
-  }
-
-  rescue::OutFolder& out_;
-  const StreamFolder& folder_;
-  const Cipher cipher_;
-  std::optional<rescue::JetstreamSealer> sealer_;
-  std::mutex mutex_;                   // of seeds_
-  std::map<std::string, Seed> seeds_;  // by key file
+  uint64_t entries = 0;
 };
 
-Cipher CipherOfStore(const std::vector<StreamFolder>& folders) {
-  for (const StreamFolder& folder : folders) {
-    const stores::TreeEntry* key = folder.Find("meta.key");
-    if (folder.is_raft || key == nullptr) continue;
-    if (const auto cipher = jetstream::CipherOfKeyFile(key->size)) return *cipher;
+Result<uint64_t> CountLogEntries(const StreamCopy& group, stores::Tree& tree,
+                                 const stores::Workers& workers) {
+  const stores::StoreToRead store{tree, {}, {}, {}, workers};
+  EntryCounter counter;
+  ATREST_TRY(jetstream::ReadFolder(store, group.folder, group.files, counter));
+  return counter.entries;
+}
+
+Cipher CipherOfStreams(const std::vector<StreamCopy>& copies) {
+  for (const StreamCopy& copy : copies) {
+    if (copy.folder.is_raft) continue;
+    for (const jetstream::KeyFile* key : copy.KeyFiles()) {
+      if (key->cipher) return *key->cipher;
+    }
   }
   return Cipher::kChaCha;
 }
 
 class JetstreamReseal {
  public:
-  explicit JetstreamReseal(Work& work)
+  JetstreamReseal(Work& work, rescue::ExaminedStore store)
       : work_(work),
         request_(work.request),
-        folders_(jetstream::FoldersOf(request_.store)),
-        cipher_(request_.cipher.value_or(CipherOfStore(folders_))) {}
+        summary_(work.summary),
+        store_(std::move(store)),
+        cipher_(request_.cipher.value_or(CipherOfStreams(store_.copies))) {
+    if (request_.key) sealer_.emplace(request_.key->key, work.env.entropy);
+    std::erase_if(store_.copies, [](const StreamCopy& copy) { return copy.IsLeftover(); });
+    written_.resize(store_.copies.size());
+    log_entries_.resize(store_.copies.size());
+  }
 
   Status Run() {
-    for (const StreamFolder& folder : folders_) ATREST_TRY(Write(folder));
-    ATREST_TRY(Verify());
-    WarnOfClusterProblems();
-    work_.summary.start = "without `key` or `prev_key`";
-    if (request_.key) SayOfSealed();
+    std::vector<uint64_t> sizes;
+    sizes.reserve(store_.copies.size());
+    for (const StreamCopy& copy : store_.copies) sizes.push_back(copy.SizeOnDisk());
+    ATREST_TRY(rescue::ForEachStream(
+        request_.store.workers, sizes,
+        [&](size_t i, const stores::Workers& workers) { return Write(i, workers); }));
+    ATREST_TRY(HandleOtherFiles());
+    analysis::Question question = request_.question;
+    question.releases = store_.analysis.releases;
+    ATREST_ASSIGN(rescue::ExaminedStore copy,
+                  rescue::ExamineOutput(work_.out, request_.key ? &*request_.key : nullptr,
+                                        request_.store.workers, question));
+    ATREST_TRY(Verify(copy));
+    Summarize();
+    ATREST_TRY(WarnOfClusterProblems());
+    summary_.judgement.SetInput(std::move(store_.analysis));
+    summary_.judgement.output = std::move(copy.analysis);
     return {};
   }
 
  private:
-  using Contents = std::pair<std::vector<Digest>, rescue::ContentSum>;
-
-  // Servers seal Raft logs with ChaCha20, whatever is configured.
-  Cipher CipherFor(const StreamFolder& folder) const {
-    return folder.is_raft ? Cipher::kChaCha : cipher_;
+  // Servers encrypt Raft logs with ChaCha20, whichever cipher is configured.
+  Cipher CipherFor(const StreamCopy& copy) const {
+    return copy.folder.is_raft ? Cipher::kChaCha : cipher_;
   }
 
-  Status Write(const StreamFolder& folder) {
-    // Keys are derived from the account's name, and one key has to open all that a server has.
-    if (std::ranges::count(folder.path, '/') < 3 || folder.account.empty()) {
-      return {Code::kInvalid, "this is only a part of a store; specify the server's store_dir"};
+  bool IsCopied(const StreamCopy& copy) const {
+    return copy.folder.is_raft ||
+           CanCopyFiles(copy.contents, sealer_.has_value(), store_.analysis.releases);
+  }
+
+  Status Write(size_t number, const stores::Workers& workers) {
+    const StreamCopy& copy = store_.copies[number];
+    const jetstream::StreamFolder& folder = copy.folder;
+    rescue::StreamOutput output(
+        {work_.out, sealer_ ? &*sealer_ : nullptr, CipherFor(copy), false,
+         store_.analysis.releases},
+        {folder.path, folder.is_raft ? folder.name : folder.account, folder.stream}, workers);
+    const std::string& json = copy.files.meta.json;
+    if (IsCopied(copy)) {
+      ATREST_TRY(output.CopyMessages(copy));
+    } else {
+      ATREST_TRY(output.RewriteMessages({&copy}, copy.contents.last, json).status());
     }
-    ATREST_ASSIGN(const StreamCopy copy, ReadWholeStream(request_.store, folder));
-    PartWriter writer(work_, folder, CipherFor(folder));
-    ATREST_ASSIGN(const auto digests, ReadParts(copy, std::bind_front(&PartWriter::Put, &writer)));
-    written_[folder.path] = {digests, copy.live};
-    Count(copy);
-    return cluster_.Add(copy);
+    // Servers replace the key file of a Raft group's configuration, which they never read.
+    if (!json.empty() || !folder.blocks.empty())
+      ATREST_TRY(output.WriteConfiguration(json.empty() ? "{}" : json));
+    for (const jetstream::ConsumerFiles& consumer : copy.files.consumers) {
+      if (!consumer.meta.json.empty())
+        ATREST_TRY(output.WriteConsumer(consumer.name, consumer.meta.json, consumer.state_bytes));
+    }
+    written_[number] = output.written();
+    if (!folder.is_raft) return {};
+    ATREST_ASSIGN(log_entries_[number], CountLogEntries(copy, request_.store.tree, workers));
+    return {};
   }
 
-  void WarnOfClusterProblems() {
-    const std::vector<std::string> problems = cluster_.Problems();
-    if (problems.empty()) return;
-    for (const std::string& problem : problems) work_.summary.to_check.push_back(problem + ".");
-    work_.summary.is_unsafe_to_start = true;
+  Status HandleOtherFiles() {
+    ATREST_ASSIGN(const auto beside, rescue::CopyFilesBeside(request_.store, &work_.out));
+    for (const stores::TreeEntry& entry : request_.store.files) work_.known.insert(entry.path);
+    for (const std::string& path : beside.left_out) work_.known.erase(path);
+    if (beside.copied.empty()) return {};
+    summary_.notes.push_back("Copied " + Counted(beside.copied.size(), "file") +
+                             " of the account resolver without change, such as " +
+                             beside.copied.front() + ".");
+    return {};
   }
 
-  void Count(const StreamCopy& copy) {
-    Summary& summary = work_.summary;
-    const StreamFolder& folder = copy.folder;
-    (folder.is_raft ? summary.log_entries : summary.messages)[folder.shown] = copy.live.count();
-    for (const auto& [path, key] : KeyFilesOf(copy.files))
-      summary.opened_by.insert(key->opened->by->name);
-    for (const auto& [path, entry] : folder.files) work_.known.insert(entry.path);
-    has_clear_names_ = has_clear_names_ || folder.is_raft || !copy.files.side_files.empty();
-    is_before_2_10_ = is_before_2_10_ || !copy.files.block_indexes.empty();
-    if (!folder.is_raft && !copy.files.index) without_index_ = folder.shown;
+  bool HasNewEncryption(const StreamCopy& copy) const {
+    const auto keys = copy.KeyFiles();
+    if (!request_.key) return keys.empty();
+    const auto is_right = [&](const jetstream::KeyFile* key) {
+      return key->opened && key->cipher == CipherFor(copy);
+    };
+    const auto is_encrypted = [&](uint64_t block) {
+      return copy.files.block_keys.contains(block) || copy.folder.BlockEntry(block).size == 0;
+    };
+    return std::ranges::all_of(keys, is_right) &&
+           std::ranges::all_of(copy.folder.blocks, is_encrypted) && !copy.files.meta.is_plaintext &&
+           !copy.files.is_index_clear;
   }
 
-  Status Verify() const {
+  Status Verify(const rescue::ExaminedStore& output) const {
+    std::map<std::string, const StreamCopy*> copies;
+    for (const StreamCopy& copy : output.copies) copies[copy.folder.path] = &copy;
     stores::PosixTree tree(work_.out.path());
-    ATREST_ASSIGN(auto files, tree.List());
-    stores::StoreToRead store{tree, std::move(files)};
-    store.workers = request_.store.workers;
-    if (request_.key) store.keys = {*request_.key};
-    std::map<std::string, Contents> read;
-    for (const StreamFolder& folder : jetstream::FoldersOf(store)) {
-      const auto copy = ReadWholeStream(store, folder);
-      if (!copy.ok()) return NotAsWritten(folder.shown);
-      const auto check = [&](const std::string& path, const Part& part, const Bytes&) {
-        const stores::TreeEntry* key = folder.Find(part.key_file);
-        const bool is_sealed =
-            key != nullptr && jetstream::CipherOfKeyFile(key->size) == CipherFor(folder);
-        const bool is_to_be = request_.key && part.form != Part::Form::kClear;
-        return is_sealed == is_to_be ? Status() : NotAsWritten(path);
-      };
-      const auto digests = ReadParts(copy.value(), check);
-      if (!digests.ok()) return NotAsWritten(folder.shown);
-      read[folder.path] = {digests.value(), copy.value().live};
+    for (size_t i = 0; i < store_.copies.size(); ++i) {
+      const jetstream::StreamFolder& folder = store_.copies[i].folder;
+      const StreamCopy* copy = copies[folder.path];
+      if (copy == nullptr || !HasNewEncryption(*copy)) return NotAsWritten(folder.shown);
+      if (folder.is_raft) {
+        ATREST_ASSIGN(const uint64_t entries, CountLogEntries(*copy, tree, request_.store.workers));
+        if (entries != log_entries_[i]) return NotAsWritten(folder.shown);
+      } else if (const std::string why = DifferenceFrom(written_[i], *copy); !why.empty()) {
+        return NotAsWritten(folder.shown + " (" + why + ")");
+      }
     }
-    return read == written_ ? Status() : NotAsWritten("the store");
+    return {};
   }
 
-  void SayOfSealed() {
-    Summary& summary = work_.summary;
-    summary.start = std::string("with `cipher: ") + (cipher_ == Cipher::kAes ? "aes" : "chacha") +
-                    "` and without `prev_key`";
-    if (has_clear_names_) {
-      summary.notes.emplace_back(
-          "nats-server never encrypts some of its files, so they are in plaintext in the copy too. "
-          "They contain subjects and names but no payloads.");
+  Status WarnOfClusterProblems() {
+    rescue::ClusterCheck cluster;
+    for (const StreamCopy& copy : store_.copies) ATREST_TRY(cluster.Add(copy));
+    for (const std::string& problem : cluster.Problems()) {
+      summary_.to_check.push_back(problem + ".");
+      summary_.is_unsafe_to_start = true;
     }
-    if (without_index_.empty()) return;
-    auto& said = is_before_2_10_ ? summary.notes : summary.to_check;
-    said.push_back(without_index_ +
-                   " has no index.db. nats-server 2.10.0 to 2.11.11 and 2.12.0 to 2.12.3 lose such "
-                   "streams at their second start. If you use one of these versions, first run "
-                   "`atrest rescue` on the copy to create the indexes.");
+    return {};
+  }
+
+  void Summarize() {
+    bool has_plaintext_names = false;
+    bool has_decompressed = false;
+    uint64_t rewritten = 0;
+    for (size_t i = 0; i < store_.copies.size(); ++i) {
+      const StreamCopy& copy = store_.copies[i];
+      if (copy.folder.is_raft) summary_.log_entries[copy.folder.shown] = log_entries_[i];
+      if (!copy.folder.is_raft) summary_.messages[copy.folder.shown] = written_[i].messages.size();
+      for (const jetstream::KeyFile* key : copy.KeyFiles()) {
+        if (key->opened) summary_.opened_by.insert(key->opened->by->name);
+      }
+      if (!IsCopied(copy)) {
+        ++rewritten;
+        has_decompressed = has_decompressed || copy.contents.has_compressed_blocks;
+      } else if (copy.folder.is_raft || !copy.files.side_files.empty()) {
+        has_plaintext_names = true;
+      }
+      has_plaintext_names = has_plaintext_names || copy.files.side_files.contains("sources.db") ||
+                            copy.files.side_files.contains("msgs/sched.db");
+    }
+    if (rewritten > 0) {
+      summary_.notes.push_back(
+          "The messages of " + Counted(rewritten, "stream") + " were written to new blocks" +
+          (has_decompressed ? ", without compression," : "") +
+          " with a new index, because a plain copy of their files would not be safe with every "
+          "release. This is normal after a kill, for empty streams and for nats-server 2.9.");
+    }
+    summary_.start = "without `key` or `prev_key`";
+    if (!request_.key) return;
+    summary_.start = std::string("with `cipher: ") + (cipher_ == Cipher::kAes ? "aes" : "chacha") +
+                     "` and without `prev_key`";
+    if (!has_plaintext_names) return;
+    summary_.notes.emplace_back(
+        "nats-server never encrypts some of its files, so they are in plaintext in the copy too. "
+        "They contain subjects and names but no payloads.");
   }
 
   Work& work_;
   const Request& request_;
-  const std::vector<StreamFolder> folders_;
+  Summary& summary_;
+  rescue::ExaminedStore store_;
   const Cipher cipher_;
-  std::map<std::string, Contents> written_;  // by folder
-  rescue::ClusterCheck cluster_;
-  std::string without_index_;  // one such stream
-  bool has_clear_names_ = false;
-  bool is_before_2_10_ = false;
+  std::optional<rescue::JetstreamSealer> sealer_;
+  // These two have an element for each of store_.copies.
+  std::vector<rescue::WrittenStream> written_;
+  std::vector<uint64_t> log_entries_;
 };
 
 }  // namespace
 
-Status ResealJetstream(Work& work) { return JetstreamReseal(work).Run(); }
+Status ResealJetstream(Work& work) {
+  ATREST_ASSIGN(rescue::ExaminedStore store,
+                rescue::ExamineStore(work.request.store, "", work.request.question));
+  ATREST_TRY(WhyRefused(store));
+  return JetstreamReseal(work, std::move(store)).Run();
+}
 
 }  // namespace atrest::reseal

@@ -1,0 +1,133 @@
+#include "harness/tools/common/jetstream/stream_contents.h"
+
+#include <algorithm>
+#include <iterator>
+
+namespace atrest::rescue {
+namespace {
+
+using stores::jetstream::BlockScan;
+using stores::jetstream::IndexUse;
+using stores::jetstream::Recovery;
+using stores::jetstream::SequenceRange;
+using stores::jetstream::Sequences;
+using stores::jetstream::ServerRelease;
+using stores::jetstream::StreamFiles;
+using stores::jetstream::StreamScan;
+
+// What the files hold is what a release that reads all their indexes would find, if it did not
+// stop at damage.
+Recovery RecoverPastDamage(const StreamFiles& files, const StreamScan& scan, bool is_of_2_9) {
+  const ServerRelease release = {is_of_2_9 ? 9 : analysis::kAnyNumber, analysis::kAnyNumber};
+  if (scan.damage.empty()) return Recover(files, scan, {release});
+  StreamScan undamaged = scan;
+  for (BlockScan& block : undamaged.blocks) block.damage.reset();
+  return Recover(files, undamaged, {release});
+}
+
+// Each range lies between the intact messages on both sides of the damage.
+std::vector<SequenceRange> UnreadableRanges(const StreamScan& scan) {
+  std::vector<SequenceRange> ranges;
+  uint64_t before = 0;
+  bool is_open = false;
+  for (const BlockScan& block : scan.blocks) {
+    if (is_open && !block.messages.empty()) {
+      ranges.back().last = block.messages.first() - 1;
+      is_open = false;
+    }
+    if ((block.damage || block.is_locked) && !is_open) {
+      before = std::max(before, block.damage ? block.damage->sequence_before : 0);
+      const uint64_t start =
+          block.number == 1 ? std::max<uint64_t>(scan.rules.first_sequence, 1) : 0;
+      ranges.push_back({before == 0 ? start : before + 1, UINT64_MAX});
+      is_open = true;
+    }
+    before = std::max(before, block.last.sequence);
+  }
+  std::ranges::sort(ranges, {}, &SequenceRange::first);
+  return ranges;
+}
+
+// RANGES are ordered.
+bool IsInRanges(const std::vector<SequenceRange>& ranges, uint64_t sequence) {
+  const auto behind = std::ranges::upper_bound(ranges, sequence, {}, &SequenceRange::first);
+  return behind != ranges.begin() && sequence <= std::prev(behind)->last;
+}
+
+// A server that finds no message behind a compressed block may append to it, which destroys it.
+bool EndsCompressed(const StreamScan& scan) {
+  const auto last = std::find_if(scan.blocks.rbegin(), scan.blocks.rend(),
+                                 [](const BlockScan& block) { return block.file_bytes > 0; });
+  return last != scan.blocks.rend() && last->is_compressed;
+}
+
+bool MatchBlockIndexes(const StreamFiles& files, const StreamScan& scan) {
+  return std::ranges::all_of(scan.blocks, [&](const BlockScan& block) {
+    const auto own = files.block_indexes.find(block.number);
+    return own != files.block_indexes.end() && own->second.is_consistent &&
+           own->second.last_hash == block.last_hash;
+  });
+}
+
+bool AreBlocksIntact(const StreamScan& scan) {
+  const bool is_ordered = std::ranges::all_of(scan.blocks, [](const BlockScan& block) {
+    return block.duplicates == 0 && block.out_of_order == 0;
+  });
+  return is_ordered && scan.damage.empty() && scan.missing.empty() &&
+         scan.rewritten_blocks.empty() && !scan.has_grown && !EndsCompressed(scan);
+}
+
+}  // namespace
+
+bool StreamContents::WasRemoved(uint64_t sequence) const {
+  if (sequence > last.sequence || held.Contains(sequence)) return false;
+  if (removed.Contains(sequence)) return true;
+  if (missing.Contains(sequence)) return false;
+  if (sequence <= indexed_up_to && !indexed.Contains(sequence)) return true;
+  return !IsInRanges(unreadable, sequence) && !IsInRanges(unexplained, sequence);
+}
+
+StreamContents ContentsOf(const stores::jetstream::StreamFolder& folder, const StreamFiles& files,
+                          const StreamScan& scan,
+                          const std::optional<analysis::Releases>& releases) {
+  StreamContents contents;
+  contents.has_block_indexes = !files.block_indexes.empty();
+  contents.has_index = contents.has_block_indexes || files.is_index_intact;
+  const bool is_of_2_9 = contents.has_block_indexes && !files.has_index_file;
+  const Recovery recovery = RecoverPastDamage(files, scan, is_of_2_9);
+  contents.held = recovery.Held();
+  contents.returned = recovery.returned;
+  std::vector<const Sequences*> recorded = {&scan.tombstones};
+  for (const BlockScan& block : scan.blocks) {
+    recorded.insert(recorded.end(), {&block.messages, &block.erased});
+    contents.has_compressed_blocks = contents.has_compressed_blocks || block.is_compressed;
+  }
+  contents.removed = Sequences::UnionOf(recorded).Without(contents.held);
+  contents.damage = scan.damage;
+  std::vector<const Sequences*> missing;
+  for (const auto& messages : scan.missing) {
+    missing.push_back(&messages.sequences);
+    if (messages.cause != stores::jetstream::MissingMessages::Cause::kDamage)
+      contents.damage.push_back(AsUnread(folder, messages));
+  }
+  contents.missing = Sequences::UnionOf(missing);
+  contents.unreadable = UnreadableRanges(scan);
+  contents.indexed = scan.indexed;
+  if (files.is_index_intact) contents.indexed_up_to = files.index->last.sequence;
+  if (is_of_2_9 && files.block_indexes.size() >= scan.blocks.size())
+    contents.indexed_up_to = files.block_indexes.rbegin()->second.last.sequence;
+  contents.last = scan.last;
+  contents.unexplained = scan.unexplained_gaps;
+  contents.ends_with_empty_block = !scan.blocks.empty() && scan.blocks.back().file_bytes == 0;
+
+  bool is_indexed =
+      is_of_2_9 ? MatchBlockIndexes(files, scan) : recovery.index == IndexUse::kAccepted;
+  if (is_indexed && releases && !is_of_2_9) {
+    const ServerRelease oldest = {releases->first.minor, releases->first.patch};
+    is_indexed = Recover(files, scan, {oldest}).index == IndexUse::kAccepted;
+  }
+  contents.is_settled = is_indexed && AreBlocksIntact(scan) && !folder.has_interrupted_purge;
+  return contents;
+}
+
+}  // namespace atrest::rescue

@@ -1,0 +1,50 @@
+// What a new store must take over from one stream, condensed from the scan on which the analysis
+// of the stream is based.
+// Memory: a few bits for each message. Threads: values and pure functions.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "harness/stores/jetstream/recovery.h"
+#include "harness/tools/analysis/releases.h"
+
+namespace atrest::rescue {
+
+struct StreamContents {
+  using Sequences = stores::jetstream::Sequences;
+  using Range = stores::jetstream::SequenceRange;
+
+  // The intact messages that were not deleted, purged or removed by a limit.
+  Sequences held = {};
+  // Those among them that were removed after all, and return when a server rebuilds its index.
+  Sequences returned = {};
+  Sequences removed = {};  // The others that have a record.
+  Sequences missing = {};  // An index lists them, and no block has them.
+  // The sequences that damaged or locked blocks may have held. An unknown start is 0.
+  std::vector<Range> unreadable = {};
+  std::vector<Range> unexplained = {};  // Gaps that a purge or a lost block can have left.
+  Sequences indexed = {};
+  uint64_t indexed_up_to = 0;  // Up to here, a message that is not in `indexed` was removed.
+  stores::jetstream::Place last = {};
+  std::vector<stores::Unread> damage = {};  // Of blocks.
+
+  bool ends_with_empty_block = false;
+  bool has_compressed_blocks = false;
+  bool has_index = false;          // One that can be read, current or not.
+  bool has_block_indexes = false;  // Those of nats-server 2.9.
+  // Whether the blocks are intact and match their index, so that a copy of these files is enough.
+  bool is_settled = false;
+
+  // Whether the files show that the stream had this message and removed it.
+  bool WasRemoved(uint64_t sequence) const;
+};
+
+// RELEASES are those that will open the new store, if the user has named them.
+StreamContents ContentsOf(const stores::jetstream::StreamFolder& folder,
+                          const stores::jetstream::StreamFiles& files,
+                          const stores::jetstream::StreamScan& scan,
+                          const std::optional<analysis::Releases>& releases);
+
+}  // namespace atrest::rescue

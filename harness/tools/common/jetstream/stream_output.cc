@@ -1,0 +1,252 @@
+#include "harness/tools/common/jetstream/stream_output.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "harness/base/parse_json.h"
+#include "harness/stores/jetstream/named_hash.h"
+#include "reference/base/assign.h"
+
+namespace atrest::rescue {
+namespace {
+
+namespace jetstream = stores::jetstream;
+using stores::FoundMessage;
+
+constexpr size_t kIndexHashBytes = 8;
+// Up to here, filling the gaps of a stream costs at most 3 MB.
+constexpr uint64_t kCheapGapsMax = 100'000;
+
+Status ChangedMeanwhile(const StreamCopy& copy) {
+  return {Code::kIo, copy.folder.shown + " changed while it was being read; is a server using it?"};
+}
+
+// The oldest version of the index that can describe such a stream.
+uint8_t IndexVersionFor(const std::string& configuration) {
+  const auto json = ParseJsonMessage(configuration);
+  const auto allows = [&](const char* name) {
+    return json.ok() && json.value().contains(name) && json.value().at(name) == true;
+  };
+  if (allows("allow_msg_schedules")) return 3;
+  return allows("allow_msg_ttl") ? 2 : 1;
+}
+
+bool IsSparse(const std::vector<const StreamCopy*>& copies) {
+  return std::ranges::any_of(copies, [](const StreamCopy* copy) {
+    const jetstream::Sequences& held = copy->contents.held;
+    return !held.empty() &&
+           copy->contents.last.sequence - held.first() > 2 * held.size() + kCheapGapsMax;
+  });
+}
+
+bool IsSameMessage(const FoundMessage& a, const FoundMessage& b) {
+  return a.subject == b.subject && Equal(a.payload, b.payload);
+}
+
+// A server never encrypts these. It rebuilds a damaged side file.
+bool IsCopiedAsItIs(const StreamCopy& copy, const std::string& path) {
+  const std::string name = path.substr(path.rfind('/') + 1);
+  if (jetstream::IsSideFile(name)) return copy.files.side_files.contains(path);
+  return !path.starts_with("msgs/") && !path.starts_with("obs/") && !path.starts_with("meta.");
+}
+
+}  // namespace
+
+bool CanCopyFiles(const StreamContents& contents, bool is_encrypting,
+                  const analysis::Releases& releases) {
+  // Without index.db, some releases replace the key of an encrypted stream and lose the stream.
+  const bool needs_index = contents.has_block_indexes;
+  // Earlier ones append plaintext to an empty block that their index lists, and then lose it.
+  constexpr analysis::Release kEncryptsEmptyBlock = {2, 11, 6};
+  const bool needs_record = contents.ends_with_empty_block && releases.first < kEncryptsEmptyBlock;
+  return contents.is_settled && !(is_encrypting && (needs_index || needs_record));
+}
+
+std::string DifferenceFrom(const WrittenStream& written, const StreamCopy& copy) {
+  if (!copy.contents.damage.empty()) return copy.contents.damage.front().why;
+  if (copy.files.meta.json != written.configuration) return "its configuration differs";
+  // A limit may hide some of the messages, which the analysis reports.
+  const jetstream::Sequences hidden = written.messages.Without(copy.contents.held);
+  if (!hidden.Without(copy.contents.removed).empty() ||
+      !copy.contents.held.Without(written.messages).empty()) {
+    return "its messages differ";
+  }
+  if (copy.contents.last.sequence != written.last_sequence) return "its last sequence differs";
+  std::vector<std::pair<std::string, Bytes>> consumers;
+  for (const jetstream::ConsumerFiles& consumer : copy.files.consumers) {
+    if (!consumer.meta.json.empty()) consumers.emplace_back(consumer.name, consumer.state_bytes);
+  }
+  auto expected = written.consumers;
+  std::ranges::sort(consumers);
+  std::ranges::sort(expected);
+  return consumers == expected ? "" : "its consumers differ";
+}
+
+StreamOutput::StreamOutput(const OutputSettings& settings, StreamWriter::Place place,
+                           const stores::Workers& workers)
+    : settings_(settings), place_(std::move(place)), workers_(workers), seed_(NewSeed()) {}
+
+std::optional<jetstream::Seed> StreamOutput::NewSeed() const {
+  if (settings_.sealer == nullptr) return std::nullopt;
+  return settings_.sealer->NewSeed(settings_.cipher);
+}
+
+Bytes StreamOutput::Encrypted(const std::optional<Seed>& seed, ByteView plaintext) const {
+  return seed ? settings_.sealer->Seal(*seed, plaintext)
+              : Bytes(plaintext.begin(), plaintext.end());
+}
+
+// CONSUMER is empty for the configuration of the stream.
+Status StreamOutput::WriteMetafile(const std::string& consumer, const std::optional<Seed>& seed,
+                                   const std::string& json) const {
+  const auto with = [&](const char* separator) {
+    return consumer.empty() ? place_.stream : place_.stream + separator + consumer;
+  };
+  const std::string folder = place_.folder + (consumer.empty() ? "" : "obs/" + consumer + "/");
+  if (seed) {
+    ATREST_TRY(settings_.out.Put(folder + "meta.key",
+                                 settings_.sealer->KeyFile(*seed, place_.account, with("."))));
+  }
+  return PutMetafile(settings_.out, folder, with("/"), Encrypted(seed, AsBytes(json)));
+}
+
+Status StreamOutput::WriteConfiguration(const std::string& json) {
+  written_.configuration = json;
+  return WriteMetafile("", seed_, json);
+}
+
+Status StreamOutput::WriteConsumer(const std::string& name, const std::string& json,
+                                   const Bytes& state) {
+  written_.consumers.emplace_back(name, state);
+  const auto seed = NewSeed();
+  ATREST_TRY(WriteMetafile(name, seed, json));
+  if (state.empty()) return {};
+  return settings_.out.Put(place_.folder + "obs/" + name + "/o.dat", Encrypted(seed, state));
+}
+
+Status StreamOutput::CopyBlock(const StreamCopy& copy, uint64_t number) const {
+  const std::string name = "msgs/" + std::to_string(number);
+  const stores::TreeEntry& entry = copy.folder.BlockEntry(number);
+  const jetstream::KeyFile* key = copy.files.KeyOfBlock(number);
+  const Seed* from = key != nullptr && key->opened ? &key->opened->seed : nullptr;
+  if (key != nullptr && from == nullptr && entry.size > 0)
+    return {Code::kInvalid, "none of the given keys decrypts " + key->path};
+  const bool is_kept = settings_.keeps_block_keys && settings_.sealer != nullptr &&
+                       from != nullptr && from->cipher == settings_.cipher;
+  const std::optional<Seed> to = is_kept ? *from : NewSeed();
+  if (to) {
+    const std::string context = place_.stream + ":" + std::to_string(number);
+    ATREST_TRY(settings_.out.Put(place_.folder + name + ".key",
+                                 settings_.sealer->KeyFile(*to, place_.account, context)));
+  }
+  ATREST_ASSIGN(Bytes block, copy.store->tree.Read(entry, 0));
+  if (block.size() != entry.size) return ChangedMeanwhile(copy);
+  if (from != nullptr && !is_kept) jetstream::Decrypt(*from, 0, block);
+  if (to && !is_kept) jetstream::Decrypt(*to, 0, block);
+  ATREST_TRY(settings_.out.Put(place_.folder + name + ".blk", block));
+
+  // The index of 2.9 is encrypted with the key and the nonce of its block.
+  if (!copy.files.block_indexes.contains(number)) return {};
+  ATREST_ASSIGN(const Bytes stored, copy.store->tree.Read(*copy.folder.Find(name + ".idx"), 0));
+  Bytes index = from != nullptr ? jetstream::OpenWithout(*from, stored).value_or(stored) : stored;
+  if (to) {
+    index = jetstream::SealWithNonce(to->cipher, to->key, to->nonce, index);
+    index.erase(index.begin(), index.begin() + std::ssize(to->nonce));
+  }
+  return settings_.out.Put(place_.folder + name + ".idx", index);
+}
+
+Status StreamOutput::CopyIndex(const StreamCopy& copy) const {
+  if (!copy.files.is_index_intact) return {};
+  ATREST_ASSIGN(Bytes index, copy.store->tree.Read(*copy.folder.Find("msgs/index.db"), 0));
+  index.resize(index.size() - std::min(index.size(), kIndexHashBytes));
+  if (copy.files.meta.key && !copy.files.is_index_clear) {
+    auto opened = jetstream::OpenWithNonce(copy.files.meta.key->opened->seed, index);
+    if (!opened) return ChangedMeanwhile(copy);
+    index = std::move(*opened);
+  }
+  if (seed_) index = Encrypted(seed_, index);
+  AppendLe(index, jetstream::NamedHash(place_.stream)(index), kIndexHashBytes);
+  return settings_.out.Put(place_.folder + "msgs/index.db", index);
+}
+
+Status StreamOutput::CopyMessages(const StreamCopy& copy) {
+  written_.messages = copy.contents.held;
+  written_.last_sequence = copy.contents.last.sequence;
+  const std::vector<uint64_t> blocks(copy.folder.blocks.begin(), copy.folder.blocks.end());
+  std::vector<uint64_t> sizes;
+  sizes.reserve(blocks.size());
+  for (const uint64_t number : blocks) sizes.push_back(copy.folder.BlockEntry(number).size);
+  ATREST_TRY(workers_.ForEachFile(sizes, [&](size_t i) { return CopyBlock(copy, blocks[i]); }));
+  for (const auto& [path, entry] : copy.folder.files) {
+    if (IsCopiedAsItIs(copy, path))
+      ATREST_TRY(settings_.out.Copy(copy.store->tree, entry, place_.folder + path));
+  }
+  return CopyIndex(copy);
+}
+
+Result<uint64_t> StreamOutput::Merge(const std::vector<const StreamCopy*>& copies,
+                                     StreamWriter& writer, const Visitor& visit) {
+  // Only the first copy shows progress and reads ahead, so that memory does not grow with copies.
+  const stores::Workers alone;
+  std::vector<CopyCursor> cursors;
+  cursors.reserve(copies.size());
+  std::vector<CopyCursor*> open;
+  for (const StreamCopy* copy : copies) {
+    CopyCursor& cursor = cursors.emplace_back(*copy, cursors.empty() ? workers_ : alone);
+    if (cursor.Next()) open.push_back(&cursor);
+  }
+  uint64_t differing = 0;
+  while (!open.empty()) {
+    const auto sequence_of = [](const CopyCursor* cursor) { return cursor->message().sequence; };
+    const FoundMessage& message = std::ranges::min(open, {}, sequence_of)->message();
+    const uint64_t sequence = message.sequence;
+    const auto has_removed = [&](const StreamCopy* copy) {
+      return copy->contents.WasRemoved(sequence);
+    };
+    const auto differs = [&](const CopyCursor* cursor) {
+      return &cursor->message() != &message && sequence_of(cursor) == sequence &&
+             !IsSameMessage(cursor->message(), message);
+    };
+    if (copies.size() == 1 || std::ranges::none_of(copies, has_removed)) {
+      ATREST_TRY(writer.Add(message));
+      written_.messages.Add(sequence);
+      if (visit) visit(message);
+      if (std::ranges::any_of(open, differs)) ++differing;
+    }
+    for (CopyCursor*& cursor : open) {
+      if (sequence_of(cursor) == sequence && !cursor->Next()) cursor = nullptr;
+    }
+    std::erase(open, nullptr);
+  }
+  for (size_t i = 0; i < copies.size(); ++i) {
+    if (!cursors[i].is_complete()) return ChangedMeanwhile(*copies[i]);
+  }
+  return differing;
+}
+
+Result<uint64_t> StreamOutput::RewriteMessages(const std::vector<const StreamCopy*>& copies,
+                                               const jetstream::Place& last,
+                                               const std::string& configuration,
+                                               const Visitor& visit) {
+  WriterTuning tuning{workers_};
+  tuning.fills_gaps = settings_.releases.first < analysis::Release{2, 10, 0} || !IsSparse(copies);
+  StreamWriter writer(settings_.out, place_, settings_.sealer, settings_.cipher,
+                      IndexVersionFor(configuration), tuning);
+  ATREST_ASSIGN(const uint64_t differing, Merge(copies, writer, visit));
+  ATREST_TRY(writer.Finish(last, seed_));
+  written_.last_sequence = std::max(last.sequence, written_.messages.last());
+  // A server cannot tell from the messages alone how far it has read each source, or when a
+  // repeating schedule is due.
+  const StreamCopy& newest = *std::ranges::max(
+      copies, {}, [](const StreamCopy* copy) { return copy->contents.last.sequence; });
+  for (const char* const path : {"sources.db", "msgs/sched.db"}) {
+    if (!newest.files.side_files.contains(path)) continue;
+    ATREST_TRY(
+        settings_.out.Copy(newest.store->tree, *newest.folder.Find(path), place_.folder + path));
+  }
+  return differing;
+}
+
+}  // namespace atrest::rescue
