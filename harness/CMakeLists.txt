@@ -37,7 +37,8 @@ endif()
 set(ATREST_TEST_PROGRAM tools)
 add_subdirectory(tools/inspect)
 atrest_begin_union(harness_tools)
-atrest_add_folders(tools/common tools/common/dry_run tools/analysis tools/inspect/diagnosis
+atrest_add_folders(tools/common tools/common/dry_run tools/analysis tools/analysis/stan
+                   tools/inspect/diagnosis
                    tools/export tools/rescue tools/reseal tools/rehearse tools/move)
 atrest_add_folders(tools/analysis/jetstream/config
                    tools/analysis/jetstream tools/common/jetstream)

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <exception>
 #include <system_error>
 #include <thread>
 #include <vector>
@@ -18,8 +19,15 @@ size_t Processors() {
 
 void ParallelFor(size_t count, size_t threads, const std::function<void(size_t)>& work) {
   std::atomic<size_t> next = 0;
+  std::atomic<bool> has_failed = false;
+  std::exception_ptr failure;
   const auto take_all = [&] {
-    for (size_t i = next++; i < count; i = next++) work(i);
+    try {
+      for (size_t i = next++; i < count; i = next++) work(i);
+    } catch (...) {
+      next = count;
+      if (!has_failed.exchange(true)) failure = std::current_exception();
+    }
   };
   std::vector<std::jthread> helpers;
   try {
@@ -28,6 +36,8 @@ void ParallelFor(size_t count, size_t threads, const std::function<void(size_t)>
     // The system gives no more threads: those that there are do all of it.
   }
   take_all();
+  helpers.clear();
+  if (failure) std::rethrow_exception(failure);
 }
 
 struct BackgroundWork::Thread {

@@ -11,6 +11,7 @@ namespace atrest {
 size_t Processors();
 
 // Calls WORK with each number below COUNT, on at most THREADS threads, the caller's among them.
+// If WORK throws, as it does when memory runs out, the exception reaches the caller.
 void ParallelFor(size_t count, size_t threads, const std::function<void(size_t)>& work);
 
 // One piece of work at a time that runs beside its owner, or at once if the system gives no thread.

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <new>
 #include <vector>
 
 namespace atrest {
@@ -15,6 +16,10 @@ TEST(ParallelForTest, CallsTheWorkOnceForEachIndex) {
       EXPECT_EQ(calls, std::vector<int>(count, 1)) << threads << " threads";
     }
   }
+}
+
+TEST(ParallelForTest, PassesAnExceptionToTheCaller) {
+  EXPECT_THROW(ParallelFor(100, 4, [](size_t) { throw std::bad_alloc(); }), std::bad_alloc);
 }
 
 }  // namespace

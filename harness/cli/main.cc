@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <exception>
 #include <iostream>
+#include <new>
 #include <optional>
 
 #include "harness/base/printable.h"
@@ -48,6 +49,12 @@ int main(int argc, char** argv) {
   } catch (const atrest::cli::CommandError& error) {
     std::fprintf(stderr, "atrest: %s\n", atrest::report::Printable(error.message, true).c_str());
     return static_cast<int>(error.code);
+  } catch (const std::bad_alloc&) {
+    std::fputs(
+        "atrest: out of memory. The input was not modified. Raise the memory limit, or use fewer "
+        "threads by running the command under `taskset -c 0`\n",
+        stderr);
+    return static_cast<int>(ExitCode::kHarnessFailed);
   } catch (const std::exception& error) {
     std::fprintf(stderr, "atrest: %s\n", atrest::report::Printable(error.what(), true).c_str());
     return static_cast<int>(ExitCode::kHarnessFailed);

@@ -183,6 +183,44 @@ class MoveTest(program.ProgramTest):
         self.assertTrue([it for it in pulled if it[1] > 1])
         self.assertEqual(self.last("foo"), pulled[-1][0])
 
+    def test_messages_are_taken_from_the_raft_log(self):
+        node = self.folder / "node"
+        shutil.copytree(CLUSTERS / "three-nodes-aes/a", node)
+        shutil.rmtree(node / "store/foo")
+        self.serve()
+        self.move(0, node / "store", "--key", "cluster key", "--raft-log", node / "raft/gold")
+        exported = self.ended(0, "export", CLUSTERS / "three-nodes-aes/a/store", "--channel", "foo",
+                              "--key", "cluster key").stdout.splitlines()
+        self.assertEqual([json.loads(it)["sequence"] for it in exported], [*self.messages("foo")])
+        self.assertEqual(exported, self.ended(
+            0, "export", node / "store", "--channel", "foo", "--key", "cluster key", "--raft-log",
+            node / "raft/gold").stdout.splitlines())
+
+    def test_a_store_behind_its_snapshot_is_not_complete(self):
+        node = self.folder / "node"
+        shutil.copytree(CLUSTERS / "three-nodes-snapshot/b", node)
+        shutil.rmtree(node / "store/foo")
+        self.serve()
+        said = self.move(1, node / "store", "--key", "snapshot key", "--raft-log",
+                         node / "raft/gold")
+        self.assertIn("NOT MOVED: Channel foo stopped at message 1", said)
+
+    def test_the_messages_of_a_node_without_its_raft_log(self):
+        store = CLUSTERS / "three-nodes-snapshot/b/store"
+        self.serve()
+        said = self.move(0, store, "--key", "snapshot key", "--without-raft-log")
+        self.assertIn("no durable subscription was moved", said)
+        self.assertEqual([], self.client.ask("CONSUMER.NAMES.foo")["consumers"])
+        self.assertIn(28, self.messages("foo"))
+
+    def test_a_slice_that_is_missing_with_its_index_is_reported(self):
+        self.serve()
+        store = Store(self.folder / "stan")
+        store.append("c", range(1, 4))
+        store.append("c", range(7, 10), 3)
+        (store.folder / "lost+found").mkdir()
+        self.assertIn("c/msgs.2.dat: 3 messages", self.move(1, store.folder))
+
     def test_messages_that_only_the_index_still_has_are_reported(self):
         self.serve()
         store = Store(self.folder / "stan")

@@ -19,10 +19,12 @@
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/formats/store_formats.h"
 #include "harness/stores/jetstream/store.h"
 #include "harness/stores/jetstream/store_tree.h"
+#include "harness/stores/stan/store.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
 #include "harness/tools/analysis/report.h"
 #include "harness/tools/common/folder.h"
@@ -57,6 +59,7 @@ struct ExportArguments {
   std::string directory;
   std::string out;
   std::string folder;
+  std::string raft_log;
   std::vector<keys::GivenKey> keys;
   uint32_t crc_polynomial = stores::Checksum::kIeee;
   std::optional<analysis::Releases> releases;
@@ -73,6 +76,15 @@ void Say(const std::string& line) {
 std::optional<analysis::Analysis> AnalyzeForExport(const stores::Format* format,
                                                    const ExportArguments& arguments,
                                                    const analysis::Question& question) {
+  if (format == &stores::kStanFileFormat) {
+    diagnosis::Request request = StanRequestFor(arguments.directory, arguments.keys,
+                                                arguments.crc_polynomial, arguments.workers);
+    if (!arguments.raft_log.empty()) request.raft_logs = {arguments.raft_log};
+    env::PosixFileSystem files;
+    return AnalyzeStanMessages(files, request);
+  }
+  if (!arguments.raft_log.empty())
+    throw CommandError{ExitCode::kUsage, "--raft-log applies only to a NATS Streaming store"};
   if (format != &stores::kJetStreamFormat) return std::nullopt;
   stores::jetstream::StoreTree tree(arguments.directory, {.follow_links = true});
   const stores::StoreToRead store{tree, ValueOr(tree.List()), PlaceOf(arguments.directory),
@@ -99,7 +111,11 @@ std::unique_ptr<stores::Store> OpenStoreToExport(env::FileSystem& files,
         address, options,
         {AsServerRelease(releases.first), AsServerRelease(releases.last), now_ns}));
   }
-  auto store = stores::OpenStore({address, format}, options);
+  auto store = stores::OpenStore({address, format, arguments.raft_log}, options);
+  if (store.ok() && !arguments.raft_log.empty()) {
+    // This fails unless the whole log could be read.
+    Must(store.value()->ListConsumers().status().WithPrefix(arguments.raft_log + ": "));
+  }
   if (store.status().code() != Code::kUnsupported) return ValueOr(std::move(store));
   const auto folder = ValueOr(diagnosis::Recognise(files, address));
   throw CommandError{ExitCode::kUsage, folder.format != nullptr
@@ -233,8 +249,9 @@ ExitCode ExportStore(ExportArguments arguments) {
   std::string output = arguments.out + arguments.folder;
   while (output.size() > 1 && output.ends_with('/')) output.pop_back();
   if (!output.empty()) RefuseOutWithin(output, arguments.directory);
-  const std::vector<std::string> links =
-      analyzed ? std::vector<std::string>() : SkippedLinks(arguments.directory, false);
+  const std::vector<std::string> links = format == &stores::kJetStreamFormat
+                                             ? std::vector<std::string>()
+                                             : SkippedLinks(arguments.directory, false);
   const std::vector<std::string> channels = ValueOr(exporting::ChannelNames(*store));
   for (std::string& name : arguments.options.channels)
     name = ChannelNamed(name, channels, arguments.directory);
@@ -284,6 +301,9 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
           "--channel", arguments->options.channels,
           "Export only this channel, or this JetStream stream ([ACCOUNT/]STREAM); can be repeated")
       .OneEach();
+  verb.Take("--raft-log", arguments->raft_log,
+            "For a NATS Streaming cluster node: the directory that contains its raft.log, which "
+            "may hold messages that the store lacks");
   verb.Flag("--as-stored", arguments->options.as_stored,
             "If a payload cannot be decrypted, export its ciphertext (NATS Streaming only)");
   verb.Take("--crc-poly", arguments->crc_polynomial,

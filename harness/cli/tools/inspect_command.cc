@@ -1,10 +1,9 @@
-#include <sys/resource.h>
-
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <iostream>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <optional>
 
 #include "harness/base/paragraphs.h"
@@ -15,12 +14,14 @@
 #include "harness/cli/tools/analysis_options.h"
 #include "harness/cli/tools/inspect_jetstream.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/keys/key_readings.h"
 #include "harness/stores/raftlog/inspect.h"
 #include "harness/stores/stan/inspect.h"
+#include "harness/tools/analysis/report.h"
+#include "harness/tools/analysis/stan/diagnosis.h"
 #include "harness/tools/common/folder.h"
-#include "harness/tools/inspect/diagnosis/diagnosis.h"
 #include "harness/tools/inspect/diagnosis/diagnosis_text.h"
 #include "harness/tools/inspect/raftlog/json.h"
 #include "harness/tools/inspect/raftlog/text.h"
@@ -49,6 +50,7 @@ struct InspectArguments {
   bool json = false;
   bool messages = false;
   bool check = false;
+  std::vector<std::string> raft_logs;
   inspect::InspectOptions options;
 };
 
@@ -74,55 +76,30 @@ ExitCode WithUnchecked(ExitCode code, const std::vector<std::string>& reasons,
   return is_unknown ? kStartsWithLoss : code;
 }
 
-// The forecast keeps the files of every channel open, as the server does, and the server raises its
-// soft limit too.
-void RaiseOpenFileLimit() {
-  rlimit limit = {};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
-  limit.rlim_cur = limit.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &limit);
-}
-
-uint64_t SealedEntries(const inspect::RaftInspection& inspection) {
-  return static_cast<uint64_t>(std::ranges::count_if(
-      inspection.entries,
-      [](const inspect::StoredEntry& entry) { return entry.cipher.has_value(); }));
-}
-
-uint64_t OpenedEntries(const inspect::RaftInspection& inspection) {
-  return static_cast<uint64_t>(std::ranges::count_if(
-      inspection.entries,
-      [](const inspect::StoredEntry& entry) { return !entry.opened_by.empty(); }));
-}
-
 // What the folder is and how much of it the keys open, as the head of what is in it.
-std::string RaftHead(const inspect::NamedInspection& node, bool has_keys) {
+std::string RaftHead(const inspect::NamedLog& node, bool has_keys, uint64_t decrypted) {
   using std::to_string;
-  const uint64_t sealed = SealedEntries(node.inspection);
+  const uint64_t sealed = node.log.encrypted_count();
   diagnosis::Paragraphs head;
   head.AddLine("Raft log", node.name);
   head.Add("Raft log", "This is the log of one node of a NATS Streaming cluster. It has " +
-                           to_string(node.inspection.entries.size()) + " entries, " +
-                           to_string(sealed) + " of them encrypted.");
+                           to_string(node.log.entry_count()) + " entries, " + to_string(sealed) +
+                           " of them encrypted.");
   if (sealed > 0) {
-    head.Add("Keys", has_keys
-                         ? "The given keys decrypt " + to_string(OpenedEntries(node.inspection)) +
-                               " of " + to_string(sealed) + " encrypted entries."
-                         : "No key was given. Use --key-file FILE to decrypt the entries.");
+    head.Add("Keys", has_keys ? "The given keys decrypt " + to_string(decrypted) + " of " +
+                                    to_string(sealed) + " encrypted entries."
+                              : "No key was given. Use --key-file FILE to decrypt the entries.");
   }
   return head.text() + "\n";
 }
 
-// What to say of keys that open nothing of a Raft log; "" if they do.
-std::string RaftKeyComplaint(env::FileSystem& files, const InspectArguments& arguments,
-                             const inspect::NamedInspection& node) {
-  const uint64_t sealed = SealedEntries(node.inspection);
-  if (arguments.keys.empty() || sealed == 0 || OpenedEntries(node.inspection) > 0) return "";
+// What to say of keys that open nothing of a Raft log.
+std::string RaftKeyComplaint(const InspectArguments& arguments, inspect::NamedLog& node) {
+  const uint64_t sealed = node.log.encrypted_count();
   const std::string of = " of the " + std::to_string(sealed) + " encrypted entries";
   for (const keys::GivenKey& given : arguments.keys) {
     for (const keys::KeyReading& reading : keys::OtherReadings(given.key)) {
-      const auto found = inspect::InspectRaft(files, node.name, {reading.key});
-      const uint64_t opened = found.ok() ? OpenedEntries(found.value()) : 0;
+      const uint64_t opened = node.log.CountDecrypted({reading.key});
       if (opened == 0) continue;
       return "the key (" + given.source + ") decrypts none" + of + ". The same key " + reading.how +
              " decrypts " + std::to_string(opened) +
@@ -132,45 +109,60 @@ std::string RaftKeyComplaint(env::FileSystem& files, const InspectArguments& arg
   return "no given key decrypts any" + of;
 }
 
+// Without its store, a Raft directory is either intact or not.
+ExitCode CheckedRaftCode(const InspectArguments& arguments, const analysis::Findings& findings,
+                         bool is_intact) {
+  const bool is_safe = is_intact && analysis::AnswerOf(findings) == analysis::Answer::kSafe;
+  return arguments.check && !is_safe ? kStartsWithLoss : ExitCode::kAsExpected;
+}
+
 ExitCode InspectRaftDirectories(env::FileSystem& files, const InspectArguments& arguments) {
-  std::vector<inspect::NamedInspection> nodes;
+  const std::vector<stores::Secret> keys = Secrets(arguments.keys);
+  std::vector<inspect::NamedLog> nodes;
   for (const std::string& directory : arguments.directories) {
-    nodes.push_back(
-        {directory, ValueOr(inspect::InspectRaft(files, directory, Secrets(arguments.keys),
-                                                 arguments.options.keep_payloads))});
+    nodes.push_back({directory, ValueOr(inspect::RaftReader::Open(
+                                    files, directory, keys, arguments.options.keep_payloads))});
   }
+  const analysis::Findings findings =
+      ValueOr(analysis::RaftDirectoryFindings(files, arguments.directories, keys));
   if (nodes.size() > 1) {
-    std::cout << inspect::PrintRaftDifferences(nodes);
-    return ExitCode::kAsExpected;
+    const std::string differences = inspect::RaftDifferences(nodes);
+    std::cout << (differences.empty() ? "The nodes' logs agree on the entries that they share.\n"
+                                      : "The nodes' logs DIFFER:\n")
+              << report::Printable(differences, true) << analysis::FindingsText(findings);
+    return CheckedRaftCode(arguments, findings, differences.empty());
   }
+  inspect::RaftReader& log = nodes[0].log;
+  const uint64_t decrypted = log.CountDecrypted(keys);
   if (arguments.json) {
-    std::cout << inspect::PrintRaftJson(nodes[0].inspection);
+    inspect::PrintRaftJson(log, std::cout);
   } else {
-    std::cout << RaftHead(nodes[0], !arguments.keys.empty())
-              << inspect::PrintRaftText(nodes[0].inspection);
+    std::cout << report::Printable(RaftHead(nodes[0], !keys.empty(), decrypted), true)
+              << analysis::FindingsText(findings) << (findings.empty() ? "" : "\n");
+    inspect::PrintRaftText(log, std::cout);
   }
-  const std::string complaint = RaftKeyComplaint(files, arguments, nodes[0]);
-  if (!complaint.empty()) return Complain(complaint);
-  const inspect::RaftInspection& found = nodes[0].inspection;
-  const bool is_whole = found.damage.empty() &&
-                        std::ranges::all_of(found.snapshots, &inspect::StoredSnapshot::crc_ok);
-  return arguments.check && !is_whole ? kStartsWithLoss : ExitCode::kAsExpected;
+  Must(log.status());
+  if (!keys.empty() && log.encrypted_count() > 0 && decrypted == 0)
+    return Complain(RaftKeyComplaint(arguments, nodes[0]));
+  return CheckedRaftCode(arguments, findings, log.summary().damage.empty());
 }
 
 diagnosis::Diagnosis Diagnose(env::FileSystem& files, const InspectArguments& arguments) {
-  diagnosis::Request request;
-  request.directory = arguments.directories[0];
-  request.keys = arguments.keys;
-  request.options = arguments.options;
-  request.keep_messages = arguments.messages;
+  diagnosis::Request request =
+      StanRequestFor(arguments.directories[0], arguments.keys, arguments.options.crc_polynomial,
+                     arguments.options.workers);
   request.server = StartedHere(arguments.server);
-  request.now_ns = env::SystemClock().NowNs();
-  return ValueOr(diagnosis::Diagnose(files, request));
+  request.raft_logs = arguments.raft_logs;
+  diagnosis::Diagnosis diagnosed = ValueOr(diagnosis::Diagnose(files, request));
+  for (const std::string& link : SkippedLinks(request.directory, false))
+    diagnosed.analysis.findings.push_back({.id = "link-not-followed", .cause = link + "."});
+  return diagnosed;
 }
 
 ExitCode CheckedCode(const diagnosis::Diagnosis& diagnosis) {
-  if (!diagnosis.forecast.starts) return kDoesNotStart;
-  return diagnosis.gives_all() && !diagnosis.is_damaged() ? ExitCode::kAsExpected : kStartsWithLoss;
+  if (analysis::PreventsFirstStart(diagnosis.analysis.findings)) return kDoesNotStart;
+  return diagnosis.analysis.answer() == analysis::Answer::kSafe ? ExitCode::kAsExpected
+                                                                : kStartsWithLoss;
 }
 
 std::string NoKeyFits(uint64_t sealed) {
@@ -178,20 +170,21 @@ std::string NoKeyFits(uint64_t sealed) {
          " encrypted messages";
 }
 
+inspect::MessageLister ListerFor(env::FileSystem& files, const InspectArguments& arguments) {
+  return inspect::ListerOf(files, arguments.directories[0], Secrets(arguments.keys),
+                           arguments.options);
+}
+
 ExitCode PrintStoreJson(env::FileSystem& files, const InspectArguments& arguments) {
-  const auto found = ValueOr(inspect::Inspect(files, arguments.directories[0],
-                                              Secrets(arguments.keys), arguments.options));
-  std::cout << inspect::PrintJson(found);
-  uint64_t sealed = 0;
-  uint64_t opened = 0;
-  for (const inspect::Channel& channel : found.channels) {
-    for (const inspect::StoredMessage& message : channel.messages) {
-      if (message.cipher) ++sealed;
-      if (!message.opened_by.empty()) ++opened;
-    }
-  }
+  diagnosis::Diagnosis diagnosed = Diagnose(files, arguments);
+  const nlohmann::ordered_json analysis = analysis::AnalysisJson(diagnosed.analysis);
+  diagnosed.summary.found.payloads_kept = arguments.options.keep_payloads;
+  Must(inspect::PrintJson(diagnosed.summary.found, ListerFor(files, arguments), std::cout,
+                          &analysis));
+  const uint64_t sealed = diagnosed.summary.sealed();
+  const uint64_t opened = diagnosed.summary.opened();
   if (!arguments.keys.empty() && sealed > 0 && opened == 0) return Complain(NoKeyFits(sealed));
-  return arguments.check ? CheckedCode(Diagnose(files, arguments)) : ExitCode::kAsExpected;
+  return arguments.check ? CheckedCode(diagnosed) : ExitCode::kAsExpected;
 }
 
 ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments) {
@@ -216,7 +209,12 @@ ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments)
   }
   const diagnosis::Diagnosis diagnosed = Diagnose(files, arguments);
   std::cout << report::Printable(diagnosis::PrintDiagnosis(diagnosed), true);
-  if (arguments.messages) std::cout << "\n" << inspect::PrintText(diagnosed.summary.found);
+  if (arguments.messages) {
+    inspect::Inspection found = diagnosed.summary.found;
+    found.payloads_kept = arguments.options.keep_payloads;
+    std::cout << "\n";
+    Must(inspect::PrintText(found, ListerFor(files, arguments), std::cout));
+  }
   if (diagnosed.no_key_fits()) return Complain(NoKeyFits(diagnosed.summary.sealed()));
   return WithUnchecked(arguments.check ? CheckedCode(diagnosed) : ExitCode::kAsExpected,
                        SkippedLinks(directory, false), arguments);
@@ -224,7 +222,6 @@ ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments)
 
 ExitCode InspectDirectory(InspectArguments& arguments) {
   crypto::LockLittleMemory();
-  RaiseOpenFileLimit();
   ServerWords words = SplitWords(arguments.words);
   arguments.directories = std::move(words.folders);
   arguments.server = std::move(words.server);
@@ -234,6 +231,11 @@ ExitCode InspectDirectory(InspectArguments& arguments) {
   env::PosixFileSystem files;
   if (inspect::IsRaftDirectory(files, arguments.directories[0])) {
     return InspectRaftDirectories(files, arguments);
+  }
+  while (arguments.directories.size() > 1 &&
+         inspect::IsRaftDirectory(files, arguments.directories[1])) {
+    arguments.raft_logs.push_back(arguments.directories[1]);
+    arguments.directories.erase(arguments.directories.begin() + 1);
   }
   if (arguments.directories.size() > 1) {
     throw CommandError{ExitCode::kUsage,
@@ -264,6 +266,12 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
             "CRC-32 polynomial of a NATS Streaming store, in reversed notation. Needed only if the "
             "server ran with -file_crc_poly")
       .ShowDefault();
+  verb.Take(
+          "--raft-log", arguments->raft_logs,
+          "For a NATS Streaming cluster node: the directory that contains its raft.log. Repeat it "
+          "for the other nodes to check that this node is up to date")
+      .Called("DIR")
+      .OneEach();
   verb.Flag("--messages", arguments->messages, "Also list each message and subscription");
   verb.Flag("--payloads", arguments->options.keep_payloads,
             "Like --messages, and also show the decrypted payloads");

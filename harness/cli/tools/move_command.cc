@@ -13,9 +13,12 @@
 #include "harness/base/text_parts.h"
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
+#include "harness/cli/progress_line.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/formats/store_formats.h"
+#include "harness/tools/analysis/report.h"
 #include "harness/tools/common/dry_run/server_limits.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
@@ -53,6 +56,7 @@ constexpr char kMoveFooter[] =
 struct MoveArguments {
   std::vector<std::string> words;  // the store, and the options of its server
   std::vector<std::string> unfilled;
+  std::vector<std::string> raft_logs;  // The node's own, then those of other nodes.
   std::vector<keys::GivenKey> keys;
   moving::MoveOptions options;
   std::string credentials_file;
@@ -207,11 +211,12 @@ void TakeWords(MoveArguments& arguments) {
   const ServerWords words = SplitWords(arguments.words);
   moving::SourceOptions& source = arguments.options.source;
   if (words.folders.size() > 1) {
-    throw CommandError{
-        ExitCode::kUsage,
-        "specify only one store; for a cluster, the store of any up-to-date node is enough"};
+    throw CommandError{ExitCode::kUsage,
+                       "specify only one store; for a cluster, use the node that is furthest "
+                       "ahead. `atrest inspect` compares the nodes' Raft directories"};
   }
   source.location.address = words.folders.front();
+  if (!arguments.raft_logs.empty()) source.location.raft_log = arguments.raft_logs.front();
   if (words.server.empty()) return;
   const auto limits =
       ValueOr(forecast::LimitsOf(source.location.address, StartedHere(words.server)));
@@ -234,9 +239,35 @@ void CheckLocation(env::FileSystem& files, stores::Location& location) {
   const std::vector<std::string> links = SkippedLinks(location.address, false);
   if (!links.empty()) throw CommandError{ExitCode::kUsage, links.front()};
   if (location.raft_log.empty()) return;
-  const auto log = ValueOr(diagnosis::Recognise(files, location.raft_log));
-  if (log.kind != diagnosis::FolderKind::kRaftLog)
-    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(location.raft_log, log)};
+  const auto log = diagnosis::Recognise(files, location.raft_log);
+  if (log.ok() && log.value().kind == diagnosis::FolderKind::kRaftLog) return;
+  throw CommandError{
+      ExitCode::kUsage,
+      (log.ok() ? diagnosis::WhatIs(location.raft_log, log.value())
+                : log.status().message() + ".") +
+          " If the Raft log is lost, use --without-raft-log to move the messages alone."};
+}
+
+// Prints what the analysis says about the source. Returns whether the source had everything.
+bool ReportSource(env::FileSystem& files, const MoveArguments& arguments, const std::string& node) {
+  const moving::SourceOptions& source = arguments.options.source;
+  ProgressLine progress;
+  diagnosis::Request request = StanRequestFor(source.location.address, arguments.keys,
+                                              stores::Checksum::kIeee, AllProcessors(progress));
+  request.raft_logs = arguments.raft_logs;
+  const analysis::Findings losses = LossesBeyondReading(files, request, arguments.options.channels);
+  if (!losses.empty())
+    std::cout << "NOT MOVED: The source is incomplete.\n" << analysis::FindingsText(losses);
+  if (node.empty()) return losses.empty();
+  if (source.without_raft_log)
+    std::cout << "Without the Raft log, no durable subscription was moved, and no message "
+                 "that\nonly the log held.\n";
+  if (arguments.raft_logs.size() < 2) {
+    std::cout << "Only node " << report::Printable(node)
+              << " was read. A node that was down lacks the newest messages.\n"
+              << "To compare it with other nodes, add their Raft directories with --raft-log.\n";
+  }
+  return losses.empty();
 }
 
 client::Credentials ReadCredentials(const std::string& file) {
@@ -296,7 +327,8 @@ ExitCode MoveStore(MoveArguments& arguments) {
     throw CommandError{is_refused ? ExitCode::kUsage : ExitCode::kHarnessFailed,
                        moved.message() + next};
   }
-  if (!summary.is_complete()) return kNotAllMoved;
+  const bool has_all = ReportSource(files, arguments, store.value()->ClusterNodeId());
+  if (!has_all || !summary.is_complete()) return kNotAllMoved;
   std::cout << "Verified that JetStream has every message from the store.\n";
   return ExitCode::kAsExpected;
 }
@@ -316,9 +348,16 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
             "applied. Without them, expired messages that are still in the store are also moved");
   AddTargetOptions(verb, *arguments);
   AddKeyOptions(verb, arguments->keys);
-  verb.Take("--raft-log", options.source.location.raft_log,
-            "For a cluster node: the directory that contains its raft.log, from which the durable "
-            "subscriptions are read");
+  const options::Option raft_log =
+      verb.Take("--raft-log", arguments->raft_logs,
+                "For a cluster node: the directory that contains its raft.log, which holds the "
+                "durable "
+                "subscriptions and the newest messages. Repeat it for the other nodes to check "
+                "that this node is up to date")
+          .OneEach();
+  verb.Flag("--without-raft-log", options.source.without_raft_log,
+            "Move the messages in a cluster node's store without its durable subscriptions")
+      .Excludes(raft_log);
   verb.Take("--channel", options.channels, "Move only this channel; can be repeated").OneEach();
   verb.Take("--replicas", options.replicas, "Number of replicas for each new stream")
       .Within(1, 5)

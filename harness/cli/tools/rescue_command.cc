@@ -12,6 +12,7 @@
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/jetstream/store_tree.h"
 #include "harness/tools/common/folder.h"
@@ -158,7 +159,12 @@ Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments&
   ProgressLine progress;
   const rescue::StanRequest request{arguments.directories, exporting::AllReadings(arguments.keys),
                                     arguments.crc_polynomial, AllProcessors(progress)};
-  return rescue::StanRescue(request, files, out).Run();
+  auto report = rescue::StanRescue(request, files, out).Run();
+  if (!report.ok() || !report.value().has_any()) return report;
+  const auto written =
+      StanRequestFor(out.path(), arguments.keys, arguments.crc_polynomial, request.workers);
+  report.value().judgement.output = AnalyzeStanStore(files, written);
+  return report;
 }
 
 ExitCode RescueStores(RescueArguments& arguments) {

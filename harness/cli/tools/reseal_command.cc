@@ -9,6 +9,7 @@
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/jetstream/store_tree.h"
 #include "harness/tools/common/folder.h"
@@ -65,6 +66,17 @@ std::optional<stores::NamedKey> NewKeyOf(const ResealArguments& arguments) {
   return key;
 }
 
+analysis::Judgement JudgeStanCopy(env::FileSystem& files, const ResealArguments& arguments,
+                                  const reseal::Request& request) {
+  std::vector<keys::GivenKey> new_keys;
+  if (request.key) new_keys.push_back({request.key->key, "--key-file " + arguments.new_key_file});
+  const stores::Workers& workers = request.store.workers;
+  return JudgeResealedStan(
+      files, request.store.files,
+      StanRequestFor(arguments.directory, arguments.keys, arguments.crc_polynomial, workers),
+      StanRequestFor(arguments.out, new_keys, arguments.crc_polynomial, workers));
+}
+
 ExitCode ResealStore(const ResealArguments& arguments) {
   env::PosixFileSystem files;
   env::SystemClock clock;
@@ -100,6 +112,7 @@ ExitCode ResealStore(const ResealArguments& arguments) {
   if (code == Code::kInvalid || code == Code::kCorrupt) Must(summary.status());
   MustBeWritten(summary.status());
   MustBeWritten(out->Finish());
+  if (!request.is_jetstream) summary.value().judgement = JudgeStanCopy(files, arguments, request);
   if (const auto doubt = DoubtAboutNewKey(arguments.new_key_file))
     summary.value().to_check.push_back(*doubt);
   for (const std::string& link : SkippedLinks(directory, false))

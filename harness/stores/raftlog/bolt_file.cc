@@ -21,6 +21,7 @@ constexpr uint16_t kMeta = 0x04;
 constexpr uint16_t kFreelist = 0x10;
 constexpr uint32_t kIsBucket = 1;
 constexpr int kDepthMax = 64;
+constexpr uint64_t kOutlineCopyMax = 32 << 20;
 
 uint16_t LoadLe16(const uint8_t* from) { return static_cast<uint16_t>(from[0] | from[1] << 8); }
 
@@ -133,7 +134,8 @@ class Pages {
 
 class Reader {
  public:
-  Reader(ByteView file, BoltFile& into) : file_(file), into_(into), room_(RoomIn(file)) {}
+  Reader(ByteView file, BoltFile& into, bool is_outline)
+      : file_(file), into_(into), is_outline_(is_outline), room_(RoomIn(file)) {}
 
   void Read();
 
@@ -144,7 +146,8 @@ class Reader {
     into_.damages.push_back({page * page_size_, page, std::move(what), is_odd});
   }
   bool Reach(const Page& page);
-  void ReadTree(uint64_t root, uint32_t flags, std::vector<BoltPair>& pairs);
+  void ReadTree(uint64_t root, uint32_t flags, std::vector<BoltPair>& pairs,
+                std::vector<uint64_t>* leaves = nullptr);
   void Add(const Page& page, const std::vector<Element>& elements, uint32_t flags,
            std::vector<BoltPair>& pairs);
   void ReadBucket(const BoltPair& bucket);
@@ -153,6 +156,7 @@ class Reader {
 
   ByteView file_;
   BoltFile& into_;
+  const bool is_outline_;
   uint64_t page_size_ = 0;
   std::vector<bool> reached_;  // by page
   uint64_t room_;              // for elements of inline buckets
@@ -183,6 +187,7 @@ void Reader::ReadMetas() {
 void Reader::Fill() {
   const uint64_t cut = file_.size() % page_size_;
   if (cut == 0 || file_.size() / page_size_ >= into_.meta->high_water) return;
+  if (is_outline_ && file_.size() > kOutlineCopyMax) return;
   into_.filled.assign(file_.begin(), file_.end());
   into_.filled.resize(file_.size() + page_size_ - cut);
   file_ = into_.filled;
@@ -199,8 +204,9 @@ bool Reader::Reach(const Page& page) {
 }
 
 // What is in the leaves below ROOT, whose elements have FLAGS. Depth first by a stack of pages, so
-// that pairs come in the order of their keys.
-void Reader::ReadTree(uint64_t root, uint32_t flags, std::vector<BoltPair>& pairs) {
+// that pairs come in the order of their keys. With LEAVES, PAIRS keeps only the last pair.
+void Reader::ReadTree(uint64_t root, uint32_t flags, std::vector<BoltPair>& pairs,
+                      std::vector<uint64_t>* leaves) {
   std::vector<std::pair<uint64_t, int>> pending = {{root, 1}};
   while (!pending.empty()) {
     const auto [id, depth] = pending.back();
@@ -214,6 +220,9 @@ void Reader::ReadTree(uint64_t root, uint32_t flags, std::vector<BoltPair>& pair
       Damage(id, std::move(why));
     } else if (page.flags == kLeaf) {
       Add(page, elements, flags, pairs);
+      if (leaves == nullptr) continue;
+      leaves->push_back(id);
+      if (!pairs.empty()) pairs.erase(pairs.begin(), pairs.end() - 1);
     } else {
       for (size_t left = elements.size(); left > 0; --left) {
         pending.emplace_back(elements[left - 1].child, depth + 1);
@@ -241,7 +250,10 @@ void Reader::ReadBucket(const BoltPair& bucket) {
   std::vector<BoltPair>& pairs = into_.buckets[std::string(AsText(bucket.key))];
   pairs.clear();
   if (bucket.value.size() >= kBucketHeaderBytes && LoadLe64(bucket.value.data()) != 0) {
-    return ReadTree(LoadLe64(bucket.value.data()), 0, pairs);
+    const uint64_t root = LoadLe64(bucket.value.data());
+    if (!is_outline_) return ReadTree(root, 0, pairs);
+    ReadTree(root, 0, pairs, &into_.leaves[std::string(AsText(bucket.key))]);
+    return pairs.clear();
   }
   Page page;
   std::vector<Element> elements;
@@ -319,12 +331,33 @@ bool BoltFile::IsUnused(uint64_t offset) const {
   return offset - before.offset < before.size;
 }
 
-void ReadBoltFile(ByteView file, BoltFile& into) { Reader(file, into).Read(); }
+void ReadBoltFile(ByteView file, BoltFile& into) { Reader(file, into, false).Read(); }
+
+void ReadBoltOutline(ByteView file, BoltFile& into) { Reader(file, into, true).Read(); }
+
+std::optional<std::vector<BoltPair>> LeafPairs(ByteView file, const BoltFile& bolt, uint64_t page) {
+  const Pages pages(bolt.filled.empty() ? file : ByteView(bolt.filled), *bolt.meta);
+  Page leaf;
+  std::vector<Element> elements;
+  if (!pages.Read(page, leaf, elements).empty() || leaf.flags != kLeaf) return std::nullopt;
+  std::vector<BoltPair> pairs;
+  pairs.reserve(elements.size());
+  for (const Element& element : elements) {
+    if (element.flags == 0) pairs.push_back(element.pair);
+  }
+  return pairs;
+}
 
 std::vector<BoltLeaf> FreeLeaves(ByteView file, const BoltFile& bolt) {
   std::vector<BoltLeaf> leaves;
+  ForEachFreeLeaf(file, bolt, [&](const BoltLeaf& leaf) { leaves.push_back(leaf); });
+  return leaves;
+}
+
+void ForEachFreeLeaf(ByteView file, const BoltFile& bolt,
+                     const std::function<void(const BoltLeaf&)>& visit) {
   uint64_t room = RoomIn(file);
-  if (bolt.meta == nullptr) return leaves;
+  if (bolt.meta == nullptr) return;
   const Pages pages(bolt.filled.empty() ? file : ByteView(bolt.filled), *bolt.meta);
   for (const UnusedPages& unused : bolt.unused) {
     const uint64_t begin = unused.offset / bolt.meta->page_size;
@@ -333,7 +366,7 @@ std::vector<BoltLeaf> FreeLeaves(ByteView file, const BoltFile& bolt) {
       Page page;
       std::vector<Element> elements;
       if (!pages.Read(id, page, elements).empty() || page.flags != kLeaf) continue;
-      BoltLeaf& leaf = leaves.emplace_back(BoltLeaf{id, {}});
+      BoltLeaf leaf{id, {}};
       for (const Element& element : elements) {
         if (element.flags != kIsBucket) {
           leaf.pairs.push_back(element.pair);
@@ -345,9 +378,9 @@ std::vector<BoltLeaf> FreeLeaves(ByteView file, const BoltFile& bolt) {
         if (!ElementsOf(inner, inside).empty()) continue;
         for (const Element& one : inside) leaf.pairs.push_back(one.pair);
       }
+      visit(leaf);
     }
   }
-  return leaves;
 }
 
 }  // namespace atrest::stores

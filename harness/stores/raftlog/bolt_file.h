@@ -16,7 +16,9 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -69,6 +71,8 @@ struct BoltFile {
   std::map<std::string, std::vector<BoltPair>> buckets;  // at the top; pairs by key, ascending
   std::vector<UnusedPages> unused;                       // ascending
   std::vector<BoltDamage> damages;
+  // Set by ReadBoltOutline: the leaf pages of each bucket that has a tree, in key order.
+  std::map<std::string, std::vector<uint64_t>> leaves;
   Bytes filled;  // the file with zeros up to a whole page, where it ends within one
 
   BoltFile() = default;
@@ -81,6 +85,18 @@ struct BoltFile {
 
 // Reads FILE into INTO, which must be new.
 void ReadBoltFile(ByteView file, BoltFile& into);
+
+// Like ReadBoltFile, but memory does not grow with the number of pairs: INTO.buckets holds only the
+// pairs of inline buckets, and LeafPairs reads the others. If a large file ends within a page, that
+// page counts as missing.
+void ReadBoltOutline(ByteView file, BoltFile& into);
+
+// Returns the pairs of one of BOLT.leaves, or nullopt if the page has been overwritten since.
+std::optional<std::vector<BoltPair>> LeafPairs(ByteView file, const BoltFile& bolt, uint64_t page);
+
+// Passes each of FreeLeaves to VISIT.
+void ForEachFreeLeaf(ByteView file, const BoltFile& bolt,
+                     const std::function<void(const BoltLeaf&)>& visit);
 
 // The good leaf pages, whatever became of their overflow, among those that nothing reaches. FILE:
 // as it was read into BOLT.

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/stores/stan/slice_tally.h"
 #include "reference/base/assign.h"
 
 namespace atrest::inspect {
@@ -18,45 +19,36 @@ constexpr char kLogFile[] = "raft.log";
 constexpr char kSnapshots[] = "snapshots";
 constexpr uint64_t kFileSizeMax = uint64_t{1} << 34;
 
-class RaftInspector {
- public:
-  RaftInspector(env::FileSystem& files, const std::string& directory,
-                const std::vector<stores::Secret>& keys)
-      : files_(files), directory_(directory) {
-    for (const stores::Secret& key : keys) {
-      openers_.emplace_back(stores::Derive(stores::Derivation::kPlain, AsText(key.view()), ""));
-    }
-  }
+std::optional<stores::Cipher> CipherOfEntry(const stores::RaftEntry& entry) {
+  return entry.type == EntryType::kCommand ? stores::SealedWith(entry.data) : std::nullopt;
+}
 
-  Status Run();
-  RaftInspection Take() { return std::move(found_); }
+std::optional<stores::RaftEntry> EntryIn(const BoltPair& pair) {
+  return pair.key.size() == 8 ? stores::ReadRaftEntry(pair.value) : std::nullopt;
+}
 
- private:
-  struct Use {
-    std::set<Bytes> data;
-    std::set<uint64_t> indexes;
-  };
+// In a free page, only an entry that lies under its own index counts.
+std::optional<stores::RaftEntry> FreedEntryIn(const BoltPair& pair) {
+  const auto entry = EntryIn(pair);
+  return entry && entry->index == LoadBe64(pair.key.data()) ? entry : std::nullopt;
+}
 
-  StoredEntry Look(const stores::RaftEntry& entry);
-  void ReadEntries(const std::vector<BoltPair>& pairs);
-  void ReadChannels(const std::vector<BoltPair>& pairs);
-  void ReadFreePage(const stores::BoltLeaf& leaf);
-  void FindNonceReuse();
-  Status ReadSnapshots();
-  void ReadSnapshot(const std::string& name);
-  void AddDamage(const std::string& file, std::optional<uint64_t> page, std::string why) {
-    if (page) why = "page " + std::to_string(*page) + ": " + why;
-    found_.damage.push_back({file, page, std::move(why)});
-  }
+}  // namespace
 
-  env::FileSystem& files_;
-  const std::string directory_;
-  std::vector<stores::Opener> openers_;
-  std::map<std::pair<stores::Cipher, stores::NonceBytes>, Use> uses_;
-  RaftInspection found_;
-};
+std::vector<stores::Opener> RaftOpeners(const std::vector<stores::Secret>& keys) {
+  std::vector<stores::Opener> openers;
+  openers.reserve(keys.size());
+  for (const stores::Secret& key : keys)
+    openers.emplace_back(stores::Derive(stores::Derivation::kPlain, AsText(key.view()), ""));
+  return openers;
+}
 
-StoredEntry RaftInspector::Look(const stores::RaftEntry& entry) {
+void RaftReader::AddDamage(const std::string& file, std::optional<uint64_t> page, std::string why) {
+  if (page) why = "page " + std::to_string(*page) + ": " + why;
+  found_.damage.push_back({file, page, std::move(why)});
+}
+
+StoredEntry RaftReader::Decode(const stores::RaftEntry& entry) {
   StoredEntry looked;
   looked.index = entry.index;
   looked.term = entry.term;
@@ -67,9 +59,6 @@ StoredEntry RaftInspector::Look(const stores::RaftEntry& entry) {
   if (is_command) looked.cipher = stores::SealedWith(entry.data);
   if (looked.cipher) {
     looked.nonce = stores::NonceOf(entry.data);
-    Use& use = uses_[{*looked.cipher, looked.nonce}];
-    use.data.insert(looked.data);
-    use.indexes.insert(entry.index);
     for (size_t i = 0; i < openers_.size(); ++i) {
       auto opened = openers_[i].Open(entry.data);
       if (!opened) continue;
@@ -83,42 +72,101 @@ StoredEntry RaftInspector::Look(const stores::RaftEntry& entry) {
   return looked;
 }
 
-void RaftInspector::ReadEntries(const std::vector<BoltPair>& pairs) {
-  for (const BoltPair& pair : pairs) {
-    const auto entry = stores::ReadRaftEntry(pair.value);
-    if (pair.key.size() != 8) {
-      AddDamage(kLogFile, pair.page, "a key is not a valid log index");
-    } else if (!entry) {
-      AddDamage(kLogFile, pair.page, "a value is not a valid log entry");
-    } else {
-      found_.entries.push_back(Look(*entry));
+std::vector<StoredEntry> RaftReader::ReadPart(size_t part) {
+  std::vector<StoredEntry> entries;
+  for (const BoltPair& pair : log_->ReadPart(stores::kLogBucket, part)) {
+    if (const auto entry = EntryIn(pair)) entries.push_back(Decode(*entry));
+  }
+  return entries;
+}
+
+void RaftReader::ForEachEntry(const std::function<void(StoredEntry&)>& visit) {
+  log_->ForEachPair(stores::kLogBucket, [&](const BoltPair& pair) {
+    const auto entry = EntryIn(pair);
+    if (!entry) return;
+    StoredEntry decoded = Decode(*entry);
+    visit(decoded);
+  });
+}
+
+void RaftReader::ForEachFreePage(const std::function<void(RaftFreePage&)>& visit) {
+  log_->ForEachFreeLeaf([&](const stores::BoltLeaf& leaf) {
+    RaftFreePage page{leaf.page, {}};
+    for (const BoltPair& pair : leaf.pairs) {
+      if (const auto entry = FreedEntryIn(pair)) page.entries.push_back(Decode(*entry));
     }
-  }
+    if (!page.entries.empty()) visit(page);
+  });
 }
 
-void RaftInspector::ReadChannels(const std::vector<BoltPair>& pairs) {
-  for (const BoltPair& pair : pairs) {
-    if (pair.value.size() == 8) {
-      found_.channels.push_back({std::string(AsText(pair.key)), LoadBe64(pair.value.data())});
-    } else {
-      AddDamage(kLogFile, pair.page, "a value is not a valid channel ID");
-    }
-  }
+uint64_t RaftReader::CountDecrypted(const std::vector<stores::Secret>& keys) {
+  if (keys.empty() || encrypted_count_ == 0) return 0;
+  std::vector<stores::Opener> openers = RaftOpeners(keys);
+  uint64_t count = 0;
+  Bytes plaintext;
+  log_->ForEachPair(stores::kLogBucket, [&](const BoltPair& pair) {
+    const auto entry = EntryIn(pair);
+    if (!entry || !CipherOfEntry(*entry)) return;
+    const auto decrypts = [&](stores::Opener& key) { return key.OpenInto(entry->data, plaintext); };
+    if (std::ranges::any_of(openers, decrypts)) ++count;
+  });
+  return count;
 }
 
-// What lingers in a page that is free: entries under their own index.
-void RaftInspector::ReadFreePage(const stores::BoltLeaf& leaf) {
-  RaftFreePage page{leaf.page, {}};
-  for (const BoltPair& pair : leaf.pairs) {
-    if (pair.key.size() != 8) continue;
+void RaftReader::ReadBuckets() {
+  log_->ForEachPair("conf", [&](const BoltPair& pair) {
+    found_.conf.push_back(
+        {std::string(AsText(pair.key)), Bytes(pair.value.begin(), pair.value.end())});
+  });
+  log_->ForEachPair("channels", [&](const BoltPair& pair) {
+    if (pair.value.size() != 8)
+      return AddDamage(kLogFile, pair.page, "a value is not a valid channel ID");
+    found_.channels.push_back({std::string(AsText(pair.key)), LoadBe64(pair.value.data())});
+  });
+  log_->ForEachPair(stores::kLogBucket, [&](const BoltPair& pair) {
+    if (pair.key.size() != 8)
+      return AddDamage(kLogFile, pair.page, "a key is not a valid log index");
     const auto entry = stores::ReadRaftEntry(pair.value);
-    if (entry && entry->index == LoadBe64(pair.key.data())) page.entries.push_back(Look(*entry));
-  }
-  if (!page.entries.empty()) found_.free_pages.push_back(std::move(page));
+    if (!entry) return AddDamage(kLogFile, pair.page, "a value is not a valid log entry");
+    ++entry_count_;
+    if (CipherOfEntry(*entry)) ++encrypted_count_;
+  });
 }
 
-void RaftInspector::FindNonceReuse() {
-  for (const auto& [sealed, use] : uses_) {
+// Includes the entries in free pages.
+void RaftReader::ForEachEncrypted(
+    const std::function<void(const stores::RaftEntry&, stores::Cipher)>& visit) {
+  const auto pass = [&](const std::optional<stores::RaftEntry>& entry) {
+    if (!entry) return;
+    if (const auto cipher = CipherOfEntry(*entry)) visit(*entry, *cipher);
+  };
+  log_->ForEachPair(stores::kLogBucket, [&](const BoltPair& pair) { pass(EntryIn(pair)); });
+  log_->ForEachFreeLeaf([&](const stores::BoltLeaf& leaf) {
+    for (const BoltPair& pair : leaf.pairs) pass(FreedEntryIn(pair));
+  });
+}
+
+// Nonces count upwards, so the first pass needs only a few runs to find those that occur twice.
+void RaftReader::FindNonceReuse() {
+  NumberRuns nonces;
+  ForEachEncrypted([&](const stores::RaftEntry& entry, stores::Cipher cipher) {
+    AppendRun(nonces, NonceRun(cipher, stores::NonceOf(entry.data)));
+  });
+  const NumberRuns repeated = OverlapsOf(std::move(nonces));
+  if (repeated.empty()) return;
+  struct Use {
+    std::set<stores::Digest32> data;
+    std::set<uint64_t> indexes;
+  };
+  std::map<std::pair<stores::Cipher, stores::NonceBytes>, Use> uses;
+  ForEachEncrypted([&](const stores::RaftEntry& entry, stores::Cipher cipher) {
+    const stores::NonceBytes nonce = stores::NonceOf(entry.data);
+    if (!ContainsFirstOf(repeated, NonceRun(cipher, nonce))) return;
+    Use& use = uses[{cipher, nonce}];
+    use.data.insert(stores::Sha256({entry.data}));
+    use.indexes.insert(entry.index);
+  });
+  for (const auto& [sealed, use] : uses) {
     if (use.data.size() < 2) continue;
     found_.nonce_reuse.push_back(
         {sealed.first, sealed.second, {use.indexes.begin(), use.indexes.end()}});
@@ -127,10 +175,11 @@ void RaftInspector::FindNonceReuse() {
                            [](const RaftNonceReuse& reuse) { return reuse.indexes.front(); });
 }
 
-void RaftInspector::ReadSnapshot(const std::string& name) {
+void RaftReader::ReadSnapshot(env::FileSystem& files, const std::string& directory,
+                              const std::string& name) {
   const std::string path = std::string(kSnapshots) + "/" + name;
   const auto read = [&](const char* file) {
-    return env::ReadWhole(files_, directory_ + "/" + path + "/" + file, kFileSizeMax);
+    return env::ReadWhole(files, directory + "/" + path + "/" + file, kFileSizeMax);
   };
   const auto why = [](const Result<Bytes>& file, const char* otherwise) {
     return file.ok() ? otherwise : file.status().message();
@@ -153,42 +202,38 @@ void RaftInspector::ReadSnapshot(const std::string& name) {
   found_.snapshots.push_back(std::move(snapshot));
 }
 
-Status RaftInspector::ReadSnapshots() {
-  const std::string path = directory_ + "/" + kSnapshots;
-  if (!files_.Exists(path)) return Status();
-  ATREST_ASSIGN(const auto entries, files_.List(path));
+Status RaftReader::ReadSnapshots(env::FileSystem& files, const std::string& directory) {
+  const std::string path = directory + "/" + kSnapshots;
+  if (!files.Exists(path)) return Status();
+  ATREST_ASSIGN(const auto entries, files.List(path));
   for (const env::DirectoryEntry& entry : entries) {
-    if (entry.is_directory && !entry.name.ends_with(".tmp")) ReadSnapshot(entry.name);
+    if (entry.is_directory && !entry.name.ends_with(".tmp"))
+      ReadSnapshot(files, directory, entry.name);
   }
   return Status();
 }
 
-Status RaftInspector::Run() {
-  ATREST_ASSIGN(const auto file, env::ReadWhole(files_, directory_ + "/" + kLogFile, kFileSizeMax));
-  stores::BoltFile bolt;
-  stores::ReadBoltFile(file, bolt);
-  found_.metas = bolt.metas;
-  if (bolt.meta == nullptr) AddDamage(kLogFile, std::nullopt, "both meta pages are damaged");
+Result<RaftReader> RaftReader::Open(env::FileSystem& files, const std::string& directory,
+                                    const std::vector<stores::Secret>& keys, bool keep_payloads) {
+  RaftReader reader;
+  ATREST_ASSIGN(reader.log_, stores::RaftLogFile::Open(files, directory + "/" + kLogFile));
+  reader.openers_ = RaftOpeners(keys);
+  const stores::BoltFile& bolt = reader.log_->outline();
+  reader.found_.metas = bolt.metas;
+  reader.found_.payloads_kept = keep_payloads;
+  if (bolt.meta == nullptr) reader.AddDamage(kLogFile, std::nullopt, "both meta pages are damaged");
   for (const stores::BoltDamage& damage : bolt.damages) {
-    if (!damage.is_odd) AddDamage(kLogFile, damage.page, damage.what);
+    if (!damage.is_odd) reader.AddDamage(kLogFile, damage.page, damage.what);
   }
-  for (const BoltPair& pair : bolt.buckets["conf"]) {
-    found_.conf.push_back(
-        {std::string(AsText(pair.key)), Bytes(pair.value.begin(), pair.value.end())});
-  }
-  ReadChannels(bolt.buckets["channels"]);
-  ReadEntries(bolt.buckets["logs"]);
-  for (const stores::BoltLeaf& leaf : stores::FreeLeaves(file, bolt)) ReadFreePage(leaf);
-  FindNonceReuse();
-  ATREST_TRY(ReadSnapshots());
+  reader.ReadBuckets();
+  reader.FindNonceReuse();
+  ATREST_TRY(reader.ReadSnapshots(files, directory));
   // A page that is absent sorts first.
-  std::ranges::stable_sort(found_.damage, [](const RaftDamage& a, const RaftDamage& b) {
+  std::ranges::stable_sort(reader.found_.damage, [](const RaftDamage& a, const RaftDamage& b) {
     return std::tie(a.file, a.page) < std::tie(b.file, b.page);
   });
-  return Status();
+  return reader;
 }
-
-}  // namespace
 
 bool IsRaftDirectory(env::FileSystem& files, const std::string& directory) {
   return files.Exists(directory + "/" + kLogFile);
@@ -196,10 +241,11 @@ bool IsRaftDirectory(env::FileSystem& files, const std::string& directory) {
 
 Result<RaftInspection> InspectRaft(env::FileSystem& files, const std::string& directory,
                                    const std::vector<stores::Secret>& keys, bool keep_payloads) {
-  RaftInspector inspector(files, directory, keys);
-  ATREST_TRY(inspector.Run());
-  RaftInspection inspection = inspector.Take();
-  inspection.payloads_kept = keep_payloads;
+  ATREST_ASSIGN(RaftReader reader, RaftReader::Open(files, directory, keys, keep_payloads));
+  RaftInspection inspection = reader.summary();
+  reader.ForEachEntry([&](StoredEntry& entry) { inspection.entries.push_back(std::move(entry)); });
+  reader.ForEachFreePage(
+      [&](RaftFreePage& page) { inspection.free_pages.push_back(std::move(page)); });
   return inspection;
 }
 

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "harness/stores/fields.h"
-#include "harness/stores/raftlog/bolt_file.h"
 #include "harness/stores/raftlog/operation_details.h"
 #include "harness/stores/raftlog/raft_records.h"
 
@@ -291,69 +290,6 @@ std::map<std::string, std::vector<Subscription>> SubscriptionReplay::Durables() 
     }
   }
   return durables;
-}
-
-namespace {
-
-struct Start {
-  uint64_t index = 0;
-  SubscriptionReplay replay;
-};
-
-// The newest snapshot that is whole, as a node takes it.
-Start NewestOf(const std::vector<SnapshotFiles>& snapshots, std::vector<std::string>& damage) {
-  Start newest;
-  uint64_t term = 0;
-  for (const SnapshotFiles& files : snapshots) {
-    const auto meta = ReadAnySnapshotMeta(files.meta);
-    const bool is_whole = meta && meta->crc == Crc64(files.state);
-    const auto state = is_whole ? ReadSnapshotState(files.state) : std::nullopt;
-    if (!state) {
-      damage.push_back("the snapshot " + files.name + " is damaged");
-    } else if (std::pair(meta->term, meta->index) >= std::pair(term, newest.index)) {
-      term = meta->term;
-      newest = {meta->index, SubscriptionReplay(*state)};
-    }
-  }
-  return newest;
-}
-
-}  // namespace
-
-NodeSubscriptions ReadNodeSubscriptions(ByteView log, const std::vector<SnapshotFiles>& snapshots,
-                                        std::vector<Opener>& openers) {
-  NodeSubscriptions found;
-  Start start = NewestOf(snapshots, found.damage);
-  BoltFile bolt;
-  ReadBoltFile(log, bolt);
-  if (bolt.meta == nullptr) found.damage.emplace_back("raft.log has no good meta page");
-  for (const BoltDamage& damage : bolt.damages) {
-    if (!damage.is_odd) found.damage.push_back("raft.log: " + damage.what);
-  }
-  for (const BoltPair& pair : bolt.buckets["logs"]) {
-    const auto entry = ReadRaftEntry(pair.value);
-    if (!entry) {
-      found.damage.push_back("raft.log: page " + std::to_string(pair.page) + " has no log entry");
-      continue;
-    }
-    if (entry->index <= start.index || entry->type != EntryType::kCommand) continue;
-    std::optional<Bytes> opened;
-    if (LooksSealed(entry->data)) {
-      for (Opener& opener : openers) {
-        if (!opened) opened = opener.Open(entry->data);
-      }
-      if (!opened) {
-        ++found.locked;
-        continue;
-      }
-    }
-    if (!start.replay.Apply(opened ? ByteView(*opened) : entry->data)) {
-      found.damage.push_back("raft.log: entry " + std::to_string(entry->index) +
-                             " is no operation");
-    }
-  }
-  found.durables = start.replay.Durables();
-  return found;
 }
 
 }  // namespace atrest::stores

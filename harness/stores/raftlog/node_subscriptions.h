@@ -49,20 +49,4 @@ class SubscriptionReplay {
   std::map<std::string, Channel> channels_;
 };
 
-struct SnapshotFiles {
-  std::string name;
-  Bytes meta;
-  Bytes state;
-};
-
-struct NodeSubscriptions {
-  std::map<std::string, std::vector<Subscription>> durables;  // by channel
-  std::vector<std::string> damage;  // what could not be read of the log or the snapshots
-  uint64_t locked = 0;              // operations that no key opens
-};
-
-// LOG: raft.log; OPENERS: of keys derived by Derivation::kPlain.
-NodeSubscriptions ReadNodeSubscriptions(ByteView log, const std::vector<SnapshotFiles>& snapshots,
-                                        std::vector<Opener>& openers);
-
 }  // namespace atrest::stores

@@ -10,6 +10,8 @@
 #include <iterator>
 
 #include "harness/stores/encode.h"
+#include "harness/stores/raftlog/node_log.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::stores {
 namespace {
@@ -18,24 +20,11 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::SizeIs;
 
-Bytes BytesAt(const std::filesystem::path& path) {
-  std::ifstream file(path, std::ios::binary);
-  EXPECT_TRUE(file.good()) << path;
-  return Bytes(std::istreambuf_iterator<char>(file), {});
-}
-
-NodeSubscriptions OfGolden(const std::string& node, const std::string& key) {
-  const std::filesystem::path raft = "fixtures/cluster/" + node + "/raft/gold";
-  std::vector<SnapshotFiles> snapshots;
-  if (std::filesystem::exists(raft / "snapshots")) {
-    for (const auto& one : std::filesystem::directory_iterator(raft / "snapshots")) {
-      snapshots.push_back({one.path().filename().string(), BytesAt(one.path() / "meta.json"),
-                           BytesAt(one.path() / "state.bin")});
-    }
-  }
-  std::vector<Opener> openers;
-  openers.emplace_back(Derive(Derivation::kPlain, key, ""));
-  return ReadNodeSubscriptions(BytesAt(raft / "raft.log"), snapshots, openers);
+NodeState OfGolden(const std::string& node, const std::string& key) {
+  env::PosixFileSystem files;
+  return NodeLog::Read(files, "fixtures/cluster/" + node + "/raft/gold", {Secret(AsBytes(key))})
+      .value()
+      .state();
 }
 
 TEST(GoldenNodeSubscriptionsTest, DurableThatAcknowledgedAll) {

@@ -10,6 +10,7 @@
 #include "harness/stores/mapped_source.h"
 #include "harness/stores/stan/layout.h"
 #include "harness/stores/stan/nonce_reuse.h"
+#include "harness/stores/stan/thread_budget.h"
 #include "reference/base/assign.h"
 
 namespace atrest::inspect {
@@ -26,6 +27,8 @@ struct SliceJob {
   std::vector<StoredMessage> messages = {};
   stores::DamageList data_damage = {};
   stores::DamageList index_damage = {};
+  VisitMessage visit = {};
+  std::string key_channel = {};  // Empty if keys are derived from the name of the directory.
 
   std::string File(const char* suffix) const { return stores::SliceName(channel, number, suffix); }
 };
@@ -53,6 +56,11 @@ class Inspector {
         jobs_.push_back({name, number, has_index});
     }
     slices_ = jobs_.size();
+    for (SliceJob& job : jobs_) {
+      if (options_.visitor_for) job.visit = options_.visitor_for(job.channel, job.number);
+      const FileSource index(files_, directory_ + "/" + job.File(stores::kIndexSuffix));
+      largest_slice_ = std::max(largest_slice_, index.size() / stores::kIndexRecordBytes);
+    }
     options_.workers.on_progress(0, slices_, 0);
     // Tallies are small, so the threads can go on from one channel to the next.
     if (!options_.keep_messages) ReadSlices(jobs_.size());
@@ -66,6 +74,19 @@ class Inspector {
     found_.other_files = std::move(layout.other_files);
     found_.payloads_kept = options_.keep_payloads;
     return std::move(found_);
+  }
+
+  Status ListMessages(const Channel& channel, const std::string& key_channel,
+                      const VisitMessage& visit) const {
+    for (const Slice& slice : channel.slices) {
+      SliceJob job{channel.name, slice.number, slice.index_size.has_value()};
+      job.key_channel = key_channel;
+      ATREST_TRY(ReadSlice(job, [&](const StoredMessage& message) {
+        visit(message);
+        return false;
+      }));
+    }
+    return Status();
   }
 
  private:
@@ -99,11 +120,13 @@ class Inspector {
   // The first COUNT of those that no channel has taken yet.
   void ReadSlices(size_t count) {
     std::mutex progress;
-    options_.workers.ForEach(count, [&](size_t i) {
+    const uint64_t bytes_per_thread = largest_slice_ * stores::kSliceReadingBytes;
+    stores::WithinMemory(options_.workers, bytes_per_thread).ForEach(count, [&](size_t i) {
       SliceJob& job = jobs_[i];
       job.tally = Tally(keys_.size());
       job.status = ReadSlice(job, [&](const StoredMessage& message) {
         job.tally.Add(message);
+        if (job.visit) job.visit(message);
         return options_.keep_messages;
       });
       const std::lock_guard lock(progress);
@@ -113,12 +136,13 @@ class Inspector {
   }
 
   Status ReadSlice(SliceJob& job, std::function<bool(const StoredMessage&)> keeps) const {
-    MappedSource data(files_, directory_ + "/" + job.File(stores::kDataSuffix));
-    ATREST_TRY(data.status());
+    // The index is opened first, so that it names no record beyond the end of a growing data file.
     std::optional<MappedSource> index;
     if (job.has_index)
       ATREST_TRY(index.emplace(files_, directory_ + "/" + job.File(stores::kIndexSuffix)).status());
-    stores::ChannelKeys keys(keys_, job.channel);
+    MappedSource data(files_, directory_ + "/" + job.File(stores::kDataSuffix));
+    ATREST_TRY(data.status());
+    stores::ChannelKeys keys(keys_, job.key_channel.empty() ? job.channel : job.key_channel);
     std::vector<Slice> slices;
     stores::SliceFindings findings{slices, job.messages, {}, {}, std::move(keeps)};
     stores::ReadSlice({job.number, data, index ? &*index : nullptr}, checksum_, keys,
@@ -170,6 +194,7 @@ class Inspector {
   const stores::Checksum checksum_;
   std::deque<SliceJob> jobs_;
   size_t slices_ = 0;
+  uint64_t largest_slice_ = 0;  // In messages.
   size_t slices_read_ = 0;
   uint64_t bytes_read_ = 0;
   Inspection found_;
@@ -180,6 +205,15 @@ class Inspector {
 Result<Inspection> Inspect(env::FileSystem& files, const std::string& directory,
                            const std::vector<stores::Secret>& keys, const InspectOptions& options) {
   return Inspector(files, directory, keys, options).Run();
+}
+
+MessageLister ListerOf(env::FileSystem& files, const std::string& directory,
+                       const std::vector<stores::Secret>& keys, const InspectOptions& options,
+                       const std::string& key_channel) {
+  return [&files, directory, keys, options, key_channel](const Channel& channel,
+                                                         const VisitMessage& visit) {
+    return Inspector(files, directory, keys, options).ListMessages(channel, key_channel, visit);
+  };
 }
 
 }  // namespace atrest::inspect

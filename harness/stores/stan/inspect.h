@@ -22,6 +22,8 @@
 
 namespace atrest::inspect {
 
+using VisitMessage = std::function<void(const StoredMessage&)>;
+
 struct InspectOptions {
   uint32_t crc_polynomial = stores::Checksum::kIeee;  // reversed notation
   bool keep_payloads = false;                         // in StoredMessage::payload
@@ -30,6 +32,9 @@ struct InspectOptions {
   std::function<void(Channel&)> on_channel = {};
   bool keep_messages = true;  // else a channel has only their tallies
   stores::Workers workers = {};
+  // Called for each slice before any is read. The function that it returns receives the messages of
+  // that slice, on a worker thread.
+  std::function<VisitMessage(const std::string& channel, uint64_t slice)> visitor_for = {};
 };
 
 // DIRECTORY is a store as the server's -dir names it. KEYS are as configured, each tried on every
@@ -37,5 +42,15 @@ struct InspectOptions {
 Result<Inspection> Inspect(env::FileSystem& files, const std::string& directory,
                            const std::vector<stores::Secret>& keys,
                            const InspectOptions& options = {});
+
+// Passes the messages of an inspected channel to a visitor, in the order of the files.
+using MessageLister = std::function<Status(const Channel&, const VisitMessage&)>;
+
+// Returns a lister that reads the slices again, for an inspection that has not kept its messages.
+// FILES is borrowed. Keys are derived from KEY_CHANNEL, or from the channel's name if that is
+// empty.
+MessageLister ListerOf(env::FileSystem& files, const std::string& directory,
+                       const std::vector<stores::Secret>& keys, const InspectOptions& options,
+                       const std::string& key_channel = "");
 
 }  // namespace atrest::inspect

@@ -5,20 +5,29 @@
 
 #include "harness/stores/file_source.h"
 #include "harness/stores/stan/channel_reading.h"
+#include "harness/stores/stan/contents.h"
 
 namespace atrest::stores {
 namespace {
 
+// What the first pass over a slice keeps of a record.
+struct RecordPlace {
+  uint64_t sequence = 0;
+  uint64_t offset = 0;
+  uint32_t size = 0;
+  bool crc_ok = false;
+  bool is_indexed = false;
+};
+
 // Sorts by sequence. Among intact records of one sequence, the one that counts comes last: the one
 // that the index names, or else the one written last. Damaged records follow the intact ones and
 // replace none of them, because the damage may be in the sequence itself.
-std::vector<const StoredMessage*> InSalvageOrder(const std::vector<StoredMessage>& messages) {
-  std::vector<const StoredMessage*> sorted;
+std::vector<const RecordPlace*> InSalvageOrder(const std::vector<RecordPlace>& messages) {
+  std::vector<const RecordPlace*> sorted;
   sorted.reserve(messages.size());
-  for (const StoredMessage& message : messages) sorted.push_back(&message);
-  std::ranges::stable_sort(sorted, {}, [](const StoredMessage* message) {
-    return std::tuple(message->place.sequence, !message->crc_ok,
-                      message->index == IndexState::kAgrees);
+  for (const RecordPlace& message : messages) sorted.push_back(&message);
+  std::ranges::stable_sort(sorted, {}, [](const RecordPlace* message) {
+    return std::tuple(message->sequence, !message->crc_ok, message->is_indexed);
   });
   return sorted;
 }
@@ -44,11 +53,19 @@ class ChannelSalvage {
 
     // The first pass keeps no payloads, so that memory does not grow with their size.
     std::vector<Slice> slices;
-    std::vector<StoredMessage> messages;
-    SliceFindings findings{slices, messages};
+    std::vector<RecordPlace> messages;
+    std::vector<StoredMessage> none;
+    SliceFindings findings{slices, none};
+    findings.keeps = [&](const StoredMessage& message) {
+      messages.push_back({message.place.sequence, message.place.offset, message.record_size,
+                          message.crc_ok, message.index == IndexState::kAgrees});
+      return false;
+    };
     ChannelKeys no_keys({}, channel_);
     ReadSlice({number, data, usable_index}, store_.checksum, no_keys, false, findings);
-    if (data.status().ok()) ATREST_TRY(VisitRecords(data_name, data, messages));
+    // A server rebuilds an index that is missing, damaged or empty, and otherwise relies on it.
+    const bool follows_index = slices.at(0).index_records > 0 && findings.index_damage.empty();
+    if (data.status().ok()) ATREST_TRY(VisitRecords(number, follows_index, data, messages));
     if (!data.status().ok()) return ReportFile(data_name, data.status());
     bytes_read += data.size();
 
@@ -79,26 +96,30 @@ class ChannelSalvage {
 
  private:
   // Stops early, with an ok Status, if DATA can no longer be read.
-  Status VisitRecords(const std::string& file, inspect::FileSource& data,
-                      const std::vector<StoredMessage>& messages) {
-    const std::vector<const StoredMessage*> sorted = InSalvageOrder(messages);
+  Status VisitRecords(uint64_t slice, bool follows_index, inspect::FileSource& data,
+                      const std::vector<RecordPlace>& messages) {
+    const std::vector<const RecordPlace*> sorted = InSalvageOrder(messages);
     FoundMessage found;
     found.stream = channel_;
-    found.file = file;
+    found.file = SliceName(channel_, slice, kDataSuffix);
+    found.slice = slice;
     for (size_t i = 0; i < sorted.size(); ++i) {
-      const StoredMessage& message = *sorted[i];
-      const Bytes stored = DataOf(data, message);
+      const RecordPlace& message = *sorted[i];
+      auto record = DecodeMessage(data.At(message.offset + kFrameHeaderBytes, message.size));
       if (!data.status().ok()) break;
-      found.slice = message.place.slice;
-      found.offset = message.place.offset;
-      found.sequence = message.place.sequence;
-      found.timestamp_ns = message.timestamp_ns;
-      found.subject = message.subject;
-      found.reply = message.reply;
+      if (!record.ok()) return ReportFile(found.file, record.status());
+      found.offset = message.offset;
+      found.sequence = message.sequence;
+      found.timestamp_ns = record.value().timestamp_ns;
+      found.subject = std::move(record.value().subject);
+      found.reply = std::move(record.value().reply);
       found.is_right = message.crc_ok;
+      found.why_not_served = follows_index && !message.is_indexed
+                                 ? "its index does not list it, so a server overlooks it"
+                                 : "";
       found.is_superseded = i + 1 < sorted.size() && sorted[i + 1]->crc_ok &&
-                            sorted[i + 1]->place.sequence == found.sequence;
-      decrypter_.SetPayload(stored, found);
+                            sorted[i + 1]->sequence == found.sequence;
+      decrypter_.SetPayload(record.value().data.value_or(ByteView()), found);
       ATREST_TRY(visitor_.See(found));
     }
     return Status();
@@ -106,11 +127,11 @@ class ChannelSalvage {
 
   // LOST holds the sequences for which the index names an offset where no record was read.
   Status ReportLost(const std::string& file, const std::vector<uint64_t>& lost,
-                    const std::vector<StoredMessage>& messages) {
+                    const std::vector<RecordPlace>& messages) {
     if (lost.empty()) return Status();
     std::vector<uint64_t> read;
     read.reserve(messages.size());
-    for (const StoredMessage& message : messages) read.push_back(message.place.sequence);
+    for (const RecordPlace& message : messages) read.push_back(message.sequence);
     std::ranges::sort(read);
     Unread unread{channel_, file, 0, 0,
                   "the index names it, but its record is not whole in the data file"};
@@ -125,8 +146,8 @@ class ChannelSalvage {
 
   // MESSAGES are in the order of their offsets.
   Status ReportDataDamage(const std::string& file, const DamageList& damage,
-                          const std::vector<StoredMessage>& messages) {
-    const auto offset_of = [](const StoredMessage& message) { return message.place.offset; };
+                          const std::vector<RecordPlace>& messages) {
+    const auto offset_of = [](const RecordPlace& message) { return message.offset; };
     for (const DamagedBytes& bytes : damage) {
       if (std::ranges::binary_search(messages, bytes.offset, {}, offset_of)) {
         ATREST_TRY(ReportMetadata(file, bytes));
@@ -160,15 +181,18 @@ class ChannelSalvage {
 Status SalvageChannels(const StanDirectory& store, const std::set<std::string>& channels,
                        MessageVisitor& visitor) {
   size_t slices = 0;
-  for (const auto& [name, files] : store.layout.channels)
-    slices += channels.contains(name) ? files.slices.size() : 0;
+  for (const std::string& name : channels) {
+    const auto found = store.layout.channels.find(name);
+    if (found != store.layout.channels.end()) slices += found->second.slices.size();
+  }
   size_t slices_read = 0;
   uint64_t bytes_read = 0;
   store.options.workers.on_progress(slices_read, slices, bytes_read);
-  for (const auto& [name, files] : store.layout.channels) {
-    if (!channels.contains(name)) continue;
+  for (const std::string& name : channels) {
+    const auto found = store.layout.channels.find(name);
+    if (found == store.layout.channels.end()) continue;
     ChannelSalvage salvage(store, name, visitor);
-    for (const auto& [number, has_index] : files.slices) {
+    for (const auto& [number, has_index] : found->second.slices) {
       ATREST_TRY(salvage.VisitSlice(number, has_index, bytes_read));
       store.options.workers.on_progress(++slices_read, slices, bytes_read);
     }

@@ -9,13 +9,6 @@ namespace {
 
 std::pair<uint64_t, uint64_t> BeginOf(const NumberRun& run) { return {run.series, run.first}; }
 
-// REQUIRES: MESSAGE is sealed.
-NumberRun NonceRunOf(const stores::StoredMessage& message) {
-  const uint64_t counter = LoadBe64(message.nonce.data() + 4);
-  return {static_cast<uint64_t>(*message.cipher) << 32 | LoadLe32(message.nonce.data()), counter,
-          counter};
-}
-
 // 0 is no time.
 int64_t Earlier(int64_t a, int64_t b) { return a == 0 || b == 0 ? a + b : std::min(a, b); }
 
@@ -63,12 +56,34 @@ uint64_t CountOf(const NumberRuns& sorted) {
   return count;
 }
 
+NumberRun NonceRun(stores::Cipher cipher, const stores::NonceBytes& nonce) {
+  const uint64_t counter = LoadBe64(nonce.data() + 4);
+  return {static_cast<uint64_t>(cipher) << 32 | LoadLe32(nonce.data()), counter, counter};
+}
+
+bool ContainsFirstOf(const NumberRuns& sorted, const NumberRun& run) {
+  const auto behind = std::ranges::upper_bound(sorted, BeginOf(run), {}, BeginOf);
+  return behind != sorted.begin() && std::prev(behind)->series == run.series &&
+         std::prev(behind)->last >= run.first;
+}
+
 bool HasNonceOf(const NumberRuns& sorted, const stores::StoredMessage& message) {
-  if (!message.cipher) return false;
-  const NumberRun nonce = NonceRunOf(message);
-  const auto behind = std::ranges::upper_bound(sorted, BeginOf(nonce), {}, BeginOf);
-  return behind != sorted.begin() && std::prev(behind)->series == nonce.series &&
-         std::prev(behind)->last >= nonce.first;
+  return message.cipher && ContainsFirstOf(sorted, NonceRun(*message.cipher, message.nonce));
+}
+
+NumberRuns DifferenceOf(const NumberRuns& runs, const NumberRuns& removed) {
+  NumberRuns left;
+  for (NumberRun run : runs) {
+    bool has_rest = true;
+    auto cut = std::ranges::lower_bound(removed, run.first, {}, &NumberRun::last);
+    for (; has_rest && cut != removed.end() && cut->first <= run.last; ++cut) {
+      if (cut->first > run.first) left.push_back({0, run.first, cut->first - 1});
+      has_rest = cut->last < run.last;
+      run.first = cut->last + 1;
+    }
+    if (has_rest) left.push_back(run);
+  }
+  return left;
 }
 
 void Tally::Add(const stores::StoredMessage& message) {
@@ -77,7 +92,7 @@ void Tally::Add(const stores::StoredMessage& message) {
   if (message.index != stores::IndexState::kAgrees) ++unindexed;
   if (message.cipher) {
     ++sealed;
-    AppendRun(nonces, NonceRunOf(message));
+    AppendRun(nonces, NonceRun(*message.cipher, message.nonce));
     if (!message.opened_by.empty()) ++opened;
     for (const stores::KeyNumber key : message.opened_by) ++opened_by[key - 1];
   } else if (message.data_size.value_or(0) > 0) {

@@ -30,6 +30,12 @@ NumberRuns OverlapsOf(NumberRuns runs);
 uint64_t CountOf(const NumberRuns& sorted);
 bool HasNonceOf(const NumberRuns& sorted, const stores::StoredMessage& message);
 
+NumberRun NonceRun(stores::Cipher cipher, const stores::NonceBytes& nonce);
+// Whether SORTED, as UnionOf returns it, contains the first number of RUN.
+bool ContainsFirstOf(const NumberRuns& sorted, const NumberRun& run);
+// The numbers of series 0 that are in RUNS but not in REMOVED. Both are as UnionOf returns them.
+NumberRuns DifferenceOf(const NumberRuns& runs, const NumberRuns& removed);
+
 struct Tally {
   uint64_t messages = 0;
   uint64_t sealed = 0;              // as they look

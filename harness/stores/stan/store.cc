@@ -76,6 +76,10 @@ bool IsStanFileStore(Probe& probe, const std::string& address) {
 Result<std::unique_ptr<Store>> OpenStanFileStore(const std::string& address,
                                                  const OpenOptions& options) {
   ATREST_ASSIGN(auto layout, inspect::ReadLayout(options.files, address));
+  // A store is often the root of an ext4 volume.
+  std::erase_if(layout.channels, [](const auto& it) {
+    return it.first == "lost+found" && !it.second.subscriptions && it.second.slices.empty();
+  });
   return std::unique_ptr<Store>(std::make_unique<StanFileStore>(
       StanDirectory{address, options, Checksum(options.crc_polynomial), std::move(layout)}));
 }

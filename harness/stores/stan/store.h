@@ -1,7 +1,7 @@
 // The file store of NATS Streaming as a Store. Its address is the directory that the server's -dir
 // option names. Channels are listed when the store is opened. In ReadMode::kServed their slices are
 // listed on every call, because a running server adds and removes slices.
-// Memory: one message, and at most about 250 bytes for each message of one slice.
+// Memory: one message, and at most about 100 bytes for each message of one slice.
 // Errors: in ReadMode::kServed, kCorrupt if a data file cannot be read at all.
 // Threads: as harness/stores/store.h.
 #pragma once

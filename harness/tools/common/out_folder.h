@@ -29,12 +29,13 @@ class OutFolder {
   // PATH: from the folder, with '/'; the folders above it are made.
   Status Put(const std::string& path, ByteView bytes);
   Status Copy(stores::Tree& from, const stores::TreeEntry& entry, const std::string& path);
+  // For a file that is written in pieces. The caller syncs it.
+  Result<std::unique_ptr<env::File>> Create(const std::string& path);
   Status Finish();
 
  private:
   OutFolder(env::FileSystem& files, std::string directory, std::string path)
       : files_(files), directory_(std::move(directory)), path_(std::move(path)) {}
-  Result<std::unique_ptr<env::File>> Create(const std::string& path);
 
   env::FileSystem& files_;
   const std::string directory_;

@@ -1,5 +1,5 @@
 atrest_library(harness_tools_inspect
-  SOURCES found_messages.cc json_parts.cc
+  SOURCES found_messages.cc json_parts.cc json_stream.cc
           jetstream/survey_json.cc raftlog/json.cc raftlog/text.cc stan/json.cc
           stan/text.cc
   TESTS found_messages_test.cc jetstream/copies_test.cc

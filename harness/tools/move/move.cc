@@ -287,6 +287,8 @@ Status Mover::MoveChannel(const std::string& name, Plan& plan) {
   if (!brought.ok()) return brought.WithPrefix("channel " + name + ": ");
   ATREST_TRY(counted);
   if (!moved.stopped_why.empty()) return Status();
+  const uint64_t end = std::max(present.last(), sequences.empty() ? plan.overview.next - 1 : 0);
+  for (Durable& durable : durables_[name]) KeepWithinStream(durable, end);
   return MoveDurables(name, moved.stream, present);
 }
 

@@ -76,6 +76,13 @@ class MessageForwarder : public stores::MessageVisitor {
 
 }  // namespace
 
+void KeepWithinStream(Durable& durable, uint64_t last_sequence) {
+  durable.last_sent = std::min(durable.last_sent, last_sequence);
+  durable.ack_floor = std::min(durable.ack_floor, last_sequence);
+  durable.unacknowledged.erase(durable.unacknowledged.upper_bound(last_sequence),
+                               durable.unacknowledged.end());
+}
+
 Result<std::vector<std::string>> SourceStore::Channels() {
   ATREST_ASSIGN(const auto streams, store_.ListStreams());
   std::vector<std::string> channels;
@@ -109,14 +116,21 @@ Status SourceStore::Read(const std::string& channel, uint64_t from, const TakeMe
 Result<std::map<std::string, std::vector<Durable>>> SourceStore::Durables() {
   const stores::Location& location = options_.location;
   if (const std::string node = store_.ClusterNodeId(); !node.empty() && location.raft_log.empty()) {
+    if (options_.without_raft_log) return std::map<std::string, std::vector<Durable>>();
     return Status(Code::kInvalid,
                   location.address + " belongs to cluster node " + node +
                       ", which keeps its durable subscriptions in its Raft log; use --raft-log to "
-                      "specify the directory that contains raft.log");
+                      "specify the directory that contains raft.log. If it is lost, use "
+                      "--without-raft-log to move the messages alone");
   }
   auto listed = store_.ListConsumers();
-  if (!listed.ok())
-    return listed.status().WithPrefix(location.raft_log.empty() ? "" : location.raft_log + ": ");
+  if (!listed.ok() && !location.raft_log.empty()) {
+    return Status(
+        listed.status().code(),
+        location.raft_log + ": " + listed.status().message() +
+            ". Use another node, or --without-raft-log to move the store's messages alone");
+  }
+  ATREST_TRY(listed.status());
   stores::ConsumerList& list = listed.value();
   for (const stores::Unread& damage : list.damage) {
     if (!damage.is_tail) return Status(Code::kCorrupt, damage.file + ": " + damage.why);

@@ -30,8 +30,9 @@ struct SourceOptions {
   stores::Location location;  // Where the store was opened.
   // If empty, every message in the store counts, including those that limits have removed.
   std::function<ChannelLimits(const std::string& channel)> limits = {};
-  bool as_stored = false;  // Treat payloads that no key decrypts as plaintext.
-  bool has_keys = false;   // Whether the store was opened with any key.
+  bool as_stored = false;         // Treat payloads that no key decrypts as plaintext.
+  bool has_keys = false;          // Whether the store was opened with any key.
+  bool without_raft_log = false;  // Move the messages of a cluster node without its durables.
 };
 
 struct Overview {
@@ -51,6 +52,9 @@ struct MessageToMove {
   bool is_locked = false;  // It cannot be read because no key decrypts it.
 };
 using TakeMessage = std::function<Status(const MessageToMove& message)>;
+
+// A subscription beyond the end of its stream would skip the next messages that are published.
+void KeepWithinStream(Durable& durable, uint64_t last_sequence);
 
 class SourceStore {
  public:

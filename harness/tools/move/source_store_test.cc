@@ -62,5 +62,16 @@ TEST_F(SourceStoreTest, DamagedSubscriptionsStopTheMoveUnlessTheyAreStillBeingWr
   EXPECT_TRUE(SourceStore(growing, options).Durables().ok());
 }
 
+TEST(KeepWithinStreamTest, APositionBeyondTheEndMovesBackToIt) {
+  Durable durable;
+  durable.last_sent = 20;
+  durable.ack_floor = 8;
+  durable.unacknowledged = {9, 10, 11, 20};
+  KeepWithinStream(durable, 10);
+  EXPECT_EQ(durable.last_sent, 10U);
+  EXPECT_EQ(durable.ack_floor, 8U);
+  EXPECT_EQ(durable.unacknowledged, (std::set<uint64_t>{9, 10}));
+}
+
 }  // namespace
 }  // namespace atrest::moving

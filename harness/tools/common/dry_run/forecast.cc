@@ -106,11 +106,13 @@ class Forecaster {
 Status Forecaster::Start(const server::Options& options) {
   ATREST_TRY(server::Validate(options));
   ATREST_ASSIGN(auto limits, server::ResolveLimits(options));
+  if (question_.ignores_limits) limits = {0, {0, 0, 0, 0, 0}, {}};
   const std::string key(AsText(question_.settings.key.view()));
   ATREST_ASSIGN(store_,
                 server::OpenStoreFor(options, limits, key, {files_, clock_, entropy_}, log_));
   const auto encryption = server::Resolve(options, key);
   opens_ = encryption.ok() && encryption.value();
+  forecast_.decrypts = opens_;
   stan::StreamingOptions streaming;
   streaming.cluster_id = options.cluster_id;
   streaming.discover_prefix = options.discover_prefix;
@@ -213,6 +215,11 @@ Result<Forecast> Foretell(env::FileSystem& files, const Question& question,
   ATREST_ASSIGN(auto overlay, OverlayFileSystem::Make(files, question.directory));
   for (const std::string& name : question.removed) {
     ATREST_TRY(overlay->RemoveAll(question.directory + "/" + name));
+  }
+  if (question.is_second_start) {
+    Question first = question;
+    first.reads = false;
+    Forecaster(*overlay, first, sink).Run();
   }
   return Forecaster(*overlay, question, sink).Run();
 }

@@ -54,6 +54,7 @@ struct Forecast {
   std::vector<std::string> left_out;  // see Choice
   std::vector<std::string> log;       // warnings and errors of the start, the first ones
   std::vector<ChannelForecast> channels;
+  bool decrypts = false;  // The server has encryption enabled.
 
   uint64_t given() const;
   uint64_t given_sealed() const;
@@ -80,6 +81,8 @@ struct Question {
   bool reads = true;
   int64_t now_ns = 0;                       // for messages that are too old
   std::map<std::string, Alike> alike = {};  // by channel; no sink hears of their rest
+  bool ignores_limits = false;   // The server keeps every message, whatever its options say.
+  bool is_second_start = false;  // The server has started and stopped once before.
 };
 
 Result<Forecast> Foretell(env::FileSystem& files, const Question& question,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <deque>
 #include <utility>
 
 #include "reference/base/assign.h"
@@ -19,12 +20,37 @@ struct OverlayFileSystem::Node {
   bool is_measured = false;
   uint64_t kept = 0;
   Bytes tail = {};
+  std::weak_ptr<env::File> below = {};
 
   uint64_t size() const { return kept + tail.size(); }
 };
 
+// A server keeps the files of every channel open. Only the most recent ones stay open below, so
+// that the number of channels is not bounded by this process's limit on file descriptors.
+class OverlayFileSystem::OpenFiles {
+ public:
+  explicit OpenFiles(env::FileSystem& below) : below_(below) {}
+
+  // Returns the file of HANDLE, and opens PATH again if that has been closed.
+  Result<std::shared_ptr<env::File>> Get(std::weak_ptr<env::File>& handle,
+                                         const std::string& path) {
+    if (auto file = handle.lock()) return file;
+    ATREST_ASSIGN(auto opened, below_.Open(path, Mode::kRead));
+    if (recent_.size() == kOpenMax) recent_.pop_front();
+    handle = recent_.emplace_back(std::move(opened));
+    return recent_.back();
+  }
+
+ private:
+  static constexpr size_t kOpenMax = 8;
+
+  env::FileSystem& below_;
+  std::deque<std::shared_ptr<env::File>> recent_;
+};
+
 namespace {
 
+using OpenFiles = OverlayFileSystem::OpenFiles;
 using Node = OverlayFileSystem::Node;
 
 // PATH without what makes no difference, as the store joins its paths: "a//b/./../c" is "a/c".
@@ -50,10 +76,10 @@ std::string Clean(const std::string& path) {
 
 class OverlayFile : public env::File {
  public:
-  OverlayFile(std::shared_ptr<Node> node, std::unique_ptr<env::File> below, std::string path,
+  OverlayFile(std::shared_ptr<Node> node, std::shared_ptr<OpenFiles> open_files, std::string path,
               bool writable)
       : node_(std::move(node)),
-        below_(std::move(below)),
+        open_files_(std::move(open_files)),
         path_(std::move(path)),
         writable_(writable) {}
 
@@ -61,7 +87,7 @@ class OverlayFile : public env::File {
     size_t done = 0;
     if (offset < node_->kept) {
       const size_t part = std::min<uint64_t>(into.size(), node_->kept - offset);
-      const auto read = below_->ReadAt(offset, into.first(part));
+      const auto read = ReadBelow(offset, into.first(part));
       if (!read.ok() || read.value() < part) return read;
       done = part;
     }
@@ -100,6 +126,11 @@ class OverlayFile : public env::File {
   Result<uint64_t> Size() const override { return node_->size(); }
 
  private:
+  Result<size_t> ReadBelow(uint64_t offset, std::span<uint8_t> into) const {
+    ATREST_ASSIGN(const auto file, open_files_->Get(node_->below, node_->origin));
+    return file->ReadAt(offset, into);
+  }
+
   Status CheckWritable(const char* operation) const {
     return writable_ ? Status() : SystemError(operation, path_, EBADF);
   }
@@ -108,7 +139,7 @@ class OverlayFile : public env::File {
   Status TakeFrom(uint64_t offset) {
     if (offset >= node_->kept) return Status();
     Bytes taken(node_->kept - offset);
-    ATREST_TRY(below_->ReadAt(offset, taken).status());
+    ATREST_TRY(ReadBelow(offset, taken).status());
     atrest::Append(taken, node_->tail);
     node_->tail = std::move(taken);
     node_->kept = offset;
@@ -116,7 +147,7 @@ class OverlayFile : public env::File {
   }
 
   const std::shared_ptr<Node> node_;
-  const std::unique_ptr<env::File> below_;  // null of a file that was made here
+  const std::shared_ptr<OpenFiles> open_files_;
   const std::string path_;
   const bool writable_;
 };
@@ -172,17 +203,15 @@ Result<std::unique_ptr<env::File>> OverlayFileSystem::Open(const std::string& pa
   }
   Node& node = *found->second;
   if (node.is_directory) return SystemError("open", path, EISDIR);
-  std::unique_ptr<env::File> below;
-  if (!node.origin.empty()) {
-    ATREST_ASSIGN(below, below_.Open(node.origin, Mode::kRead));
-  }
+  if (open_files_ == nullptr) open_files_ = std::make_shared<OpenFiles>(below_);
   if (!node.is_measured) {
+    ATREST_ASSIGN(const auto below, open_files_->Get(node.below, node.origin));
     ATREST_ASSIGN(const auto size, below->Size());
     node.kept = size;
     node.is_measured = true;
   }
   return std::unique_ptr<env::File>(
-      std::make_unique<OverlayFile>(found->second, std::move(below), path, mode != Mode::kRead));
+      std::make_unique<OverlayFile>(found->second, open_files_, path, mode != Mode::kRead));
 }
 
 Result<std::unique_ptr<env::File>> OverlayFileSystem::CreateTemporary(const std::string& directory,

@@ -40,6 +40,7 @@ class OverlayFileSystem : public env::FileSystem {
   Status Rename(const std::string& from, const std::string& to) override;
 
   struct Node;  // a file or a directory
+  class OpenFiles;
 
  private:
   using Nodes = std::map<std::string, std::shared_ptr<Node>>;  // by clean path
@@ -53,6 +54,7 @@ class OverlayFileSystem : public env::FileSystem {
   std::string root_;
   Nodes nodes_;
   uint64_t temporaries_ = 0;
+  std::shared_ptr<OpenFiles> open_files_;
 };
 
 }  // namespace atrest::forecast

@@ -24,8 +24,10 @@ void Note(std::vector<std::string>& names, const std::string& name) {
 }
 
 // ARGUMENTS without the options, and their values, that mean parts the reference does not have.
+// CLUSTER receives the options of a cluster node.
 std::vector<std::string> Known(const std::vector<std::string>& arguments,
-                               std::vector<std::string>& left_out) {
+                               std::vector<std::string>& left_out,
+                               std::vector<std::string>& cluster) {
   std::vector<std::string> known;
   for (size_t i = 0; i < arguments.size(); ++i) {
     const std::string& argument = arguments[i];
@@ -39,10 +41,13 @@ std::vector<std::string> Known(const std::vector<std::string>& arguments,
         row != nullptr && row->kind != OptionKind::kBool && equals == std::string::npos;
     const bool is_known =
         row == nullptr || (row->support == OptionSupport::kFull && !server::IsForClusters(*row));
+    const bool is_cluster = row != nullptr && row->support == OptionSupport::kFull && !is_known;
+    if (is_cluster) cluster.push_back(argument);
     if (is_known) known.push_back(argument);
     if (!is_known) Note(left_out, argument.substr(0, equals));
     if (!takes_next || i + 1 == arguments.size()) continue;
     ++i;
+    if (is_cluster) cluster.push_back(arguments[i]);
     if (is_known) known.push_back(arguments[i]);
   }
   return known;
@@ -58,7 +63,7 @@ const ConfigMap& StreamingPart(const ConfigMap& config) {
 }
 
 // Applies the file that OPTIONS name, member by member, without those that are not supported.
-Status ApplyWhatIsKnown(const Settings& settings, Choice& choice) {
+Status ApplyWhatIsKnown(const Settings& settings, Choice& choice, server::Options& cluster) {
   server::Options& options = choice.options;
   const std::string file =
       options.stan_config_file.empty() ? options.config_file : options.stan_config_file;
@@ -70,6 +75,7 @@ Status ApplyWhatIsKnown(const Settings& settings, Choice& choice) {
     const OptionRow* row = server::FindKey(server::OptionSection::kStreaming, ToLower(member.key));
     if (row != nullptr && server::IsForClusters(*row)) {
       Note(choice.left_out, member.key);
+      (void)server::ApplyConfig({member}, 0, cluster);
       continue;
     }
     const Status applied = server::ApplyConfig({member}, 0, options);
@@ -107,17 +113,24 @@ std::string EndOf(const CommandLine& line) {
 Choice ChooseServer(const std::string& directory, const Settings& settings) {
   Choice choice;
   std::vector<std::string> arguments = {"-store", "file", "-dir", directory};
-  std::ranges::copy(Known(settings.arguments, choice.left_out), std::back_inserter(arguments));
+  std::vector<std::string> cluster_arguments;
+  server::Options cluster;
+  std::ranges::copy(Known(settings.arguments, choice.left_out, cluster_arguments),
+                    std::back_inserter(arguments));
   const server::ConfigSource outside = {"", settings.environment, settings.read_file};
   choice.refusal = EndOf(server::Configure(arguments, outside, 0, choice.options));
   if ((IsOurs(choice.refusal) || choice.options.clustered) && settings.read_file) {
     choice.options = server::Options();
     choice.refusal = EndOf(server::ParseCommandLine(arguments, choice.options));
-    const Status applied = ApplyWhatIsKnown(settings, choice);
+    const Status applied = ApplyWhatIsKnown(settings, choice, cluster);
     if (choice.refusal.empty()) choice.refusal = applied.message();
     // Once more: the command line wins over the file.
     if (choice.refusal.empty()) (void)server::ParseCommandLine(arguments, choice.options);
   }
+  (void)server::ParseCommandLine(cluster_arguments, cluster);
+  choice.is_clustered = cluster.clustered;
+  choice.cluster_log_path = cluster.cluster_log_path;
+  choice.proceeds_on_restore_failure = cluster.cluster_proceed_on_restore_failure;
   // A command line names the folder where its server has the store; this is about a copy.
   if (!choice.options.directory.empty()) choice.options.directory = directory;
   return choice;

@@ -31,6 +31,10 @@ struct Choice {
   server::Options options;
   std::string refusal;                // why the server ends at once; "" if it does not
   std::vector<std::string> left_out;  // options and parameters that were passed over, by name
+  // From the cluster settings, which OPTIONS lacks.
+  bool is_clustered = false;
+  std::string cluster_log_path = {};
+  bool proceeds_on_restore_failure = false;
 };
 
 Choice ChooseServer(const std::string& directory, const Settings& settings);

@@ -1,15 +1,16 @@
 #include "harness/tools/common/stan/slice_writer.h"
 
-#include <algorithm>
 #include <array>
 
 #include "harness/stores/encode.h"
 #include "harness/stores/stan/frames.h"
+#include "reference/base/assign.h"
 
 namespace atrest::rescue {
 namespace {
 
 constexpr size_t kSliceBytes = 64 << 20;  // as servers have it
+constexpr size_t kSliceBufferBytes = 1 << 20;
 
 }  // namespace
 
@@ -20,20 +21,36 @@ bool SliceCutter::Begins(uint64_t sequence, uint64_t size) {
   return begins;
 }
 
-SliceWriter::SliceWriter(const stores::Checksum& checksum, uint64_t bytes) : checksum_(checksum) {
-  // Sizes may be those of a damaged index.
-  data_.reserve(std::min<uint64_t>(data_.size() + bytes, 2 * kSliceBytes));
+SliceWriter::SliceWriter(const stores::Checksum& checksum, OutFolder& out,
+                         const std::string& folder, uint64_t number)
+    : checksum_(checksum), out_(out) {
+  data_.entry.path = stores::SliceName(folder, number, stores::kDataSuffix);
+  index_.entry.path = stores::SliceName(folder, number, stores::kIndexSuffix);
+}
+
+Status SliceWriter::Flush(Output& output) {
+  if (output.file == nullptr) {
+    ATREST_ASSIGN(output.file, out_.Create(output.entry.path));
+  }
+  ATREST_TRY(output.file->Append(output.buffer));
+  output.entry.size += output.buffer.size();
+  output.buffer.clear();
+  return {};
 }
 
 void SliceWriter::Add(uint64_t sequence, int64_t timestamp_ns, ByteView record) {
+  if (!status_.ok()) return;
   std::array<uint8_t, stores::kIndexRecordBytes> entry{};
   StoreLe64(entry.data(), sequence);
-  StoreLe64(entry.data() + 8, data_.size());
+  StoreLe64(entry.data() + 8, data_.entry.size + data_.buffer.size());
   StoreLe64(entry.data() + 16, static_cast<uint64_t>(timestamp_ns));
   StoreLe32(entry.data() + 24, static_cast<uint32_t>(record.size()));
   StoreLe32(entry.data() + 28, checksum_(ByteView(entry).first(28)));
-  Append(index_, entry);
-  Append(data_, stores::Framed(record, 0, checksum_));
+  Append(index_.buffer, entry);
+  Append(data_.buffer, stores::Framed(record, 0, checksum_));
+  for (Output* output : {&data_, &index_}) {
+    if (status_.ok() && output->buffer.size() >= kSliceBufferBytes) status_ = Flush(*output);
+  }
 }
 
 void SliceWriter::AddEmpty(uint64_t sequence, int64_t timestamp_ns, const std::string& channel) {
@@ -44,16 +61,13 @@ void SliceWriter::AddEmpty(uint64_t sequence, int64_t timestamp_ns, const std::s
   Add(sequence, timestamp_ns, record);
 }
 
-Result<SliceWriter::Files> SliceWriter::Put(OutFolder& out, const std::string& folder,
-                                            uint64_t number) const {
-  constexpr auto kStored = stores::TreeEntry::Kind::kStored;
-  Files files;
-  files.data = {stores::SliceName(folder, number, stores::kDataSuffix), kStored, data_.size(), 0};
-  files.index = {stores::SliceName(folder, number, stores::kIndexSuffix), kStored, index_.size(),
-                 0};
-  ATREST_TRY(out.Put(files.data.path, data_));
-  ATREST_TRY(out.Put(files.index.path, index_));
-  return files;
+Result<SliceWriter::Files> SliceWriter::Finish() {
+  ATREST_TRY(status_);
+  for (Output* output : {&data_, &index_}) {
+    ATREST_TRY(Flush(*output));
+    ATREST_TRY(output->file->Sync());
+  }
+  return Files{data_.entry, index_.entry};
 }
 
 }  // namespace atrest::rescue

@@ -1,10 +1,11 @@
 // Writes one slice of a channel, with its index. Where slices begin is decided first, so that each
 // can have a thread.
-// Memory: the slice. Errors: a Status of the folder.
+// Memory: a buffer for each file. Errors: a Status of the folder.
 // Ownership: all is borrowed. Threads: none shared.
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 
 #include "harness/stores/checksum.h"
@@ -25,8 +26,8 @@ class SliceCutter {
 
 class SliceWriter {
  public:
-  // BYTES: about how many its data file will have.
-  SliceWriter(const stores::Checksum& checksum, uint64_t bytes);
+  SliceWriter(const stores::Checksum& checksum, OutFolder& out, const std::string& folder,
+              uint64_t number);
 
   // RECORD: the message as it is stored, without size and checksum.
   void Add(uint64_t sequence, int64_t timestamp_ns, ByteView record);
@@ -37,12 +38,23 @@ class SliceWriter {
     stores::TreeEntry data;
     stores::TreeEntry index;
   };
-  Result<Files> Put(OutFolder& out, const std::string& folder, uint64_t number) const;
+  // Syncs both files. It also reports the first failure of an earlier write.
+  Result<Files> Finish();
 
  private:
+  struct Output {
+    stores::TreeEntry entry = {};  // Its size excludes the buffer.
+    std::unique_ptr<env::File> file = {};
+    Bytes buffer = {1, 0, 0, 0};  // The version.
+  };
+
+  Status Flush(Output& output);
+
   const stores::Checksum& checksum_;
-  Bytes data_ = {1, 0, 0, 0};  // the version
-  Bytes index_ = data_;
+  OutFolder& out_;
+  Output data_;
+  Output index_;
+  Status status_;
 };
 
 }  // namespace atrest::rescue

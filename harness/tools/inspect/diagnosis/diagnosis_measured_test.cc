@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "harness/tools/analysis/stan/diagnosis.h"
 #include "harness/tools/common/dry_run/testing/measured_stores.h"
-#include "harness/tools/inspect/diagnosis/diagnosis.h"
 #include "harness/tools/inspect/diagnosis/diagnosis_text.h"
 
 namespace atrest::diagnosis {

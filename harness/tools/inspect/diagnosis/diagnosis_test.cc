@@ -1,4 +1,4 @@
-#include "harness/tools/inspect/diagnosis/diagnosis.h"
+#include "harness/tools/analysis/stan/diagnosis.h"
 
 #include <gtest/gtest.h>
 
@@ -196,11 +196,11 @@ TEST_F(DiagnosisTest, TwoKeys) {
 
 TEST_F(DiagnosisTest, ThePastedOptionsOfAServer) {
   Use("aes");
-  request_.server.arguments = {"-dir", "/var/lib/stan", "-encryption_key", kKey, "-clustered"};
+  request_.server.arguments = {"-dir", "/var/lib/stan", "-encryption_key", kKey, "-ft_group", "g"};
   const std::string report = Report();
   ExpectIn(report,
            {"The key (from the server's options) decrypts all", "A server with the given options",
-            "deliver all", "ignores the following settings: -clustered"});
+            "deliver all", "ignores the following settings: -ft_group"});
   EXPECT_EQ(report.find("horse"), std::string::npos);
 }
 

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "harness/base/paragraphs.h"
 #include "harness/base/table.h"
 #include "harness/base/text_parts.h"
+#include "harness/tools/analysis/report.h"
 #include "harness/tools/inspect/diagnosis/damage_text.h"
 #include "harness/tools/inspect/diagnosis/next_steps.h"
 #include "harness/tools/inspect/diagnosis/share.h"
@@ -162,7 +164,7 @@ void PrintFailures(const Diagnosis& diagnosis, Paragraphs& out) {
 
 void PrintServer(const Diagnosis& diagnosis, Paragraphs& out) {
   const forecast::Forecast& forecast = diagnosis.forecast;
-  const uint64_t stored = diagnosis.stored();
+  const uint64_t stored = diagnosis.stored() - diagnosis.removed_by_limits();
   const std::string subject = ServerSubject(diagnosis);
   const auto share = [&](uint64_t part) { return Share(part, stored, "message", "messages"); };
   if (!forecast.starts) {
@@ -187,14 +189,36 @@ void PrintServer(const Diagnosis& diagnosis, Paragraphs& out) {
   }
   if (forecast.left_out.empty()) return;
   std::string names;
-  for (const std::string& name : forecast.left_out) names += (names.empty() ? "" : ", ") + name;
+  for (const std::string& name : forecast.left_out) {
+    if (!diagnosis.is_cluster_node || name.find("cluster") == std::string::npos)
+      names += (names.empty() ? "" : ", ") + name;
+  }
+  if (names.empty()) return;
   out.Add(kServer, "This prediction ignores the following settings: " + names + ".");
+}
+
+// The findings that the other paragraphs do not describe.
+analysis::Findings FurtherFindings(const Diagnosis& diagnosis) {
+  static const std::set<std::string> kDescribed = {
+      "damaged-index",         "damaged-journal",         "damaged-records",
+      "damaged-subscriptions", "delivered-as-ciphertext", "empty-channel",
+      "lost-messages",         "missing-data-file",       "overlooked-messages",
+      "start-refused",         "undeliverable-messages"};
+  analysis::Findings findings = diagnosis.analysis.findings;
+  std::erase_if(findings, [](const analysis::Finding& it) { return kDescribed.contains(it.id); });
+  return findings;
+}
+
+// Whether a cluster node fails to start although a single server would start on its store.
+bool FailsAsNode(const Diagnosis& diagnosis) {
+  return diagnosis.forecast.starts && analysis::PreventsFirstStart(diagnosis.analysis.findings);
 }
 
 std::string ChannelsText(const Diagnosis& diagnosis) {
   using inspect::Align;
   std::map<std::string, uint64_t> given;
   for (const auto& channel : diagnosis.forecast.channels) given[channel.name] = channel.given;
+  const bool starts = diagnosis.forecast.starts && !FailsAsNode(diagnosis);
   inspect::Table table({{"channel"},
                         {"messages", Align::kRight},
                         {"sequences"},
@@ -206,7 +230,7 @@ std::string ChannelsText(const Diagnosis& diagnosis) {
     const std::string sequences =
         it.stored == 0 ? "" : to_string(it.first) + " to " + to_string(it.last);
     table.Add({GoQuote(it.name), to_string(it.stored), sequences, to_string(it.sealed),
-               to_string(it.opened), diagnosis.forecast.starts ? to_string(given[it.name]) : "-",
+               to_string(it.opened), starts ? to_string(given[it.name]) : "-",
                to_string(it.subscriptions)});
   }
   return table.empty() ? "" : "\n" + table.Print(0);
@@ -220,9 +244,11 @@ std::string PrintDiagnosis(const Diagnosis& diagnosis) {
   PrintMessages(diagnosis, out);
   for (const std::string& line : DamageLines(diagnosis.summary)) out.Add("Damage", line);
   PrintKeys(diagnosis, out);
-  PrintServer(diagnosis, out);
-  PrintNext(diagnosis, out);
-  return out.text() + ChannelsText(diagnosis);
+  if (!FailsAsNode(diagnosis)) PrintServer(diagnosis, out);
+  Paragraphs next;
+  PrintNext(diagnosis, next);
+  return out.text() + analysis::FindingsText(FurtherFindings(diagnosis)) + next.text() +
+         analysis::AnswerText(diagnosis.analysis) + ChannelsText(diagnosis);
 }
 
 }  // namespace atrest::diagnosis

@@ -7,7 +7,7 @@
 
 #include <string>
 
-#include "harness/tools/inspect/diagnosis/diagnosis.h"
+#include "harness/tools/analysis/stan/diagnosis.h"
 
 namespace atrest::diagnosis {
 

@@ -121,7 +121,8 @@ bool LooksHalfCopied(const StoreSummary& summary) {
 }  // namespace
 
 void PrintNext(const Diagnosis& diagnosis, Paragraphs& out) {
-  const bool is_half_copied = LooksHalfCopied(diagnosis.summary);
+  const bool is_safe = diagnosis.analysis.answer() == analysis::Answer::kSafe;
+  const bool is_half_copied = !is_safe && LooksHalfCopied(diagnosis.summary);
   if (is_half_copied) {
     out.Add(kNext,
             "If this directory is itself a copy, the original may be intact. Stop the server and "
@@ -130,11 +131,16 @@ void PrintNext(const Diagnosis& diagnosis, Paragraphs& out) {
   const bool has_key_advice = PrintKeyAdvice(diagnosis, out);
   if (diagnosis.remedy) PrintRemedy(diagnosis, out);
   const uint64_t given = diagnosis.remedy ? diagnosis.remedy->given : diagnosis.forecast.given();
-  if (given < diagnosis.stored() || (!diagnosis.forecast.starts && !diagnosis.remedy)) {
+  if (given + diagnosis.removed_by_limits() < diagnosis.stored() ||
+      (!diagnosis.forecast.starts && !diagnosis.remedy)) {
+    if (diagnosis.is_damaged()) {
+      out.Add(kNext, "To write a repaired store with every readable message, run:");
+      out.AddLine(kNext, "  " + diagnosis.commands.Rescue());
+    }
     PrintExport(diagnosis, out);
-  } else if (diagnosis.gives_all() && !diagnosis.is_damaged() && !has_key_advice) {
-    out.Add(kNext, "Nothing has to be done.");
-  } else if (!diagnosis.remedy && !has_key_advice && !is_half_copied) {
+  } else if (is_safe && !has_key_advice) {
+    if (diagnosis.beyond_limits.empty()) out.Add(kNext, "Nothing has to be done.");
+  } else if (diagnosis.is_damaged() && !diagnosis.remedy && !has_key_advice && !is_half_copied) {
     out.Add(kNext, "Use --messages to list each message.");
   }
 }

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "harness/base/paragraphs.h"
-#include "harness/tools/inspect/diagnosis/diagnosis.h"
+#include "harness/tools/analysis/stan/diagnosis.h"
 
 namespace atrest::diagnosis {
 

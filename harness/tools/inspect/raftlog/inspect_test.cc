@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
+#include <sstream>
 
 #include "harness/tools/inspect/raftlog/text.h"
 #include "reference/env/fixed_env.h"
@@ -52,6 +53,19 @@ RaftInspection InspectNode(const std::string& node, bool keep_payloads = true) {
   return InspectRaft(files, kDirectory, {KeyOf(node)}, keep_payloads).value();
 }
 
+std::string RaftTextOf(env::FileSystem& files) {
+  RaftReader log = RaftReader::Open(files, kDirectory, {}).value();
+  std::ostringstream out;
+  PrintRaftText(log, out);
+  return out.str();
+}
+
+std::string RaftTextOf(const std::string& node) {
+  env::MemFileSystem files;
+  LoadNode(node, files);
+  return RaftTextOf(files);
+}
+
 // What entries say is held to the real server's by harness/stores/raftlog, and the JSON of every
 // golden node by ci/compat.
 TEST(RaftInspectTest, GoldenNodesAreWhole) {
@@ -74,7 +88,7 @@ TEST(RaftInspectTest, PlaintextLingersInFreePages) {
     }
   }
   EXPECT_GT(readable, 0u);
-  const std::string text = PrintRaftText(inspection);
+  const std::string text = RaftTextOf("one-node-mixed/a");
   EXPECT_NE(text.find("in PLAINTEXT and "), text.npos) << text;
   EXPECT_NE(text.find("Publish channel=\"foo\" id=4 sequences=1 sizes=7"), text.npos) << text;
 }
@@ -84,7 +98,8 @@ TEST(RaftInspectTest, Snapshots) {
   ASSERT_EQ(inspection.snapshots.size(), 1u);
   EXPECT_TRUE(inspection.snapshots[0].crc_ok);
   EXPECT_EQ(inspection.snapshots[0].state->channels[0].last, 28u);
-  EXPECT_NE(PrintRaftText(inspection).find("channel \"foo\" id 4, 1 to 28"), std::string::npos);
+  EXPECT_NE(RaftTextOf("three-nodes-snapshot/b").find("channel \"foo\" id 4, 1 to 28"),
+            std::string::npos);
 }
 
 TEST(RaftInspectTest, DamagedSnapshotsAreSaid) {
@@ -129,22 +144,15 @@ TEST(RaftInspectTest, ReadingGoesOnBesideDamage) {
                InspectRaft(files, kDirectory, {}).value().entries.empty());
 }
 
-TEST(RaftInspectTest, NodesOfAClusterAgreeOrNot) {
-  std::vector<NamedInspection> nodes;
+TEST(RaftInspectTest, NodesWithTheirOwnKeysAgree) {
+  std::vector<NamedLog> nodes;
   for (const char* name : {"a", "b", "c"}) {
-    nodes.push_back({name, InspectNode(std::string("three-nodes-own-keys/") + name)});
+    const std::string node = std::string("three-nodes-own-keys/") + name;
+    env::MemFileSystem files;
+    LoadNode(node, files);
+    nodes.push_back({name, RaftReader::Open(files, kDirectory, {KeyOf(node)}).value()});
   }
-  EXPECT_EQ(PrintRaftDifferences(nodes), "The nodes' logs agree.\n");
-  nodes[1].inspection.entries[4].term += 1;
-  nodes[2].inspection.entries.erase(nodes[2].inspection.entries.begin() + 5);
-  const uint64_t index = nodes[0].inspection.entries[4].index;
-  EXPECT_EQ(PrintRaftDifferences(nodes),
-            "The nodes' logs DIFFER:\n"
-            "  index " +
-                std::to_string(index) +
-                ": b differs from a\n"
-                "  index " +
-                std::to_string(index + 1) + ": c does not have this entry\n");
+  EXPECT_EQ(RaftDifferences(nodes), "");
 }
 
 // A log without encryption that holds ENTRIES, in kDirectory.
@@ -157,6 +165,24 @@ void MakeLog(env::FileSystem& files, const std::vector<raftlog::LogEntry>& entri
   auto raft = raftlog::RaftLog::Open({files, clock, entropy}, log, "gold/raft.log", {}).value();
   ATREST_CHECK(raft->StoreLogs(entries).ok());
   if (deleted_to > 0) ATREST_CHECK(raft->DeleteRange(0, deleted_to).ok());
+}
+
+TEST(RaftInspectTest, DifferencesAreFoundAcrossPages) {
+  std::vector<NamedLog> nodes;
+  for (const std::string name : {"a", "b", "c"}) {
+    std::vector<raftlog::LogEntry> entries;
+    for (uint64_t index = name == "b" ? 3 : 1; index <= 60; ++index) {
+      const uint64_t term = name == "b" && index == 40 ? 3 : 2;
+      if (name != "c" || index != 50)
+        entries.push_back({index, term, raftlog::LogType::kCommand, Bytes(300, 8), {}, {}});
+    }
+    env::MemFileSystem files;
+    MakeLog(files, entries);
+    nodes.push_back({name, RaftReader::Open(files, kDirectory, {}).value()});
+    EXPECT_GT(nodes.back().log.part_count(), 2U);
+  }
+  EXPECT_EQ(RaftDifferences(nodes),
+            "  index 40: b differs from a\n  index 50: c does not have this entry\n");
 }
 
 TEST(RaftInspectTest, RepeatedNoncesAreFound) {
@@ -179,7 +205,7 @@ TEST(RaftInspectTest, RepeatedNoncesAreFound) {
       InspectRaft(files, kDirectory, {stores::Secret(key.view())}).value();
   ASSERT_EQ(inspection.nonce_reuse.size(), 1u);
   EXPECT_EQ(inspection.nonce_reuse[0].indexes, (std::vector<uint64_t>{5, 6}));
-  EXPECT_NE(PrintRaftText(inspection).find("REUSED NONCES: 1"), std::string::npos);
+  EXPECT_NE(RaftTextOf(files).find("REUSED NONCES: 1"), std::string::npos);
 }
 
 // A small log is inline in the root page, and lingers in the pages that were the root.
@@ -189,7 +215,7 @@ TEST(RaftInspectTest, DeletedEntriesOfAnInlineBucketLinger) {
   const RaftInspection inspection = InspectRaft(files, kDirectory, {}).value();
   EXPECT_TRUE(inspection.entries.empty());
   ASSERT_EQ(inspection.free_pages.size(), 1u);
-  EXPECT_NE(PrintRaftText(inspection).find("Disconnect client=\"me\""), std::string::npos);
+  EXPECT_NE(RaftTextOf(files).find("Disconnect client=\"me\""), std::string::npos);
 }
 
 TEST(RaftInspectTest, OnlyARaftDirectoryIsOne) {

@@ -1,7 +1,7 @@
 #include "harness/tools/inspect/raftlog/json.h"
 
-#include "harness/base/print_json.h"
 #include "harness/tools/inspect/json_parts.h"
+#include "harness/tools/inspect/json_stream.h"
 
 namespace atrest::inspect {
 namespace {
@@ -92,27 +92,33 @@ Json SnapshotJson(const StoredSnapshot& snapshot) {
 
 }  // namespace
 
-std::string PrintRaftJson(const RaftInspection& inspection) {
+void PrintRaftJson(RaftReader& log, std::ostream& out) {
+  const RaftInspection& inspection = log.summary();
   const auto entry = [&](const StoredEntry& it) { return EntryJson(it, inspection.payloads_kept); };
-  Json json;
-  json["format"] = "atrest-inspect-raft-1";
-  json["metas"] = Json::array({MetaJson(inspection.metas[0]), MetaJson(inspection.metas[1])});
-  json["conf"] = ArrayJson(inspection.conf, [](const RaftValue& it) {
-    return Json{{"name", TextJson(it.name)}, {"value", ToHex(it.value)}};
+  JsonStream json(out);
+  json.BeginObject();
+  json.Add("format", "atrest-inspect-raft-1");
+  json.Add("metas", Json::array({MetaJson(inspection.metas[0]), MetaJson(inspection.metas[1])}));
+  json.Add("conf", ArrayJson(inspection.conf, [](const RaftValue& it) {
+             return Json{{"name", TextJson(it.name)}, {"value", ToHex(it.value)}};
+           }));
+  json.Add("channels", ArrayJson(inspection.channels, [](const RaftChannelId& it) {
+             return Json{{"name", TextJson(it.name)}, {"id", it.id}};
+           }));
+  json.BeginArray("entries");
+  log.ForEachEntry([&](const StoredEntry& it) { json.Add("", entry(it)); });
+  json.End();
+  json.BeginArray("free_pages");
+  log.ForEachFreePage([&](const RaftFreePage& it) {
+    json.Add("", Json{{"page", it.page}, {"entries", ArrayJson(it.entries, entry)}});
   });
-  json["channels"] = ArrayJson(inspection.channels, [](const RaftChannelId& it) {
-    return Json{{"name", TextJson(it.name)}, {"id", it.id}};
-  });
-  json["entries"] = ArrayJson(inspection.entries, entry);
-  json["free_pages"] = ArrayJson(inspection.free_pages, [&](const RaftFreePage& it) {
-    return Json{{"page", it.page}, {"entries", ArrayJson(it.entries, entry)}};
-  });
-  json["nonce_reuse"] = ArrayJson(inspection.nonce_reuse, ReuseJson);
-  json["snapshots"] = ArrayJson(inspection.snapshots, SnapshotJson);
-  json["damage"] = ArrayJson(inspection.damage, [](const RaftDamage& it) {
-    return Json{{"file", TextJson(it.file)}, {"page", OrNull(it.page)}, {"why", it.why}};
-  });
-  return JsonText(json, 1) + "\n";
+  json.End();
+  json.Add("nonce_reuse", ArrayJson(inspection.nonce_reuse, ReuseJson));
+  json.Add("snapshots", ArrayJson(inspection.snapshots, SnapshotJson));
+  json.Add("damage", ArrayJson(inspection.damage, [](const RaftDamage& it) {
+             return Json{{"file", TextJson(it.file)}, {"page", OrNull(it.page)}, {"why", it.why}};
+           }));
+  json.End();
 }
 
 }  // namespace atrest::inspect

@@ -1,14 +1,14 @@
 // An inspection of a Raft directory as the JSON object that docs/inspect-json.md describes.
-// Threads: a pure function.
+// Threads: one.
 #pragma once
 
-#include <string>
+#include <ostream>
 
-#include "harness/stores/raftlog/inspection.h"
+#include "harness/stores/raftlog/inspect.h"
 
 namespace atrest::inspect {
 
 // With a newline at the end. Plaintext is in it if the inspection kept it.
-std::string PrintRaftJson(const RaftInspection& inspection);
+void PrintRaftJson(RaftReader& log, std::ostream& out);
 
 }  // namespace atrest::inspect

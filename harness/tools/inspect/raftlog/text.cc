@@ -1,11 +1,11 @@
 #include "harness/tools/inspect/raftlog/text.h"
 
 #include <algorithm>
-#include <map>
-#include <set>
 
 #include "harness/base/table.h"
 #include "harness/base/text_parts.h"
+#include "harness/stores/stan/slice_tally.h"
+#include "harness/tools/inspect/paged_table.h"
 #include "reference/base/go_quote.h"
 
 namespace atrest::inspect {
@@ -79,22 +79,29 @@ std::string OpenedBy(const StoredEntry& entry) {
   return entry.opened_by.empty() ? "no key" : "key " + Joined(entry.opened_by);
 }
 
-std::string EntriesText(const std::vector<StoredEntry>& entries, bool with_plaintext) {
-  Table table({{"index", Align::kRight},
-               {"term", Align::kRight},
-               {"type"},
-               {"time"},
-               {"data", Align::kRight},
-               {"cipher"},
-               {"nonce"},
-               {"decrypted by"},
-               {""}});
-  for (const StoredEntry& it : entries) {
-    table.Add({to_string(it.index), to_string(it.term), stores::TypeName(it.type),
-               TimeText(it.appended_at), to_string(it.data.size()), HowSealed(it),
-               it.cipher ? ToHex(it.nonce) : "", OpenedBy(it), ContentText(it, with_plaintext)});
-  }
-  return table.empty() ? "" : table.Print(2);
+PagedTable EntryTable(std::ostream& out) {
+  return PagedTable({{"index", Align::kRight},
+                     {"term", Align::kRight},
+                     {"type"},
+                     {"time"},
+                     {"data", Align::kRight},
+                     {"cipher"},
+                     {"nonce"},
+                     {"decrypted by"},
+                     {""}},
+                    out);
+}
+
+std::vector<std::string> EntryRow(const StoredEntry& it, bool with_plaintext) {
+  return {to_string(it.index),
+          to_string(it.term),
+          stores::TypeName(it.type),
+          TimeText(it.appended_at),
+          to_string(it.data.size()),
+          HowSealed(it),
+          it.cipher ? ToHex(it.nonce) : "",
+          OpenedBy(it),
+          ContentText(it, with_plaintext)};
 }
 
 std::string DamageText(const RaftInspection& inspection) {
@@ -149,21 +156,30 @@ std::string StableText(const RaftInspection& inspection) {
 }
 
 // What lingers: entries, in free pages, that no longer count.
-std::string FreePagesText(const std::vector<RaftFreePage>& pages, bool with_plaintext) {
-  if (pages.empty()) return "Free pages hold no entries.\n";
-  std::set<uint64_t> plain;
-  std::set<uint64_t> sealed;
-  std::string text;
-  for (const RaftFreePage& page : pages) {
+void PrintFreePages(RaftReader& log, std::ostream& out) {
+  bool has_entries = false;
+  NumberRuns plain;
+  NumberRuns sealed;
+  log.ForEachFreePage([&](const RaftFreePage& page) {
+    has_entries = true;
     for (const StoredEntry& entry : page.entries) {
-      if (entry.type == EntryType::kCommand) {
-        (entry.cipher ? sealed : plain).insert(entry.index);
-      }
+      if (entry.type == EntryType::kCommand)
+        AppendRun(entry.cipher ? sealed : plain, {0, entry.index, entry.index});
     }
-    text += "Free page " + to_string(page.page) + ":\n" + EntriesText(page.entries, with_plaintext);
+  });
+  if (!has_entries) {
+    out << "Free pages hold no entries.\n";
+    return;
   }
-  return "Free pages hold " + Counted(plain.size(), "command", "commands") + " in PLAINTEXT and " +
-         to_string(sealed.size()) + " encrypted.\n" + text;
+  out << "Free pages hold " << Counted(CountOf(UnionOf(plain)), "command", "commands")
+      << " in PLAINTEXT and " << CountOf(UnionOf(sealed)) << " encrypted.\n";
+  PagedTable table = EntryTable(out);
+  log.ForEachFreePage([&](const RaftFreePage& page) {
+    out << "Free page " << page.page << ":\n";
+    for (const StoredEntry& entry : page.entries)
+      table.Add(EntryRow(entry, log.summary().payloads_kept));
+    table.Flush();
+  });
 }
 
 std::string SnapshotText(const StoredSnapshot& snapshot) {
@@ -188,8 +204,35 @@ std::string SnapshotText(const StoredSnapshot& snapshot) {
   return text;
 }
 
-// The entries of one index, by node.
-using OfNodes = std::vector<const StoredEntry*>;
+// Steps through the entries of one log, and holds one part of it at a time.
+class EntryCursor {
+ public:
+  explicit EntryCursor(RaftReader& log) : log_(log) { Fill(); }
+
+  // Null at the end of the log.
+  const StoredEntry* entry() const { return at_ < entries_.size() ? &entries_[at_] : nullptr; }
+  bool has_advanced() const { return has_advanced_; }
+
+  void Advance() {
+    has_advanced_ = true;
+    ++at_;
+    Fill();
+  }
+
+ private:
+  void Fill() {
+    while (at_ == entries_.size() && next_part_ < log_.part_count()) {
+      entries_ = log_.ReadPart(next_part_++);
+      at_ = 0;
+    }
+  }
+
+  RaftReader& log_;
+  std::vector<StoredEntry> entries_;
+  size_t at_ = 0;
+  size_t next_part_ = 0;
+  bool has_advanced_ = false;
+};
 
 bool Disagree(const StoredEntry& a, const StoredEntry& b) {
   if (a.term != b.term || a.type != b.type || a.appended_at != b.appended_at) return true;
@@ -197,49 +240,66 @@ bool Disagree(const StoredEntry& a, const StoredEntry& b) {
   return *a.plaintext != *b.plaintext;
 }
 
-std::string DifferenceOf(uint64_t index, const OfNodes& entries,
-                         const std::vector<NamedInspection>& nodes) {
-  const auto present = std::ranges::find_if(entries, [](auto* entry) { return entry != nullptr; });
-  const auto first = static_cast<size_t>(present - entries.begin());
-  std::string text;
-  for (size_t i = 0; i < entries.size(); ++i) {
-    const std::vector<StoredEntry>& own = nodes[i].inspection.entries;
-    const bool is_within = !own.empty() && index >= own.front().index && index <= own.back().index;
-    const std::string where = "  index " + to_string(index) + ": " + nodes[i].name;
-    if (entries[i] == nullptr) {
-      if (is_within) text += where + " does not have this entry\n";
-    } else if (Disagree(*entries[first], *entries[i])) {
-      text += where + " differs from " + nodes[first].name + "\n";
+// Compares the entries with the lowest index, adds to LINES, and advances their cursors. Returns
+// false if no entry is left.
+bool CompareNextEntries(const std::vector<NamedLog>& nodes, std::vector<EntryCursor>& cursors,
+                        std::vector<std::string>& lines) {
+  const StoredEntry* lowest = nullptr;
+  size_t first = 0;
+  for (size_t i = 0; i < cursors.size(); ++i) {
+    const StoredEntry* entry = cursors[i].entry();
+    if (entry == nullptr || (lowest != nullptr && entry->index >= lowest->index)) continue;
+    lowest = entry;
+    first = i;
+  }
+  if (lowest == nullptr) return false;
+  const uint64_t index = lowest->index;
+  for (size_t i = 0; i < cursors.size(); ++i) {
+    const StoredEntry* entry = cursors[i].entry();
+    const auto add = [&](const std::string& what) {
+      lines.push_back("  index " + to_string(index) + ": " + nodes[i].name + what + "\n");
+    };
+    if (entry == nullptr) continue;
+    if (entry->index != index) {
+      if (cursors[i].has_advanced()) add(" does not have this entry");
+    } else if (Disagree(*lowest, *entry)) {
+      add(" differs from " + nodes[first].name);
     }
   }
-  return text;
+  for (EntryCursor& cursor : cursors) {
+    if (cursor.entry() != nullptr && cursor.entry()->index == index) cursor.Advance();
+  }
+  return true;
 }
 
 }  // namespace
 
-std::string PrintRaftText(const RaftInspection& inspection) {
-  const bool with_plaintext = inspection.payloads_kept;
-  std::string text = DamageText(inspection) + ReuseText(inspection.nonce_reuse) + "\n" +
-                     MetasText(inspection) + StableText(inspection) + "\n" +
-                     Counted(inspection.entries.size(), "entry", "entries") + ".\n" +
-                     EntriesText(inspection.entries, with_plaintext) + "\n" +
-                     FreePagesText(inspection.free_pages, with_plaintext);
-  for (const StoredSnapshot& snapshot : inspection.snapshots) text += SnapshotText(snapshot);
-  return text;
+void PrintRaftText(RaftReader& log, std::ostream& out) {
+  const RaftInspection& inspection = log.summary();
+  out << DamageText(inspection) << ReuseText(inspection.nonce_reuse) << "\n"
+      << MetasText(inspection) << StableText(inspection) << "\n"
+      << Counted(log.entry_count(), "entry", "entries") << ".\n";
+  PagedTable table = EntryTable(out);
+  log.ForEachEntry(
+      [&](const StoredEntry& entry) { table.Add(EntryRow(entry, inspection.payloads_kept)); });
+  table.Flush();
+  out << "\n";
+  PrintFreePages(log, out);
+  for (const StoredSnapshot& snapshot : inspection.snapshots) out << SnapshotText(snapshot);
 }
 
-std::string PrintRaftDifferences(const std::vector<NamedInspection>& nodes) {
-  std::map<uint64_t, OfNodes> by_index;
-  for (size_t i = 0; i < nodes.size(); ++i) {
-    for (const StoredEntry& entry : nodes[i].inspection.entries) {
-      OfNodes& entries = by_index[entry.index];
-      entries.resize(nodes.size());
-      entries[i] = &entry;
-    }
-  }
+std::string RaftDifferences(std::vector<NamedLog>& nodes) {
+  constexpr size_t kDifferencesMax = 1'000;
+  std::vector<EntryCursor> cursors;
+  cursors.reserve(nodes.size());
+  for (NamedLog& node : nodes) cursors.emplace_back(node.log);
+  std::vector<std::string> lines;
+  bool has_more = true;
+  while (has_more && lines.size() < kDifferencesMax)
+    has_more = CompareNextEntries(nodes, cursors, lines);
   std::string text;
-  for (const auto& [index, entries] : by_index) text += DifferenceOf(index, entries, nodes);
-  return text.empty() ? "The nodes' logs agree.\n" : "The nodes' logs DIFFER:\n" + text;
+  for (const std::string& line : lines) text += line;
+  return has_more ? text + "  The remaining entries were not compared.\n" : text;
 }
 
 }  // namespace atrest::inspect

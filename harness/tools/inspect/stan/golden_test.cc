@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/stores/stan/inspect.h"
-#include "harness/tools/inspect/stan/text.h"
+#include "harness/tools/inspect/stan/testing/printed.h"
 #include "reference/env/mem_file_system.h"
 #include "reference/env/posix_env.h"
 

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/tools/inspect/stan/json.h"
+#include "harness/tools/inspect/stan/testing/printed.h"
 #include "harness/tools/inspect/stan/testing/test_store.h"
 #include "reference/crypto/envelope.h"
 

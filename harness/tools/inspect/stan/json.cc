@@ -1,8 +1,8 @@
 #include "harness/tools/inspect/stan/json.h"
 
-#include "harness/base/print_json.h"
 #include "harness/stores/stan/kind_names.h"
 #include "harness/tools/inspect/json_parts.h"
+#include "harness/tools/inspect/json_stream.h"
 
 namespace atrest::inspect {
 namespace {
@@ -47,15 +47,19 @@ Json MessageJson(const StoredMessage& message, bool with_payload) {
   return json;
 }
 
-// Large arrays are assigned, which moves them: an initializer list would copy all of them.
-Json ChannelJson(const Channel& channel, bool with_payloads) {
-  const auto message = [&](const StoredMessage& it) { return MessageJson(it, with_payloads); };
-  Json json;
-  json["name"] = TextJson(channel.name);
-  json["slices"] = ArrayJson(channel.slices, SliceJson);
-  json["messages"] = ArrayJson(channel.messages, message);
-  json["subscriptions"] = ArrayJson(channel.subscriptions, SubscriptionJson);
-  return json;
+Status PrintChannelJson(const Channel& channel, const MessageLister& list, bool with_payloads,
+                        JsonStream& json) {
+  json.BeginObject();
+  json.Add("name", TextJson(channel.name));
+  json.Add("slices", ArrayJson(channel.slices, SliceJson));
+  json.BeginArray("messages");
+  ATREST_TRY(list(channel, [&](const StoredMessage& message) {
+    json.Add("", MessageJson(message, with_payloads));
+  }));
+  json.End();
+  json.Add("subscriptions", ArrayJson(channel.subscriptions, SubscriptionJson));
+  json.End();
+  return Status();
 }
 
 Json PlaceJson(const Place& place) {
@@ -78,17 +82,25 @@ Json DamageJson(const Damage& damage) {
 
 }  // namespace
 
-std::string PrintJson(const Inspection& inspection) {
-  const auto channel = [&](const Channel& it) { return ChannelJson(it, inspection.payloads_kept); };
-  Json json;
-  json["format"] = "atrest-inspect-1";
-  json["server"] = inspection.server ? Server(*inspection.server) : Json(nullptr);
-  json["clients"] = ArrayJson(inspection.clients, ClientJson);
-  json["channels"] = ArrayJson(inspection.channels, channel);
-  json["nonce_reuse"] = ArrayJson(inspection.nonce_reuse, ReuseJson);
-  json["damage"] = ArrayJson(inspection.damage, DamageJson);
-  json["other_files"] = ArrayJson(inspection.other_files, TextJson);
-  return JsonText(json, 1) + "\n";
+Status PrintJson(const Inspection& inspection, const MessageLister& list, std::ostream& out,
+                 const Json* analysis) {
+  JsonStream json(out);
+  json.BeginObject();
+  json.Add("format", "atrest-inspect-1");
+  json.Add("server", inspection.server ? Server(*inspection.server) : Json(nullptr));
+  json.Add("clients", ArrayJson(inspection.clients, ClientJson));
+  json.BeginArray("channels");
+  for (const Channel& channel : inspection.channels)
+    ATREST_TRY(PrintChannelJson(channel, list, inspection.payloads_kept, json));
+  json.End();
+  json.Add("nonce_reuse", ArrayJson(inspection.nonce_reuse, ReuseJson));
+  json.BeginArray("damage");
+  for (const Damage& damage : inspection.damage) json.Add("", DamageJson(damage));
+  json.End();
+  json.Add("other_files", ArrayJson(inspection.other_files, TextJson));
+  if (analysis != nullptr) json.Add("analysis", *analysis);
+  json.End();
+  return Status();
 }
 
 }  // namespace atrest::inspect

@@ -5,6 +5,7 @@
 #include "harness/base/table.h"
 #include "harness/base/text_parts.h"
 #include "harness/stores/stan/kind_names.h"
+#include "harness/tools/inspect/paged_table.h"
 #include "reference/base/go_quote.h"
 
 namespace atrest::inspect {
@@ -86,26 +87,28 @@ std::string OpenedBy(const StoredMessage& message) {
   return message.opened_by.empty() ? "no key" : "key " + Joined(message.opened_by);
 }
 
-std::string MessagesText(const Channel& channel) {
-  Table table({{"sequence", Align::kRight},
-               {"slice", Align::kRight},
-               {"offset", Align::kRight},
-               {"time"},
-               {"data", Align::kRight},
-               {"cipher"},
-               {"nonce"},
-               {"decrypted by"},
-               {"plaintext", Align::kRight},
-               {"index"},
-               {""}});
-  for (const StoredMessage& it : channel.messages) {
+Status PrintMessageTable(const Channel& channel, const MessageLister& list, std::ostream& out) {
+  PagedTable table({{"sequence", Align::kRight},
+                    {"slice", Align::kRight},
+                    {"offset", Align::kRight},
+                    {"time"},
+                    {"data", Align::kRight},
+                    {"cipher"},
+                    {"nonce"},
+                    {"decrypted by"},
+                    {"plaintext", Align::kRight},
+                    {"index"},
+                    {""}},
+                   out);
+  ATREST_TRY(list(channel, [&](const StoredMessage& it) {
     table.Add({to_string(it.place.sequence), to_string(it.place.slice), to_string(it.place.offset),
                Utc(it.timestamp_ns), it.data_size ? to_string(*it.data_size) : "none",
                it.cipher ? stores::NameOf(*it.cipher) : "", it.cipher ? ToHex(it.nonce) : "",
                OpenedBy(it), it.plaintext_size ? to_string(*it.plaintext_size) : "",
                NameOf(it.index), Remarks(channel.name, it)});
-  }
-  return table.empty() ? "" : table.Print(2);
+  }));
+  table.Flush();
+  return Status();
 }
 
 std::string SubscriptionsText(const std::vector<stores::Subscription>& subscriptions) {
@@ -125,26 +128,29 @@ std::string SubscriptionsText(const std::vector<stores::Subscription>& subscript
   return table.empty() ? "" : table.Print(2);
 }
 
-std::string ChannelText(const Channel& channel) {
-  return "\nChannel " + GoQuote(channel.name) + ": " +
-         Counted(channel.messages.size(), "message", "messages") + ", " +
-         Counted(channel.subscriptions.size(), "subscription", "subscriptions") + "\n" +
-         SlicesText(channel.slices) + MessagesText(channel) +
-         SubscriptionsText(channel.subscriptions);
+Status PrintChannelText(const Channel& channel, const MessageLister& list, std::ostream& out) {
+  uint64_t messages = 0;
+  for (const Tally& tally : channel.tallies) messages += tally.messages;
+  out << "\nChannel " << GoQuote(channel.name) << ": " << Counted(messages, "message", "messages")
+      << ", " << Counted(channel.subscriptions.size(), "subscription", "subscriptions") << "\n"
+      << SlicesText(channel.slices);
+  ATREST_TRY(PrintMessageTable(channel, list, out));
+  out << SubscriptionsText(channel.subscriptions);
+  return Status();
 }
 
 }  // namespace
 
-std::string PrintText(const Inspection& inspection) {
-  std::string text = DamageText(inspection.damage) + ReuseText(inspection.nonce_reuse) + "\n";
-  text += inspection.server ? "Cluster ID " + GoQuote(inspection.server->cluster_id) + ".\n"
-                            : "No server information.\n";
-  text += ClientsText(inspection.clients);
-  for (const Channel& channel : inspection.channels) text += ChannelText(channel);
-  if (inspection.other_files.empty()) return text;
-  text += "\nFiles that are not part of the store:\n";
-  for (const std::string& file : inspection.other_files) text += "  " + GoQuote(file) + "\n";
-  return text;
+Status PrintText(const Inspection& inspection, const MessageLister& list, std::ostream& out) {
+  out << DamageText(inspection.damage) << ReuseText(inspection.nonce_reuse) << "\n"
+      << (inspection.server ? "Cluster ID " + GoQuote(inspection.server->cluster_id) + ".\n"
+                            : "No server information.\n")
+      << ClientsText(inspection.clients);
+  for (const Channel& channel : inspection.channels)
+    ATREST_TRY(PrintChannelText(channel, list, out));
+  if (!inspection.other_files.empty()) out << "\nFiles that are not part of the store:\n";
+  for (const std::string& file : inspection.other_files) out << "  " << GoQuote(file) << "\n";
+  return Status();
 }
 
 }  // namespace atrest::inspect

@@ -2,16 +2,17 @@
 // and for each channel a table of its messages and its subscriptions. Times are UTC. Strings of the
 // store are quoted and escaped, as nobody knows who wrote them. The words may change between
 // versions; programs read the JSON form.
-// Threads: a pure function.
+// Errors: those of the lister. Threads: one.
 #pragma once
 
-#include <string>
+#include <ostream>
 
-#include "harness/stores/stan/inspection.h"
+#include "harness/stores/stan/inspect.h"
 
 namespace atrest::inspect {
 
 // Payloads are in it if the inspection kept them.
-std::string PrintText(const Inspection& inspection);
+// LIST provides the messages, which are printed as they arrive.
+Status PrintText(const Inspection& inspection, const MessageLister& list, std::ostream& out);
 
 }  // namespace atrest::inspect

@@ -1,6 +1,6 @@
 // The durable subscriptions of a NATS Streaming cluster, by name: those that its Raft logs have,
 // and those that a running node has. Not how far they are: a new leader sends on by itself.
-// Errors: those of harness/stores/raftlog/node_durables.h; kIo where a node does not answer.
+// Errors: those of harness/stores/raftlog/node_store.h; kIo where a node does not answer.
 // Threads: none shared.
 #pragma once
 

@@ -8,21 +8,6 @@
 
 namespace atrest::rescue {
 
-stores::KeyNumber NewestKeyOf(const inspect::Inspection& store) {
-  // The time in a record with a wrong checksum may be what is damaged.
-  const auto rank = [](const stores::StoredMessage& it) {
-    return std::pair(it.crc_ok, it.timestamp_ns);
-  };
-  const stores::StoredMessage* newest = nullptr;
-  for (const inspect::Channel& channel : store.channels) {
-    for (const stores::StoredMessage& message : channel.messages) {
-      if (message.opened_by.empty()) continue;
-      if (newest == nullptr || rank(message) >= rank(*newest)) newest = &message;
-    }
-  }
-  return newest == nullptr ? 0 : newest->opened_by.front();
-}
-
 OneKey::OneKey(const std::vector<stores::Secret>& keys, stores::KeyNumber standing,
                const std::string& channel)
     : keys_(keys, channel), standing_(standing) {
@@ -31,8 +16,8 @@ OneKey::OneKey(const std::vector<stores::Secret>& keys, stores::KeyNumber standi
       stores::Derive(stores::Derivation::kChannel, AsText(keys[standing - 1].view()), channel);
 }
 
-Result<bool> OneKey::Bring(const stores::StoredMessage& message, Bytes& record) {
-  if (message.opened_by.empty() || message.opened_by.front() == standing_) return false;
+Result<bool> OneKey::Bring(const std::vector<stores::KeyNumber>& opened_by, Bytes& record) {
+  if (opened_by.empty() || opened_by.front() == standing_) return false;
   ATREST_ASSIGN(const stores::Message decoded, stores::DecodeMessage(record));
   const ByteView data = decoded.data.value_or(ByteView());
   size_t by = 0;
@@ -43,7 +28,7 @@ Result<bool> OneKey::Bring(const stores::StoredMessage& message, Bytes& record) 
   stores::NonceBytes nonce;
   env::SystemEntropy().Fill(nonce);
   // It has the size that it had.
-  std::ranges::copy(stores::Sealed(*message.cipher, derived_, nonce, *plain),
+  std::ranges::copy(stores::Sealed(static_cast<stores::Cipher>(data[0]), derived_, nonce, *plain),
                     record.begin() + (data.data() - record.data()));
   return true;
 }

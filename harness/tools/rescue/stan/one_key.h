@@ -6,13 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/stores/stan/inspection.h"
 #include "harness/stores/stan/slice_messages.h"
+#include "reference/base/status.h"
 
 namespace atrest::rescue {
-
-// The key that its server had last: that of the newest message that any opens; 0 for none.
-stores::KeyNumber NewestKeyOf(const inspect::Inspection& store);
 
 class OneKey {
  public:
@@ -20,8 +17,8 @@ class OneKey {
   OneKey(const std::vector<stores::Secret>& keys, stores::KeyNumber standing,
          const std::string& channel);
 
-  // Seals RECORD, that of MESSAGE, anew if only another key opens it. Says whether it did.
-  Result<bool> Bring(const stores::StoredMessage& message, Bytes& record);
+  // Seals RECORD, which the keys OPENED_BY decrypt, anew if needed. Says whether it did.
+  Result<bool> Bring(const std::vector<stores::KeyNumber>& opened_by, Bytes& record);
 
  private:
   stores::ChannelKeys keys_;

@@ -1,10 +1,13 @@
 #include "harness/tools/rescue/stan/rescue.h"
 
 #include <algorithm>
+#include <deque>
 #include <set>
+#include <span>
 
 #include "harness/stores/stan/frames.h"
 #include "harness/stores/stan/inspect.h"
+#include "harness/stores/stan/store_files.h"
 #include "harness/tools/common/stan/slice_writer.h"
 #include "harness/tools/rescue/stan/journals.h"
 #include "harness/tools/rescue/stan/one_key.h"
@@ -15,50 +18,52 @@ namespace atrest::rescue {
 namespace {
 
 using inspect::Channel;
-using inspect::StoredMessage;
+using inspect::NumberRuns;
 using stores::Subscription;
 
 constexpr size_t kRangesMax = 10;  // that are named
 
-// What a message of one copy is good for.
-constexpr int kUseless = 0;
-constexpr int kLocked = 1;  // whole, and opened by no given key
-constexpr int kWhole = 2;
+constexpr uint64_t kNewSliceBytes = 64 << 20;  // The server's default.
+// A longer gap more likely comes from a damaged sequence number than from lost messages.
+constexpr uint64_t kCountedGapMax = 1 << 20;
 
+// REQUIRES: the channels are sorted by name.
 const Channel* Find(const inspect::Inspection& found, const std::string& name) {
-  const auto channel = std::ranges::find(found.channels, name, &Channel::name);
-  return channel == found.channels.end() ? nullptr : &*channel;
+  const auto channel = std::ranges::lower_bound(found.channels, name, {}, &Channel::name);
+  return channel == found.channels.end() || channel->name != name ? nullptr : &*channel;
 }
 
-Status ReadsOtherwise(const std::string& channel) {
-  return {Code::kCorrupt, "verification of the new copy of " + channel + " failed"};
+// The damage of the files whose paths begin with PREFIX.
+std::span<const inspect::Damage> DamageUnder(const inspect::Inspection& found,
+                                             const std::string& prefix) {
+  const auto begin = std::ranges::lower_bound(found.damage, prefix, {}, &inspect::Damage::file);
+  return {begin,
+          std::partition_point(begin, found.damage.end(), [&](const inspect::Damage& damage) {
+            return damage.file.starts_with(prefix);
+          })};
 }
 
-bool HasOpened(const Channel& channel) {
-  return std::ranges::any_of(
-      channel.messages, [](const StoredMessage& message) { return !message.opened_by.empty(); });
+// The files of FOLDER that are named like slices but were not read.
+std::span<const std::string> UnreadSliceFiles(const inspect::Inspection& found,
+                                              const std::string& folder) {
+  const std::string prefix = folder + "/" + stores::kSlicePrefix;
+  const auto begin = std::ranges::lower_bound(found.other_files, prefix);
+  return {begin, std::partition_point(begin, found.other_files.end(), [&](const std::string& file) {
+            return file.starts_with(prefix);
+          })};
 }
 
-// A seal holds more than a checksum does.
-int WorthOf(const StoredMessage& message, const std::string& channel, bool has_opened) {
-  if (message.subject != channel || message.place.sequence == 0) return kUseless;
-  if (!message.opened_by.empty()) return kWhole;
-  if (!message.crc_ok) return kUseless;
-  if (!message.cipher) return kWhole;
-  // Where keys open the others, a server would stop at this one.
-  return has_opened ? kUseless : kLocked;
+bool IsIndexPath(const std::string& path) {
+  const auto file = stores::SliceFileOf(path.substr(path.rfind('/') + 1));
+  return file && file->is_index;
 }
 
-std::string Ranges(const std::vector<uint64_t>& sequences) {
+std::string Ranges(const NumberRuns& runs) {
   std::string text;
-  size_t ranges = 0;
-  for (size_t i = 0; i < sequences.size();) {
-    size_t end = i + 1;
-    while (end < sequences.size() && sequences[end] == sequences[end - 1] + 1) ++end;
-    if (++ranges > kRangesMax) return text + " and more";
-    text += (i == 0 ? "" : ", ") + std::to_string(sequences[i]);
-    if (end > i + 1) text += " to " + std::to_string(sequences[end - 1]);
-    i = end;
+  for (size_t i = 0; i < runs.size(); ++i) {
+    if (i == kRangesMax) return text + " and more";
+    text += (i == 0 ? "" : ", ") + std::to_string(runs[i].first);
+    if (runs[i].last > runs[i].first) text += " to " + std::to_string(runs[i].last);
   }
   return text;
 }
@@ -84,50 +89,57 @@ std::vector<stores::Secret> StanRescue::Keys() const {
   return keys;
 }
 
-Result<inspect::Inspection> StanRescue::Look(env::FileSystem& files,
-                                             const std::string& directory) const {
+inspect::InspectOptions StanRescue::Options() const {
   inspect::InspectOptions options;
   options.crc_polynomial = request_.crc_polynomial;
   options.workers = request_.workers;
-  return inspect::Inspect(files, directory, Keys(), options);
+  options.keep_messages = false;
+  return options;
+}
+
+Status StanRescue::ReadCopy(const std::string& directory) {
+  std::deque<RunCollector> slices;
+  inspect::InspectOptions options = Options();
+  options.visitor_for = [&](const std::string& channel, uint64_t) -> inspect::VisitMessage {
+    RunCollector* slice = &slices.emplace_back(RunCollector{channel});
+    return [slice](const stores::StoredMessage& message) { slice->Add(message); };
+  };
+  ATREST_ASSIGN(auto found, inspect::Inspect(given_, directory, Keys(), options));
+  Copy& copy = copies_.emplace_back(Copy{directory, std::move(found), {}});
+  for (RunCollector& slice : slices) {
+    RunCollector& channel = copy.runs[slice.channel];
+    channel.Append(std::move(slice));
+  }
+  ATREST_TRY(FindRenamed(copy));
+  // The server's current key is the one that decrypts the newest message.
+  const RunCollector* newest = nullptr;
+  for (const auto& [name, runs] : copy.runs) {
+    if (runs.newest_key != 0 && (newest == nullptr || runs.newest_rank >= newest->newest_rank))
+      newest = &runs;
+  }
+  if (standing_ == 0 && newest != nullptr) standing_ = newest->newest_key;
+  return Status();
 }
 
 // A channel's name is in its messages, and in the keys that open them. The folder may have another.
 Status StanRescue::FindRenamed(Copy& copy) const {
+  std::set<std::string> names;
+  for (const Channel& channel : copy.found.channels) names.insert(channel.name);
   for (Channel& channel : copy.found.channels) {
-    if (channel.messages.empty()) continue;
-    const std::string name = channel.messages.front().subject;
-    const bool is_renamed =
-        name != channel.name && !name.empty() && name.find('/') == std::string::npos &&
-        std::ranges::all_of(channel.messages,
-                            [&](const StoredMessage& message) { return message.subject == name; });
-    if (!is_renamed || Find(copy.found, name) != nullptr) continue;
+    const RunCollector& runs = copy.runs[channel.name];
+    const std::string name = runs.first_subject;
+    const bool is_valid =
+        !name.empty() && name != "." && name != ".." && name.find('/') == std::string::npos;
+    if (!runs.has_one_subject || !is_valid || !names.insert(name).second) continue;
+    RunCollector renamed{name};
+    ATREST_TRY(inspect::ListerOf(given_, copy.directory, Keys(), Options(), name)(
+        channel, [&](const stores::StoredMessage& message) { renamed.Add(message); }));
+    copy.runs.erase(channel.name);
+    copy.runs[name] = std::move(renamed);
     copy.folders[name] = channel.name;
-    ATREST_TRY(OpenAs(copy, name, channel));
     channel.name = name;
   }
-  return Status();
-}
-
-Status StanRescue::OpenAs(const Copy& copy, const std::string& name, Channel& channel) const {
-  stores::ChannelKeys keys(Keys(), name);
-  RecordReader reader(given_, copy.directory + "/" + channel.name);
-  for (StoredMessage& message : channel.messages) {
-    ATREST_ASSIGN(const ByteView record, reader.Read(message));
-    const auto decoded = stores::DecodeMessage(record);
-    if (!decoded.ok()) continue;
-    StoredMessage anew;
-    anew.place = message.place;
-    anew.record_size = message.record_size;
-    anew.subject = message.subject;
-    anew.reply = message.reply;
-    anew.timestamp_ns = message.timestamp_ns;
-    anew.data_size = message.data_size;
-    anew.crc_ok = message.crc_ok;
-    anew.index = message.index;
-    keys.Look(decoded.value().data, false, anew);
-    message = std::move(anew);
-  }
+  std::ranges::sort(copy.found.channels, {}, &Channel::name);
   return Status();
 }
 
@@ -141,6 +153,11 @@ Status StanRescue::WriteJournals() {
   std::vector<stores::ClientInfo> all;
   for (const auto& [id, client] : clients) all.push_back(client);
   ATREST_TRY(out_.Put(stores::kClientsFile, ClientsFile(all, checksum_)));
+  if (server != nullptr && !server->node_id.empty()) {
+    report_.next.push_back(
+        "This is the store of a cluster node, which needs its Raft directory as well. Before you "
+        "start the node, check both with `atrest inspect NEW_STORE --raft-log DIRECTORY`.");
+  }
   if (server != nullptr) return out_.Put(stores::kServerFile, ServerFile(*server, checksum_));
   report_.next.push_back(
       "server.dat could not be read, so the server will create a new one. Start it with its "
@@ -148,60 +165,53 @@ Status StanRescue::WriteJournals() {
   return Status();
 }
 
-std::map<uint64_t, StanRescue::Candidate> StanRescue::MessagesOf(const std::string& name,
-                                                                 Rescued& outcome) {
-  std::map<uint64_t, Candidate> best;
-  std::set<uint64_t> lost;
-  std::set<uint64_t> sealed;  // whole, with a key that was not given
-  uint64_t locked = 0;
+// The sequences that an index names although their records could not be read.
+NumberRuns StanRescue::IndexedSequences(const std::string& name) const {
+  NumberRuns runs;
   for (const Copy& copy : copies_) {
     const Channel* channel = Find(copy.found, name);
     if (channel == nullptr) continue;
-    const bool has_opened = HasOpened(*channel);
-    for (const StoredMessage& message : channel->messages) {
-      const int worth = WorthOf(message, name, has_opened);
-      if (worth == kUseless && WorthOf(message, name, false) == kLocked)
-        sealed.insert(message.place.sequence);
-      Candidate& known = best.try_emplace(best.end(), message.place.sequence)->second;
-      // In one copy a later record replaces an earlier one, as servers have it.
-      const bool is_newer = known.copy == &copy && worth == known.worth;
-      if (worth > known.worth || is_newer) known = {&copy, &message, worth};
+    for (const stores::Slice& slice : channel->slices) {
+      for (const uint64_t sequence : slice.lost) inspect::AppendRun(runs, {0, sequence, sequence});
     }
-    for (const stores::Slice& slice : channel->slices)
-      lost.insert(slice.lost.begin(), slice.lost.end());
-  }
-  for (auto one = best.begin(); one != best.end();) {
-    if (one->second.worth == kUseless) {
-      lost.insert(one->first);
-      one = best.erase(one);
-    } else {
-      if (one->second.worth == kLocked) ++locked;
-      ++one;
+    for (const std::string& file : UnreadSliceFiles(copy.found, copy.FolderOf(name))) {
+      if (!IsIndexPath(file)) continue;
+      inspect::FileSource source(given_, copy.directory + "/" + file);
+      stores::IndexFile index;
+      stores::ReadIndex(source, checksum_, index);
+      for (const stores::IndexEntry& entry : index.entries)
+        inspect::AppendRun(runs, {0, entry.sequence, entry.sequence});
     }
   }
-  std::vector<uint64_t> missing;
-  for (const uint64_t sequence : lost) {
-    if (sequence != 0 && !best.contains(sequence)) missing.push_back(sequence);
+  return runs;
+}
+
+void StanRescue::ReportMessages(const std::string& name, const Selection& selection,
+                                Rescued& outcome) {
+  const NumberRuns& kept = selection.kept;
+  outcome.messages = inspect::CountOf(kept);
+  NumberRuns known = IndexedSequences(name);
+  known.insert(known.end(), selection.seen.begin(), selection.seen.end());
+  // Servers leave no gap, so the sequences between two messages did exist.
+  for (size_t i = 1; i < kept.size(); ++i) {
+    const uint64_t before = kept[i - 1].last;
+    known.push_back({0, before, before + std::min(kept[i].first - before, kCountedGapMax)});
   }
-  // What is between two messages was there: servers leave no gap.
-  uint64_t last = 0;
-  for (const auto& [sequence, candidate] : best) {
-    constexpr uint64_t kGapMax = 1 << 20;
-    for (uint64_t at = last + 1; last != 0 && at < sequence && at - last < kGapMax; ++at) {
-      if (!lost.contains(at)) missing.push_back(at);
-    }
-    last = sequence;
+  const NumberRuns missing = inspect::DifferenceOf(
+      inspect::DifferenceOf(inspect::UnionOf(std::move(known)), kept), {{0, 0, 0}});
+  if (const uint64_t count = inspect::CountOf(missing); count > 0) {
+    outcome.lost.push_back(std::to_string(count) + (count == 1 ? " message" : " messages") +
+                           ", sequence " + Ranges(missing));
   }
-  std::ranges::sort(missing);
-  if (!missing.empty()) {
-    outcome.lost.push_back(std::to_string(missing.size()) +
-                           (missing.size() == 1 ? " message" : " messages") + ", sequence " +
-                           Ranges(missing));
+  uint64_t locked = 0;
+  for (const ChosenRun& part : selection.chosen) {
+    const uint64_t count = part.last - part.first + 1;
+    if (part.run->state == RecordState::kLocked) locked += count;
+    for (const auto by : part.run->opened_by) opened_[request_.keys[by - 1].name] += count;
   }
-  std::erase_if(sealed, [&](uint64_t sequence) { return best.contains(sequence); });
-  if (!sealed.empty()) {
+  if (!selection.left_locked.empty()) {
     outcome.lost.push_back(
-        std::to_string(sealed.size()) +
+        std::to_string(inspect::CountOf(selection.left_locked)) +
         " of these are intact but were left out, because none of the given keys decrypts them and "
         "a server would stop delivering there. Run the command again with their key as well, or "
         "read them with `atrest export --as-stored`");
@@ -210,7 +220,6 @@ std::map<uint64_t, StanRescue::Candidate> StanRescue::MessagesOf(const std::stri
     outcome.to_check.push_back("none of the given keys decrypts " + std::to_string(locked) +
                                " of the messages; they were copied unchanged");
   }
-  return best;
 }
 
 void StanRescue::SayDamage(const std::string& name, Rescued& outcome) const {
@@ -228,15 +237,17 @@ void StanRescue::SayDamage(const std::string& name, Rescued& outcome) const {
       if (file.starts_with(copy.directory + "/" + folder))
         outcome.mended.push_back("read " + file + " as " + taken_for);
     }
-    for (const std::string& other : copy.found.other_files) {
-      if (other.starts_with(folder + stores::kSlicePrefix)) {
+    for (const std::string& other : UnreadSliceFiles(copy.found, copy.FolderOf(name))) {
+      if (IsIndexPath(other)) {
+        outcome.mended.push_back("left out " + other + ", whose data file is missing");
+      } else {
         outcome.lost.push_back(other +
                                " was skipped because a server never uses such a file name. If it "
                                "holds messages, rename it to msgs.NUMBER.dat and try again");
       }
     }
-    for (const inspect::Damage& damage : copy.found.damage) {
-      if (!damage.file.starts_with(folder) || outcome.mended.size() >= kPlacesMax) continue;
+    for (const inspect::Damage& damage : DamageUnder(copy.found, folder)) {
+      if (outcome.mended.size() >= kPlacesMax) break;
       outcome.mended.push_back((copies_.size() > 1 ? copy.directory + "/" : "") + damage.file +
                                " at byte " + std::to_string(damage.offset) + ": " + damage.why);
     }
@@ -249,12 +260,14 @@ void StanRescue::SayOfCutEnd(const std::string& name, uint64_t last, Rescued& ou
     const Channel* channel = Find(copy.found, name);
     if (channel == nullptr || channel->slices.empty()) continue;
     const stores::Slice& slice = channel->slices.back();
-    const uint64_t own = channel->messages.empty() ? 0 : channel->messages.back().place.sequence;
+    const std::vector<MessageRun>& runs = copy.runs.at(name).runs;
+    const uint64_t own = runs.empty() ? 0 : runs.back().last;
     const std::string file =
         stores::SliceName(copy.FolderOf(name), slice.number, stores::kDataSuffix);
-    const bool is_cut = std::ranges::any_of(copy.found.damage, [&](const inspect::Damage& damage) {
-      return damage.file == file && damage.kind == stores::DamageKind::kTruncated;
-    });
+    const bool is_cut =
+        std::ranges::any_of(DamageUnder(copy.found, file), [](const inspect::Damage& damage) {
+          return damage.kind == stores::DamageKind::kTruncated;
+        });
     if (!is_cut || slice.index_records > 0 || own < last) continue;
     outcome.to_check.push_back("the file is truncated after message " + std::to_string(last) +
                                ", and there is no index to show how many messages are missing");
@@ -269,11 +282,11 @@ void StanRescue::SayOfSubscriptions(const std::string& name, Rescued& outcome) c
     const std::string file = copy.FolderOf(name) + "/" + stores::kSubscriptionsFile;
     const Channel* channel = Find(copy.found, name);
     if (channel == nullptr) continue;
-    const auto damage = std::ranges::find(copy.found.damage, file, &inspect::Damage::file);
+    const auto damage = DamageUnder(copy.found, file);
     const bool is_void =  // as after a loss of power: zeros alone
         channel->subscriptions.empty() && given_.wrong().contains(copy.directory + "/" + file);
-    if (damage != copy.found.damage.end()) {
-      why = file + " is damaged (" + damage->why + ")";
+    if (!damage.empty()) {
+      why = file + " is damaged (" + damage.front().why + ")";
     } else if (is_void) {
       why = file + " is damaged (nothing in it can be read)";
     } else if (given_.Exists(copy.directory + "/" + file)) {
@@ -288,7 +301,7 @@ void StanRescue::SayOfSubscriptions(const std::string& name, Rescued& outcome) c
   }
 }
 
-Status StanRescue::WriteSubscriptions(const std::string& name, Rescued& outcome) {
+void StanRescue::PlanSubscriptions(const std::string& name, Rescued& outcome) {
   std::map<uint64_t, const Subscription*> best;
   for (const Copy& copy : copies_) {
     const Channel* channel = Find(copy.found, name);
@@ -310,67 +323,87 @@ Status StanRescue::WriteSubscriptions(const std::string& name, Rescued& outcome)
     consumer.acknowledged =
         subscription->pending.empty() ? consumer.delivered : *subscription->pending.begin() - 1;
   }
-  return out_.Put(name + "/" + stores::kSubscriptionsFile, SubscriptionsFile(all, checksum_));
+  subscription_files_.emplace_back(name + "/" + stores::kSubscriptionsFile,
+                                   SubscriptionsFile(all, checksum_));
 }
 
-Status StanRescue::WriteSlice(const std::string& name, NewSlice& slice) const {
-  OneKey one_key(Keys(), standing_, name);
-  SliceWriter writer(checksum_, slice.bytes);
-  std::map<const Copy*, RecordReader> readers;
+Status StanRescue::WriteSlice(NewSlice& slice) const {
+  OneKey one_key(Keys(), standing_, slice.channel);
+  std::deque<RecordReader> readers;
   for (const Copy& copy : copies_)
-    readers.try_emplace(&copy, given_, copy.directory + "/" + copy.FolderOf(name));
+    readers.emplace_back(given_, copy.directory + "/" + copy.FolderOf(slice.channel));
+  SliceWriter writer(checksum_, out_, slice.channel, slice.number);
+  stores::Digest32 sum = {};
+  int64_t last_ns = 0;
   Bytes record;
-  for (const Candidate& candidate : std::exchange(slice.messages, {})) {
-    const StoredMessage& message = *candidate.message;
-    ATREST_ASSIGN(const ByteView stored, readers.at(candidate.copy).Read(message));
-    record.assign(stored.begin(), stored.end());
-    ATREST_ASSIGN(const bool is_anew, one_key.Bring(message, record));
-    slice.is_sealed_anew |= is_anew;
-    writer.Add(message.place.sequence, message.timestamp_ns, record);
-    slice.sum = stores::Sha256({slice.sum, record});
+  for (const ChosenRun& part : slice.parts) {
+    ATREST_TRY(readers[part.copy].Read(
+        part, [&](const stores::Message& message, ByteView stored) -> Status {
+          record.assign(stored.begin(), stored.end());
+          ATREST_ASSIGN(const bool is_anew, one_key.Bring(part.run->opened_by, record));
+          slice.is_sealed_anew |= is_anew;
+          last_ns = message.timestamp_ns;
+          writer.Add(message.sequence, last_ns, record);
+          sum = stores::Sha256({sum, record});
+          return Status();
+        }));
   }
-  return writer.Put(out_, name, slice.number).status();
-}
-
-Status StanRescue::WriteMessages(const std::string& name,
-                                 const std::map<uint64_t, Candidate>& messages) {
-  std::vector<NewSlice>& slices = written_[name];
-  SliceCutter cutter;
-  for (const auto& [sequence, candidate] : messages) {
-    const uint64_t size = candidate.message->record_size;
-    if (cutter.Begins(sequence, size)) slices.push_back({slices.size() + 1});
-    slices.back().messages.push_back(candidate);
-    slices.back().bytes += stores::kFrameHeaderBytes + size;
-    for (const auto by : candidate.message->opened_by) ++opened_[request_.keys[by - 1].name];
+  if (!slice.parts.empty()) {
+    ATREST_ASSIGN(const auto written, writer.Finish());
+    ATREST_TRY(VerifySlice(written.data.path, sum));
   }
-  ATREST_TRY(request_.workers.ForEachFile(SizesOf(slices),
-                                          [&](size_t i) { return WriteSlice(name, slices[i]); }));
-  is_sealed_anew_ |= std::ranges::any_of(slices, &NewSlice::is_sealed_anew);
-  return Status();
+  if (slice.placeholder == 0) return Status();
+  SliceWriter end(checksum_, out_, slice.channel, slice.number + 1);
+  end.AddEmpty(slice.placeholder, last_ns, slice.channel);
+  return end.Finish().status();
 }
 
-std::vector<uint64_t> StanRescue::SizesOf(const std::vector<NewSlice>& slices) {
-  std::vector<uint64_t> sizes(slices.size());
-  std::ranges::transform(slices, sizes.begin(), &NewSlice::bytes);
-  return sizes;
+// A server reads past a gap in the sequences only between two slices, so each gap begins one.
+void StanRescue::PlanSlices(const std::string& name, const Selection& selection) {
+  uint64_t number = 0;
+  for (const ChosenRun& part : selection.chosen) {
+    if (number == 0 || slices_.back().parts.back().last + 1 != part.first ||
+        slices_.back().bytes >= kNewSliceBytes) {
+      slices_.push_back({name, ++number});
+    }
+    slices_.back().parts.push_back(part);
+    slices_.back().bytes +=
+        part.run->bytes + (part.last - part.first + 1) * stores::kIndexRecordBytes;
+  }
 }
 
-Status StanRescue::WriteChannel(const std::string& name) {
+Status StanRescue::WriteChannels() {
+  std::vector<uint64_t> sizes;
+  sizes.reserve(slices_.size() + subscription_files_.size());
+  for (const NewSlice& slice : slices_) sizes.push_back(slice.bytes);
+  for (const auto& [path, bytes] : subscription_files_) sizes.push_back(bytes.size());
+  return request_.workers.ForEachFile(sizes, [&](size_t i) {
+    if (i < slices_.size()) return WriteSlice(slices_[i]);
+    const auto& [path, bytes] = subscription_files_[i - slices_.size()];
+    return out_.Put(path, bytes);
+  });
+}
+
+void StanRescue::PlanChannel(const std::string& name) {
   Rescued& outcome = report_.streams.emplace_back();
   outcome.name = name;
-  const auto messages = MessagesOf(name, outcome);
-  ATREST_TRY(WriteMessages(name, messages));
-  const uint64_t last = messages.empty() ? 0 : messages.rbegin()->first;
-  outcome.messages = messages.size();
-  ATREST_TRY(WriteSubscriptions(name, outcome));
+  std::vector<const RunCollector*> runs;
+  for (const Copy& copy : copies_) {
+    const auto found = copy.runs.find(name);
+    runs.push_back(found == copy.runs.end() ? nullptr : &found->second);
+  }
+  const Selection selection = SelectMessages(runs);
+  ReportMessages(name, selection, outcome);
+  PlanSlices(name, selection);
+  PlanSubscriptions(name, outcome);
+  const uint64_t last = selection.kept.empty() ? 0 : selection.kept.back().last;
   uint64_t sent = 0;
   for (const stores::FoundConsumer& consumer : outcome.consumers)
     sent = std::max(sent, consumer.delivered);
   // A number that was given is not given again: who had that message would never get the new one.
   if (sent > last) {
-    SliceWriter writer(checksum_, 0);
-    writer.AddEmpty(sent, messages.empty() ? 0 : messages.at(last).message->timestamp_ns, name);
-    ATREST_TRY(writer.Put(out_, name, written_[name].size() + 1).status());
+    if (last == 0) slices_.push_back({name});
+    slices_.back().placeholder = sent;
     outcome.lost.push_back("the end of the channel, up to message " + std::to_string(sent) +
                            ". An empty message with that sequence number was added so that the "
                            "server does not reuse the lost numbers");
@@ -378,37 +411,17 @@ Status StanRescue::WriteChannel(const std::string& name) {
   outcome.is_written = true;
   SayDamage(name, outcome);
   SayOfCutEnd(name, last, outcome);
-  return Status();
 }
 
-Status StanRescue::VerifySlice(const Channel& channel, const NewSlice& slice) const {
-  RecordReader reader(files_, out_.path() + "/" + channel.name);
-  stores::Digest32 sum{};
-  auto message = std::ranges::partition_point(
-      channel.messages, [&](const StoredMessage& it) { return it.place.slice < slice.number; });
-  for (; message != channel.messages.end() && message->place.slice == slice.number; ++message) {
-    ATREST_ASSIGN(const ByteView record, reader.Read(*message));
-    sum = stores::Sha256({sum, record});
-  }
-  return sum == slice.sum ? Status() : ReadsOtherwise(channel.name);
-}
-
-Status StanRescue::Verify() const {
-  const auto found = Look(files_, out_.path());
-  ATREST_TRY(found.status());
-  if (!found.value().damage.empty()) {
-    const inspect::Damage& damage = found.value().damage.front();
-    return Status(Code::kCorrupt,
-                  "verification of the new store failed: " + damage.file + ": " + damage.why);
-  }
-  for (const auto& written : written_) {
-    const Channel* channel = Find(found.value(), written.first);
-    if (channel == nullptr) return ReadsOtherwise(written.first);
-    ATREST_TRY(request_.workers.ForEachFile(SizesOf(written.second), [&](size_t i) {
-      return VerifySlice(*channel, written.second[i]);
-    }));
-  }
-  return Status();
+Status StanRescue::VerifySlice(const std::string& file, const stores::Digest32& expected) const {
+  inspect::FileSource data(files_, out_.path() + "/" + file);
+  stores::DamageList damage;
+  stores::RecordWalk walk(data, stores::Framing::kUntyped, checksum_, damage);
+  stores::Digest32 sum = {};
+  while (const auto record = walk.Next()) sum = stores::Sha256({sum, record->payload});
+  ATREST_TRY(data.status());
+  if (sum == expected) return Status();
+  return {Code::kCorrupt, "verification of the new copy of " + file + " failed"};
 }
 
 Result<Report> StanRescue::Run() {
@@ -418,23 +431,18 @@ Result<Report> StanRescue::Run() {
   report_.opened = "message";
   std::set<std::string> channels;
   for (const std::string& directory : request_.directories) {
-    auto found = Look(given_, directory);
-    ATREST_TRY(found.status());
-    Copy& copy = copies_.emplace_back(Copy{directory, std::move(found).value(), {}});
-    ATREST_TRY(FindRenamed(copy));
-    if (standing_ == 0) standing_ = NewestKeyOf(copy.found);
-    for (const Channel& channel : copy.found.channels) channels.insert(channel.name);
+    ATREST_TRY(ReadCopy(directory));
+    for (const Channel& channel : copies_.back().found.channels) channels.insert(channel.name);
   }
-  for (const std::string& name : channels) ATREST_TRY(WriteChannel(name));
+  for (const std::string& name : channels) PlanChannel(name);
+  ATREST_TRY(WriteChannels());
   report_.keys = UsesOf(request_.keys, opened_);
   if (!report_.has_any()) return std::move(report_);
   ATREST_TRY(WriteJournals());
-  copies_.clear();  // the look at what was written takes as much memory again
-  ATREST_TRY(Verify());
   report_.next.push_back(
       "Start the server with `-store file`, and set -dir to the new directory. Keep the same "
       "key and options.");
-  if (is_sealed_anew_) {
+  if (std::ranges::any_of(slices_, &NewSlice::is_sealed_anew)) {
     report_.next.push_back("The key to use is " + request_.keys[standing_ - 1].name +
                            ", which decrypts the newest message. Messages that had other keys were "
                            "re-encrypted with it.");

@@ -3,7 +3,7 @@
 // What was written is read again and compared before it is called done.
 // Errors: a Status of the disk; kCorrupt where what was written reads otherwise. What cannot be had
 // back is in the report.
-// Memory: some 250 bytes for each message of a store, and a slice for each thread.
+// Memory: see message_runs.h; each thread also holds the index of one slice.
 // Ownership: all is borrowed. Threads: none shared.
 #pragma once
 
@@ -13,9 +13,10 @@
 #include <vector>
 
 #include "harness/stores/format.h"
-#include "harness/stores/stan/inspection.h"
+#include "harness/stores/stan/inspect.h"
 #include "harness/tools/common/out_folder.h"
 #include "harness/tools/rescue/report.h"
+#include "harness/tools/rescue/stan/message_runs.h"
 #include "harness/tools/rescue/stan/right_versions.h"
 #include "reference/env/env.h"
 
@@ -43,42 +44,39 @@ class StanRescue {
   struct Copy {
     std::string directory;
     inspect::Inspection found;
-    std::map<std::string, std::string> folders;  // of channels whose folder was renamed
+    std::map<std::string, std::string> folders;     // of channels whose folder was renamed
+    std::map<std::string, RunCollector> runs = {};  // by channel
     std::string FolderOf(const std::string& channel) const {
       const auto renamed = folders.find(channel);
       return renamed == folders.end() ? channel : renamed->second;
     }
   };
-  // A message as one copy has it.
-  struct Candidate {
-    const Copy* copy = nullptr;
-    const inspect::StoredMessage* message = nullptr;
-    int worth = 0;
-  };
   struct NewSlice {
+    std::string channel;
     uint64_t number = 0;
-    std::vector<Candidate> messages = {};  // until it is written
-    uint64_t bytes = 0;
-    stores::Digest32 sum = {};  // of its records
+    std::vector<ChosenRun> parts = {};
+    uint64_t bytes = 0;  // An upper bound.
+    // If not 0, an empty message with this sequence is written to one more slice.
+    uint64_t placeholder = 0;
     bool is_sealed_anew = false;
   };
 
-  static std::vector<uint64_t> SizesOf(const std::vector<NewSlice>& slices);
   std::vector<stores::Secret> Keys() const;
-  Result<inspect::Inspection> Look(env::FileSystem& files, const std::string& directory) const;
+  inspect::InspectOptions Options() const;
+  Status ReadCopy(const std::string& directory);
   Status FindRenamed(Copy& copy) const;
-  Status OpenAs(const Copy& copy, const std::string& name, inspect::Channel& channel) const;
   Status WriteJournals();
-  Status WriteChannel(const std::string& name);
-  std::map<uint64_t, Candidate> MessagesOf(const std::string& name, Rescued& outcome);
-  Status WriteMessages(const std::string& name, const std::map<uint64_t, Candidate>& messages);
-  Status WriteSlice(const std::string& name, NewSlice& slice) const;
+  void PlanChannel(const std::string& name);
+  void PlanSlices(const std::string& name, const Selection& selection);
+  inspect::NumberRuns IndexedSequences(const std::string& name) const;
+  void ReportMessages(const std::string& name, const Selection& selection, Rescued& outcome);
+  Status WriteChannels();
+  Status WriteSlice(NewSlice& slice) const;
   void SayDamage(const std::string& name, Rescued& outcome) const;
   void SayOfCutEnd(const std::string& name, uint64_t last, Rescued& outcome) const;
   void SayOfSubscriptions(const std::string& name, Rescued& outcome) const;
-  Status WriteSubscriptions(const std::string& name, Rescued& outcome);
-  Status Verify() const;
-  Status VerifySlice(const inspect::Channel& channel, const NewSlice& slice) const;
+  void PlanSubscriptions(const std::string& name, Rescued& outcome);
+  Status VerifySlice(const std::string& file, const stores::Digest32& expected) const;
 
   const StanRequest& request_;
   env::FileSystem& files_;
@@ -86,10 +84,10 @@ class StanRescue {
   OutFolder& out_;
   const stores::Checksum checksum_;
   std::vector<Copy> copies_;
-  std::map<std::string, std::vector<NewSlice>> written_;  // by channel
-  std::map<std::string, uint64_t> opened_;                // messages, by the name of the key
+  std::vector<NewSlice> slices_;
+  std::vector<std::pair<std::string, Bytes>> subscription_files_;  // Paths and contents.
+  std::map<std::string, uint64_t> opened_;  // messages, by the name of the key
   stores::KeyNumber standing_ = 0;
-  bool is_sealed_anew_ = false;
   Report report_;
 };
 

@@ -1,10 +1,9 @@
 #include "harness/tools/reseal/raftlog/reseal.h"
 
 #include <algorithm>
-#include <limits>
 #include <utility>
 
-#include "harness/stores/raftlog/bolt_file.h"
+#include "harness/stores/raftlog/log_file.h"
 #include "harness/stores/raftlog/raft_records.h"
 #include "harness/tools/reseal/envelopes.h"
 #include "reference/base/assign.h"
@@ -15,7 +14,9 @@ namespace atrest::reseal {
 namespace {
 
 constexpr char kEntriesBucket[] = "logs";
-constexpr size_t kPairsAtOnce = 1'000;  // in one transaction
+constexpr size_t kTransactionBytes = 4 << 20;
+// The database caches the pages that it has written, however large, until it is closed.
+constexpr size_t kTransactionsPerOpen = 8;
 
 // "" for a whole file.
 std::string DamageIn(const stores::BoltFile& bolt) {
@@ -33,39 +34,46 @@ class RaftLogReseal {
         envelopes_(work, stores::Derivation::kPlain, file.path) {}
 
   Status Write() {
-    ATREST_ASSIGN(const Bytes bytes, work_.request.store.tree.Read(file_, 0));
-    stores::BoltFile bolt;
-    stores::ReadBoltFile(bytes, bolt);
-    if (const std::string why = DamageIn(bolt); !why.empty()) return Broken(why);
+    ATREST_ASSIGN(
+        const auto log,
+        stores::RaftLogFile::Open(work_.env.files, work_.request.store.place + "/" + file_.path));
+    if (const std::string why = DamageIn(log->outline()); !why.empty()) return Broken(why);
     ATREST_TRY(work_.out.Put(file_.path, {}));
-    raftlog::BoltOptions options;
-    options.sync = true;
-    ATREST_ASSIGN(const auto database, raftlog::BoltDb::Open(work_.env.files, written_, options));
-    for (const auto& [name, pairs] : bolt.buckets) ATREST_TRY(WriteBucket(*database, name, pairs));
-    work_.summary.log_entries[file_.path] = bolt.buckets[kEntriesBucket].size();
-    return {};
+    work_.summary.log_entries[file_.path] = 0;
+    for (const auto& [name, pairs] : log->outline().buckets) ATREST_TRY(WriteBucket(*log, name));
+    database_.reset();
+    ATREST_ASSIGN(const auto written, work_.env.files.Open(written_, env::FileSystem::Mode::kRead));
+    ATREST_TRY(written->Sync());
+    return log->status();
   }
 
   Status Verify() {
-    ATREST_ASSIGN(const Bytes bytes,
-                  env::ReadWhole(work_.env.files, written_, std::numeric_limits<int64_t>::max()));
-    stores::BoltFile bolt;
-    stores::ReadBoltFile(bytes, bolt);
+    ATREST_ASSIGN(const auto log, stores::RaftLogFile::Open(work_.env.files, written_));
     Digest digest;
-    for (const auto& [name, pairs] : bolt.buckets) {
-      for (const stores::BoltPair& pair : pairs) {
-        if (const auto command = CommandIn(name, pair)) {
-          ATREST_ASSIGN(const Bytes plain, envelopes_.OpenWritten(command->data));
-          digest.Add(HeadOf(pair, *command), plain);
-        } else {
-          digest.Add(pair.key, pair.value);
-        }
+    for (const auto& [name, inline_pairs] : log->outline().buckets) {
+      const size_t parts = log->PartCount(name);
+      for (size_t part = 0; part < parts; ++part) {
+        work_.request.store.workers.on_progress(part, parts, 0);
+        for (const stores::BoltPair& pair : log->ReadPart(name, part))
+          ATREST_TRY(AddWritten(name, pair, digest));
       }
+      work_.request.store.workers.on_progress(parts, parts, 0);
     }
-    return DamageIn(bolt).empty() && digest == digest_ ? Status() : NotAsWritten(file_.path);
+    const bool is_equal = DamageIn(log->outline()).empty() && digest == digest_;
+    return is_equal ? Status() : NotAsWritten(file_.path);
   }
 
  private:
+  Status AddWritten(const std::string& bucket, const stores::BoltPair& pair, Digest& digest) {
+    if (const auto command = CommandIn(bucket, pair)) {
+      ATREST_ASSIGN(const Bytes plain, envelopes_.OpenWritten(command->data));
+      digest.Add(HeadOf(pair, *command), plain);
+    } else {
+      digest.Add(pair.key, pair.value);
+    }
+    return {};
+  }
+
   // Only commands are sealed.
   static std::optional<stores::RaftEntry> CommandIn(const std::string& bucket,
                                                     const stores::BoltPair& pair) {
@@ -85,19 +93,35 @@ class RaftLogReseal {
                                 "with an empty store and log"};
   }
 
-  Status WriteBucket(raftlog::BoltDb& database, const std::string& name,
-                     const std::vector<stores::BoltPair>& pairs) {
-    size_t at = 0;
+  // The copy is synced once, when it is complete.
+  Result<raftlog::BoltTransaction> Begin() {
+    if (transactions_++ % kTransactionsPerOpen == 0) {
+      database_.reset();
+      raftlog::BoltOptions options;
+      options.sync = false;
+      ATREST_ASSIGN(database_, raftlog::BoltDb::Open(work_.env.files, written_, options));
+    }
+    return database_->Begin();
+  }
+
+  Status WriteBucket(stores::RaftLogFile& log, const std::string& name) {
+    const size_t parts = log.PartCount(name);
+    size_t part = 0;
     do {
-      ATREST_ASSIGN(auto transaction, database.Begin());
+      work_.request.store.workers.on_progress(part, parts, 0);
+      ATREST_ASSIGN(auto transaction, Begin());
       ATREST_TRY(transaction.CreateBucketIfNotExists(name));
-      for (const size_t end = std::min(pairs.size(), at + kPairsAtOnce); at < end; ++at) {
-        if (pairs[at].key.size() > raftlog::kKeySizeMax) return Broken("a key is too long");
-        ATREST_ASSIGN(Bytes value, NewValue(name, pairs[at]));
-        ATREST_TRY(transaction.Put(name, AsText(pairs[at].key), std::move(value)));
+      for (size_t bytes = 0; part < parts && bytes < kTransactionBytes; ++part) {
+        for (const stores::BoltPair& pair : log.ReadPart(name, part)) {
+          if (pair.key.size() > raftlog::kKeySizeMax) return Broken("a key is too long");
+          ATREST_ASSIGN(Bytes value, NewValue(name, pair));
+          bytes += value.size();
+          ATREST_TRY(transaction.Put(name, AsText(pair.key), std::move(value)));
+          if (name == kEntriesBucket) ++work_.summary.log_entries[file_.path];
+        }
       }
       ATREST_TRY(transaction.Commit());
-    } while (at < pairs.size());
+    } while (part < parts);
     return {};
   }
 
@@ -128,6 +152,8 @@ class RaftLogReseal {
   Envelopes envelopes_;
   Digest digest_;
   uint64_t last_index_ = 0;
+  std::unique_ptr<raftlog::BoltDb> database_;
+  size_t transactions_ = 0;
 };
 
 }  // namespace

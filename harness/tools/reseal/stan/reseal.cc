@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/stores/stan/contents.h"
+#include "harness/stores/stan/thread_budget.h"
 #include "harness/stores/tree_source.h"
 #include "harness/tools/reseal/raftlog/reseal.h"
 #include "harness/tools/reseal/stan/slice_reseal.h"
@@ -47,7 +48,10 @@ class StanReseal {
     }
     for (const auto& [folder, slices] : ChannelsIn(store_.files))
       ATREST_TRY(TakeChannel(folder, slices));
-    ATREST_TRY(store_.workers.ForEachFile(sizes_, [this](size_t i) { return slices_[i].Write(); }));
+    uint64_t memory = 0;
+    for (const SliceReseal& slice : slices_) memory = std::max(memory, slice.memory());
+    const stores::Workers workers = stores::WithinMemory(store_.workers, memory);
+    ATREST_TRY(workers.ForEachFile(sizes_, [this](size_t i) { return slices_[i].Write(); }));
     for (const SliceReseal& slice : slices_) slice.AddTo(work_.summary);
     SayNext();
     return {};

@@ -106,7 +106,7 @@ Status SliceReseal::Write() {
 
 Status SliceReseal::WritePart(stores::TreeSource& data, Places places, uint64_t number,
                               Envelopes& envelopes) {
-  rescue::SliceWriter writer(checksum_, BytesAt(places) + places.size() * kBesideData);
+  rescue::SliceWriter writer(checksum_, work_.out, folder_, number);
   Digest digest;
   for (const ServedMessage& place : places) {
     const auto message = stores::ReadServed(data, place, checksum_);
@@ -119,7 +119,7 @@ Status SliceReseal::WritePart(stores::TreeSource& data, Places places, uint64_t 
     writer.Add(place.sequence, message.value().timestamp_ns,
                WithData(record, envelopes.Seal(place.sequence, plain)));
   }
-  ATREST_ASSIGN(const auto files, writer.Put(work_.out, folder_, number));
+  ATREST_ASSIGN(const auto files, writer.Finish());
   const Result<Digest> read = ReadBack({&files.data, &files.index}, envelopes);
   return read.ok() && read.value() == digest ? Status() : NotAsWritten(folder_);
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/stores/stan/served_messages.h"
+#include "harness/stores/stan/store_files.h"
 #include "harness/stores/tree_source.h"
 #include "harness/tools/reseal/envelopes.h"
 #include "harness/tools/reseal/reseal.h"
@@ -35,6 +36,10 @@ class SliceReseal {
   Status Follow(ChannelEnd& end);
   Status Write();
   void AddTo(Summary& summary) const;
+  // The bytes that Write needs for the places of the old and the new slice, and for one index.
+  uint64_t memory() const {
+    return messages_ * (2 * sizeof(stores::ServedMessage) + sizeof(stores::IndexEntry));
+  }
 
  private:
   using Places = std::span<const stores::ServedMessage>;

@@ -1,20 +1,23 @@
-// What somebody needs to know whose store does not open: what is in the folder, what is wrong with
-// it, which key opens how much, what a server does with it and how it would go on. Puts together
-// what the inspector reads (harness/tools/inspect), what a server would do
-// (harness/tools/common/dry_run) and what a key file may mean (harness/stores/keys);
-// diagnosis_text.h words it.
+// The analysis of a NATS Streaming store: what is in the directory, what is wrong with it, which
+// key decrypts how much, what a server or a cluster node does with it, and how it could go on. The
+// facts come from the inspector (harness/stores/stan), a dry run (harness/tools/common/dry_run) and
+// the Raft log (harness/stores/raftlog). Diagnosis::analysis has the findings that follow from
+// them.
 // Errors: a folder that cannot be read is a Status. Nothing in a Diagnosis prints a key.
 // Threads: none shared.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/stores/keys/key_check.h"
 #include "harness/stores/keys/store_summary.h"
+#include "harness/tools/analysis/analysis.h"
+#include "harness/tools/analysis/stan/node_findings.h"
+#include "harness/tools/analysis/stan/remedies.h"
 #include "harness/tools/common/dry_run/forecast.h"
-#include "harness/tools/inspect/diagnosis/remedies.h"
 
 namespace atrest::diagnosis {
 
@@ -22,11 +25,16 @@ struct Request {
   std::string directory;
   std::vector<keys::GivenKey> keys;
   inspect::InspectOptions options;
-  bool keep_messages = false;  // in Diagnosis::summary
   // How the server is started. Without arguments it is taken to be started with the store's own
   // cluster id and, where a key is given, with that and -encrypt.
   forecast::Settings server;
   int64_t now_ns = 0;
+  // The Raft directory of the store's node, followed by those of other nodes. If there is none, the
+  // server's options may name it.
+  std::vector<std::string> raft_logs = {};
+  // The caller knows neither the server's limits nor, unless it is given above, the node's Raft
+  // directory. Neither is then a reason for a finding, and no remedy is sought.
+  bool is_store_alone = false;
 };
 
 struct Diagnosis {
@@ -39,6 +47,12 @@ struct Diagnosis {
   bool has_key_in_arguments = false;   // it is that one, exactly as it stands there
   forecast::Forecast forecast;
   std::optional<Remedy> remedy;
+  // Set if the first start left doubt about the second.
+  std::optional<forecast::Forecast> second_start;
+  std::map<std::string, uint64_t> beyond_limits;  // The messages that limits remove, by channel.
+  bool is_cluster_node = false;                   // The server was taken to run as one.
+  analysis::Commands commands;
+  analysis::Analysis analysis;
 
   // Whether keys were given and open nothing of what is sealed.
   bool no_key_fits() const;
@@ -47,11 +61,16 @@ struct Diagnosis {
   bool may_be_in_clear() const;
   // Messages that are in the files, or that the server misses there.
   uint64_t stored() const;
-  // Whether the server gives every message that is stored, opened.
+  uint64_t removed_by_limits() const;
+  // Whether the server gives every message that is stored and within its limits, opened.
   bool gives_all() const;
   bool is_damaged() const { return !summary.found.damage.empty() || summary.has_missing_files(); }
 };
 
 Result<Diagnosis> Diagnose(env::FileSystem& files, const Request& request);
+
+// Only the findings about the files (analysis::IsAboutFiles), for a verb that reads the messages
+// itself. It predicts no server and decrypts no message, so it is much quicker.
+Result<analysis::Findings> AnalyzeFiles(env::FileSystem& files, const Request& request);
 
 }  // namespace atrest::diagnosis

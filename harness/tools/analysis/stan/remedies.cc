@@ -1,4 +1,4 @@
-#include "harness/tools/inspect/diagnosis/remedies.h"
+#include "harness/tools/analysis/stan/remedies.h"
 
 #include <algorithm>
 

@@ -1,0 +1,70 @@
+// Describes the messages of a channel as runs of neighbouring records, and chooses the best record
+// for each sequence among several copies. An undamaged megabyte is one run, so memory grows with
+// the damage rather than with the number of messages.
+// Threads: none shared.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/stores/stan/inspection.h"
+
+namespace atrest::rescue {
+
+enum class RecordState {
+  kDamaged,
+  kLocked,  // Intact, but none of the keys decrypts it.
+  kIntact,
+};
+
+// Records that lie next to each other in one slice, have consecutive sequences, and are alike.
+struct MessageRun {
+  uint64_t first = 0;
+  uint64_t last = 0;
+  uint64_t slice = 0;
+  uint64_t offset = 0;
+  uint64_t bytes = 0;  // Including the records' headers.
+  RecordState state = RecordState::kDamaged;
+  std::vector<stores::KeyNumber> opened_by = {};
+};
+
+// Collects the runs of messages that arrive in the order of their files.
+struct RunCollector {
+  std::string channel;
+  std::vector<MessageRun> runs = {};
+  std::string first_subject = {};
+  bool has_one_subject = true;
+  // The key of the newest decrypted message, or 0. A message with a valid checksum ranks higher,
+  // because the damage may be in the timestamp.
+  stores::KeyNumber newest_key = 0;
+  std::pair<bool, int64_t> newest_rank = {};
+
+  void Add(const stores::StoredMessage& message);
+  // LATER holds the next slice of the same channel.
+  void Append(RunCollector later);
+};
+
+// The sequences FIRST to LAST of a run.
+struct ChosenRun {
+  size_t copy = 0;
+  const MessageRun* run = nullptr;
+  uint64_t first = 0;
+  uint64_t last = 0;
+};
+
+struct Selection {
+  std::vector<ChosenRun> chosen;  // In the order of their sequences, which do not overlap.
+  // The next three are as UnionOf returns them.
+  inspect::NumberRuns kept;
+  inspect::NumberRuns seen;  // The sequences of all records, including the damaged ones.
+  // Intact, but left out: the keys decrypt other messages, so a server would stop at these.
+  inspect::NumberRuns left_locked;
+};
+
+// COPIES has null for a copy that lacks the channel. The result points into it. Among equally good
+// records the first copy wins, and within one copy the last record, as it does for a server.
+Selection SelectMessages(const std::vector<const RunCollector*>& copies);
+
+}  // namespace atrest::rescue

@@ -1,0 +1,56 @@
+#include "harness/tools/rescue/stan/message_runs.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/stores/stan/frames.h"
+
+namespace atrest::rescue {
+namespace {
+
+constexpr uint32_t kTestRecordBytes = 100;
+
+// A copy with the messages FIRST to LAST, of which DAMAGED has a wrong checksum.
+RunCollector CollectedRange(uint64_t first, uint64_t last, uint64_t damaged = 0) {
+  RunCollector collector{"c"};
+  stores::StoredMessage message;
+  message.subject = "c";
+  message.record_size = kTestRecordBytes;
+  for (uint64_t sequence = first; sequence <= last; ++sequence) {
+    message.place = {1, sequence * (kTestRecordBytes + stores::kFrameHeaderBytes), sequence};
+    message.crc_ok = sequence != damaged;
+    collector.Add(message);
+  }
+  return collector;
+}
+
+std::string ChoicesOf(const Selection& selection) {
+  std::string text;
+  for (const ChosenRun& part : selection.chosen) {
+    text += std::to_string(part.first) + "-" + std::to_string(part.last) + "@" +
+            std::to_string(part.copy) + " ";
+  }
+  return text;
+}
+
+TEST(MessageRuns, AnUndamagedMegabyteIsOneRun) {
+  EXPECT_EQ(CollectedRange(1, 25'000).runs.size(), 3U);
+}
+
+TEST(MessageRuns, LaterCopiesFillOnlyWhatTheFirstLacks) {
+  const RunCollector first = CollectedRange(3, 8, 5);
+  const RunCollector second = CollectedRange(1, 10, 9);
+  const Selection selection = SelectMessages({&first, nullptr, &second});
+  EXPECT_EQ(ChoicesOf(selection), "1-2@2 3-4@0 5-5@2 6-8@0 10-10@2 ");
+  const inspect::NumberRuns lost = inspect::DifferenceOf(selection.seen, selection.kept);
+  ASSERT_EQ(inspect::CountOf(lost), 1U);
+  EXPECT_EQ(lost[0].first, 9U);
+}
+
+TEST(MessageRuns, TheLastRecordOfASequenceWins) {
+  RunCollector copy = CollectedRange(1, 5);
+  copy.Append(CollectedRange(4, 6));
+  EXPECT_EQ(ChoicesOf(SelectMessages({&copy})), "1-3@0 4-6@0 ");
+}
+
+}  // namespace
+}  // namespace atrest::rescue
