@@ -44,6 +44,34 @@ BlockIndex ReadBlock(Cursor& from, uint8_t version, int64_t base_time) {
   return block;
 }
 
+void ReadIndexHead(Cursor& from, StreamIndex& index) {
+  const uint64_t magic = from.Le(1);
+  index.version = static_cast<uint8_t>(from.Le(1));
+  if (magic != kIndexMagic || index.version == 0 || index.version > kIndexVersionMax) from.Fail();
+  index.messages = from.Uvarint();
+  index.bytes = from.Uvarint();
+  index.first.sequence = from.Uvarint();
+  index.first.timestamp_ns = from.Varint();
+  index.last.sequence = from.Uvarint();
+  index.last.timestamp_ns = from.Varint();
+  index.subject_count = from.Uvarint();
+}
+
+void ReadSubject(Cursor& from, StreamIndex& index) {
+  SubjectIndex subject;
+  const std::string_view name = AsText(from.Take(from.Uvarint()));
+  subject.messages = from.Uvarint();
+  subject.first_block = from.Uvarint();
+  const bool has_last = index.version >= 4 || subject.messages > 1;
+  subject.last_block = has_last ? from.Uvarint() : subject.first_block;
+  index.most_per_subject = std::max(index.most_per_subject, subject.messages);
+  index.subject_messages += subject.messages;
+  index.has_invalid_subject = index.has_invalid_subject || !IsValidInIndex(name);
+  if (index.subjects.size() == kSubjectsMax) return;
+  subject.subject = name;
+  index.subjects.push_back(std::move(subject));
+}
+
 }  // namespace
 
 bool BlockIndex::IsRemoved(uint64_t sequence) const {
@@ -55,35 +83,33 @@ const BlockIndex* StreamIndex::Find(uint64_t block) const {
   return found == blocks.end() || found->number != block ? nullptr : &*found;
 }
 
-std::optional<StreamIndex> ReadStreamIndex(ByteView file) {
-  Cursor from(file);
-  StreamIndex index;
-  const uint64_t magic = from.Le(1);
-  index.version = static_cast<uint8_t>(from.Le(1));
-  if (magic != kIndexMagic || index.version == 0 || index.version > kIndexVersionMax) {
-    return std::nullopt;
+void StreamIndexReader::ReadSubjects(size_t margin) {
+  if (has_failed_ || unread_.size() < margin) return;
+  Cursor from(unread_);
+  if (!std::exchange(has_head_, true)) {
+    is_later_version_ =
+        unread_.size() >= 2 && unread_[0] == kIndexMagic && unread_[1] > kIndexVersionMax;
+    ReadIndexHead(from, index_);
+    subjects_left_ = index_.subject_count;
   }
-  index.messages = from.Uvarint();
-  index.bytes = from.Uvarint();
-  index.first.sequence = from.Uvarint();
-  index.first.timestamp_ns = from.Varint();
-  index.last.sequence = from.Uvarint();
-  index.last.timestamp_ns = from.Varint();
-  index.subject_count = from.Uvarint();
-  for (uint64_t i = 0; i < index.subject_count && !from.failed(); ++i) {
-    SubjectIndex subject;
-    const std::string_view name = AsText(from.Take(from.Uvarint()));
-    subject.messages = from.Uvarint();
-    subject.first_block = from.Uvarint();
-    const bool has_last = index.version >= 4 || subject.messages > 1;
-    subject.last_block = has_last ? from.Uvarint() : subject.first_block;
-    index.most_per_subject = std::max(index.most_per_subject, subject.messages);
-    index.subject_messages += subject.messages;
-    index.has_invalid_subject = index.has_invalid_subject || !IsValidInIndex(name);
-    if (index.subjects.size() == kSubjectsMax) continue;
-    subject.subject = name;
-    index.subjects.push_back(std::move(subject));
-  }
+  for (; subjects_left_ > 0 && !from.failed() && from.left() >= margin; --subjects_left_)
+    ReadSubject(from, index_);
+  has_failed_ = from.failed();
+  unread_.erase(unread_.begin(), unread_.begin() + static_cast<std::ptrdiff_t>(from.at()));
+}
+
+bool StreamIndexReader::Add(ByteView piece) {
+  constexpr size_t kSubjectEntryMax = 1 << 17;  // A record has 16 bits for the size of its subject.
+  if (!has_failed_) Append(unread_, piece);
+  ReadSubjects(kSubjectEntryMax);
+  return !has_failed_;
+}
+
+std::optional<StreamIndex> StreamIndexReader::Finish() {
+  ReadSubjects(0);
+  if (has_failed_) return std::nullopt;
+  Cursor from(unread_);
+  StreamIndex index = std::move(index_);
   const uint64_t blocks = from.Uvarint();
   for (uint64_t i = 0; i < blocks && !from.failed(); ++i) {
     index.blocks.push_back(ReadBlock(from, index.version, index.first.timestamp_ns));
@@ -96,8 +122,10 @@ std::optional<StreamIndex> ReadStreamIndex(ByteView file) {
   return index;
 }
 
-bool IsLaterStreamIndex(ByteView file) {
-  return file.size() >= 2 && file[0] == kIndexMagic && file[1] > kIndexVersionMax;
+std::optional<StreamIndex> ReadStreamIndex(ByteView file) {
+  StreamIndexReader reader;
+  reader.Add(file);
+  return reader.Finish();
 }
 
 std::optional<BlockIndex> ReadBlockIndex(uint64_t number, ByteView file) {

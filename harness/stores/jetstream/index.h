@@ -54,7 +54,7 @@ struct StreamIndex {
   uint64_t subject_count = 0;
   std::vector<SubjectIndex> subjects;  // the first kSubjectsMax
   uint64_t most_per_subject = 0;
-  uint64_t subject_messages = 0;  // The sum over all subjects, which should equal `messages`.
+  uint64_t subject_messages = 0;     // The sum over all subjects, which should equal `messages`.
   bool has_invalid_subject = false;  // A server stores such subjects, but rejects their index.
   std::vector<BlockIndex> blocks;    // by number
   uint64_t last_block = 0;
@@ -65,8 +65,28 @@ struct StreamIndex {
 
 // FILE in clear, without the hash behind it.
 std::optional<StreamIndex> ReadStreamIndex(ByteView file);
-// Whether FILE begins like an index.db of a version that ReadStreamIndex does not know.
-bool IsLaterStreamIndex(ByteView file);
+
+// Does the same piece by piece, since an index of millions of subjects has hundreds of megabytes.
+class StreamIndexReader {
+ public:
+  // Returns false if the file cannot be an index, whatever follows.
+  bool Add(ByteView piece);
+  std::optional<StreamIndex> Finish();
+  // Whether the file begins like an index of a version that atrest does not know.
+  bool is_later_version() const { return is_later_version_; }
+
+ private:
+  // Reads the subjects in `unread_`, but stops when fewer than MARGIN bytes are left.
+  void ReadSubjects(size_t margin);
+
+  StreamIndex index_;
+  Bytes unread_;
+  uint64_t subjects_left_ = 0;
+  bool has_head_ = false;
+  bool has_failed_ = false;
+  bool is_later_version_ = false;
+};
+
 // FILE in clear.
 std::optional<BlockIndex> ReadBlockIndex(uint64_t number, ByteView file);
 

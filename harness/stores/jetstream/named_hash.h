@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "harness/stores/sealing.h"
+#include "harness/stores/source.h"
 
 namespace atrest::stores::jetstream {
 
@@ -14,6 +15,8 @@ class NamedHash {
  public:
   explicit NamedHash(std::string_view name) : key_(Sha256({AsBytes(name)})) {}
   uint64_t operator()(ByteView bytes) const;
+  // Of the first SIZE bytes of FILE, which are read piece by piece.
+  uint64_t operator()(Source& file, uint64_t size) const;
 
  private:
   Digest32 key_;

@@ -67,32 +67,42 @@ Bytes RestOf(ByteView nonce, size_t zeros) {
   return rest;
 }
 
-// PLAIN has room for SEALED without its tag, and may be the same memory.
-bool UnsealTo(Cipher cipher, const Secret& key, ByteView nonce, ByteView sealed, uint8_t* plain) {
-  if (sealed.size() < kTagSize || sealed.size() > INT32_MAX) return false;
+Context BeginUnsealing(Cipher cipher, const Secret& key, ByteView nonce) {
   const bool is_aes = cipher == Cipher::kAes;
   const Secret used = is_aes ? key : SubKey(key.view(), nonce);
   const Bytes iv = is_aes ? Bytes(nonce.begin(), nonce.end()) : RestOf(nonce, 4);
-  const Context context(EVP_CIPHER_CTX_new());
+  Context context(EVP_CIPHER_CTX_new());
   Require(EVP_DecryptInit_ex(context.get(), is_aes ? EVP_aes_256_gcm() : EVP_chacha20_poly1305(),
                              nullptr, nullptr, nullptr));
   Require(EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_AEAD_SET_IVLEN, static_cast<int>(iv.size()),
                               nullptr));
   Require(EVP_DecryptInit_ex(context.get(), nullptr, nullptr, used.view().data(), iv.data()));
+  return context;
+}
+
+Bytes UnsealPiece(const Context& context, ByteView sealed) {
+  Bytes plain(sealed.size());
   int written = 0;
-  if (sealed.size() > kTagSize) {
-    Require(EVP_DecryptUpdate(context.get(), plain, &written, sealed.data(),
-                              static_cast<int>(sealed.size() - kTagSize)));
+  if (!plain.empty()) {
+    Require(EVP_DecryptUpdate(context.get(), plain.data(), &written, sealed.data(),
+                              static_cast<int>(plain.size())));
   }
-  Bytes tag(sealed.end() - kTagSize, sealed.end());
+  return plain;
+}
+
+bool HasTag(const Context& context, ByteView expected) {
+  Bytes tag(expected.begin(), expected.end());
   Require(EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_AEAD_SET_TAG, kTagSize, tag.data()));
   uint8_t rest[kTagSize];
+  int written = 0;
   return EVP_DecryptFinal_ex(context.get(), rest, &written) == 1;
 }
 
 std::optional<Bytes> Unseal(Cipher cipher, const Secret& key, ByteView nonce, ByteView sealed) {
-  Bytes plain(sealed.size() - std::min(sealed.size(), kTagSize));
-  if (!UnsealTo(cipher, key, nonce, sealed, plain.data())) return std::nullopt;
+  if (sealed.size() < kTagSize || sealed.size() > INT32_MAX) return std::nullopt;
+  const Context context = BeginUnsealing(cipher, key, nonce);
+  Bytes plain = UnsealPiece(context, sealed.first(sealed.size() - kTagSize));
+  if (!HasTag(context, sealed.last(kTagSize))) return std::nullopt;
   return plain;
 }
 
@@ -137,16 +147,16 @@ std::optional<Bytes> OpenWithNonce(const Seed& seed, ByteView file) {
   return Unseal(seed.cipher, seed.key, file.first(nonce), file.subspan(nonce));
 }
 
-bool OpenInPlace(const Seed& seed, Bytes& file) {
+bool OpenInPieces(const Seed& seed, Source& file, uint64_t size,
+                  const std::function<void(ByteView)>& take) {
+  constexpr uint64_t kPieceBytes = 1 << 20;
   const size_t nonce = NonceSize(seed.cipher);
-  const ByteView whole = file;
-  if (file.size() < nonce || !UnsealTo(seed.cipher, seed.key, whole.first(nonce),
-                                       whole.subspan(nonce), file.data() + nonce)) {
-    return false;
-  }
-  file.resize(file.size() - kTagSize);
-  file.erase(file.begin(), file.begin() + static_cast<std::ptrdiff_t>(nonce));
-  return true;
+  if (size < nonce + kTagSize) return false;
+  const Context context = BeginUnsealing(seed.cipher, seed.key, file.At(0, nonce));
+  const uint64_t end = size - kTagSize;
+  for (uint64_t at = nonce; at < end; at += kPieceBytes)
+    take(UnsealPiece(context, file.At(at, static_cast<size_t>(std::min(kPieceBytes, end - at)))));
+  return HasTag(context, file.At(end, kTagSize));
 }
 
 std::optional<Bytes> OpenWithout(const Seed& seed, ByteView sealed) {

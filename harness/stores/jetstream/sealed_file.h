@@ -6,11 +6,13 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "harness/stores/sealing.h"
+#include "harness/stores/source.h"
 
 namespace atrest::stores::jetstream {
 
@@ -30,8 +32,10 @@ std::optional<Seed> OpenKeyFile(ByteView file, const Secret& key);
 
 // A whole file that begins with its nonce.
 std::optional<Bytes> OpenWithNonce(const Seed& seed, ByteView file);
-// The same without a second copy, for a large file. FILE is garbage if it does not open.
-bool OpenInPlace(const Seed& seed, Bytes& file);
+// The same for the first SIZE bytes of a large FILE. TAKE gets the plaintext piece by piece, which
+// is garbage unless the result is true.
+bool OpenInPieces(const Seed& seed, Source& file, uint64_t size,
+                  const std::function<void(ByteView)>& take);
 // One that is sealed with the nonce of the key file.
 std::optional<Bytes> OpenWithout(const Seed& seed, ByteView sealed);
 

@@ -23,6 +23,13 @@ bool IsObject(ByteView bytes) {
   return parsed.ok() && parsed.value().is_object();
 }
 
+void AddPlaintext(Source& file, uint64_t size, StreamIndexReader& reader) {
+  constexpr uint64_t kPieceBytes = 1 << 20;
+  for (uint64_t at = 0; at < size; at += kPieceBytes) {
+    if (!reader.Add(file.At(at, static_cast<size_t>(std::min(kPieceBytes, size - at))))) return;
+  }
+}
+
 class FilesReader {
  public:
   FilesReader(Tree& tree, const StreamFolder& folder, Keyring& keys)
@@ -191,26 +198,35 @@ class FilesReader {
 
   void ReadStreamsIndex() {
     const std::string path = "msgs/index.db";
-    found_.has_index_file = folder_.Find(path) != nullptr;
-    auto bytes = Whole(path, kIndexMax);
-    if (!bytes) return;
-    if (bytes->size() < kIndexHashBytes) return Complain(path, "it is too short for an index");
-    const uint64_t hash = LoadLe64(bytes->data() + bytes->size() - kIndexHashBytes);
-    bytes->resize(bytes->size() - kIndexHashBytes);
-    const bool is_right = NamedHash(folder_.stream)(*bytes) == hash;
+    const TreeEntry* entry = folder_.Find(path);
+    found_.has_index_file = entry != nullptr;
+    if (entry == nullptr) return;
+    if (entry->size > kIndexMax)
+      return Complain(path, "the file is too large to have been written by a server");
+    if (entry->size < kIndexHashBytes) return Complain(path, "it is too short for an index");
+    TreeSource file(tree_, *entry);
+    const uint64_t size = entry->size - kIndexHashBytes;
+    const uint64_t hash = NamedHash(folder_.stream)(file, size);
+    const bool is_right = hash == LoadLe64(file.At(size, kIndexHashBytes).data());
+    if (!file.status().ok())
+      return Complain(path, "the file cannot be read: " + file.status().message());
     if (!is_right) Complain(path, "its checksum is wrong");
     const std::optional<KeyFile>& key = found_.meta.key;
-    found_.index = ReadStreamIndex(*bytes);
+    StreamIndexReader reader;
+    AddPlaintext(file, size, reader);
+    found_.index = reader.Finish();
     found_.is_index_clear = found_.index && key;
     bool is_plaintext = !key && (!found_.meta.json.empty() || found_.block_keys.empty());
     if (!found_.index && key) {
       if (!key->opened) return;
-      is_plaintext = OpenInPlace(key->opened->seed, *bytes);
-      if (is_plaintext) found_.index = ReadStreamIndex(*bytes);
+      reader = StreamIndexReader();
+      is_plaintext =
+          OpenInPieces(key->opened->seed, file, size, [&](ByteView piece) { reader.Add(piece); });
+      if (is_plaintext) found_.index = reader.Finish();
     }
     found_.is_index_intact = found_.index && is_right;
     if (found_.index || !is_right) return;
-    if (is_plaintext && IsLaterStreamIndex(*bytes))
+    if (is_plaintext && reader.is_later_version())
       found_.unknown_versions.insert(folder_.PathOf(path));
     Complain(path, is_plaintext ? "it is not in an index format that atrest knows"
                                 : "it is not encrypted with the key in meta.key");

@@ -1,6 +1,6 @@
 // All that the files of one stream or Raft group say but its messages, opened with the given keys:
 // configuration, key files, indexes, consumers. What cannot be read is left out, and said.
-// Memory: the index, while it is read. Of subjects and side files, only the first entries are kept.
+// Memory: what the files say, but only the first subjects and entries of side files.
 // Errors: an Unread for each file. Threads: pure functions.
 #pragma once
 
@@ -51,7 +51,7 @@ struct StreamFiles {
   bool has_index_file = false;
   std::optional<StreamIndex> index;
   bool is_index_intact = false;  // It was read, and its checksum is right.
-  bool is_index_clear = false;  // although the stream is encrypted
+  bool is_index_clear = false;   // although the stream is encrypted
   std::map<uint64_t, BlockIndex> block_indexes;
   std::map<std::string, std::vector<SideEntry>> side_files;  // by path
   std::vector<ConsumerFiles> consumers;

@@ -104,6 +104,30 @@ TEST(StreamScanTest, UnusualButValidFiles) {
   EXPECT_EQ(stream.read.damage.size(), 1U);
 }
 
+TEST(StreamScanTest, ALargeEncryptedIndexIsReadInPieces) {
+  constexpr uint64_t kSubjects = 12'000;
+  Bytes index = {11, 1};
+  MadeStream::PutNumbers(index, {0, 0, 1, 0, 0, 0, kSubjects});
+  for (uint64_t i = 0; i < kSubjects; ++i) {
+    index.push_back(100);
+    index.resize(index.size() + 100, 'a');
+    MadeStream::PutNumbers(index, {1, 1});
+  }
+  MadeStream::PutNumbers(index, {0, 7});
+  index.resize(index.size() + 8);
+  const Seed seed{Cipher::kChaCha, Secret(Bytes(32, 1)), {}};
+  Bytes sealed = SealWithNonce(seed.cipher, seed.key, Bytes(24, 2), index);
+  MemorySource file(sealed);
+  EXPECT_EQ(NamedHash("S")(file, file.size()), NamedHash("S")(sealed));
+  StreamIndexReader reader;
+  ASSERT_TRUE(OpenInPieces(seed, file, file.size(), [&](ByteView piece) { reader.Add(piece); }));
+  const StreamIndex read = reader.Finish().value();
+  EXPECT_EQ(read.subject_messages, kSubjects);
+  EXPECT_EQ(read.last_block, 7U);
+  sealed[99] ^= 1;
+  EXPECT_FALSE(OpenInPieces(seed, file, file.size(), [](ByteView) {}));
+}
+
 TEST(StreamScanTest, ALaterIndexVersionIsNotUnderstood) {
   MadeStream stream;
   stream.Publish(1, 1, 1);
