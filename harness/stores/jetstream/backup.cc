@@ -16,7 +16,7 @@ namespace {
 
 using FileKind = Backup::File::Kind;
 
-constexpr uint64_t kDescriptionMax = 64 << 20;
+constexpr uint64_t kBackupJsonMax = 64 << 20;
 constexpr uint64_t kArchivedFileMax = 1 << 30;
 constexpr uint64_t kMadeBlockBytes = 4 << 20;
 
@@ -116,7 +116,7 @@ Bytes EncodedState(const nlohmann::json& state) {
 
 Result<Backup> Backup::Open(Tree& tree, const TreeEntry& description, const TreeEntry& archive) {
   const Status no_stream(Code::kInvalid, description.path + " does not describe a stream");
-  if (description.size > kDescriptionMax) return no_stream;
+  if (description.size > kBackupJsonMax) return no_stream;
   ATREST_ASSIGN(const Bytes text, tree.Read(description, 0));
   const auto parsed = ParseJsonMessage(AsText(text));
   if (!parsed.ok()) return no_stream;
