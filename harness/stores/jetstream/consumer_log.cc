@@ -127,7 +127,40 @@ class ConsumerReplay {
   uint64_t deliveries_max_ = 0;
 };
 
+void AppendUnsignedVarint(Bytes& to, uint64_t value) {
+  for (; value >= 0x80; value >>= 7) to.push_back(static_cast<uint8_t>(value | 0x80));
+  to.push_back(static_cast<uint8_t>(value));
+}
+
+void AppendSignedVarint(Bytes& to, int64_t value) {
+  const uint64_t doubled = static_cast<uint64_t>(value) << 1;
+  AppendUnsignedVarint(to, value < 0 ? ~doubled : doubled);
+}
+
 }  // namespace
+
+Bytes EncodeConsumerState(const ConsumerState& state) {
+  Bytes file = {22, 2};  // The magic number and the version.
+  const ConsumerState::Position& floor = state.acknowledged;
+  for (const uint64_t number : {floor.consumer, floor.stream, state.delivered.consumer,
+                                state.delivered.stream, uint64_t{state.pending.size()}}) {
+    AppendUnsignedVarint(file, number);
+  }
+  // Times are stored as the seconds before a base.
+  const int64_t base_s = state.pending.empty() ? 0 : state.pending.rbegin()->second.timestamp_s;
+  if (!state.pending.empty()) AppendSignedVarint(file, base_s);
+  for (const auto& [sequence, pending] : state.pending) {
+    AppendUnsignedVarint(file, sequence - floor.stream);
+    AppendUnsignedVarint(file, pending.consumer - floor.consumer);
+    AppendSignedVarint(file, Plus(Plus(base_s, ~pending.timestamp_s), 1));
+  }
+  AppendUnsignedVarint(file, state.redelivered.size());
+  for (const auto& [sequence, count] : state.redelivered) {
+    AppendUnsignedVarint(file, sequence - floor.stream);
+    AppendUnsignedVarint(file, count);
+  }
+  return file;
+}
 
 ReplayedConsumer ReplayConsumerLog(const RaftFolder& group, const std::string& configuration,
                                    std::optional<ConsumerState> stored) {

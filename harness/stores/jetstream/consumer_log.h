@@ -22,4 +22,7 @@ struct ReplayedConsumer {
 ReplayedConsumer ReplayConsumerLog(const RaftFolder& group, const std::string& configuration,
                                    std::optional<ConsumerState> stored);
 
+// Returns the plaintext of an o.dat.
+Bytes EncodeConsumerState(const ConsumerState& state);
+
 }  // namespace atrest::stores::jetstream

@@ -92,12 +92,18 @@ bool RaftLog::Accept(const FoundMessage& record) {
   }
   ExpectIndex(record.sequence, path_);
   if (record.kind != FoundKind::kMessage) return false;
+  // In 2.9, a snapshot that a follower receives is named after the entry before the one it covers.
+  const bool is_first_of_2_9 = snapshot_ && entry_.index == snapshot_->index && state_.is_intact &&
+                               !group_.files.block_indexes.empty();
+  if (is_first_of_2_9 && record.sequence == entry_.index + 2) ++state_.last_index;
   const bool follows_gap = record.sequence > state_.last_index + 1;
   // Indexes ascend within the log, so damage before this record cost no entry that is needed.
   if (!follows_gap && !entry_.follows_gap) damage_at_end_.clear();
   if (record.sequence <= entry_.index) return false;
   auto parts = ReadAppendEntry(record.payload);
   entry_ = {record.sequence, record.timestamp_ns, record.payload, {}, follows_gap};
+  const KeyFile* key = group_.files.KeyOfBlock(block_);
+  if (key != nullptr) entry_.opened_by = key->opened->by;
   if (parts) entry_.parts = std::move(*parts);
   const auto is_unknown = [](uint8_t type) { return type > kLastKnownEntryType; };
   if (!parts || std::ranges::any_of(entry_.parts.types, is_unknown)) NoteUnknownEntry();

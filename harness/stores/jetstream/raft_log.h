@@ -37,6 +37,7 @@ struct RaftEntry {
   ByteView payload = {};
   AppendEntry parts = {};
   bool follows_gap = false;  // An earlier entry is missing, so a server would discard this one.
+  const NamedKey* opened_by = nullptr;
 };
 
 struct RaftLogState {

@@ -112,6 +112,7 @@ class LogReplay {
     message_.subject = outcome_.subject;
     message_.header = outcome_.header;
     message_.payload = proposal.payload;
+    message_.opened_by = operations_.log().entry().opened_by;
   }
 
   const LogTail& tail_;

@@ -197,6 +197,9 @@ TEST_F(RaftLogTest, MovesAConsumerByItsDeliveriesAndAcknowledgements) {
   EXPECT_THAT(state.pending, ElementsAre(testing::Key(13U)));
   EXPECT_THAT(replay("explicit", state).pending, ElementsAre(testing::Key(13U)));
   EXPECT_EQ(replay("all", std::nullopt).acknowledged.stream, 14U);
+  const ConsumerState decoded = ReadConsumerState(EncodeConsumerState(state)).value();
+  EXPECT_EQ(decoded.acknowledged.consumer, 2U);
+  EXPECT_EQ(decoded.pending.at(13).consumer, 3U);
   Add(Le(18, 1) + Le(5, 8));
   EXPECT_EQ(replay("explicit", state).delivered.stream, 4U);
 }

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/jetstream/key_use.h"
 #include "harness/tools/analysis/jetstream/release_findings.h"
 #include "harness/tools/analysis/jetstream/store_findings.h"
@@ -164,12 +165,16 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const Request& reques
   const std::vector<Surroundings> surroundings =
       SurveySurroundings(store, layout.folders, overview.settings, request, analysis.findings);
   const AssumedServer server = AssumeServer(overview.keys, store.keys, config);
-  std::vector<AnalysedStream> results = AnalyzeFolders(
-      store, layout.folders, surroundings, {request.question, server, ranges, request.observe});
+  js::Keyring keys(store.keys);
+  const js::ClusterNodes nodes(store, layout.folders, keys);
+  const StoreContext context{request.question, server, ranges, request.observe, nodes};
+  std::vector<AnalysedStream> results =
+      AnalyzeFolders(store, layout.folders, surroundings, context);
   for (size_t i = 0; i < results.size(); ++i) {
     if (!layout.folders[i].is_raft) analysis.streams.push_back(std::move(results[i].outcome));
     Append(std::move(results[i].findings), analysis.findings);
   }
+  AddNodeFindings(nodes, layout.folders, request, analysis.findings);
   AddOtherFileFindings(layout, analysis.findings);
   ApplyFailedStart(analysis);
   return analysis;

@@ -157,7 +157,8 @@ class ConsumerCheck {
              "in plaintext, and a server cannot read it.",
              Step::kRescue);
     }
-    if (consumer_.state) return true;
+    // The Raft log may supply a position although the file has none.
+    if (consumer_.state && (is_empty || !consumer_.state_bytes.empty())) return true;
     // A node of a cluster writes the file only when the consumer's leader tells it a position.
     const bool is_needed = !stream_.recovery.served.empty() && !facts_.surroundings.is_in_cluster;
     if (is_empty && !is_needed) return false;
@@ -175,7 +176,7 @@ class ConsumerCheck {
     const uint64_t delivered = std::max(state.delivered.stream, state.acknowledged.stream);
     const bool waits_for_start =
         settings_.start_sequence > 0 && delivered < static_cast<uint64_t>(settings_.start_sequence);
-    // A replica can be ahead of its blocks, because its Raft log has the rest.
+    // The consumer of a replica can be ahead of it, because each has a Raft group of its own.
     const bool is_replica = facts_.surroundings.is_in_cluster && facts_.settings.replicas != 1;
     const bool is_hidden = std::ranges::any_of(facts_.scan.blocks, &js::BlockScan::is_locked);
     if (waits_for_start || is_replica || is_hidden) return;

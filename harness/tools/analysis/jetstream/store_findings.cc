@@ -11,6 +11,7 @@
 #include "harness/base/shell_word.h"
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/config_check.h"
+#include "harness/tools/analysis/jetstream/cluster_findings.h"
 
 namespace atrest::analysis::jetstream {
 namespace {
@@ -170,10 +171,16 @@ std::vector<Surroundings> SurveySurroundings(const stores::StoreToRead& store,
   const ServerConfig* config = request.config ? &*request.config : nullptr;
   std::map<std::string, LoadedStreams> servers;
   std::set<std::string> store_dirs;
+  std::set<std::string> searched;
   std::vector<Surroundings> all(folders.size());
   for (size_t i = 0; i < folders.size(); ++i) {
     if (folders[i].is_raft) continue;
     const std::optional<std::string> store_dir = StoreDirOf(store, folders[i]);
+    if (const auto directory = js::NodeDirectoryOf(folders[i]);
+        directory && !store.place.empty() && searched.insert(*directory).second &&
+        HasRaftDirectory(store.place + "/" + *directory)) {
+      nodes.insert(store_dir);
+    }
     all[i].is_in_cluster = nodes.contains(store_dir);
     if (auto finding = places.WhyNotFound(folders[i])) {
       all[i].is_misplaced = true;

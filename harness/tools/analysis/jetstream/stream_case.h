@@ -4,10 +4,12 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/recovery.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
 #include "harness/tools/analysis/jetstream/known_releases.h"
@@ -58,6 +60,8 @@ struct StreamFacts {
   bool is_checksum_right = false;
   bool is_key_of_directories = false;  // meta.key was made for this account and stream.
   bool is_index_checksum_right = false;
+  const stores::jetstream::ClusterNode* node = nullptr;  // Null if the server has no Raft groups.
+  std::map<std::string, stores::jetstream::RaftLogState> consumer_logs = {};  // By consumer.
 
   // Reads the few files that the last three members need.
   void Complete();

@@ -6,6 +6,7 @@
 
 #include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/block_file.h"
+#include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/jetstream/release_findings.h"
 
 namespace atrest::analysis::jetstream {
@@ -15,6 +16,11 @@ namespace js = stores::jetstream;
 
 // Reads the block that holds SEQUENCE up to that message, unless it is the block's last.
 int64_t TimeOf(const StreamFacts& facts, uint64_t sequence) {
+  if (facts.scan.log.block.messages.Contains(sequence)) {
+    for (js::LogCursor cursor(facts.scan.log.tail); cursor.Next();) {
+      if (cursor.message().sequence == sequence) return cursor.message().timestamp_ns;
+    }
+  }
   const auto block = std::ranges::find_if(
       facts.scan.blocks, [&](const js::BlockScan& it) { return it.messages.Contains(sequence); });
   if (block == facts.scan.blocks.end()) return 0;
@@ -62,6 +68,7 @@ StreamOutcome ContentsOf(const StreamFacts& facts, const js::Recovery& recovery)
     outcome.stored_bytes += block.file_bytes;
     outcome.removed += block.messages.size() + block.erased.size();
   }
+  outcome.removed += facts.scan.log.block.messages.size();
   outcome.removed -= outcome.held;
   for (const js::ConsumerFiles& consumer : facts.files.consumers) {
     outcome.consumers.push_back(PositionOf(outcome.name, consumer));
@@ -74,10 +81,14 @@ StreamOutcome ContentsOf(const StreamFacts& facts, const js::Recovery& recovery)
 AnalysedStream AnalyzeStream(const stores::StoreToRead& store, const js::StreamFolder& folder,
                              const Surroundings& surroundings, const StoreContext& context) {
   js::Keyring keys(store.keys);
-  const js::StreamFiles files = js::ReadStreamFiles(store.tree, folder, keys);
-  const js::StreamScan scan = js::ScanStream(store, folder, files, context.question.now_ns);
+  js::StreamFiles files = js::ReadStreamFiles(store.tree, folder, keys);
+  auto consumer_logs = context.nodes.ReplayConsumers(folder, files);
+  const js::StreamScan scan =
+      js::ScanStream(store, folder, files, context.question.now_ns, &context.nodes);
   if (context.observe) context.observe(folder, files, scan);
   StreamFacts facts{store.tree, folder, files, scan, surroundings};
+  facts.node = context.nodes.NodeOf(folder);
+  facts.consumer_logs = std::move(consumer_logs);
   facts.Complete();
   FindingsByRelease findings(context.ranges);
   js::Recovery recovery;
@@ -95,6 +106,7 @@ AnalysedStream AnalyzeStream(const stores::StoreToRead& store, const js::StreamF
     AddBlockFindings(stream);
     AddRecoveryFindings(stream);
     AddConsumerFindings(stream);
+    AddReplicaFindings(stream);
     const bool is_first = !recovered_by;
     served_first =
         is_first || served_first == stream.served_first ? stream.served_first : std::nullopt;

@@ -15,6 +15,7 @@ struct StoreContext {
   const AssumedServer& server;
   const std::vector<Releases>& ranges;  // Of AlikeRanges.
   const StreamObserver& observe;
+  const stores::jetstream::ClusterNodes& nodes;
 };
 
 struct AnalysedStream {

@@ -1,0 +1,32 @@
+// The findings about the nodes of a cluster: what their Raft logs add to the streams, and whether
+// the cluster's metadata keeps the streams. A cluster deletes every stream and consumer that its
+// metadata does not list. The ID of each finding about the metadata begins with "cluster-".
+// Threads: pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/tools/analysis/jetstream/stream_case.h"
+
+namespace atrest::analysis::jetstream {
+
+// The findings about one stream and its consumers.
+void AddReplicaFindings(StreamCase& stream);
+
+// The findings about each node as a whole. FOLDERS are those of the store.
+void AddNodeFindings(const stores::jetstream::ClusterNodes& nodes,
+                     const std::vector<stores::jetstream::StreamFolder>& folders,
+                     const Request& request, Findings& findings);
+
+// Whether an account in DIRECTORY has a directory for Raft groups, be it empty.
+bool HasRaftDirectory(const std::string& directory);
+
+// The ID by which the Raft groups know the server with this server_name.
+std::string PeerIdOf(const std::string& server_name);
+
+// Sets the advice and the command of a finding that only a single server overcomes.
+void RecommendSingleServer(const Commands& commands, Finding& finding);
+
+}  // namespace atrest::analysis::jetstream

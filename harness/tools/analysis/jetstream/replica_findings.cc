@@ -1,0 +1,199 @@
+// What a cluster does with one stream of a node, and what the stream's Raft logs show.
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "harness/base/text.h"
+#include "harness/stores/jetstream/json_members.h"
+#include "harness/tools/analysis/jetstream/cluster_findings.h"
+
+namespace atrest::analysis::jetstream {
+namespace {
+
+namespace js = stores::jetstream;
+
+constexpr Release kWritesBlocksLate = {2, 12, 0};
+
+class ReplicaCheck {
+ public:
+  explicit ReplicaCheck(StreamCase& stream)
+      : stream_(stream),
+        facts_(stream.facts),
+        tail_(facts_.scan.log.tail),
+        node_(facts_.node),
+        name_(js::QualifiedName(facts_.folder.account, facts_.folder.stream)),
+        is_replicated_(facts_.settings.replicas > 1) {}
+
+  void Run() {
+    const ServerConfig* config = stream_.server.config;
+    const bool is_of_node = node_ != nullptr || is_replicated_ || facts_.surroundings.is_in_cluster;
+    if (config != nullptr && config->ClusteredBy().empty()) {
+      CheckOnSingleServer();
+    } else if (js::NodeDirectoryOf(facts_.folder) && (is_of_node || config != nullptr)) {
+      CheckMetadata(is_of_node);
+    }
+    if (tail_.group != nullptr) {
+      CheckLog();
+    } else if (is_replicated_) {
+      ReportAbsentLog();
+    }
+    for (const auto& [consumer, log] : facts_.consumer_logs) CheckConsumerLog(consumer, log);
+  }
+
+ private:
+  Finding& Add(const char* id, Effect effect, std::string cause) {
+    Finding& finding = stream_.Add(id, effect, "", std::move(cause), Step::kNone);
+    if (!IsSafe(effect)) RecommendSingleServer(stream_.commands, finding);
+    return finding;
+  }
+
+  void CheckOnSingleServer() {
+    if (!is_replicated_) return;
+    Add("replica-on-single-server", Effect::kNotServed,
+        "The stream is replicated, and the configuration has no cluster. A server logs \"replicas "
+        "> 1 not supported in non-clustered mode\" and starts without the stream.");
+    stream_.Lose(UINT64_MAX, 1);
+  }
+
+  void CheckMetadata(bool is_of_node) {
+    if (!is_of_node) {
+      Add("cluster-lacks-stream", Effect::kDeleted,
+          "This is the store of a single server, and the configuration makes the server a node of "
+          "a cluster. The cluster does not know the stream, and DELETES it about 30 seconds after "
+          "the start (\"Detected orphaned stream\").");
+      stream_.findings.back().command.clear();
+      stream_.findings.back().advice =
+          "Start the cluster with empty stores, and bring the stream over with `nats stream "
+          "backup` and `nats stream restore`.";
+      return stream_.Lose(UINT64_MAX, 1);
+    }
+    if (node_ == nullptr || node_->metadata.empty()) {
+      Add("cluster-metadata-missing", Effect::kUnpredictable,
+          "The stream belongs to a cluster node, but the cluster metadata (_js_/_meta_) is "
+          "missing. Unless the other nodes have it, the cluster DELETES the stream about 30 "
+          "seconds after the start (\"Detected orphaned stream\").");
+      stream_.served_first = stream_.served_second = std::nullopt;
+      return;
+    }
+    const js::MetaGroup& metadata = node_->metadata.front().group;
+    // Without its key, nothing is known about the metadata, which has a finding of its own.
+    if (metadata.log.is_locked) return;
+    const js::StreamAssignment* assigned = node_->FindAssignment(name_);
+    if (assigned == nullptr) {
+      ReportOrphan(metadata, "");
+      return stream_.Lose(UINT64_MAX, 1);
+    }
+    for (const js::ConsumerFiles& consumer : facts_.files.consumers) {
+      const auto json = js::json_members::Parse(consumer.meta.json);
+      const bool is_durable = !js::json_members::Text(json, "durable_name").empty();
+      if (is_durable && !assigned->consumers.contains(consumer.name))
+        ReportOrphan(metadata, consumer.name);
+    }
+  }
+
+  // CONSUMER is empty for the stream itself.
+  void ReportOrphan(const js::MetaGroup& metadata, const std::string& consumer) {
+    const std::string kind = consumer.empty() ? "stream" : "consumer";
+    if (metadata.is_complete() &&
+        metadata.deleted.contains(consumer.empty() ? name_ : name_ + "/" + consumer)) {
+      Add("unfinished-deletion", Effect::kHarmless,
+          "A client has deleted this " + kind + ". The node removes its files at the next start.");
+    } else {
+      Add(consumer.empty() ? "cluster-lacks-stream" : "cluster-lacks-consumer",
+          metadata.is_complete() ? Effect::kDeleted : Effect::kUnpredictable,
+          "The cluster metadata on this node does not list the " + kind +
+              ". A cluster DELETES what its metadata does not list about 30 seconds after the "
+              "start (\"Detected orphaned\").");
+    }
+    stream_.findings.back().consumer = consumer;
+  }
+
+  void ReportAbsentLog() {
+    if (js::NodeDirectoryOf(facts_.folder)) {
+      Add("raft-log-missing",
+          stream_.release < kWritesBlocksLate ? Effect::kUnpredictable : Effect::kNotUnderstood,
+          "The stream is replicated, but this node has no Raft log for it. The newest "
+          "acknowledged messages may have been only in that log.");
+    } else if (stream_.release >= kWritesBlocksLate) {
+      Finding& finding =
+          Add("raft-log-not-given", Effect::kNotUnderstood,
+              "The stream is replicated, and its Raft log is not among the given files. After a "
+              "kill, the newest acknowledged messages are only in that log.");
+      finding.advice = "Run this command again on the whole store_dir of the node.";
+      finding.command.clear();
+    }
+  }
+
+  // Returns whether LOG was read to its end.
+  bool CheckReadable(const js::RaftLogState& log, Effect effect_of_loss) {
+    if (log.is_locked) {
+      stream_.Add("raft-log-locked", Effect::kNotUnderstood, "",
+                  "No given key decrypts the Raft log, which may hold the newest changes.",
+                  Step::kFindKey);
+    } else if (!log.unknown.empty()) {
+      stream_.Add("raft-format-unknown", Effect::kNotUnderstood, "",
+                  "The Raft log may hold the newest changes, and " + log.unknown +
+                      " has an unknown format.",
+                  Step::kNone);
+      stream_.findings.back().advice = "Use a release of atrest that knows this server.";
+    } else if (!log.loss.empty()) {
+      Add("raft-log-damaged", effect_of_loss,
+          "The Raft log is incomplete: " + log.loss +
+              ". Changes that were only in the log are lost unless another node has them.");
+    } else {
+      return true;
+    }
+    return false;
+  }
+
+  void CheckLog() {
+    if (!CheckReadable(tail_.log, Effect::kMissing))
+      stream_.served_first = stream_.served_second = std::nullopt;
+    if (tail_.missing) {
+      const auto [first, last] = *tail_.missing;
+      Add("node-behind", Effect::kMissing,
+          "The node lacks messages from sequence " + std::to_string(first) + " to " +
+              std::to_string(last) +
+              ", which its Raft snapshot lists. Only another node can supply them.")
+          .messages = last - first + 1;
+    }
+    if (tail_.messages > 0) {
+      Finding& finding =
+          Add("only-in-raft-log", Effect::kHarmless,
+              "The newest messages are only in the Raft log of the stream, as is usual after a "
+              "kill. A cluster stores them at its start, so keep the directory _js_.");
+      finding.messages = tail_.messages;
+    }
+    if (tail_.forgotten_rejections > 0) {
+      Add("replay-repeats-messages", Effect::kUnpredictable,
+          "The node has rejected " + Counted(tail_.forgotten_rejections, "message", "messages") +
+              " since its last Raft snapshot. A server miscounts them at its start, and may store "
+              "as many of the newest messages a second time.");
+      stream_.served_first = stream_.served_second = std::nullopt;
+    }
+    if (tail_.has_partial_purge && stream_.release < kHasStreamIndex) {
+      Add("replay-purges-stream", Effect::kUnpredictable,
+          "The Raft log has a purge of a part of the stream. At their start, releases up to "
+          "2.9.17 DELETE every message that is older than that purge.");
+      stream_.served_first = stream_.served_second = std::nullopt;
+    }
+  }
+
+  void CheckConsumerLog(const std::string& consumer, const js::RaftLogState& log) {
+    if (CheckReadable(log, Effect::kUnpredictable)) return;
+    stream_.findings.back().consumer = consumer;
+  }
+
+  StreamCase& stream_;
+  const StreamFacts& facts_;
+  const js::LogTail& tail_;
+  const js::ClusterNode* const node_;
+  const std::string name_;
+  const bool is_replicated_;
+};
+
+}  // namespace
+
+void AddReplicaFindings(StreamCase& stream) { ReplicaCheck(stream).Run(); }
+
+}  // namespace atrest::analysis::jetstream
