@@ -38,7 +38,7 @@ constexpr char kRescueFooter[] =
     "\n"
     "To repair a JetStream cluster, run this command once for each node. If you\n"
     "name several JetStream stores in one command, they are merged into one store\n"
-    "for a single server.\n"
+    "for a single server. Use --single-server to get that from the only node left.\n"
     "\n"
     "Exit codes:\n"
     "  0   Everything was recovered, and a server serves all of it.\n"
@@ -58,6 +58,7 @@ struct RescueArguments {
   std::string cipher;
   std::optional<analysis::Releases> releases;
   uint32_t crc_polynomial = stores::Checksum::kIeee;
+  bool for_single_server = false;
   bool json = false;
 };
 
@@ -128,6 +129,7 @@ Result<rescue::Report> RescueJetstream(RescueArguments& arguments, rescue::OutFo
   request.question =
       QuestionAbout(arguments.directories.front(), arguments.keys, arguments.releases);
   request.cipher = CipherCalled(arguments.cipher);
+  request.for_single_server = arguments.for_single_server;
   request.has_earlier_key = arguments.keys.size() > 1;
   if (!arguments.standing.empty()) arguments.keys.push_back(KeyToSealWith(arguments.standing));
   if (!arguments.keys.empty()) RefuseBlankKey(arguments.keys.back());
@@ -205,6 +207,8 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
             "Restore a lost stream configuration from this file, which holds the saved output of "
             "`nats stream info STREAM --json` or just the configuration. May be repeated")
       .OneEach();
+  verb.Flag("--single-server", arguments->for_single_server,
+            "Write a store for a single JetStream server, even from one node of a cluster");
   verb.Take("--out", arguments->out, "Output directory, which must not exist yet").Required();
   verb.Take("--crc-poly", arguments->crc_polynomial,
             "CRC polynomial of a NATS Streaming store, in reversed notation")

@@ -1,10 +1,11 @@
 atrest_library(harness_tools_rescue
   SOURCES report.cc jetstream/bit_repair.cc jetstream/configuration.cc
-          jetstream/configuration_guess.cc jetstream/consumer_rescue.cc jetstream/losses.cc
+          jetstream/configuration_guess.cc jetstream/consumer_rescue.cc jetstream/join.cc
+          jetstream/losses.cc
           jetstream/raft_rescue.cc jetstream/rescue.cc jetstream/stream_rescue.cc stan/journals.cc
           stan/message_runs.cc stan/one_key.cc stan/record_reader.cc stan/rescue.cc
           stan/right_versions.cc
-  TESTS jetstream/configuration_guess_test.cc
+  TESTS jetstream/configuration_guess_test.cc jetstream/join_test.cc
         jetstream/configuration_test.cc jetstream/raft_rescue_test.cc jetstream/rescue_test.cc
         stan/message_runs_test.cc stan/rescue_test.cc
   DEPS harness_base harness_stores harness_stores_jetstream harness_stores_stan

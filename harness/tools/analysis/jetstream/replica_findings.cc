@@ -34,6 +34,7 @@ class ReplicaCheck {
     }
     if (tail_.group != nullptr) {
       CheckLog();
+      CheckPositions();
     } else if (is_replicated_) {
       ReportAbsentLog();
     }
@@ -176,6 +177,20 @@ class ReplicaCheck {
           "The Raft log has a purge of a part of the stream. At their start, releases up to "
           "2.9.17 DELETE every message that is older than that purge.");
       stream_.served_first = stream_.served_second = std::nullopt;
+    }
+  }
+
+  void CheckPositions() {
+    const uint64_t last = std::max(tail_.last.sequence, stream_.recovery.last_sequence);
+    if (!tail_.log.loss.empty() || !tail_.log.unknown.empty()) return;
+    for (const js::ConsumerFiles& consumer : facts_.files.consumers) {
+      const auto& state = consumer.state;
+      if (!state || state->delivered.consumer == 0 || state->delivered.stream <= last) continue;
+      Add("consumer-ahead-of-node", Effect::kUnpredictable,
+          "The consumer is at sequence " + std::to_string(state->delivered.stream) +
+              ", but this node has the stream only up to " + std::to_string(last) +
+              ". Unless another node has the rest, those messages are lost.")
+          .consumer = consumer.name;
     }
   }
 

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 namespace atrest::rescue {
 namespace {
 
 using stores::jetstream::BlockScan;
 using stores::jetstream::IndexUse;
+using stores::jetstream::LogUse;
 using stores::jetstream::Recovery;
 using stores::jetstream::SequenceRange;
 using stores::jetstream::Sequences;
@@ -17,12 +19,13 @@ using stores::jetstream::StreamScan;
 
 // What the files hold is what a release that reads all their indexes would find, if it did not
 // stop at damage.
-Recovery RecoverPastDamage(const StreamFiles& files, const StreamScan& scan, bool is_of_2_9) {
+Recovery RecoverPastDamage(const StreamFiles& files, const StreamScan& scan, bool is_of_2_9,
+                           LogUse log = LogUse::kNone) {
   const ServerRelease release = {is_of_2_9 ? 9 : analysis::kAnyNumber, analysis::kAnyNumber};
-  if (scan.damage.empty()) return Recover(files, scan, {release});
+  if (scan.damage.empty()) return Recover(files, scan, {release, false, log});
   StreamScan undamaged = scan;
   for (BlockScan& block : undamaged.blocks) block.damage.reset();
-  return Recover(files, undamaged, {release});
+  return Recover(files, undamaged, {release, false, log});
 }
 
 // Each range lies between the intact messages on both sides of the damage.
@@ -127,6 +130,34 @@ StreamContents ContentsOf(const stores::jetstream::StreamFolder& folder, const S
     is_indexed = Recover(files, scan, {oldest}).index == IndexUse::kAccepted;
   }
   contents.is_settled = is_indexed && AreBlocksIntact(scan) && !folder.has_interrupted_purge;
+  return contents;
+}
+
+StreamContents WithLogApplied(StreamContents stored, const StreamFiles& files,
+                              const StreamScan& scan) {
+  const stores::jetstream::LogTail& tail = scan.log.tail;
+  const bool is_of_2_9 = stored.has_block_indexes && !files.has_index_file;
+  const Recovery recovery = RecoverPastDamage(files, scan, is_of_2_9, LogUse::kAll);
+  Sequences held = recovery.Held();
+  // A single server would deliver these jobs to a new consumer.
+  const auto done = recovery.removed.find(stores::jetstream::Removal::kAcknowledged);
+  if (done != recovery.removed.end()) held = held.Without(done->second);
+  StreamContents contents = std::move(stored);
+  const Sequences gone =
+      Sequences::UnionOf({&contents.held, &scan.log.block.messages}).Without(held);
+  contents.removed = Sequences::UnionOf({&contents.removed, &gone});
+  contents.is_settled =
+      contents.is_settled && held == contents.held && tail.last.sequence <= contents.last.sequence;
+  contents.held = std::move(held);
+  contents.tail = std::make_shared<const stores::jetstream::LogTail>(tail);
+  if (tail.last.sequence <= contents.last.sequence) return contents;
+  // The log shows what became of the later sequences only if it has all its entries.
+  if (!tail.log.loss.empty() || !tail.log.unknown.empty()) {
+    contents.unreadable.push_back({contents.last.sequence + 1, tail.last.sequence});
+  } else if (tail.missing) {
+    contents.unreadable.push_back({tail.missing->first, tail.missing->second});
+  }
+  contents.last = tail.last;
   return contents;
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -31,6 +32,9 @@ struct StreamContents {
   std::vector<stores::Unread> damage = {};  // Of blocks.
 
   bool ends_with_empty_block = false;
+  // Set if `held` includes the messages that only the Raft log has.
+  std::shared_ptr<const stores::jetstream::LogTail> tail = {};
+
   bool has_compressed_blocks = false;
   bool has_index = false;          // One that can be read, current or not.
   bool has_block_indexes = false;  // Those of nats-server 2.9.
@@ -46,5 +50,10 @@ StreamContents ContentsOf(const stores::jetstream::StreamFolder& folder,
                           const stores::jetstream::StreamFiles& files,
                           const stores::jetstream::StreamScan& scan,
                           const std::optional<analysis::Releases>& releases);
+
+// Returns STORED, the contents of the blocks, with all entries of the stream's Raft log applied.
+// REQUIRES: SCAN has a log.
+StreamContents WithLogApplied(StreamContents stored, const stores::jetstream::StreamFiles& files,
+                              const stores::jetstream::StreamScan& scan);
 
 }  // namespace atrest::rescue

@@ -5,6 +5,8 @@
 #include <mutex>
 #include <utility>
 
+#include "harness/base/text.h"
+#include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
 #include "reference/base/assign.h"
 
@@ -53,6 +55,20 @@ void LeaveOutReturned(StreamCopy& copy) {
   contents.held = contents.held.Without(contents.returned);
   contents.removed = StreamContents::Sequences::UnionOf({&contents.removed, &contents.returned});
   contents.is_settled = false;
+  if (!copy.replayed) return;
+  copy.replayed->held = copy.replayed->held.Without(contents.returned);
+  copy.replayed->removed =
+      StreamContents::Sequences::UnionOf({&copy.replayed->removed, &contents.returned});
+  copy.replayed->is_settled = false;
+}
+
+void AddClusterFacts(const stores::jetstream::ClusterNodes& nodes, StreamCopy& copy) {
+  const stores::jetstream::ClusterNode* node = nodes.NodeOf(copy.folder);
+  copy.is_of_node = node != nullptr;
+  const stores::jetstream::StreamAssignment* assignment = nodes.AssignmentOf(copy.folder);
+  if (node == nullptr || assignment == nullptr) return;
+  copy.assignment = *assignment;
+  copy.metadata_index = node->metadata.front().group.log.last_index;
 }
 
 }  // namespace
@@ -96,13 +112,20 @@ Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::
     StreamCopy copy{&store, name, folder, WithoutLargeTables(files)};
     ReferToKeys(store.keys, copy.files);
     copy.contents = ContentsOf(folder, files, scan, question.releases);
+    if (scan.log.tail.group != nullptr) copy.replayed = WithLogApplied(copy.contents, files, scan);
     const std::lock_guard lock(mutex);
     copies[folder.path] = std::move(copy);
   };
   ExaminedStore examined;
   ATREST_ASSIGN(examined.analysis, analysis::jetstream::Analyze(store, request));
   stores::jetstream::Keyring keys(store.keys);
-  for (const StreamFolder& folder : stores::jetstream::FoldersOf(store)) {
+  const std::vector<StreamFolder> folders = stores::jetstream::FoldersOf(store);
+  const stores::jetstream::ClusterNodes nodes(store, folders, keys);
+  for (const auto& [directory, node] : nodes.nodes()) {
+    if (!node.metadata.empty()) examined.metadata.push_back(node.metadata.front().group);
+  }
+  for (auto& [path, copy] : copies) AddClusterFacts(nodes, copy);
+  for (const StreamFolder& folder : folders) {
     if (!folder.is_raft) continue;
     copies[folder.path] = {&store, name, folder, ReadStreamFiles(store.tree, folder, keys)};
   }
@@ -129,6 +152,26 @@ Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey
   ATREST_ASSIGN(ExaminedStore examined, ExamineStore(store, out.path(), question));
   for (StreamCopy& copy : examined.copies) copy.store = nullptr;
   return examined;
+}
+
+std::vector<std::string> MetadataProblems(const analysis::Findings& findings) {
+  constexpr size_t kPlacesShownMax = 10;
+  std::map<std::string, std::vector<std::string>> places;
+  for (const Finding& finding : findings) {
+    if (!finding.id.starts_with("cluster-") || analysis::IsSafe(finding.effect)) continue;
+    std::vector<std::string>& own = places[finding.cause];
+    if (finding.stream.empty()) continue;
+    own.push_back(finding.stream + (finding.consumer.empty() ? "" : "/" + finding.consumer));
+  }
+  std::vector<std::string> problems;
+  for (auto& [cause, own] : places) {
+    const size_t more = own.size() - std::min(own.size(), kPlacesShownMax);
+    own.resize(own.size() - more);
+    problems.push_back(own.empty() ? cause.substr(0, cause.size() - 1)
+                                   : cause + " This concerns " + Join(own));
+    if (more > 0) problems.back() += " and " + std::to_string(more) + " more";
+  }
+  return problems;
 }
 
 Result<FilesBeside> CopyFilesBeside(const stores::StoreToRead& store, OutFolder* out) {
@@ -215,6 +258,17 @@ bool CopyCursor::Next() {
     }
     last_ = message_->sequence;
     if (!copy_.contents.held.Contains(last_)) continue;
+    ++delivered_;
+    return true;
+  }
+  return NextLogged();
+}
+
+bool CopyCursor::NextLogged() {
+  if (!logged_ && copy_.contents.tail != nullptr) logged_.emplace(*copy_.contents.tail);
+  while (logged_ && logged_->Next()) {
+    if (!copy_.contents.held.Contains(logged_->message().sequence)) continue;
+    message_ = logged_->message();
     ++delivered_;
     return true;
   }

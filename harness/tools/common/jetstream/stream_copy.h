@@ -14,6 +14,7 @@
 #include "harness/stores/format.h"
 #include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/block_file.h"
+#include "harness/stores/jetstream/meta_group.h"
 #include "harness/stores/jetstream/stream_files.h"
 #include "harness/stores/jetstream/stream_folders.h"
 #include "harness/tools/analysis/analysis.h"
@@ -32,6 +33,11 @@ struct StreamCopy {
   std::vector<std::string> repaired = {};  // Its files that had one flipped bit.
   StreamContents contents = {};            // Empty for a Raft group.
   analysis::Findings findings = {};
+  // These concern a stream on a cluster node.
+  bool is_of_node = false;
+  std::optional<StreamContents> replayed = {};  // The contents once its Raft log is applied.
+  std::optional<stores::jetstream::StreamAssignment> assignment = {};
+  uint64_t metadata_index = 0;  // How far the cluster metadata of its node goes.
 
   // Those of the stream, its blocks and its consumers.
   std::vector<const stores::jetstream::KeyFile*> KeyFiles() const;
@@ -46,6 +52,7 @@ struct StreamCopy {
 struct ExaminedStore {
   analysis::Analysis analysis = {};
   std::vector<StreamCopy> copies = {};  // Ordered by path.
+  std::vector<stores::jetstream::MetaGroup> metadata = {};  // Of each cluster node.
 };
 
 Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::string& name,
@@ -55,6 +62,10 @@ Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::
 Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey* key,
                                     const stores::Workers& workers,
                                     const analysis::Question& question);
+
+// Returns one sentence, without its full stop, for each reason in FINDINGS why a cluster could
+// delete data of the node.
+std::vector<std::string> MetadataProblems(const analysis::Findings& findings);
 
 struct FilesBeside {
   std::vector<std::string> copied = {};
@@ -87,6 +98,7 @@ class CopyCursor {
 
  private:
   bool NextBlock();
+  bool NextLogged();
 
   const StreamCopy& copy_;
   const stores::Workers& workers_;
@@ -98,6 +110,7 @@ class CopyCursor {
   std::unique_ptr<stores::jetstream::BlockFile> file_;
   std::unique_ptr<stores::jetstream::BlockWalk> walk_;
   std::optional<stores::FoundMessage> message_;
+  std::optional<stores::jetstream::LogCursor> logged_;
   uint64_t last_ = 0;
   uint64_t delivered_ = 0;
 };

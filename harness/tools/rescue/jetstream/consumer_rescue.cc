@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <map>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "harness/tools/rescue/jetstream/configuration.h"
@@ -29,8 +30,9 @@ struct ConsumerCopies {
 
 bool IsFurther(const std::optional<ConsumerState>& a, const std::optional<ConsumerState>& b) {
   if (!a || !b) return a.has_value();
-  return std::pair(a->acknowledged.stream, a->delivered.stream) >
-         std::pair(b->acknowledged.stream, b->delivered.stream);
+  // With the same deliveries, the one with fewer pending messages has more acknowledgements.
+  return std::tuple(a->acknowledged.stream, a->delivered.stream, b->pending.size()) >
+         std::tuple(b->acknowledged.stream, b->delivered.stream, a->pending.size());
 }
 
 std::map<std::string, ConsumerCopies> ConsumersIn(const std::vector<const StreamCopy*>& copies) {

@@ -153,7 +153,7 @@ TEST_P(RescuedNode, WarnsIfItsSnapshotIsNewerThanWhatCanBeRead) {
 TEST_P(RescuedNode, WarnsIfSnapshotAndLogAreEmpty) {
   RemoveAll("_meta_/snapshots/");
   for (const std::string& path : MetaFiles(".blk")) tree_.Put(path, {});
-  ExpectWarning("does not list stream $G/");
+  ExpectWarning("does not list the stream");
 }
 
 TEST_P(RescuedNode, WarnsIfTheMetadataIsMissing) {
@@ -172,7 +172,7 @@ TEST_P(RescuedNode, WarnsOfAStreamThatTheMetadataDoesNotList) {
     if (entry.path.find("/WORK/") != std::string::npos)
       tree_.Put(entry.path, disk.Read(entry, 0).value());
   }
-  ExpectWarning("does not list stream $G/WORK");
+  ExpectWarning("This concerns $G/WORK");
 }
 
 INSTANTIATE_TEST_SUITE_P(Servers, RescuedNode,

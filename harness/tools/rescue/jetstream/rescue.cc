@@ -6,7 +6,6 @@
 
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/keyring.h"
-#include "harness/tools/common/jetstream/cluster_check.h"
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/rescue/jetstream/raft_rescue.h"
 #include "reference/base/assign.h"
@@ -24,8 +23,8 @@ constexpr char kUnsafeMetadataAdvice[] =
     "Do not start this node in a cluster yet: the cluster could delete its streams about 30 "
     "seconds later. Rescue the other nodes first. If more than half of all nodes have intact "
     "metadata, start those, check that they list every stream, and only then start this node. "
-    "Otherwise, pass all nodes to one `atrest rescue` command and run the result as a single "
-    "server, without a cluster configuration.";
+    "Otherwise, pass all nodes to one `atrest rescue --single-server` command and run the result "
+    "without a cluster configuration.";
 
 constexpr size_t kCausesShownMax = 10;
 constexpr size_t kFilesShownMax = 10;
@@ -95,24 +94,29 @@ Status JetstreamRescue::ReadAll() {
   for (size_t i = 0; i < request_.stores.size(); ++i) {
     ATREST_ASSIGN(ExaminedStore examined, ReadStore(i));
     analyses_.push_back(std::move(examined.analysis));
+    for (auto& group : examined.metadata) metadata_.push_back(std::move(group));
     for (StreamCopy& copy : examined.copies) {
       CountKeys(copy);
       if (!copy.IsLeftover()) copies_.push_back(std::move(copy));
     }
   }
   std::set<Group> raft_names;
-  for (const StreamCopy& copy : copies_) {
+  std::map<Group, std::vector<StreamCopy*>> streams;
+  for (StreamCopy& copy : copies_) {
     if (copy.folder.is_raft) {
       raft_names.emplace(copy.folder.account, copy.folder.name);
       raft_groups_.push_back(&copy);
     } else {
-      streams_[{AccountOf(copy), copy.folder.stream}].push_back(&copy);
+      streams[{AccountOf(copy), copy.folder.stream}].push_back(&copy);
     }
   }
   const bool has_several =
-      std::ranges::any_of(streams_, [](const auto& stream) { return stream.second.size() > 1; });
-  is_merged_ = request_.stores.size() > 1 || has_several || raft_names.size() < raft_groups_.size();
+      std::ranges::any_of(streams, [](const auto& stream) { return stream.second.size() > 1; });
+  is_merged_ = request_.for_single_server || request_.stores.size() > 1 || has_several ||
+               raft_names.size() < raft_groups_.size();
   is_single_server_ = is_merged_ || raft_groups_.empty();
+  for (const auto& [group, copies] : streams)
+    streams_[group] = JoinCopies(copies, is_single_server_);
   return Status();
 }
 
@@ -169,15 +173,18 @@ Status JetstreamRescue::WriteStreams() {
   std::map<std::string, const GivenConfiguration*> given;
   for (const GivenConfiguration& one : request_.configurations) given[one.stream] = &one;
   std::vector<uint64_t> sizes;
-  for (const auto& [group, copies] : streams_) {
+  for (const auto& [group, joined] : streams_) {
     const StreamRescue::Options options{is_single_server_, given[group.second]};
-    sizes.push_back(rescues_.emplace_back(*settings_, copies, options).SizeOnDisk());
+    sizes.push_back(rescues_.emplace_back(*settings_, joined.copies, options).SizeOnDisk());
   }
   ATREST_TRY(ForEachStream(
       request_.stores.front().workers, sizes,
       [&](size_t i, const stores::Workers& workers) { return rescues_[i].Write(workers); }));
   ATREST_TRY(GuessLostConfigurations());
-  for (StreamRescue& stream : rescues_) report_.streams.push_back(stream.outcome());
+  auto joined = streams_.begin();
+  for (StreamRescue& stream : rescues_)
+    AddRemarks((joined++)->second.remarks, report_.streams.emplace_back(stream.outcome()));
+  if (is_single_server_) CompareWithMetadata(metadata_, report_);
   return {};
 }
 
@@ -217,12 +224,10 @@ Status JetstreamRescue::WriteRaftGroups() {
   return Status();
 }
 
-Status JetstreamRescue::CheckCluster() {
-  ClusterCheck check;
-  for (const StreamCopy& copy : copies_) ATREST_TRY(check.Add(copy));
-  report_.cluster.to_check = check.Problems();
+// The new store no longer shows that damaged metadata was once longer, so the input decides.
+void JetstreamRescue::CheckCluster() {
+  report_.cluster.to_check = MetadataProblems(analyses_.front().findings);
   is_metadata_unsafe_ = !report_.cluster.to_check.empty();
-  return Status();
 }
 
 Status JetstreamRescue::HandleOtherFiles() {
@@ -353,11 +358,17 @@ void JetstreamRescue::SayNext() {
     report_.next.emplace_back(
         "This store is for a single server. Do not add a cluster configuration: a cluster would "
         "delete these streams, because its metadata does not list them.");
+    if (!is_merged_) {
+      report_.next.emplace_back(
+          "The input has no Raft groups (_js_). If it is a cluster node that has lost them, start "
+          "it only after the other nodes, and only if they list its streams.");
+    }
   } else {
     report_.next.emplace_back(
         "This is one node of a cluster. Keep its server name and system account, and rescue every "
         "other node into its own directory before you start any of them. To get one store for a "
-        "single server instead, pass all nodes to one `atrest rescue` command.");
+        "single server instead, pass all nodes that are left to one "
+        "`atrest rescue --single-server` command.");
   }
 }
 
@@ -372,7 +383,7 @@ Result<Report> JetstreamRescue::Run() {
   ChooseCipher();
   report_.keys = UsesOf(request_.stores.front().keys, opened_);
   ATREST_TRY(WriteStreams());
-  if (!is_merged_ && report_.has_any()) ATREST_TRY(CheckCluster());
+  if (!is_merged_ && report_.has_any()) CheckCluster();
   if (!is_single_server_) ATREST_TRY(WriteRaftGroups());
   if (report_.has_any()) {
     ATREST_TRY(HandleOtherFiles());

@@ -22,6 +22,7 @@
 #include "harness/tools/common/out_folder.h"
 #include "harness/tools/rescue/jetstream/bit_repair.h"
 #include "harness/tools/rescue/jetstream/configuration.h"
+#include "harness/tools/rescue/jetstream/join.h"
 #include "harness/tools/rescue/jetstream/stream_rescue.h"
 #include "harness/tools/rescue/report.h"
 #include "reference/env/env.h"
@@ -38,6 +39,7 @@ struct JetstreamRequest {
   analysis::Question question = {};
   std::optional<stores::Cipher> cipher = {};  // Of the new store; by default, that of the input.
   bool has_earlier_key = false;  // The user gave the key that the store had before a rotation.
+  bool for_single_server = false;  // Even if the input is one node of a cluster.
 };
 
 class JetstreamRescue {
@@ -58,7 +60,7 @@ class JetstreamRescue {
   void ChooseCipher();
   Status WriteStreams();
   Status GuessLostConfigurations();
-  Status CheckCluster();
+  void CheckCluster();
   Status WriteRaftGroups();
   Status HandleOtherFiles();
   Status Verify();
@@ -73,7 +75,8 @@ class JetstreamRescue {
   std::deque<RepairedTree> trees_;          // of the given ones
   std::deque<stores::StoreToRead> stores_;  // with them
   std::vector<StreamCopy> copies_;
-  std::map<Group, std::vector<const StreamCopy*>> streams_;
+  std::map<Group, JoinedStream> streams_;
+  std::vector<stores::jetstream::MetaGroup> metadata_;  // Of each cluster node.
   std::vector<const StreamCopy*> raft_groups_;
   std::map<std::string, uint64_t> opened_;  // key files, by the name of the key
   const stores::NamedKey* standing_ = nullptr;
@@ -81,7 +84,7 @@ class JetstreamRescue {
   std::vector<analysis::Analysis> analyses_;  // Of each store.
   std::optional<OutputSettings> settings_;
   std::deque<StreamRescue> rescues_;  // In the order of streams_.
-  bool is_merged_ = false;            // the input holds several nodes or copies
+  bool is_merged_ = false;            // The Raft groups of the input are not kept.
   bool is_single_server_ = false;
   bool is_metadata_unsafe_ = false;  // a cluster that relied on this node could delete streams
   Report report_;

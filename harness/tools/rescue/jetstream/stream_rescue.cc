@@ -98,8 +98,10 @@ Place StreamRescue::LastPlace(uint64_t delivered, const std::string& json) {
   if (delivered <= last.sequence || catches_up) return last;
   // A work queue has no use for what its consumers have acknowledged, so that is no loss.
   const bool is_loss = std::ranges::any_of(copies_, [](const StreamCopy* copy) {
-    return std::ranges::count(copy->findings, "messages-behind-consumer", &analysis::Finding::id) >
-               0 ||
+    const auto has = [&](const char* id) {
+      return std::ranges::count(copy->findings, id, &analysis::Finding::id) > 0;
+    };
+    return has("messages-behind-consumer") || has("consumer-ahead-of-node") ||
            (!copy->contents.unreadable.empty() &&
             copy->contents.unreadable.back().last == UINT64_MAX);
   });

@@ -9,7 +9,6 @@
 
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/streams.h"
-#include "harness/tools/common/jetstream/cluster_check.h"
 #include "harness/tools/common/jetstream/stream_output.h"
 #include "harness/tools/reseal/jetstream/refusal.h"
 #include "reference/base/assign.h"
@@ -80,7 +79,7 @@ class JetstreamReseal {
                                         request_.store.workers, question));
     ATREST_TRY(Verify(copy));
     Summarize();
-    ATREST_TRY(WarnOfClusterProblems());
+    WarnOfClusterProblems();
     summary_.judgement.SetInput(std::move(store_.analysis));
     summary_.judgement.output = std::move(copy.analysis);
     return {};
@@ -166,14 +165,11 @@ class JetstreamReseal {
     return {};
   }
 
-  Status WarnOfClusterProblems() {
-    rescue::ClusterCheck cluster;
-    for (const StreamCopy& copy : store_.copies) ATREST_TRY(cluster.Add(copy));
-    for (const std::string& problem : cluster.Problems()) {
+  void WarnOfClusterProblems() {
+    for (const std::string& problem : rescue::MetadataProblems(store_.analysis.findings)) {
       summary_.to_check.push_back(problem + ".");
       summary_.is_unsafe_to_start = true;
     }
-    return {};
   }
 
   void Summarize() {
