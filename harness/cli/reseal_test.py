@@ -137,9 +137,9 @@ class JetstreamTest(ResealTest):
                 for path, data in contents(sealed).items():
                     self.assertFalse(path.suffix == ".blk" and b"canary" in data, path)
                 self.reseal(0, sealed, "--key", NEW_KEY, "--decrypt")
-                if store.parent.parent.name != "2.9.10":
+                if store.parent.parent.name != "2.9.10" and "cluster" not in store.parent.name:
                     self.assertEqual(contents(store), contents(self.out))
-                else:  # Its streams were given new blocks and an index.db.
+                else:  # Streams of 2.9 and of killed nodes get a new index.db.
                     self.assertEqual(self.messages(store), self.messages(self.out))
 
     def test_the_old_key_files_open_nothing_in_the_copy(self):

@@ -86,7 +86,7 @@ Bytes EncodeIndex(const IndexOfStream& index) {
     if (index.version >= 3) AppendVarint(to, block.scheduled);
     if (block.deleted.size() > 0) block.deleted.AppendTo(to);
   }
-  AppendVarint(to, index.blocks.back().number);
+  AppendVarint(to, index.blocks.empty() ? 0 : index.blocks.back().number);
   Append(to, index.last_hash);
   return to;
 }

@@ -20,7 +20,7 @@ using stores::jetstream::StreamFiles;
 using stores::jetstream::StreamFolder;
 
 constexpr uint64_t kLargeStreamBytes = 8 << 20;
-constexpr size_t kBlocksAheadMax = 8;
+constexpr size_t kBlocksAheadMax = 4;
 
 StreamFiles WithoutLargeTables(StreamFiles files) {
   if (files.index) files.index->subjects = decltype(files.index->subjects)();

@@ -55,12 +55,10 @@ bool IsCopiedAsItIs(const StreamCopy& copy, const std::string& path) {
 
 bool CanCopyFiles(const StreamContents& contents, bool is_encrypting,
                   const analysis::Releases& releases) {
-  // Without index.db, some releases replace the key of an encrypted stream and lose the stream.
-  const bool needs_index = contents.has_block_indexes;
-  // Earlier ones append plaintext to an empty block that their index lists, and then lose it.
+  // Earlier releases append plaintext to an empty block that their index lists, and then lose it.
   constexpr analysis::Release kEncryptsEmptyBlock = {2, 11, 6};
   const bool needs_record = contents.ends_with_empty_block && releases.first < kEncryptsEmptyBlock;
-  return contents.is_settled && !(is_encrypting && (needs_index || needs_record));
+  return contents.is_settled && !(is_encrypting && needs_record);
 }
 
 std::string DifferenceFrom(const WrittenStream& written, const StreamCopy& copy) {
@@ -158,13 +156,24 @@ Status StreamOutput::CopyBlock(const StreamCopy& copy, uint64_t number) const {
 }
 
 Status StreamOutput::CopyIndex(const StreamCopy& copy) const {
-  if (!copy.files.is_index_intact) return {};
-  ATREST_ASSIGN(Bytes index, copy.store->tree.Read(*copy.folder.Find("msgs/index.db"), 0));
-  index.resize(index.size() - std::min(index.size(), kIndexHashBytes));
-  if (copy.files.meta.key && !copy.files.is_index_clear) {
-    auto opened = jetstream::OpenWithNonce(copy.files.meta.key->opened->seed, index);
-    if (!opened) return ChangedMeanwhile(copy);
-    index = std::move(*opened);
+  Bytes index;
+  if (copy.files.is_index_intact) {
+    ATREST_ASSIGN(index, copy.store->tree.Read(*copy.folder.Find("msgs/index.db"), 0));
+    index.resize(index.size() - std::min(index.size(), kIndexHashBytes));
+    if (copy.files.meta.key && !copy.files.is_index_clear) {
+      auto opened = jetstream::OpenWithNonce(copy.files.meta.key->opened->seed, index);
+      if (!opened) return ChangedMeanwhile(copy);
+      index = std::move(*opened);
+    }
+  } else if (seed_ && !copy.folder.is_raft) {
+    // This is a stream of 2.9. After an upgrade, some releases replace the key of an encrypted
+    // stream that has no index.db, and lose the stream. An index without blocks prevents that, and
+    // makes them read the indexes of 2.9.
+    IndexOfStream placeholder;
+    placeholder.last_hash.resize(kIndexHashBytes);
+    index = EncodeIndex(placeholder);
+  } else {
+    return {};
   }
   if (seed_) index = Encrypted(seed_, index);
   AppendLe(index, jetstream::NamedHash(place_.stream)(index), kIndexHashBytes);

@@ -17,7 +17,7 @@ using stores::jetstream::NamedHash;
 // The sizes that servers use. They decrypt a whole block to read one message.
 constexpr size_t kPlaintextBlockBytes = 8 << 20;
 constexpr size_t kEncryptedBlockBytes = 2 << 20;
-constexpr size_t kBlocksAtOnce = 8;
+constexpr size_t kBlocksAtOnce = 4;
 // A longer gap between sequences lies between two blocks.
 constexpr uint64_t kGapMax = 10'000;
 // A server that loads a block takes memory for each sequence in it, including deleted ones.

@@ -10,8 +10,6 @@
 
 namespace atrest::rescue {
 
-using stores::jetstream::Place;
-
 StreamRescue::StreamRescue(const OutputSettings& settings, std::vector<const StreamCopy*> copies,
                            Options options)
     : settings_(settings), copies_(std::move(copies)), first_(*copies_.front()), options_(options) {
@@ -71,6 +69,10 @@ std::string StreamRescue::StoredConfiguration() {
   for (const StreamCopy* copy : copies_) {
     const stores::jetstream::Metafile& meta = copy->files.meta;
     if (meta.json.empty() || !stores::jetstream::WhyServerRefuses(meta.json).empty()) continue;
+    const bool is_refused = std::ranges::any_of(copy->findings, [](const analysis::Finding& it) {
+      return it.id == "invalid-configuration" || it.id == "overlapping-subjects";
+    });
+    if (is_refused && options_.given != nullptr) continue;
     if (copy != &first_)
       outcome_.mended.push_back("took the stream configuration from " + copy->store_name);
     const auto& damage = copy->files.damage;
@@ -91,8 +93,8 @@ std::string StreamRescue::StoredConfiguration() {
 
 // A consumer that is ahead of its stream would skip the next messages, so the stream goes on from
 // DELIVERED. A mirror and a replica instead fetch the missing messages under the same sequences.
-Place StreamRescue::LastPlace(uint64_t delivered, const std::string& json) {
-  Place last = LastOf(copies_);
+stores::jetstream::Place StreamRescue::LastPlace(uint64_t delivered, const std::string& json) {
+  auto last = LastOf(copies_);
   const bool catches_up =
       stores::jetstream::RulesOf(json).is_mirror || ForSingleServer(json) != json;
   if (delivered <= last.sequence || catches_up) return last;
@@ -122,7 +124,7 @@ Status StreamRescue::CopyMessages() {
   return output_->CopyMessages(first_);
 }
 
-Status StreamRescue::RewriteMessages(const Place& last, const std::string& json,
+Status StreamRescue::RewriteMessages(const stores::jetstream::Place& last, const std::string& json,
                                      const StreamOutput::Visitor& visit) {
   ATREST_ASSIGN(const uint64_t differing, output_->RewriteMessages(copies_, last, json, visit));
   if (differing > 0) {
@@ -156,7 +158,7 @@ Status StreamRescue::Write(const stores::Workers& workers) {
   if (options_.is_single_server) json = ForSingleServer(json);
   ATREST_ASSIGN(const uint64_t delivered,
                 RescueConsumers(copies_, options_.is_single_server, *output_, outcome_));
-  const Place last = LastPlace(delivered, json);
+  const auto last = LastPlace(delivered, json);
   const bool is_copied =
       copies_.size() == 1 &&
       CanCopyFiles(first_.contents, settings_.sealer != nullptr, settings_.releases) &&

@@ -197,7 +197,7 @@ class JetstreamReseal {
           "The messages of " + Counted(rewritten, "stream") + " were written to new blocks" +
           (has_decompressed ? ", without compression," : "") +
           " with a new index, because a plain copy of their files would not be safe with every "
-          "release. This is normal after a kill, for empty streams and for nats-server 2.9.");
+          "release. This is normal after a kill, and for empty streams.");
     }
     summary_.start = "without `key` or `prev_key`";
     if (!request_.key) return;

@@ -77,7 +77,7 @@ TEST_F(JetstreamResealTest, GivesAnIndexToEveryEncryptedStream) {
   for (const char* const store : {"2.9.10/aes", "2.10.27/aes"}) {
     Load(store);
     if (std::string(store).starts_with("2.10")) tree_.Remove(orders_ + "msgs/index.db");
-    EXPECT_THAT(Complete().notes, SaysRewritten()) << store;
+    EXPECT_EQ(Complete().messages.at("$G/ORDERS"), 10) << store;
     EXPECT_TRUE(IsWritten(orders_ + "msgs/index.db")) << store;
   }
 }
