@@ -29,8 +29,8 @@ TIMEOUT_S = 3600
 SECTION = """\
 {heading}
 
-Real servers ({servers}) wrote these stores with AES encryption, each at
-two sizes. Every figure is from one run on {date}, on {cores} cores:
+These stores were written by {servers},
+with AES encryption and at two sizes. Every figure is from one run on {date}, on {cores} cores:
 
     ci/run.py tools-speed --server NATS_SERVER --against PROGRAM
 

@@ -39,7 +39,8 @@ class Deployment {
 
   // The remaining functions require that all nodes run with `settings`.
   virtual Result<Served> Read(const scenario::Settings& settings) = 0;
-  // Like Read, but it leaves the consumers alone and omits their positions.
+  // Like Read, but it leaves the consumers alone and omits their positions. With `is_killed`, the
+  // next step must be a kill.
   virtual Result<Served> ReadBeforeEnd(const scenario::Settings& settings, bool is_killed) = 0;
   virtual Status PublishToEach(const Served& served) = 0;
 };

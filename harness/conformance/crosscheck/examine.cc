@@ -131,7 +131,7 @@ class Examiner {
     Words words = {verb};
     Append(words, stores);
     Append(words, key_options_);
-    if (!is_stan_ && tool_.takes_server_version && verb != "rehearse")
+    if (!is_stan_ && tool_.with_server_version.contains(verb))
       Append(words, {"--server-version", servers_.releases[trial_.LastRelease()].name});
     return words;
   }

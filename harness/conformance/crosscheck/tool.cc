@@ -74,10 +74,12 @@ void AddNamedSequences(const std::string& sentence,
 Result<Tool> Tool::At(const std::string& program) {
   Tool tool{program};
   std::string log;
-  ATREST_ASSIGN(const Printed help, tool.Run({"inspect", "--help"}, log));
-  if (help.out.find("--check") == std::string::npos)
-    return Status(Code::kIo, program + " has no command `inspect --check`");
-  tool.takes_server_version = help.out.find("--server-version") != std::string::npos;
+  for (const std::string verb : {"inspect", "export", "reseal", "rescue"}) {
+    ATREST_ASSIGN(const Printed help, tool.Run({verb, "--help"}, log));
+    if (help.exit_code != 0) return Status(Code::kIo, program + " has no command " + verb);
+    if (help.out.find("--server-version") != std::string::npos)
+      tool.with_server_version.insert(verb);
+  }
   return tool;
 }
 

@@ -5,6 +5,7 @@
 // Threads: one.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,7 +24,7 @@ struct Printed {
 
 struct Tool {
   std::string program;
-  bool takes_server_version = false;  // Old releases lack that option.
+  std::set<std::string> with_server_version = {};  // The commands that have that option.
 
   static Result<Tool> At(const std::string& program);
   // Appends the command and an excerpt of its output to `log`.

@@ -1,6 +1,7 @@
 #include "harness/drivers/jetstream/cluster_driver.h"
 
 #include <algorithm>
+#include <csignal>
 #include <numeric>
 #include <random>
 #include <thread>
@@ -177,6 +178,13 @@ ServerNodes::Member* JetstreamClusterDriver::FirstRunning() {
 uint16_t JetstreamClusterDriver::port() {
   const Member* const member = FirstRunning();
   return member == nullptr ? uint16_t{0} : member->node->server().port();
+}
+
+void JetstreamClusterDriver::Freeze() {
+  for (const auto& member : members_) {
+    const auto process = member->node->runs() ? member->node->server().process() : std::nullopt;
+    if (process) ::kill(*process, SIGSTOP);
+  }
 }
 
 void JetstreamClusterDriver::Refresh() {

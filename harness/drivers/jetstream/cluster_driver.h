@@ -42,6 +42,8 @@ class JetstreamClusterDriver : public ServerNodes {
   Result<verdict::Observation> ActOnStream(const scenario::JetstreamStep& step) override;
   // The client port of a node that runs; 0 if none does.
   uint16_t port();
+  // Suspends all nodes at once, so that none writes anything more. The next step must be Kill.
+  void Freeze();
 
  private:
   JetstreamClusterDriver(TargetFile target, const std::string& older, TemporaryFolder scratch,

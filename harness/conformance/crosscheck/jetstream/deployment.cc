@@ -251,6 +251,7 @@ class JetstreamServers : public JetstreamDeployment {
       tail.last = NumberOf(ack.body, "seq");
       tail.messages[tail.last] = {Digest(payload), EnvelopeOf(kTailStream, "")};
     }
+    dynamic_cast<driver::JetstreamClusterDriver&>(*driver_).Freeze();
     return {};
   }
 
