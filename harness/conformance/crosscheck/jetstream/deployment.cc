@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "harness/base/print_json.h"
+#include "harness/base/text.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/cluster_driver.h"
 #include "harness/drivers/jetstream/configuration.h"
@@ -114,10 +116,13 @@ Status ReadConsumers(Connection& connection, const std::string& name, Stream& st
     const json& delivered = PartOf(info, "delivered");
     if (NumberOf(delivered, "consumer_seq") != 0 && NumberOf(delivered, "stream_seq") > stream.last)
       stream.has_consumer_ahead = true;
+    // The server's own count, num_pending, is only an estimate in some releases.
+    const auto ahead = std::distance(stream.messages.upper_bound(NumberOf(delivered, "stream_seq")),
+                                     stream.messages.end());
     stream.consumers[TextOf(info, "name")] =
         std::to_string(NumberOf(delivered, "consumer_seq")) + " deliveries, " +
         std::to_string(NumberOf(info, "num_ack_pending")) + " unacknowledged, " +
-        std::to_string(NumberOf(info, "num_pending")) + " waiting";
+        Counted(static_cast<uint64_t>(ahead), "message") + " ahead";
   }
   return {};
 }

@@ -19,6 +19,7 @@ namespace {
 
 constexpr driver::RawNats::Duration kMonitoringMax(10'000 * kTimeoutFactor);
 constexpr uint32_t kAllInFlight = 1'000'000;
+constexpr uint64_t kSubscriptionsMax = 100;
 constexpr char kGroupMember[] = "member";
 
 Result<verdict::Read> DeliveriesIn(Result<verdict::Observation> seen) {
@@ -73,15 +74,31 @@ class StanServer : public Deployment {
       const std::string name = client::TextOf(channel, "name");
       if (name == driver_->barrier_channel()) continue;
       Stream& stream = served.streams[name];
-      stream.last = client::NumberOf(channel, "last_seq");
-      ATREST_ASSIGN(const verdict::Read read, DeliveriesIn(driver_->Read({name})));
-      for (const verdict::Delivery& delivery : read.deliveries)
-        stream.messages[delivery.sequence] = {Digest(delivery.payload)};
-      const uint64_t count = client::NumberOf(channel, "msgs");
-      stream.undelivered = count - std::min<uint64_t>(count, stream.messages.size());
+      ATREST_TRY(ReadMessages(channel, stream));
       ATREST_TRY(ReadDurables(channel, with_positions, stream));
     }
     return served;
+  }
+
+  Status ReadMessages(const nlohmann::json& channel, Stream& stream) {
+    stream.last = client::NumberOf(channel, "last_seq");
+    const uint64_t count = client::NumberOf(channel, "msgs");
+    scenario::Read request{client::TextOf(channel, "name")};
+    uint64_t next = client::NumberOf(channel, "first_seq");
+    for (uint64_t reads = 0; reads < kSubscriptionsMax; ++reads) {
+      ATREST_ASSIGN(const verdict::Read read, DeliveriesIn(driver_->Read(request)));
+      for (const verdict::Delivery& delivery : read.deliveries) {
+        stream.messages[delivery.sequence] = {Digest(delivery.payload)};
+        next = std::max(next, delivery.sequence + 1);
+      }
+      if (reads == 0)
+        stream.undelivered = count - std::min<uint64_t>(count, stream.messages.size());
+      if (next >= stream.last) break;
+      // A subscription stalls at an unreadable message, but another one can start after it.
+      request.from = scenario::From::kSequence;
+      request.sequence = ++next;
+    }
+    return {};
   }
 
   Status ReadDurables(const nlohmann::json& channel, bool with_positions, Stream& stream) {
