@@ -46,11 +46,12 @@ class ReadersAgreeTest(unittest.TestCase):
         theirs = json.loads(done.stdout)
         if not keys:  # then the blocks that are encrypted are named
             theirs["damage"] = []
+        del theirs["analysis"]  # The other reader knows the files, but not what a server does.
         self.assertIsNone(difference(ours, theirs))
         return ours
 
     def test_every_store(self):
-        stores = sorted(GOLDEN.glob("*/*/store"))
+        stores = sorted(GOLDEN.glob("2.*/*/store"))
         self.assertEqual(len(stores), 47)
         for store in stores:
             setting = json.loads((store.parent / "expect.json").read_text())["setting"]
