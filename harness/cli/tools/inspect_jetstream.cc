@@ -30,7 +30,9 @@ void PrintAnalysis(const std::string& directory, const analysis::Analysis& found
   std::cout << head.text() << analysis::AnswerText(found) << analysis::FindingsText(found.findings)
             << "\n"
             << analysis::StreamsTable(found);
-  if (found.answer() == analysis::Answer::kSafe) std::cout << "No damage found.\n";
+  const bool is_damaged = std::ranges::any_of(
+      found.findings, [](const analysis::Finding& it) { return it.id.starts_with("damaged-"); });
+  if (found.answer() == analysis::Answer::kSafe && !is_damaged) std::cout << "No damage found.\n";
   std::cout << analysis::ConsumersTable(found);
 }
 

@@ -69,6 +69,15 @@ TEST_F(JetStreamAnalysisTest, UpgradesAndDowngrades) {
   EXPECT_THAT(Problems("2.11.17"), Contains("needs-newer-release"));
 }
 
+TEST_F(JetStreamAnalysisTest, AnOldReleaseForgetsDeletionsWithTheIndexOfABlock) {
+  Load("2.9.10/blocks-plain");
+  EXPECT_THAT(Problems(), IsEmpty());
+  for (const stores::TreeEntry& entry : tree_.List().value()) {
+    if (entry.path.ends_with(".idx")) tree_.Put(entry.path, {});
+  }
+  EXPECT_THAT(Problems(), Contains("damaged-block-index"));
+}
+
 TEST_F(JetStreamAnalysisTest, KeysThatAreMissingOrWrongLeaveTheAnswerOpen) {
   Load("2.15.1/aes");
   keys_.clear();
@@ -189,6 +198,8 @@ TEST_F(JetStreamAnalysisTest, ConfigurationsThatAServerRefuses) {
   EXPECT_EQ(problems_with({{"storage", "memory"}}), FindingIds{"invalid-configuration"});
   EXPECT_EQ(problems_with({{"subjects", {"work", "work.>"}}}), FindingIds{"overlapping-subjects"});
   EXPECT_EQ(problems_with({{"colour", "red"}}), FindingIds{"needs-newer-release"});
+  EXPECT_THAT(problems_with({{"colour", "red"}, {"metadata", {{"_nats.req.level", "5"}}}}),
+              IsEmpty());
   EXPECT_EQ(problems_with({{"retention", "workqueue"}}), FindingIds{"refused-consumer"});
   EXPECT_EQ(problems_with({{"metadata", {{"_nats.req.level", "9"}}}}, "PEND"),
             FindingIds{"needs-newer-release"});

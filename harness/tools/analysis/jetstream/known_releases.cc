@@ -46,7 +46,8 @@ std::string WhyOffline(const StoredSettings& settings, const Release& release) {
                 ? "nats-server has since " + ToText({kApiLevels.at(level), kApiLevels.at(level)})
                 : "no release up to 2.15 has");
   }
-  if (!settings.unknown_member.empty()) {
+  // The members are known up to 2.14. A later one comes with its API level, which was checked.
+  if (!settings.unknown_member.empty() && settings.api_level < ApiLevelOf(kSeries15)) {
     return "has the setting \"" + settings.unknown_member + "\", which no release knows";
   }
   if (release < settings.newest_member_since) {

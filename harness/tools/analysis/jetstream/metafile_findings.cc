@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <string>
 
-#include "harness/stores/jetstream/config_check.h"
 #include "harness/tools/analysis/jetstream/stream_case.h"
 
 namespace atrest::analysis::jetstream {
@@ -202,7 +201,7 @@ void CheckSettings(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
   if (facts.files.meta.json.empty()) return;
   const std::string offline = WhyOffline(facts.settings, stream.release);
-  const std::string refusal = js::WhyServerRefuses(facts.files.meta.json, stream.release.minor);
+  const std::string& refusal = facts.RefusalBy(stream.release.minor);
   if (!offline.empty()) {
     stream
         .Refuse("needs-newer-release", Effect::kNotServed, "",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/stores/jetstream/config_check.h"
 #include "harness/stores/jetstream/named_hash.h"
 
 namespace atrest::analysis::jetstream {
@@ -54,6 +55,12 @@ void StreamFacts::Complete() {
       js::KeyOfKeyFile(files.meta.key->opened->by->key, folder.account, folder.name);
   is_key_of_directories =
       js::OpenKeyFile(ContentsOf(*this, "meta.key", kMetafileBytesMax), key).has_value();
+}
+
+const std::string& StreamFacts::RefusalBy(int minor) const {
+  const auto [refusal, is_new] = refusals.try_emplace(minor);
+  if (is_new) refusal->second = js::WhyServerRefuses(files.meta.json, minor);
+  return refusal->second;
 }
 
 uint64_t StreamFacts::SizeOf(const std::string& file) const {

@@ -63,7 +63,11 @@ struct StreamFacts {
   const stores::jetstream::ClusterNode* node = nullptr;  // Null if the server has no Raft groups.
   std::map<std::string, stores::jetstream::RaftLogState> consumer_logs = {};  // By consumer.
 
-  // Reads the few files that the last three members need.
+  mutable std::map<int, std::string> refusals = {};  // What RefusalBy has returned.
+
+  // Why nats-server 2.MINOR refuses the stream's configuration; empty if it accepts it.
+  const std::string& RefusalBy(int minor) const;
+  // Reads the few files that the server's own checks need.
   void Complete();
   uint64_t SizeOf(const std::string& file) const;
 };
