@@ -168,6 +168,15 @@ TEST_F(PlannedSettings, AReplacedStreamingSettingIsUnknownWhereItCouldMatter) {
   EXPECT_EQ(StanConfigOf("max_payload: 100KB\nstreaming { id: a }").max_payload, 100 << 10);
 }
 
+TEST(FindingsOfClusterTest, ANodeMayBeBehindOnlyIfAnotherHasTheStream) {
+  analysis::Analysis intact;
+  intact.streams = {{"$G/S"}};
+  analysis::Analysis behind = intact;
+  behind.findings = {{"node-behind", analysis::Effect::kMissing, "$G/S"}};
+  EXPECT_EQ(AnswerOf(FindingsOfCluster({behind, intact})), analysis::Answer::kSafe);
+  EXPECT_EQ(AnswerOf(FindingsOfCluster({behind, behind, {}})), analysis::Answer::kNotSafe);
+}
+
 TEST(AckSubjectTest, BothFormsGiveTheSequence) {
   for (const char* subject : {"$JS.ACK.S.C.1.42.7.1700.3", "$JS.ACK._.HASH.S.C.1.42.7.1700.3"}) {
     EXPECT_EQ(ParseAckSubject(subject).sequence, 42u);

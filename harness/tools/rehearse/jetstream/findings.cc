@@ -1,6 +1,7 @@
 #include "harness/tools/rehearse/jetstream/findings.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "harness/base/text.h"
@@ -60,10 +61,35 @@ analysis::Finding RenamedNodesFinding(const std::vector<std::string>& names) {
   return finding;
 }
 
+analysis::Findings FindingsOfCluster(const std::vector<analysis::Analysis>& nodes) {
+  std::set<std::string> intact;
+  for (const analysis::Analysis& node : nodes) {
+    std::set<std::string> streams;
+    for (const analysis::StreamOutcome& stream : node.streams) streams.insert(stream.name);
+    for (const analysis::Finding& finding : node.findings) {
+      if (!analysis::IsSafe(finding.effect)) streams.erase(finding.stream);
+    }
+    intact.merge(streams);
+  }
+  analysis::Findings findings;
+  for (const analysis::Analysis& node : nodes) {
+    for (const analysis::Finding& finding : node.findings) {
+      const bool is_behind = finding.id == "node-behind" ||
+                             finding.id == "consumer-ahead-of-node" ||
+                             finding.id == "stream-missing-on-node";
+      findings.push_back(finding);
+      if (is_behind && intact.contains(finding.stream))
+        findings.back().effect = analysis::Effect::kHarmless;
+    }
+  }
+  return findings;
+}
+
 Status AnalyzeCopies(const Folders& copies, const std::vector<analysis::ServerConfig>& planned,
                      const Setup& setup, const std::string& server, Contents& contents,
                      analysis::Findings& findings) {
   const auto release = analysis::ParseReleases(server.substr(server.rfind(' ') + 1));
+  std::vector<analysis::Analysis> nodes;
   for (size_t i = 0; i < copies.size(); ++i) {
     analysis::jetstream::Request request{setup.questions[i], planned[i]};
     if (release.ok()) request.question.releases = release.value();
@@ -83,7 +109,6 @@ Status AnalyzeCopies(const Folders& copies, const std::vector<analysis::ServerCo
     for (analysis::Finding& finding : found.findings) {
       if (is_unknown_release && !analysis::IsAboutFiles(finding.effect))
         finding.depends_on_release = true;
-      findings.push_back(std::move(finding));
     }
     for (const analysis::StreamOutcome& outcome : found.streams) {
       const auto stream = contents.find(outcome.name);
@@ -91,7 +116,10 @@ Status AnalyzeCopies(const Folders& copies, const std::vector<analysis::ServerCo
       stream->second.last_used =
           std::max(stream->second.last_used.value_or(0), outcome.last_sequence);
     }
+    nodes.push_back(std::move(found));
   }
+  for (analysis::Finding& finding : FindingsOfCluster(nodes))
+    findings.push_back(std::move(finding));
   return {};
 }
 

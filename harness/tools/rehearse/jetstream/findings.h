@@ -20,6 +20,10 @@ analysis::Findings UntestedSettings(const JetstreamConfig& config, const Jetstre
 
 analysis::Finding RenamedNodesFinding(const std::vector<std::string>& names);
 
+// Returns the findings of all NODES. That a node is behind is harmless if another node has the
+// stream intact, because the rehearsal checks that every replica catches up.
+analysis::Findings FindingsOfCluster(const std::vector<analysis::Analysis>& nodes);
+
 // Analyses each of COPIES for its PLANNED configuration and for SERVER, such as "nats-server
 // 2.10.27". Appends to FINDINGS, and sets Stream::last_used in CONTENTS.
 Status AnalyzeCopies(const Folders& copies, const std::vector<analysis::ServerConfig>& planned,
