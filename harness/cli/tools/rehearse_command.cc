@@ -166,7 +166,7 @@ ExitCode RehearseStart(RehearseArguments& arguments) {
   arguments.options = words.server;
   const bool is_jetstream = AreStoresOfJetstream(arguments.directories);
   ProgressLine line;
-  rehearse::Setup setup{arguments.server, exporting::AllReadings(arguments.keys)};
+  rehearse::Setup setup{arguments.server, exporting::AllReadings(arguments.keys), arguments.keys};
   setup.workers = AllProcessors(line);
   setup.progress = [&](uint64_t done, uint64_t all, const char* what) {
     line.Show(done, all, what);

@@ -27,8 +27,9 @@ using Progress = std::function<void(uint64_t done, uint64_t all, const char* wha
 // What every kind of plan is given.
 struct Setup {
   std::string program;
-  stores::NamedKeys keys = {};  // The keys that the user gave for the stores.
-  Folders originals = {};       // The stores that were copied, as a server's option names them.
+  stores::NamedKeys keys = {};                  // The keys that the user gave for the stores.
+  std::vector<keys::GivenKey> given_keys = {};  // The same, for the commands in a report.
+  Folders originals = {};  // The stores that were copied, as a server's option names them.
   std::vector<analysis::Question> questions = {};  // One for each store.
   stores::Workers workers = {};
   Progress progress = [](uint64_t, uint64_t, const char*) {};

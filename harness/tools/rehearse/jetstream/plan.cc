@@ -26,11 +26,6 @@ constexpr std::chrono::milliseconds kPlacementMax(5'000);
 constexpr std::chrono::milliseconds kListedMax(5'000);
 constexpr int kPortAttempts = 5;
 constexpr char kPlannedKey[] = "the planned key";
-constexpr char kOrphansText[] =
-    "The planned server runs in clustered mode, but the store has no cluster metadata. A cluster "
-    "does not serve streams that its metadata does not list, and deletes them about 30 seconds "
-    "after it starts. To move streams into a cluster, back them up with `nats stream backup` and "
-    "restore them there.";
 
 driver::TargetFile TargetOf(const std::string& program) {
   driver::TargetFile target;
@@ -235,10 +230,7 @@ Evidence JetstreamPlan::Look() const {
         "The server rejects its configuration before it looks at the store. The files and "
         "environment variables that the configuration names must also exist on this machine."};
   }
-  Evidence evidence = LookAtKeys();
-  if (!joins_cluster()) return evidence;
-  evidence.text = kOrphansText + (evidence.blames_key ? " " + evidence.text : "");
-  return evidence;
+  return LookAtKeys();
 }
 
 Evidence JetstreamPlan::LookAtKeys() const {

@@ -5,7 +5,9 @@
 #include <system_error>
 
 #include "harness/base/text.h"
+#include "harness/tools/analysis/stan/diagnosis.h"
 #include "harness/tools/rehearse/plan_findings.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::rehearse {
 
@@ -41,6 +43,16 @@ analysis::Findings UntestedSettings(const StanConfig& config, const StanStored& 
         "Check the max_payload of the NATS server."));
   }
   return findings;
+}
+
+Result<analysis::Findings> AnalyzeStanFiles(const std::string& original, const Setup& setup) {
+  diagnosis::Request request;
+  request.directory = original;
+  request.keys = setup.given_keys;
+  request.options.workers = setup.workers;
+  request.is_store_alone = true;
+  env::PosixFileSystem files;
+  return diagnosis::AnalyzeFiles(files, request);
 }
 
 }  // namespace atrest::rehearse

@@ -1,10 +1,12 @@
-// The findings of a NATS Streaming rehearsal that no start of the server shows: the settings that
-// the rehearsal cannot test. Threads: pure functions, except that they look at directories.
+// The findings of a NATS Streaming rehearsal that no start of the server shows: what the analysis
+// finds in the files, and the settings that the rehearsal cannot test.
+// Errors: those of the analysis. Threads: those of Setup::workers.
 #pragma once
 
 #include <string>
 
 #include "harness/tools/analysis/finding.h"
+#include "harness/tools/rehearse/plan.h"
 #include "harness/tools/rehearse/stan/config.h"
 #include "harness/tools/rehearse/stan/contents.h"
 
@@ -17,5 +19,8 @@ bool ExceedsMaxPayload(const StanConfig& config, const StanStored& stored);
 // could matter for the store in the directory ORIGINAL.
 analysis::Findings UntestedSettings(const StanConfig& config, const StanStored& stored,
                                     const std::string& original);
+
+// Returns the findings about the files of the store in ORIGINAL, which is only read.
+Result<analysis::Findings> AnalyzeStanFiles(const std::string& original, const Setup& setup);
 
 }  // namespace atrest::rehearse

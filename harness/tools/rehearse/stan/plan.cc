@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <variant>
 
 #include "harness/drivers/client/connection.h"
@@ -87,9 +88,11 @@ Result<Contents> StanPlan::Read(const Folders& copies) {
     target_.ready_line = "Store location";  // a node may need the others to get any further
   }
   for (size_t i = 0; i < configs_.size(); ++i) {
-    for (analysis::Finding& finding :
-         UntestedSettings(configs_[i], stored_, planned_.setup.originals[i]))
-      findings_.push_back(std::move(finding));
+    const std::string& original = planned_.setup.originals[i];
+    ATREST_ASSIGN(const analysis::Findings of_files, AnalyzeStanFiles(original, planned_.setup));
+    std::ranges::copy(of_files, std::back_inserter(findings_));
+    std::ranges::copy(UntestedSettings(configs_[i], stored_, original),
+                      std::back_inserter(findings_));
   }
   patience_ = PatienceFor(copies);
   FindTrials();
