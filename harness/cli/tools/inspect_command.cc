@@ -118,13 +118,14 @@ ExitCode CheckedRaftCode(const InspectArguments& arguments, const analysis::Find
 
 ExitCode InspectRaftDirectories(env::FileSystem& files, const InspectArguments& arguments) {
   const std::vector<stores::Secret> keys = Secrets(arguments.keys);
+  // The analysis comes first, so that no log is mapped twice at a time.
+  const analysis::Findings findings =
+      ValueOr(analysis::RaftDirectoryFindings(files, arguments.directories, keys));
   std::vector<inspect::NamedLog> nodes;
   for (const std::string& directory : arguments.directories) {
     nodes.push_back({directory, ValueOr(inspect::RaftReader::Open(
                                     files, directory, keys, arguments.options.keep_payloads))});
   }
-  const analysis::Findings findings =
-      ValueOr(analysis::RaftDirectoryFindings(files, arguments.directories, keys));
   if (nodes.size() > 1) {
     const std::string differences = inspect::RaftDifferences(nodes);
     std::cout << (differences.empty() ? "The nodes' logs agree on the entries that they share.\n"

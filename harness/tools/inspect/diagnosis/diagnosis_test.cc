@@ -196,11 +196,12 @@ TEST_F(DiagnosisTest, TwoKeys) {
 
 TEST_F(DiagnosisTest, ThePastedOptionsOfAServer) {
   Use("aes");
-  request_.server.arguments = {"-dir", "/var/lib/stan", "-encryption_key", kKey, "-ft_group", "g"};
+  request_.server.arguments = {"-dir", "/var/lib/stan",    "-encryption_key",
+                               kKey,   "-cluster_node_id", "a"};
   const std::string report = Report();
   ExpectIn(report,
            {"The key (from the server's options) decrypts all", "A server with the given options",
-            "deliver all", "ignores the following settings: -ft_group"});
+            "deliver all", "ignores the following settings: -cluster_node_id"});
   EXPECT_EQ(report.find("horse"), std::string::npos);
 }
 
