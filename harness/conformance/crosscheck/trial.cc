@@ -10,6 +10,7 @@
 #include "harness/drivers/server/server_process.h"
 #include "harness/drivers/tamper/tamper.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/needs.h"
 #include "reference/base/assign.h"
 #include "reference/base/random.h"
 
@@ -60,6 +61,15 @@ void EndInLastThird(std::vector<Step>& steps, Random& random) {
   }
   steps.resize(cuts[cuts.size() - 1 - random.Below(cuts.size() / 3 + 1)]);
   steps.push_back(random.Below(2) == 0 ? Step{"", scenario::Stop{}} : Step{"", scenario::Kill{}});
+}
+
+// The loader requires a scenario to name what its steps need.
+void AddNeedsOfLastStep(scenario::Scenario& scenario) {
+  for (const std::string& need : scenario::NeedsOf(scenario.steps.back().action)) {
+    const bool is_foreign = need == scenario::kNeedsStanFiles && scenario::IsOfJetstream(scenario);
+    if (!is_foreign && std::ranges::count(scenario.needs, need) == 0)
+      scenario.needs.push_back(need);
+  }
 }
 
 Status Perform(driver::Driver& driver, const scenario::Scenario& scenario, const Step& step) {
@@ -149,6 +159,7 @@ Trial MakeTrial(Family family, uint64_t seed, size_t steps, const Servers& serve
     trial.scenario = generate::GenerateHistory(seed, options);
   }
   EndInLastThird(trial.scenario.steps, random);
+  AddNeedsOfLastStep(trial.scenario);
   return trial;
 }
 
@@ -175,6 +186,7 @@ Result<Served> Record(Trial& trial, const Servers& servers, const std::string& d
   scenario::Tamper damage = ChooseDamage(driver.DirectoryOf(node), trial.IsKilled(), random);
   if (damage.operations.empty()) return before;
   steps.push_back({"", std::move(damage), node});
+  AddNeedsOfLastStep(trial.scenario);
   ATREST_TRY(Perform(driver, trial.scenario, steps.back()));
   return before;
 }

@@ -90,8 +90,7 @@ scenario::Scenario StanHistory(Random& random, size_t steps) {
     }
     if (order.is_running()) history.steps.push_back({"", scenario::Stop{}});
   }
-  std::set<std::string> needs = scenario::NeedsOf(history.steps);
-  needs.insert("kill");
+  const std::set<std::string> needs = scenario::NeedsOf(history.steps);
   history.needs.assign(needs.begin(), needs.end());
   return history;
 }

@@ -1,0 +1,51 @@
+#!/usr/bin/env python3
+"""The installed nats-server judges the store tools: crosscheck_test.py ATREST ATREST-CROSSCHECK.
+
+This is a small part with fixed seeds. `ci/run.py crosscheck` runs many histories on many releases.
+"""
+import json
+import os
+import subprocess
+import sys
+import unittest
+
+from jetstream_client import SERVER
+from program import ATREST, ROOT, TIMEOUT_S, ProgramTest
+
+CROSSCHECK = os.path.abspath(sys.argv.pop(1))
+
+
+class CrosscheckTest(ProgramTest):
+    def crosscheck(self, code, tool, *arguments):
+        report = self.folder / "report.json"
+        command = [CROSSCHECK, "--atrest", tool, "--server", SERVER, "--json", report, "--jobs", 3,
+                   "--out", self.folder / "saved", *arguments]
+        done = subprocess.run(list(map(str, command)), cwd=ROOT, capture_output=True, text=True,
+                              timeout=TIMEOUT_S, check=False)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return json.loads(report.read_text())
+
+    def test_the_tools_agree_with_the_server(self):
+        report = self.crosscheck(0, ATREST, "--single", 6, "--seed", 4, "--steps", 40,
+                                 "--shrink", 0)
+        self.assertEqual(report["commands"].keys(),
+                         {"inspect", "export", "reseal", "rescue", "rehearse"})
+        for fact in ("killed", "damaged", "full"):
+            self.assertGreater(report["stores"]["total"][fact], 0)
+
+    def test_a_planted_fault_is_found_shrunk_and_replayed(self):
+        faulty = self.write("drops-a-message", f'#!/bin/sh\n"{ATREST}" "$@" | sed 1d\n', True)
+        report = self.crosscheck(1, faulty, "--single", 1, "--seed", 2, "--steps", 16,
+                                 "--verbs", "export", "--shrink", 15)
+        self.assertEqual(report["failures"], ["false_safe on 1 store"])
+        minimal = self.folder / "saved/minimal-export-false_safe"
+        original, shrunk = (json.loads((folder / "scenario.json").read_text())["steps"]
+                            for folder in (self.folder / "saved/single-2", minimal))
+        self.assertLess(len(shrunk), len(original))
+        replay = ("--replay", minimal, "--verbs", "export", "--shrink", 0)
+        self.assertEqual(self.crosscheck(1, faulty, *replay)["failures"], report["failures"])
+        self.crosscheck(0, ATREST, *replay)
+
+
+if __name__ == "__main__":
+    unittest.main()
