@@ -318,7 +318,7 @@ Result<std::unique_ptr<Connection>> OpenOne(const ServerAddress& address, Attemp
     const Status second = connect();
     if (second.ok() || second.code() == Code::kInvalid) status = second;
   }
-  // libnats before 3.8 omits a signature whose first byte is zero. A new connection has a new nonce.
+  // libnats before 3.8 omits a signature that begins with a zero. Each attempt signs a new nonce.
   constexpr int kSignatureRetries = 3;
   const int retries = address.credentials.seed.empty() ? 0 : kSignatureRetries;
   for (int i = 0; i < retries && ended_with({NATS_CONNECTION_AUTH_FAILED}); ++i) status = connect();
