@@ -219,7 +219,9 @@ analysis::Findings FindingsOfExport(const analysis::Analysis& analyzed, stores::
   }
   analysis::Findings findings = analyzed.findings;
   std::erase_if(findings, [&](const analysis::Finding& finding) {
-    return !analysis::IsAboutFiles(finding.effect) || !finding.consumer.empty() ||
+    // The position of a consumer can be the only evidence of lost messages.
+    const bool is_only_about_consumer = !finding.consumer.empty() && finding.messages == 0;
+    return !analysis::IsAboutFiles(finding.effect) || is_only_about_consumer ||
            skipped.contains(finding.stream);
   });
   return findings;

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <iterator>
 #include <map>
+#include <utility>
 
 namespace atrest::crosscheck {
 namespace {
@@ -16,6 +17,17 @@ bool WouldBeMissed(const std::filesystem::path& file, bool is_killed) {
   if (file.extension() == ".blk") return !is_killed;
   return file.filename() != "o.dat" && file.filename() != "subs.dat" &&
          file.filename() != "clients.dat";
+}
+
+// Returns the message file with the highest number in the directory of `file`.
+std::string NewestBeside(std::string file, const std::map<std::string, uint64_t>& sizes) {
+  const std::string directory = file.substr(0, file.rfind('/') + 1);
+  for (const auto& [other, size] : sizes) {
+    if (other.starts_with(directory) &&
+        std::pair(other.size(), other) > std::pair(file.size(), file))
+      file = other;
+  }
+  return file;
 }
 
 }  // namespace
@@ -36,6 +48,11 @@ scenario::Tamper ChooseDamage(const std::string& store, bool is_killed, Random& 
   if (sizes.empty()) return {};
   const auto chosen = static_cast<std::ptrdiff_t>(random.Below(sizes.size()));
   const auto& [file, size] = *std::next(sizes.begin(), chosen);
+  // A power loss or an interrupted copy most often truncates the newest messages.
+  if (wants_messages && random.Below(3) == 0) {
+    const std::string newest = NewestBeside(file, sizes);
+    return {{scenario::Truncate{newest, {}, 1 + random.Below(std::min(sizes[newest], kCutMax))}}};
+  }
   switch (random.Below(WouldBeMissed(file, is_killed) ? 6 : 4)) {
     case 0:
       return {{scenario::Truncate{file, {}, 1 + random.Below(std::min(size, kCutMax))}}};

@@ -4,8 +4,11 @@
 #include <utility>
 
 #include "harness/conformance/crosscheck/damage.h"
+#include "harness/conformance/crosscheck/jetstream/ending.h"
 #include "harness/conformance/crosscheck/stan/history.h"
 #include "harness/conformance/fuzz/generate/jetstream/history.h"
+#include "harness/drivers/client/connection.h"
+#include "harness/drivers/jetstream/configuration.h"
 #include "harness/drivers/jetstream/driver.h"
 #include "harness/drivers/server/server_process.h"
 #include "harness/drivers/tamper/tamper.h"
@@ -21,6 +24,8 @@ using scenario::Step;
 
 constexpr uint64_t kDamagedPercent = 30;
 constexpr uint64_t kKnownDefectsPercent = 50;
+constexpr uint64_t kEndingPercent = 30;
+constexpr int64_t kExpiryWaitMaxS = 4;
 constexpr uint64_t kLargePercent = 10;
 constexpr uint64_t kMessagesPerStep = 3;
 constexpr char kVersionPrefix[] = "nats-server: v";
@@ -70,6 +75,31 @@ void AddNeedsOfLastStep(scenario::Scenario& scenario) {
     if (!is_foreign && std::ranges::count(scenario.needs, need) == 0)
       scenario.needs.push_back(need);
   }
+}
+
+void ReplaceEnd(Trial& trial, const Servers& servers, Random& random) {
+  std::vector<Step>& steps = trial.scenario.steps;
+  const std::string account = driver::JetstreamAccountsOf(LastSettings(steps)).front();
+  const generate::Release release = NumbersOf(servers.releases[trial.LastRelease()]);
+  steps.pop_back();
+  for (Step& step : ChooseEnding(release, account, random)) {
+    steps.push_back(std::move(step));
+    AddNeedsOfLastStep(trial.scenario);
+  }
+  trial.awaits_damage = false;
+}
+
+// Lets the messages with a short lifetime expire while no server runs.
+void AwaitExpiry(const Served& before) {
+  const int64_t now_s = NextSecond() - 1;
+  int64_t wait_s = 0;
+  for (const auto& [name, stream] : before.streams) {
+    for (const auto& [sequence, message] : stream.messages) {
+      const int64_t left_s = message.expires_s + 1 - now_s;
+      if (left_s <= kExpiryWaitMaxS) wait_s = std::max(wait_s, left_s);
+    }
+  }
+  client::Pause(client::Duration(wait_s * 1'000));
 }
 
 Status Perform(driver::Driver& driver, const scenario::Scenario& scenario, const Step& step) {
@@ -159,6 +189,8 @@ Trial MakeTrial(Family family, uint64_t seed, size_t steps, const Servers& serve
     trial.scenario = generate::GenerateHistory(seed, options);
   }
   EndInLastThird(trial.scenario.steps, random);
+  if (family == Family::kSingle && random.Below(100) < kEndingPercent)
+    ReplaceEnd(trial, servers, random);
   AddNeedsOfLastStep(trial.scenario);
   return trial;
 }
@@ -179,6 +211,7 @@ Result<Served> Record(Trial& trial, const Servers& servers, const std::string& d
     }
     ATREST_TRY(Perform(driver, trial.scenario, steps[at]));
   }
+  AwaitExpiry(before);
   if (!std::exchange(trial.awaits_damage, false)) return before;
   Random random(trial.seed);
   std::string node;
