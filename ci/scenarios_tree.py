@@ -20,8 +20,9 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 REGISTER = "scenarios/requirements.json"
 CLAUSES = "scenarios/clauses.json"
 CLAIM_PREFIX = "D-"
-# Where the checkers of simulated clusters are, which name what they judge.
-CHECKERS = ("harness/conformance/judge/cluster/*.cc", "harness/conformance/sim/*.cc")
+# Where the checkers of simulated clusters and of crash states are, which name what they judge.
+CHECKERS = ("harness/conformance/judge/cluster/*.cc", "harness/conformance/sim/*.cc",
+            "harness/conformance/crash/requirements.h")
 # Requirements that are in the register before their first scenario. Empty at a release; one that
 # has a scenario must not be here.
 AWAITED = set()
@@ -41,7 +42,7 @@ def simulated(root):
     """The requirements that checkers of simulated clusters judge."""
     files = [each for pattern in CHECKERS for each in root.glob(pattern)]
     texts = [each.read_text() for each in files if not each.name.endswith("_test.cc")]
-    return {found for text in texts for found in re.findall(r'"([DHK]-[\w-]+)"', text)}
+    return {found for text in texts for found in re.findall(r'"((?:[DHK]|P\d)-[\w-]+)"', text)}
 
 
 def errors_in(root, awaited=frozenset()):

@@ -37,6 +37,7 @@ using RunVerb = std::function<verdict::ExitCode()>;
 // Each adds its sub-command to PROGRAM and, once that is chosen, leaves its work in CHOSEN.
 void AddRunCommand(options::Verb program, RunVerb& chosen);
 void AddCompareCommand(options::Verb program, RunVerb& chosen);
+void AddCrashCommand(options::Verb program, RunVerb& chosen);
 void AddBenchCommand(options::Verb program, RunVerb& chosen);
 void AddFuzzCommand(options::Verb program, RunVerb& chosen);
 void AddMeasuredCommand(options::Verb program, RunVerb& chosen);

@@ -80,6 +80,8 @@ const char* NameOf(Place place) {
       return "server";
     case Place::kCluster:
       return "sim";
+    case Place::kCrash:
+      return "crash";
   }
   return "";
 }

@@ -39,6 +39,7 @@ enum class Place {
   kStore,    // at a target in this process, too
   kServer,   // only at the server program
   kCluster,  // at a cluster in the simulator
+  kCrash,    // in the crash states of the server program
 };
 
 struct Row {

@@ -4,6 +4,7 @@
 #include "reference/base/faults_cipher.inc"
 #include "reference/base/faults_cluster.inc"
 #include "reference/base/faults_config.inc"
+#include "reference/base/faults_crash.inc"
 #include "reference/base/faults_delivery.inc"
 #include "reference/base/faults_errors.inc"
 #include "reference/base/faults_key.inc"

@@ -263,6 +263,7 @@ Status MessageLog::FlushFiles(bool force_sync) {
   if (!indexed.ok() && fault::On(Fault::kIndexFailureIgnored)) return Status();
   ATREST_TRY(indexed);
   if (!need_sync_ || !(context_.options.sync || force_sync)) return Status();
+  if (!force_sync && fault::On(Fault::kAckedBeforeSynced)) return Status();
   // Data first: an index record must not survive a crash that its message does not.
   ATREST_TRY(slice.data->Sync());
   ATREST_TRY(slice.index->Sync());

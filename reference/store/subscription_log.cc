@@ -10,6 +10,16 @@
 namespace atrest::store {
 namespace {
 
+// Opens the file at PATH and leaves only its version in it.
+Result<std::unique_ptr<env::File>> Emptied(env::FileSystem& files, const std::string& path) {
+  ATREST_ASSIGN(auto file, files.Open(path, env::FileSystem::Mode::kReadWrite));
+  Bytes version(kFirstOffset);
+  ATREST_TRY(file->ReadAt(0, version).status());
+  ATREST_TRY(file->Truncate(0));
+  ATREST_TRY(file->Append(version));
+  return file;
+}
+
 constexpr size_t kBufferSizeMin = 128;
 constexpr size_t kCompactionBufferSize = 10 * 1024 * 1024;
 constexpr int64_t kShrinkIntervalNs = 5'000'000'000;
@@ -291,7 +301,7 @@ Result<uint64_t> SubscriptionLog::WriteCompacted(env::File& file, uint64_t* reco
   writer.Attach(&file);
   uint64_t size = 0;
   ATREST_TRY(WriteLive(writer, &size, records));
-  ATREST_TRY(file.Sync());
+  if (!fault::On(Fault::kRenamedUnsynced)) ATREST_TRY(file.Sync());
   return size;
 }
 
@@ -300,8 +310,11 @@ void SubscriptionLog::Compact() {
   (void)FlushFile(/*force_sync=*/false);
   writer_.Attach(nullptr);
   file_.reset();
-  std::string path;
-  Result<std::unique_ptr<env::File>> made = MakeTemporary(context_, kSubscriptionsTemporary, &path);
+  std::string path = path_;
+  Result<std::unique_ptr<env::File>> made =
+      fault::On(Fault::kRewrittenInPlace)
+          ? Emptied(context_.env.files, path_)
+          : MakeTemporary(context_, kSubscriptionsTemporary, &path);
   if (!made.ok()) return;
   uint64_t records = 0;
   const Result<uint64_t> size = WriteCompacted(*made.value(), &records);

@@ -15,9 +15,9 @@ namespace {
 using verdict::FileCall;
 
 // In the order of FileCall::Kind.
-constexpr std::array<std::string_view, 10> kCallNames = {"create",   "write", "truncate", "rename",
+constexpr std::array<std::string_view, 12> kCallNames = {"create",   "write", "truncate", "rename",
                                                          "exchange", "link",  "symlink",  "remove",
-                                                         "mkdir",    "sync"};
+                                                         "mkdir",    "sync",  "close",    "send"};
 // Paths may be any bytes, so they follow the line like the data. The line has their sizes.
 constexpr std::pair<const char*, std::string FileCall::*> kCallBytes[] = {
     {"path_size", &FileCall::path}, {"to_size", &FileCall::to}, {"data_size", &FileCall::data}};

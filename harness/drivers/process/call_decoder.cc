@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -43,6 +44,10 @@ BegunCall Unmodelled(const char* gap) {
   return {.rest = Rest::kNoteGap, .gap = gap, .is_exclusive = false};
 }
 
+BegunCall LoggedAtOnce(verdict::FileCall call) {
+  return {.call = std::move(call), .is_exclusive = false, .is_logged_at_once = true};
+}
+
 class CallDecoder {
  public:
   CallDecoder(const SystemCall& call, CallLog& log)
@@ -74,6 +79,12 @@ class CallDecoder {
       case SYS_fsync:
       case SYS_fdatasync:
         return Sync();
+      case SYS_close:
+        return Close();
+      case SYS_sendto:
+      case SYS_sendmsg:
+      case SYS_sendmmsg:
+        return LoggedAtOnce({.kind = CallKind::kSend});
       case SYS_sync:
       case SYS_syncfs:
         return BegunCall{.call = {.kind = CallKind::kSync}, .is_exclusive = false};
@@ -189,12 +200,30 @@ class CallDecoder {
 
   Decoded Write(uint64_t offset, uint64_t flags, bool is_vector) {
     Decoded begun = WriteAt(a_[0], offset, flags);
+    if (!begun && log_.is_for_crashes() && LeadsToClient(a_[0]))
+      return LoggedAtOnce({.kind = CallKind::kSend});
     if (!begun || begun->gap != nullptr) return begun;
     const auto pieces =
         is_vector ? tracee_.ReadPieces(a_[1], a_[2]) : std::vector{Tracee::Piece(a_[1], a_[2])};
     begun->call.data = tracee_.Read(pieces, log_.room());
     begun->rest = Rest::kTrimData;
     return begun;
+  }
+
+  // Servers answer on sockets, and adapters on their standard output.
+  bool LeadsToClient(uint64_t descriptor) const {
+    if (static_cast<int32_t>(descriptor) == STDERR_FILENO) return false;
+    const std::string kind = Tracee::PathBehind(tracee_.HandleOf(descriptor));
+    return kind.starts_with("socket:") || kind.starts_with("pipe:");
+  }
+
+  // Only a file that was open for writing matters.
+  Decoded Close() {
+    Decoded begun = OnFile(CallKind::kClose, tracee_.HandleOf(a_[0]));
+    if (!begun || begun->gap != nullptr) return std::nullopt;
+    const auto file = tracee_.OpenFileOf(a_[0]);
+    if (!file || (file->flags & O_ACCMODE) == O_RDONLY) return std::nullopt;
+    return LoggedAtOnce(std::move(begun->call));
   }
 
   Decoded Copy(uint64_t descriptor, uint64_t offset_address) {

@@ -41,9 +41,11 @@ struct BegunCall {
   // No other exclusive call of the process group may run meanwhile, so that offsets, names and the
   // order are exact. A call that may wait for long, or for another thread, is not exclusive.
   bool is_exclusive = true;
+  // The call is logged when it begins, because others may see its effect before it returns.
+  bool is_logged_at_once = false;
 };
 
-// Returns nothing for a call that changes no file, such as a write to a socket.
+// Returns nothing for a call that is not recorded, such as a write to a terminal.
 std::optional<BegunCall> BeginCall(const SystemCall& call, CallLog& log);
 // RESULT is the return value or a negative errno. It is empty if THREAD died in the call.
 void EndCall(pid_t thread, BegunCall begun, std::optional<int64_t> result, CallLog& log);

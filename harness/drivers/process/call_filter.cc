@@ -39,6 +39,7 @@ constexpr uint32_t kAlwaysStopped[] = {
     SYS_unlink,         SYS_rmdir,     SYS_mkdir,     SYS_mknod,
 #endif
 };
+constexpr uint32_t kStoppedForCrashes[] = {SYS_close, SYS_sendto, SYS_sendmsg, SYS_sendmmsg};
 constexpr uint32_t kChangingOpenFlags = O_CREAT | O_TRUNC | (O_TMPFILE & ~O_DIRECTORY);
 // FICLONE and FICLONERANGE. Their header conflicts with the C library's.
 constexpr uint32_t kCloneFile = _IOW(0x94, 9, int);
@@ -47,14 +48,14 @@ constexpr uint32_t kCloneRange = _IOW(0x94, 13, uint64_t[4]);
 // A program in classic BPF. It allocates nothing.
 class FilterProgram {
  public:
-  FilterProgram() {
+  explicit FilterProgram(bool is_for_crashes) {
     Load(offsetof(seccomp_data, arch));
     Add(BPF_JMP | BPF_JEQ | BPF_K, kFilteredArchitecture, 1, 0);
     Return(SECCOMP_RET_ALLOW);
     Load(offsetof(seccomp_data, nr));
-    for (const uint32_t number : kAlwaysStopped) {
-      Add(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1);
-      Return(SECCOMP_RET_TRACE);
+    for (const uint32_t number : kAlwaysStopped) StopAt(number);
+    if (is_for_crashes) {
+      for (const uint32_t number : kStoppedForCrashes) StopAt(number);
     }
     StopIf(SYS_openat, 2, BPF_JSET, kChangingOpenFlags);
 #if defined(__x86_64__)
@@ -71,6 +72,11 @@ class FilterProgram {
   sock_fprog program() { return {size_, code_.data()}; }
 
  private:
+  // REQUIRES: the number of the call is loaded.
+  void StopAt(uint32_t number) {
+    Add(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 1);
+    Return(SECCOMP_RET_TRACE);
+  }
   // Stops the call NUMBER if TEST holds between the low half of its ARGUMENT and VALUE.
   void StopIf(uint32_t number, uint32_t argument, uint32_t test, uint32_t value) {
     Load(offsetof(seccomp_data, nr));
@@ -91,8 +97,8 @@ class FilterProgram {
 
 }  // namespace
 
-int InstallCallFilter() {
-  FilterProgram filter;
+int InstallCallFilter(bool is_for_crashes) {
+  FilterProgram filter(is_for_crashes);
   const sock_fprog program = filter.program();
   // Without this flag, older kernels slow the process down with a mitigation for sandboxes.
   const auto install = [&] {

@@ -12,6 +12,7 @@ extern const uint32_t kFilteredArchitecture;
 
 // Installs the filter in the calling thread for good; its descendants inherit it. Without a tracer,
 // the filtered calls fail with ENOSYS. Returns 0 or an errno. It is safe in a child of vfork.
-int InstallCallFilter();
+// With IS_FOR_CRASHES, it also stops the process when it closes a file or sends on a socket.
+int InstallCallFilter(bool is_for_crashes = false);
 
 }  // namespace atrest::driver

@@ -29,9 +29,16 @@ bool CallLog::Permits(const std::string& why_not) {
   const std::string why =
       why_not.empty() ? SyscallTracer::RecordingAvailability().message() : why_not;
   if (why.empty()) return true;
+  why_unrecorded_ = why;
   NoteGap("File system calls were not recorded (" + why +
           "), so short-lived files and files outside the store were not searched for secrets.");
   return false;
+}
+
+Status CallLog::RecordForCrashes() {
+  is_for_crashes_ = true;
+  if (why_unrecorded_.empty()) return Status();
+  return Status(Code::kUnsupported, "file system calls cannot be recorded: " + why_unrecorded_);
 }
 
 uint64_t CallLog::NumberOf(const Inode& inode, bool is_new) {

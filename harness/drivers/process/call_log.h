@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "harness/scenario/verdict/recording.h"
+#include "reference/base/status.h"
 
 namespace atrest::driver {
 
@@ -39,6 +40,11 @@ class CallLog {
   // machine does not permit it, the recording gets a gap that gives the reason.
   bool Permits(const std::string& why_not);
 
+  // Closes and sends are recorded too, which costs time. It fails with the reason if Permits has
+  // returned false. REQUIRES: no process is recorded yet.
+  Status RecordForCrashes();
+  bool is_for_crashes() const { return is_for_crashes_; }
+
   // The number for FileCall::file. IS_NEW says that the inode has just been created.
   uint64_t NumberOf(const Inode& inode, bool is_new);
   // How many bytes of data a call may have.
@@ -61,6 +67,8 @@ class CallLog {
 
   const size_t bytes_max_;
   std::vector<std::pair<std::string, std::string>> roots_;  // A directory and its short name.
+  std::string why_unrecorded_;
+  bool is_for_crashes_ = false;
 
   mutable std::mutex mutex_;  // It guards the members below.
   verdict::Recording recording_;

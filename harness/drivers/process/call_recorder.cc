@@ -14,6 +14,11 @@ void CallRecorder::Begin(const SystemCall& call) {
   if (begun && begun->is_exclusive && exclusive_ != 0) return waiting_.push_back(call);
   const Fault fault = inject_(call);
   if (fault == Fault::kKilled) return;
+  if (begun && begun->is_logged_at_once) {
+    log_->Add(std::move(begun->call));
+    Ptrace(PTRACE_CONT, call.thread);
+    return;
+  }
   if (begun && fault == Fault::kNone) {
     if (Ptrace(PTRACE_SYSCALL, call.thread) != 0) return;  // It has been killed.
     if (begun->is_exclusive) exclusive_ = call.thread;

@@ -76,6 +76,8 @@ class ReplayedStore {
         names_.erase(call.path);
         return;
       case FileCall::Kind::kSync:
+      case FileCall::Kind::kClose:
+      case FileCall::Kind::kSend:
         return;
     }
   }
@@ -299,6 +301,29 @@ TEST_F(CallRecorderTest, DescendantsEndWithTheChildEvenInAnotherSession) {
 TEST_F(CallRecorderTest, TheLeakCheckOfASanitizerBuildIsSwitchedOff) {
   Record("echo $LSAN_OPTIONS >options");
   EXPECT_EQ(RealStore()["options"], "detect_leaks=0\n");
+}
+
+TEST_F(CallRecorderTest, RecordsClosesAndSendsOnlyForCrashTests) {
+  using Kind = FileCall::Kind;
+  const auto kinds_of = [&](const std::string& name) {
+    const Recording recording = Record(
+        "exec /usr/bin/python3 -IS -c \"import os, _socket\n"
+        "near, far = _socket.socketpair()\n"
+        "file = os.open('" +
+        name +
+        "', os.O_CREAT | os.O_WRONLY)\n"
+        "os.write(file, b'data'); near.send(b'ack'); os.write(2, b'log'); os.close(file)\n"
+        "os.close(os.open('" +
+        name + "', os.O_RDONLY)); os.write(1, b'answer')\"");
+    std::vector<Kind> kinds;
+    kinds.reserve(recording.calls.size());
+    for (const FileCall& call : recording.calls) kinds.push_back(call.kind);
+    return kinds;
+  };
+  EXPECT_EQ(kinds_of("first"), (std::vector{Kind::kCreate, Kind::kWrite}));
+  ASSERT_TRUE(log_->RecordForCrashes().ok());
+  EXPECT_EQ(kinds_of("second"),
+            (std::vector{Kind::kCreate, Kind::kWrite, Kind::kSend, Kind::kClose, Kind::kSend}));
 }
 
 }  // namespace

@@ -18,6 +18,7 @@
 #include <utility>
 
 #include "harness/drivers/process/descriptor.h"
+#include "harness/drivers/process/call_log.h"
 #include "harness/drivers/process/launcher.h"
 #include "harness/drivers/process/process_guardian.h"
 #include "reference/base/assign.h"
@@ -321,6 +322,7 @@ LaunchOptions OptionsFor(const ChildProcess::Command& command) {
   options.environment = command.environment;
   options.address_limit = addresses_before;
   options.is_filtered = command.calls != nullptr;
+  options.is_for_crashes = command.calls && command.calls->is_for_crashes();
   if (options.is_filtered) SwitchOffLeakCheck(options.environment);
   return options;
 }

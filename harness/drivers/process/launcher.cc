@@ -112,6 +112,7 @@ struct ChildSetup {
   const std::optional<rlimit>& address_limit;
   const std::optional<ExecGate>& gate;
   bool is_filtered;
+  bool is_for_crashes;
   pid_t parent = ::getpid();
 
   bp::error_code on_setup(auto& launcher, const auto& /*file*/, auto& /*arguments*/) const {
@@ -132,7 +133,8 @@ struct ChildSetup {
     ::sigprocmask(SIG_SETMASK, &none, nullptr);
     if (address_limit) ::setrlimit(RLIMIT_AS, &*address_limit);
     if (gate) gate->Pass();
-    if (is_filtered && InstallCallFilter() != 0) return {errno, boost::system::system_category()};
+    if (is_filtered && InstallCallFilter(is_for_crashes) != 0)
+      return {errno, boost::system::system_category()};
     return {};
   }
 };
@@ -183,7 +185,8 @@ Result<pid_t> RunLauncher(const LaunchOptions& options, int in, int report,
     boost::asio::io_context context;
     const AllSignalsBlocked blocked;
     launcher(context.get_executor(), error, options.file, arguments.data(),
-             ChildSetup{environment.data(), options.address_limit, gate, options.is_filtered},
+             ChildSetup{environment.data(), options.address_limit, gate, options.is_filtered,
+                        options.is_for_crashes},
              bp::process_stdio{in, options.out, options.err}, ExecErrorReport{report})
         .detach();
   } catch (const bp::system_error& thrown) {

@@ -33,6 +33,7 @@ struct LaunchOptions {
   std::function<void(pid_t)> before_exec;
   // The child installs the filter of call_filter.h. REQUIRES: before_exec attaches a tracer.
   bool is_filtered = false;
+  bool is_for_crashes = false;  // The argument of InstallCallFilter.
 };
 
 // The caller must unregister the group from the guardian and reap the child, even if exec failed.

@@ -135,6 +135,11 @@ class Driver {
   // Records the file system calls of the processes that the target starts from now on. If that is
   // not possible, the recording says why. REQUIRES: nodes have been made, and no step was done.
   virtual void StartRecording() {}
+  // Like StartRecording, but also records when files are closed and when clients are answered.
+  // It fails if the target is not a process that can be recorded.
+  virtual Status StartCrashRecording() {
+    return Status(Code::kUnsupported, "the target is not a process that keeps its store in files");
+  }
   // The calls since the previous call of this function. It is null if nobody has started a
   // recording, and for a target that runs in this process.
   virtual std::shared_ptr<const verdict::Recording> TakeRecording() { return nullptr; }

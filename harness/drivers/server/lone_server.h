@@ -30,6 +30,10 @@ class LoneServer : public Driver {
     calls_ = std::make_shared<CallLog>(directory(), scratch_.path());
     if (calls_->Permits(target_.why_unrecorded)) node().RecordInto(calls_);
   }
+  Status StartCrashRecording() override {
+    StartRecording();
+    return calls_->RecordForCrashes();
+  }
   std::shared_ptr<const verdict::Recording> TakeRecording() override {
     return calls_ ? calls_->Take() : nullptr;
   }

@@ -63,6 +63,7 @@ class ServerOrCluster : public Driver {
   std::optional<int> process() const override { return now_->process(); }
   std::string TakeOutput() override { return now_->TakeOutput(); }
   void StartRecording() override { now_->StartRecording(); }
+  Status StartCrashRecording() override { return now_->StartCrashRecording(); }
   std::shared_ptr<const verdict::Recording> TakeRecording() override {
     return now_->TakeRecording();
   }

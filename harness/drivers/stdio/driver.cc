@@ -50,6 +50,11 @@ void StdioDriver::StartRecording() {
   if (is_recorded_) adapter_.reset();
 }
 
+Status StdioDriver::StartCrashRecording() {
+  StartRecording();
+  return calls_->RecordForCrashes();
+}
+
 std::shared_ptr<const verdict::Recording> StdioDriver::TakeRecording() {
   return calls_ ? calls_->Take() : nullptr;
 }

@@ -42,6 +42,7 @@ class StdioDriver : public Driver {
   env::FileSystem& files() override { return files_; }
   std::string directory() const override { return store_; }
   void StartRecording() override;
+  Status StartCrashRecording() override;
   std::shared_ptr<const verdict::Recording> TakeRecording() override;
 
  private:

@@ -26,6 +26,9 @@ struct FileCall {
     kRemove,         // The name of a file or of an empty directory was removed.
     kMakeDirectory,  // A directory was created.
     kSync,           // A file or directory was synced, or everything if `path` is empty.
+    // Only a recording for crash tests has the next two. They stand where the call began.
+    kClose,  // A file that was open for writing was closed.
+    kSend,   // Something was sent on a socket or a pipe, such as an answer to a client.
   };
 
   Kind kind = Kind::kWrite;

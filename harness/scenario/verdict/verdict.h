@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,9 @@ enum class Kind {
 enum class Since { kSuite02, kSuite03 };
 inline constexpr Since kLatestSuite = Since::kSuite03;
 
+struct CrashExample;   // See crash.h.
+struct CrashTimeline;  // See crash.h.
+
 // Something wrong that a scenario showed in addition to what its verdict is about.
 struct Finding {
   Suite suite = Suite::kHardening;
@@ -42,6 +46,7 @@ struct Finding {
   std::string message = {};
   std::string known = {};    // the reason that the list of known failures gives; "" if it is new
   bool needs_strict = true;  // it fails only a strict run
+  std::shared_ptr<const CrashExample> crash = {};  // Set only by `atrest crash`.
 };
 
 struct Verdict {
@@ -69,6 +74,9 @@ struct Verdict {
   std::vector<std::string> unchecked = {};  // a sentence for each check that could not be made
   bool is_for_other_server = false;         // NATS Streaming on JetStream, or the reverse
   bool needs_older_server = false;          // the result also depends on --older-server
+  // Only `atrest crash` sets these two. The example is of the finding that failed the scenario.
+  std::shared_ptr<const CrashTimeline> timeline = {};
+  std::shared_ptr<const CrashExample> crash = {};
 };
 
 struct RunSummary {

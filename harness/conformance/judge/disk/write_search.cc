@@ -88,6 +88,8 @@ void WriteSearch::Apply(const FileCall& call, Pass& pass) {
       if (file != nullptr) Search(*file, 0, kEndOfFile, kRemoved, pass);
       return;
     case Kind::kSync:
+    case Kind::kClose:
+    case Kind::kSend:
       return;
   }
 }
