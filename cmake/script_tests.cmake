@@ -58,6 +58,8 @@ atrest_python_test(continued_clusters SCRIPT harness/conformance/sim/continued_t
 atrest_python_test(run_program SCRIPT harness/cli/run_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(file_calls SCRIPT harness/cli/file_calls_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
+atrest_python_test(crash_program SCRIPT harness/cli/crash_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(findings_program SCRIPT harness/cli/findings_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(ci_examples SCRIPT ci/examples/examples_test.py

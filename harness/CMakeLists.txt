@@ -24,7 +24,7 @@ atrest_add_folders(conformance/judge/model conformance/judge/cluster conformance
                    conformance/sim conformance/targets conformance/suite conformance/report
                    conformance/runner conformance/runner/capture conformance/fuzz/generate
                    conformance/fuzz/shrink conformance/fuzz/campaign conformance/fuzz/compare
-                   conformance/prove conformance/bench/load conformance/bench
+                   conformance/crash conformance/prove conformance/bench/load conformance/bench
                    conformance/crosscheck)
 atrest_end_union()
 # This code mostly waits for servers or calls the libraries above, and -O1 compiles it in 30% less

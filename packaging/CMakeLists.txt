@@ -11,8 +11,8 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${data})
 foreach(fixture IN ITEMS cluster damage stores transcripts)
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/fixtures/${fixture} DESTINATION ${data}/fixtures)
 endforeach()
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/targets DESTINATION ${data}/harness
-        FILES_MATCHING PATTERN "*.json")
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/targets ${PROJECT_SOURCE_DIR}/harness/workloads
+        DESTINATION ${data}/harness FILES_MATCHING PATTERN "*.json")
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/adapters/ DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples
         PATTERN "*_test.py" EXCLUDE PATTERN __pycache__ EXCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md

@@ -84,6 +84,12 @@ constexpr VerbText kVerbs[] = {
      "same seed always generates the same case. With --keep, each kind of failure is reduced to a "
      "small scenario file that `atrest replay` can run.\n\nThe default target, inproc, is the "
      "storage layer of the reference server, run inside atrest."},
+    {"crash", kTesters,
+     "Runs each workload once and records the server's file system calls. It then builds every "
+     "state in which a crash could have left the store, and starts the server on each: twice, with "
+     "a new message in between. A state is bad if the server loses what it had promised to keep. "
+     "Bad states are grouped by cause, and the simplest one of each is saved.\n\nThe target must "
+     "be a single server process. See docs/crash-testing.md."},
     {"compare", kTesters,
      "Generates random sequences of steps, called cases, and runs each case against two servers "
      "(the targets). If the targets behave differently, the case is reduced to as few steps as "
@@ -165,6 +171,12 @@ constexpr VerbExample kExamples[] = {
     {"run",
      {"atrest run --target my-server.json --junit r.xml --known-failures known.txt",
       "Run in CI, and accept the failures that are listed in known.txt."}},
+    {"crash",
+     {"atrest crash --target jetstream --known-failures none --html crashes.html",
+      "Show every way in which a crash harms this nats-server."}},
+    {"crash",
+     {"atrest crash --target my-server.json --model kill my-workload.json",
+      "Kill your server after each file system call of your own scenario."}},
     {"compare",
      {"atrest compare reference nats-streaming-server --cases 50",
       "Compare the reference server with the real server on 50 cases."}},
@@ -233,7 +245,7 @@ constexpr VerbExitCode kExitCodes[] = {
      {"64",
       "The command line is invalid, the directory is not a store, or none of the keys works as "
       "given."}},
-    {"run judge replay fuzz measured", {"0", "There was no unexpected failure."}},
+    {"run crash judge replay fuzz measured", {"0", "There was no unexpected failure."}},
     {"run",
      {"1",
       "A conformance scenario failed, the results do not match the list of known failures, or "
@@ -241,15 +253,16 @@ constexpr VerbExitCode kExitCodes[] = {
     {"judge",
      {"1",
       "A conformance scenario failed, or the results do not match the list of known failures."}},
+    {"crash", {"1", "A crash state breaks a requirement, and this is not a known failure."}},
     {"replay fuzz measured", {"1", "A conformance check failed."}},
-    {"run judge replay fuzz measured",
+    {"run crash judge replay fuzz measured",
      {"2",
       "There was no unexpected failure, but a result was inconclusive, for example because of a "
       "timeout."}},
-    {"run judge replay fuzz measured", {"3", "Nothing was run."}},
+    {"run crash judge replay fuzz measured", {"3", "Nothing was run."}},
     {"run judge fuzz", {"4", "With --strict: a compatibility check failed."}},
     {"measured", {"4", "A response differs from that of the real server."}},
-    {"run judge fuzz", {"5", "With --strict: only hardening checks failed."}},
+    {"run crash judge fuzz", {"5", "With --strict: only hardening checks failed."}},
     {"smoke", {"0", "All checks passed."}},
     {"smoke", {"1", "A check failed."}},
     {"list", {"0", "The list was printed."}},
@@ -381,13 +394,14 @@ constexpr OptionText kOptionTexts[] = {
     {"--kill-hook", "COMMAND", kTargetOptions},
     {"--known-failures", "FILE", kOptions},
     {"--markdown", "FILE", kOutputOptions},
+    {"--model", "NAME", kOptions},
     {"--older-server", "PROGRAM", kTargetOptions},
     {"--out", "PATH", kOptions},
     {"--platform", "NAME", kTargetOptions},
     {"--property", "PATTERN", kOptions},
     {"--quiet", "", kOutputOptions},
     {"--raft-log", "DIR", kOptions},
-    {"--replay", "FILE", kOptions},
+    {"--replay", "PATH", kOptions},
     {"--root", "DIR", kOptions},
     {"--seal-with", "FILE", kOptions},
     {"--seeds", "A..B", kOptions},

@@ -82,6 +82,7 @@ std::unique_ptr<CLI::App> MakeParser(RunVerb& chosen) {
   AddSmokeCommand(program, chosen);
   AddListCommand(program, chosen);
   AddFuzzCommand(program, chosen);
+  AddCrashCommand(program, chosen);
   AddCompareCommand(program, chosen);
   AddBenchCommand(program, chosen);
   AddJudgeCommand(program, chosen);

@@ -7,6 +7,8 @@
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/output_file.h"
+#include "harness/conformance/crash/workloads.h"
+#include "harness/conformance/prove/crash_trial.h"
 #include "harness/conformance/prove/matrix.h"
 #include "harness/conformance/prove/prove.h"
 #include "harness/conformance/prove/sim_trial.h"
@@ -15,6 +17,7 @@
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
 #include "harness/drivers/process/platform.h"
+#include "harness/scenario/needs.h"
 #include "reference/env/posix_env.h"
 #include "reference/env/temporary_directory.h"
 
@@ -96,6 +99,7 @@ class Proof {
     for (const std::string& target : arguments_.targets) {
       const Rows chosen = RowsOn(target, rows, arguments_);
       if (!chosen.empty()) RunOn(target, chosen);
+      if (target == kReference) RunCrashes(rows);
     }
     matrix_.options = Options();
     matrix_.seconds = runner::SecondsOf(clock_.NowNs() - began);
@@ -141,6 +145,21 @@ class Proof {
     Say(target + ": the reference as it is, seed " + std::to_string(options.seed));
     Must(trial.Learn(arguments_.jobs), ExitCode::kHarnessFailed);
     return Try(trial, target, rows, target == kInproc ? "" : folder.path(), seconds_max);
+  }
+
+  // Crash states do not depend on a seed.
+  void RunCrashes(Rows rows) {
+    std::erase_if(rows, [](const fault::Row* row) { return row->place != fault::Place::kCrash; });
+    if (rows.empty()) return;
+    auto workloads = ValueOr(crash::ShippedWorkloads(suite_, files_), ExitCode::kHarnessFailed);
+    std::erase_if(workloads, scenario::IsOfJetstream);
+    TargetArguments named;
+    named.name = kReference;
+    const prove::CrashTrial trial(suite_, files_, FactoryFor(named, root_), std::move(workloads));
+    const env::TemporaryDirectory traces;
+    Say(std::string(kReference) + ": crash states");
+    std::ranges::move(Try(trial, kReference, rows, traces.path(), kServerSecondsMax),
+                      std::back_inserter(matrix_.tried));
   }
 
   std::vector<prove::Tried> RunSim(const Rows& rows, uint64_t index) {

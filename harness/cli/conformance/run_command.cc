@@ -4,7 +4,6 @@
 #include <memory>
 #include <optional>
 
-#include "harness/base/printable.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
@@ -174,14 +173,6 @@ Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
   auto all = ValueOr(suite.LoadFrozen(version, arguments.patterns), ExitCode::kHarnessFailed);
   CheckPatterns(arguments, suite, all);
   return Chosen(arguments, suite, std::move(all), options.configuration);
-}
-
-// What --update did, behind the reports; the run counts for nothing where it could not.
-void TellOfUpdate(const Result<std::vector<std::string>>& changes, bool is_quiet) {
-  Must(changes.status(), ExitCode::kHarnessFailed);
-  if (is_quiet) return;
-  for (const std::string& line : changes.value()) std::cout << report::Printable(line) << '\n';
-  if (changes.value().empty()) std::cout << "The list of known failures is unchanged.\n";
 }
 
 ExitCode RunScenarios(const RunArguments& given) {

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
+#include <iostream>
 #include <system_error>
 
+#include "harness/base/printable.h"
 #include "harness/conformance/suite/release.h"
 #include "harness/conformance/targets/registry.h"
 #include "reference/env/posix_env.h"
@@ -22,7 +24,7 @@ constexpr uint64_t kListMax = 16u << 20;
 
 // The list of a target that has a name, below the root; "" for a command. That of a target file is
 // by the file's name, wherever it lies.
-std::string FileOf(const std::string& target) {
+std::string FileOf(const std::string& target, RunLists::Of of) {
   const size_t folder = driver::IsTargetFile(target) ? target.rfind('/') + 1 : 0;
   std::string name;
   for (const char c : target.substr(folder)) {
@@ -30,7 +32,7 @@ std::string FileOf(const std::string& target) {
     const bool plain = std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '.';
     name += plain ? c : '_';
   }
-  return kFolder + name + ".txt";
+  return kFolder + std::string(of == RunLists::Of::kCrashes ? "crash/" : "") + name + kEnding;
 }
 
 // The lists of a target that has one for each release.
@@ -46,11 +48,12 @@ ReleaseLists ListsByRelease(const std::string& file, const std::string& root,
   if (file.empty()) return {};
   const std::string stem = file.substr(0, file.size() - std::string(kEnding).size()) + "-";
   env::PosixFileSystem files;
-  const auto all = files.List(root + "/" + kFolder);
+  const std::string folder = file.substr(0, file.rfind('/') + 1);
+  const auto all = files.List(root + "/" + folder);
   if (!all.ok()) return {};
   std::vector<suite::Release> releases;
   for (const auto& entry : all.value()) {
-    const std::string path = kFolder + entry.name;
+    const std::string path = folder + entry.name;
     if (!path.starts_with(stem) || !path.ends_with(kEnding)) continue;
     const auto release = suite::ReleaseIn(path.substr(stem.size(), path.rfind('.') - stem.size()));
     if (release && stem + release->name + kEnding == path) releases.push_back(*release);
@@ -81,14 +84,14 @@ suite::KnownFailures ReadList(const suite::Suite& suite, const std::string& file
 }  // namespace
 
 RunLists::RunLists(const suite::Suite& suite, const std::string& target, const Version& version,
-                   const std::string& known, bool needed)
-    : disputes_(ValueOr(suite.LoadDisputes(), ExitCode::kHarnessFailed)) {
+                   const std::string& known, bool needed, Of of)
+    : of_(of), disputes_(ValueOr(suite.LoadDisputes(), ExitCode::kHarnessFailed)) {
   env::PosixFileSystem files;
   if (known == kNone) return;
   const ReleaseLists lists = known.empty() || needed
-                                 ? ListsByRelease(FileOf(target), suite.root(), version)
+                                 ? ListsByRelease(FileOf(target, of), suite.root(), version)
                                  : ReleaseLists();
-  shown_ = !known.empty() ? known : lists.own.empty() ? FileOf(target) : lists.own;
+  shown_ = !known.empty() ? known : lists.own.empty() ? FileOf(target, of) : lists.own;
   file_ = known.empty() && !shown_.empty() ? suite.root() + "/" + shown_ : shown_;
   const bool is_there = !file_.empty() && files.Exists(file_);
   // Nobody expects a list of their own file among those that come with atrest.
@@ -135,6 +138,12 @@ void RunLists::Conclude(verdict::RunSummary& summary) const {
   if (!known_) return;
   summary.known_failures = shown_;
   summary.departures = known_->Departures(summary.verdicts, all_);
+  // Any scenario or file can be a workload, so no list of crash tests names an unknown one.
+  if (of_ == Of::kCrashes) {
+    std::erase_if(summary.departures, [](const std::string& line) {
+      return line.ends_with(suite::KnownFailures::kNoSuchScenario);
+    });
+  }
 }
 
 Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary) {
@@ -162,6 +171,13 @@ Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary) 
     known_->Mark(verdict);
   }
   return changes;
+}
+
+void TellOfUpdate(const Result<std::vector<std::string>>& changes, bool is_quiet) {
+  Must(changes.status(), ExitCode::kHarnessFailed);
+  if (is_quiet) return;
+  for (const std::string& line : changes.value()) std::cout << report::Printable(line) << '\n';
+  if (changes.value().empty()) std::cout << "The list of known failures is unchanged.\n";
 }
 
 }  // namespace atrest::cli

@@ -23,11 +23,14 @@ class RunLists {
   // What the target says of its version, asked only where it matters.
   using Version = std::function<std::string()>;
 
+  // Crash tests have lists of their own, in a subfolder.
+  enum class Of { kScenarios, kCrashes };
+
   // KNOWN: the file of known failures; "none", or "" for that of TARGET where there is one. Where
   // each version has one, such as TARGET-2.9.10.txt, a version without one is compared with the
   // nearest. NEEDED: the target's own file is taken even if it has to be made.
   RunLists(const suite::Suite& suite, const std::string& target, const Version& version,
-           const std::string& known, bool needed = false);
+           const std::string& known, bool needed = false, Of of = Of::kScenarios);
 
   // For runner::RunOptions::settle.
   void Settle(verdict::Verdict& verdict) const;
@@ -41,6 +44,7 @@ class RunLists {
   void BorrowNearest(const suite::Suite& suite, const std::string& release,
                      const std::vector<std::string>& lists);
 
+  const Of of_;
   std::string file_;   // "" for none
   std::string shown_;  // its name for reports
   suite::Disputes disputes_;
@@ -49,5 +53,8 @@ class RunLists {
   std::string notice_;                         // says why the list is not the release's own
   std::set<std::string> all_;                  // ids of all scenarios
 };
+
+// Prints CHANGES, the result of RunLists::Update. Throws CommandError if the update has failed.
+void TellOfUpdate(const Result<std::vector<std::string>>& changes, bool is_quiet);
 
 }  // namespace atrest::cli

@@ -41,6 +41,7 @@ std::string ReplayOf(const Tried& tried, const Kill& kill) {
            std::string(tried.row->name);
   const std::string target =
       " --target " + tried.target + " --fault " + std::string(tried.row->name);
+  if (tried.row->place == fault::Place::kCrash) return "atrest crash " + kill.check + target;
   const std::string seed = std::to_string(kill.target_seed);
   const bool is_usual = kill.target_seed == 1;
   if (!kill.by_property)

@@ -9,6 +9,7 @@
 #include "harness/base/text.h"
 #include "harness/conformance/report/console_text.h"
 #include "harness/conformance/report/contrast.h"
+#include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/scenario/verdict/causes.h"
 
@@ -90,6 +91,7 @@ class CausePrinter {
     if (!contrast.where.empty()) Line("where", contrast.where);
     if (!contrast.expected.empty()) Line("expected", contrast.expected);
     Line(contrast.expected.empty() ? "why" : "seen", contrast.seen);
+    if (verdict.crash) return Crash(verdict);
     const size_t first =
         verdict.trace.size() > kStepsMax ? verdict.trace.size() - kStepsMax : size_t{0};
     if (first > 0) Line("", "(" + Counted(first, "step") + " before these)");
@@ -108,6 +110,15 @@ class CausePrinter {
   }
 
  private:
+  void Crash(const Verdict& verdict) const {
+    for (const CrashSection& section : SectionsOf(*verdict.crash)) {
+      const size_t first = section.lines.size() - std::min(section.lines.size(), kStepsMax);
+      if (first > 0) Line(section.label, "(" + std::to_string(first) + " before these)");
+      for (size_t i = first; i < section.lines.size(); ++i)
+        Line(i == 0 ? section.label : "", Shortened(section.lines[i], kStepColumnsMax));
+    }
+    if (!verdict.replay.empty()) out_ << Label("again") << Printable(verdict.replay) << '\n';
+  }
   void Head(const Verdict& verdict, const std::string& text) const {
     const std::string kind = verdict::ShownKind(verdict);
     out_ << Paragraph(Painted(kind, ColourOf(verdict), style_.has_colours) + "  ", text,

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/conformance/report/crash_report.h"
 #include "harness/scenario/verdict/causes.h"
 
 namespace atrest::report {
@@ -199,6 +200,7 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
     for (const std::string& sentence : verdict.unchecked) ++counted[sentence];
   }
   std::vector<std::string> notices = summary.notices;
+  for (const std::string& notice : CrashNotices(summary)) notices.push_back(notice);
   for (const auto& [sentence, count] : MostFrequentFirst(counted))
     notices.push_back("Not checked in " + Counted(count, "scenario") + ": " + sentence);
   return notices;
@@ -208,6 +210,8 @@ std::vector<std::string> KnownFindings(const RunSummary& summary) {
   std::map<std::string, size_t> counted;
   for (const verdict::Verdict& verdict : summary.verdicts) {
     std::set<std::string> defects;
+    if (verdict.crash && !verdict.known.empty())
+      defects.insert(verdict.requirement + ": " + verdict.known);
     for (const verdict::Finding& finding : verdict.findings) {
       if (!finding.known.empty()) defects.insert(finding.requirement + ": " + finding.known);
     }

@@ -67,7 +67,7 @@ class Rows {
   Json Cell(const Verdict& verdict, const RunSummary& summary) {
     const std::string kind = verdict.known.empty() ? verdict::ShownKind(verdict) : "known";
     Json cell = {kinds_.IndexOf(kind), std::round(verdict.seconds * 1e3) / 1e3};
-    if (IsAsExpected(verdict) && verdict.findings.empty()) return cell;
+    if (IsAsExpected(verdict) && verdict.findings.empty() && !verdict.timeline) return cell;
     cell.push_back(details_.IndexOf(DetailOf(verdict, summary)));
     return cell;
   }

@@ -7,6 +7,7 @@
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
 #include "harness/conformance/report/contrast.h"
+#include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
 
 namespace atrest::report {
@@ -112,6 +113,7 @@ void AddDetail(pugi::xml_node parent, const Verdict& verdict, const RunSummary& 
       AddElement(list, "li", "", finding.message + " (" + state + ")");
     }
   }
+  AddCrashDetail(parent, verdict);
   if (!verdict.trace.empty()) {
     AddElement(parent, "h4", "", "Steps");
     pugi::xml_node steps = AddElement(parent, "ol", "steps");

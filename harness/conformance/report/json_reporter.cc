@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/base/print_json.h"
+#include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
 
 namespace atrest::report {
@@ -18,6 +19,7 @@ Json ToJson(const verdict::Verdict& verdict) {
                         {"requirement", finding.requirement},
                         {"message", finding.message},
                         {"known", finding.known}});
+    if (finding.crash) findings.back()["crash"] = CrashJson(*finding.crash);
   }
   return {{"id", verdict.scenario},
           {"title", verdict.title},
@@ -67,8 +69,11 @@ nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary) {
                    {"departures", summary.departures},
                    {"notices", NoticesOf(summary)},
                    {"scenarios", Json::array()}};
-  for (const verdict::Verdict& verdict : summary.verdicts)
-    document["scenarios"].push_back(ToJson(verdict));
+  for (const verdict::Verdict& verdict : summary.verdicts) {
+    Json& entry = document["scenarios"].emplace_back(ToJson(verdict));
+    if (verdict.crash) entry["crash"] = CrashJson(*verdict.crash);
+    if (verdict.timeline) entry["timeline"] = CrashJson(*verdict.timeline);
+  }
   return document;
 }
 

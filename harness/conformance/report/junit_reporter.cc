@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/base/printable.h"
+#include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/scenario/verdict/causes.h"
 #include "harness/scenario/verdict/message_pattern.h"
@@ -59,6 +60,10 @@ std::string Reason(const verdict::Verdict& verdict) {
   if (!verdict.requirement.empty())
     text += "requirement " + verdict.requirement + ", says the oracle \"" + verdict.oracle + "\"\n";
   text += Lines("step  ", verdict.trace) + Lines("log   ", LogWorthReading(verdict));
+  if (verdict.crash) {
+    for (const CrashSection& section : SectionsOf(*verdict.crash))
+      text += Lines(section.label + std::string(" "), section.lines);
+  }
   if (!verdict.replay.empty()) text += "again " + verdict.replay + '\n';
   return Printable(text, true);
 }

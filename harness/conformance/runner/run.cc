@@ -198,6 +198,11 @@ Verdict TryUndisturbed(const Scenario& scenario, const Context& context, int pat
 // have been busy.
 Verdict RunOne(const Scenario& scenario, const Context& context) {
   const int64_t began = context.clock.NowNs();
+  if (context.options.examine) {
+    Verdict examined = context.options.examine(scenario);
+    examined.seconds = SecondsOf(context.clock.NowNs() - began);
+    return examined;
+  }
   Verdict verdict = TryUndisturbed(scenario, context, context.patience);
   if (verdict.kind == verdict::Kind::kTimeout && !context.has_blamed) {
     const std::string first = verdict.message;
@@ -327,7 +332,8 @@ Status RunInJobs(const std::vector<Scenario>& scenarios, const Context& context,
     if (verdict.ok()) return verdicts.Add(index, verdict.value());
     Verdict lost = HarnessError(scenario, "the process that ran the scenario gave no verdict: " +
                                               verdict.status().message());
-    lost.replay = "atrest run " + scenario.id + TargetArguments(context.options);
+    if (!context.options.examine)
+      lost.replay = "atrest run " + scenario.id + TargetArguments(context.options);
     verdicts.Add(index, lost);
   };
   return DoInJobs(jobs);
@@ -387,10 +393,13 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
     for (size_t i = 0; i < scenarios.size(); ++i)
       verdicts.Add(i, JudgeOn(*probe.value(), scenarios[i], context));
   } else {
+    // Whoever examines scenarios in another way has its own patience, and may need no tracer.
+    if (options.examine) probe.value().reset();
     const auto [calibration, record] =
-        CalibrateWithRecording(std::move(probe).value(), options, clock);
+        options.examine ? std::pair(Calibration(), true)
+                        : CalibrateWithRecording(std::move(probe).value(), options, clock);
     if (!record) summary.notices.emplace_back(kNotUnderTracer);
-    summary.calibration = Describe(calibration, options.answer_ms);
+    if (!options.examine) summary.calibration = Describe(calibration, options.answer_ms);
     if (events.starting) events.starting(summary);
     const Context context{suite, options, files, clock, calibration.patience, *has_blamed.get(),
                           record};

@@ -54,6 +54,8 @@ struct RunOptions {
   std::string suite_version;  // whose checks count; "" for all
   // Makes one who asks more of a scenario than it says. May be empty.
   std::function<std::unique_ptr<AnotherJudge>(const scenario::Scenario&)> also;
+  // If it is set, it gives the verdict on each scenario instead of one execution of its steps.
+  std::function<verdict::Verdict(const scenario::Scenario&)> examine;
   // Has the last word on each verdict: disputes, known failures. May be empty.
   std::function<void(verdict::Verdict&)> settle;
   std::map<std::string, std::string> configuration;  // more lines for the summary's

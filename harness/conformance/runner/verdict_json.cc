@@ -3,10 +3,21 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "harness/base/packed_json.h"
+#include "harness/scenario/verdict/crash.h"
+
+namespace atrest::verdict {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashPoint, step, call, states, bad, weakest)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashTimeline, points, states, bad, left_out)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashExample, cause, model, states, points, workload, calls,
+                                   dropped, acknowledged, served, log, unencrypted, replay)
+
+}  // namespace atrest::verdict
 
 namespace atrest::runner {
 namespace {
@@ -48,6 +59,18 @@ verdict::ShownRecord RecordFrom(const Json& document) {
   return record;
 }
 
+// Only the verdicts of crash tests have such members, and they are never saved.
+template <typename T>
+Json WithMember(Json document, const char* name, const std::shared_ptr<const T>& value) {
+  if (value) document[name] = *value;
+  return document;
+}
+
+template <typename T>
+std::shared_ptr<const T> MemberOf(const Json& document, const char* name) {
+  return document.contains(name) ? std::make_shared<const T>(document.at(name).get<T>()) : nullptr;
+}
+
 Json ToJson(const verdict::Finding& finding) {
   return {{"suite", verdict::NameOf(finding.suite)},
           {"oracle", finding.oracle},
@@ -69,8 +92,11 @@ bool ReadFindings(const Json& document, verdict::Verdict& verdict) {
                              item.at("requirement"),     item.at("message"),
                              item.at("known"),           item.at("needs_strict")};
     if (!verdict::Parse(item.at("suite"), finding.suite)) return false;
+    finding.crash = MemberOf<verdict::CrashExample>(item, "crash");
     verdict.findings.push_back(finding);
   }
+  verdict.crash = MemberOf<verdict::CrashExample>(document, "crash");
+  verdict.timeline = MemberOf<verdict::CrashTimeline>(document, "timeline");
   return true;
 }
 
@@ -80,7 +106,8 @@ Json ToJson(const verdict::Verdict& verdict) {
   Json records = Json::array();
   for (const verdict::ShownRecord& record : verdict.records) records.push_back(ToJson(record));
   Json findings = Json::array();
-  for (const verdict::Finding& finding : verdict.findings) findings.push_back(ToJson(finding));
+  for (const verdict::Finding& finding : verdict.findings)
+    findings.push_back(WithMember(ToJson(finding), "crash", finding.crash));
   return {{"records", records},
           {"findings", findings},
           {"since", verdict.since == verdict::Since::kSuite02 ? "0.2" : "0.3"},
@@ -134,7 +161,10 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
   return Status(Code::kInvalid, "not a verdict: an unknown suite, level or kind");
 }
 
-std::string Packed(const verdict::Verdict& verdict) { return PackedJson(ToJson(verdict)); }
+std::string Packed(const verdict::Verdict& verdict) {
+  return PackedJson(WithMember(WithMember(ToJson(verdict), "crash", verdict.crash), "timeline",
+                               verdict.timeline));
+}
 
 Result<verdict::Verdict> Unpacked(const std::string& bytes) {
   const Json document = UnpackedJson(bytes);

@@ -281,7 +281,7 @@ std::vector<std::string> KnownFailures::Departures(const std::vector<verdict::Ve
   }
   for (const std::string& id : named) {
     if (!all.contains(id) && origin_ != Origin::kOtherRelease)
-      lines.push_back(id + ": listed, but there is no such scenario");
+      lines.push_back(id + kNoSuchScenario);
   }
   std::ranges::sort(lines);
   return lines;

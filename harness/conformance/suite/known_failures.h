@@ -31,6 +31,7 @@ class KnownFailures {
     kOtherRelease,  // any listed failure may pass, and its names and numbers may differ
   };
   static constexpr char kUnreviewed[] = "unreviewed";
+  static constexpr char kNoSuchScenario[] = ": listed, but there is no such scenario";
   static constexpr char kAnyScenario[] = "*";
 
   // HAS_DOCUMENT says whether a path that a reason names is there, below the root of the suite.

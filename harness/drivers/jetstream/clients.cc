@@ -19,6 +19,10 @@ void JetstreamClients::Meet(uint16_t port, uint16_t mqtt_port) {
 
 void JetstreamClients::Forget() { connection_.reset(); }
 
+void JetstreamClients::SetAnswerMax(client::Duration answer_max) {
+  if (std::exchange(answer_max_, answer_max) != answer_max) connection_.reset();
+}
+
 Result<client::Connection*> JetstreamClients::Connection() {
   if (!connection_ || connection_->IsClosed()) {
     ATREST_ASSIGN(connection_,

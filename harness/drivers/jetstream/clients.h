@@ -36,6 +36,7 @@ class JetstreamClients {
   void Meet(uint16_t port, uint16_t mqtt_port = 0);
   // Closes the connection. The account, the backups and the fetched messages are kept.
   void Forget();
+  void SetAnswerMax(client::Duration answer_max);
   const std::string& account() const { return account_; }
 
   // A trouble is not an answer of the server: the connection broke, or no answer came.
@@ -114,7 +115,7 @@ class JetstreamClients {
   Result<std::unique_ptr<client::MqttClient>> ConnectMqtt(const std::string& session, bool acks);
   void AwaitMqttAcks();
 
-  const client::Duration answer_max_;
+  client::Duration answer_max_;
   uint16_t port_ = 0;
   uint16_t mqtt_port_ = 0;
   std::string account_ = scenario::kGlobalAccount;

@@ -7,7 +7,9 @@
 
 #include "harness/drivers/jetstream/start.h"
 #include "harness/drivers/server/fill_in.h"
+#include "harness/drivers/server/slow_answer.h"
 #include "harness/drivers/stan/process_driver.h"
+#include "harness/scenario/kinds.h"
 
 namespace atrest::driver {
 namespace {
@@ -25,6 +27,13 @@ std::string PanicIn(const std::string& output) {
     return WithoutRecoveryNote(output.substr(from, output.find('\n', from) - from));
   }
   return "";
+}
+
+verdict::Outcome UnansweredOutcomeOf(const scenario::JetstreamStep& step) {
+  const size_t kind = scenario::KindOf(step).outcome;
+  if (kind == verdict::Outcome(verdict::Read{}).index()) return verdict::Read{};
+  if (kind == verdict::Outcome(verdict::Published{}).index()) return verdict::Published{};
+  return verdict::Answered{};
 }
 
 }  // namespace
@@ -85,7 +94,15 @@ std::string JetstreamDriver::TakeOutput() {
   return std::exchange(output_, {});
 }
 
+void JetstreamDriver::LimitAnswers() {
+  constexpr client::Duration kFullDiskAnswerMax = std::chrono::seconds(1);
+  const client::Duration limit = node_.disk_is_full() ? kFullDiskAnswerMax : target_.answer_max;
+  clients_.SetAnswerMax(limit * node_.patience());
+}
+
 verdict::Observation JetstreamDriver::Seen(JetstreamClients::Answer answer) {
+  // A server that cannot store a message may leave the client without an answer.
+  if (node_.disk_is_full() && IsSlowAnswer(answer.trouble)) answer.trouble = Status();
   return Heard(node_.Seen(std::move(answer.outcome), answer.trouble));
 }
 
@@ -101,11 +118,13 @@ Result<verdict::Observation> JetstreamDriver::Start(
     const scenario::Settings& settings, const std::map<std::string, std::string>& keys) {
   auto seen = node_.Start(settings, keys);
   if (!seen.ok()) return seen;
+  LimitAnswers();
   if (node_.runs()) clients_.Meet(node_.server().port(), MqttPortOf(node_));
   return Heard(std::move(seen).value());
 }
 
 Result<verdict::Observation> JetstreamDriver::Publish(const scenario::Publish& publish) {
+  if (node_.WasInterrupted()) return Seen({verdict::Published{}});
   // If a block cannot be read from disk, how a scenario fails depends on when the server drops it
   // from its cache. A large message makes the server collect garbage, which does so at any moment.
   constexpr size_t kLargeMessage = size_t{4} << 20;
@@ -116,16 +135,25 @@ Result<verdict::Observation> JetstreamDriver::Publish(const scenario::Publish& p
 }
 
 Result<verdict::Observation> JetstreamDriver::Read(const scenario::Read& read) {
+  if (node_.WasInterrupted()) return Seen({verdict::Read{}});
   return Seen(clients_.Do(read));
 }
 
 Result<verdict::Observation> JetstreamDriver::ActOnStream(const scenario::JetstreamStep& step) {
+  if (node_.WasInterrupted() && !std::holds_alternative<scenario::UseAccount>(step))
+    return Seen({UnansweredOutcomeOf(step)});
   const auto* reload = std::get_if<scenario::Reload>(&step);
   if (reload == nullptr && !std::holds_alternative<scenario::Monitor>(step))
     return Seen(clients_.Do(step));
   auto seen = reload != nullptr ? ReloadServer(node_, *reload) : MonitorServer(node_);
   if (!seen.ok()) return seen;
   return Heard(std::move(seen).value());
+}
+
+Result<verdict::Observation> JetstreamDriver::Interrupt(const scenario::Interrupt& interrupt) {
+  ATREST_TRY(node_.Interrupt(interrupt));
+  LimitAnswers();
+  return Seen({verdict::Done{}});
 }
 
 Result<verdict::Observation> JetstreamDriver::Stop() {

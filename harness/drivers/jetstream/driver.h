@@ -32,6 +32,8 @@ class JetstreamDriver : public LoneServer {
   Result<verdict::Observation> Kill() override;
   Result<verdict::Observation> Wait(const scenario::Wait& wait) override;
   Result<verdict::Observation> ActOnStream(const scenario::JetstreamStep& step) override;
+  Result<verdict::Observation> Interrupt(const scenario::Interrupt& interrupt) override;
+  bool InterruptCame() const override { return node_.InterruptCame(); }
   std::string TakeOutput() override;
 
  private:
@@ -40,6 +42,8 @@ class JetstreamDriver : public LoneServer {
   JetstreamDriver(TargetFile target, const std::string& older, TemporaryFolder scratch,
                   Place place);
 
+  // While the disk is full, clients do not wait long for an answer that may never come.
+  void LimitAnswers();
   // What a client's step came to, or that the server is gone.
   verdict::Observation Seen(JetstreamClients::Answer answer);
   // SEEN, after which the server may be gone, with what its output tells.

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/difference.h"
 #include "harness/scenario/verdict/message_pattern.h"
 
@@ -63,16 +64,26 @@ Verdict FailedBy(const Finding& finding, Verdict verdict) {
   verdict.requirement = finding.requirement;
   verdict.message = finding.message;
   verdict.known = finding.known;
+  verdict.crash = finding.crash;
+  if (finding.crash && !finding.crash->replay.empty()) verdict.replay = finding.crash->replay;
   verdict.dispute.clear();
   verdict.findings.clear();
   verdict.records.clear();
   return verdict;
 }
 
+// A crash is shown under the weakest model, and then in the shortest workload.
+bool IsSimplerCrash(const Verdict& a, const Verdict& b) {
+  return a.crash && b.crash &&
+         std::pair(a.crash->model, a.crash->workload.size()) <
+             std::pair(b.crash->model, b.crash->workload.size());
+}
+
 }  // namespace
 
 std::string CauseKeyOf(const Verdict& verdict) {
   if (!IsToBeExplained(verdict)) return "";
+  if (verdict.crash) return std::string(ShownKind(verdict)) + "\ncrash\n" + verdict.crash->cause;
   const std::string difference = DifferenceIn(verdict.message);
   if (!difference.empty()) return std::string(ShownKind(verdict)) + '\n' + difference;
   return std::string(ShownKind(verdict)) + '\n' + verdict.oracle + '\n' + verdict.requirement +
@@ -90,7 +101,12 @@ std::vector<Cause> CausesOf(const RunSummary& summary) {
     const auto [found, is_new] = by_key.emplace(key, causes.size());
     if (is_new) causes.push_back({RankOf(verdict), {WithoutStep(verdict.message), {}, verdict}});
     Cause& cause = causes[found->second].second;
-    if (cause.members.empty() || cause.members.back() != index) cause.members.push_back(index);
+    if (std::ranges::count(cause.members, index) == 0) cause.members.push_back(index);
+    if (IsSimplerCrash(verdict, cause.example)) {
+      cause.text = verdict.message;
+      cause.example = verdict;
+      std::iter_swap(cause.members.begin(), std::ranges::find(cause.members, index));
+    }
     cause.has_findings = cause.has_findings || finding != nullptr;
     cause.needs_strict = cause.needs_strict && finding != nullptr && finding->needs_strict;
   };

@@ -42,7 +42,6 @@ struct CrashExample {
   std::string cause = {};  // The same for findings of one defect, in any workload and model.
   CrashModel model = CrashModel::kKill;
   uint64_t states = 0;                         // How many states of the workload show the finding.
-  uint64_t steps = 0;                          // The length of the workload.
   std::vector<size_t> points = {};             // Indices into the timeline; the example's is first.
   std::vector<std::string> workload = {};      // The steps up to the crash.
   std::vector<std::string> calls = {};         // The last calls that reached the disk.

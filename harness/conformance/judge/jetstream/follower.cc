@@ -112,11 +112,12 @@ void JetstreamFollower::FollowStart(const scenario::Step& step, const scenario::
   const auto* started = std::get_if<verdict::Started>(&seen.outcome);
   const bool succeeded = started != nullptr && started->ok;
   is_running_ = succeeded || (is_running_ && !IsOfAllNodes(step));
-  truth_->Start(mode, succeeded);
+  truth_->Start(mode, succeeded && !is_interrupted_);
 }
 
 void JetstreamFollower::Follow(const scenario::Step& step, const verdict::Observation& seen) {
   FollowTexts(step.action);
+  is_interrupted_ = is_interrupted_ || scenario::Is<scenario::Interrupt>(step.action);
   if (std::holds_alternative<verdict::Crashed>(seen.outcome)) {
     truth_->audit().Kill();
     is_running_ = is_running_ && scenario_.cluster;  // its other nodes do
@@ -131,6 +132,9 @@ void JetstreamFollower::Follow(const scenario::Step& step, const verdict::Observ
     if (scenario::Is<scenario::Kill>(step.action)) truth_->audit().Kill();
     if (IsOfAllNodes(step)) is_running_ = false;
   }
+  // An interrupted server may leave anything unfinished.
+  if (is_interrupted_ && truth_) truth_->audit().Kill();
+  if (scenario::Is<scenario::Stop, scenario::Kill>(step.action)) is_interrupted_ = false;
 }
 
 void JetstreamFollower::FollowTexts(const scenario::Action& action) {

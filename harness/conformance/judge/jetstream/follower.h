@@ -46,6 +46,7 @@ class JetstreamFollower {
   std::string account_ = scenario::kGlobalAccount;
   // While a cluster without a key is restarted node by node with one, the nodes that have it.
   std::optional<std::set<std::string>> nodes_with_key_;
+  bool is_interrupted_ = false;  // An interrupt is armed, or has come in this run.
   bool is_running_ = false;
 };
 

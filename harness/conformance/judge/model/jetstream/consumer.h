@@ -36,6 +36,7 @@ class JetstreamConsumer {
                     bool is_complete);
 
   const scenario::MakeConsumer& config() const { return config_; }
+  const std::set<uint64_t>& acknowledged() const { return acknowledged_; }
   // Whether it keeps the message in a stream with interest retention.
   Interest InterestIn(uint64_t sequence, const std::string& subject) const;
 

@@ -103,6 +103,7 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
   const std::vector<Node*> nodes = NodesOf(node, seen.node);
   const bool is_killed = std::holds_alternative<scenario::Kill>(action);
   if (is_killed || std::holds_alternative<scenario::Stop>(action)) End(nodes, is_killed);
+  is_interrupted_ = is_interrupted_ || std::holds_alternative<scenario::Interrupt>(action);
   if (NodesDown() == nodes_.size()) has_missed_origin_ = false;
   has_missed_origin_ = has_missed_origin_ || std::ranges::any_of(seen.log, IsAboutMissingOrigin);
   if (is_silent_) return {};
@@ -112,7 +113,7 @@ std::vector<Finding> JetstreamModel::Observe(const scenario::Action& action,
                                   : StartSome(nodes, start->settings, started);
   } else if (std::holds_alternative<scenario::Elect>(action)) {
     HandOver(RunEnd::kHandover);
-  } else {
+  } else if (!FollowInterrupted(action, seen.outcome)) {
     FollowClient(action, seen.outcome);
   }
   return std::move(findings_);
@@ -124,7 +125,7 @@ std::vector<StoredStream> JetstreamModel::Stored() const {
   for (const auto& [key, held] : contents_.streams) {
     // Two streams of one name share a folder, so nothing is known of its files.
     if (contents_.streams.count(key) == 1 && !held.stream.config().memory)
-      stored.push_back({key.first, key.second, held.stream.Stored()});
+      stored.push_back(held.stream.StoredIn(key.first));
   }
   return stored;
 }
@@ -232,7 +233,7 @@ void JetstreamModel::StartAll(const scenario::Settings& settings, const verdict:
   accounts_ = {settings.accounts.begin(), settings.accounts.end()};
   if (accounts_.empty()) accounts_ = {scenario::kGlobalAccount};
   has_mqtt_ = settings.mqtt.value_or(false);
-  may_refuse_ = AccessTo(contents_.encryption) != Access::kReadable ||
+  may_refuse_ = is_interrupted_ || AccessTo(contents_.encryption) != Access::kReadable ||
                 std::ranges::any_of(contents_.streams, [&](const auto& entry) {
                   return AccessTo(entry.second.encryption) != Access::kReadable;
                 });
@@ -243,9 +244,12 @@ void JetstreamModel::StartAll(const scenario::Settings& settings, const verdict:
     Report(has_run(true) || has_run(false) ? ChangeOf(contents_.encryption) : Change::kNone,
            {"the server must start, and refused: " + seen.refusal, verdict::Since::kSuite02});
   }
-  Convert(contents_.encryption, seen.ok);
-  for (auto& [account, mqtt] : contents_.mqtt) Open(mqtt, account, seen.ok);
-  for (auto& [key, held] : contents_.streams) Open(held, key.first, seen.ok);
+  // After an interrupted change of the key, the previous key may still be needed.
+  const bool has_finished = seen.ok && !(is_interrupted_ && settings.previous_key);
+  Convert(contents_.encryption, has_finished);
+  for (auto& [account, mqtt] : contents_.mqtt) Open(mqtt, account, has_finished);
+  for (auto& [key, held] : contents_.streams) Open(held, key.first, has_finished);
+  is_interrupted_ = is_interrupted_ && seen.ok;
   if (!seen.ok) return;
   std::ranges::fill(nodes_, startup_.node);
   for (auto& [key, held] : contents_.streams) {
@@ -314,6 +318,7 @@ void JetstreamModel::ForgetReplacements() {
 void JetstreamModel::End(const std::vector<Node*>& nodes, bool is_killed) {
   const bool was_whole = NodesDown() == 0;
   for (Node* node : nodes) node->runs = false;
+  is_interrupted_ = false;
   if (is_silent_) return;
   const bool is_last = NodesDown() == nodes_.size();
   // What is in memory is gone with a majority of its replicas. A cluster recreates the stream.

@@ -7,10 +7,11 @@
 // - Under a wrong key, or none, a stream may be absent, and a server may refuse to start. Nothing
 //   is destroyed: with the right key all is there again, also if a client created it meanwhile.
 // - While a node is down, a stream or a consumer that may lack a majority may give errors.
+// - A step that an interrupt cuts short may have had any part of its effect.
 // A finding cites the requirement for what happened to the stream since it was last read in full.
 // Not judged: streams in memory after a start, downgrades, single nodes with a wrong key, and
 // anything after a change to files, except that the whole store was saved and is put back.
-// The implementation is in model.cc (servers and keys) and model_clients.cc.
+// The implementation is in model.cc (servers and keys), model_clients.cc and model_interrupts.cc.
 // Threads: none shared.
 #pragma once
 
@@ -163,6 +164,11 @@ class JetstreamModel {
   // The MQTT state of the current account, if the step that gave ERROR can be judged.
   HeldMqtt* PrepareMqtt(const std::string& error);
 
+  // model_interrupts.cc
+  // Returns false, and does nothing, unless the step has failed while an interrupt was armed.
+  bool FollowInterrupted(const scenario::Action& action, const verdict::Outcome& outcome);
+  void FollowInterrupted(const scenario::JetstreamStep& any, const verdict::Outcome& outcome);
+
   std::map<std::string, std::string> keys_;
   Contents contents_;
   std::map<std::string, Contents> copies_;
@@ -176,6 +182,7 @@ class JetstreamModel {
   std::string account_ = scenario::kGlobalAccount;  // In which the clients act.
   bool may_refuse_ = false;
   bool is_silent_ = false;
+  bool is_interrupted_ = false;  // An interrupt is armed, or has come in this run.
   StepClock now_;
   std::vector<Finding> findings_;
 };

@@ -4,10 +4,16 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
+
+namespace atrest::scenario {
+struct MakeStream;
+}  // namespace atrest::scenario
 
 namespace atrest::oracle {
 
@@ -30,6 +36,11 @@ struct StoredStream {
   std::string account;  // "" for the default account
   std::string name;
   std::vector<StoredMessage> messages;
+  const scenario::MakeStream* config = nullptr;
+  uint64_t last_sequence = 0;  // The next message must get a higher one.
+  bool is_complete = false;    // It holds no message that the model does not know.
+  // The durable consumers, each with the sequences whose acknowledgement it must not forget.
+  std::map<std::string, std::set<uint64_t>> consumers = {};
 };
 
 }  // namespace atrest::oracle

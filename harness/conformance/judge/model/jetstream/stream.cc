@@ -63,6 +63,14 @@ std::vector<StoredMessage> JetstreamStream::Stored() const {
   return stored;
 }
 
+StoredStream JetstreamStream::StoredIn(const std::string& account) const {
+  StoredStream stored{account, config_.stream, Stored(), &config_,
+                      may_reuse_sequences_ ? 0 : last_};
+  stored.is_complete = IsComplete() && !HasArrivals() && !config_.allow_counters;
+  for (const auto& [name, consumer] : consumers_) stored.consumers[name] = consumer.acknowledged();
+  return stored;
+}
+
 void JetstreamStream::Advance(const StepClock& now, bool is_encrypting) {
   now_ = now;
   is_encrypting_ = is_encrypting;

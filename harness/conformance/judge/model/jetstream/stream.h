@@ -46,6 +46,7 @@ class JetstreamStream {
   // Whether the server writes to it by itself.
   bool HasArrivals() const { return has_had_arrivals_ || !links_.empty(); }
   std::vector<StoredMessage> Stored() const;
+  StoredStream StoredIn(const std::string& account) const;
 
   // Must be called before each step that concerns the stream.
   void Advance(const StepClock& now, bool is_encrypting);

@@ -1,0 +1,317 @@
+// The command `atrest crash`: chooses the workloads, and runs them as `atrest run` runs scenarios.
+#include <unistd.h>
+
+#include <algorithm>
+#include <iostream>
+#include <iterator>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/cli/command.h"
+#include "harness/cli/conformance/run_lists.h"
+#include "harness/cli/conformance/run_reporters.h"
+#include "harness/conformance/crash/examine.h"
+#include "harness/conformance/crash/workloads.h"
+#include "harness/conformance/runner/run.h"
+#include "harness/conformance/runner/summary.h"
+#include "harness/conformance/targets/registry.h"
+#include "harness/drivers/process/interruption.h"
+#include "harness/drivers/process/jobs.h"
+#include "harness/scenario/loader.h"
+#include "harness/scenario/needs.h"
+#include "reference/base/nearest.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+namespace {
+
+using verdict::ExitCode;
+using Workloads = std::vector<scenario::Scenario>;
+
+constexpr uint64_t kGeneratedByDefault = 2;
+constexpr uint64_t kCrashCountMax = 1'000'000;
+constexpr uint64_t kWorkloadFileMax = 16u << 20;
+constexpr char kGeneratedPrefix[] = "crash/generated/";
+
+struct CrashArguments {
+  std::vector<std::string> patterns;
+  std::string model = "xfs";
+  std::optional<uint64_t> generate;
+  uint64_t repeat = 1;
+  uint64_t max_states = crash::ExplorationOptions().states_max;
+  uint64_t seed = 1;
+  uint64_t jobs = 0;  // With 0, the target decides.
+  bool unsynced_acks = false;
+  bool no_tools = false;
+  bool no_unencrypted = false;
+  bool strict = false;
+  bool update = false;
+  std::string known;
+  std::string keep = "crash-states";
+  std::string replay;
+  std::string root;
+  TargetArguments target;
+  ReportArguments reports;
+};
+
+bool HasCapability(const driver::TargetInfo& target, const std::string& name) {
+  return std::ranges::count(target.capabilities, name) > 0;
+}
+
+// It stays valid if the program's file is replaced during the run.
+std::string OwnProgram() { return "/proc/" + std::to_string(::getpid()) + "/exe"; }
+
+void CheckCrashUsage(const CrashArguments& arguments) {
+  const bool chooses = !arguments.patterns.empty() || arguments.generate || arguments.repeat > 1;
+  if (!arguments.replay.empty() && (chooses || arguments.update))
+    throw CommandError{ExitCode::kUsage, "--replay tests one saved state, and takes no workloads"};
+  if (arguments.update && (chooses || arguments.known == "none" || arguments.model != "xfs")) {
+    throw CommandError{ExitCode::kUsage,
+                       "--update needs a list, all default workloads and the model xfs"};
+  }
+}
+
+class CrashCommand {
+ public:
+  explicit CrashCommand(const CrashArguments& arguments)
+      : arguments_(arguments),
+        root_(FindRoot(arguments.root)),
+        suite_(ValueOr(suite::Suite::Open(files_, root_), ExitCode::kHarnessFailed)),
+        make_driver_(FactoryFor(arguments.target, root_)),
+        target_(Probe()) {}
+
+  ExitCode Run() {
+    runner::RunOptions options = RunOptions();
+    const crash::ExamineOptions examine = ExamineOptions(options);
+    Workloads workloads;
+    crash::SavedState saved;
+    if (arguments_.replay.empty()) {
+      workloads = Repeated(Chosen());
+      options.examine = [&](const scenario::Scenario& workload) {
+        return crash::Examine(workload, examine, suite_, files_);
+      };
+    } else {
+      saved = ValueOr(crash::LoadState(files_, arguments_.replay, suite_.requirements()));
+      if (!IsForTarget(saved.workload))
+        throw CommandError{ExitCode::kUsage, "the state was saved by another kind of server"};
+      workloads = {saved.workload};
+      options.examine = [&](const scenario::Scenario& /*workload*/) {
+        return crash::ExamineSaved(saved, examine.exploration.judge);
+      };
+    }
+    return Report(workloads, std::move(options));
+  }
+
+ private:
+  // The probe is gone afterwards, because no thread may exist when jobs are forked.
+  driver::TargetInfo Probe() const {
+    const auto probe = ValueOr(make_driver_({}));
+    driver::TargetInfo info = probe->Info();
+    if (probe->Trouble()) return info;  // The run reports it.
+    if (!HasCapability(info, "file")) {
+      throw CommandError{ExitCode::kUsage,
+                         "crash testing needs a single server with a file store, not a cluster or "
+                         "a store in memory"};
+    }
+    if (arguments_.replay.empty()) Must(probe->StartCrashRecording());
+    return info;
+  }
+
+  runner::RunOptions RunOptions() const {
+    runner::RunOptions options;
+    options.target = arguments_.target.name;
+    options.details = DetailsOf(arguments_.target);
+    if (!arguments_.root.empty()) options.details += " --root " + runner::Quoted(arguments_.root);
+    options.answer_ms = arguments_.target.answer_ms;
+    options.make_driver = make_driver_;
+    options.seed = arguments_.seed;
+    options.jobs = arguments_.jobs != 0 ? arguments_.jobs : driver::DefaultJobs(options.target);
+    options.apart = true;
+    options.strict = arguments_.strict;
+    if (arguments_.replay.empty()) options.configuration["model"] = arguments_.model;
+    return options;
+  }
+
+  crash::ExamineOptions ExamineOptions(const runner::RunOptions& run) const {
+    crash::ExamineOptions options{.compares_unencrypted = !arguments_.no_unencrypted,
+                                  .keep = arguments_.keep == "none" ? "" : arguments_.keep,
+                                  .target_arguments = runner::TargetArguments(run)};
+    crash::ExplorationOptions& exploration = options.exploration;
+    exploration.judge = {make_driver_, arguments_.seed};
+    const bool has_known_format = HasCapability(target_, "format:jetstream") ||
+                                  HasCapability(target_, scenario::kNeedsStanFiles);
+    if (has_known_format && !arguments_.no_tools) exploration.judge.tools = OwnProgram();
+    verdict::FindIn(verdict::kCrashModels, arguments_.model, exploration.model);
+    exploration.states_max = arguments_.max_states;
+    exploration.has_unsynced_acks = arguments_.unsynced_acks;
+    return options;
+  }
+
+  bool IsForTarget(const scenario::Scenario& workload) const {
+    return scenario::IsOfJetstream(workload) == HasCapability(target_, scenario::kNeedsJetstream);
+  }
+
+  Workloads Chosen() {
+    Workloads all = ValueOr(crash::ShippedWorkloads(suite_, files_), ExitCode::kHarnessFailed);
+    Workloads chosen;
+    if (arguments_.patterns.empty())
+      std::ranges::copy_if(all, std::back_inserter(chosen),
+                           [&](const auto& one) { return IsForTarget(one); });
+    for (const std::string& pattern : arguments_.patterns) AddMatching(pattern, all, chosen);
+    const uint64_t generated =
+        arguments_.generate.value_or(arguments_.patterns.empty() ? kGeneratedByDefault : 0);
+    for (uint64_t i = 0; i < generated; ++i)
+      chosen.push_back(crash::GeneratedWorkload(arguments_.seed + i, target_));
+    std::set<std::string> ids;
+    std::erase_if(chosen,
+                  [&](const scenario::Scenario& one) { return !ids.insert(one.id).second; });
+    return chosen;
+  }
+
+  // PATTERN is a file, the id of a generated history, or a pattern for SHIPPED and the scenarios.
+  void AddMatching(const std::string& pattern, const Workloads& shipped, Workloads& chosen) {
+    if (pattern.ends_with(".json") && files_.Exists(pattern)) return Add(LoadFile(pattern), chosen);
+    const std::string seed = pattern.substr(std::min(pattern.size(), sizeof kGeneratedPrefix - 1));
+    if (pattern.starts_with(kGeneratedPrefix) && !seed.empty() && seed.size() < 20 &&
+        seed.find_first_not_of("0123456789") == std::string::npos)
+      return chosen.push_back(crash::GeneratedWorkload(std::stoull(seed), target_));
+    Workloads matching;
+    std::ranges::copy_if(shipped, std::back_inserter(matching),
+                         [&](const auto& one) { return suite::MatchesPattern(pattern, one.id); });
+    if (!pattern.starts_with("crash/"))
+      std::ranges::move(ValueOr(suite_.Load({pattern})), std::back_inserter(matching));
+    const auto all_ids = [&] {
+      std::vector<std::string> ids = ValueOr(suite_.Ids(), ExitCode::kHarnessFailed);
+      for (const scenario::Scenario& workload : shipped) ids.push_back(workload.id);
+      return ids;
+    };
+    if (matching.empty())
+      throw CommandError{ExitCode::kUsage,
+                         "no workload matches " + pattern + DidYouMean(pattern, all_ids())};
+    // A pattern that also matches single servers just passes over the clusters.
+    if (!std::ranges::all_of(matching, [](const auto& one) { return one.cluster.has_value(); }))
+      std::erase_if(matching, [](const auto& one) { return one.cluster.has_value(); });
+    for (scenario::Scenario& workload : matching) Add(std::move(workload), chosen);
+  }
+
+  static void Add(scenario::Scenario workload, Workloads& chosen) {
+    if (workload.cluster) {
+      throw CommandError{ExitCode::kUsage,
+                         workload.id + " needs a cluster, but crash testing is for single servers"};
+    }
+    chosen.push_back(std::move(workload));
+  }
+
+  scenario::Scenario LoadFile(const std::string& path) {
+    const Bytes text = ValueOr(env::ReadWhole(files_, path, kWorkloadFileMax));
+    const std::string name = path.substr(path.rfind('/') + 1);
+    return ValueOr(scenario::LoadScenario(path, "crash/file/" + name.substr(0, name.rfind('.')),
+                                          AsText(text), suite_.requirements()));
+  }
+
+  Workloads Repeated(const Workloads& workloads) const {
+    Workloads repeated = workloads;
+    for (uint64_t round = 2; round <= arguments_.repeat; ++round) {
+      for (scenario::Scenario workload : workloads) {
+        workload.id += "/recording-" + std::to_string(round);
+        repeated.push_back(std::move(workload));
+      }
+    }
+    return repeated;
+  }
+
+  // A saved state is replayed to see its defect, so it has no list unless the user names one.
+  ExitCode Report(const Workloads& workloads, runner::RunOptions options) {
+    const bool has_list = arguments_.replay.empty() || !arguments_.known.empty();
+    RunLists lists(
+        suite_, options.target, [&] { return target_.version; },
+        has_list ? arguments_.known : "none", arguments_.update, RunLists::Of::kCrashes);
+    options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
+    const runner::Interruption interruption;
+    RunReporters reporters(arguments_.reports);
+    env::SystemClock clock;
+    auto summary =
+        ValueOr(runner::Run(suite_, workloads, options, reporters.Events(), files_, clock));
+    const auto changes = arguments_.update ? lists.Update(summary) : std::vector<std::string>();
+    lists.Conclude(summary);
+    reporters.Finish(summary);
+    std::cout.flush();
+    if (summary.interrupted != 0) runner::Interruption::EndBy(summary.interrupted);
+    if (arguments_.update) TellOfUpdate(changes, arguments_.reports.quiet);
+    return verdict::ExitCodeOf(summary);
+  }
+
+  const CrashArguments& arguments_;
+  const std::string root_;
+  env::PosixFileSystem files_;
+  const suite::Suite suite_;
+  const driver::DriverFactory make_driver_;
+  const driver::TargetInfo target_;
+};
+
+void AddWorkloadOptions(options::Verb verb, CrashArguments& arguments) {
+  verb.Take("scenario", arguments.patterns,
+            "Workloads: scenario files, or IDs and patterns of scenarios and of the default "
+            "workloads, such as crash/jetstream/new_block (default: all default workloads)");
+  verb.Take("--model", arguments.model,
+            "What a crash can do: kill the process, tear its last write, or lose unsynced data as "
+            "ext4 or XFS does. Each model includes those before it")
+      .OneOf({"kill", "torn", "ext4", "xfs"})
+      .ShowDefault();
+  verb.Take("--generate", arguments.generate,
+            "Also test N random histories (default: 2 if no workload is named)")
+      .Within(0, 10'000);
+  verb.Take("--seed", arguments.seed, "Seed of the first random history, and of the target")
+      .ShowDefault();
+  verb.Take("--repeat", arguments.repeat,
+            "Record each workload N times, to catch states that depend on a race")
+      .Within(1, 100);
+  verb.Take("--max-states", arguments.max_states,
+            "Test an evenly spaced sample of N states if a workload has more")
+      .ShowDefault()
+      .Within(1, kCrashCountMax);
+  verb.Flag("--unsynced-acks", arguments.unsynced_acks,
+            "The target does not promise that acknowledged messages survive a power loss");
+  verb.Flag("--no-unencrypted", arguments.no_unencrypted,
+            "Do not repeat failing workloads without encryption");
+  verb.Flag("--no-tools", arguments.no_tools,
+            "Do not test the store tools of atrest on the states");
+}
+
+}  // namespace
+
+void AddCrashCommand(options::Verb program, RunVerb& chosen) {
+  const options::Verb verb =
+      program.Add("crash", "Test every state that a kill or a power loss can leave");
+  auto arguments = std::make_shared<CrashArguments>();
+  AddWorkloadOptions(verb, *arguments);
+  verb.Take("--keep", arguments->keep,
+            "Save the simplest state of each finding in DIR. Use \"none\" to save nothing")
+      .ShowDefault();
+  verb.Take("--replay", arguments->replay, "Test the saved state in this directory again");
+  verb.Take("--jobs", arguments->jobs,
+            "Test this many workloads in parallel. The default is as in `atrest run`")
+      .Within(1, runner::kJobsMax);
+  AddTargetOptions(verb, arguments->target);
+  AddReportOptions(verb, arguments->reports);
+  verb.Take("--known-failures", arguments->known,
+            "Accept the findings that are listed in FILE. Use \"none\" to see all findings in full "
+            "(default: the target's list in scenarios/known_failures/crash, if it has one)");
+  verb.Flag("--update", arguments->update, "Add the findings of this run to the list");
+  verb.Flag("--strict", arguments->strict, "Also fail if a hardening check fails");
+  verb.Take("--root", arguments->root,
+            "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
+            "checkout, or else the installed files)");
+  verb.WhenChosen([arguments, &chosen] {
+    chosen = [arguments] {
+      CheckCrashUsage(*arguments);
+      return CrashCommand(*arguments).Run();
+    };
+  });
+}
+
+}  // namespace atrest::cli

@@ -1,0 +1,208 @@
+#include "harness/conformance/crash/examine.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "harness/base/shell_word.h"
+#include "harness/conformance/crash/requirements.h"
+#include "harness/conformance/crash/workloads.h"
+#include "reference/base/assign.h"
+
+namespace atrest::crash {
+namespace {
+
+using verdict::CrashExample;
+using verdict::Verdict;
+
+bool IsHardening(const std::string& requirement) {
+  return requirement == kLikeUnencrypted || requirement == kToolsCope;
+}
+
+verdict::Finding FindingOf(const std::string& requirement, const std::string& message,
+                           std::optional<CrashExample> example) {
+  const bool is_hardening = IsHardening(requirement);
+  return {is_hardening ? verdict::Suite::kHardening : verdict::Suite::kConformance,
+          kCrashOracle,
+          requirement,
+          message,
+          "",
+          is_hardening,
+          example ? std::make_shared<const CrashExample>(*std::move(example)) : nullptr};
+}
+
+void NameAfter(const scenario::Scenario& workload, Verdict& verdict) {
+  verdict.scenario = workload.id;
+  verdict.title = workload.title;
+  verdict.requirements = {kAckedSurvives, kSafeSurvives, kNoPlaintext, kRightPayload, kRecovers};
+}
+
+// The first conformance finding fails the workload, and the others are further findings.
+void AddFindings(std::vector<verdict::Finding> findings, Verdict& verdict) {
+  const auto own =
+      std::ranges::find(findings, verdict::Suite::kConformance, &verdict::Finding::suite);
+  if (own != findings.end()) {
+    if (verdict.kind == verdict::Kind::kUndecided) verdict.unchecked.push_back(verdict.message);
+    verdict.kind = verdict::Kind::kFail;
+    verdict.since = verdict::Since::kSuite03;
+    verdict.oracle = own->oracle;
+    verdict.requirement = own->requirement;
+    verdict.message = own->message;
+    verdict.crash = own->crash;
+    findings.erase(own);
+  }
+  verdict.findings = std::move(findings);
+}
+
+class Examination {
+ public:
+  Examination(const scenario::Scenario& scenario, const ExamineOptions& options,
+              const suite::Suite& suite, env::FileSystem& files)
+      : workload_(Prepared(scenario)), options_(options), suite_(suite), files_(files) {}
+
+  Verdict Run() {
+    Exploration explored = Explore(workload_, options_.exploration, suite_, files_);
+    Verdict verdict = std::move(explored.verdict);
+    NameAfter(workload_, verdict);
+    if (explored.timeline.points.empty()) return verdict;
+    verdict.trace.clear();
+    verdict.log.clear();
+    const Status gathered = Gather(explored);
+    AddFindings(std::move(findings_), verdict);
+    if (gathered.code() == Code::kUnsupported) {
+      verdict.unchecked.push_back("The store tools were not crash-tested: " + gathered.message());
+    } else if (!gathered.ok()) {
+      verdict.kind = verdict::Kind::kHarnessError;
+      verdict.message = gathered.message();
+      verdict.crash = nullptr;
+    }
+    verdict.timeline = std::make_shared<const verdict::CrashTimeline>(std::move(explored.timeline));
+    return verdict;
+  }
+
+ private:
+  static bool IsComparable(const SymptomGroup& group) {
+    return group.violation.requirement != kToolsCope && group.violation.requirement != kNoPlaintext;
+  }
+
+  Status Gather(Exploration& explored) {
+    const std::optional<Exploration> control = ExploreUnencrypted(explored.groups);
+    std::optional<CrashExample> only_encrypted;
+    for (SymptomGroup& group : explored.groups) {
+      CrashExample& example = group.simplest.example;
+      ATREST_TRY(Save(group.simplest));
+      if (control && IsComparable(group) && Compare(group, *control) && !only_encrypted)
+        only_encrypted = example;
+      findings_.push_back(FindingOf(group.violation.requirement, group.message, example));
+    }
+    if (only_encrypted) {
+      only_encrypted->cause =
+          "an unencrypted store survives crashes that the encrypted one does not";
+      findings_.push_back(FindingOf(kLikeUnencrypted, only_encrypted->cause, only_encrypted));
+    }
+    const std::string& tools = options_.exploration.judge.tools;
+    if (tools.empty() || explored.last_store.files.empty()) return Status();
+    ATREST_ASSIGN(const ToolBench bench,
+                  ToolBench::Make(tools, explored.last_store, explored.last_plan));
+    ATREST_ASSIGN(const auto faults, bench.CrashTheTools(options_.exploration.model));
+    for (const std::string& fault : faults)
+      findings_.push_back(FindingOf(kToolsCope, fault, std::nullopt));
+    return Status();
+  }
+
+  // Only the models that GROUPS need are tried.
+  std::optional<Exploration> ExploreUnencrypted(const std::vector<SymptomGroup>& groups) const {
+    const std::optional<scenario::Scenario> unencrypted = Unencrypted(workload_);
+    if (!options_.compares_unencrypted || !unencrypted ||
+        std::ranges::none_of(groups, IsComparable))
+      return std::nullopt;
+    ExplorationOptions options = options_.exploration;
+    options.judge.tools.clear();
+    options.model = CrashModel::kKill;
+    for (const SymptomGroup& group : groups) {
+      if (IsComparable(group))
+        options.model = std::max(options.model, group.simplest.example.model);
+    }
+    return Explore(*unencrypted, options, suite_, files_);
+  }
+
+  // Describes in GROUP how CONTROL fares under the same model. Returns whether it survives.
+  static bool Compare(SymptomGroup& group, const Exploration& control) {
+    CrashExample& example = group.simplest.example;
+    if (control.verdict.kind != verdict::Kind::kPass) {
+      example.unencrypted = "unknown: " + control.verdict.message;
+      return false;
+    }
+    const SymptomGroup* nearest = nullptr;
+    for (const SymptomGroup& other : control.groups) {
+      const bool is_same = Generalised(other.violation.text) == Generalised(group.violation.text);
+      if (other.simplest.example.model <= example.model && (nearest == nullptr || is_same))
+        nearest = &other;
+    }
+    if (nearest != nullptr) {
+      example.unencrypted = "fails too: " + nearest->message;
+      return false;
+    }
+    const bool is_sample = control.timeline.left_out > 0;
+    example.unencrypted = std::string("survives ") + (is_sample ? "a sample of the" : "all") +
+                          " crashes of this workload under the model " + NameOf(example.model);
+    return !is_sample;
+  }
+
+  Status Save(SavedState& state) {
+    if (options_.keep.empty()) return Status();
+    const std::string folder =
+        options_.keep + "/" + workload_.id + "/state-" + std::to_string(++saved_);
+    state.example.replay =
+        "atrest crash --replay " + report::ShellWord(folder) + options_.target_arguments;
+    return SaveState(state, files_, folder);
+  }
+
+  const scenario::Scenario workload_;
+  const ExamineOptions& options_;
+  const suite::Suite& suite_;
+  env::FileSystem& files_;
+  std::vector<verdict::Finding> findings_;
+  size_t saved_ = 0;
+};
+
+}  // namespace
+
+Verdict Examine(const scenario::Scenario& scenario, const ExamineOptions& options,
+                const suite::Suite& suite, env::FileSystem& files) {
+  Verdict verdict = Examination(scenario, options, suite, files).Run();
+  verdict.replay = "atrest crash " + report::ShellWord(scenario.id) + " --model " +
+                   NameOf(options.exploration.model) + options.target_arguments;
+  if (verdict.crash && !verdict.crash->replay.empty()) verdict.replay = verdict.crash->replay;
+  return verdict;
+}
+
+Verdict ExamineSaved(const SavedState& state, const StateJudgeOptions& options) {
+  Verdict verdict;
+  NameAfter(state.workload, verdict);
+  const auto& start = std::get<scenario::Start>(state.workload.steps[state.start_step].action);
+  const StateJudge judge(options, state.workload,
+                         {start.settings, state.workload.keys, state.candidates}, state.excused);
+  const auto judged = judge.Judge(state.image, {state.moment});
+  if (!judged.ok() || !judged.value().recovery.undecided.empty()) {
+    verdict.kind = judged.ok() ? verdict::Kind::kUndecided : verdict::Kind::kHarnessError;
+    verdict.message = judged.ok() ? judged.value().recovery.undecided : judged.status().message();
+    return verdict;
+  }
+  CrashExample example = state.example;
+  example.states = 1;
+  example.acknowledged = DescribeOwed(state.moment.owed);
+  example.served = verdict.trace = judged.value().recovery.trace;
+  example.log = verdict.log = judged.value().recovery.warnings;
+  std::vector<verdict::Finding> findings;
+  for (const Violation& violation : judged.value().violations) {
+    example.cause = violation.text + (violation.fate.empty() ? "" : ", and " + violation.fate);
+    findings.push_back(FindingOf(violation.requirement, example.cause, example));
+  }
+  AddFindings(std::move(findings), verdict);
+  return verdict;
+}
+
+}  // namespace atrest::crash

@@ -1,0 +1,322 @@
+#include "harness/conformance/crash/exploration.h"
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "harness/base/text.h"
+#include "harness/conformance/crash/ledger.h"
+#include "harness/conformance/crash/recorded_run.h"
+#include "harness/drivers/process/interruption.h"
+#include "harness/scenario/verdict/message_pattern.h"
+#include "reference/base/assign.h"
+
+namespace atrest::crash {
+namespace {
+
+constexpr size_t kCallsShown = 6;
+constexpr size_t kWarningsShown = 8;
+
+std::string NamePatternOf(const std::string& path) {
+  return Generalised(path.substr(path.rfind('/') + 1));
+}
+
+// What distinguishes CRASH: the data that it loses, or else the last call that changed the store.
+std::string TriggerOf(const Trace& trace, const Crash& crash) {
+  if (crash.loss == Crash::Loss::kOne || crash.loss == Crash::Loss::kOneToZeros)
+    return "unsynced " + NamePatternOf(crash.file) + " lost";
+  if (crash.loss != Crash::Loss::kNone) return "several unsynced files lost";
+  if (crash.model > CrashModel::kTorn) return "the latest changes lost";
+  for (size_t i = crash.prefix; i > 0; --i) {
+    const verdict::FileCall& call = trace.calls[i - 1];
+    const std::string text = DescribeCall(call);
+    if (text.empty() || call.kind == verdict::FileCall::Kind::kSync) continue;
+    return (crash.torn_bytes != 0 ? "during " : "after ") + text.substr(0, text.find(' ') + 1) +
+           NamePatternOf(call.to.empty() ? call.path : call.to);
+  }
+  return "before the first call";
+}
+
+class Explorer {
+ public:
+  Explorer(const scenario::Scenario& workload, const ExplorationOptions& options,
+           RecordedWorkload recorded)
+      : workload_(workload), options_(options), runs_(std::move(recorded.runs)) {
+    result_.verdict = std::move(recorded.verdict);
+  }
+
+  Exploration Run() {
+    for (size_t run = 0; run < runs_.size(); ++run) {
+      const Status explored = ExploreRun(run);
+      if (explored.ok()) continue;
+      result_.verdict.kind = explored.code() == Code::kUnsupported ? verdict::Kind::kUndecided
+                                                                   : verdict::Kind::kHarnessError;
+      result_.verdict.message = explored.message();
+      return std::move(result_);
+    }
+    Group();
+    if (!runs_.empty()) {
+      result_.last_store = runs_.back().end;
+      result_.last_plan = judges_.back().plan();
+    }
+    return std::move(result_);
+  }
+
+ private:
+  // The numbers of steps between which the store may be, and Moment::rests_on_acks.
+  using Window = std::tuple<size_t, size_t, bool>;
+  // One violation by one state.
+  struct Sighting {
+    size_t run = 0;
+    Crash crash = {};
+    Crash built = {};  // The state was built from this, which differs at most in temporary files.
+    Window window = {};
+    size_t point = 0;
+    Violation violation = {};
+    std::vector<std::string> served = {};
+    std::vector<std::string> warnings = {};
+  };
+
+  void Note(const std::string& sentence) {
+    std::vector<std::string>& notes = result_.verdict.unchecked;
+    if (std::ranges::find(notes, sentence) == notes.end()) notes.push_back(sentence);
+  }
+
+  Status ExploreRun(size_t index) {
+    const RecordedRun& run = runs_[index];
+    RecoveryPlan plan{run.settings, workload_.keys, run.owed_before};
+    for (const RecordedStep& step : run.steps) AddCandidates(step.owed, plan.candidates);
+    StateJudge& judge =
+        judges_.emplace_back(options_.judge, workload_, std::move(plan), StateJudge::Excused());
+    ATREST_TRY(Excuse(judge, run.trace.base, run.OwedThroughout(0, 1)));
+    if (run.is_stopped) ATREST_TRY(Excuse(judge, run.end, run.steps.back().owed));
+    if (judge.excused().everything) return Status();
+
+    StateLimits limits{options_.model, run.first_prefix};
+    const size_t room =
+        options_.states_max - std::min<size_t>(options_.states_max, result_.timeline.states);
+    limits.states_max = std::max<size_t>(room / (runs_.size() - index), 1);
+    ATREST_ASSIGN(const StateList list, ListStates(run.trace, limits));
+    result_.timeline.left_out += list.states_left_out;
+    if (list.calls_left_out > 0)
+      Note("Crashes were tested only during the first " + std::to_string(limits.calls_max) +
+           " calls of each run of the server.");
+    const std::vector<size_t> points = AddPoints(run);
+    for (const State& state : list.states) {
+      if (runner::Interruption::Signal() != 0) return Status(Code::kUnsupported, "interrupted");
+      ATREST_TRY(JudgeState(index, state, points));
+    }
+    return Status();
+  }
+
+  Status Excuse(StateJudge& judge, const Image& store, const Owed& owed) {
+    ATREST_ASSIGN(const auto failures, judge.ExcuseFailuresOf(store, owed));
+    for (const std::string& failure : failures)
+      Note("This happens even without a crash, so no crash is blamed for it: " + failure + ".");
+    return Status();
+  }
+
+  // Adds the calls of RUN to the timeline. Returns the point of each prefix.
+  std::vector<size_t> AddPoints(const RecordedRun& run) {
+    std::vector<verdict::CrashPoint>& points = result_.timeline.points;
+    const auto step_of = [&](size_t prefix) -> const RecordedStep& {
+      return run.steps[run.BegunAt(prefix) - 1];
+    };
+    const auto add = [&](const RecordedStep& step, std::string call) {
+      points.push_back({std::to_string(step.index + 1) + ". " +
+                            scenario::Describe(workload_.steps[step.index].action),
+                        std::move(call)});
+    };
+    add(step_of(run.first_prefix == 0 ? 0 : run.first_prefix + 1), "(no call yet)");
+    std::vector<size_t> by_prefix(run.first_prefix + 1, points.size() - 1);
+    for (size_t prefix = run.first_prefix + 1; prefix <= run.trace.calls.size(); ++prefix) {
+      const verdict::FileCall& call = run.trace.calls[prefix - 1];
+      const RecordedStep& step = step_of(prefix);
+      const bool is_answer = call.kind == verdict::FileCall::Kind::kSend && step.answered == prefix;
+      std::string text = is_answer ? "answer the client" : DescribeCall(call);
+      if (!text.empty()) add(step, std::move(text));
+      by_prefix.push_back(points.size() - 1);
+    }
+    return by_prefix;
+  }
+
+  // After a power loss, a server that does not sync before it acknowledges owes only what was safe
+  // when the run began and was not removed since.
+  std::vector<Window> WindowsOf(const RecordedRun& run, const Crash& crash) const {
+    const size_t begun = run.BegunAt(crash.prefix);
+    const bool are_acks_safe =
+        crash.model <= CrashModel::kTorn ||
+        (!options_.has_unsynced_acks && SyncsBeforeAcks(workload_, run.settings));
+    const size_t first = run.AnsweredAt(crash.earliest);
+    if (!are_acks_safe) return {{0, std::max(begun, first), false}};
+    std::vector<Window> windows;
+    for (size_t answered = first; answered <= run.AnsweredAt(crash.latest); ++answered)
+      windows.emplace_back(answered, std::max(begun, answered), answered > 0);
+    return windows;
+  }
+
+  const Moment& MomentOf(size_t run, const Window& window) {
+    const auto [entry, is_new] = moments_.try_emplace({run, window});
+    const auto& [first, last, rests_on_acks] = window;
+    if (is_new) entry->second = {runs_[run].OwedThroughout(first, last), rests_on_acks};
+    return entry->second;
+  }
+
+  Status JudgeState(size_t run, const State& state, const std::vector<size_t>& points) {
+    std::vector<Window> windows;
+    std::vector<Moment> moments;
+    std::vector<const Crash*> crashes;
+    for (const Crash& crash : state) {
+      for (const Window& window : WindowsOf(runs_[run], crash)) {
+        if (std::ranges::find(windows, window) != windows.end()) continue;
+        windows.push_back(window);
+        moments.push_back(MomentOf(run, window));
+        crashes.push_back(&crash);
+      }
+    }
+    const Image image = BuildState(runs_[run].trace, state.front()).image;
+    ATREST_ASSIGN(const StateVerdict judged, judges_[run].Judge(image, moments));
+    if (!judged.recovery.undecided.empty()) {
+      result_.verdict.kind = verdict::Kind::kUndecided;
+      result_.verdict.message = "a crash state could not be judged: " + judged.recovery.undecided;
+      return Status();
+    }
+    const Crash& shown = *crashes[judged.violations.empty() ? 0 : judged.violations[0].moment];
+    verdict::CrashPoint& point = result_.timeline.points[points[shown.prefix]];
+    ++point.states;
+    ++result_.timeline.states;
+    if (judged.violations.empty()) {
+      for (const std::string& line : judged.recovery.warnings) harmless_.insert(Generalised(line));
+      return Status();
+    }
+    ++point.bad;
+    ++result_.timeline.bad;
+    point.weakest = std::min(point.weakest, shown.model);
+    for (const Violation& violation : judged.violations) {
+      const Crash& crash = *crashes[violation.moment];
+      sightings_.push_back({run, crash, state.front(), windows[violation.moment],
+                            points[crash.prefix], violation, judged.recovery.trace,
+                            judged.recovery.warnings});
+    }
+    return Status();
+  }
+
+  // The last warning that the server never logs for a good state.
+  std::string WarningOf(const Sighting& sighting) const {
+    if (sighting.violation.mark != Violation::Mark::kWarning) return "";
+    for (auto line = sighting.warnings.rbegin(); line != sighting.warnings.rend(); ++line) {
+      if (!harmless_.contains(Generalised(*line))) return Generalised(*line);
+    }
+    return "";
+  }
+
+  void Group();
+  SymptomGroup GroupOf(const Sighting& sighting) const;
+
+  const scenario::Scenario& workload_;
+  const ExplorationOptions& options_;
+  const std::vector<RecordedRun> runs_;
+  std::deque<StateJudge> judges_;  // One for each run that has been explored.
+  std::map<std::pair<size_t, Window>, Moment> moments_;
+  std::vector<Sighting> sightings_;
+  std::set<std::string> harmless_;
+  Exploration result_;
+};
+
+void Explorer::Group() {
+  std::ranges::stable_sort(sightings_, [](const Sighting& x, const Sighting& y) {
+    return std::tie(x.crash.model, x.crash.loss, x.point) <
+           std::tie(y.crash.model, y.crash.loss, y.point);
+  });
+  std::map<std::string, size_t> by_symptom;
+  for (const Sighting& sighting : sightings_) {
+    const Violation& violation = sighting.violation;
+    const std::string key = Generalised(violation.text) + violation.fate + WarningOf(sighting);
+    const auto [entry, is_new] = by_symptom.emplace(key, result_.groups.size());
+    if (is_new) result_.groups.push_back(GroupOf(sighting));
+    verdict::CrashExample& example = result_.groups[entry->second].simplest.example;
+    ++example.states;
+    if (std::ranges::find(example.points, sighting.point) == example.points.end())
+      example.points.push_back(sighting.point);
+  }
+}
+
+SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
+  const Moment& moment = moments_.at({sighting.run, sighting.window});
+  const RecordedRun& run = runs_[sighting.run];
+  const Crash& crash = sighting.crash;
+  const StateJudge& judge = judges_[sighting.run];
+  SymptomGroup group{
+      sighting.violation,
+      "",
+      {workload_, run.steps.front().index, BuildState(run.trace, sighting.built).image, moment,
+       judge.plan().candidates, judge.excused()}};
+  const std::string warning = WarningOf(sighting);
+  const std::string trigger = TriggerOf(run.trace, crash);
+  std::string symptom = Generalised(sighting.violation.text);
+  if (!sighting.violation.fate.empty()) symptom += ", and " + sighting.violation.fate;
+  if (!warning.empty()) symptom += "; the log has " + warning;
+  group.message = std::string(NameOf(crash.model)) + ", " + trigger + ": " + symptom;
+
+  verdict::CrashExample& example = group.simplest.example;
+  const bool names_cause = !warning.empty() || sighting.violation.mark == Violation::Mark::kNone;
+  example.cause = names_cause ? symptom : trigger + ": " + symptom;
+  example.model = crash.model;
+  const size_t steps = run.steps[std::get<1>(sighting.window) - 1].index + 1;
+  for (size_t i = 0; i < steps; ++i)
+    example.workload.push_back(scenario::Describe(workload_.steps[i].action));
+  for (size_t i = crash.prefix; i > 0 && example.calls.size() < kCallsShown; --i) {
+    std::string text = DescribeCall(run.trace.calls[i - 1]);
+    if (i == crash.prefix && crash.torn_bytes != 0)
+      text += ", torn after " + Counted(crash.torn_bytes, "byte");
+    if (!text.empty()) example.calls.insert(example.calls.begin(), std::move(text));
+  }
+  example.dropped = BuildState(run.trace, crash).dropped;
+  example.acknowledged = DescribeOwed(moment.owed);
+  example.served = sighting.served;
+  example.log = sighting.warnings;
+  example.log.resize(std::min(example.log.size(), kWarningsShown));
+  return group;
+}
+
+}  // namespace
+
+std::string Generalised(const std::string& text) {
+  std::string general;
+  for (size_t at = 0; at < text.size();) {
+    // Servers also put names in single quotes and in brackets.
+    const bool is_bracket = text[at] == '[' && at > 0;
+    const bool is_quote = text[at] == '\'' && (at == 0 || text[at - 1] == ' ');
+    const size_t close =
+        is_bracket || is_quote ? text.find(is_bracket ? ']' : '\'', at + 1) : std::string::npos;
+    if (close != std::string::npos) {
+      general += {text[at], '*', text[close]};
+      at = close + 1;
+    } else if (text[at] == ' ' && general.ends_with(' ')) {
+      ++at;
+    } else {
+      general += text[at++];
+    }
+  }
+  return verdict::MessagePattern(general);
+}
+
+Exploration Explore(const scenario::Scenario& workload, const ExplorationOptions& options,
+                    const suite::Suite& suite, env::FileSystem& fixtures) {
+  driver::DriverOptions made;
+  made.seed = options.judge.seed;
+  auto driver = options.judge.make_driver(made);
+  RecordedWorkload recorded;
+  if (driver.ok()) {
+    recorded = RecordWorkload(workload, *std::move(driver).value(), suite, fixtures);
+  } else {
+    recorded.verdict.kind = verdict::Kind::kHarnessError;
+    recorded.verdict.message = driver.status().message();
+  }
+  return Explorer(workload, options, std::move(recorded)).Run();
+}
+
+}  // namespace atrest::crash

@@ -1,0 +1,49 @@
+// Records one workload, judges its crash states, and groups the bad ones by symptom.
+// Errors: the verdict says why a workload could not be explored.
+// Threads: as the drivers that it makes.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/crash/saved_state.h"
+#include "harness/conformance/crash/state_judge.h"
+#include "harness/conformance/crash/states.h"
+#include "harness/conformance/suite/suite.h"
+#include "harness/scenario/verdict/crash.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::crash {
+
+struct ExplorationOptions {
+  StateJudgeOptions judge = {};
+  CrashModel model = CrashModel::kXfs;
+  size_t states_max = StateLimits().states_max;  // For each workload.
+  bool has_unsynced_acks = false;                // The target never promises to sync before acks.
+};
+
+// The bad states of a workload that have one symptom and one warning in the log.
+struct SymptomGroup {
+  Violation violation = {};
+  std::string message = {};  // The finding, in one line.
+  SavedState simplest = {};  // Its example is complete, except for the control and the command.
+};
+
+struct Exploration {
+  verdict::Verdict verdict = {};  // A pass, unless the workload could not be explored.
+  verdict::CrashTimeline timeline = {};
+  std::vector<SymptomGroup> groups = {};  // The weakest model first.
+  Image last_store = {};                  // At the end of the workload.
+  RecoveryPlan last_plan = {};
+};
+
+// REQUIRES: WORKLOAD is Prepared (workloads.h).
+Exploration Explore(const scenario::Scenario& workload, const ExplorationOptions& options,
+                    const suite::Suite& suite, env::FileSystem& fixtures);
+
+// TEXT with a `*` in place of what differs between states: quoted names, numbers and paths.
+std::string Generalised(const std::string& text);
+
+}  // namespace atrest::crash

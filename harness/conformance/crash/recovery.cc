@@ -1,0 +1,172 @@
+#include "harness/conformance/crash/recovery.h"
+
+#include <set>
+#include <utility>
+
+#include "harness/conformance/runner/perform.h"
+#include "reference/base/assign.h"
+
+namespace atrest::crash {
+namespace {
+
+// A consumer that has gone back delivers the oldest messages first.
+constexpr uint64_t kFetchedMax = 2;
+
+Served ServedOf(const verdict::Outcome& outcome) {
+  const auto* read = std::get_if<verdict::Read>(&outcome);
+  if (read == nullptr) return {"no answer"};
+  Served served{read->error};
+  for (const verdict::Delivery& delivery : read->deliveries) {
+    uint64_t bytes = delivery.payload.size() + delivery.subject.size();
+    for (const auto& [name, value] : delivery.headers) bytes += name.size() + value.size();
+    served.messages[delivery.sequence] = {PayloadDigest(delivery.payload), delivery.subject, bytes};
+  }
+  return served;
+}
+
+std::string DescribeServed(const Served& served) {
+  if (!served.error.empty()) return served.error;
+  std::vector<uint64_t> sequences;
+  sequences.reserve(served.messages.size());
+  for (const auto& [sequence, message] : served.messages) sequences.push_back(sequence);
+  return "messages " + SequenceRanges(sequences);
+}
+
+class Recoverer {
+ public:
+  Recoverer(const RecoveryPlan& plan, driver::Driver& driver) : plan_(plan), driver_(driver) {}
+
+  Result<Recovery> Run() {
+    Start();
+    ReadAll(result_.first);
+    for (const auto& [key, stream] : plan_.candidates) Publish(key, stream);
+    Do(scenario::Stop{});
+    Start();
+    ReadAll(result_.second);
+    // A fetch may remove messages, so it comes last.
+    for (const auto& [key, stream] : plan_.candidates) FetchAll(key, stream);
+    Do(scenario::Kill{});
+    ATREST_TRY(status_);
+    return std::move(result_);
+  }
+
+ private:
+  bool IsOver() const {
+    return !status_.ok() || !result_.failure.empty() || !result_.undecided.empty();
+  }
+
+  // Does nothing once the server has failed.
+  verdict::Outcome Do(const scenario::Action& action) {
+    if (IsOver()) return verdict::Done{};
+    auto done = driver::Do(driver_, action, plan_.keys);
+    status_ = done.status();
+    if (!done.ok()) return verdict::Done{};
+    verdict::Observation& seen = done.value();
+    runner::NameTheStore(driver_, seen);
+    for (const verdict::LogLine& line : seen.log) {
+      if (line.level == "WRN" || line.level == "ERR" || line.level == "FTL")
+        result_.warnings.push_back("[" + line.level + "] " + line.text);
+    }
+    NoteFailure(seen.outcome);
+    return std::move(seen.outcome);
+  }
+
+  void NoteFailure(const verdict::Outcome& outcome) {
+    if (const auto* started = std::get_if<verdict::Started>(&outcome)) {
+      if (!started->ok) result_.failure = "the server refuses to start: " + started->refusal;
+    } else if (const auto* crashed = std::get_if<verdict::Crashed>(&outcome)) {
+      result_.failure = "the server crashes: " + crashed->how;
+    } else if (const auto* late = std::get_if<verdict::TimedOut>(&outcome)) {
+      result_.failure = "the server hangs: " + late->why;
+      result_.is_late = true;
+    } else if (const auto* undecided = std::get_if<verdict::Undecided>(&outcome)) {
+      result_.undecided = undecided->why;
+    } else if (const auto* violated = std::get_if<verdict::Violated>(&outcome)) {
+      result_.undecided = violated->why;
+    } else if (const auto* lacking = std::get_if<verdict::Unimplemented>(&outcome)) {
+      result_.undecided = lacking->why;
+    }
+    if (!result_.failure.empty()) Note(result_.failure);
+  }
+
+  void Note(const std::string& line) {
+    result_.trace.push_back("start " + std::to_string(result_.starts) + ": " + line);
+  }
+
+  void Start() {
+    if (IsOver()) return;
+    ++result_.starts;
+    Do(scenario::Start{plan_.settings});
+  }
+
+  void UseAccountOf(const OwedStream& stream) {
+    if (!stream.account.empty()) Do(scenario::JetstreamStep(scenario::UseAccount{stream.account}));
+  }
+
+  void ReadAll(std::map<std::string, Served>& all) {
+    for (const auto& [key, stream] : plan_.candidates) {
+      UseAccountOf(stream);
+      const verdict::Outcome outcome = Do(scenario::Read{stream.name});
+      if (IsOver()) return;
+      Note("read " + key + ": " + DescribeServed(all[key] = ServedOf(outcome)));
+    }
+  }
+
+  void Publish(const std::string& key, const OwedStream& stream) {
+    if (IsOver() || stream.open_subject.empty() || !result_.first.at(key).error.empty()) return;
+    UseAccountOf(stream);
+    const verdict::Outcome outcome = Do(scenario::Publish{stream.open_subject, {kNewPayload}});
+    const auto* published = std::get_if<verdict::Published>(&outcome);
+    if (published == nullptr) return;
+    const uint64_t sequence = published->sequences.empty() ? 0 : published->sequences.front();
+    result_.added[key] = {stream.open_subject, published->error, sequence};
+    const std::string as = sequence == 0 ? "" : " as message " + std::to_string(sequence);
+    Note("publish to " + key + ": " +
+         (published->acked > 0 ? "acknowledged" + as : published->error));
+  }
+
+  // If the server has forgotten the durable subscription, a new one begins at the first message.
+  verdict::Outcome Resume(const std::string& channel, const std::string& name) {
+    scenario::Subscribe subscribe;
+    subscribe.client = name.substr(0, name.find('/'));
+    subscribe.durable = name.substr(name.find('/') + 1);
+    subscribe.name = channel + "/" + name;
+    subscribe.channel = channel;
+    subscribe.from = scenario::From::kFirst;
+    subscribe.max_in_flight = kFetchedMax;
+    subscribe.manual_acks = true;
+    if (clients_.insert(subscribe.client).second)
+      Do(scenario::ClientStep(scenario::Connect{subscribe.client}));
+    Do(scenario::ClientStep(subscribe));
+    return Do(scenario::ClientStep(scenario::Receive{subscribe.name}));
+  }
+
+  void FetchAll(const std::string& key, const OwedStream& stream) {
+    if (IsOver() || !result_.second.at(key).error.empty()) return;
+    UseAccountOf(stream);
+    for (const auto& [name, acknowledged] : stream.consumers) {
+      const verdict::Outcome outcome =
+          stream.account.empty()
+              ? Resume(stream.name, name)
+              : Do(scenario::JetstreamStep(scenario::Fetch{stream.name, name, kFetchedMax}));
+      if (IsOver()) return;
+      Note("fetch from " + key + "/" + name + ": " +
+           DescribeServed(result_.fetched[key][name] = ServedOf(outcome)));
+    }
+  }
+
+  const RecoveryPlan& plan_;
+  driver::Driver& driver_;
+  std::set<std::string> clients_;  // Those that are connected.
+  Recovery result_;
+  Status status_;
+};
+
+}  // namespace
+
+Result<Recovery> Recover(const Image& state, const RecoveryPlan& plan, driver::Driver& driver) {
+  ATREST_TRY(WriteImage(state, driver.files(), driver.directory()));
+  return Recoverer(plan, driver).Run();
+}
+
+}  // namespace atrest::crash

@@ -1,0 +1,189 @@
+#include "harness/conformance/crash/symptoms.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "harness/conformance/crash/requirements.h"
+
+namespace atrest::crash {
+namespace {
+
+using SymptomKind = Symptom::Kind;
+
+// Bounds for what a server counts against a limit on bytes, beyond the bytes of the message.
+constexpr uint64_t kMessageOverheadMax = 128;
+constexpr uint64_t kNewMessageBytesMax = 256;
+
+std::vector<uint64_t> DigestsOf(const OwedStream& stream) {
+  std::vector<uint64_t> digests;
+  digests.reserve(stream.messages.size());
+  for (const auto& [sequence, digest] : stream.messages) digests.push_back(digest);
+  return digests;
+}
+
+// The messages of SERVED that may have had to make room for a new one on SUBJECT.
+std::set<uint64_t> Displaced(const Served& served, const OwedStream& limits,
+                             const std::string& subject) {
+  uint64_t bytes = kNewMessageBytesMax;
+  std::vector<uint64_t> on_subject;
+  for (const auto& [sequence, message] : served.messages) {
+    bytes += message.bytes + kMessageOverheadMax;
+    if (message.subject == subject) on_subject.push_back(sequence);
+  }
+  std::set<uint64_t> displaced;
+  if (limits.max_per_subject != 0 && on_subject.size() >= limits.max_per_subject)
+    displaced.insert(on_subject.front());
+  if (limits.max_messages != 0 && served.messages.size() >= limits.max_messages)
+    displaced.insert(served.messages.begin()->first);
+  uint64_t freed = 0;
+  for (const auto& [sequence, message] : served.messages) {
+    if (limits.max_bytes == 0 || bytes <= limits.max_bytes || freed >= kNewMessageBytesMax) break;
+    displaced.insert(sequence);
+    freed += message.bytes;
+  }
+  return displaced;
+}
+
+bool HasWrongPayload(const Served& served, const OwedStream& owed, const OwedStream& candidate) {
+  return std::ranges::any_of(served.messages, [&](const auto& entry) {
+    const uint64_t digest = entry.second.digest;
+    if (digest == PayloadDigest(kNewPayload)) return false;
+    if (const auto due = owed.messages.find(entry.first); due != owed.messages.end())
+      return due->second != digest;
+    const auto known = candidate.published.find(entry.first);
+    return candidate.is_closed &&
+           (known == candidate.published.end() || !known->second.contains(digest));
+  });
+}
+
+class StreamJudge {
+ public:
+  StreamJudge(const Recovery& recovery, const std::string& key, const OwedStream& owed,
+              const OwedStream& candidate)
+      : recovery_(recovery), key_(key), owed_(owed), candidate_(candidate) {}
+
+  std::optional<Symptom> Judge() const {
+    const Served& first = recovery_.first.at(key_);
+    if (auto symptom = JudgeRead(first, {}, "")) return symptom;
+    const auto added = recovery_.added.find(key_);
+    const bool is_added = added != recovery_.added.end();
+    const auto displaced =
+        is_added ? Displaced(first, candidate_, added->second.subject) : std::set<uint64_t>();
+    const Served& second = recovery_.second.at(key_);
+    if (auto symptom = JudgeRead(second, displaced, " at the second start")) return symptom;
+    for (const std::string& subject : owed_.subjects) {
+      const auto is_on = [&](const auto& entry) { return entry.second.subject == subject; };
+      if (std::ranges::none_of(first.messages, is_on))
+        return Found(SymptomKind::kKeyLost, "a key has neither its old nor its new value");
+    }
+    return is_added ? JudgeNewMessage(added->second, second) : std::nullopt;
+  }
+
+ private:
+  Symptom Found(SymptomKind kind, std::string text, std::vector<uint64_t> lost = {}) const {
+    return {kind, std::move(text), key_, "", std::move(lost)};
+  }
+
+  std::optional<Symptom> JudgeRead(const Served& served, const std::set<uint64_t>& displaced,
+                                   const std::string& when) const {
+    if (!served.error.empty())
+      return Found(SymptomKind::kStreamAbsent, "the stream is absent" + when, DigestsOf(owed_));
+    if (HasWrongPayload(served, owed_, candidate_))
+      return Found(SymptomKind::kWrongPayload, "a message is not as it was published" + when);
+    std::vector<uint64_t> lost;
+    for (const auto& [sequence, digest] : owed_.messages) {
+      const auto found = served.messages.find(sequence);
+      const bool is_served = found != served.messages.end() && found->second.digest == digest;
+      if (!is_served && !displaced.contains(sequence)) lost.push_back(digest);
+    }
+    if (lost.empty()) return std::nullopt;
+    return Found(SymptomKind::kMessagesLost, "messages are missing" + when, std::move(lost));
+  }
+
+  std::optional<Symptom> JudgeNewMessage(const NewMessage& added, const Served& second) const {
+    if (added.subject != owed_.open_subject) return std::nullopt;
+    if (!added.error.empty())
+      return Found(SymptomKind::kNewMessageRefused, "a new message is refused");
+    const auto found = std::ranges::find_if(second.messages, [](const auto& entry) {
+      return entry.second.digest == PayloadDigest(kNewPayload);
+    });
+    const bool is_served = found != second.messages.end();
+    const uint64_t sequence = is_served ? found->first : added.sequence;
+    if (sequence != 0 && sequence <= owed_.last_sequence)
+      return Found(SymptomKind::kSequenceReused, "a new message gets a sequence that was used");
+    if (is_served || candidate_.may_drop_new) return std::nullopt;
+    return Found(SymptomKind::kNewMessageLost, "a message that is published afterwards is lost");
+  }
+
+  const Recovery& recovery_;
+  const std::string& key_;
+  const OwedStream& owed_;
+  const OwedStream& candidate_;
+};
+
+void JudgeConsumers(const Recovery& recovery, const std::string& key, const OwedStream& owed,
+                    std::vector<Symptom>& symptoms) {
+  const auto fetched = recovery.fetched.find(key);
+  if (fetched == recovery.fetched.end()) return;
+  for (const auto& consumer : owed.consumers) {
+    const Served& served = fetched->second.at(consumer.first);
+    const auto is_repeated = [&](const auto& entry) {
+      return consumer.second.contains(entry.first) &&
+             entry.second.digest != PayloadDigest(kNewPayload);
+    };
+    if (!served.error.empty()) {
+      symptoms.push_back(
+          {SymptomKind::kConsumerAbsent, "a consumer is absent", key, consumer.first});
+    } else if (std::ranges::any_of(served.messages, is_repeated)) {
+      symptoms.push_back({SymptomKind::kConsumerRewound,
+                          "a consumer delivers acknowledged messages again", key, consumer.first});
+    }
+  }
+}
+
+}  // namespace
+
+std::vector<Symptom> SymptomsOf(const Recovery& recovery, const Owed& owed,
+                                const Owed& candidates) {
+  std::vector<Symptom> symptoms;
+  if (!recovery.failure.empty()) {
+    Symptom& symptom = symptoms.emplace_back();
+    symptom.text = (recovery.starts > 1 ? "at the second start, " : "") + recovery.failure;
+    for (const auto& [key, stream] : owed) {
+      const std::vector<uint64_t> digests = DigestsOf(stream);
+      symptom.lost.insert(symptom.lost.end(), digests.begin(), digests.end());
+    }
+    return symptoms;
+  }
+  for (const auto& [key, candidate] : candidates) {
+    const auto stream = owed.find(key);
+    if (stream != owed.end()) {
+      if (auto symptom = StreamJudge(recovery, key, stream->second, candidate).Judge())
+        symptoms.push_back(*std::move(symptom));
+      JudgeConsumers(recovery, key, stream->second, symptoms);
+    } else if (HasWrongPayload(recovery.first.at(key), {}, candidate)) {
+      symptoms.push_back({SymptomKind::kWrongPayload, "a message is not as it was published", key});
+    }
+  }
+  std::ranges::stable_sort(symptoms, {}, &Symptom::kind);
+  return symptoms;
+}
+
+const char* RequirementOf(const Symptom& symptom, bool rests_on_acks) {
+  switch (symptom.kind) {
+    case SymptomKind::kWrongPayload:
+      return kRightPayload;
+    case SymptomKind::kStreamAbsent:
+    case SymptomKind::kMessagesLost:
+    case SymptomKind::kKeyLost:
+      return rests_on_acks ? kAckedSurvives : kSafeSurvives;
+    case SymptomKind::kNewMessageLost:
+      return kAckedSurvives;
+    default:
+      return kRecovers;
+  }
+}
+
+}  // namespace atrest::crash
