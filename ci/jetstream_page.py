@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes docs/jetstream-versions.md from the results of ci/jetstream_versions.py:
+"""Writes the tables of docs/server-defects.md from the results of ci/jetstream_versions.py:
 
     ci/jetstream_page.py [build/reports/jetstream-versions.json]
 
@@ -13,10 +13,11 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 RESULTS = ROOT / "build" / "reports" / "jetstream-versions.json"
-PAGE = ROOT / "docs" / "jetstream-versions.md"
+PAGE = ROOT / "docs" / "server-defects.md"
 
-INTRODUCTION = """\
-# JetStream: which versions lose encrypted data
+# What stands above this heading is written by hand.
+HEADING = "## Results by release\n"
+INTRODUCTION = HEADING + """\
 
 The tables show where releases of `nats-server` lose or expose encrypted data. Each row links to a
 short test scenario, which `atrest run SCENARIO --target jetstream --known-failures none` repeats.
@@ -24,18 +25,7 @@ short test scenario, which `atrest run SCENARIO --target jetstream --known-failu
 feature, and bold text says what went wrong. {others} more scenarios pass on every release and are
 not shown. Each cell is from one run, and some defects depend on timing; the
 [known-failure lists](../scenarios/known_failures) name all that were seen.
-`ci/jetstream_versions.py` runs the scenarios, and `ci/jetstream_page.py` writes this page.
-"""
-CLOSING = """
-## Precautions
-
-1. [Rehearse the change](change-a-store.md) on a copy of the store.
-2. Stop the server and back up its store.
-3. Keep applications disconnected. Many create their streams at startup, which can destroy a stream
-   that the server has failed to decrypt.
-4. Make the change, and start the server twice. Some losses appear only at the second start.
-5. Check the streams and consumers. A missing stream may still be on disk, where
-   [`atrest rescue`](store-does-not-open.md#jetstream) can recover it.
+`ci/jetstream_versions.py` runs the scenarios, and `ci/jetstream_page.py` writes this section.
 """
 SECTIONS = {
     "Upgrade": r"upgrade/",
@@ -45,6 +35,7 @@ SECTIONS = {
     "Start with a wrong or missing key": r"keys/(no|wrong)_key",
     "Clusters": r"cluster/",
     "Kills": r"kill/|(?!config/).*_kill$",
+    "Kills at a chosen write": r"interrupt/",
     "Damaged files": r"damage/",
     "Configuration and logs": r"config/",
     "What the files show": r"disk/|backup/",
@@ -173,7 +164,7 @@ def page(results: dict) -> str:
         text, more = section(heading, upgrades if heading == "Upgrade" else versions)
         tables += text
         others += more
-    return INTRODUCTION.format(others=others) + tables + CLOSING
+    return INTRODUCTION.format(others=others) + tables
 
 
 def main(arguments: list[str]) -> int:
@@ -188,7 +179,8 @@ def main(arguments: list[str]) -> int:
         print("ci/jetstream_page.py: no page is made of what was not seen; run it again:",
               *unseen(results), sep="\n  ", file=sys.stderr)
         return 1
-    PAGE.write_text(page(results), encoding="utf-8")
+    by_hand = PAGE.read_text(encoding="utf-8").partition(HEADING)[0]
+    PAGE.write_text(by_hand + page(results), encoding="utf-8")
     print(f"written: {PAGE.relative_to(ROOT)}")
     return 0
 

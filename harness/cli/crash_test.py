@@ -39,7 +39,7 @@ class CrashTest(ProgramTest):
         lost = next(one for one in findings_of(document) if one["requirement"] == "P1-acked")
         crash = lost["crash"]
         self.assertEqual(crash["model"], "ext4")
-        self.assertRegex(crash["dropped"][0], r"^orders/msgs\.1\.(dat|idx) has \d+ bytes instead")
+        self.assertRegex(crash["dropped"][0], r"^the effect of the call: write orders/msgs\.1\.dat")
         self.assertRegex(crash["acknowledged"][0], r"^orders: messages 1-[34];")
         self.assertRegex(crash["unencrypted"], "^fails too: ext4")
         self.assertIn('class="bad shown"', html.read_text())
@@ -60,7 +60,7 @@ class CrashTest(ProgramTest):
                "--keep", "none", "--known-failures"]
         self.assertIn("kill, after truncate subs.dat", self.ended(1, *run, "none").stdout)
         self.ended(0, *run, self.write("known.txt", "# Known: https://example.org/1\n"
-                                       "crash/* P6-recovers # kill, after truncate subs.dat: *\n"))
+                                       "crash/* P6-recovers # kill, after * subs.dat: *\n"))
 
     def test_the_bound_is_reported(self):
         _, document = self.crash("crash/stan/publish", "--target", "reference", "--no-tools",
@@ -70,8 +70,8 @@ class CrashTest(ProgramTest):
         self.assertIn(f"left out {timeline['left_out']} states", " ".join(document["notices"]))
 
     def test_an_interrupted_conversion_of_nats_server_is_found(self):
-        code, document = self.crash("crash/jetstream/change_cipher/always", "--target",
-                                    "jetstream", "--model", "kill", "--no-tools", "--max-states", 8,
+        code, document = self.crash("crash/jetstream/change_cipher", "--target", "jetstream",
+                                    "--model", "kill", "--no-tools", "--max-states", 8,
                                     "--known-failures", "none")
         self.assertEqual(code, 1)
         requirements = {one["requirement"] for one in findings_of(document)}

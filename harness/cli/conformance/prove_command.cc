@@ -252,7 +252,9 @@ void CheckTargets(ProveArguments& arguments) {
 
 bool AreAnyThere(const Rows& rows, const ProveArguments& arguments) {
   return std::ranges::any_of(arguments.targets, [&](const std::string& target) {
-    return !RowsOn(target, rows, arguments).empty();
+    const auto is_of_crashes = [](const auto* row) { return row->place == fault::Place::kCrash; };
+    return !RowsOn(target, rows, arguments).empty() ||
+           (target == kReference && std::ranges::any_of(rows, is_of_crashes));
   });
 }
 

@@ -183,8 +183,8 @@ Verdict ExamineSaved(const SavedState& state, const StateJudgeOptions& options) 
   Verdict verdict;
   NameAfter(state.workload, verdict);
   const auto& start = std::get<scenario::Start>(state.workload.steps[state.start_step].action);
-  const StateJudge judge(options, state.workload,
-                         {start.settings, state.workload.keys, state.candidates}, state.excused);
+  StateJudge judge(options, state.workload, {start.settings, state.workload.keys, state.candidates},
+                   state.excused);
   const auto judged = judge.Judge(state.image, {state.moment});
   if (!judged.ok() || !judged.value().recovery.undecided.empty()) {
     verdict.kind = judged.ok() ? verdict::Kind::kUndecided : verdict::Kind::kHarnessError;

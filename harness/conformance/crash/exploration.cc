@@ -24,6 +24,13 @@ std::string NamePatternOf(const std::string& path) {
   return Generalised(path.substr(path.rfind('/') + 1));
 }
 
+// The end of a warning often depends on the random bytes that the server has tried to parse.
+std::string WithoutDetails(const std::string& warning) {
+  const size_t first = warning.find(": ");
+  const size_t second = first == std::string::npos ? first : warning.find(": ", first + 1);
+  return warning.substr(0, std::min(second, warning.find(" '*'")));
+}
+
 // What distinguishes CRASH: the data that it loses, or else the last call that changed the store.
 std::string TriggerOf(const Trace& trace, const Crash& crash) {
   if (crash.loss == Crash::Loss::kOne || crash.loss == Crash::Loss::kOneToZeros)
@@ -38,6 +45,16 @@ std::string TriggerOf(const Trace& trace, const Crash& crash) {
            NamePatternOf(call.to.empty() ? call.path : call.to);
   }
   return "before the first call";
+}
+
+// The server had made the calls from FIRST to END when it answered, but none reached the disk.
+void AddLostCalls(const Trace& trace, size_t first, size_t end, verdict::CrashExample& example) {
+  for (size_t i = first, shown = 0; i < end && shown < kCallsShown; ++i) {
+    const std::string text = DescribeCall(trace.calls[i]);
+    if (text.empty()) continue;
+    example.dropped.push_back("the effect of the call: " + text);
+    ++shown;
+  }
 }
 
 class Explorer {
@@ -208,7 +225,7 @@ class Explorer {
   std::string WarningOf(const Sighting& sighting) const {
     if (sighting.violation.mark != Violation::Mark::kWarning) return "";
     for (auto line = sighting.warnings.rbegin(); line != sighting.warnings.rend(); ++line) {
-      if (!harmless_.contains(Generalised(*line))) return Generalised(*line);
+      if (!harmless_.contains(Generalised(*line))) return WithoutDetails(Generalised(*line));
     }
     return "";
   }
@@ -275,6 +292,9 @@ SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
     if (!text.empty()) example.calls.insert(example.calls.begin(), std::move(text));
   }
   example.dropped = BuildState(run.trace, crash).dropped;
+  const size_t answered = std::get<0>(sighting.window);
+  if (answered > 0)
+    AddLostCalls(run.trace, crash.prefix, run.steps[answered - 1].answered, example);
   example.acknowledged = DescribeOwed(moment.owed);
   example.served = sighting.served;
   example.log = sighting.warnings;

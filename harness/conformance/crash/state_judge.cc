@@ -14,6 +14,8 @@ namespace {
 
 // How much longer the server is waited for when a timeout is confirmed.
 constexpr int kRecoveryPatience = 3;
+// Every rescued store is read back, but the server is started on only so many for each symptom.
+constexpr int kRescuedStartsMax = 4;
 
 bool Encrypts(const scenario::Scenario& workload, const scenario::Settings& settings) {
   const auto& key = settings.key_variable ? settings.key_variable : settings.key_option;
@@ -134,8 +136,7 @@ Result<std::vector<std::string>> StateJudge::ExcuseFailuresOf(const Image& store
   return failures;
 }
 
-Result<StateVerdict> StateJudge::Judge(const Image& state,
-                                       const std::vector<Moment>& moments) const {
+Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Moment>& moments) {
   ATREST_ASSIGN(Recovered recovered, RecoverPatiently(state));
   StateVerdict verdict{{}, std::move(recovered.recovery)};
   if (!verdict.recovery.undecided.empty()) return verdict;
@@ -174,7 +175,7 @@ Result<StateVerdict> StateJudge::Judge(const Image& state,
 
 // HELD is what was owed and is in the files. IS_LOST says that the server does not serve all of it.
 Status StateJudge::CheckTools(const ToolBench& bench, const Owed& held, bool is_lost, size_t moment,
-                              StateVerdict& verdict) const {
+                              StateVerdict& verdict) {
   const auto add = [&](const std::string& text) {
     verdict.violations.push_back({kToolsCope, text, "", moment});
   };
@@ -188,7 +189,7 @@ Status StateJudge::CheckTools(const ToolBench& bench, const Owed& held, bool is_
   } else if (!HoldsAllOf(HeldIn(bench.output(), plan_, stores::ReadMode::kServed), held)) {
     add("`atrest rescue` does not recover all that the files hold (exit code " +
         std::to_string(rescued) + ")");
-  } else if (is_lost) {
+  } else if (is_lost && ++rescued_starts_[verdict.violations.front().text] <= kRescuedStartsMax) {
     env::PosixFileSystem files;
     ATREST_ASSIGN(const Image output, ReadImage(files, bench.output()));
     ATREST_ASSIGN(const Recovered again, RecoverPatiently(output));

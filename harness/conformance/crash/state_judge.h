@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -72,7 +73,7 @@ class StateJudge {
   Result<std::vector<std::string>> ExcuseFailuresOf(const Image& store, const Owed& owed);
 
   // MOMENTS are in order, the simplest first. REQUIRES: there is one.
-  Result<StateVerdict> Judge(const Image& state, const std::vector<Moment>& moments) const;
+  Result<StateVerdict> Judge(const Image& state, const std::vector<Moment>& moments);
 
   const RecoveryPlan& plan() const { return plan_; }
   const Excused& excused() const { return excused_; }
@@ -87,12 +88,13 @@ class StateJudge {
   Owed Unexcused(Owed owed) const;
   std::string PlaintextIn(const Image& state) const;
   Status CheckTools(const ToolBench& bench, const Owed& held, bool is_lost, size_t moment,
-                    StateVerdict& verdict) const;
+                    StateVerdict& verdict);
 
   const StateJudgeOptions& options_;
   const RecoveryPlan plan_;
   Excused excused_;
   disktruth::CanaryCheck secrets_;
+  std::map<std::string, int> rescued_starts_;  // By the text of the symptom.
 };
 
 }  // namespace atrest::crash

@@ -64,7 +64,7 @@ constexpr std::array<std::string_view, 7> kSpecification = {
 
 // The documents that the project has had: a list that cites one stays valid where it moved, and
 // where the programs are installed without any.
-constexpr std::array<std::string_view, 31> kDocuments = {
+constexpr std::array<std::string_view, 33> kDocuments = {
     "CHANGELOG.md",
     "CONTRIBUTING.md",
     "README.md",
@@ -72,8 +72,10 @@ constexpr std::array<std::string_view, 31> kDocuments = {
     "docs/clusters.md",
     "docs/formats.md",
     "docs/inspect-json.md",
+    "docs/jetstream-versions.md",
     "docs/reference-server.md",
     "docs/scenarios.md",
+    "docs/server-defects.md",
     "docs/store-does-not-open.md",
     "docs/test-a-server.md",
     "fixtures/README.md",
