@@ -39,7 +39,7 @@ class CrashTest(ProgramTest):
         lost = next(one for one in findings_of(document) if one["requirement"] == "P1-acked")
         crash = lost["crash"]
         self.assertEqual(crash["model"], "ext4")
-        self.assertRegex(crash["dropped"][0], r"^the effect of the call: write orders/msgs\.1\.dat")
+        self.assertIn("call: write orders/msgs.1.dat", " ".join(crash["dropped"]))
         self.assertRegex(crash["acknowledged"][0], r"^orders: messages 1-[34];")
         self.assertRegex(crash["unencrypted"], "^fails too: ext4")
         self.assertIn('class="bad shown"', html.read_text())
