@@ -142,11 +142,11 @@ TEST_F(StanFindingsTest, ANodeIsComparedWithTheOthers) {
   EXPECT_THAT(Problems(), Contains("node-behind"));
 }
 
-TEST_F(StanFindingsTest, LimitsAreNoLoss) {
+TEST_F(StanFindingsTest, MessagesBeyondTheLimitsMakeTheAnswerUnknown) {
   UseStore("stores/aes", "correct horse battery staple");
   request_.server.arguments = {"-encrypt", "-mm", "2"};
-  EXPECT_THAT(Problems(), IsEmpty());
-  EXPECT_THAT(analysis_.findings, Contains(testing::Field(&Finding::id, "beyond-limits")));
+  EXPECT_THAT(Problems(), Contains("beyond-limits"));
+  EXPECT_EQ(analysis_.answer(), Answer::kUnknown);
 }
 
 TEST_F(StanFindingsTest, ATornWriteIsHarmlessButACutMessageIsNot) {

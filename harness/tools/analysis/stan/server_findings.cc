@@ -35,11 +35,12 @@ Finding LimitFinding(const StreamOutcome& stream, bool has_options, const Comman
   if (has_options) {
     return {
         .id = "beyond-limits",
-        .effect = Effect::kExpired,
+        .effect = Effect::kUnpredictable,
         .stream = stream.name,
         .cause =
             "The files hold messages that are beyond the limits in the given options, so the "
-            "server does not serve them.",
+            "server does not serve them. The files do not show whether it had already discarded "
+            "them under the same limits.",
         .advice = "If you need those messages, raise the limits before the start, or export them:",
         .command = commands.Export(),
         .messages = stream.expired};
