@@ -215,8 +215,9 @@ class JetStreamTest(ProgramTest):
             shutil.copytree(self.ORDERS, account / "streams/ORDERS")
             shutil.copytree(self.ORDERS, account.parent / "$SYS/_js_/S-R3F-x")
         streams = {f"{node}/jetstream/$G/streams/ORDERS" for node in ("a", "b")}
-        self.assertEqual(set(self.sequences("all")), streams)
-        self.assertEqual(set(self.sequences("all/a")), {"$G/ORDERS"})
+        # The nodes lack the cluster's metadata, so the answer is "unknown".
+        self.assertEqual(set(self.sequences("all", 1)), streams)
+        self.assertEqual(set(self.sequences("all/a", 1)), {"$G/ORDERS"})
         self.assertEqual(set(self.sequences("all/a/jetstream/$SYS/_js_/S-R3F-x")), {"ORDERS"})
         self.atrest("export", "all", "--files", "out")
         lines = (self.folder / "out/messages.jsonl").read_text().splitlines()

@@ -57,8 +57,8 @@ class LargeStoreTest(ProgramTest):
         for number, (was_in, sequences) in enumerate(((4, [7, 8]), (4, [11]), (9, [13, 14])), 1):
             gaps.append("foo", sequences, was_in)
             wanted.append("foo", sequences, number)
-        for code, verb, *options in ((0, "reseal", "--decrypt"), (1, "rescue")):
-            self.ended(code, verb, gaps.folder, *options, "--out", self.folder / verb)
+        for verb, *options in (("reseal", "--decrypt"), ("rescue",)):
+            self.ended(1, verb, gaps.folder, *options, "--out", self.folder / verb)
             self.assertEqual(contents(wanted.folder / "foo"), contents(self.folder / verb / "foo"))
 
     def test_reseal_names_the_first_message_that_it_cannot_open(self):

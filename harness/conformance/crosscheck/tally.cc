@@ -64,14 +64,16 @@ CountTable CountByVerb(const std::vector<TrialResult>& results) {
   return table;
 }
 
-std::string PrintCounts(CountTable counts, const char* title, std::vector<std::string> names) {
+std::string PrintCounts(const CountTable& counts, const char* title,
+                        std::vector<std::string> names) {
   names.insert(names.end(), std::begin(kKindNames), std::end(kKindNames));
   std::vector<inspect::Column> columns = {{title}};
   for (const std::string& name : names) columns.push_back({name, inspect::Align::kRight});
   inspect::Table table(std::move(columns));
-  for (auto& [row, values] : counts) {
+  for (const auto& [row, values] : counts) {
     std::vector<std::string> cells = {row};
-    for (const std::string& name : names) cells.push_back(std::to_string(values[name]));
+    for (const std::string& name : names)
+      cells.push_back(values.contains(name) ? std::to_string(values.at(name)) : "0");
     table.Add(std::move(cells));
   }
   return table.Print(0);

@@ -48,12 +48,12 @@ uint64_t SubjectHash(std::string_view subject) {
 }
 
 // The releases write different members.
-enum class ConfigForm { k2_9, k2_10, k2_11 };
+enum class ConfigForm { kOldest, kWithCompression, kWithMetadata };
 
 struct GuessedSettings {
   SubjectList subjects = {};
   std::string retention = "limits";
-  ConfigForm form = ConfigForm::k2_10;
+  ConfigForm form = ConfigForm::kWithCompression;
   uint64_t history = 1;  // Of a bucket.
 };
 
@@ -74,15 +74,16 @@ std::string GuessedJson(const KnownOfStream& known, const GuessedSettings& setti
   json["storage"] = "file";
   json["num_replicas"] = 1;
   json["duplicate_window"] = 120'000'000'000;
-  if (settings.form != ConfigForm::k2_9) json["compression"] = "none";
+  if (settings.form != ConfigForm::kOldest) json["compression"] = "none";
   json["allow_direct"] = is_special;
   json["mirror_direct"] = false;
   json["sealed"] = false;
   json["deny_delete"] = false;
   json["deny_purge"] = false;
   json["allow_rollup_hdrs"] = is_special;
-  if (settings.form != ConfigForm::k2_9) json["consumer_limits"] = nlohmann::ordered_json::object();
-  if (settings.form == ConfigForm::k2_11) {
+  if (settings.form != ConfigForm::kOldest)
+    json["consumer_limits"] = nlohmann::ordered_json::object();
+  if (settings.form == ConfigForm::kWithMetadata) {
     json["allow_msg_ttl"] = false;
     json["metadata"] = {{"_nats.req.level", "0"}};
   }
@@ -134,7 +135,8 @@ std::optional<GuessedSettings> FitToLength(const KnownOfStream& known,
     for (const SubjectList& subjects : candidates) {
       // With more than the commonest forms, almost any length would fit.
       if (&subjects - candidates.data() > 1 && &subjects != &candidates.back()) continue;
-      for (const ConfigForm form : {ConfigForm::k2_10, ConfigForm::k2_9, ConfigForm::k2_11}) {
+      for (const ConfigForm form :
+           {ConfigForm::kWithCompression, ConfigForm::kOldest, ConfigForm::kWithMetadata}) {
         const GuessedSettings settings{subjects, retention, form, known.most_of_subject};
         const size_t size = GuessedJson(known, settings).size();
         if (size < known.length || size - known.length >= excess) continue;

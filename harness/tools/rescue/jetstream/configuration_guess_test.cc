@@ -64,6 +64,7 @@ TEST(ConfigurationGuess, LeavesEveryStreamTheSubjectsOfItsMessages) {
                                             {"EVENTS", {"$JS.EVENT.ADVISORY.API"}}},
                                            {});
   std::vector<std::string> subjects;
+  subjects.reserve(guesses.size());
   for (const NewConfiguration& guess : guesses) subjects.push_back(SubjectsOf(guess.json).at(0));
   EXPECT_THAT(subjects, ElementsAre("orders.eu.>", "orders.us.>", "$MQTT.msgs.>", "$MQTT.sess.>",
                                     "$JS.EVENT.>"));
