@@ -95,9 +95,12 @@ Result<disktruth::Findings> JetstreamFollower::Observe(const scenario::Step& ste
   const auto target = is_running_ ? disktruth::Target::kRunning : disktruth::Target::kStopped;
   auto findings = truth_->Look(tree_, step.label, target, seen.recording.get());
   // An interrupt may leave a key file unfinished. What that costs shows as lost messages.
-  const auto is_interrupt = [](const auto& one) { return scenario::Is<scenario::Interrupt>(one.action); };
+  const auto is_interrupt = [](const auto& one) {
+    return scenario::Is<scenario::Interrupt>(one.action);
+  };
   if (findings.ok() && std::ranges::any_of(scenario_.steps, is_interrupt))
-    std::erase_if(findings.value(), [](const auto& one) { return one.requirement == "J-key-files"; });
+    std::erase_if(findings.value(),
+                  [](const auto& one) { return one.requirement == "J-key-files"; });
   return findings;
 }
 
