@@ -1,6 +1,6 @@
 atrest_library(harness_stores_jetstream
   SOURCES backup.cc backup_archive.cc store_tree.cc block.cc block_file.cc config_check.cc
-          consumer_state.cc index.cc index_check.cc
+          consumer_state.cc gaps.cc index.cc index_check.cc
           leftovers.cc message_fates.cc recovery.cc sequences.cc stream_rules.cc stream_scan.cc
           keyring.cc meta_group.cc named_hash.cc
           raft_group.cc s2.cc sealed_file.cc sequence_set.cc side_files.cc store.cc stream_files.cc

@@ -1,8 +1,13 @@
 #include "harness/stores/jetstream/index_check.h"
 
 #include <algorithm>
+#include <charconv>
 #include <map>
+#include <string_view>
 #include <utility>
+
+#include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/stores/jetstream/gaps.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -36,8 +41,14 @@ class IndexCheck {
     scan_.has_grown = HasGrown();
     for (const auto& [number, entry] : entries_) Compare(entry);
     FindIndexesWithoutBlock();
+    FindSubjectFilesWithoutBlock();
     std::ranges::sort(scan_.missing, {}, &MissingMessages::block);
-    if (HasOnlyLeadingGaps()) FindGaps();
+    // 2.9 leaves no record of a block whose messages were all deleted.
+    if (folder_.is_raft || !folder_.indexed_blocks.empty() || files_.meta.json.empty()) return;
+    if (index_ != nullptr && !scan_.has_grown) return;
+    // A replica is cut back when its leader changes.
+    if (!IsReplicated(files_.meta.json)) FindKeyOfLostLastBlock();
+    scan_.unexplained_gaps = UnexplainedGaps(files_, scan_);
   }
 
  private:
@@ -142,43 +153,26 @@ class IndexCheck {
     }
   }
 
-  // Whether the stream removes messages from its middle only when a client asks for it.
-  bool HasOnlyLeadingGaps() const {
-    const StreamRules& rules = scan_.rules;
-    return !folder_.is_raft && folder_.indexed_blocks.empty() && !files_.meta.json.empty() &&
-           rules.max_messages_per_subject == 0 && rules.retention == Retention::kLimits &&
-           !rules.allows_ttl && !rules.allows_rollup && !rules.is_mirror;
-  }
-
-  void FindGaps() {
-    if (index_ != nullptr && !scan_.has_grown) return;
-    const BlockScan* before = nullptr;
-    for (const BlockScan& block : scan_.blocks) {
-      if (block.damage) before = nullptr;  // The damage explains the gaps beside it.
-      if (block.damage || block.messages.empty()) continue;
-      if (before != nullptr) CheckGap(*before, block);
-      before = &block;
+  // 2.9 removes N.fss together with its block. Later releases, which have index.db, may not.
+  void FindSubjectFilesWithoutBlock() {
+    if (files_.has_index_file) return;
+    constexpr std::string_view kFolder = "msgs/";
+    for (const auto& [path, entry] : folder_.files) {
+      if (!path.ends_with(".fss")) continue;
+      uint64_t number = 0;
+      std::from_chars(path.data() + kFolder.size(), path.data() + path.size(), number);
+      if (!folder_.blocks.contains(number) && !folder_.indexed_blocks.contains(number))
+        scan_.missing.push_back({number, Cause::kNoFile});
     }
   }
 
-  void CheckGap(const BlockScan& before, const BlockScan& after) {
-    const SequenceRange gap{before.last.sequence + 1, after.messages.first() - 1};
-    if (gap.size() == 0) return;
-    const uint64_t indexed_to = index_ == nullptr ? 0 : index_->last.sequence;
-    const SequenceRange later{std::max(gap.first, indexed_to + 1), gap.last};
-    const Sequences tombstones = scan_.tombstones.Within(gap);
-    const Sequences erased = after.erased.Within(gap);
-    const Sequences removed = Sequences::UnionOf({&tombstones, &erased});
-    const uint64_t unknown = scan_.indexed.Within(gap).Without(removed).size() + later.size() -
-                             removed.Within(later).size();
-    const uint64_t absent_blocks = after.number - before.number - 1;
-    const auto key = files_.retired_keys.upper_bound(before.number);
-    const bool has_key = key != files_.retired_keys.end() && key->first < after.number;
-    // A server removes the key file only of a block that it has made since its start.
-    if (absent_blocks > 0 && files_.meta.key && !has_key) return;
-    const bool is_key_suspect = has_key && index_ != nullptr && key->first > index_->last_block;
-    // The last message to be deleted from a block gets no tombstone.
-    if (unknown > (is_key_suspect ? 0 : absent_blocks)) scan_.unexplained_gaps.push_back(gap);
+  // A server makes a block before its key file, and a later block before it removes the last one.
+  void FindKeyOfLostLastBlock() {
+    if (files_.retired_keys.empty() || scan_.blocks.empty()) return;
+    const uint64_t number = files_.retired_keys.rbegin()->first;
+    const bool is_reported = !scan_.missing.empty() && scan_.missing.back().block >= number;
+    if (number > scan_.blocks.back().number && !is_reported)
+      scan_.missing.push_back({number, Cause::kNoFile});
   }
 
   const StreamFolder& folder_;

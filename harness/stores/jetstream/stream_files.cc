@@ -106,17 +106,18 @@ class FilesReader {
     return meta;
   }
 
-  void CheckSum(const std::string& folder, const std::string& name) {
+  bool CheckSum(const std::string& folder, const std::string& name) {
     const auto bytes = Whole(folder + "meta.inf", kMetaMax);
     const auto sum = Whole(folder + "meta.sum", kMetaMax);
     if (!bytes || !sum) {
       if (bytes.has_value() != sum.has_value()) {
         Complain(folder + (bytes ? "meta.sum" : "meta.inf"), "the file is missing");
       }
-      return;
+      return false;
     }
-    if (IsSumOf(*bytes, *sum, name)) return;
+    if (IsSumOf(*bytes, *sum, name)) return true;
     Complain(folder + "meta.inf", "its checksum does not match the one in meta.sum");
+    return false;
   }
 
   void ReadBlockKey(const std::string& path) {
@@ -256,7 +257,7 @@ class FilesReader {
     const std::string folder = "obs/" + name + "/";
     const std::string own = OriginalName(tree_, folder_, folder, folder_.stream + "/", name);
     ConsumerFiles consumer{own, ReadMeta(folder, "." + own), std::nullopt};
-    CheckSum(folder, folder_.stream + "/" + own);
+    consumer.is_checksum_right = CheckSum(folder, folder_.stream + "/" + own);
     ReadState(folder + "o.dat", consumer);
     found_.consumers.push_back(std::move(consumer));
   }

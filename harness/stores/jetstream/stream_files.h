@@ -39,6 +39,7 @@ struct ConsumerFiles {
   std::optional<ConsumerState> state;
   Bytes state_bytes = {};           // The plaintext of o.dat, if it is valid.
   bool is_state_plaintext = false;  // Although there is a key file.
+  bool is_checksum_right = false;   // Of meta.inf.
 };
 
 struct StreamFiles {

@@ -54,6 +54,8 @@ void AddMessage(const ScanContext& context, const FoundMessage& message, uint64_
   if (rules.max_bytes > 0) block.sizes.push_back(static_cast<uint32_t>(size));
   if (rules.max_messages_per_subject > 0)
     block.subject_hashes.push_back(context.subject_hash(AsBytes(message.subject)));
+  if (rules.allows_rollup && !HeaderValue(message.header, "Nats-Rollup").empty())
+    block.has_rollup = true;
   block.ends_in_open_batch = !message.header.empty() &&
                              !HeaderValue(message.header, "Nats-Batch-Id").empty() &&
                              HeaderValue(message.header, "Nats-Batch-Commit").empty();

@@ -56,6 +56,7 @@ struct BlockScan {
   Place last = {};     // The highest sequence of a message, erased or not.
   Place highest = {};  // The same, including tombstones.
   bool ends_in_open_batch = false;
+  bool has_rollup = false;
 
   // These have an element for each of `messages`, or none if the stream's rules do not need them.
   std::vector<MessageMarks> marks = {};
@@ -100,7 +101,7 @@ struct StreamScan {
   // Whether the blocks were written to after index.db, as is usual after a kill.
   bool has_grown = false;
   std::vector<MissingMessages> missing = {};
-  // Gaps between blocks that nothing explains. A server that was killed can leave them after a
+  // Gaps before a block that nothing explains. A server that was killed can leave them after a
   // purge by subject, but so does the loss of a block that no current index lists.
   std::vector<SequenceRange> unexplained_gaps = {};
   // Blocks that begin later than index.db says, as after a purge that was interrupted.

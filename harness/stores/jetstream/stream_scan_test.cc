@@ -37,7 +37,7 @@ TEST(StreamScanTest, WhatACurrentIndexListsMustBeThere) {
 
 TEST(StreamScanTest, BlocksMayGoAfterTheIndexWasWritten) {
   MadeStream bucket = ThreeBlocks(R"("max_msgs_per_subject":1,)");
-  bucket.Publish(3, 10, 10);
+  bucket.Publish(3, 10, 12);
   bucket.files.erase("msgs/2.blk");
   bucket.files["msgs/2.key"] = Bytes(64);
   EXPECT_EQ(MissingOf(bucket.Scan()), "");
@@ -58,6 +58,61 @@ TEST(StreamScanTest, AGapNeedsTombstonesInAStreamWithoutRules) {
   stream.Delete(3, 4);
   stream.Delete(3, 5);
   EXPECT_TRUE(stream.Scan().unexplained_gaps.empty());
+}
+
+// Whether the loss of BLOCK and of the index is noticed, SECONDS after the stream began.
+bool IsGapNoticed(MadeStream stream, uint64_t block, int64_t seconds = 0) {
+  stream.files.erase("msgs/index.db");
+  stream.files.erase(MadeStream::BlockName(block));
+  return !stream.Scan(seconds).unexplained_gaps.empty();
+}
+
+TEST(StreamScanTest, OnlyALimitThatIsReachedExplainsTheFirstGap) {
+  EXPECT_TRUE(IsGapNoticed(ThreeBlocks(), 1));
+  EXPECT_TRUE(IsGapNoticed(ThreeBlocks(R"("max_msgs":7,)"), 1));
+  EXPECT_FALSE(IsGapNoticed(ThreeBlocks(R"("max_msgs":6,)"), 1));
+  EXPECT_TRUE(IsGapNoticed(ThreeBlocks(R"("max_msgs":3,)"), 2));
+  EXPECT_TRUE(IsGapNoticed(ThreeBlocks(R"("max_bytes":315,)"), 1));
+  EXPECT_FALSE(IsGapNoticed(ThreeBlocks(R"("max_bytes":220,)"), 1));
+  EXPECT_TRUE(IsGapNoticed(ThreeBlocks(R"("max_age":100000000000,)"), 1, 50));
+  EXPECT_FALSE(IsGapNoticed(ThreeBlocks(R"("max_age":100000000000,)"), 1, 104));
+  EXPECT_FALSE(IsGapNoticed(ThreeBlocks(R"("first_seq":4,)"), 1));
+  MadeStream purged = ThreeBlocks();
+  purged.Delete(2, 3);
+  EXPECT_FALSE(IsGapNoticed(purged, 1));
+}
+
+TEST(StreamScanTest, OnlyAFeatureThatWasUsedExplainsAGap) {
+  MadeStream queue = ThreeBlocks(R"("retention":"workqueue",)");
+  queue.Consume("C", "a", 3, 3);
+  EXPECT_FALSE(IsGapNoticed(queue, 1));
+  EXPECT_TRUE(IsGapNoticed(queue, 2));
+  EXPECT_TRUE(IsGapNoticed(ThreeBlocks(R"("mirror":{},)"), 2));
+  for (const auto& [setting, header] :
+       {std::pair{R"("allow_rollup_hdrs":true,)", "Nats-Rollup: sub"},
+        {R"("allow_msg_ttl":true,)", "Nats-TTL: 1"}}) {
+    MadeStream stream = ThreeBlocks(setting);
+    EXPECT_TRUE(IsGapNoticed(stream, 2, 20)) << setting;
+    stream.Publish(3, 10, 10, "a", "NATS/1.0\r\n" + std::string(header) + "\r\n\r\n");
+    EXPECT_FALSE(IsGapNoticed(stream, 2, 20)) << setting;
+  }
+}
+
+TEST(StreamScanTest, OneNewValueCannotDisplaceAWholeBlock) {
+  MadeStream bucket = ThreeBlocks(R"("max_msgs_per_subject":1,)");
+  bucket.Publish(3, 10, 10);
+  bucket.files.erase("msgs/2.blk");
+  EXPECT_EQ(bucket.Scan().unexplained_gaps, (std::vector<SequenceRange>{{4, 6}}));
+}
+
+TEST(StreamScanTest, TheOtherFilesOfALostLastBlockRevealIt) {
+  for (const char* file : {"msgs/2.key", "msgs/2.fss"}) {
+    MadeStream stream;
+    stream.Publish(1, 1, 3);
+    stream.files[file] = Bytes(64);
+    ASSERT_EQ(stream.Scan().missing.size(), 1U) << file;
+    EXPECT_EQ(stream.Scan().missing[0].block, 2U);
+  }
 }
 
 TEST(StreamScanTest, AnIndexOfAMissingBlockIsALoss) {

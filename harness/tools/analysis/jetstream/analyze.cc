@@ -162,8 +162,9 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const Request& reques
   const std::vector<Releases> ranges =
       AlikeRanges(ReleasesToJudge(analysis.releases, analysis.findings));
   if (request.config) AddConfigurationFindings(*request.config, ranges, analysis);
-  const std::vector<Surroundings> surroundings =
+  std::vector<Surroundings> surroundings =
       SurveySurroundings(store, layout.folders, overview.settings, request, analysis.findings);
+  NoteTemporaryBlocks(layout, surroundings);
   const AssumedServer server = AssumeServer(overview.keys, store.keys, config);
   js::Keyring keys(store.keys);
   const js::ClusterNodes nodes(store, layout.folders, keys);

@@ -78,6 +78,40 @@ TEST_F(JetStreamAnalysisTest, AnOldReleaseForgetsDeletionsWithTheIndexOfABlock) 
   EXPECT_THAT(Problems(), Contains("damaged-block-index"));
 }
 
+TEST_F(JetStreamAnalysisTest, AnOldReleaseAlwaysHasAnIndexFileForItsLastBlock) {
+  Load("2.9.10/plain");
+  Move(orders_ + "msgs/1.idx", "");
+  EXPECT_EQ(Problems(), FindingIds{"damaged-block-index"});
+}
+
+TEST_F(JetStreamAnalysisTest, OldReleasesMistakeATemporaryFileForABlock) {
+  Load("2.9.10/plain");
+  tree_.Put(orders_ + "msgs/1.blk.tmp", ToBytes("half"));
+  EXPECT_EQ(Problems(), FindingIds{"temporary-block"});
+  Load("2.10.27/plain");
+  tree_.Put(orders_ + "msgs/1.blk.tmp", ToBytes("half"));
+  EXPECT_THAT(Problems(), IsEmpty());
+  Move(orders_ + "msgs/index.db", "");
+  EXPECT_EQ(Problems("2.10.27"), FindingIds{"temporary-block"});
+  EXPECT_THAT(Problems("2.10.28"), IsEmpty());
+}
+
+TEST_F(JetStreamAnalysisTest, OnlyTheChecksumRevealsDamageToAPlaintextConsumer) {
+  Load("2.9.10/plain");
+  Change("obs/PEND/meta.inf", [](Bytes& bytes) { bytes[AsText(bytes).find("explicit")] ^= 1; });
+  EXPECT_EQ(Problems(), FindingIds{"changed-consumer"});
+  EXPECT_EQ(found_.answer(), Answer::kUnknown);
+}
+
+TEST_F(JetStreamAnalysisTest, ABlockThatIsLostWithItsKeyAndTheIndexLeavesAGap) {
+  const std::string blocks = "jetstream/$G/streams/BLK/msgs/";
+  Load("2.10.27/blocks-aes");
+  Move(blocks + "index.db", "");
+  EXPECT_THAT(Problems("2.15.1"), IsEmpty());
+  Move(blocks + "4.", "");
+  EXPECT_EQ(Problems("2.15.1"), FindingIds{"unexplained-gap"});
+}
+
 TEST_F(JetStreamAnalysisTest, KeysThatAreMissingOrWrongLeaveTheAnswerOpen) {
   Load("2.15.1/aes");
   keys_.clear();

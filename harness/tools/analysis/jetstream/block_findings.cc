@@ -207,15 +207,15 @@ void ReportSequences(StreamCase& stream) {
   }
 }
 
-// Before 2.10, a server writes the index of a block when it closes the block, and at a stop.
+// Before 2.10, a server creates the index together with its block. It writes the index at the
+// latest when it closes the block.
 void ReportMissingBlockIndexes(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
   if (stream.release >= kHasStreamIndex || facts.files.has_index_file) return;
   for (const js::BlockScan& block : facts.scan.blocks) {
     const std::string file = FileOfBlock(block.number, ".idx");
-    if (&block == &facts.scan.blocks.back() || block.messages.empty() || facts.SizeOf(file) > 0) {
-      continue;
-    }
+    const bool is_open = &block == &facts.scan.blocks.back() && facts.folder.Find(file) != nullptr;
+    if (is_open || block.messages.empty() || facts.SizeOf(file) > 0) continue;
     stream.Add("damaged-block-index", Effect::kUnpredictable, file,
                "The index of a block is missing or empty." + std::string(kOnlyRecordOfDeletions),
                Step::kRescue);

@@ -140,11 +140,22 @@ class ConsumerCheck {
           Step::kRescueWithOlderCopy);
     }
     if (consumer_.name == directory_ && (settings_.name.empty() || settings_.name == directory_)) {
+      CheckChecksum();
       return true;
     }
     return Report("renamed-consumer", Effect::kNotServed, nullptr,
                   "The consumer's directory was renamed. A server does not find its position.",
                   Step::kRescue);
+  }
+
+  // A server never compares the checksum. An encrypted file is authenticated without it.
+  void CheckChecksum() {
+    if (consumer_.meta.key || consumer_.is_checksum_right) return;
+    Report("changed-consumer", Effect::kNotUnderstood, "meta.inf",
+           "The consumer's configuration does not match its checksum. Either file is damaged, or "
+           "the server was ended while it updated them. A server may start without the consumer, "
+           "or with wrong settings.",
+           Step::kRescue);
   }
 
   // Returns whether the position is known.

@@ -63,9 +63,10 @@ stores::jetstream::ServerRelease AsServerRelease(const Release& release) {
 }
 
 std::vector<Releases> AlikeRanges(const Releases& releases) {
-  std::set<Release> starts = {kHasStreamIndex,     kKeepsIndexedEnd,        kLoadsKeyBeforeWriting,
-                              kConvertsCompressed, kChecksApiLevel,         kKeepsStreamKey11,
-                              kKeepsStreamKey12,   kLoadsConsumersOverLimit};
+  std::set<Release> starts = {
+      kHasStreamIndex,     kKeepsIndexedEnd,         kLoadsKeyBeforeWriting,
+      kConvertsCompressed, kChecksApiLevel,          kKeepsStreamKey11,
+      kKeepsStreamKey12,   kLoadsConsumersOverLimit, kIgnoresTemporaryBlocks};
   starts.insert(kApiLevels.begin(), kApiLevels.end());
   for (const auto& [minor, patch] : stores::jetstream::ReleasesToTry(
            AsServerRelease(releases.first), AsServerRelease(releases.last))) {

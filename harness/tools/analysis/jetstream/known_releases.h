@@ -13,7 +13,8 @@ namespace atrest::analysis::jetstream {
 inline constexpr Releases kKnownReleases = {{2, 9, 0}, {2, 15, kAnyNumber}};
 
 // The first releases with each behaviour.
-inline constexpr Release kHasStreamIndex = {2, 10, 0};   // Also tombstones and compression.
+inline constexpr Release kHasStreamIndex = {2, 10, 0};  // Also tombstones and compression.
+inline constexpr Release kIgnoresTemporaryBlocks = {2, 10, 28};
 inline constexpr Release kKeepsIndexedEnd = {2, 11, 4};  // Even if the blocks end earlier.
 inline constexpr Release kLoadsKeyBeforeWriting = {2, 11, 6};
 inline constexpr Release kConvertsCompressed = {2, 11, 7};

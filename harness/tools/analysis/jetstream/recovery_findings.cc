@@ -199,6 +199,23 @@ void CheckStreamKey(StreamCase& stream) {
   stream.Lose(UINT64_MAX, 2);
 }
 
+// A server that lists the blocks takes "N.blk.tmp" for the name of block N.
+void CheckTemporaryBlocks(StreamCase& stream) {
+  if (stream.release >= kIgnoresTemporaryBlocks) return;
+  for (const std::string& file : stream.facts.surroundings.temporary_blocks) {
+    const bool has_block = stream.facts.folder.Find(file.substr(0, file.rfind('.'))) != nullptr;
+    const bool is_read = RebuildsIndex(stream) || !has_block;
+    stream
+        .Add("temporary-block", is_read ? Effect::kServedWrongly : Effect::kHarmless, file,
+             "Releases before 2.10.28 mistake this temporary file for a block whenever they start "
+             "without a current index.db. They then count its block twice, or fail to load the "
+             "stream if there is no such block.",
+             Step::kRescue)
+        .advice = "Remove the file, or write a repaired copy.";
+    if (is_read) stream.served_first = stream.served_second = std::nullopt;
+  }
+}
+
 // Changes that this release would not survive, although nobody has asked for them yet.
 void WarnOfChanges(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
@@ -270,8 +287,8 @@ void AddRecoveryFindings(StreamCase& stream) {
   for (const js::BlockScan& block : stream.facts.scan.blocks) {
     if (stream.is_loaded) CheckBlock(stream, block);
   }
-  for (const auto check :
-       {CheckLastBlock, CheckSubjectTotals, CheckStreamKey, ReportReturns, WarnOfChanges}) {
+  for (const auto check : {CheckLastBlock, CheckSubjectTotals, CheckStreamKey, CheckTemporaryBlocks,
+                           ReportReturns, WarnOfChanges}) {
     if (stream.is_loaded) check(stream);
   }
 }

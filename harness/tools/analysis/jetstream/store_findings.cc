@@ -196,6 +196,17 @@ std::vector<Surroundings> SurveySurroundings(const stores::StoreToRead& store,
   return all;
 }
 
+void NoteTemporaryBlocks(const js::StoreLayout& layout, std::vector<Surroundings>& surroundings) {
+  for (const js::OtherFile& file : layout.leftovers) {
+    if (!file.folder || !file.entry.path.ends_with(".blk.tmp")) continue;
+    const std::string within = file.entry.path.substr(file.folder->size());
+    const auto folder = std::ranges::find(layout.folders, *file.folder, &js::StreamFolder::path);
+    if (!within.starts_with("msgs/") || folder == layout.folders.end()) continue;
+    surroundings[static_cast<size_t>(folder - layout.folders.begin())].temporary_blocks.push_back(
+        within);
+  }
+}
+
 void AddOtherFileFindings(const js::StoreLayout& layout, Findings& findings) {
   const auto add = [&](const js::OtherFile& file, const char* id, Effect effect,
                        std::string cause) -> Finding& {

@@ -15,6 +15,10 @@ std::vector<Surroundings> SurveySurroundings(
     const stores::StoreToRead& store, const std::vector<stores::jetstream::StreamFolder>& folders,
     const std::vector<StoredSettings>& settings, const Request& request, Findings& findings);
 
+// SURROUNDINGS has an element for each folder of LAYOUT.
+void NoteTemporaryBlocks(const stores::jetstream::StoreLayout& layout,
+                         std::vector<Surroundings>& surroundings);
+
 void AddOtherFileFindings(const stores::jetstream::StoreLayout& layout, Findings& findings);
 
 // What keeps RELEASE from starting with CONFIG, whatever the store holds.

@@ -46,6 +46,7 @@ struct Surroundings {
   bool is_misplaced = false;        // The server does not look there. This has its own finding.
   std::string rival = {};           // A stream that is loaded first and has overlapping subjects.
   std::string exceeded_limit = {};  // The setting that leaves no room for its max_bytes.
+  std::vector<std::string> temporary_blocks = {};  // The files "msgs/N.blk.tmp".
 };
 
 struct StreamFacts {
