@@ -31,10 +31,13 @@ class Repairer {
       TryKey("msgs/" + name + ".key", ":" + name, key);
     }
     TryMeta("", "", files.meta);
+    if (!files.meta.key) TryPlaintext("", folder_.name);
     for (const auto& consumer : files.consumers) {
       const std::string folder = "obs/" + consumer.name + "/";
       TryMeta(folder, "." + consumer.name, consumer.meta);
       const auto& key = consumer.meta.key;
+      if (!key && !consumer.is_checksum_right)
+        TryPlaintext(folder, folder_.name + "/" + consumer.name);
       if (!consumer.state && key && key->opened) TrySealed(folder + "o.dat", key->opened->seed);
     }
     return std::move(repaired_);
@@ -63,6 +66,25 @@ class Repairer {
     if (!meta.key) return;
     TryKey(folder + "meta.key", of, *meta.key);
     if (meta.is_of_other_key) TrySealed(folder + "meta.inf", meta.key->opened->seed);
+  }
+
+  // A plaintext meta.inf and its checksum, which is made with NAME, confirm each other.
+  void TryPlaintext(const std::string& folder, const std::string& name) {
+    const auto meta = Read(folder + "meta.inf", kBytesMax);
+    const auto sum = Read(folder + "meta.sum", kBytesMax);
+    if (!meta || !sum || stores::jetstream::IsSumOf(*meta, *sum, name)) return;
+    Try(folder + "meta.sum",
+        [&](const Bytes& file) { return stores::jetstream::IsSumOf(*meta, file, name); });
+    Try(folder + "meta.inf",
+        [&](const Bytes& file) { return stores::jetstream::IsSumOf(file, *sum, name); });
+  }
+
+  std::optional<Bytes> Read(const std::string& path, size_t bytes_max) {
+    const auto* entry = folder_.Find(path);
+    if (entry == nullptr || entry->size > bytes_max) return std::nullopt;
+    auto read = tree_.Read(*entry, 0);
+    if (!read.ok()) return std::nullopt;
+    return std::move(read).value();
   }
 
   void TryKey(const std::string& path, const std::string& of, const KeyFile& key) {

@@ -26,6 +26,7 @@ struct ConsumerCopies {
   bool has_problem = false;
   bool has_lost_position = false;
   bool is_ahead = false;
+  bool is_changed = false;
 };
 
 bool IsFurther(const std::optional<ConsumerState>& a, const std::optional<ConsumerState>& b) {
@@ -50,6 +51,7 @@ std::map<std::string, ConsumerCopies> ConsumersIn(const std::vector<const Stream
       found->second.has_problem = true;
       found->second.has_lost_position |= finding.id == "lost-position";
       found->second.is_ahead |= finding.id == "consumer-ahead";
+      found->second.is_changed |= finding.id == "changed-consumer";
     }
     // The analysis does not look at the position of a consumer that a server cannot load.
     for (const stores::Unread& damage : copy->files.damage) {
@@ -108,6 +110,10 @@ Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
                              ": its state file o.dat is damaged or missing");
     } else {
       consumer.remark = "nothing was delivered yet";
+    }
+    if (found.is_changed && !found.best->is_checksum_right) {
+      outcome.to_check.push_back("the settings of consumer " + name +
+                                 ": they do not match their checksum");
     }
     const std::string& json = found.best->meta.json;
     ATREST_TRY(output.WriteConsumer(name, is_single_server ? ForSingleServer(json) : json,

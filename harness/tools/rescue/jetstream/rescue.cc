@@ -47,7 +47,6 @@ std::vector<std::string> RepairFlippedBits(const StreamCopy& copy, const NamedKe
                                            RepairedTree& tree) {
   std::vector<std::string> repaired;
   if (copy.folder.is_raft) repaired = RepairSnapshotBits(copy.folder, tree);
-  if (proven.empty()) return repaired;
   const std::vector<std::string> first = RepairBits(copy.folder, copy.files, proven, tree);
   if (first.empty()) return repaired;
   repaired.insert(repaired.end(), first.begin(), first.end());
@@ -304,18 +303,16 @@ void JetstreamRescue::ReportFindingsOfInput() {
 }
 
 // Some releases delete a consumer that they cannot decrypt after a rotation, and leave no trace of
-// it. An earlier key that decrypts nothing at all is the only sign.
+// it. An earlier key that decrypts nothing at all is the only sign, but a sound rotation leaves it too.
 void JetstreamRescue::WarnOfDeletedConsumers() {
   constexpr analysis::Releases kDeleting = {{2, 11, 0}, {2, 14, analysis::kAnyNumber}};
   const bool is_rotated = request_.has_earlier_key && opened_.size() == 1 && report_.locked == 0;
   if (!is_rotated || !settings_->releases.Overlaps(kDeleting)) return;
-  const auto has_none = [](const Rescued& stream) { return stream.consumers.empty(); };
-  (std::ranges::all_of(report_.streams, has_none) ? report_.to_check : report_.notes)
-      .push_back(
-          "Only one of the keys decrypts anything. If nats-server 2.11 to 2.14 was started with "
-          "`prev_key` and logged error 10104, it has deleted the consumers that it could not "
-          "decrypt. Only a copy of the store from before the rotation still has them: name that "
-          "copy as a second directory to get them back.");
+  report_.notes.emplace_back(
+      "Only one of the keys decrypts anything. If nats-server 2.11 to 2.14 was started with "
+      "`prev_key` and logged error 10104, it has deleted the consumers that it could not "
+      "decrypt. Only a copy of the store from before the rotation still has them: name that "
+      "copy as a second directory to get them back.");
 }
 
 // A user who gives a configuration expects it to be used.

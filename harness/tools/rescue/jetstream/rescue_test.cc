@@ -246,6 +246,26 @@ TEST_F(JetstreamRescueTest, TurnsBackASingleWrongBitOfWhatIsSealed) {
   }
 }
 
+TEST_F(JetstreamRescueTest, CorrectsOrNamesAPlaintextConfigurationWithAWrongChecksum) {
+  const auto rescue = [&](const std::string& file, uint8_t mask) {
+    trees_.clear();
+    Give("2.9.10/plain", [&](MemoryTree& tree) {
+      Bytes bytes = tree.At(kOrders + file);
+      bytes.at(14) ^= mask;
+      tree.Put(kOrders + file, bytes);
+    });
+    return Rescue({});
+  };
+  for (const char* const file : {"meta.inf", "obs/PEND/meta.inf", "obs/PEND/meta.sum"}) {
+    const Report report = rescue(file, 1);
+    EXPECT_TRUE(report.is_all()) << file;
+    EXPECT_THAT(report.streams.at(0).mended, Contains(HasSubstr("corrected a flipped bit")))
+        << file;
+  }
+  EXPECT_THAT(rescue("obs/PEND/meta.inf", 3).streams.at(0).to_check,
+              ElementsAre(HasSubstr("the settings of consumer PEND")));
+}
+
 TEST_F(JetstreamRescueTest, NamesBlocksWhoseKeyIsLost) {
   const std::string store = "2.10.27/blocks-aes";
   const auto truth = Truth(store);
@@ -394,7 +414,8 @@ TEST_F(JetstreamRescueTest, WarnsThatARotationMayHaveDeletedTheConsumers) {
     }
   });
   const Report report = Rescue({KeyOf(kFirstKey), KeysOf(store)[0]});
-  EXPECT_THAT(report.to_check, ElementsAre(HasSubstr("has deleted the consumers")));
+  EXPECT_THAT(report.notes, Contains(HasSubstr("has deleted the consumers")));
+  EXPECT_TRUE(report.is_all());
 }
 
 TEST_F(JetstreamRescueTest, SaysWhatTheLimitsOfAGivenConfigurationRemove) {
