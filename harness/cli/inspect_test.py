@@ -59,6 +59,14 @@ class KeyTest(ProgramTest):
             self.assertIn(f"The same key {expected} decrypts all of them.", output)
             self.assertIn("exactly as given, decrypt 0 of 19", output)
 
+    def test_a_store_is_not_safe_with_a_key_that_needs_trimming(self):
+        jetstream = ROOT / "fixtures/jetstream/2.15.1/aes"
+        keys = {self.store(): KEY, jetstream / "store": "golden-key-1"}
+        for store, key in keys.items():
+            self.atrest("inspect", store, "--key-file", self.key_file(key + "\n"), "--json",
+                        code=64)
+            self.assertEqual(json.loads(self.stdout)["analysis"]["answer"], "unknown")
+
     def test_an_empty_and_a_wrong_key(self):
         store = self.store()
         output = self.atrest("inspect", store, "--key-file", self.key_file(""), code=64)

@@ -157,6 +157,14 @@ diagnosis::Diagnosis Diagnose(env::FileSystem& files, const InspectArguments& ar
   diagnosis::Diagnosis diagnosed = ValueOr(diagnosis::Diagnose(files, request));
   for (const std::string& link : SkippedLinks(request.directory, false))
     diagnosed.analysis.findings.push_back({.id = "link-not-followed", .cause = link + "."});
+  // The analysis assumes the form of a key that works, but a server takes it exactly as given.
+  if (diagnosed.no_key_fits() && diagnosed.analysis.answer() == analysis::Answer::kSafe) {
+    diagnosed.analysis.findings.push_back(
+        {.id = "only-key-form",
+         .effect = analysis::Effect::kUnpredictable,
+         .cause = "No key decrypts a message in the form that it was given in.",
+         .advice = "Run this command again with the exact key that the server has."});
+  }
   return diagnosed;
 }
 

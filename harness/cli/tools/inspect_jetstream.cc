@@ -76,6 +76,10 @@ verdict::ExitCode InspectJetStream(const JetStreamInspection& inspection) {
                                               request.config ? &*request.config : nullptr),
       inspection.workers};
   analysis::Analysis found = ValueOr(analysis::jetstream::Analyze(store, request));
+  // The other verbs use the form of a key that works, but a server does not.
+  for (analysis::Finding& finding : found.findings) {
+    if (finding.id == "only-key-form") finding.effect = analysis::Effect::kUnpredictable;
+  }
   if (tree.is_backup()) {
     found.remarks.push_back({"Backup",
                              "This is a backup, shown as the store that it restores to. Load it "
