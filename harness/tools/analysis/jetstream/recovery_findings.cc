@@ -199,17 +199,17 @@ void CheckStreamKey(StreamCase& stream) {
   stream.Lose(UINT64_MAX, 2);
 }
 
-// A server that lists the blocks takes "N.blk.tmp" for the name of block N.
+// A server that lists the blocks takes "N.blk.tmp" for block N.
 void CheckTemporaryBlocks(StreamCase& stream) {
   if (stream.release >= kIgnoresTemporaryBlocks) return;
   for (const std::string& file : stream.facts.surroundings.temporary_blocks) {
     const bool has_block = stream.facts.folder.Find(file.substr(0, file.rfind('.'))) != nullptr;
     const bool is_read = RebuildsIndex(stream) || !has_block;
     stream
-        .Add("temporary-block", is_read ? Effect::kServedWrongly : Effect::kHarmless, file,
+        .Add("temporary-block", is_read ? Effect::kUnpredictable : Effect::kHarmless, file,
              "Releases before 2.10.28 mistake this temporary file for a block whenever they start "
-             "without a current index.db. They then count its block twice, or fail to load the "
-             "stream if there is no such block.",
+             "without a current index.db. They can then count messages twice, fail to serve some, "
+             "or fail to load the stream.",
              Step::kRescue)
         .advice = "Remove the file, or write a repaired copy.";
     if (is_read) stream.served_first = stream.served_second = std::nullopt;

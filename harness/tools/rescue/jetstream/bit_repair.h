@@ -1,5 +1,5 @@
-// Repairs small files that are encrypted or have a checksum, and in which one bit is wrong. Each bit
-// is tried in turn: a key file of 64 bytes takes 512 tries, and can give back a whole block.
+// Repairs small files that are encrypted or have a checksum, and in which one bit is wrong. It
+// tries each bit: a key file of 64 bytes takes 512 tries, and can give back a whole block.
 // Ownership: trees are borrowed. Threads: several may read while none repairs.
 #pragma once
 

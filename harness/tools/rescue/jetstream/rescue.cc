@@ -303,7 +303,7 @@ void JetstreamRescue::ReportFindingsOfInput() {
 }
 
 // Some releases delete a consumer that they cannot decrypt after a rotation, and leave no trace of
-// it. An earlier key that decrypts nothing at all is the only sign, but a sound rotation leaves it too.
+// it. An earlier key that decrypts nothing at all is the only sign, and no proof.
 void JetstreamRescue::WarnOfDeletedConsumers() {
   constexpr analysis::Releases kDeleting = {{2, 11, 0}, {2, 14, analysis::kAnyNumber}};
   const bool is_rotated = request_.has_earlier_key && opened_.size() == 1 && report_.locked == 0;
