@@ -5,10 +5,25 @@
 #include <utility>
 
 namespace atrest::stores::jetstream {
+namespace {
+
+// A follower of 2.9 that catches up by a snapshot begins its log anew, but keeps a snapshot file
+// with an older index. Returns the index that the new log follows, or 0 for any other log.
+uint64_t IndexBeforeRestartedLog(const StreamFiles& files) {
+  const auto first = files.block_indexes.find(1);
+  if (first == files.block_indexes.end() || files.has_index_file) return 0;
+  return std::max<uint64_t>(first->second.first.sequence, 1) - 1;
+}
+
+}  // namespace
 
 RaftLog::RaftLog(const RaftFolder& group)
     : group_(group), next_block_(group.folder.blocks.begin()) {
   ReadSnapshots();
+  if (snapshot_ && damaged_snapshot_index_ == 0) {
+    state_.last_index = std::max(state_.last_index, IndexBeforeRestartedLog(group.files));
+    state_.commit = std::max(state_.commit, state_.last_index);
+  }
   entry_.index = state_.last_index;
   const StreamFolder& folder = group.folder;
   if (group.files.index)

@@ -207,6 +207,14 @@ void NoteMissingMessages(const StreamSnapshot& snapshot, uint64_t held, LogTail&
   tail.missing = {tail.missing ? tail.missing->first : first, snapshot.last};
 }
 
+// A follower of 2.9 can have a log that begins well after its snapshot. That costs nothing if the
+// blocks reach into the log, or if the log adds no message to them.
+bool MayLackMessagesBeforeLog(const LogTail& tail) {
+  if (tail.anchor != 0 || tail.messages == 0 || tail.group->files.block_indexes.empty())
+    return false;
+  return tail.first > std::max(tail.stored_last.sequence, tail.snapshot.last) + 1;
+}
+
 // A purge that keeps the newest messages. What it removes depends on what the stream held.
 struct KeepingPurge {
   Purge purge = {};
@@ -325,6 +333,9 @@ LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules
       }
     }
   }
+  if (tail.log.loss.empty() && MayLackMessagesBeforeLog(tail))
+    tail.log.loss =
+        "the node has not caught up with the log in " + tail.group->folder.path + "msgs";
   tail.removals.Sort();
   tail.uncommitted_removals.Sort();
   if (keeping.size() > kKeepingPurgesMax) {

@@ -46,7 +46,15 @@ class RaftLogTest : public testing::Test {
 
   RaftFolder Group() {
     tree_.Put("S-R3F-x/msgs/1.blk", ToBytes(block_));
-    return {&tree_, FoldersOf({tree_, tree_.List().value()}).at(0), {}};
+    return {&tree_, FoldersOf({tree_, tree_.List().value()}).at(0), files_};
+  }
+
+  // Writes the snapshot of an empty stream at index 1, in the format of 2.9.
+  void PutOldSnapshot() {
+    const std::string content = Le(1, 8) + Le(1, 8) + Le(8, 4) + Le(3, 4) + Le(0, 4) +
+                                R"({"messages":0,"bytes":0,"first_seq":0,"last_seq":0,"clfs":0})";
+    tree_.Put("S-R3F-x/snapshots/snap.1.1",
+              ToBytes(content + Le(NamedHash("S-R3F-x")(AsBytes(content)), 8)));
   }
 
   // The messages of the tail as "SEQUENCE SUBJECT", with "?" if uncommitted and "??" if undecided.
@@ -66,6 +74,7 @@ class RaftLogTest : public testing::Test {
   }
 
   MemoryTree tree_;
+  StreamFiles files_;
   std::string block_;
   uint64_t index_ = 0;
   std::vector<std::string> consumers_;
@@ -183,6 +192,22 @@ TEST_F(RaftLogTest, DoubtsMessagesAfterADamagedEntry) {
   Add(Message(2, "c"));
   EXPECT_THAT(Replay({}), ElementsAre("1 a", "3 c??"));
   EXPECT_THAT(tail_.log.loss, HasSubstr("1.blk"));
+}
+
+TEST_F(RaftLogTest, AcceptsALogThatAFollowerBeganAnewWhenItCaughtUp) {
+  index_ = 10;
+  Add(Message(5, "a"));
+  Add(Message(6, "b"));
+  Commit();
+  files_.block_indexes[1].first.sequence = 11;
+  files_.block_indexes[1].last.sequence = 13;
+  Replay({6, 1005});
+  EXPECT_THAT(tail_.log.loss, HasSubstr("neither a snapshot nor the log has entry 1"));
+  PutOldSnapshot();
+  EXPECT_THAT(Replay({6, 1005}), ElementsAre("7 b"));
+  EXPECT_THAT(tail_.log.loss, IsEmpty());
+  Replay({3, 1002});
+  EXPECT_THAT(tail_.log.loss, HasSubstr("has not caught up"));
 }
 
 TEST_F(RaftLogTest, MovesAConsumerByItsDeliveriesAndAcknowledgements) {
