@@ -163,6 +163,7 @@ class Examiner {
 
   Result<Disagreements> Export() {
     Exported exported;
+    exported.is_of_cluster = setup_.nodes != 0;
     exported.has_outside_limits =
         is_stan_ && (setup_.settings.max_messages || setup_.settings.max_bytes);
     for (const std::string& store : stores_) {

@@ -75,6 +75,11 @@ bool HasGrown(const Truth& truth, const std::string& name) {
          (served->appends && (served->last != before->last || truth.is_damaged));
 }
 
+bool WasServed(const Truth& truth, const Exported::Line& line) {
+  const Message* const before = truth.before.Find(line.stream, line.sequence);
+  return before != nullptr && before->IsSameAs(line.message);
+}
+
 bool IsBelowFirst(const Stream* stream, uint64_t sequence) {
   return stream != nullptr && !stream->messages.empty() &&
          sequence < stream->messages.begin()->first;
@@ -178,6 +183,9 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
     } else if (message != nullptr) {
       if (!message->IsSameAs(line.message))
         judgement.Add(Kind::kWrongMessage, where + " differs from what is served");
+    } else if (exported.is_of_cluster && truth.is_damaged && exported.exit_code != 0 &&
+               WasServed(truth, line)) {
+      // A cluster serves what its leader has, and the damaged node may have been elected.
     } else if (!exported.has_outside_limits ||
                !IsBelowFirst(served.Find(line.stream), line.sequence)) {
       judgement.Add(Kind::kWrongMessage, where + " is not served, and not marked with doubt");

@@ -65,6 +65,7 @@ struct Exported : Answer {
   std::vector<Line> lines = {};
   // The store does not record the server's limits, so the tool cannot apply them.
   bool has_outside_limits = false;
+  bool is_of_cluster = false;  // The lines are those of all nodes.
 };
 Disagreements JudgeExport(const Truth& truth, const Exported& exported);
 

@@ -141,6 +141,16 @@ TEST(CrosscheckTest, ExportMustNotCallACutStoreComplete) {
   EXPECT_THAT(JudgeExport(truth, ExportOf(WithoutOrder(3), 1)), IsEmpty());
 }
 
+TEST(CrosscheckTest, AnIntactNodeMayExportWhatADamagedLeaderLacks) {
+  const Truth truth = StoreWithoutOrder(3);
+  Exported exported = ExportOf(ThreeOrders(), 1);
+  EXPECT_THAT(KindsOf(JudgeExport(truth, exported)), ElementsAre("wrong_message"));
+  exported.is_of_cluster = true;
+  EXPECT_THAT(JudgeExport(truth, exported), IsEmpty());
+  exported.lines.back().message.payload = Digest("another order");
+  EXPECT_THAT(KindsOf(JudgeExport(truth, exported)), ElementsAre("wrong_message"));
+}
+
 TEST(CrosscheckTest, ANewStoreMustServeTheSameThroughThreeStarts) {
   const Truth truth = HealthyStore();
   const Changes gone = ChangesBetween(ThreeOrders(), {});

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <iterator>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -19,6 +18,7 @@
 #include "harness/drivers/jetstream/logins.h"
 #include "harness/stores/base64.h"
 #include "reference/base/assign.h"
+#include "reference/wire/nats_subject.h"
 
 namespace atrest::crosscheck {
 namespace {
@@ -106,6 +106,17 @@ void MarkBeyondSubjectLimit(uint64_t limit, Stream& stream) {
   }
 }
 
+// The nodes of a cluster can differ in how many messages of other subjects a consumer has skipped.
+bool IsForConsumer(const Message& message, const json& config) {
+  const std::string subject = message.envelope.substr(0, message.envelope.rfind(' '));
+  std::vector<std::string> filters;
+  for (const json& filter : PartOf(config, "filter_subjects")) filters.push_back(filter);
+  if (config.contains("filter_subject")) filters.push_back(TextOf(config, "filter_subject"));
+  return filters.empty() || std::ranges::any_of(filters, [&](const std::string& filter) {
+           return wire::SubjectMatches(filter, subject);
+         });
+}
+
 Status ReadConsumers(Connection& connection, const std::string& name, Stream& stream) {
   ATREST_ASSIGN(const json consumers, List(connection, "CONSUMER.LIST." + name, "consumers"));
   for (const json& info : consumers) {
@@ -117,8 +128,9 @@ Status ReadConsumers(Connection& connection, const std::string& name, Stream& st
     if (NumberOf(delivered, "consumer_seq") != 0 && NumberOf(delivered, "stream_seq") > stream.last)
       stream.has_consumer_ahead = true;
     // The server's own count, num_pending, is only an estimate in some releases.
-    const auto ahead = std::distance(stream.messages.upper_bound(NumberOf(delivered, "stream_seq")),
-                                     stream.messages.end());
+    const auto ahead = std::count_if(
+        stream.messages.upper_bound(NumberOf(delivered, "stream_seq")), stream.messages.end(),
+        [&](const auto& numbered) { return IsForConsumer(numbered.second, config); });
     stream.consumers[TextOf(info, "name")] =
         std::to_string(NumberOf(delivered, "consumer_seq")) + " deliveries, " +
         std::to_string(NumberOf(info, "num_ack_pending")) + " unacknowledged, " +
