@@ -227,7 +227,7 @@ class JetStreamTest(ProgramTest):
         self.assertEqual(set(self.sequences("all", 1)), streams)
         self.assertEqual(set(self.sequences("all/a", 1)), {"$G/ORDERS"})
         self.assertEqual(set(self.sequences("all/a/jetstream/$SYS/_js_/S-R3F-x")), {"ORDERS"})
-        self.atrest("export", "all", "--files", "out")
+        self.atrest("export", "all", "--files", "out", code=1)
         lines = (self.folder / "out/messages.jsonl").read_text().splitlines()
         files = {json.loads(line)["payload_file"] for line in lines}
         self.assertEqual((len(lines), len(files)), (20, 20))
