@@ -6,5 +6,5 @@ atrest_library(harness_conformance_crosscheck
   DEPS harness_base harness_conformance_fuzz_generate harness_conformance_fuzz_shrink
        harness_drivers_client harness_drivers_jetstream harness_drivers_process
        harness_drivers_server harness_drivers_stan harness_drivers_tamper harness_scenario
-       harness_scenario_verdict harness_stores reference_base reference_env reference_wire
+       harness_scenario_verdict harness_stores reference_base reference_env
        nlohmann_json::nlohmann_json)
