@@ -202,6 +202,16 @@ class StanTest(RehearsalTest):
         self.assertEqual("the missing key", report["cause"]["setting"])
         self.assertTrue(report["in_clear"])
 
+    def test_messages_beyond_a_limit_are_lost_unless_the_limit_is_the_same(self):
+        plan = ("--", "-encrypt", "-encryption_key", "correct horse battery staple",
+                "-max_msgs", 10)
+        report = self.rehearsed(1, STAN / "aes/store", STAN_SERVER, *plan)
+        self.assertEqual("1-7", report["streams"][0]["lost"]["sequences"])
+        self.assertIn("--same-limits", " ".join(report["notes"]))
+        self.assertEqual(17, report["streams"][0]["messages"])
+        report = self.rehearsed(0, STAN / "aes/store", STAN_SERVER, "--same-limits", *plan)
+        self.assertEqual("1-7", report["streams"][0]["removed_by_its_rules"]["sequences"])
+
     def test_another_key(self):
         report = self.opened(1, "mixed-ciphers", "-encrypt", "-encryption_key", "other",
                              key="mixkey")

@@ -3,6 +3,7 @@
 #include <iostream>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/base/printable.h"
@@ -65,6 +66,7 @@ struct RehearseArguments {
   std::vector<std::string> nodes;
   std::vector<std::string> raft_logs;
   std::vector<keys::GivenKey> keys;
+  bool has_same_limits = false;
   bool json = false;
 };
 
@@ -121,6 +123,8 @@ void CheckCounts(const RehearseArguments& arguments, bool is_jetstream) {
     refuse("specify one --node for each store");
   if (is_jetstream && !arguments.raft_logs.empty())
     refuse("--raft-log applies only to NATS Streaming");
+  if (is_jetstream && arguments.has_same_limits)
+    refuse("--same-limits applies only to NATS Streaming");
   if (!is_jetstream && !arguments.nodes.empty()) refuse("--node applies only to JetStream");
 }
 
@@ -149,7 +153,9 @@ std::unique_ptr<rehearse::Plan> StanPlanOf(const RehearseArguments& arguments,
   std::vector nodes(arguments.directories.size(), arguments.options);
   for (size_t i = 0; i < nodes.size() && !arguments.configs.empty(); ++i)
     nodes[i].insert(nodes[i].end(), {"-sc", ConfigOfNode(arguments, i)});
-  return ValueOr(rehearse::StanPlan::Make({setup, nodes}));
+  rehearse::StanPlan::Planned planned{setup, nodes};
+  if (arguments.has_same_limits) planned.with_same_limits = StartedHere(nodes.front());
+  return ValueOr(rehearse::StanPlan::Make(std::move(planned)));
 }
 
 rehearse::StoreCopies::Wanted RaftLogIn(const std::string& given) {
@@ -226,6 +232,9 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
             "each store")
       .Called("DIR")
       .OneEach();
+  verb.Flag("--same-limits", arguments->has_same_limits,
+            "The NATS Streaming server already runs with the planned channel limits, so the "
+            "messages beyond them are no loss");
   AddKeyOptions(verb, arguments->keys);
   verb.Flag("--json", arguments->json, "Print the report as JSON");
   verb.Footer(kRehearseFooter);

@@ -2,11 +2,13 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <memory>
 #include <system_error>
 
 #include "harness/base/text.h"
 #include "harness/tools/analysis/stan/diagnosis.h"
 #include "harness/tools/rehearse/plan_findings.h"
+#include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::rehearse {
@@ -53,6 +55,32 @@ Result<analysis::Findings> AnalyzeStanFiles(const std::string& original, const S
   request.is_store_alone = true;
   env::PosixFileSystem files;
   return diagnosis::AnalyzeFiles(files, request);
+}
+
+Status ExpireBeyondLimits(const std::string& directory, const forecast::Settings& server,
+                          const Setup& setup, Contents& contents) {
+  diagnosis::Request request;
+  request.directory = directory;
+  request.keys = setup.given_keys;
+  request.options.workers = setup.workers;
+  request.server = server;
+  request.now_ns = env::SystemClock().NowNs();
+  env::PosixFileSystem files;
+  ATREST_ASSIGN(const diagnosis::Diagnosis found, diagnosis::Diagnose(files, request));
+  const auto spool = std::make_shared<Spool>();
+  for (const auto& [channel, count] : found.beyond_limits) {
+    MessageList& messages = contents[channel].messages;
+    MessageListBuilder marked(spool);
+    uint64_t position = 0;
+    for (auto at = messages.From(); !at.done(); at.Next()) {
+      Message message = *at;
+      if (position++ < count) message.expires_ns = 0;
+      marked.Add(message);
+    }
+    ATREST_TRY(messages.status());
+    messages = marked.Finish();
+  }
+  return spool->status();
 }
 
 }  // namespace atrest::rehearse

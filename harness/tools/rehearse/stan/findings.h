@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/tools/analysis/finding.h"
+#include "harness/tools/common/dry_run/forecast.h"
 #include "harness/tools/rehearse/plan.h"
 #include "harness/tools/rehearse/stan/config.h"
 #include "harness/tools/rehearse/stan/contents.h"
@@ -22,5 +23,10 @@ analysis::Findings UntestedSettings(const StanConfig& config, const StanStored& 
 
 // Returns the findings about the files of the store in ORIGINAL, which is only read.
 Result<analysis::Findings> AnalyzeStanFiles(const std::string& original, const Setup& setup);
+
+// Marks as expired the messages of CONTENTS that the limits of SERVER remove from the store in
+// DIRECTORY.
+Status ExpireBeyondLimits(const std::string& directory, const forecast::Settings& server,
+                          const Setup& setup, Contents& contents);
 
 }  // namespace atrest::rehearse

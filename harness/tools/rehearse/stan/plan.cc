@@ -54,6 +54,16 @@ uint64_t InFlightMax(const StanConfig& config, const StanStored& stored) {
   return std::clamp(bytes / (stored.largest_message + kEnvelopeBytes), uint64_t{1}, kMessagesMax);
 }
 
+// Whether a channel is served without its oldest message, as it is when it has reached a limit.
+bool LacksOldest(const Contents& stored, const Contents& served) {
+  return std::ranges::any_of(served, [&](const auto& channel) {
+    const auto found = stored.find(channel.first);
+    const MessageList& messages = channel.second.messages;
+    return found != stored.end() && !found->second.messages.empty() && !messages.empty() &&
+           found->second.messages.From()->sequence < messages.From()->sequence;
+  });
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Plan>> StanPlan::Make(Planned planned) {
@@ -94,6 +104,8 @@ Result<Contents> StanPlan::Read(const Folders& copies) {
     std::ranges::copy(UntestedSettings(configs_[i], stored_, original),
                       std::back_inserter(findings_));
   }
+  if (const auto& server = planned_.with_same_limits)
+    ATREST_TRY(ExpireBeyondLimits(copies.front(), *server, planned_.setup, stored_.contents));
   patience_ = PatienceFor(copies);
   FindTrials();
   return stored_.contents;
@@ -164,6 +176,11 @@ Evidence StanPlan::Look() const {
 
 std::vector<std::string> StanPlan::Notes() const {
   std::vector<std::string> notes = IsolationNotes(configs_.front().left_out);
+  if (is_beyond_limits_) {
+    notes.emplace_back(
+        "The files keep messages that a limit has discarded. If the server already runs with the "
+        "planned limits, add --same-limits.");
+  }
   if (cluster_) {
     notes.push_back("The messages were read from each node in turn. Durable subscriptions " +
                     (durables_read_.ok() ? "were compared by name only, not by position."
@@ -251,6 +268,8 @@ Result<Seen> StanPlan::Start(const Folders& copies, std::optional<size_t> trial)
   }
   seen.refusal = running.nodes.Refusal();
   if (!seen.refusal.empty()) return seen;
+  if (!trial && !planned_.with_same_limits && LacksOldest(stored_.contents, seen.views.front()))
+    is_beyond_limits_ = true;
   seen.time.now_ns = env::SystemClock().NowNs();
   ATREST_ASSIGN(seen.log, running.nodes.Stop());
   for (size_t i = 0; i < configs_.size(); ++i) AddDurables(copies[i], seen.views[i]);

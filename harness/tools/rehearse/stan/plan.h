@@ -13,6 +13,7 @@
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/server_process.h"
 #include "harness/drivers/server/target_file.h"
+#include "harness/tools/common/dry_run/forecast.h"
 #include "harness/tools/rehearse/plan.h"
 #include "harness/tools/rehearse/stan/cluster.h"
 #include "harness/tools/rehearse/stan/config.h"
@@ -25,6 +26,8 @@ class StanPlan : public Plan {
   struct Planned {
     Setup setup;
     std::vector<std::vector<std::string>> arguments;  // of each node
+    // How the first node is started, if it already runs with the planned channel limits.
+    std::optional<forecast::Settings> with_same_limits = {};
   };
   static Result<std::unique_ptr<Plan>> Make(Planned planned);
 
@@ -75,7 +78,8 @@ class StanPlan : public Plan {
   stores::NamedKeys keys_;  // the planned one, and those given
   StanStored stored_;
   analysis::Findings findings_;
-  Status durables_read_;  // of a cluster
+  Status durables_read_;           // of a cluster
+  bool is_beyond_limits_ = false;  // A start has served a channel without its oldest message.
   int patience_ = 1;
   std::vector<Trial> trials_;
   std::vector<Variants> variants_;  // beside them
