@@ -8,7 +8,7 @@ namespace atrest::oracle {
 namespace {
 
 using scenario::JetstreamStep;
-using Messages = std::vector<std::pair<uint64_t, std::string>>;
+using Payloads = std::vector<std::pair<uint64_t, std::string>>;
 
 // A story told to the model: each verb is a step together with what was seen. All answer with the
 // "requirement: message" of the first finding, or "".
@@ -40,11 +40,11 @@ class JetstreamModelTest : public testing::Test {
   std::string Publish(const std::vector<std::string>& payloads, const std::string& subject = "S") {
     return See(scenario::Publish{subject, payloads}, verdict::Published{payloads.size(), ""});
   }
-  std::string Read(const Messages& messages) { return See(scenario::Read{"S"}, Got(messages)); }
+  std::string Read(const Payloads& messages) { return See(scenario::Read{"S"}, Got(messages)); }
   std::string Lacks(const std::string& stream = "S") {
     return See(scenario::Read{stream}, verdict::Read{{}, "stream not found"});
   }
-  std::string Fetch(const Messages& messages) {
+  std::string Fetch(const Payloads& messages) {
     return See(JetstreamStep(scenario::Fetch{"S", "C"}), Got(messages));
   }
   std::string Answer(const JetstreamStep& step, const std::string& error = "") {
@@ -57,7 +57,7 @@ class JetstreamModelTest : public testing::Test {
     EXPECT_EQ(Publish({"one", "two", "three"}), "");
   }
 
-  static verdict::Read Got(const Messages& messages) {
+  static verdict::Read Got(const Payloads& messages) {
     verdict::Read read;
     for (const auto& [sequence, payload] : messages)
       read.deliveries.push_back({sequence, payload, "S"});
@@ -68,7 +68,7 @@ class JetstreamModelTest : public testing::Test {
     return findings.empty() ? "" : findings[0].requirement + ": " + findings[0].message;
   }
 
-  const Messages all_ = {{1, "one"}, {2, "two"}, {3, "three"}};
+  const Payloads all_ = {{1, "one"}, {2, "two"}, {3, "three"}};
   JetstreamModel model_{{{"K", "the key"}, {"L", "another key"}}};
 };
 
