@@ -164,7 +164,7 @@ void PrintFailures(const Diagnosis& diagnosis, Paragraphs& out) {
 
 void PrintServer(const Diagnosis& diagnosis, Paragraphs& out) {
   const forecast::Forecast& forecast = diagnosis.forecast;
-  const uint64_t stored = diagnosis.stored() - diagnosis.removed_by_limits();
+  const uint64_t stored = diagnosis.stored();
   const std::string subject = ServerSubject(diagnosis);
   const auto share = [&](uint64_t part) { return Share(part, stored, "message", "messages"); };
   if (!forecast.starts) {
