@@ -139,7 +139,8 @@ class LibraryTest(TidyTest):
 
     def test_openssl(self):
         self.check("openssl/evp.h", "harness/stores/sealing.cc", "reference/crypto/aead.cc",
-                   "OpenSSL is the cipher of harness/stores, and of nothing that is judged")
+                   "OpenSSL serves the store readers and the client's logins, "
+                   "and nothing that is judged")
 
     def test_boost_process(self):
         self.check("boost/process.hpp", "harness/drivers/process/launcher.cc",
