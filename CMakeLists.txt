@@ -68,6 +68,7 @@ endif()
 
 # Layer order: a folder may link only what stands above it. ci/tidy.py checks the edges.
 add_subdirectory(reference/base)
+add_subdirectory(reference/database)
 atrest_begin_union(reference_storing)
 foreach(folder IN ITEMS env wire crypto raft store raftlog)
   add_subdirectory(reference/${folder})

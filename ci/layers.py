@@ -17,6 +17,7 @@ def harness(names: str) -> set[str]:
 REFERENCE: dict[str, set[str]] = {
     "reference/base": set(),
     "reference/env": reference("base"),
+    "reference/database": reference("base"),
     "reference/wire": reference("base"),
     "reference/crypto": reference("base"),
     "reference/tls": reference("base"),
@@ -62,7 +63,7 @@ RESTRICTED = {
 
 # The harness may use only these libraries of the reference, so that no oracle shares a parser or a
 # cipher with what it judges. The exceptions follow.
-INFRASTRUCTURE = reference("base env")
+INFRASTRUCTURE = reference("base env database")
 TEST = r"(.*_test\.cc|testing/.*|.*/testing/.*)"
 # (the files, what else they may use)
 EXCEPTIONS = [

@@ -32,6 +32,8 @@ LIBRARIES = [
     (r"libdeflate", r"reference/base/crc32\.cc", "libdeflate is the checksum of the reference"),
     (r"isa-l", r"harness/stores/checksum\.cc", "ISA-L is the checksum of harness/stores"),
     (r"zlib", r"harness/conformance/judge/disk/.*", "zlib stays in the disk oracle"),
+    (r"libpq|mysql\.h|errmsg\.h|dlfcn", r"reference/database/.*",
+     "libpq and libmariadb stay in reference/database, which loads them on first use"),
     (r"boost/process", LAUNCHER,
      "Boost.Process stays in harness/drivers/process/launcher.cc"),
     (r"boost/asio|boost/beast", rf"reference/(broker|monitor|server)/.*|{LAUNCHER}",

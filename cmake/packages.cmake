@@ -32,6 +32,10 @@ add_library(atrest::highwayhash UNKNOWN IMPORTED GLOBAL)
 set_target_properties(atrest::highwayhash PROPERTIES
   IMPORTED_LOCATION ${ATREST_HIGHWAYHASH}
   INTERFACE_INCLUDE_DIRECTORIES ${ATREST_HIGHWAYHASH_INCLUDE})
+# Only the headers of libpq and libmariadb are needed; reference/database loads the libraries.
+find_path(ATREST_LIBPQ_INCLUDE libpq-fe.h PATH_SUFFIXES postgresql REQUIRED)
+find_path(ATREST_LIBMARIADB_INCLUDE mariadb_stmt.h PATH_SUFFIXES mariadb mysql REQUIRED)
+mark_as_advanced(ATREST_LIBPQ_INCLUDE ATREST_LIBMARIADB_INCLUDE)
 
 # The Python that runs our scripts: where there are tests, the first that has python3-cryptography.
 set(needed sys)
