@@ -19,6 +19,7 @@
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/selection_options.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/formats/store_formats.h"
@@ -49,7 +50,7 @@ constexpr char kExportFooter[] =
     "  1   Some data is missing, could not be read or may be damaged. The summary\n"
     "      names each case, and the output has a line with an \"error\" or \"doubt\"\n"
     "      member for those that concern messages.\n"
-    "  3   The store contains no messages.\n"
+    "  3   The store contains no messages, or none that is selected.\n"
     "  64  The arguments are wrong: there is no store, or the output already exists.\n"
     "  70  The output could not be written.";
 
@@ -64,6 +65,7 @@ struct ExportArguments {
   uint32_t crc_polynomial = stores::Checksum::kIeee;
   std::optional<analysis::Releases> releases;
   stores::Workers workers;
+  SelectionArguments selection;
   exporting::ExportOptions options;
 };
 
@@ -180,6 +182,8 @@ void PrintExported(const exporting::ExportSummary& summary, const std::string& w
   for (const auto& [reason, count] : summary.not_served) {
     Say("  Marked " + Counted(count, "message", "messages") + " with \"doubt\": " + reason + ".");
   }
+  if (summary.unselected > 0)
+    Say("The selection left out " + Counted(summary.unselected, "message", "messages") + ".");
   if (summary.replaced > 0) {
     Say("Skipped " + Counted(summary.replaced, "old record", "old records") +
         " that the server later replaced.");
@@ -242,6 +246,7 @@ ExitCode ExportStore(ExportArguments arguments) {
   ProgressLine progress;
   arguments.workers = AllProcessors(progress, (arguments.out + arguments.folder).empty());
   arguments.options.has_keys = !arguments.keys.empty();
+  arguments.options.selection = SelectionToRead(arguments.selection);
   env::PosixFileSystem files;
   const stores::Format* format = stores::DetectFormat(files, arguments.directory);
   const auto question = QuestionAbout(arguments.directory, arguments.keys, arguments.releases);
@@ -300,9 +305,10 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
             "CHANNEL/SEQUENCE, and listed in messages.jsonl")
       .Excludes(out);
   verb.Take(
-          "--channel", arguments->options.channels,
+          "--channel,--stream", arguments->options.channels,
           "Export only this channel, or this JetStream stream ([ACCOUNT/]STREAM); can be repeated")
       .OneEach();
+  AddSelectionOptions(verb, arguments->selection);
   verb.Take("--raft-log", arguments->raft_log,
             "For a NATS Streaming cluster node: the directory that contains its raft.log, which "
             "may hold messages that the store lacks");

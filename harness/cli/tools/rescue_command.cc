@@ -12,6 +12,7 @@
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/selection_options.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/jetstream/store_tree.h"
@@ -33,6 +34,7 @@ constexpr char kRescueFooter[] =
     "Examples:\n"
     "  atrest rescue /data/nats --key-file old.key --key-file new.key --out rescued\n"
     "  atrest rescue node-a node-b backup --key-file nats.key --out rescued\n"
+    "  atrest rescue /data/nats --stream ORDERS --sequence 17 --drop --out rescued\n"
     "\n"
     "The input is never modified. Stop the server first.\n"
     "\n"
@@ -58,6 +60,7 @@ struct RescueArguments {
   std::string cipher;
   std::optional<analysis::Releases> releases;
   uint32_t crc_polynomial = stores::Checksum::kIeee;
+  SelectionArguments selection;
   bool for_single_server = false;
   bool json = false;
 };
@@ -130,6 +133,7 @@ Result<rescue::Report> RescueJetstream(RescueArguments& arguments, rescue::OutFo
       QuestionAbout(arguments.directories.front(), arguments.keys, arguments.releases);
   request.cipher = CipherCalled(arguments.cipher);
   request.for_single_server = arguments.for_single_server;
+  request.selection = arguments.selection.selection;
   request.has_earlier_key = arguments.keys.size() > 1;
   if (!arguments.standing.empty()) arguments.keys.push_back(KeyToSealWith(arguments.standing));
   if (!arguments.keys.empty()) RefuseBlankKey(arguments.keys.back());
@@ -158,6 +162,8 @@ Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments&
         "--seal-with, --cipher and --stream-config apply only to JetStream; use `atrest "
         "reseal` to change the key of a NATS Streaming store"};
   }
+  if (arguments.selection.selection.is_active())
+    throw CommandError{ExitCode::kUsage, "a selection applies only to JetStream"};
   ProgressLine progress;
   const rescue::StanRequest request{arguments.directories, exporting::AllReadings(arguments.keys),
                                     arguments.crc_polynomial, AllProcessors(progress)};
@@ -170,6 +176,12 @@ Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments&
 }
 
 ExitCode RescueStores(RescueArguments& arguments) {
+  if (!SelectionToWrite(arguments.selection).is_active() &&
+      !arguments.selection.selection.streams.empty()) {
+    throw CommandError{ExitCode::kUsage,
+                       "--stream only limits a selection, such as --sequence 17 --drop. Every "
+                       "stream is rescued"};
+  }
   env::PosixFileSystem files;
   const bool is_jetstream = AreOfJetstream(files, arguments);
   PrivateOutput guard;
@@ -177,6 +189,7 @@ ExitCode RescueStores(RescueArguments& arguments) {
   guard.NameOnInterrupt(out->path());
   auto report =
       is_jetstream ? RescueJetstream(arguments, *out) : RescueStan(files, arguments, *out);
+  if (report.status().code() == Code::kUnsupported) Must(report.status());
   MustBeWritten(report.status());
   if (const auto doubt = DoubtAboutNewKey(arguments.standing))
     report.value().to_check.push_back(*doubt);
@@ -210,6 +223,11 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--single-server", arguments->for_single_server,
             "Write a store for a single JetStream server, even from one node of a cluster");
   verb.Take("--out", arguments->out, "Output directory, which must not exist yet").Required();
+  AddSelectionOptions(verb, arguments->selection);
+  verb.Take("--stream,--channel", arguments->selection.selection.streams,
+            "Apply the selection only to this stream ([ACCOUNT/]STREAM) or channel, and rescue the "
+            "others in full. May be repeated")
+      .OneEach();
   verb.Take("--crc-poly", arguments->crc_polynomial,
             "CRC polynomial of a NATS Streaming store, in reversed notation")
       .ShowDefault();

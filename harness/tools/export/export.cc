@@ -74,6 +74,13 @@ class Exporter : public stores::MessageVisitor {
       ++summary_.replaced;
       return Status();
     }
+    if (!options_.selection.Keeps(message)) {
+      ++summary_.unselected;
+      // The damage may be in the very field that the selection has judged.
+      if (message.is_right) return Status();
+      return See(Unread{message.stream, message.file, message.offset, 0,
+                        "a record has a wrong checksum, so the selection cannot judge it"});
+    }
     if (message.is_locked() && !options_.as_stored) return WriteLocked(target.channel, message);
     ++summary_.written;
     if (message.is_locked()) ++summary_.sealed;
@@ -91,6 +98,7 @@ class Exporter : public stores::MessageVisitor {
   Status See(const Unread& unread) override {
     if (unread.kind == UnreadKind::kMetadata) return Status();
     if (unread.kind == UnreadKind::kMessage) {
+      if (!options_.selection.MayKeep(unread.sequence)) return Status();
       ++summary_.unreadable;
     } else {
       ++(unread.is_locked ? summary_.locked_files : summary_.damaged);

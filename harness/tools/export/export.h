@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "harness/stores/store.h"
+#include "harness/tools/common/message_selection.h"
 #include "reference/base/status.h"
 
 namespace atrest::exporting {
@@ -63,6 +64,7 @@ struct ExportOptions {
   // The streams and the files of which a server serves nothing, as FoundMessage names them.
   std::set<std::string> unserved_streams = {};
   std::set<std::string> unserved_files = {};
+  selection::MessageSelection selection = {};  // It applies to every exported stream.
 };
 
 struct ExportSummary {
@@ -75,6 +77,7 @@ struct ExportSummary {
   uint64_t locked_files = 0;  // with messages that nobody can count, opened by no key
   uint64_t damaged = 0;       // stretches of bytes of which no more is known
   uint64_t replaced = 0;      // older records of sequences that were stored again, left out
+  uint64_t unselected = 0;    // messages that the selection has left out
   // The number of intact messages that were written although a server does not serve them, by the
   // reason.
   std::map<std::string, uint64_t> not_served;

@@ -36,6 +36,8 @@ void AddStream(diagnosis::Paragraphs& text, const Rescued& stream) {
   text.Add("Stream", stream.name + ": " +
                          (stream.is_written ? Counted(stream.messages, "message", "messages") + "."
                                             : std::string("not recovered.")));
+  if (stream.dropped > 0)
+    AddLines(text, "dropped: ", {Counted(stream.dropped, "message") + ", by the selection"});
   AddLines(text, "repaired: ", stream.mended);
   AddLines(text, "CHECK: ", stream.to_check);
   AddLines(text, "LOST: ", stream.lost);
@@ -87,11 +89,15 @@ std::string PrintReport(const Report& report, const std::string& out) {
                               ? "New store: " + out
                               : "Nothing could be recovered, and nothing was written.");
   if (report.has_any()) {
+    const bool has_dropped =
+        std::ranges::any_of(report.streams, [](const Rescued& it) { return it.dropped > 0; });
+    const char* const all = has_dropped ? " Only what the selection leaves out is missing."
+                                        : " All data in the store's files was recovered.";
     text.Add(
         "Rescued",
         "Recovered " + Counted(report.messages(), "message", "messages") + " in " +
             Counted(report.streams.size(), "stream", "streams") + " from " + report.what + "." +
-            (report.is_all() ? " All data in the store's files was recovered."
+            (report.is_all() ? all
                              : " Something was lost or needs checking; see LOST and CHECK below."));
   }
   const auto opened = [&](uint64_t count) {
@@ -146,6 +152,7 @@ std::string ReportJson(const Report& report, const std::string& out) {
     json["streams"].push_back({{"name", stream.name},
                                {"written", stream.is_written},
                                {"messages", stream.messages},
+                               {"dropped", stream.dropped},
                                {"mended", stream.mended},
                                {"to_check", stream.to_check},
                                {"lost", stream.lost},

@@ -15,6 +15,7 @@ namespace atrest::rescue {
 
 // The remark on a consumer whose position is lost.
 inline constexpr char kStartsOver[] = "begins anew";
+inline constexpr char kNothingDropped[] = "The selection did not leave out any message.";
 
 // A stream, or a channel.
 struct Rescued {
@@ -26,6 +27,7 @@ struct Rescued {
   std::vector<std::string> lost;      // what could not be had back
   std::vector<stores::FoundConsumer> consumers;
   std::vector<std::string> notes = {};
+  uint64_t dropped = 0;  // The messages that the selection has left out.
 };
 
 // What concerns the Raft groups of a cluster node rather than one stream.

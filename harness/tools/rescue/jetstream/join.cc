@@ -229,6 +229,7 @@ JoinedStream JoinCopies(std::vector<StreamCopy*> copies, bool is_single_server) 
 }
 
 void AddRemarks(const Rescued& remarks, Rescued& outcome) {
+  outcome.dropped = remarks.dropped;
   if (outcome.is_written)
     outcome.mended.insert(outcome.mended.end(), remarks.mended.begin(), remarks.mended.end());
   outcome.to_check.insert(outcome.to_check.end(), remarks.to_check.begin(), remarks.to_check.end());

@@ -5,7 +5,9 @@
 #include <span>
 
 #include "harness/base/text.h"
+#include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/keyring.h"
+#include "harness/tools/common/jetstream/apply_selection.h"
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/rescue/jetstream/raft_rescue.h"
 #include "reference/base/assign.h"
@@ -116,7 +118,38 @@ Status JetstreamRescue::ReadAll() {
   is_single_server_ = is_merged_ || raft_groups_.empty();
   for (const auto& [group, copies] : streams)
     streams_[group] = JoinCopies(copies, is_single_server_);
-  return Status();
+  return Select(streams);
+}
+
+Status JetstreamRescue::Select(const std::map<Group, std::vector<StreamCopy*>>& streams) {
+  const selection::MessageSelection& selection = request_.selection;
+  if (!selection.is_active()) return {};
+  std::vector<std::string> names;
+  names.reserve(streams.size());
+  for (const auto& [group, copies] : streams) names.push_back(group.first + "/" + group.second);
+  if (const Status fits = CheckStreams(selection, names); !fits.ok())
+    return {Code::kUnsupported, fits.message()};
+  uint64_t total = 0;
+  for (auto [group, copies] : streams) {
+    const std::string name = group.first + "/" + group.second;
+    if (!selection.AppliesTo(name)) continue;
+    JoinedStream& joined = streams_.at(group);
+    std::erase_if(copies,
+                  [&](const StreamCopy* it) { return std::ranges::count(joined.copies, it) == 0; });
+    const bool is_replica =
+        copies.front()->replayed || stores::jetstream::IsReplicated(copies.front()->files.meta.json);
+    if (is_replica && !is_single_server_) {
+      return {Code::kUnsupported,
+              name +
+                  " is replicated, so its Raft log and the other nodes would keep the messages. "
+                  "Use the selection with `atrest backup` and restore the stream, add "
+                  "--single-server, or name other streams with --stream"};
+    }
+    ATREST_ASSIGN(joined.remarks.dropped, ApplySelection(selection, copies));
+    total += joined.remarks.dropped;
+  }
+  if (total == 0) report_.to_check.emplace_back(kNothingDropped);
+  return {};
 }
 
 void JetstreamRescue::CountKeys(const StreamCopy& copy) {

@@ -4,8 +4,8 @@
 // give one for a single server, with the messages that any of them holds.
 // The analysis says what the input holds. It also judges the new store, which is complete only if
 // it is safe and has exactly what was written.
-// Errors: a Status of the disk; kCorrupt if the new store differs from what was written. What
-// cannot be recovered is in the report.
+// Errors: a Status of the disk; kCorrupt if the new store differs from what was written;
+// kUnsupported if the request does not fit the stores. What cannot be recovered is in the report.
 // Ownership: all is borrowed. Threads: the workers of the first store.
 #pragma once
 
@@ -19,6 +19,7 @@
 #include "harness/stores/format.h"
 #include "harness/tools/common/jetstream/sealer.h"
 #include "harness/tools/common/jetstream/stream_copy.h"
+#include "harness/tools/common/message_selection.h"
 #include "harness/tools/common/out_folder.h"
 #include "harness/tools/rescue/jetstream/bit_repair.h"
 #include "harness/tools/rescue/jetstream/configuration.h"
@@ -40,6 +41,7 @@ struct JetstreamRequest {
   std::optional<stores::Cipher> cipher = {};  // Of the new store; by default, that of the input.
   bool has_earlier_key = false;  // The user gave the key that the store had before a rotation.
   bool for_single_server = false;  // Even if the input is one node of a cluster.
+  selection::MessageSelection selection = {};
 };
 
 class JetstreamRescue {
@@ -54,6 +56,7 @@ class JetstreamRescue {
 
   Status ReadAll();
   Result<ExaminedStore> ReadStore(size_t number);
+  Status Select(const std::map<Group, std::vector<StreamCopy*>>& streams);
   void CountKeys(const StreamCopy& copy);
   bool HasOpened(const stores::NamedKey& key) const;
   void ChooseStanding();
