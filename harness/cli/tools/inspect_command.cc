@@ -50,6 +50,7 @@ struct InspectArguments {
   bool json = false;
   bool messages = false;
   bool check = false;
+  bool has_same_limits = false;
   std::vector<std::string> raft_logs;
   inspect::InspectOptions options;
 };
@@ -154,6 +155,7 @@ diagnosis::Diagnosis Diagnose(env::FileSystem& files, const InspectArguments& ar
                      arguments.options.workers);
   request.server = StartedHere(arguments.server);
   request.raft_logs = arguments.raft_logs;
+  request.has_same_limits = arguments.has_same_limits;
   diagnosis::Diagnosis diagnosed = ValueOr(diagnosis::Diagnose(files, request));
   for (const std::string& link : SkippedLinks(request.directory, false))
     diagnosed.analysis.findings.push_back({.id = "link-not-followed", .cause = link + "."});
@@ -281,6 +283,9 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
           "for the other nodes to check that this node is up to date")
       .Called("DIR")
       .OneEach();
+  verb.Flag("--same-limits", arguments->has_same_limits,
+            "The NATS Streaming server has run with the channel limits of these options, so the "
+            "messages beyond them are no loss");
   verb.Flag("--messages", arguments->messages, "Also list each message and subscription");
   verb.Flag("--payloads", arguments->options.keep_payloads,
             "Like --messages, and also show the decrypted payloads");

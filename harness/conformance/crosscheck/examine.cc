@@ -154,6 +154,8 @@ class Examiner {
 
   Result<Disagreements> Inspect() {
     Words options = {"--check"};
+    // The options are those of the server's last start, which its files cannot show.
+    if (is_stan_ && tool_.has_same_limits) options.emplace_back("--same-limits");
     if (is_stan_) Append(options, ServerOptionsOf(setup_));
     Answer answer;
     for (const std::string& store : stores_)
@@ -230,7 +232,7 @@ class Examiner {
     const Setup planned = PlanChange(trial_, servers_);
     Words options = {"--json", "--server", planned.target.program};
     // No planned change concerns the limits. Release 0.2 lacks the option.
-    if (is_stan_ && !tool_.with_server_version.empty()) options.emplace_back("--same-limits");
+    if (is_stan_ && tool_.has_same_limits) options.emplace_back("--same-limits");
     if (is_stan_) Append(options, ServerOptionsOf(planned));
     for (size_t node = 0; !is_stan_ && node < stores_.size(); ++node) {
       const std::string file = "planned-" + std::to_string(node + 1) + ".conf";

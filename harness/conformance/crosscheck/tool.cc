@@ -79,6 +79,7 @@ Result<Tool> Tool::At(const std::string& program) {
     if (help.exit_code != 0) return Status(Code::kIo, program + " has no command " + verb);
     if (help.out.find("--server-version") != std::string::npos)
       tool.with_server_version.insert(verb);
+    if (help.out.find("--same-limits") != std::string::npos) tool.has_same_limits = true;
   }
   return tool;
 }

@@ -6,6 +6,7 @@
 #include "harness/tools/analysis/stan/file_findings.h"
 #include "harness/tools/analysis/stan/server_findings.h"
 #include "harness/tools/common/dry_run/server_choice.h"
+#include "harness/tools/common/dry_run/server_limits.h"
 #include "reference/base/assign.h"
 
 namespace atrest::diagnosis {
@@ -84,6 +85,25 @@ Status FindLimited(env::FileSystem& files, forecast::Question question, Diagnosi
     if (known > kept) diagnosis.beyond_limits[all.channels[i].name] = known - kept;
   }
   return Status();
+}
+
+// A limit on age proves nothing, because messages also expire while no server runs.
+void FindLoweredLimits(const forecast::Question& question, Diagnosis& diagnosis) {
+  if (diagnosis.beyond_limits.empty()) return;
+  const auto limits = forecast::LimitsOf(question.directory, question.settings);
+  if (!limits.ok()) return;
+  std::map<std::string, uint64_t> first_kept;
+  for (const forecast::ChannelForecast& channel : diagnosis.forecast.channels)
+    first_kept[channel.name] = channel.first;
+  for (const inspect::Channel& channel : diagnosis.summary.found.channels) {
+    if (!diagnosis.beyond_limits.contains(channel.name) || limits.value()(channel.name).age_ns != 0)
+      continue;
+    const auto is_removed = [&](const inspect::Tally& slice) {
+      return !slice.sequences.empty() && slice.sequences.back().last < first_kept[channel.name];
+    };
+    if (std::ranges::any_of(channel.tallies, is_removed))
+      diagnosis.lowered_limits.insert(channel.name);
+  }
 }
 
 // The second start can differ only if the first one has changed the store.
@@ -192,6 +212,8 @@ Result<Diagnosis> Diagnose(env::FileSystem& files, const Request& request) {
   }
   ATREST_ASSIGN(diagnosis.forecast, forecast::Foretell(files, question));
   ATREST_TRY(FindLimited(files, question, diagnosis));
+  FindLoweredLimits(question, diagnosis);
+  diagnosis.has_same_limits = request.has_same_limits;
   if (!diagnosis.gives_all() && !request.is_store_alone) {
     ATREST_ASSIGN(diagnosis.remedy,
                   FindRemedy(files, question, diagnosis.forecast, diagnosis.summary));

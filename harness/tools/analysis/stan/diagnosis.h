@@ -9,6 +9,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,9 @@ struct Request {
   // The caller knows neither the server's limits nor, unless it is given above, the node's Raft
   // directory. Neither is then a reason for a finding, and no remedy is sought.
   bool is_store_alone = false;
+  // The user confirms that the server has run with the limits of these options. The files keep
+  // discarded messages, and do not record a limit (standalone.md 1.6).
+  bool has_same_limits = false;
 };
 
 struct Diagnosis {
@@ -50,6 +54,10 @@ struct Diagnosis {
   // Set if the first start left doubt about the second.
   std::optional<forecast::Forecast> second_start;
   std::map<std::string, uint64_t> beyond_limits;  // The messages that limits remove, by channel.
+  // The channels with a whole slice beyond the limits on count and size. A server that had run with
+  // these limits would have deleted it.
+  std::set<std::string> lowered_limits;
+  bool has_same_limits = false;
   bool is_cluster_node = false;                   // The server was taken to run as one.
   analysis::Commands commands;
   analysis::Analysis analysis;

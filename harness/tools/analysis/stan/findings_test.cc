@@ -147,6 +147,18 @@ TEST_F(StanFindingsTest, MessagesBeyondTheLimitsMakeTheAnswerUnknown) {
   request_.server.arguments = {"-encrypt", "-mm", "2"};
   EXPECT_THAT(Problems(), Contains("beyond-limits"));
   EXPECT_EQ(analysis_.answer(), Answer::kUnknown);
+  request_.has_same_limits = true;
+  EXPECT_THAT(Problems(), IsEmpty());
+}
+
+TEST_F(StanFindingsTest, AWholeSliceBeyondTheLimitsShowsThatTheyAreNew) {
+  UseStore("stores/slices-and-limits", "slices");
+  request_.has_same_limits = true;
+  request_.server.arguments = {"-encrypt", "-mm", "10"};
+  EXPECT_THAT(Problems(), IsEmpty());
+  request_.server.arguments.back() = "1";
+  EXPECT_THAT(Problems(), Contains("lowered-limits"));
+  EXPECT_EQ(analysis_.answer(), Answer::kNotSafe);
 }
 
 TEST_F(StanFindingsTest, ATornWriteIsHarmlessButACutMessageIsNot) {

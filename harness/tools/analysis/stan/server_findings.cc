@@ -30,28 +30,45 @@ StreamOutcome OutcomeOfChannel(const inspect::Channel& channel,
   return stream;
 }
 
-// Without the server's options, its default limits are only a guess.
-Finding LimitFinding(const StreamOutcome& stream, bool has_options, const Commands& commands) {
-  if (has_options) {
-    return {
-        .id = "beyond-limits",
-        .effect = Effect::kUnpredictable,
-        .stream = stream.name,
-        .cause =
-            "The files hold messages that are beyond the limits in the given options, so the "
-            "server does not serve them. The files do not show whether it had already discarded "
-            "them under the same limits.",
-        .advice = "If you need those messages, raise the limits before the start, or export them:",
-        .command = commands.Export(),
-        .messages = stream.expired};
+Finding LimitFinding(const diagnosis::Diagnosis& diagnosis, const StreamOutcome& stream,
+                     const Commands& commands) {
+  Finding finding{.id = "beyond-limits",
+                  .effect = Effect::kUnpredictable,
+                  .stream = stream.name,
+                  .messages = stream.expired};
+  if (!diagnosis.has_arguments && !diagnosis.has_same_limits) {
+    // Without the server's options, its default limits are only a guess.
+    finding.id = "beyond-default-limits";
+    finding.cause = "The files hold more messages than a server keeps with its default limits.";
+    finding.advice =
+        "Run this command again with your server's options, and with --same-limits if their limits "
+        "have not changed:";
+    finding.command = commands.Of("inspect", "--same-limits -- SERVER_OPTIONS");
+  } else if (diagnosis.lowered_limits.contains(stream.name)) {
+    finding.id = "lowered-limits";
+    finding.effect = Effect::kDeleted;
+    finding.cause =
+        "Whole message files are beyond these limits, so the server last ran with higher ones. It "
+        "deletes those files when it starts.";
+    finding.advice = "If you need those messages, raise the limits, or export them first:";
+    finding.command = commands.Export();
+  } else if (diagnosis.has_same_limits) {
+    finding.id = "discarded-by-limits";
+    finding.effect = Effect::kExpired;
+    finding.cause =
+        "The files keep messages that the server's limits discard, until a whole file can be "
+        "deleted.";
+  } else {
+    finding.cause =
+        "The files hold messages that are beyond the limits in the given options, so the server "
+        "does not serve them. This is normal if it had already discarded them, but the files do "
+        "not record the limits that it ran with.";
+    finding.advice =
+        "If the limits have not changed, add --same-limits. If they are new and you need those "
+        "messages, raise the limits before the start, or export them:";
+    finding.command = commands.Export();
   }
-  return {.id = "beyond-default-limits",
-          .effect = Effect::kUnpredictable,
-          .stream = stream.name,
-          .cause = "The files hold more messages than a server keeps with its default limits.",
-          .advice = "Run this command again with your server's options:",
-          .command = commands.Of("inspect", "-- SERVER_OPTIONS"),
-          .messages = stream.expired};
+  return finding;
 }
 
 void CheckDelivery(const diagnosis::Diagnosis& diagnosis, const StreamOutcome& stream,
@@ -67,8 +84,7 @@ void CheckDelivery(const diagnosis::Diagnosis& diagnosis, const StreamOutcome& s
                         .command = commands.Rescue(),
                         .messages = messages});
   };
-  if (stream.expired > 0)
-    findings.push_back(LimitFinding(stream, diagnosis.has_arguments, commands));
+  if (stream.expired > 0) findings.push_back(LimitFinding(diagnosis, stream, commands));
   if (first.failed > 0) {
     add("undeliverable-messages", Effect::kNotServed, first.failed,
         "A server cannot read some messages, and a subscription stalls at the first of them.",

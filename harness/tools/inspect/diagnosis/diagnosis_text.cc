@@ -181,7 +181,10 @@ void PrintServer(const Diagnosis& diagnosis, Paragraphs& out) {
     out.Add(kServer, subject + but + share(forecast.given()) + ".");
   }
   PrintFailures(diagnosis, out);
-  const uint64_t known = forecast.given() + forecast.failed();
+  const uint64_t limited = diagnosis.removed_by_limits();
+  if (limited > 0)
+    out.Add(kServer, "Its limits discard " + Counted(limited, "message", "messages") + ".");
+  const uint64_t known = forecast.given() + forecast.failed() + limited;
   if (forecast.starts && known < stored) {
     out.Add(kServer, "It would overlook " +
                          Counted(stored - known, "stored message", "stored messages") +

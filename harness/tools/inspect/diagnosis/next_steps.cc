@@ -139,7 +139,7 @@ void PrintNext(const Diagnosis& diagnosis, Paragraphs& out) {
     }
     PrintExport(diagnosis, out);
   } else if (is_safe && !has_key_advice) {
-    if (diagnosis.beyond_limits.empty()) out.Add(kNext, "Nothing has to be done.");
+    out.Add(kNext, "Nothing has to be done.");
   } else if (diagnosis.is_damaged() && !diagnosis.remedy && !has_key_advice && !is_half_copied) {
     out.Add(kNext, "Use --messages to list each message.");
   }

@@ -69,6 +69,7 @@ Status ExpireBeyondLimits(const std::string& directory, const forecast::Settings
   ATREST_ASSIGN(const diagnosis::Diagnosis found, diagnosis::Diagnose(files, request));
   const auto spool = std::make_shared<Spool>();
   for (const auto& [channel, count] : found.beyond_limits) {
+    if (found.lowered_limits.contains(channel)) continue;
     MessageList& messages = contents[channel].messages;
     MessageListBuilder marked(spool);
     uint64_t position = 0;
