@@ -82,6 +82,10 @@ const char* NameOf(Place place) {
       return "sim";
     case Place::kCrash:
       return "crash";
+    case Place::kPostgres:
+      return "postgres";
+    case Place::kMysql:
+      return "mysql";
   }
   return "";
 }

@@ -36,10 +36,12 @@ enum class Kind {
 
 // Where it can show.
 enum class Place {
-  kStore,    // at a target in this process, too
-  kServer,   // only at the server program
-  kCluster,  // at a cluster in the simulator
-  kCrash,    // in the crash states of the server program
+  kStore,     // at a target in this process, too
+  kServer,    // only at the server program
+  kCluster,   // at a cluster in the simulator
+  kCrash,     // in the crash states of the server program
+  kPostgres,  // at the server program with an SQL store in PostgreSQL
+  kMysql,     // likewise in MySQL
 };
 
 struct Row {

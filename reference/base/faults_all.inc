@@ -11,4 +11,5 @@
 #include "reference/base/faults_nonce.inc"
 #include "reference/base/faults_recovery.inc"
 #include "reference/base/faults_sealing.inc"
+#include "reference/base/faults_sql.inc"
 #include "reference/base/faults_variants.inc"

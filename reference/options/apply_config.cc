@@ -194,6 +194,11 @@ Status Applier::Section(OptionSection section, const ConfigMap& map) {
 }
 
 Status Applier::Map(const OptionRow& row, const ConfigMember& member) {
+  // A data source in place of the map would be quoted with its password.
+  const auto* text = std::get_if<std::string>(&member.value.data);
+  if (row.subject == "SQL options" && text && text->find_first_of("=@") != std::string::npos) {
+    return Invalid("expected SQL options to be a map/struct, got <hidden>");
+  }
   const auto map = AsMap(member.value, row.subject);
   if (!map.ok()) return map.status();
   if (row.support == OptionSupport::kRefused) {
@@ -203,6 +208,7 @@ Status Applier::Map(const OptionRow& row, const ConfigMember& member) {
     options_.clustered = true;  // even if it is empty
     return Section(OptionSection::kCluster, *map.value());
   }
+  if (row.subject == "SQL options") return Section(OptionSection::kSql, *map.value());
   if (row.section == OptionSection::kLimits) return PerChannel(*map.value());
   const bool limits = row.subject == "store limits";
   return Section(limits ? OptionSection::kLimits : OptionSection::kFile, *map.value());

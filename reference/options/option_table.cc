@@ -10,7 +10,6 @@ using enum OptionSupport;
 
 constexpr OptionTarget kNowhere;
 constexpr std::string_view kClustering = "such setting of routes";
-constexpr std::string_view kSql = "the SQL store";
 constexpr std::string_view kTls = "TLS";
 constexpr std::string_view kJetStream = "JetStream";
 
@@ -164,10 +163,12 @@ constexpr OptionRow kRows[] = {
     {"connect_retries", kNone, "", kInt, kNowhere, kRefused, kClustering},
     {"", kStreaming, "partitioning", kBool, kNowhere, kRefused, "partitioning"},
     {"ft_group", kStreaming, "ft_group ft_group_name", kString, &O::ft_group},
-    {"", kStreaming, "sql sql_options", kMap, kNowhere, kRefused, "SQL options"},
-    {"sql_driver sql_source", kNone, "", kString, kNowhere, kRefused, kSql},
-    {"sql_no_caching", kNone, "", kBool, kNowhere, kRefused, kSql},
-    {"sql_max_open_conns sql_bulk_insert_limit", kNone, "", kInt, kNowhere, kRefused, kSql},
+    {"", kStreaming, "sql sql_options", kMap, kNowhere, kFull, "SQL options"},
+    {"sql_driver", kSql, "driver", kString, &O::sql_driver},
+    {"sql_source", kSql, "source", kString, &O::sql_source},
+    {"sql_no_caching", kSql, "no_caching", kBool, &O::sql_no_caching},
+    {"sql_max_open_conns", kSql, "max_open_conns max_conns", kInt, &O::sql_max_open_conns},
+    {"sql_bulk_insert_limit", kSql, "bulk_insert_limit", kInt, &O::sql_bulk_insert_limit},
     {"", kStreaming, "tls", kMap, kNowhere, kRefused, kTls},
     {"secure", kStreaming, "secure", kBool, kNowhere, kRefused, kTls},
     {"tls_client_cert tls_client_key tls_client_cacert tlscert tlskey tlscacert", kNone, "",

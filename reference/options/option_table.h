@@ -33,6 +33,7 @@ enum class OptionSection {
   kStreaming,
   kLimits,
   kFile,
+  kSql,
   kCluster,
   kNats,
   kAuthorization,

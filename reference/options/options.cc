@@ -348,7 +348,7 @@ Status ValidateFileOptions(const Options& o) {
 }  // namespace
 
 Status Validate(const Options& options) {
-  if (options.store_type == "SQL") return Status(Code::kUnsupported, "SQL store is not supported");
+  if (options.store_type == "SQL") return ValidateLimits(options);
   if (options.store_type != "FILE" && options.store_type != "MEMORY") {
     return Status(Code::kInvalid, "unsupported store type: " + options.store_type);
   }

@@ -1,9 +1,9 @@
-// The options of a server with a memory or file store, on its own, in a fault-tolerance group or as
+// The options of a server with a memory, file or SQL store, alone, in a fault-tolerance group or as
 // a node of a cluster: what they are, their defaults, and how command line, configuration files and
 // environment make them. Not for acting on them, and not for files, environment or clocks: their
 // contents come in as arguments.
 // Section: options.md 1 and 2, standalone.md 3.6. Which flag and key belongs to which member is one
-// row in option_table.cc. What concerns SQL, JetStream and TLS is known and refused.
+// row in option_table.cc. What concerns JetStream and TLS is known and refused.
 // Errors: Status with the real server's text; kUnsupported where the refusal is ours. No text holds
 // a key.
 // Threads: values and pure functions.
@@ -116,6 +116,13 @@ struct Options {
   int64_t file_parallel_recovery = 1;
   bool file_truncate_bad_eof = false;
   int64_t file_auto_sync_ns = 60'000'000'000;
+
+  // SQL store.
+  std::string sql_driver;
+  std::string sql_source;  // May contain a password.
+  bool sql_no_caching = false;
+  int64_t sql_max_open_conns = 0;  // Accepted; the reference uses one connection.
+  int64_t sql_bulk_insert_limit = 0;
 
   // Embedded NATS.
   std::string host;        // "" is 0.0.0.0

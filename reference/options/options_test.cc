@@ -189,7 +189,11 @@ TEST(OptionsTest, ANodeOfAClusterByFile) {
 TEST(OptionsTest, WhatSwitchesNothingOnIsNoRefusal) {
   EXPECT_EQ(FromFile("streaming { tls {}, sql {}, credentials: \"\" }").store_type, "MEMORY");
   EXPECT_EQ(FileRefusal("streaming { cluster: 3 }"), "expected cluster to be a map/struct, got 3");
-  EXPECT_EQ(Validate(Good({"-st", "sql"})).message(), "SQL store is not supported");
+  EXPECT_TRUE(Validate(Good({"-st", "sql"})).ok());
+  const Options sql = FromFile("sql { driver: mysql, source: \"/d\", max_conns: 3, other: 1 }");
+  EXPECT_EQ(sql.sql_driver + sql.sql_source + std::to_string(sql.sql_max_open_conns), "mysql/d3");
+  EXPECT_EQ(FileRefusal("sql: \"u:pw@/d\""),
+            "expected SQL options to be a map/struct, got <hidden>");
 }
 
 TEST(OptionsTest, CommandLineWinsOverTheFile) {

@@ -53,6 +53,8 @@ Result<std::unique_ptr<store::Store>> OpenStoreFor(const Options& options,
     auto file = store::FileStore::Open(env, log, options.directory, limits, FileOptionsOf(options));
     if (!file.ok()) return file.status();
     opened = std::move(file).value();
+  } else if (options.store_type == "SQL") {
+    return Status(Code::kUnsupported, "SQL store is not supported");
   } else {
     opened = store::MakeMemoryStore(env.clock, log, limits);
   }

@@ -158,7 +158,7 @@ Fault FaultOf(const std::string& name) {
   const fault::Row* row = fault::Find(name);
   if (!fault::AreBuiltIn()) Usage(prove::kNoFaults);
   if (row == nullptr) Usage("no fault is named \"" + name + "\"");
-  if (row->place == fault::Place::kServer || row->place == fault::Place::kCrash)
+  if (row->place != fault::Place::kStore && row->place != fault::Place::kCluster)
     Usage("the fault " + name + " is in the server only");
   return row->fault;
 }
