@@ -41,7 +41,8 @@ for group in "${@:-build}"; do
   case "$group" in
     build)
       packages+=("${programs[@]}" python3-cryptography python3-yaml libgtest-dev libgmock-dev
-                 librapidcheck-dev libprotobuf-dev protobuf-compiler nats-server) ;;
+                 librapidcheck-dev libprotobuf-dev protobuf-compiler nats-server postgresql
+                 postgresql-client mariadb-server-core mariadb-client) ;;
     programs) packages+=("${programs[@]}") ;;
     clang) packages+=(clang "libclang-rt-$clang-dev") ;;
     checks)
@@ -80,6 +81,22 @@ apt() {
   "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive \
     apt-get -q -o DPkg::Lock::Timeout=300 -o Acquire::Retries=3 -o Dpkg::Use-Pty=0 "$@"
 }
+
+# The tests start private servers, so the packages must not start a service or create a PostgreSQL
+# cluster. The two files that prevent this exist only during the installation.
+temporary=()
+trap '[ ${#temporary[@]} -eq 0 ] || "${as_root[@]}" rm -f "${temporary[@]}"' EXIT
+write_unless_present() {
+  [ ! -e "$1" ] && [ ! -L "$1" ] || return 0
+  temporary+=("$1")
+  "${as_root[@]}" install -D -m "$2" /dev/null "$1"
+  printf '%s\n' "${@:3}" | "${as_root[@]}" tee "$1" >/dev/null
+}
+write_unless_present /usr/sbin/policy-rc.d 755 '#!/bin/sh' 'exit 101'
+if [[ " ${missing[*]} " = *" postgresql "* ]]; then
+  write_unless_present /etc/postgresql-common/createcluster.d/atrest.conf 644 \
+    'create_main_cluster = false'
+fi
 
 may_remove=--no-remove
 [ -z "${ATREST_REPLACE:-}" ] || may_remove=

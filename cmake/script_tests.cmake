@@ -55,6 +55,8 @@ atrest_python_test(simulated_hashes SCRIPT harness/cli/simulated_hashes.py
                    ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(continued_clusters SCRIPT harness/conformance/sim/continued_test.py
   ARGS "$<TARGET_FILE:harness_conformance_sim_test>" "$<TARGET_FILE:atrest>")
+atrest_python_test(database_instance SCRIPT harness/drivers/database/instance_test.py
+  ARGS "$<TARGET_FILE:atrest-database>")
 atrest_python_test(run_program SCRIPT harness/cli/run_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(file_calls SCRIPT harness/cli/file_calls_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")

@@ -18,8 +18,8 @@ atrest_end_union()
 atrest_add_folders(base/options)
 
 atrest_begin_union(harness_running)
-atrest_add_folders(stores/keys drivers/process drivers/client drivers/server drivers/stdio
-                   drivers/stan drivers/jetstream)
+atrest_add_folders(stores/keys drivers/process drivers/client drivers/database drivers/server
+                   drivers/stdio drivers/stan drivers/jetstream)
 atrest_add_folders(conformance/judge/model conformance/judge/cluster conformance/judge
                    conformance/sim conformance/targets conformance/suite conformance/report
                    conformance/runner conformance/runner/capture conformance/fuzz/generate

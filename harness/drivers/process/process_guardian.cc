@@ -1,5 +1,8 @@
 #include "harness/drivers/process/process_guardian.h"
 
+#include <dirent.h>
+#include <fcntl.h>
+#include <poll.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -7,7 +10,9 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <csignal>
+#include <cstring>
 #include <mutex>
 #include <utility>
 
@@ -19,9 +24,18 @@ constexpr size_t kGroupsMax = 1024;
 // Above it no descriptor is looked for, where the limit on them says nothing.
 constexpr rlim_t kDescriptorsMax = 1u << 20;
 
+constexpr size_t kGuardedFoldersMax = 64;
+constexpr int kRemovalDepthMax = 16;
+constexpr int kRemovalTries = 200;
+constexpr int kRemovalPauseMs = 25;
+
+using GuardedPath = std::array<char, 128>;
+
+// It is about the folder if there is one, and otherwise about the group.
 struct Order {
-  pid_t group;
-  bool is_guarded;
+  pid_t group = 0;
+  bool is_guarded = false;
+  GuardedPath folder = {};
 };
 
 int order_socket = -1;  // our end
@@ -37,6 +51,38 @@ void CloseFrom(unsigned first) {
     ::close(static_cast<int>(descriptor));
 }
 
+// Returns whether the entry is gone. Links are not followed, and no memory is allocated.
+bool RemoveTreeAt(int parent, const char* name, int depth) {
+  if (::unlinkat(parent, name, 0) == 0 || errno == ENOENT) return true;
+  if (depth == kRemovalDepthMax) return false;
+  const int folder = ::openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+  if (folder < 0) return false;
+  alignas(dirent64) std::array<char, 8192> buffer;
+  for (ssize_t size = 0; (size = ::getdents64(folder, buffer.data(), buffer.size())) > 0;) {
+    for (ssize_t at = 0; at < size;) {
+      const auto* entry = reinterpret_cast<const dirent64*>(buffer.data() + at);
+      if (std::strcmp(entry->d_name, ".") != 0 && std::strcmp(entry->d_name, "..") != 0)
+        RemoveTreeAt(folder, entry->d_name, depth + 1);
+      at += entry->d_reclen;
+    }
+  }
+  ::close(folder);
+  return ::unlinkat(parent, name, AT_REMOVEDIR) == 0;
+}
+
+// A process that is being killed may still write for a moment.
+void RemoveGuarded(const GuardedPath& path) {
+  for (int tries = 0; tries < kRemovalTries && !RemoveTreeAt(AT_FDCWD, path.data(), 0); ++tries)
+    ::poll(nullptr, 0, kRemovalPauseMs);
+}
+
+// An unused slot has the value zero.
+template <typename Value, size_t kSize>
+void UpdateSlots(std::array<Value, kSize>& slots, const Value& value, bool is_guarded) {
+  auto* const slot = std::find(slots.begin(), slots.end(), is_guarded ? Value{} : value);
+  if (slot != slots.end()) *slot = is_guarded ? value : Value{};
+}
+
 // Only system calls here: the fork copied the locks of other threads in any state.
 [[noreturn]] void KeepGuard(int orders) {
   ::setsid();
@@ -45,17 +91,25 @@ void CloseFrom(unsigned first) {
   ::dup2(orders, 0);
   CloseFrom(1);
   static std::array<pid_t, kGroupsMax> groups;
+  static std::array<GuardedPath, kGuardedFoldersMax> folders;
   groups.fill(0);
+  folders.fill({});
   Order order;
   for (;;) {
     const ssize_t n = ::read(0, &order, sizeof order);
     if (n < 0) continue;
     if (n != sizeof order) break;
-    auto* const slot = std::find(groups.begin(), groups.end(), order.is_guarded ? 0 : order.group);
-    if (slot != groups.end()) *slot = order.is_guarded ? order.group : 0;
+    if (order.folder.front() == '\0') {
+      UpdateSlots(groups, order.group, order.is_guarded);
+    } else {
+      UpdateSlots(folders, order.folder, order.is_guarded);
+    }
   }
   for (const pid_t group : groups) {
     if (group > 1) ::kill(-group, SIGKILL);
+  }
+  for (const GuardedPath& folder : folders) {
+    if (folder.front() != '\0') RemoveGuarded(folder);
   }
   ::_exit(0);
 }
@@ -63,6 +117,13 @@ void CloseFrom(unsigned first) {
 void Send(const Order& order) {
   // If the guardian is gone, the other two means are left.
   if (order_socket >= 0) ::send(order_socket, &order, sizeof order, MSG_NOSIGNAL);
+}
+
+void SendFolder(const std::string& path, bool is_guarded) {
+  Order order{0, is_guarded};
+  ATREST_CHECK(path.starts_with('/') && path.size() < order.folder.size());
+  path.copy(order.folder.data(), path.size());
+  Send(order);
 }
 
 }  // namespace
@@ -88,6 +149,8 @@ Status StartGuardian() {
 
 void Guard(pid_t group) { Send({group, true}); }
 void Unguard(pid_t group) { Send({group, false}); }
+void GuardFolder(const std::string& path) { SendFolder(path, true); }
+void UnguardFolder(const std::string& path) { SendFolder(path, false); }
 
 void DieWithTheParent() { ::prctl(PR_SET_PDEATHSIG, SIGKILL); }
 
