@@ -11,7 +11,7 @@ namespace {
 using stores::jetstream::ConsumerState;
 using stores::jetstream::Sequences;
 
-// Does what a server does when the DROPPED messages are acknowledged. Returns whether STATE changed.
+// Does what a server does when the DROPPED messages are acknowledged. Returns true on a change.
 bool ForgetDeliveries(const Sequences& dropped, ConsumerState& state) {
   const auto is_dropped = [&](const auto& entry) { return dropped.Contains(entry.first); };
   const bool had_pending = std::erase_if(state.pending, is_dropped) > 0;

@@ -136,8 +136,9 @@ Status JetstreamRescue::Select(const std::map<Group, std::vector<StreamCopy*>>& 
     JoinedStream& joined = streams_.at(group);
     std::erase_if(copies,
                   [&](const StreamCopy* it) { return std::ranges::count(joined.copies, it) == 0; });
+    const StreamCopy& first = *copies.front();
     const bool is_replica =
-        copies.front()->replayed || stores::jetstream::IsReplicated(copies.front()->files.meta.json);
+        first.replayed || stores::jetstream::IsReplicated(first.files.meta.json);
     if (is_replica && !is_single_server_) {
       return {Code::kUnsupported,
               name +
