@@ -465,6 +465,16 @@ def job_package(run):
         run.step(atrest, "run", "--target", target, "--jobs", cores(), "--quiet")
 
 
+def job_portable(run):
+    """Make build/portable/atrest-VERSION-ARCH.tar.gz, which runs on any Linux, and test it."""
+    run.install()
+    run.build("package", "all", "portable_launcher")
+    run.step(sys.executable, "packaging/portable/make_archive.py", "build/package",
+             "build/portable")
+    run.step(sys.executable, "-B", "packaging/portable/portable_test.py",
+             *(ROOT / "build/portable").glob("atrest-*.tar.gz"))
+
+
 def job_packages(run):
     """Test the .deb and the CMake integration on fresh Debian 12 and 13 (needs root)."""
     run.install("root")

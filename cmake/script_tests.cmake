@@ -105,6 +105,10 @@ if(NODE)
 endif()
 atrest_python_test(packaging SCRIPT packaging/packaging_test.py
   ARGS ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR})
+if(TARGET portable_launcher)
+  atrest_python_test(portable SCRIPT packaging/portable/portable_test.py
+    ARGS ${CMAKE_BINARY_DIR} ${CMAKE_COMMAND})
+endif()
 atrest_python_test(kill_figure SCRIPT ci/kill_figure.py ARGS --check)
 set(prove_test SCRIPT harness/cli/prove_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")

@@ -50,6 +50,17 @@ if(NOT CMAKE_CROSSCOMPILING OR CMAKE_CROSSCOMPILING_EMULATOR)
   install(DIRECTORY ${texts}/fish/ DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 endif()
 
+# The launcher of the portable archive, see portable/make_archive.py. Sanitizers cannot link
+# statically, and only `ci/run.py portable` and the tests need a static C library.
+if(NOT ATREST_SANITIZE)
+  add_executable(portable_launcher EXCLUDE_FROM_ALL portable/launcher.cc)
+  target_link_options(portable_launcher PRIVATE -static -s)
+  if(ATREST_TESTS)
+    set_target_properties(portable_launcher PROPERTIES EXCLUDE_FROM_ALL OFF)
+    atrest_label_target(portable_launcher)
+  endif()
+endif()
+
 include(CMakePackageConfigHelpers)
 configure_package_config_file(atrestConfig.cmake.in atrestConfig.cmake
   INSTALL_DESTINATION ${package}

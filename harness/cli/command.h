@@ -65,4 +65,8 @@ std::string FindRoot(const std::string& given);
 // The directory that this program stands in; "" if the system does not say.
 std::string OwnDirectory();
 
+// A path that starts this program again. Except in the portable archive, it stays valid if the
+// program's file is replaced during the run.
+std::string OwnProgram();
+
 }  // namespace atrest::cli

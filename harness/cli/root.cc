@@ -1,3 +1,7 @@
+#include <sys/auxv.h>
+#include <unistd.h>
+
+#include <cerrno>
 #include <filesystem>
 
 #include "harness/cli/command.h"
@@ -29,6 +33,13 @@ std::string Installed() {
   return IsRoot(data) ? data.string() : "";
 }
 
+// The portable archive starts the dynamic loader as a program, so /proc/self/exe is the loader.
+// Its launcher passes its own path as the program's name. In other builds the result is "".
+std::string PortableLauncher() {
+  const bool is_portable = ::getauxval(AT_BASE) == 0 && program_invocation_name[0] == '/';
+  return is_portable ? program_invocation_name : "";
+}
+
 }  // namespace
 
 std::string FindRoot(const std::string& given) {
@@ -48,7 +59,14 @@ std::string FindRoot(const std::string& given) {
   return found;
 }
 
+std::string OwnProgram() {
+  const std::string launcher = PortableLauncher();
+  return launcher.empty() ? "/proc/" + std::to_string(::getpid()) + "/exe" : launcher;
+}
+
 std::string OwnDirectory() {
+  const fs::path launcher = PortableLauncher();
+  if (!launcher.empty()) return launcher.parent_path().string();
   std::error_code error;
   const fs::path program = fs::read_symlink("/proc/self/exe", error);
   return error ? "" : program.parent_path().string();

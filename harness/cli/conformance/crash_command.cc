@@ -62,9 +62,6 @@ bool HasCapability(const driver::TargetInfo& target, const std::string& name) {
   return std::ranges::count(target.capabilities, name) > 0;
 }
 
-// It stays valid if the program's file is replaced during the run.
-std::string OwnProgram() { return "/proc/" + std::to_string(::getpid()) + "/exe"; }
-
 void CheckCrashUsage(const CrashArguments& arguments) {
   const bool chooses = !arguments.patterns.empty() || arguments.generate || arguments.repeat > 1;
   if (!arguments.replay.empty() && (chooses || arguments.update))

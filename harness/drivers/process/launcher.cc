@@ -7,8 +7,6 @@
 #include <boost/optional.hpp>
 #include <boost/type_traits.hpp>
 // The remaining headers must follow them.
-#include <dirent.h>
-
 #include <boost/asio/io_context.hpp>
 #include <boost/process/v2/posix/vfork_launcher.hpp>
 #include <boost/process/v2/process.hpp>
@@ -19,6 +17,7 @@
 
 #include "harness/drivers/process/call_filter.h"
 #include "harness/drivers/process/descriptor.h"
+#include "harness/drivers/process/open_descriptors.h"
 #include "harness/drivers/process/process_guardian.h"
 #include "reference/base/assign.h"
 
@@ -68,13 +67,9 @@ std::vector<const char*> NullTerminated(const std::vector<std::string>& texts) {
 // The library closes every descriptor that is not on its list. A user may have opened some for the
 // child, as a shell does for `--config <(command)`. Our own descriptors all have FD_CLOEXEC.
 void AddInheritedDescriptors(std::vector<int>& kept) {
-  DIR* const directory = ::opendir("/proc/self/fd");
-  if (directory == nullptr) return;
-  while (const dirent* entry = ::readdir(directory)) {
-    const int fd = static_cast<int>(std::strtol(entry->d_name, nullptr, 10));
+  for (const int fd : OpenDescriptors()) {
     if (fd > STDERR_FILENO && ::fcntl(fd, F_GETFD) == 0) kept.push_back(fd);
   }
-  ::closedir(directory);
 }
 
 // Holds the child before exec while a callback runs. The launching thread is suspended until exec,

@@ -1,6 +1,7 @@
 #include "harness/drivers/process/platform.h"
 
 #include <elf.h>
+#include <link.h>
 
 #include <algorithm>
 #include <array>
@@ -9,6 +10,8 @@
 #include <fstream>
 
 #include "harness/drivers/process/child_process.h"
+
+extern "C" const ElfW(Ehdr) __ehdr_start;
 
 namespace atrest::driver {
 namespace {
@@ -82,8 +85,8 @@ unsigned MachineOf(const std::string& file) {
 }  // namespace
 
 std::string HostPlatform() {
-  static const std::string platform = NameOf(MachineOf("/proc/self/exe"));
-  return platform;
+  // The linker provides this program's own ELF header, so that /proc is not needed.
+  return NameOf(__ehdr_start.e_machine);
 }
 
 std::string PlatformNamed(std::string_view text) {

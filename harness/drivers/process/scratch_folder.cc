@@ -13,6 +13,7 @@
 #include <system_error>
 #include <vector>
 
+#include "harness/drivers/process/open_descriptors.h"
 #include "harness/drivers/process/temporary_folder.h"
 
 namespace atrest::cli {
@@ -33,12 +34,7 @@ void Remove(const std::string& path) {
 
 // Nobody who reads what atrest writes may wait for this process as well.
 void CloseAllBut(int kept) {
-  std::vector<int> open;
-  std::error_code ignored;
-  for (std::filesystem::directory_iterator entry("/proc/self/fd", ignored), end;
-       !ignored && entry != end; entry.increment(ignored))
-    open.push_back(std::atoi(entry->path().filename().c_str()));
-  for (const int file : open) {
+  for (const int file : driver::OpenDescriptors()) {
     if (file != kept) ::close(file);
   }
 }

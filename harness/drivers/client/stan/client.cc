@@ -8,13 +8,13 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdlib>
-#include <filesystem>
 #include <mutex>
 #include <optional>
 #include <thread>
 #include <utility>
 
 #include "harness/drivers/client/delivery_tap.h"
+#include "harness/drivers/process/open_descriptors.h"
 
 namespace atrest::driver {
 namespace {
@@ -221,8 +221,7 @@ int PortOf(int fd, int (*name)(int, sockaddr*, socklen_t*)) {
 // Cuts the connection between two ports. The library offers no way to its socket, nor to an end
 // without a close request.
 void Cut(int local_port, int server_port) {
-  for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd")) {
-    const int fd = std::atoi(entry.path().filename().c_str());
+  for (const int fd : OpenDescriptors()) {
     if (PortOf(fd, ::getsockname) == local_port && PortOf(fd, ::getpeername) == server_port)
       ::shutdown(fd, SHUT_RDWR);
   }
