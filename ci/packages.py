@@ -64,7 +64,7 @@ def execute(command: list[str]) -> None:
 
 def in_root(root: pathlib.Path, script: str) -> None:
     """Runs a shell script as in a fresh login of the root; its mounts end with it."""
-    print(f"\nin {root.relative_to(ROOT)}:\n{script}", flush=True)
+    print(f"\nin {root}:\n{script}", flush=True)
     mounts = f"mount -t proc proc {root}/proc && mount --rbind /dev {root}/dev"
     enter = f"exec chroot {root} env -i HOME=/root TERM=dumb PATH={PATH} sh -exc"
     script = f"{mounts} && {enter} {shlex.quote(script)}"

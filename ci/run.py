@@ -505,28 +505,8 @@ def job_clean_root(run):
     root = root.resolve()
     if os.getuid() != 0:
         raise Failed("clean-root must be root: it uses debootstrap and chroot")
-    if root.exists() and any(root.iterdir()):
-        raise Failed(f"{root} is not empty")
     run.install("root")
-    run.step("debootstrap", "--variant=minbase", suite, root)
-    proxy = subprocess.run(["apt-config", "dump", "Acquire::http::Proxy"], check=True,
-                           capture_output=True, text=True).stdout
-    (root / "etc/apt/apt.conf.d/99proxy").write_text(proxy)
-    in_root(run, root, "apt-get -q update && apt-get -q install -y --no-install-recommends git")
-    in_root(run, root, "apt-get clean && rm -rf /var/lib/apt/lists/*")
-    run.step("git", "clone", "--no-local", "--quiet", ROOT, root / "atrest")
-    in_root(run, root, "/atrest/ci/demo")
-    in_root(run, root, "/atrest/ci/test")
-    say(f"the root is left in {root}")
-
-
-def in_root(run, root, script):
-    """Runs a shell script as in a fresh login of the root; its mounts end with it."""
-    mounts = f"mount -t proc proc {root}/proc && mount --rbind /dev {root}/dev"
-    path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-    enter = f"exec chroot {root} env -i HOME=/root TERM=dumb PATH={path} sh -c"
-    run.step("unshare", "--mount", "sh", "-ec",
-             f"{mounts} && {enter} {shlex.quote('cd / && ' + script)}", title=f"in it: {script}")
+    run.step(sys.executable, "-B", "ci/clean_root.py", suite, root)
 
 
 JOBS = {name.removeprefix("job_").replace("_", "-"): function
