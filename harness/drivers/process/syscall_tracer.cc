@@ -293,6 +293,8 @@ Status TryOn(pid_t child) {
 }
 
 Status FindOut() {
+  // The tracer finds threads and the names of open files there.
+  if (::access("/proc/self/fd", R_OK) != 0) return OsError("/proc is not mounted");
   if (!kCanRefuseCalls)
     return Status(Code::kIo, "interrupts are made for x86-64 and arm64 processors only");
   const pid_t child = ::fork();
