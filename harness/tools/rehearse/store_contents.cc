@@ -109,6 +109,7 @@ void AddConsumer(const stores::Consumer& consumer, Stream& stream) {
   known.acknowledged = consumer.ack_floor;
   known.delivered = consumer.last_sent;
   known.pending = consumer.unacknowledged.size();
+  known.pending_sequences.assign(consumer.unacknowledged.begin(), consumer.unacknowledged.end());
 }
 
 }  // namespace atrest::rehearse

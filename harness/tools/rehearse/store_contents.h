@@ -25,6 +25,7 @@ struct Consumer {
   uint64_t deliveries = 0;  // JetStream's count of deliveries; 0 for NATS Streaming.
   // A server removes the consumer when it has been unused for this long.
   int64_t idle_limit_ns = stores::kNeverExpires;
+  std::vector<uint64_t> pending_sequences = {};  // Ascending.
 };
 
 // What explains why a stream has changed while the server ran: it stores messages of its own, from

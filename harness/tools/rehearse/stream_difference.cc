@@ -25,7 +25,11 @@ std::string WhatIsWrong(const MessageList& served, const Consumer& stored, const
   if (const uint64_t again = served.CountWithin(seen.delivered, stored.delivered))
     return "would receive " + Messages(again) + " a second time, marked as new";
   const uint64_t there = served.CountWithin(stored.acknowledged, stored.delivered);
-  const uint64_t owed = std::min(stored.pending, there);
+  if (there == 0) return "";
+  const uint64_t first = served.From()->sequence;
+  const auto gone = static_cast<uint64_t>(
+      std::ranges::count_if(stored.pending_sequences, [&](uint64_t it) { return it < first; }));
+  const uint64_t owed = std::min(stored.pending - gone, there);
   if (seen.pending < owed) {
     return "would miss the redelivery of " + Messages(owed - seen.pending) +
            " that it has not acknowledged";
