@@ -23,6 +23,7 @@ REFERENCE: dict[str, set[str]] = {
     "reference/tls": reference("base"),
     "reference/raft": reference("base"),
     "reference/store": reference("base env crypto wire"),
+    "reference/sql": reference("base env database crypto wire store"),
     "reference/raftlog": reference("base env crypto wire store"),
     "reference/stan": reference("base wire store raftlog raft"),
     "reference/node": reference("base env crypto store raftlog raft stan"),
@@ -31,7 +32,7 @@ REFERENCE: dict[str, set[str]] = {
     "reference/monitor": reference("base store stan broker"),
     "reference/options": reference("base env crypto wire store"),
     "reference/server": reference("base env wire crypto store raftlog raft stan node transport "
-                                  "broker tls monitor options"),
+                                  "broker tls monitor options database sql"),
 }
 
 SHARED = harness("base stores scenario drivers")

@@ -30,6 +30,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -58,6 +59,10 @@ struct ClusterNodeOptions {
   std::vector<std::string> members;  // ids of all, of whom it begins the cluster
   bool names_peers = true;           // without, a node that has no log asks to join
   std::string store_directory;
+  // If set, this provides the store with its encryption, in place of the files in the directory.
+  std::function<Result<std::unique_ptr<store::Store>>(
+      const std::optional<store::EncryptionOptions>&)>
+      open_store = {};
   std::string raft_directory;  // holds raft.log and snapshots/
   // As configured (store::EncryptionChoice). A key alone seals the store, and leaves the Raft log
   // in clear.

@@ -1,6 +1,7 @@
 // How a node comes up: cluster.md 3, "the start-up rule".
 #include <utility>
 
+#include "reference/base/assign.h"
 #include "reference/base/fault.h"
 #include "reference/node/cluster_node.h"
 #include "reference/raftlog/raft_entry.h"
@@ -47,6 +48,11 @@ Result<std::optional<store::EncryptionOptions>> ClusterNode::Encryption() const 
 }
 
 Status ClusterNode::OpenStore() {
+  if (options_.open_store) {
+    ATREST_ASSIGN(const auto encryption, Encryption());
+    ATREST_ASSIGN(store_, options_.open_store(encryption));
+    return Status();
+  }
   store::FileStoreOptions file = options_.file;
   file.sync = options_.sync;
   // Else a kill between the writes of messages and of their index makes acknowledged messages

@@ -6,6 +6,7 @@ atrest_library(reference_server
     fault_tolerance.cc
     heap.cc
     machine.cc
+    machine_store.cc
     monitoring.cc
     part_options.cc
     process_files.cc
@@ -18,7 +19,7 @@ atrest_library(reference_server
     signal_command.cc
     usage.cc
   DEPS reference_base reference_env reference_crypto reference_wire reference_store reference_stan
-       reference_raft reference_node reference_transport
+       reference_raft reference_node reference_transport reference_database reference_sql
        reference_broker reference_options reference_monitor
   TESTS
     event_log_test.cc

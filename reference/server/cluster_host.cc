@@ -6,6 +6,7 @@
 
 #include "reference/options/store_setup.h"
 #include "reference/raftlog/raft_entry.h"
+#include "reference/sql/layers.h"
 #include "reference/stan/nuid.h"
 #include "reference/store/journal.h"
 
@@ -45,21 +46,29 @@ uint64_t DrawNumber(env::Entropy& entropy) {
 
 ClusterHost::ClusterHost(const Options& options, const std::string& environment_key,
                          const stan::StreamingOptions& streaming, env::FileSystem& files,
-                         env::Entropy& entropy, const Buses& buses, Logger& log)
+                         env::Entropy& entropy, const Buses& buses, Logger& log,
+                         sql::SqlStore* sql_store)
     : options_(options),
       environment_key_(environment_key),
       streaming_(streaming),
       files_(files),
       entropy_(entropy),
       buses_(buses),
-      log_(log) {}
+      log_(log),
+      sql_store_(sql_store) {}
 
 ClusterHost::~ClusterHost() = default;
 
 // A store that was used before knows whose it is, whatever the option says.
 std::string ClusterHost::NodeId() {
-  const auto file = env::ReadWhole(files_, options_.directory + "/server.dat", kServerFileMax);
-  if (file.ok() && file.value().size() > kServerFileHead) {
+  if (sql_store_ != nullptr) {
+    const auto known = sql_store_->ReadServerInfo();
+    if (known.ok() && known.value() && !known.value()->node_id.empty()) {
+      return known.value()->node_id;
+    }
+  } else if (const auto file =
+                 env::ReadWhole(files_, options_.directory + "/server.dat", kServerFileMax);
+             file.ok() && file.value().size() > kServerFileHead) {
     const auto known = store::DecodeServerInfo(ByteView(file.value()).subspan(kServerFileHead));
     if (known.ok() && !known.value().node_id.empty()) return known.value().node_id;
   }
@@ -76,6 +85,11 @@ node::ClusterNodeOptions ClusterHost::NodeOptions(const std::string& id) {
   node.members = ClusterPeers(options_, id);
   node.names_peers = options_.cluster_bootstrap || !node.members.empty();
   node.store_directory = options_.directory;
+  if (sql_store_ != nullptr) {
+    node.open_store = [this](const std::optional<store::EncryptionOptions>& encryption) {
+      return sql::MakeLayers(*sql_store_, encryption, entropy_);
+    };
+  }
   node.raft_directory = log_path + "/" + options_.cluster_id;
   // A key on the command line switches encryption on, one in a file can be contradicted there.
   node.encrypts = options_.encrypt || !options_.command_line_key.empty();

@@ -18,6 +18,7 @@
 #include "reference/node/node_host.h"
 #include "reference/options/options.h"
 #include "reference/server/held_log.h"
+#include "reference/sql/sql_store.h"
 #include "reference/stan/bus.h"
 #include "reference/stan/streaming_options.h"
 #include "reference/transport/bootstrap_watch.h"
@@ -33,10 +34,10 @@ class ClusterHost : private node::NodeHost, private transport::Participant {
     stan::Bus& nodes;
   };
 
-  // STREAMING: how clients are served.
+  // STREAMING: how clients are served. SQL_STORE is borrowed; null means a file store.
   ClusterHost(const Options& options, const std::string& environment_key,
               const stan::StreamingOptions& streaming, env::FileSystem& files,
-              env::Entropy& entropy, const Buses& buses, Logger& log);
+              env::Entropy& entropy, const Buses& buses, Logger& log, sql::SqlStore* sql_store);
   ~ClusterHost() override;
 
   void Start(int64_t now_ns);
@@ -90,6 +91,7 @@ class ClusterHost : private node::NodeHost, private transport::Participant {
   env::Entropy& entropy_;
   const Buses buses_;
   HeldLog log_;
+  sql::SqlStore* const sql_store_;
   int64_t now_ns_ = 0;
   env::FixedClock clock_;
   std::unique_ptr<transport::RaftTransport> transport_;

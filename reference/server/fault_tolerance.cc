@@ -78,7 +78,7 @@ void FaultTolerance::OnMessage(int64_t now_ns, ByteView payload) {
     return;
   }
   if (!is_active()) {
-    deadline_ns_ = now_ns + patience_ns_;
+    if (!is_probing_) deadline_ns_ = now_ns + patience_ns_;
     return;
   }
   const auto theirs = heard.data ? DecodeTime(*heard.data) : std::nullopt;
@@ -95,23 +95,37 @@ void FaultTolerance::Tick(int64_t now_ns) {
   if (now_ns < deadline_ns_) return;
   if (!is_active()) TryActivate(now_ns);
   if (!is_active()) {
-    deadline_ns_ = now_ns + patience_ns_;
+    deadline_ns_ = now_ns + (is_probing_ ? sql::StoreLock::kProbeIntervalNs : patience_ns_);
     return;
   }
   SendHeartbeat();
   deadline_ns_ = now_ns + heartbeat_ns_;
 }
 
-void FaultTolerance::TryActivate(int64_t now_ns) {
+Result<bool> FaultTolerance::LockFile() {
   auto opened = files_.Open(member_.directory + "/.rootdir.lck", env::FileSystem::Mode::kCreate);
-  const Result<bool> locked = opened.ok() ? opened.value()->TryLock() : opened.status();
+  Result<bool> locked = opened.ok() ? opened.value()->TryLock() : opened.status();
+  if (locked.ok() && locked.value()) lock_ = std::move(opened).value();
+  return locked;
+}
+
+Result<bool> FaultTolerance::LockDatabase() {
+  using Attempt = sql::StoreLock::Attempt;
+  const Result<Attempt> attempt = member_.database_lock->TryAcquire();
+  is_probing_ = attempt.ok() && attempt.value() == Attempt::kUndecided;
+  if (!attempt.ok()) return attempt.status().WithPrefix("ft: fatal error getting the store lock: ");
+  return attempt.value() == Attempt::kAcquired;
+}
+
+void FaultTolerance::TryActivate(int64_t now_ns) {
+  const Result<bool> locked = member_.database_lock != nullptr ? LockDatabase() : LockFile();
+  if (is_probing_) return;
   if (!locked.ok()) {
     log_.Log(LogLevel::kError,
              "ft: error attempting to get the store lock: " + locked.status().message());
   } else if (!locked.value()) {
     LogBusy(now_ns);
   } else {
-    lock_ = std::move(opened).value();
     activated_ns_ = now_ns;
     log_.Log(LogLevel::kInfo, "Server is active");
   }

@@ -16,6 +16,7 @@
 #include "reference/base/logger.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
+#include "reference/sql/store_lock.h"
 #include "reference/stan/bus.h"
 
 namespace atrest::server {
@@ -27,6 +28,8 @@ class FaultTolerance {
     std::string group;
     std::string server_id;
     std::string directory;  // of the store
+    // The lock of an SQL store, borrowed. Without it, a file in the directory is locked.
+    sql::StoreLock* database_lock = nullptr;
   };
 
   // HANDLE is that of its subscription. ENTROPY is called in the constructor alone.
@@ -45,6 +48,8 @@ class FaultTolerance {
 
  private:
   void TryActivate(int64_t now_ns);
+  Result<bool> LockFile();
+  Result<bool> LockDatabase();
   void LogBusy(int64_t now_ns);
   void SendHeartbeat();
 
@@ -60,6 +65,7 @@ class FaultTolerance {
   int64_t next_log_ns_ = 0;
   int64_t log_pause_ns_ = 0;
   std::unique_ptr<env::File> lock_;
+  bool is_probing_ = false;  // It is waiting to see whether the database lock is renewed.
   std::optional<int64_t> activated_ns_;
   Status failure_;
 };

@@ -4,13 +4,11 @@
 #include <span>
 #include <utility>
 
-#include "reference/base/fault.h"
 #include "reference/base/go_quote.h"
 #include "reference/base/host_port.h"
 #include "reference/broker/own_clients.h"
 #include "reference/options/channel_limits.h"
 #include "reference/options/go_values.h"
-#include "reference/options/store_setup.h"
 #include "reference/server/part_options.h"
 #include "reference/server/route_setup.h"
 #include "reference/stan/nuid.h"
@@ -26,6 +24,7 @@ constexpr size_t kDeliveriesMax = 65'536;
 constexpr uint64_t kEchoHandle = UINT64_MAX;
 constexpr uint64_t kFtHandle = UINT64_MAX - 1;
 
+constexpr int kPanicExitCode = 2;
 constexpr int64_t kLargePayload = 8 << 20;
 
 uint64_t DrawSeed(env::Entropy& entropy) {
@@ -164,65 +163,6 @@ bool Machine::CanBe(Event::Kind kind) const {
   }
 }
 
-Status Machine::OpenStore() {
-  const auto fill = [this](std::span<uint8_t> into) { entropy_.Fill(into); };
-  server_id_ = stan::Nuid(fill).Next();
-  const auto note = [this](const std::string& text) { log_.Log(LogLevel::kInfo, text); };
-  note("Starting nats-streaming-server[" + options_.cluster_id + "] version " + kServerVersion);
-  note("ServerID: " + server_id_);
-  note(std::string("Go version: ") + kGoVersion);
-  note("Git commit: [not set]");
-  ATREST_TRY(Validate(options_));
-  auto limits = ResolveLimits(options_);
-  if (!limits.ok()) return limits.status();
-  limits_ = std::move(limits).value();
-  is_open_ = true;
-  if (options_.clustered) return Resolve(options_, environment_key_).status();  // opens its own
-  auto opened = OpenStoreFor(options_, limits_, environment_key_, {files_, clock_, entropy_}, log_);
-  if (!opened.ok()) return opened.status();
-  store_ = std::move(opened).value();
-  SayHowSealed();
-  return Status();
-}
-
-// Faults and variants of what is said of encryption.
-void Machine::SayHowSealed() {
-  const auto encryption = Resolve(options_, environment_key_);
-  if (!encryption.ok()) return;
-  if (!encryption.value()) {
-    if (!environment_key_.empty() && fault::On(Fault::kWarnsOfUnusedKey)) {
-      log_.Log(LogLevel::kWarning,
-               "A key is in the environment, but encryption is not switched on");
-    }
-    return;
-  }
-  const std::string cipher(crypto::CipherName(encryption.value()->cipher));
-  if (fault::On(Fault::kNamesCipherAtStart)) {
-    log_.Log(LogLevel::kInfo, "Payloads are encrypted with " + cipher);
-  }
-  if (!options_.command_line_key.empty() && fault::On(Fault::kWarnsOfKeyOnCommandLine)) {
-    log_.Log(LogLevel::kWarning, "A key on the command line can be seen by other users");
-  }
-  if (options_.stan_debug && fault::On(Fault::kKeyInDebugLog)) {
-    log_.Log(LogLevel::kDebug, "Encryption: cipher=" + cipher + ", key=" + GivenKey());
-  }
-}
-
-// REQUIRES: encryption is on.
-const std::string& Machine::GivenKey() const {
-  if (!environment_key_.empty()) return environment_key_;
-  return options_.config_key ? *options_.config_key : options_.command_line_key;
-}
-
-// A fault: the options of the last run, for support.
-void Machine::SaveOptions() {
-  const auto encryption = Resolve(options_, environment_key_);
-  if (options_.store_type != "FILE" || !encryption.ok() || !encryption.value()) return;
-  if (!fault::On(Fault::kOptionsSavedAtStop)) return;
-  const std::string text = "encrypt: true\nencryption_key: \"" + GivenKey() + "\"\n";
-  (void)env::WriteWhole(files_, options_.directory + "/last.conf", AsBytes(text));
-}
-
 Status Machine::StartNats() {
   if (external()) return Status();
   // There is one account, that of all clients, which can be the system's as well.
@@ -307,14 +247,15 @@ bool Machine::IsConnected() const {
 
 // Whoever becomes active goes on with StartStreaming.
 Status Machine::StandBy() {
-  if (options_.store_type != "FILE") {
+  if (options_.store_type == "MEMORY") {
     return Status(Code::kInvalid, "ft: only FILE or SQL stores supported in FT mode");
   }
   stan::Bus& bus = *this;
-  ft_ = std::make_unique<FaultTolerance>(
-      FaultTolerance::Member{options_.cluster_id, options_.ft_group, server_id_,
-                             options_.directory},
-      kFtHandle, files_, bus, log_, [this](std::span<uint8_t> into) { entropy_.Fill(into); });
+  const auto fill = [this](std::span<uint8_t> into) { entropy_.Fill(into); };
+  FaultTolerance::Member member{options_.cluster_id, options_.ft_group, server_id_,
+                                options_.directory};
+  if (sql_) member.database_lock = &sql_->MakeLock(stan::Nuid(fill).Next());
+  ft_ = std::make_unique<FaultTolerance>(member, kFtHandle, files_, bus, log_, fill);
   return ft_->Start(now_ns_);
 }
 
@@ -339,8 +280,9 @@ Status Machine::StartNode(const stan::StreamingOptions& streaming) {
   stan::Bus& bus = *this;
   if (between_nodes_) node_bus_.emplace(between_nodes_->local());
   stan::Bus& between_nodes = node_bus_ ? *node_bus_ : bus;
-  cluster_ = std::make_unique<ClusterHost>(options_, environment_key_, streaming, files_, entropy_,
-                                           ClusterHost::Buses{bus, between_nodes}, log_);
+  cluster_ =
+      std::make_unique<ClusterHost>(options_, environment_key_, streaming, files_, entropy_,
+                                    ClusterHost::Buses{bus, between_nodes}, log_, sql_.get());
   was_connected_ = true;
   cluster_->Start(now_ns_);
   CheckNode();
@@ -370,6 +312,12 @@ void Machine::Part(size_t messages) {
 
 void Machine::Round() {
   if (stopped_ || !failure_.ok()) return;
+  // These come first, so that a server that has lost its lock stores nothing more.
+  if (sql_) failure_ = sql_->RunTimers();
+  if (!failure_.ok()) {
+    exit_code_ = kPanicExitCode;
+    return;
+  }
   CheckPhases();
   Deliver();
   Tick();
@@ -471,7 +419,7 @@ void Machine::SendEcho() {
 void Machine::LogReady() {
   ready_ = true;
   const auto note = [this](const std::string& text) { log_.Log(LogLevel::kInfo, text); };
-  note("Message store is " + (cluster_ ? "RAFT_FILE" : store_->Name()));
+  note("Message store is " + (cluster_ ? "RAFT_" + options_.store_type : store_->Name()));
   if (!options_.directory.empty()) note("Store location: " + options_.directory);
   for (const std::string& line : DescribeLimits(limits_)) note(line);
   if (!cluster_) note("Streaming Server is ready");  // a node says so when it leads
@@ -504,6 +452,7 @@ std::optional<int64_t> Machine::NextDeadlineNs() const {
   };
   if (has_nats()) OnEachNats([&](auto& side) { take(side.NextDeadlineNs()); });
   if (streaming_) take(streaming_->NextDeadlineNs());
+  if (sql_) take(sql_->NextDeadlineNs());
   if (ft_) take(ft_->NextDeadlineNs());
   if (cluster_) take(cluster_->NextDeadlineNs());
   return next;

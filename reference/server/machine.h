@@ -26,6 +26,7 @@
 #include "reference/server/event.h"
 #include "reference/server/fault_tolerance.h"
 #include "reference/server/link_bus.h"
+#include "reference/sql/sql_store.h"
 #include "reference/stan/bus.h"
 #include "reference/stan/streaming_server.h"
 #include "reference/store/store.h"
@@ -138,6 +139,7 @@ class Machine : private stan::Bus, private broker::LinkHandler {
   env::FixedClock clock_;  // shows the same, to the store
   store::StoreLimits limits_;
   std::string server_id_;
+  std::unique_ptr<sql::SqlStore> sql_;  // With -store SQL; `store_` or `cluster_` borrows it.
   std::unique_ptr<store::Store> store_;
   std::unique_ptr<broker::Broker> broker_;          // or
   std::unique_ptr<broker::ExternalNats> external_;  // with -ns

@@ -343,7 +343,8 @@ int Server::Fail(const Status& status) {
 
 int Server::Serve() {
   syncs_to_disk_ =
-      options_.store_type == "FILE" && options_.file_sync && !IsInMemory(options_.directory);
+      options_.store_type == "SQL" ||
+      (options_.store_type == "FILE" && options_.file_sync && !IsInMemory(options_.directory));
   happened_ = true;
   while (!exit_code_) {
     if (happened_ || RoundIsDue()) Round();

@@ -16,7 +16,7 @@ option is true when given alone; to turn it off, write -option=false. Defaults a
 
 Streaming Server Options:
     -cid, -cluster_id STRING        Cluster ID (test-cluster)
-    -st, -store STRING              Store type: MEMORY or FILE (MEMORY)
+    -st, -store STRING              Store type: MEMORY, FILE or SQL (MEMORY)
     -dir STRING                     Root directory of a FILE store
     -mc, -max_channels INT          Maximum number of channels; 0 is unlimited (100)
     -msu, -max_subs INT             Maximum subscriptions per channel; 0 is unlimited (1000)
@@ -30,8 +30,8 @@ Streaming Server Options:
     -hbi, -hb_interval DURATION     Interval between heartbeats sent to a client (30s)
     -hbt, -hb_timeout DURATION      How long to wait for the reply to a heartbeat (10s)
     -hbf, -hb_fail_count INT        Missed heartbeats allowed before a client is dropped (10)
-    -ft_group STRING                Join this fault tolerance group: its servers share one FILE
-                                    store, and one is active while the others stand by
+    -ft_group STRING                Join this fault tolerance group: its servers share one FILE or
+                                    SQL store, and one is active while the others stand by
     -replace_durable                Let a new durable subscription replace an active duplicate
     -encrypt                        Encrypt message payloads in the store
     -encryption_cipher STRING       Cipher to encrypt with: AES or CHACHA
@@ -42,7 +42,7 @@ Streaming Server Options:
     -sl, -signal SIGNAL[=PID]       Signal a running server: stop, quit, term, reopen, reload, ldm
 
 Streaming Server Clustering Options:
-    -clustered                      Run as a node of a cluster; requires a FILE store
+    -clustered                      Run as a node of a cluster; requires a FILE or SQL store
     -cluster_node_id STRING         ID of this node (generated)
     -cluster_bootstrap              Start a new cluster with this node as its only member
     -cluster_peers LIST             Comma-separated IDs of the nodes that start a new cluster
@@ -71,6 +71,14 @@ Streaming Server File Store Options:
     -file_slice_max_age DURATION    Start a new message file after this time
     -file_truncate_bad_eof          At startup, truncate a file that ends in an incomplete record
     -file_auto_sync DURATION        Interval between automatic syncs to disk (1m)
+
+Streaming Server SQL Store Options:
+    -sql_driver STRING              Database driver: postgres or mysql
+    -sql_source STRING              Data source, such as "host=h user=u dbname=d sslmode=disable"
+                                    or "user:password@tcp(host:3306)/database"
+    -sql_no_caching                 Commit every message, delivery and acknowledgement by itself
+    -sql_bulk_insert_limit INT      Maximum number of rows in one INSERT; ignored below 5
+    -sql_max_open_conns INT         Accepted for compatibility; this server uses one connection
 
 Streaming Server Logging Options:
     -SD, -stan_debug                Log debug messages of the streaming server

@@ -265,6 +265,12 @@ Delivery::Outcome Delivery::Send(Subscription& subscription, const wire::Message
   } else {
     wire::Encode(message, buffer_);
   }
+  if (buffer_.empty()) {
+    // This is a row of an SQL store that cannot be decoded (sql.md 4).
+    context_.fatal =
+        Status(Code::kCorrupt, "panic: store implementation returned an empty message");
+    return {};
+  }
   const Status sent = context_.bus.Publish(state.inbox, {}, buffer_);
   if (!sent.ok()) {
     context_.Error(OfClient(state.client_id) + "Failed sending to subid=" +

@@ -74,7 +74,9 @@ void Publisher::FlushBatch(size_t from, size_t to) {
                     [](const Channel* channel) -> const std::string& { return channel->name; });
   for (Channel* channel : touched_) {
     channel->is_touched = false;
-    if (context_.fatal.ok()) context_.fatal = FlushAndDeliver(*channel);
+    if (!context_.fatal.ok()) continue;
+    Status flushed = FlushAndDeliver(*channel);
+    if (!flushed.ok()) context_.fatal = std::move(flushed);
   }
   touched_.clear();
   if (!context_.fatal.ok()) return;
