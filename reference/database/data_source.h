@@ -1,4 +1,4 @@
-// The data source names (DSNs) of the two Go drivers that NATS Streaming uses:
+// The data source names (DSNs) of the two Go drivers that NATS Streaming uses (sql.md 5):
 //
 //   postgres   host=h port=5432 user=u password='a b' dbname=d sslmode=disable
 //              postgres://u:pw@h:5432/d?sslmode=disable
