@@ -1,10 +1,7 @@
-#include <fcntl.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdio>
-#include <cstring>
 #include <memory>
 #include <optional>
 #include <set>
@@ -30,6 +27,7 @@
 #include "harness/tools/analysis/report.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
+#include "harness/tools/common/out_folder.h"
 #include "harness/tools/export/export.h"
 #include "harness/tools/export/sinks.h"
 #include "reference/env/posix_env.h"
@@ -146,20 +144,11 @@ std::string ChannelNamed(const std::string& name, const std::vector<std::string>
                                            "` to list them"};
 }
 
-// One call for the whole file system is far quicker than one for each of a million files.
-Status SyncFileSystemOf(const std::string& directory) {
-  const int opened = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const int error = opened >= 0 && ::syncfs(opened) == 0 ? 0 : errno;
-  if (opened >= 0) ::close(opened);
-  return error == 0 ? Status()
-                    : Status(Code::kIo, "sync " + directory + ": " + std::strerror(error));
-}
-
 std::unique_ptr<exporting::Sink> MakeSink(env::FileSystem& files, const ExportArguments& arguments,
                                           const std::vector<std::string>& channels) {
   if (!arguments.folder.empty())
     return ValueOr(
-        exporting::MakePayloadFiles(files, arguments.folder, channels, SyncFileSystemOf));
+        exporting::MakePayloadFiles(files, arguments.folder, channels, rescue::SyncFileSystemOf));
   auto output = arguments.out.empty() ? exporting::MakeStreamOutput(stdout)
                                       : ValueOr(exporting::MakeFileOutput(files, arguments.out));
   return exporting::MakeJsonLines(std::move(output), arguments.workers);

@@ -185,7 +185,8 @@ ExitCode RescueStores(RescueArguments& arguments) {
   env::PosixFileSystem files;
   const bool is_jetstream = AreOfJetstream(files, arguments);
   PrivateOutput guard;
-  const auto out = ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out)));
+  const auto out =
+      ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out), rescue::SyncFileSystemOf));
   guard.NameOnInterrupt(out->path());
   auto report =
       is_jetstream ? RescueJetstream(arguments, *out) : RescueStan(files, arguments, *out);

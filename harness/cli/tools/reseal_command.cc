@@ -105,7 +105,8 @@ ExitCode ResealStore(const ResealArguments& arguments) {
   RefuseLinks(directory);
   RefuseUnreadableFiles(directory);
   PrivateOutput guard;
-  const auto out = ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out)));
+  const auto out =
+      ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out), rescue::SyncFileSystemOf));
   guard.NameOnInterrupt(out->path());
   auto summary = reseal::Reseal(request, {files, clock, entropy}, *out);
   const Code code = summary.status().code();

@@ -1,19 +1,33 @@
 #include "harness/tools/common/out_folder.h"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 
 namespace atrest::rescue {
 namespace {
 
 constexpr int kNamesMax = 100;
+constexpr size_t kSyncedSinglyMax = 64;
 constexpr uint64_t kPiece = 1 << 20;
 
 std::string FolderOf(const std::string& path) { return path.substr(0, path.rfind('/')); }
 
 }  // namespace
 
+Status SyncFileSystemOf(const std::string& directory) {
+  const int opened = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  const int error = opened >= 0 && ::syncfs(opened) == 0 ? 0 : errno;
+  if (opened >= 0) ::close(opened);
+  return error == 0 ? Status()
+                    : Status(Code::kIo, "sync " + directory + ": " + std::strerror(error));
+}
+
 Result<std::unique_ptr<OutFolder>> OutFolder::Make(env::FileSystem& files,
-                                                   const std::string& directory) {
+                                                   const std::string& directory, SyncAll sync_all) {
   std::string wanted = directory;
   while (wanted.size() > 1 && wanted.ends_with('/')) wanted.pop_back();
   if (wanted.empty() || wanted == "." || wanted == "/" || wanted.ends_with("/.") ||
@@ -46,7 +60,7 @@ Result<std::unique_ptr<OutFolder>> OutFolder::Make(env::FileSystem& files,
                                       ".unfinished*; remove them first");
   }
   ATREST_TRY(files.MakeDirectories(path));
-  return std::unique_ptr<OutFolder>(new OutFolder(files, wanted, path));
+  return std::unique_ptr<OutFolder>(new OutFolder(files, wanted, path, sync_all));
 }
 
 OutFolder::~OutFolder() {
@@ -68,7 +82,7 @@ Status OutFolder::Put(const std::string& path, ByteView bytes) {
   const auto file = Create(path);
   ATREST_TRY(file.status());
   ATREST_TRY(file.value()->Append(bytes));
-  return file.value()->Sync();
+  return SyncOrDefer(*file.value());
 }
 
 Status OutFolder::Copy(stores::Tree& from, const stores::TreeEntry& entry,
@@ -87,11 +101,24 @@ Status OutFolder::Copy(stores::Tree& from, const stores::TreeEntry& entry,
     ATREST_TRY(file.value()->Append(piece.value()));
     at = part.size;
   }
-  return file.value()->Sync();
+  return SyncOrDefer(*file.value());
+}
+
+bool OutFolder::IsSyncDeferred() const {
+  return sync_all_ != nullptr && written_ > kSyncedSinglyMax;
+}
+
+Status OutFolder::SyncOrDefer(env::File& file) {
+  ++written_;
+  return IsSyncDeferred() ? Status() : file.Sync();
 }
 
 Status OutFolder::Finish() {
-  for (const std::string& folder : folders_) ATREST_TRY(files_.SyncDirectory(folder));
+  if (IsSyncDeferred()) {
+    ATREST_TRY(sync_all_(path_));
+  } else {
+    for (const std::string& folder : folders_) ATREST_TRY(files_.SyncDirectory(folder));
+  }
   // A folder is never replaced.
   if (files_.Exists(directory_)) ATREST_TRY(files_.Remove(directory_));
   ATREST_TRY(files_.Rename(path_, directory_));

@@ -4,6 +4,7 @@
 // Ownership: FILES is borrowed. Threads: several may Put and Copy, where FILES allows it.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <mutex>
 #include <set>
@@ -15,11 +16,19 @@
 
 namespace atrest::rescue {
 
+// Syncs the whole file system that holds DIRECTORY, which is far quicker than a call for each of
+// thousands of files.
+Status SyncFileSystemOf(const std::string& directory);
+
 class OutFolder {
  public:
-  // DIRECTORY must not exist, or be empty.
+  using SyncAll = Status (*)(const std::string& directory);
+
+  // DIRECTORY must not exist, or be empty. If there are many files, Finish calls SYNC_ALL, where it
+  // is given, instead of their being synced one by one.
   static Result<std::unique_ptr<OutFolder>> Make(env::FileSystem& files,
-                                                 const std::string& directory);
+                                                 const std::string& directory,
+                                                 SyncAll sync_all = nullptr);
   ~OutFolder();
   OutFolder(const OutFolder&) = delete;
   OutFolder& operator=(const OutFolder&) = delete;
@@ -34,13 +43,21 @@ class OutFolder {
   Status Finish();
 
  private:
-  OutFolder(env::FileSystem& files, std::string directory, std::string path)
-      : files_(files), directory_(std::move(directory)), path_(std::move(path)) {}
+  OutFolder(env::FileSystem& files, std::string directory, std::string path, SyncAll sync_all)
+      : files_(files),
+        directory_(std::move(directory)),
+        path_(std::move(path)),
+        sync_all_(sync_all) {}
+
+  bool IsSyncDeferred() const;
+  Status SyncOrDefer(env::File& file);
 
   env::FileSystem& files_;
   const std::string directory_;
   const std::string path_;
-  std::mutex mutex_;  // of folders_
+  const SyncAll sync_all_;
+  std::atomic<size_t> written_ = 0;  // Files that Put and Copy have written.
+  std::mutex mutex_;                 // of folders_
   std::set<std::string> folders_;
   bool is_finished_ = false;
 };

@@ -40,6 +40,17 @@ TEST(OutFolder, LeavesNothingOfWhatIsNotFinished) {
   EXPECT_FALSE(files.Exists("/new"));
 }
 
+TEST(OutFolder, SyncsManyFilesAtOnceBeforeItTakesItsName) {
+  const OutFolder::SyncAll fails = [](const std::string& path) { return Status(Code::kIo, path); };
+  for (const int count : {3, 100}) {
+    env::MemFileSystem files;
+    const auto out = OutFolder::Make(files, "/new", fails).value();
+    for (int i = 0; i < count; ++i) ASSERT_TRUE(out->Put(std::to_string(i), AsBytes("text")).ok());
+    EXPECT_EQ(out->Finish().message(), count == 3 ? "" : "/new.unfinished");
+    EXPECT_EQ(files.Exists("/new"), count == 3);
+  }
+}
+
 TEST(OutFolder, TakesAnEmptyFolderAndNoOther) {
   env::MemFileSystem files;
   ASSERT_TRUE(files.MakeDirectories("/new").ok());
