@@ -108,6 +108,12 @@ struct Describer {
   std::string operator()(const Await& await) const {
     return std::string("wait for what the leader has") + (await.snapshot ? ", and a snapshot" : "");
   }
+  std::string operator()(const Database& s) const {
+    constexpr const char* kVerbs[] = {"", "stop", "kill", "freeze", "start"};
+    return s.does == Database::Does::kExecute
+               ? "execute " + s.sql
+               : kVerbs[static_cast<size_t>(s.does)] + std::string(" the database");
+  }
   std::string operator()(const JetstreamStep& s) const { return DescribeJetstream(s); }
   std::string operator()(const ClientStep& s) const { return std::visit(ClientDescriber{}, s); }
 };

@@ -94,7 +94,8 @@ TEST(DocumentsTest, TheSchemaHasEachThingThatCanBeExpected) {
 }
 
 TEST(DocumentsTest, ThePageOfScenariosHasAllOfThem) {
-  const std::string page = Contents("docs/scenarios.md") + Contents("docs/jetstream-scenarios.md");
+  const std::string page = Contents("docs/scenarios.md") + Contents("docs/jetstream-scenarios.md") +
+                           Contents("docs/sql.md");
   const auto expect = [&](const std::string& text) {
     EXPECT_NE(page.find(text), std::string::npos) << text;
   };
@@ -122,7 +123,8 @@ TEST(DocumentsTest, ThePageOfAdaptersHasWhatTheyAreAskedFor) {
   for (const Setting& setting : AllSettings()) {
     const std::string name = std::string(setting.name) == "key" ? "key_variable" : setting.name;
     const std::string need = setting.need;
-    const bool is_asked = need != "nodes" && need != "jetstream" && need != "older_server";
+    const bool is_asked =
+        need != "nodes" && need != "jetstream" && need != "older_server" && need != "sql";
     EXPECT_TRUE(!is_asked || page.find("`" + name + "`") != std::string::npos) << name;
   }
 }

@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "harness/scenario/needs.h"
+#include "harness/scenario/sql.h"
 #include "harness/scenario/verdict/observation.h"
 
 namespace atrest::scenario {
@@ -77,6 +78,7 @@ constexpr Row kRows[] = {
     Of<Inspect, verdict::Disk>("inspect", Server::kAny, On::kNode, kNeedsStanFiles),
     Of<Elect, verdict::Done>("elect", Server::kRunning, On::kNode, "nodes"),
     Of<Await, verdict::Done>("await", Server::kRunning, On::kNode, "nodes"),
+    Of<Database, verdict::Done>("database", Server::kAny, On::kLoneServer, kNeedsSql),
     OfClient<MakeStream, verdict::Answered>("make_stream", kNeedsJetstream),
     OfClient<RemoveStream, verdict::Answered>("remove_stream", kNeedsJetstream),
     OfClient<RemoveMessages, verdict::Answered>("remove_messages", kNeedsJetstream),

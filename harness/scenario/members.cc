@@ -36,6 +36,7 @@ constexpr char kData[] = "data";
 constexpr char kManual[] = "manual";
 
 constexpr const char* kBatches[] = {"none", "commit", "open", "fast"};
+constexpr const char* kDatabaseActions[] = {"execute", "stop", "kill", "freeze", "start"};
 
 // A path below the store and nowhere else.
 void SayPath(const char* member, std::string& path, Form& form) {
@@ -162,6 +163,13 @@ void Say(Await& s, Form& form) {
   form.May("snapshot", s.snapshot, kFlag);
 }
 
+void Say(Database& s, Form& form) {
+  form.Need("do", s.does, kOneOf<Database::Does, kDatabaseActions>);
+  form.May("sql", s.sql, kText);
+  form.Refuse(s.sql.empty() == (s.does == Database::Does::kExecute), "",
+              "\"execute\" needs \"sql\", and nothing else takes it");
+}
+
 void Say(Connect& s, Form& form) { form.NeedName("client", s.client); }
 void Say(Disconnect& s, Form& form) { form.NeedName("client", s.client); }
 void Say(Vanish& s, Form& form) { form.NeedName("client", s.client); }
@@ -246,6 +254,7 @@ void Say(RestoreCopy& s, Form& form) {
   const bool is_node = s.node.size() == 1 && s.node[0] >= 'a' && s.node[0] <= 'z';
   form.Refuse(form.Has("node") && !is_node, "node", "no such node");
 }
+void Say(ChangeRows& s, Form& form) { form.NeedName("statement", s.statement); }
 
 struct OperationKind {
   const char* name;
@@ -268,6 +277,7 @@ const std::vector<OperationKind>& OperationKinds() {  // in the order of TamperO
       {"emptyBucket", EmptyBucket{}},
       {"save", SaveCopy{}},
       {"restore", RestoreCopy{}},
+      {"sql", ChangeRows{}},
   };
   return all;
 }
@@ -292,7 +302,7 @@ const char* NameOf(const TamperOperation& operation) {
 
 void Members(TamperOperation& operation, Form& form) {
   const auto say = [&](auto& each) {
-    SayPath("file", each.file, form);
+    if (!std::holds_alternative<ChangeRows>(operation)) SayPath("file", each.file, form);
     Say(each, form);
   };
   std::visit(say, operation);

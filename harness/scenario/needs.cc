@@ -5,6 +5,7 @@
 
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/settings.h"
+#include "harness/scenario/sql.h"
 
 namespace atrest::scenario {
 
@@ -12,11 +13,20 @@ bool IsOfJetstream(const Scenario& scenario) {
   return std::ranges::find(scenario.needs, kNeedsJetstream) != scenario.needs.end();
 }
 
+bool IsForKindOfServer(const Scenario& scenario, const std::vector<std::string>& capabilities) {
+  const bool is_jetstream = std::ranges::count(capabilities, kNeedsJetstream) > 0;
+  const std::string has = DatabaseAmong(capabilities);
+  const std::string wants = DatabaseAmong(scenario.needs);
+  return is_jetstream == IsOfJetstream(scenario) &&
+         (!IsOfSql(scenario) || (!has.empty() && (wants.empty() || wants == has)));
+}
+
 const std::vector<std::string>& Capabilities() {
   static const std::vector<std::string> names = {
       "file",      "memory", "kill",      "format:stan-file-1", "client",  "raw",
       "program",   "clock",  "interrupt", "explicit_empty",     "cluster", "nodes",
-      "snapshots", "power",  "jetstream", "older_server"};
+      "snapshots", "power",  "jetstream", "older_server",       kNeedsSql, kPostgres,
+      kMysql};
   return names;
 }
 
@@ -37,7 +47,10 @@ std::string UnknownToJetstream(const Settings& settings) {
 bool HasNeeded(const Scenario& scenario, const std::string& capability) {
   const bool is_of_nodes = scenario.cluster && capability == "file";  // each has one
   const bool is_of_other_files = capability == kNeedsStanFiles && IsOfJetstream(scenario);
-  return is_of_nodes || is_of_other_files ||
+  const bool is_implied_by_sql =
+      IsOfSql(scenario) &&
+      (capability == kNeedsSql || capability == "file" || capability == kNeedsStanFiles);
+  return is_of_nodes || is_of_other_files || is_implied_by_sql ||
          std::ranges::find(scenario.needs, capability) != scenario.needs.end();
 }
 
@@ -59,6 +72,9 @@ std::vector<std::string> NeedsOf(const Action& action) {
       needed.emplace_back(kNeedsJetstream);
   } else if (const auto* kill = std::get_if<Kill>(&action)) {
     needed.emplace_back(kill->power ? "power" : "kill");
+  } else if (const auto* tamper = std::get_if<Tamper>(&action)) {
+    const auto is_sql = [](const auto& each) { return std::holds_alternative<ChangeRows>(each); };
+    if (std::ranges::any_of(tamper->operations, is_sql)) needed.emplace_back(kNeedsSql);
   }
   return needed;
 }

@@ -21,6 +21,10 @@ const std::vector<std::string>& Capabilities();
 // Whether SCENARIO is for a JetStream server, and for no other.
 bool IsOfJetstream(const Scenario& scenario);
 
+// Whether a scenario is meant for a target with these capabilities: JetStream or NATS Streaming,
+// and with which database, if it asks for one.
+bool IsForKindOfServer(const Scenario& scenario, const std::vector<std::string>& capabilities);
+
 // Whether `setting` is part of a JetStream server's configuration file, so that `reload` takes it.
 struct Setting;
 bool IsReloadable(const Setting& setting);

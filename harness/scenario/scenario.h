@@ -174,9 +174,15 @@ struct RestoreCopy {
   std::string name;
   std::string node = {};  // of a cluster: whose copy; "" for the node's own
 };
-using TamperOperation = std::variant<FlipByte, Truncate, AppendBytes, RemoveFile, RenameFile,
-                                     MakeDirectory, ChangeRecord, SwapData, CopyData, FillData,
-                                     RemoveRecord, SwapRecords, EmptyBucket, SaveCopy, RestoreCopy>;
+// A statement that changes the rows of an SQL store. It needs the capability "sql".
+struct ChangeRows {
+  std::string statement;
+  std::string file = ".";  // It may concern the whole store.
+};
+using TamperOperation =
+    std::variant<FlipByte, Truncate, AppendBytes, RemoveFile, RenameFile, MakeDirectory,
+                 ChangeRecord, SwapData, CopyData, FillData, RemoveRecord, SwapRecords, EmptyBucket,
+                 SaveCopy, RestoreCopy, ChangeRows>;
 struct Tamper {
   std::vector<TamperOperation> operations;
 };
@@ -261,8 +267,17 @@ struct Await {
   bool snapshot = false;  // and have taken the snapshot that is due
 };
 
-using ActionVariant = std::variant<UseGolden, Start, Publish, Read, Stop, Kill, Wait, Interrupt,
-                                   Tamper, Inspect, Elect, Await, JetstreamStep, ClientStep>;
+// What an administrator or an outage does to the database of an SQL store. kStart also ends a
+// freeze. The statement of kExecute must leave the store's contents as they are.
+struct Database {
+  enum class Does { kExecute, kStop, kKill, kFreeze, kStart };
+  Does does = Does::kExecute;
+  std::string sql = {};
+};
+
+using ActionVariant =
+    std::variant<UseGolden, Start, Publish, Read, Stop, Kill, Wait, Interrupt, Tamper, Inspect,
+                 Elect, Await, Database, JetstreamStep, ClientStep>;
 
 // One of them; what is true of it by its kind alone says kinds.h. Its copying is compiled once, in
 // scenario.cc, as is that of Scenario: in each file that holds one it would cost seconds.

@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "harness/scenario/needs.h"
+#include "harness/scenario/sql.h"
 
 namespace atrest::scenario {
 namespace {
@@ -41,6 +42,10 @@ constexpr Setting kSettings[] = {
     {"config", kTextWithKeys, kProgram, false, false, &Settings::config},
     {"cluster_sync", kSwitch, kNodes, false, false, &Settings::cluster_sync},
     {"cluster_peers", kSwitch, kNodes, false, false, &Settings::cluster_peers},
+    {"sql_no_caching", kSwitch, kNeedsSql, true, false, &Settings::sql_no_caching},
+    {"sql_bulk_insert_limit", kAmount, kNeedsSql, true, false, &Settings::sql_bulk_insert_limit},
+    {"sql_max_open_conns", kAmount, kNeedsSql, true, false, &Settings::sql_max_open_conns},
+    {"sql_source", kTextWithKeys, kNeedsSql, false, false, &Settings::sql_source},
     {"previous_key", kKey, kNeedsJetstream, false, true, &Settings::previous_key},
     {"server", kServer, kOlderServer, false, false, &Settings::server},
     {"key_spelling", kName, kNeedsJetstream, false, false, &Settings::key_spelling},

@@ -56,6 +56,12 @@ struct Settings {
   // What only a node of a cluster has; needs the capability "nodes".
   std::optional<bool> cluster_sync;
   std::optional<bool> cluster_peers;  // false: it names no peers, and joins where it has no log
+  // What only an SQL store has; needs the capability "sql".
+  std::optional<bool> sql_no_caching;
+  std::optional<uint64_t> sql_bulk_insert_limit;
+  std::optional<uint64_t> sql_max_open_conns;
+  // The data source, in which {source} stands for that of the private database.
+  std::optional<std::string> sql_source;
   // What only a JetStream server has. KEY_OPTION is its present key.
   std::optional<std::string> previous_key;  // name of the key that it had before
   // "older": the older program of two, for upgrades; needs the capability "older_server".

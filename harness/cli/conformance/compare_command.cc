@@ -26,6 +26,7 @@ struct CompareArguments {
   std::string right;
   std::string left_program;
   std::string right_program;
+  std::string store;
   std::string keep;  // "": nothing is written
   std::string replay;
   std::string root;
@@ -51,6 +52,7 @@ compare::Target TargetNamed(const std::string& name, const std::string& program,
   target.options.targets = FindRoot(arguments.root) + "/harness/targets";
   target.options.executables = OwnDirectory();
   target.options.server = program;
+  target.options.store = arguments.store;
   // Both are driven alike: the barrier of a control channel leaves other traces than one by
   // messages.
   target.options.wire_only = true;
@@ -225,6 +227,7 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
       .Within(1, 10'000);
   verb.Take("--server-a", arguments->left_program, "Server executable for the first target");
   verb.Take("--server-b", arguments->right_program, "Server executable for the second target");
+  AddStoreOption(verb, arguments->store);
   const options::Option keep =
       verb.Take("--keep", arguments->keep,
                 "Directory in which to save each case where the targets differ. With --replay, the "

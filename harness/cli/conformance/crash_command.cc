@@ -63,6 +63,11 @@ bool HasCapability(const driver::TargetInfo& target, const std::string& name) {
 }
 
 void CheckCrashUsage(const CrashArguments& arguments) {
+  if (!arguments.target.store.empty()) {
+    throw CommandError{ExitCode::kUsage,
+                       "crash cannot test an SQL store, because the database writes its files. "
+                       "`atrest run sql/outage` kills the server and the database instead"};
+  }
   const bool chooses = !arguments.patterns.empty() || arguments.generate || arguments.repeat > 1;
   if (!arguments.replay.empty() && (chooses || arguments.update))
     throw CommandError{ExitCode::kUsage, "--replay tests one saved state, and takes no workloads"};

@@ -209,7 +209,8 @@ ExitCode Fuzz(FuzzArguments arguments) {
     arguments.jobs.case_ms *= kJetstreamCaseFactor;
   if (!info.is_reference && options.oracles) {
     TargetArguments reference;
-    reference.name = kReference;
+    reference.store = arguments.target.store;
+    reference.name = reference.store.empty() ? kReference : "reference";
     options.make_reference = FactoryFor(reference, root);
   }
 

@@ -7,6 +7,7 @@
 #include "harness/conformance/runner/kept_judge.h"
 #include "harness/conformance/runner/kept_run.h"
 #include "harness/conformance/runner/summary.h"
+#include "harness/scenario/sql.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -39,6 +40,8 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
   runner::RunOptions options;
   options.target = head.target;
   if (!head.server.empty()) options.details = " --server " + runner::Quoted(head.server);
+  const std::string store = scenario::DatabaseAmong(head.info.capabilities);
+  if (!store.empty()) options.details += " --store " + store;
   options.seed = head.seed;
   options.strict = arguments.strict;
   options.configuration = {{"judged again from", arguments.directory}};
@@ -47,7 +50,7 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
   summary.planned = head.scenarios.size();
   events.starting(summary);
   const RunLists lists(
-      suite, head.target, [&] { return head.info.version; }, arguments.known);
+      suite, ListNameOf(head.target, store), [&] { return head.info.version; }, arguments.known);
   for (const std::string& id : head.scenarios) {
     const auto kept = ValueOr(runner::KeptScenario::Read(files, arguments.directory, id, suite),
                               ExitCode::kUsage);

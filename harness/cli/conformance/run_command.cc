@@ -196,7 +196,8 @@ ExitCode RunScenarios(const RunArguments& given) {
     const auto version = [&] {
       return ValueOr(options.make_driver({}), ExitCode::kUsage)->Info().version;
     };
-    RunLists lists(suite, target, version, arguments.known, arguments.update);
+    RunLists lists(suite, ListNameOf(target, arguments.target.store), version, arguments.known,
+                   arguments.update);
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
     if (arguments.profile) options.profile = profile.get();
     auto summary =

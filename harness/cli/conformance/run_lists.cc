@@ -83,6 +83,12 @@ suite::KnownFailures ReadList(const suite::Suite& suite, const std::string& file
 
 }  // namespace
 
+std::string ListNameOf(const std::string& target, const std::string& store) {
+  if (store.empty()) return target;
+  const size_t end = target.ends_with(".json") ? target.rfind('.') : target.size();
+  return target.substr(0, end) + "-" + store + target.substr(end);
+}
+
 RunLists::RunLists(const suite::Suite& suite, const std::string& target, const Version& version,
                    const std::string& known, bool needed, Of of)
     : of_(of), disputes_(ValueOr(suite.LoadDisputes(), ExitCode::kHarnessFailed)) {

@@ -57,4 +57,7 @@ class RunLists {
 // Prints CHANGES, the result of RunLists::Update. Throws CommandError if the update has failed.
 void TellOfUpdate(const Result<std::vector<std::string>>& changes, bool is_quiet);
 
+// The name under which RunLists finds the list of a target with an SQL store: "reference-mysql".
+std::string ListNameOf(const std::string& target, const std::string& store);
+
 }  // namespace atrest::cli

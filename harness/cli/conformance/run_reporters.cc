@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cstdlib>
 #include <iostream>
 #include <set>
@@ -15,6 +16,7 @@
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/jobs.h"
+#include "harness/scenario/sql.h"
 #include "reference/base/bytes.h"
 #include "reference/base/nearest.h"
 #include "reference/env/posix_env.h"
@@ -35,6 +37,7 @@ constexpr char kTargetHelp[] =
 
 void AddDetailOptions(options::Verb verb, TargetArguments& target) {
   verb.Take("--server", target.server, "Server executable to run instead of the target's default");
+  AddStoreOption(verb, target.store);
   verb.Take("--older-server", target.older_server,
             "With the jetstream target: an older nats-server executable, for the upgrade and "
             "downgrade scenarios");
@@ -184,6 +187,7 @@ std::string DetailsOf(const TargetArguments& target) {
     if (!value.empty()) details += std::string(" ") + option + " " + runner::Quoted(value);
   };
   add("--server", target.server);
+  add("--store", target.store);
   add("--older-server", target.older_server);
   add("--fault", target.fault);
   add("--platform", target.platform);
@@ -195,6 +199,20 @@ std::string DetailsOf(const TargetArguments& target) {
     add("--answer-ms", std::to_string(target.answer_ms));
   if (target.no_recording) details += " --no-recording";
   return details;
+}
+
+void AddStoreOption(options::Verb verb, std::string& store) {
+  verb.Take("--store", store,
+            "The store of a NATS Streaming server: file (the default), or an SQL store on postgres "
+            "or mysql. atrest starts a private database for each scenario (see docs/sql.md)")
+      .Called("STORE")
+      .Converted([](std::string name) -> Result<std::string> {
+        for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+        if (name == "file") return std::string();
+        if (name == "postgres" || name == "postgresql") return std::string(scenario::kPostgres);
+        if (name == "mysql" || name == "mariadb") return std::string(scenario::kMysql);
+        return Status(Code::kInvalid, "the stores are file, postgres and mysql, not " + name);
+      });
 }
 
 void AddJobsOption(options::Verb verb, uint64_t& jobs, const std::string& what) {
@@ -221,6 +239,7 @@ driver::DriverFactory FactoryFor(const TargetArguments& target, const std::strin
     made.targets = targets;
     made.executables = OwnDirectory();
     made.server = target.server;
+    made.store = target.store;
     made.older_server = target.older_server;
     if (!target.fault.empty()) made.fault = target.fault;
     made.answer_ms = target.answer_ms;

@@ -53,6 +53,7 @@ struct TargetArguments {
   std::string older_server;  // for starts that ask for an older one; "" where there is none
   std::string fault;         // that the target is to have; "" for none
   std::string platform;      // that it runs on; "" for what it shows itself
+  std::string store;         // "postgres" or "mysql"; "" for its file store
   bool no_recording = false;
   driver::DriverOptions::Hooks hooks;
   int64_t answer_ms = driver::DriverOptions().answer_ms;
@@ -62,6 +63,8 @@ void AddTargetOptions(options::Verb verb, TargetArguments& target);
 void AddTargetOptions(options::Verb verb, TargetArguments& target, std::vector<std::string>& names);
 // The options that name the details of TARGET again, as a shell takes them: " --server 'A B'".
 std::string DetailsOf(const TargetArguments& target);
+// Sets `store` as in TargetArguments.
+void AddStoreOption(options::Verb verb, std::string& store);
 // WHAT: what is shared by so many processes.
 void AddJobsOption(options::Verb verb, uint64_t& jobs, const std::string& what);
 void AddReportOptions(options::Verb verb, ReportArguments& reports);

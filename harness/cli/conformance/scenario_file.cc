@@ -55,6 +55,8 @@ shrink::Bench ScenarioFile::bench() {
   TargetArguments reference;
   reference.name = NeedsAProgram(scenario_) ? "reference" : "inproc";
   if (scenario_.cluster) reference.name = "sim";
+  reference.store = arguments_.target.store;
+  if (!reference.store.empty()) reference.name = "reference";
   return {suite_, files_, FactoryFor(arguments_.target, root_), FactoryFor(reference, root_),
           arguments_.seed};
 }

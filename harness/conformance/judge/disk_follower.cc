@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 
 namespace atrest::judge {
@@ -16,6 +17,21 @@ constexpr uint64_t kEveryKeyEach = 16;
 bool PublishesUnseen(const scenario::Scenario& scenario) {
   return std::ranges::any_of(
       scenario.steps, [](const scenario::Step& step) { return scenario::IsRaw(step.action); });
+}
+
+bool HasChannelWithoutFiles(const scenario::Scenario& scenario) {
+  return std::ranges::any_of(scenario.steps, [](const scenario::Step& step) {
+    const auto* publish = std::get_if<scenario::Publish>(&step.action);
+    return publish != nullptr && !scenario::HasRowFiles(publish->channel);
+  });
+}
+
+// The rows of an SQL store are shown as files, whose index holds the columns beside the record.
+void RestateForRows(disktruth::Finding& finding) {
+  if (finding.requirement == "K-index-rebuild") finding.requirement = "K-sql-columns";
+  const size_t slice = finding.file.rfind("/msgs.1.");
+  if (slice != std::string::npos)
+    finding.file = "(rows of Messages for " + finding.file.substr(0, slice) + ")";
 }
 
 // How many of what the target published, the first that was not acked with them: it may be there.
@@ -54,8 +70,9 @@ uint32_t PolynomialOf(const scenario::Scenario& scenario) {
 
 bool DiskFollower::HasOtherChecksums(const scenario::Action& action) const {
   const auto* start = std::get_if<scenario::Start>(&action);
-  return start != nullptr && start->settings.crc_polynomial.value_or(stores::Checksum::kIeee) !=
-                                 PolynomialOf(scenario_);
+  return !is_sql_ && start != nullptr &&
+         start->settings.crc_polynomial.value_or(stores::Checksum::kIeee) !=
+             PolynomialOf(scenario_);
 }
 
 DiskFollower::DiskFollower(const scenario::Scenario& scenario, driver::Driver& driver)
@@ -72,10 +89,11 @@ DiskFollower::DiskFollower(const scenario::Scenario& scenario, driver::Driver& d
   const bool is_known = has("format:stan-file-1") && !scenario.cluster;
   if (!is_known && !has("file")) return;
   tree_ = std::make_unique<DiskTree>(driver);
-  if (is_known && !PublishesUnseen(scenario)) {
+  is_sql_ = has(scenario::kNeedsSql);
+  if (is_known && !PublishesUnseen(scenario) && !(is_sql_ && HasChannelWithoutFiles(scenario))) {
     disktruth::DiskTruth::Settings settings;
     settings.keys = scenario.keys;
-    settings.crc_polynomial = PolynomialOf(scenario);
+    if (!is_sql_) settings.crc_polynomial = PolynomialOf(scenario);
     settings.every_key_each = kEveryKeyEach;
     truth_ = std::make_unique<disktruth::DiskTruth>(std::move(settings));
   }
@@ -116,6 +134,7 @@ Result<std::vector<oracle::Finding>> DiskFollower::Observe(const scenario::Step&
                                                            const verdict::Observation& seen) {
   ATREST_ASSIGN(auto found, jetstream_ ? jetstream_->Observe(step, seen) : Look(step, seen));
   const auto gaps = recording_.Observe(step, seen, SecretsSoFar(), found);
+  if (is_sql_) std::ranges::for_each(found, RestateForRows);
   ATREST_ASSIGN(auto findings, AsFindings(found));
   for (const std::string& gap : gaps) findings.push_back(oracle::Unchecked(gap));
   return findings;

@@ -54,6 +54,7 @@ class DiskFollower {
   std::unique_ptr<DiskTree> tree_;                // none where there is neither
   std::map<std::string, std::string> channels_;   // by named subscription
   RecordingFollower recording_;
+  bool is_sql_ = false;
   bool is_encrypting_ = false;  // By the last start.
   bool is_running_ = false;
 };

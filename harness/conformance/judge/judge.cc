@@ -78,8 +78,7 @@ Judge::Judge(const scenario::Scenario& scenario, driver::Driver& target, const O
   verdict_.requirements = scenario.requirements;
   const driver::TargetInfo info = target.Info();
   verdict_.self = info.is_reference;
-  verdict_.is_for_other_server =
-      Contains(info.capabilities, scenario::kNeedsJetstream) != scenario::IsOfJetstream(scenario);
+  verdict_.is_for_other_server = !scenario::IsForKindOfServer(scenario, info.capabilities);
   verdict_.needs_older_server = Contains(scenario.needs, "older_server");
 }
 

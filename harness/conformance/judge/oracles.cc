@@ -6,6 +6,7 @@
 #include "harness/conformance/judge/model/jetstream/model.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/sql.h"
 #include "harness/scenario/verdict/weight.h"
 #include "reference/base/assign.h"
 
@@ -18,6 +19,9 @@ Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, boo
     : model_(scenario.keys, target.Info().platform),
       ideal_(scenario.keys),
       is_clustered_(scenario.cluster) {
+  const std::string database = scenario::DatabaseAmong(target.Info().capabilities);
+  if (!database.empty())
+    model_.UseSqlStore(database == scenario::kMysql && !scenario::NeedsWideColumn(scenario));
   if (disk) disk_.emplace(scenario, target);
   if (scenario::IsOfJetstream(scenario)) {
     jetstream_ = std::make_unique<oracle::JetstreamModel>(

@@ -5,6 +5,7 @@
 
 #include "harness/conformance/judge/disk_tree.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/sql.h"
 
 namespace atrest::judge {
 namespace {
@@ -46,7 +47,9 @@ std::vector<std::string> RecordingFollower::Observe(const scenario::Step& step,
       "short-lived files and files outside the store were not searched for secrets."};
 }
 
+// The files of an SQL store are written by the database and by the harness.
 bool RecordingFollower::HasStoredFiles() const {
+  if (!scenario::DatabaseAmong(driver_.Info().capabilities).empty()) return false;
   const auto entries = DiskTree(driver_).List();
   return entries.ok() && std::ranges::any_of(entries.value(), [](const stores::TreeEntry& entry) {
            return entry.kind == stores::TreeEntry::Kind::kStored;

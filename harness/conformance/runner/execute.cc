@@ -5,6 +5,7 @@
 
 #include "harness/conformance/runner/perform.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 
 namespace atrest::runner {
@@ -58,6 +59,10 @@ class Execution {
     if (is_jetstream && !scenario::IsOfJetstream(scenario_))
       return judge_.End(Kind::kSkipped,
                         "the target is a JetStream server, and the scenario is for NATS Streaming");
+    if (!scenario::DatabaseAmong(info.capabilities).empty()) {
+      const std::string why = suite_.WhyOnlyForFiles(scenario_.id);
+      if (!why.empty()) return judge_.End(Kind::kSkipped, "not for an SQL store: " + why);
+    }
     for (const std::string& need : scenario_.needs) {
       if (std::ranges::find(info.capabilities, need) != info.capabilities.end()) continue;
       const auto why = info.lacks.find(need);

@@ -11,6 +11,7 @@
 #include "harness/conformance/runner/verdict_json.h"
 #include "harness/conformance/suite/suite_version.h"
 #include "harness/scenario/loader.h"
+#include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 #include "reference/env/mem_file_system.h"
 
@@ -67,6 +68,20 @@ class KeptDriver : public driver::Driver {
   Result<Observation> Interrupt(const scenario::Interrupt&) override { return Replay(); }
   Result<Observation> Act(const scenario::ClientStep&) override { return Replay(); }
   Result<Observation> ActOnStream(const scenario::JetstreamStep&) override { return Replay(); }
+  Result<Observation> ActOnDatabase(const scenario::Database&) override { return Replay(); }
+  // What a change made of the rows is known only from the files that were saved after it.
+  Status ChangeRows(const std::string& node, const scenario::Tamper&) override {
+    if (scenario::DatabaseAmong(head_.info.capabilities).empty()) return {};
+    ATREST_ASSIGN(const auto kept, Kept());
+    // The other nodes of the step still have to undergo its operations.
+    if (kept.back()->value("node", "") != node) return {};
+    ATREST_TRY(RestoreSavedFiles());
+    ATREST_ASSIGN(const auto seen, ObservationFrom(kept.back()->at("observation")));
+    if (const auto* lacking = std::get_if<verdict::Unimplemented>(&seen.outcome))
+      return {Code::kUnsupported, lacking->why};
+    const auto* undecided = std::get_if<verdict::Undecided>(&seen.outcome);
+    return undecided == nullptr ? Status() : Status(Code::kInvalid, undecided->why);
+  }
   Status MakeNodes(const scenario::Cluster&) override { return {}; }
   Result<std::vector<std::string>> NodesOf(const std::string&) override {
     ATREST_ASSIGN(const auto kept, Kept());
@@ -108,6 +123,18 @@ class KeptDriver : public driver::Driver {
   Result<Observation> Replay() {
     ATREST_ASSIGN(const auto seen, ActOn({}, {}, {}));
     return seen.front();
+  }
+
+  Status RestoreSavedFiles() {
+    ATREST_TRY(files_.RemoveAll(kStore));
+    ATREST_TRY(files_.MakeDirectories(kStore));
+    const size_t last = now_;
+    for (const auto& [index, unused] : steps_) {
+      if (index > last) break;
+      now_ = index;
+      ATREST_TRY(PutBack());
+    }
+    return {};
   }
 
   Status PutBack() {

@@ -7,7 +7,9 @@
 #include "harness/conformance/runner/jetstream/disk.h"
 #include "harness/conformance/runner/workspace.h"
 #include "harness/drivers/tamper/tamper.h"
+#include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
 
@@ -16,7 +18,11 @@ namespace {
 
 using verdict::Observation;
 
-Result<Observation> DoneIf(const Status& status) {
+// A change to files that has no counterpart in an SQL store skips the scenario.
+Result<Observation> DoneOnRows(const Status& status) {
+  if (status.code() == Code::kUnsupported)
+    return Observation{verdict::Unimplemented{status.message()}, {}};
+  if (status.code() == Code::kInvalid) return Observation{verdict::Undecided{status.message()}, {}};
   if (!status.ok()) return status;
   return Observation{};
 }
@@ -26,6 +32,8 @@ Result<Observation> DoneIf(const Status& status) {
 Result<std::vector<Observation>> Performer::Perform(const scenario::Step& step,
                                                     const std::vector<std::string>& canaries) {
   canaries_ = &canaries;
+  if (HasSqlStore() && scenario::Is<scenario::Inspect>(step.action))
+    ATREST_TRY(driver_.ShowRows(/*with_files=*/true));
   Nodes nodes = {""};
   if (!step.node.empty()) {
     ATREST_ASSIGN(nodes, driver_.NodesOf(step.node));
@@ -38,9 +46,30 @@ Result<std::vector<Observation>> Performer::Perform(const scenario::Step& step,
     seen.value()[i].node = nodes[i];
     NameTheStore(driver_, seen.value()[i]);
   }
+  if (HasSqlStore()) ATREST_TRY(ShowRowsAfter(step, seen.value().front()));
   seen.value().front().output = driver_.TakeOutput();
   seen.value().front().recording = driver_.TakeRecording();
   return seen;
+}
+
+// The first call comes when a cluster has its nodes, and before any of them has started.
+bool Performer::HasSqlStore() {
+  if (!has_sql_store_) {
+    has_sql_store_ = !scenario::DatabaseAmong(driver_.Info().capabilities).empty();
+    if (*has_sql_store_) driver_.PrepareFor(scenario_);
+  }
+  return *has_sql_store_;
+}
+
+// The database's logs keep what was written, so its files are read only where a run may end.
+Status Performer::ShowRowsAfter(const scenario::Step& step, const Observation& seen) {
+  if (scenario::Is<scenario::Inspect>(step.action) || scenario::KindOf(step.action).changes_files)
+    return {};
+  const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+  return driver_.ShowRows(&step == &scenario_.steps.back() ||
+                          scenario::Is<scenario::Stop, scenario::Kill>(step.action) ||
+                          (started != nullptr && !started->ok) ||
+                          std::holds_alternative<verdict::Crashed>(seen.outcome));
 }
 
 Result<std::vector<Observation>> Performer::Act(const Nodes& nodes,
@@ -70,8 +99,9 @@ Result<std::vector<Observation>> Performer::Act(const Nodes& nodes,
 
 Result<Observation> Performer::ActOnFiles(const std::string& node,
                                           const scenario::UseGolden& golden) {
-  return DoneIf(env::CopyFolder(fixtures_, suite_.GoldenDirectory(golden.name), driver_.files(),
-                                driver_.DirectoryOf(node)));
+  ATREST_TRY(env::CopyFolder(fixtures_, suite_.GoldenDirectory(golden.name), driver_.files(),
+                             driver_.DirectoryOf(node)));
+  return DoneOnRows(driver_.ChangeRows(node, {}));
 }
 
 // A target that never wrote what is to be changed has shown nothing: that is not the harness's
@@ -84,7 +114,8 @@ Result<Observation> Performer::ActOnFiles(const std::string& node, const scenari
       tamper::Apply(tamper.operations, driver_.DirectoryOf(node), driver_.files());
   const bool not_there = applied.code() == Code::kNotFound || applied.code() == Code::kInvalid;
   if (not_there) return Observation{verdict::Undecided{applied.message()}, {}};
-  return DoneIf(applied);
+  ATREST_TRY(applied);
+  return DoneOnRows(driver_.ChangeRows(node, tamper));
 }
 
 Result<Observation> Performer::ActOnFiles(const std::string& node,

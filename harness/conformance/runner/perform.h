@@ -7,6 +7,7 @@
 // Threads: none shared.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,8 @@ class Performer {
   using Nodes = std::vector<std::string>;
 
   Result<std::vector<verdict::Observation>> Act(const Nodes& nodes, const scenario::Action& action);
+  bool HasSqlStore();
+  Status ShowRowsAfter(const scenario::Step& step, const verdict::Observation& seen);
   // What is for the files is done node after node.
   Result<verdict::Observation> ActOnFiles(const std::string& node,
                                           const scenario::UseGolden& golden);
@@ -46,6 +49,7 @@ class Performer {
   const Suite& suite_;
   env::FileSystem& fixtures_;
   const std::vector<std::string>* canaries_ = nullptr;  // of the step that is being done
+  std::optional<bool> has_sql_store_;                   // It is known from the first step on.
 };
 
 // Replaces the driver's directory, or that of its node, in all that SEEN shows by <store>.

@@ -204,7 +204,8 @@ Verdict RunOne(const Scenario& scenario, const Context& context) {
     return examined;
   }
   Verdict verdict = TryUndisturbed(scenario, context, context.patience);
-  if (verdict.kind == verdict::Kind::kTimeout && !context.has_blamed) {
+  if (verdict.kind == verdict::Kind::kTimeout && !context.has_blamed &&
+      !IsKnownFailure(verdict, context.options)) {
     const std::string first = verdict.message;
     verdict = TryUndisturbed(scenario, context, context.patience * kSlow);
     if (verdict.kind == verdict::Kind::kTimeout) {
@@ -381,9 +382,8 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
     ATREST_TRY(MayKeepIn(files, options.keep));
     ATREST_TRY(WriteHead(files, options.keep, HeadOf(options, info, scenarios)));
   }
-  const bool is_jetstream = std::ranges::count(info.capabilities, scenario::kNeedsJetstream) > 0;
   const auto applicable = std::ranges::count_if(scenarios, [&](const Scenario& each) {
-    return scenario::IsOfJetstream(each) == is_jetstream;
+    return scenario::IsForKindOfServer(each, info.capabilities);
   });
   InOrder verdicts(scenarios.size(), static_cast<size_t>(applicable), options, events, clock);
   if (const auto trouble = probe.value()->Trouble()) {

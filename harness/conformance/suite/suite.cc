@@ -122,6 +122,22 @@ Result<std::set<std::string>> Suite::LoadQuick() const {
   return quick;
 }
 
+// A comment gives the reason for the patterns that follow it.
+std::string Suite::WhyOnlyForFiles(const std::string& id) const {
+  const auto text = env::ReadWhole(*files_, root_ + "/scenarios/file_store_only.txt", kJsonMax);
+  if (!text.ok()) return "";
+  std::istringstream lines{std::string(AsText(text.value()))};
+  std::string reason;
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("# ")) {
+      reason = line.substr(2);
+    } else if (!line.empty() && MatchesPattern(line, id)) {
+      return reason;
+    }
+  }
+  return "";
+}
+
 Result<std::vector<scenario::KnownMessage>> Suite::KnownContents(const std::string& golden) const {
   const std::string stores = root_ + "/fixtures/stores/";
   const std::string plans_file = stores + "plans.json";

@@ -49,6 +49,9 @@ class Suite {
   // where there is no such file.
   Result<std::set<std::string>> LoadQuick() const;
 
+  // Why scenarios/file_store_only.txt excludes a scenario from SQL stores; "" if it does not.
+  std::string WhyOnlyForFiles(const std::string& id) const;
+
   const scenario::Requirements& requirements() const { return requirements_; }
   const std::string& root() const { return root_; }
   std::string GoldenDirectory(const std::string& name) const {

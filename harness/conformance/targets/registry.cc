@@ -12,6 +12,7 @@
 #include "harness/conformance/targets/inproc/cluster_driver.h"
 #include "harness/conformance/targets/inproc/driver.h"
 #include "harness/conformance/targets/inproc/nothing_driver.h"
+#include "harness/drivers/database/instance.h"
 #include "harness/drivers/jetstream/cluster_driver.h"
 #include "harness/drivers/jetstream/driver.h"
 #include "harness/drivers/process/call_log.h"
@@ -136,6 +137,7 @@ Result<TargetFile> ReadTargetFile(const std::string& path, const DriverOptions& 
                       path + ", a server with --target nats-streaming-server --server " + path);
   }
   if (target.ok()) FindPrograms(options, target.value());
+  if (target.ok() && !options.store.empty()) UseSqlStore(options.store, target.value());
   return target;
 }
 
@@ -271,6 +273,18 @@ Status CheckNatsServer(const TargetFile& target) {
                                " it does not print \"nats-server: vX\"");
 }
 
+// Also prepares the database, so that the processes of a run's jobs need not.
+Status CheckSqlStore(const std::string& target, const DriverOptions& options) {
+  const auto driver = database::DriverNamed(options.store);
+  const auto file = ProgramOf(target, options);
+  if (!driver || !file.ok() || IsJetstream(file.value())) {
+    return {Code::kInvalid, "--store " + options.store + " needs a NATS Streaming server program " +
+                                "as the target: nats-streaming-server, reference or a target file"};
+  }
+  const Status prepared = DatabaseInstance::Prepare({*driver});
+  return prepared.ok() ? prepared : Status(Code::kIo, prepared.message());
+}
+
 }  // namespace
 
 bool IsTargetFile(const std::string& target) {
@@ -328,7 +342,8 @@ Status CheckTarget(const std::string& target, const DriverOptions& options) {
     const auto rows = Targets();
     const auto is_it = [&](const TargetRow& row) { return target == row.name; };
     const bool is_there = SchemeOf(target) != nullptr || std::ranges::any_of(rows, is_it);
-    return is_there ? Status() : NoSuchTarget(target);
+    if (!is_there) return NoSuchTarget(target);
+    return options.store.empty() ? Status() : CheckSqlStore(target, options);
   }
   const auto file = ReadTargetFile(path, options);
   if (!file.ok()) return Status(Code::kInvalid, file.status().message());
@@ -342,6 +357,7 @@ Status CheckTarget(const std::string& target, const DriverOptions& options) {
     ATREST_TRY(CheckNatsServer(WithProgram(file.value(), options.older_server)));
   }
   const Status can = CanRun(file.value().program);
+  if (can.ok() && !options.store.empty()) return CheckSqlStore(target, options);
   if (can.ok()) return IsJetstream(file.value()) ? CheckNatsServer(file.value()) : can;
   return Status(Code::kIo, "the target " + target + " cannot be started: " + file.value().program +
                                ": " + can.message() + "; name its program with --server");

@@ -34,7 +34,8 @@ struct TargetInfo {
   // be sent as a field that is there; "cluster": it can be started as a node of a cluster;
   // "nodes": it is a cluster of nodes; "snapshots": of nodes that take snapshots when asked for;
   // "power": what was not synced can be lost; "jetstream": it is a JetStream server, for which no
-  // other scenarios are; "older_server": a start can be of an older program.
+  // other scenarios are; "older_server": a start can be of an older program; "sql", and
+  // "postgres" or "mysql": its persistent store is in such a database.
   std::vector<std::string> capabilities;
   bool is_reference = false;  // built from reference/: agreement with it is no evidence
   std::map<std::string, std::string> lacks = {};  // a capability that it could have -> why not
@@ -49,6 +50,8 @@ inline constexpr char kInterrupted[] = "(killed by the scenario's interrupt)";
 // The same on a target that has ended by itself because of the full disk of an interrupt; how it
 // ended follows. That is a way to refuse, and no crash.
 inline constexpr char kGaveUp[] = "(ended by itself on a full disk)";
+// The same for a target that has ended by itself while its database was away.
+inline constexpr char kLostDatabase[] = "(ended by itself without its database)";
 
 // What STEP comes to on such a target.
 verdict::Outcome OutcomeOfNobody(const scenario::ClientStep& step);
@@ -124,6 +127,19 @@ class Driver {
     return Status(Code::kInvalid, "the target has no streams");
   }
 
+  // The next four functions are for a target with the capability "sql". Its directory shows the
+  // rows as files (harness/drivers/database/target_store.h).
+  // Adapts the database and the time limits to a scenario, before its first step.
+  virtual void PrepareFor(const scenario::Scenario&) {}
+  // Updates the directory of every node; `with_files` also reads the database's own files.
+  virtual Status ShowRows(bool /*with_files*/) { return {}; }
+  // Stores what the harness has changed in a node's directory, and executes the statements among
+  // the operations. The error is kUnsupported if no rows correspond to the files.
+  virtual Status ChangeRows(const std::string& /*node*/, const scenario::Tamper&) { return {}; }
+  virtual Result<verdict::Observation> ActOnDatabase(const scenario::Database&) {
+    return Status(Code::kInvalid, "the target has no database");
+  }
+
   // Where the target keeps its store. Files there are changed by the harness only while the target
   // is stopped.
   virtual env::FileSystem& files() = 0;
@@ -171,6 +187,8 @@ struct DriverOptions {
   // a server program is to make when it first executes; "" for none.
   std::string fault;
   std::string fault_trace;
+  // "postgres" or "mysql" gives a server program an SQL store in place of its file store.
+  std::string store;
   // A server program is driven as if it had no control channel: like any other.
   bool wire_only = false;
   // If it is false, Driver::StartRecording leaves the target's processes alone.

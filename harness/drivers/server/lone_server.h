@@ -52,7 +52,7 @@ class LoneServer : public Driver {
     return place;
   }
 
-  const TargetFile target_;
+  TargetFile target_;
   const TemporaryFolder scratch_;
   env::PosixFileSystem files_;
 

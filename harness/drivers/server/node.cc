@@ -112,6 +112,7 @@ verdict::Observation Node::Seen(verdict::Outcome outcome, const Status& status) 
   const auto end = server_ ? server_->End(limit) : std::nullopt;
   if (server_) seen.log = TakeLog();
   if (end && disk_is_full_ && why_gone_.empty()) why_gone_ = kGaveUp + (": " + Describe(*end));
+  if (end && has_lost_database_ && why_gone_.empty()) why_gone_ = kLostDatabase;
   if (!why_gone_.empty()) {
     NoteInterrupt(why_gone_, seen.outcome);
     Forget();

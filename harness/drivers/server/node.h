@@ -70,6 +70,12 @@ class Node {
   // Whether this run's disk is to be full.
   bool disk_is_full() const { return disk_is_full_; }
 
+  // Later starts use this database.
+  void UseDatabase(std::string data_source) { place_.data_source = std::move(data_source); }
+  // In a run in which the database has been away, the server may end by itself.
+  void set_has_lost_database(bool has_lost) { has_lost_database_ = has_lost; }
+  bool has_lost_database() const { return has_lost_database_; }
+
   // The file system calls of every later start are recorded in CALLS.
   void RecordInto(std::shared_ptr<CallLog> calls) { place_.calls = std::move(calls); }
 
@@ -93,6 +99,7 @@ class Node {
   std::string output_;    // since it was taken
   std::string why_gone_;  // of an interrupted run's server; "" while it is there
   bool disk_is_full_ = false;
+  bool has_lost_database_ = false;
 };
 
 }  // namespace atrest::driver

@@ -58,6 +58,12 @@ class ServerOrCluster : public Driver {
                                                   const Keys& keys) override {
     return now_->ActOn(nodes, action, keys);
   }
+  void PrepareFor(const scenario::Scenario& scenario) override { now_->PrepareFor(scenario); }
+  Status ShowRows(bool with_files) override { return now_->ShowRows(with_files); }
+  Status ChangeRows(const std::string& node, const scenario::Tamper& tamper) override {
+    return now_->ChangeRows(node, tamper);
+  }
+  Seen ActOnDatabase(const scenario::Database& step) override { return now_->ActOnDatabase(step); }
   env::FileSystem& files() override { return now_->files(); }
   std::string directory() const override { return now_->directory(); }
   std::optional<int> process() const override { return now_->process(); }

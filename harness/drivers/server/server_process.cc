@@ -18,7 +18,6 @@ using Clock = std::chrono::steady_clock;
 using Duration = ChildProcess::Duration;
 using Keys = std::map<std::string, std::string>;
 
-constexpr Duration kReadyMax(30'000);
 constexpr Duration kStopMax(10'000);
 constexpr Duration kVersionMax(5'000);
 constexpr int kPortTries = 5;
@@ -102,14 +101,20 @@ Result<std::vector<std::string>> ArgumentsOf(const TargetFile& target, const Pla
   if (s.key_variable && target.key_variable.empty())
     return Status(Code::kUnsupported, "the target has no variable for a key");
   const std::string config = place.scratch + "/" + kConfigFile;
+  const std::string source = FillIn({WithKeys(s.sql_source.value_or("{source}"), keys)},
+                                    {{"source", place.data_source}, {"store", place.store}})
+                                 .front();
   CommandLine line(target, {{"port", std::to_string(port)},
                             {"store", place.store},
                             {"scratch", place.scratch},
                             {"control", control},
                             {"config", config},
+                            {"driver", target.database},
+                            {"source", source},
                             {"seed", std::to_string(place.seed)},
                             {"now_ns", std::to_string(place.now_ns)}});
-  line.Add(s.store == "memory" ? target.memory_store : target.file_store);
+  const auto& persistent = target.database.empty() ? target.file_store : target.sql_store;
+  line.Add(s.store == "memory" ? target.memory_store : persistent);
   line.Add(target.control);
   for (const scenario::Setting& setting : scenario::AllSettings()) {
     const auto value = scenario::ValueOf(s, setting);
@@ -129,6 +134,9 @@ std::vector<std::string> EnvironmentOf(const TargetFile& target, const scenario:
   std::vector<std::string> own = {target.key_variable};
   for (const auto& [name, unused] : target.environment) own.push_back(name);
   auto environment = EnvironmentWithout(own);
+  // The user's settings for PostgreSQL could redirect the server, or make its driver panic.
+  if (!target.database.empty())
+    std::erase_if(environment, [](const std::string& entry) { return entry.starts_with("PG"); });
   for (const auto& [name, value] : target.environment) environment.push_back(name + "=" + value);
   if (settings.key_variable)
     environment.push_back(target.key_variable + "=" + keys.at(*settings.key_variable));
@@ -210,7 +218,7 @@ void ServerProcess::ReadOutput() {
 }
 
 Status ServerProcess::WaitUntilReady(Duration poll_interval) {
-  const auto until = Clock::now() + kReadyMax * patience_;
+  const auto until = Clock::now() + target_.ready_max * patience_;
   while (Clock::now() < until) {
     const auto end = child_->WaitFor(Duration(0));
     ReadOutput();

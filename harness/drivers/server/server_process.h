@@ -48,6 +48,7 @@ struct Place {
   int patience = 1;              // a factor on how long a server is waited for
   std::shared_ptr<CallLog> calls = {};  // If it is set, file system calls are recorded there.
   std::string log_file = {};            // If it exists, it is read like the standard error.
+  std::string data_source = {};         // That of the database, if the target has an SQL store.
 };
 
 // A server after its start, or after it refused to.

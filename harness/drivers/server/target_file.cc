@@ -6,6 +6,7 @@
 #include "harness/scenario/json_cursor.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/settings.h"
+#include "harness/scenario/sql.h"
 #include "reference/base/nearest.h"
 
 namespace atrest::driver {
@@ -75,6 +76,7 @@ TargetFile Taken(JsonCursor cursor) {
   target.arguments = TextsIn(cursor, "arguments");
   target.file_store = TextsIn(cursor, "file_store");
   target.memory_store = TextsIn(cursor, "memory_store");
+  target.sql_store = TextsIn(cursor, "sql_store");
   target.key_variable = TextIn(cursor, "key_variable");
   target.ready_line = TextIn(cursor, "ready_line", "Streaming Server is ready");
   target.refusal_prefix = TextIn(cursor, "refusal_prefix", "Failed to start: ");
@@ -83,6 +85,8 @@ TargetFile Taken(JsonCursor cursor) {
   for (const std::string& name : target.capabilities) {
     CheckName(cursor.Need("capabilities"), name, scenario::Capabilities(),
               "no scenario needs a capability \"" + name + "\"");
+    if (name == scenario::kNeedsSql || !scenario::DatabaseAmong({name}).empty())
+      cursor.Need("capabilities").Fail("the option --store gives the capability \"" + name + "\"");
   }
   if (const auto is_reference = cursor.Find("is_reference"))
     target.is_reference = is_reference->Bool();
@@ -108,6 +112,23 @@ TargetFile Taken(JsonCursor cursor) {
 
 bool IsJetstream(const TargetFile& target) {
   return std::ranges::find(target.capabilities, "jetstream") != target.capabilities.end();
+}
+
+void UseSqlStore(const std::string& database, TargetFile& target) {
+  target.database = database;
+  if (target.sql_store.empty())
+    target.sql_store = {"-store", "SQL", "-sql_driver", "{driver}", "-sql_source", "{source}"};
+  for (const scenario::Setting& setting : scenario::AllSettings()) {
+    const std::string name = setting.name;
+    if (setting.has_option && std::string_view(setting.need) == scenario::kNeedsSql)
+      target.options.insert({name, {"-" + name + "={value}"}});
+  }
+  // The rows hold the records of that format, whatever the server's own files look like.
+  for (const std::string& name :
+       std::vector<std::string>{"file", scenario::kNeedsStanFiles, scenario::kNeedsSql, database}) {
+    if (std::ranges::count(target.capabilities, name) == 0) target.capabilities.push_back(name);
+  }
+  std::erase(target.capabilities, "interrupt");
 }
 
 Result<TargetFile> ParseTargetFile(const std::string& file, std::string_view json) {

@@ -38,6 +38,9 @@ struct TargetFile {
   std::vector<std::string> arguments;   // given at every start
   std::vector<std::string> file_store;  // given besides for each store
   std::vector<std::string> memory_store;
+  std::vector<std::string> sql_store;  // with {driver} and {source}
+  // "postgres" or "mysql" if the SQL store takes the place of the file store. No file sets it.
+  std::string database;
   std::map<std::string, std::string> environment;
   std::string key_variable;    // the environment variable of the encryption key
   std::string ready_line;      // found in a log line when clients can connect
@@ -55,6 +58,7 @@ struct TargetFile {
   std::optional<ClusterFile> cluster;
   // The time limit for an answer, before it is extended for a slow machine. No file sets it.
   std::chrono::milliseconds answer_max{10'000};
+  std::chrono::milliseconds ready_max{30'000};  // The same for a start.
   std::string platform;  // where it runs (platform.h); "": where its program shows
   // Why its file system calls must not be recorded, or "" if they may.
   std::string why_unrecorded;
@@ -62,6 +66,10 @@ struct TargetFile {
 
 // Whether it is a nats-server with JetStream, and no streaming server.
 bool IsJetstream(const TargetFile& target);
+
+// Gives the target an SQL store in `database`. Where its file says nothing about SQL, the options
+// are those of nats-streaming-server.
+void UseSqlStore(const std::string& database, TargetFile& target);
 
 Result<TargetFile> ParseTargetFile(const std::string& file, std::string_view json);
 

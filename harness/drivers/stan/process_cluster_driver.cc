@@ -11,6 +11,7 @@
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/slow_answer.h"
 #include "harness/drivers/stan/process_driver.h"
+#include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 
 namespace atrest::driver {
@@ -105,6 +106,9 @@ TargetInfo ProcessClusterDriver::Info() const {
 Status ProcessClusterDriver::Make(const scenario::Cluster& cluster) {
   ATREST_TRY(StartNats());
   for (size_t node = 0; node < cluster.nodes; ++node) members_.push_back(MakeNode(node, cluster));
+  for (const auto& member : members_) {
+    if (auto store = MakeSqlStore(target_, member->node->store())) sql_.push_back(std::move(store));
+  }
   StanClient::Address address{nats_port_.number(), kClusterOfNodes};
   address.answer_max = target_.answer_max;
   clients_.Meet(std::move(address), nullptr);
@@ -181,10 +185,13 @@ verdict::Outcome ProcessClusterDriver::Told(const Member& member, verdict::Outco
   return outcome;
 }
 
+std::map<std::string, uint64_t> ProcessClusterDriver::StoredIn(size_t node) {
+  return sql_.empty() ? IndexesIn(members_[node]->node->store()) : sql_[node]->LastSequences();
+}
+
 bool ProcessClusterDriver::HasAllOf(size_t leader, size_t node) {
   return leader == node ||
-         (IndexesIn(members_[leader]->node->store()) == IndexesIn(members_[node]->node->store()) &&
-          ProgressOf(leader).last == ProgressOf(node).last);
+         (StoredIn(leader) == StoredIn(node) && ProgressOf(leader).last == ProgressOf(node).last);
 }
 
 std::string ProcessClusterDriver::Progress() {
@@ -194,7 +201,7 @@ std::string ProcessClusterDriver::Progress() {
     progress += (IsUp(node) ? "up " : "down ") + std::to_string(members_[node]->log.size());
     for (const uint64_t number : {log.first, log.last, log.snapshot})
       progress += " " + std::to_string(number);
-    for (const auto& [channel, size] : IndexesIn(members_[node]->node->store()))
+    for (const auto& [channel, size] : StoredIn(node))
       progress += " " + channel + ":" + std::to_string(size);
   }
   return progress;
@@ -238,7 +245,30 @@ Status ProcessClusterDriver::Begin(const Numbers& nodes, const scenario::Setting
     if (settings.cluster_sync.value_or(false))
       arguments.insert(arguments.end(), cluster.sync.begin(), cluster.sync.end());
     member.keys = keys;
+    if (!sql_.empty()) {
+      ATREST_ASSIGN(std::string source, sql_[node]->PrepareStart());
+      member.node->UseDatabase(std::move(source));
+    }
     ATREST_TRY(BeginAgain(node));
+  }
+  return {};
+}
+
+// SQL stores
+
+void ProcessClusterDriver::PrepareFor(const scenario::Scenario& scenario) {
+  if (!scenario::NeedsWideColumn(scenario)) return;
+  for (const auto& store : sql_) store->WidenColumn();
+}
+
+Status ProcessClusterDriver::ShowRows(bool with_files) {
+  for (const auto& store : sql_) ATREST_TRY(store->Show(with_files));
+  return {};
+}
+
+Status ProcessClusterDriver::ChangeRows(const std::string& node, const scenario::Tamper& tamper) {
+  for (size_t number = 0; number < sql_.size(); ++number) {
+    if (NameOf(number) == node) return sql_[number]->Change(tamper);
   }
   return {};
 }

@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/drivers/database/target_store.h"
 #include "harness/drivers/process/reserved_port.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/server_nodes.h"
@@ -38,6 +39,9 @@ class ProcessClusterDriver : public ServerNodes {
   Result<verdict::Observation> Publish(const scenario::Publish& publish) override;
   Result<verdict::Observation> Read(const scenario::Read& read) override;
   Result<verdict::Observation> Act(const scenario::ClientStep& step) override;
+  void PrepareFor(const scenario::Scenario& scenario) override;
+  Status ShowRows(bool with_files) override;
+  Status ChangeRows(const std::string& node, const scenario::Tamper& tamper) override;
   std::string barrier_channel() const override { return WireClients::kBarrierChannel; }
 
  private:
@@ -57,6 +61,8 @@ class ProcessClusterDriver : public ServerNodes {
 
   // Who leads, and how far each log is that is not as far as the leader's; "" where there is none.
   std::string LogsBehind();
+  // How far each channel of a node's store has got, in a unit that all nodes share.
+  std::map<std::string, uint64_t> StoredIn(size_t node);
   Status StartNats();
   std::unique_ptr<Member> MakeNode(size_t node, const scenario::Cluster& cluster);
   // What a client's step came to, when the cluster is at rest again.
@@ -65,6 +71,7 @@ class ProcessClusterDriver : public ServerNodes {
   const TargetFile target_;
   const TemporaryFolder scratch_;
   const uint64_t seed_;
+  std::vector<std::unique_ptr<SqlStore>> sql_;  // Each node has one, or none has.
   WireClients clients_;
   std::string given_up_;     // the LogsBehind that were waited for in vain since the last start
   size_t leaders_lost_ = 0;  // while they, and most nodes, ran

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "harness/drivers/server/slow_answer.h"
+#include "harness/scenario/sql.h"
+#include "reference/base/assign.h"
 
 namespace atrest::driver {
 namespace {
@@ -23,6 +25,9 @@ constexpr milliseconds kAnswerGrace(5);
 constexpr milliseconds kGraceWait(60'000);  // longer waits go without
 constexpr milliseconds kLongAdvanceMax(5'000);
 constexpr milliseconds kLongWait(600'000);
+// Several scenarios for SQL stores make a server hang, and are small.
+constexpr milliseconds kSqlAnswerMax(4'000);
+constexpr milliseconds kSqlReadyMax(8'000);
 
 // The first line that TARGET's program prints for its version, asked once a process.
 std::string KnownVersion(const TargetFile& target) {
@@ -44,7 +49,15 @@ TargetInfo InfoOf(const TargetFile& target) {
                                : SyscallTracer::Availability();
   if (!traceable.ok() && std::erase(info.capabilities, "interrupt") > 0)
     info.lacks["interrupt"] = traceable.message();
+  if (!target.database.empty())
+    info.lacks["interrupt"] = "the database writes the files of an SQL store";
   return info;
+}
+
+std::unique_ptr<SqlStore> MakeSqlStore(const TargetFile& target, const std::string& directory,
+                                       const std::string& hidden_channel) {
+  const auto driver = database::DriverNamed(target.database);
+  return driver ? std::make_unique<SqlStore>(*driver, directory, hidden_channel) : nullptr;
 }
 
 Result<std::unique_ptr<Driver>> ProcessDriver::Make(TargetFile target, const std::string& directory,
@@ -64,6 +77,7 @@ Result<std::unique_ptr<Driver>> ProcessDriver::Make(TargetFile target, const std
 ProcessDriver::ProcessDriver(TargetFile target, TemporaryFolder scratch, Place place,
                              ServerStarter start)
     : LoneServer(std::move(target), std::move(scratch)),
+      sql_(MakeSqlStore(target_, place.store, WireClients::kBarrierChannel)),
       clients_(place.patience),
       node_(target_, place, std::move(start)) {}
 
@@ -71,6 +85,11 @@ TargetInfo ProcessDriver::Info() const { return InfoOf(target_); }
 
 Result<verdict::Observation> ProcessDriver::Start(const scenario::Settings& settings,
                                                   const std::map<std::string, std::string>& keys) {
+  if (sql_ && settings.store != "memory") {
+    ATREST_ASSIGN(std::string source, sql_->PrepareStart());
+    node_.UseDatabase(std::move(source));
+    node_.set_has_lost_database(sql_->is_away());
+  }
   auto seen = node_.Start(settings, keys);
   if (!seen.ok() || !node_.runs()) return seen;
   clients_.Meet({node_.server().port(), settings.cluster_id.value_or(kClusterId),
@@ -95,7 +114,7 @@ Result<verdict::Observation> ProcessDriver::Publish(const scenario::Publish& pub
 
 Result<verdict::Observation> ProcessDriver::Read(const scenario::Read& read) {
   if (node_.WasInterrupted()) return Seen(verdict::Read{});
-  auto answer = clients_.Read(read, node_.disk_is_full());
+  auto answer = clients_.Read(read, node_.disk_is_full() || node_.has_lost_database());
   return Seen(std::move(answer.outcome), answer.trouble);
 }
 
@@ -108,6 +127,27 @@ Result<verdict::Observation> ProcessDriver::Act(const scenario::ClientStep& step
 Result<verdict::Observation> ProcessDriver::Interrupt(const scenario::Interrupt& interrupt) {
   if (node_.runs()) ATREST_TRY(clients_.ConnectOwn());
   ATREST_TRY(node_.Interrupt(interrupt));
+  return Seen(verdict::Done{});
+}
+
+void ProcessDriver::PrepareFor(const scenario::Scenario& scenario) {
+  if (!sql_) return;
+  if (scenario::NeedsWideColumn(scenario)) sql_->WidenColumn();
+  if (!scenario::IsOfSql(scenario) || target_.answer_max != TargetFile().answer_max) return;
+  target_.answer_max = kSqlAnswerMax;
+  target_.ready_max = kSqlReadyMax;
+}
+
+Result<verdict::Observation> ProcessDriver::ActOnDatabase(const scenario::Database& step) {
+  if (!sql_) return Driver::ActOnDatabase(step);
+  const bool goes_away = step.does != scenario::Database::Does::kExecute &&
+                         step.does != scenario::Database::Does::kStart;
+  // A client cannot connect while the database is away, so a publish would not reach the store.
+  if (goes_away && node_.runs() && !sql_->is_away()) ATREST_TRY(clients_.ConnectOwn());
+  const Status done = sql_->Do(step);
+  if (goes_away) node_.set_has_lost_database(true);
+  if (done.code() == Code::kInvalid) return Seen(verdict::Undecided{done.message()});
+  ATREST_TRY(done);
   return Seen(verdict::Done{});
 }
 

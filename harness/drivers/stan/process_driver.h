@@ -14,6 +14,7 @@
 #include <memory>
 #include <string>
 
+#include "harness/drivers/database/target_store.h"
 #include "harness/drivers/server/lone_server.h"
 #include "harness/drivers/stan/wire_clients.h"
 
@@ -38,6 +39,12 @@ class ProcessDriver : public LoneServer {
   Result<verdict::Observation> Interrupt(const scenario::Interrupt& interrupt) override;
   bool InterruptCame() const override { return node_.InterruptCame(); }
   Result<verdict::Observation> Act(const scenario::ClientStep& step) override;
+  void PrepareFor(const scenario::Scenario& scenario) override;
+  Status ShowRows(bool with_files) override { return sql_ ? sql_->Show(with_files) : Status(); }
+  Status ChangeRows(const std::string&, const scenario::Tamper& tamper) override {
+    return sql_ ? sql_->Change(tamper) : Status();
+  }
+  Result<verdict::Observation> ActOnDatabase(const scenario::Database& step) override;
   std::string TakeOutput() override { return node_.TakeOutput(); }
   std::string barrier_channel() const override { return WireClients::kBarrierChannel; }
 
@@ -53,6 +60,7 @@ class ProcessDriver : public LoneServer {
     return Cut(node_.Seen(std::move(outcome), status));
   }
 
+  std::unique_ptr<SqlStore> sql_;  // It is null unless the target has an SQL store.
   WireClients clients_;
   std::string disturbance_;
   Node node_;  // goes before the clients, which a server then need not see off
@@ -60,5 +68,9 @@ class ProcessDriver : public LoneServer {
 
 // What TARGET's program can do here, by its file and by what this machine permits.
 TargetInfo InfoOf(const TargetFile& target);
+
+// Returns null unless the target has an SQL store. The arguments are those of SqlStore.
+std::unique_ptr<SqlStore> MakeSqlStore(const TargetFile& target, const std::string& directory,
+                                       const std::string& hidden_channel = "");
 
 }  // namespace atrest::driver

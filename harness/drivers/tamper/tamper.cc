@@ -149,6 +149,9 @@ class Operator {
     return MoveData(op.file, op.a, op.b, false);
   }
 
+  // The driver of an SQL store executes the statement, after the changes to the files.
+  Status operator()(const scenario::ChangeRows&) const { return {}; }
+
  private:
   std::string Path(const std::string& file) const {
     return file == "." ? directory_ : directory_ + "/" + file;

@@ -5,6 +5,7 @@
 
 #include "harness/conformance/fuzz/compare/disk_facts.h"
 #include "harness/conformance/fuzz/compare/observation_facts.h"
+#include "harness/scenario/sql.h"
 #include "reference/env/folders.h"
 #include "reference/env/mem_file_system.h"
 
@@ -69,8 +70,13 @@ Result<Facts> Side::FactsOnDisk(const std::vector<uint32_t>& polynomials) {
   }
   Facts all;
   for (const std::string& store : stores) {
-    const auto tree = ReadTree(driver_->files(), store);
+    auto tree = ReadTree(driver_->files(), store);
     if (!tree.ok()) return tree.status();
+    // The database's own files differ in every run.
+    std::erase(tree.value().directories, scenario::kDatabaseFolder);
+    std::erase_if(tree.value().files, [](const auto& file) {
+      return file.first.starts_with(std::string(scenario::kDatabaseFolder) + "/");
+    });
     for (Fact& fact : DiskFacts(tree.value(), polynomials, normaliser_))
       all.push_back(std::move(fact));
   }
@@ -84,6 +90,8 @@ Status Side::ExchangeStores(Side& left, Side& right) {
   ATREST_TRY(Replace(l.files(), l.directory(), between, kInBetween));
   ATREST_TRY(Replace(r.files(), r.directory(), l.files(), l.directory()));
   ATREST_TRY(Replace(between, kInBetween, r.files(), r.directory()));
+  ATREST_TRY(l.ChangeRows("", {}));
+  ATREST_TRY(r.ChangeRows("", {}));
   left.normaliser_.ExchangeMemory(right.normaliser_);
   return Status();
 }

@@ -93,6 +93,9 @@ std::vector<DamageTo> DamageOf(const scenario::TamperOperation& operation) {
           [](const scenario::FillData& op) {
             return List{OfRecords(op.file, {Kind::kForged, op.record, 0, op.bytes})};
           },
+          [](const scenario::ChangeRows&) {
+            return List{{".", {Kind::kOther}, false}};
+          },
           [](const scenario::SaveCopy&) { return List(); },
           [](const scenario::RestoreCopy& op) {
             if (op.file == ".") return List{{".", {Kind::kRolledBack}, false}};

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/sql.h"
 
 namespace atrest::oracle {
 namespace {
@@ -80,6 +81,11 @@ std::vector<Finding> Model::Observe(const scenario::Action& action,
   } else if (std::holds_alternative<scenario::Interrupt>(action)) {
     is_interrupted_ = true;
     was_interrupted_ = true;
+  } else if (const auto* database = std::get_if<scenario::Database>(&action)) {
+    // An outage leaves the same things open as an interrupt, until the server is restarted.
+    using Does = scenario::Database::Does;
+    if (database->does != Does::kExecute) is_database_away_ = database->does != Does::kStart;
+    is_interrupted_ = is_interrupted_ || is_database_away_;
   } else if (scenario::Is<scenario::Stop, scenario::Kill>(action)) {
     End();
   }
@@ -204,6 +210,7 @@ void Model::End() {
 void Model::Follow(const scenario::Start& start, const verdict::Started& started,
                    Findings& findings) {
   mode_ = ModeOf(start.settings);
+  is_interrupted_ = is_interrupted_ || is_database_away_;
   history_ = start.settings.store == "memory" ? &in_memory_ : &on_disk_;
   max_messages_ = start.settings.max_messages;
   other_limits_ = start.settings.max_bytes || start.settings.max_age_ms ||
@@ -230,7 +237,8 @@ void Model::Follow(const scenario::Start& start, const verdict::Started& started
 // is not described. Whether the store is one for these settings.
 bool Model::FollowMaking(const scenario::Settings& settings) {
   if (settings.store == "memory") return true;
-  const Making making{settings.cluster_id.value_or(""), settings.crc_polynomial.value_or(0)};
+  const Making making{settings.cluster_id.value_or(""),
+                      is_sql_ ? 0 : settings.crc_polynomial.value_or(0)};
   if (!making_) making_ = making;
   if (making_->crc_polynomial != making.crc_polynomial) tampered_ = true;
   return making_->cluster_id == making.cluster_id && !tampered_;
@@ -271,8 +279,21 @@ void Model::Follow(const scenario::Publish& publish, const verdict::Published& p
   if (failed && !is_interrupted_) JudgeRefusal(publish, published, findings);
 }
 
+// The record's sequence is assumed to be a long one, so a few bytes at the limit are left open.
+bool Model::ExceedsColumns(const std::string& channel, const std::string& payload) const {
+  constexpr size_t kOtherFieldsBytes = 24;
+  constexpr size_t kEncryptionBytes = 29;
+  if (!is_sql_ || history_ != &on_disk_) return false;
+  const size_t record = payload.size() + channel.size() + kOtherFieldsBytes +
+                        (mode_.encryption == Mode::Encryption::kOff ? 0 : kEncryptionBytes);
+  return (has_blob_limit_ && record > scenario::kMysqlBlobBytes) ||
+         max_messages_.value_or(0) > INT32_MAX;
+}
+
 void Model::JudgeRefusal(const scenario::Publish& publish, const verdict::Published& published,
                          Findings& findings) {
+  // A row that does not fit is refused whole, so the channel goes on as before.
+  if (ExceedsColumns(publish.channel, publish.payloads[published.acked])) return;
   unclear_.insert(publish.channel);
   const bool is_owed = !may_refuse_ && publish.channel.size() <= kChannelNameMax;
   if (!is_owed || SomethingCannotBeRead()) return;

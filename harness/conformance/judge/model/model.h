@@ -48,6 +48,13 @@ class Model {
   explicit Model(std::map<std::string, std::string> keys, std::string platform = "amd64")
       : keys_(std::move(keys)), platform_(std::move(platform)) {}
 
+  // The persistent store is an SQL store, whose columns limit what it accepts (sql.md 8). With
+  // `has_blob_limit` they also limit the size of a message. Call this before anything else.
+  void UseSqlStore(bool has_blob_limit) {
+    is_sql_ = true;
+    has_blob_limit_ = has_blob_limit;
+  }
+
   // Starts from a golden store. Before any other call.
   void Adopt(const std::vector<scenario::KnownMessage>& messages);
 
@@ -106,6 +113,7 @@ class Model {
   void Follow(const scenario::ClientStep& step, const verdict::Observation& seen,
               Findings& findings);
 
+  bool ExceedsColumns(const std::string& channel, const std::string& payload) const;
   void JudgeRefusal(const scenario::Publish& publish, const verdict::Published& published,
                     Findings& findings);
   void AddDoubtful(const scenario::Publish& publish, size_t first, size_t acked);
@@ -146,6 +154,9 @@ class Model {
   bool is_interrupted_ = false;          // an interrupt is armed, or has come
   bool was_interrupted_ = false;         // an interrupt came in this or an earlier run
   std::map<std::string, std::string> subscribed_to_;  // subscription -> channel
+  bool is_sql_ = false;
+  bool has_blob_limit_ = false;
+  bool is_database_away_ = false;
   bool tampered_ = false;  // somebody else wrote to the files: nothing is promised any more
 };
 

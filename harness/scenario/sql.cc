@@ -1,0 +1,37 @@
+#include "harness/scenario/sql.h"
+
+#include <algorithm>
+
+namespace atrest::scenario {
+
+std::string DatabaseAmong(const std::vector<std::string>& capabilities) {
+  for (const char* name : {kPostgres, kMysql}) {
+    if (std::ranges::count(capabilities, name) > 0) return name;
+  }
+  return "";
+}
+
+bool IsOfSql(const Scenario& scenario) {
+  return std::ranges::count(scenario.needs, kNeedsSql) > 0 ||
+         !DatabaseAmong(scenario.needs).empty();
+}
+
+bool HasRowFiles(const std::string& channel) {
+  constexpr size_t kFileNameMax = 255;
+  return !channel.empty() && channel.size() <= kFileNameMax && channel.front() != '.' &&
+         channel.find_first_of(std::string("/\0", 2)) == std::string::npos &&
+         channel != kDatabaseFolder && channel != "server.dat" && channel != "clients.dat";
+}
+
+bool NeedsWideColumn(const Scenario& scenario) {
+  // This leaves room for the encryption, the channel's name and the other fields of a record.
+  constexpr size_t kAlwaysFits = kMysqlBlobBytes - 2048;
+  return !IsOfSql(scenario) && std::ranges::any_of(scenario.steps, [](const Step& step) {
+    const auto* publish = std::get_if<Publish>(&step.action);
+    return publish != nullptr && std::ranges::any_of(publish->payloads, [](const auto& payload) {
+             return payload.size() > kAlwaysFits;
+           });
+  });
+}
+
+}  // namespace atrest::scenario
