@@ -76,7 +76,7 @@ EXCEPTIONS = [
     (r"harness/(stores/keys|tools/(rehearse|analysis/jetstream/config))/.*", reference("options")),
     (r"harness/cli/tools/.*", reference("crypto")),
     # The reference's database writes the new Raft log, and harness/stores reads it back.
-    (r"harness/tools/reseal/raftlog/.*", reference("raftlog")),
+    (r"harness/tools/(reseal|rescue)/raftlog/.*", reference("raftlog")),
     # Tests may use the reference to make their input.
     (rf"harness/(drivers|conformance/(targets|runner|fuzz/compare)|tools)/{TEST}",
      reference("crypto wire store raftlog")),

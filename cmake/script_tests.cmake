@@ -37,6 +37,8 @@ atrest_python_test(fuzz_program SCRIPT harness/cli/fuzz_test.py ARGS "$<TARGET_F
 atrest_python_test(atrest_program SCRIPT harness/cli/atrest_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(inspect_program SCRIPT harness/cli/inspect_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(rescue_program SCRIPT harness/cli/rescue_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(rescue_nodes SCRIPT harness/cli/rescue_nodes_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(reseal_program SCRIPT harness/cli/reseal_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(store_safety SCRIPT harness/cli/store_safety_test.py

@@ -64,6 +64,13 @@ class StanTest(ResealTest):
         self.reseal(0, sealed, "--key", NEW_KEY, "--decrypt")
         self.assertEqual(contents(store), contents(self.out))
 
+    def test_a_byte_limit_that_only_the_plaintext_fits(self):
+        store = STAN / "plaintext/store"
+        size = sum(path.stat().st_size - 4 for path in store.glob("foo.bar/msgs.*"))
+        self.reseal(0, store, *self.seal, "--", "-mb", 2 * size)
+        said = self.reseal(1, store, *self.seal, "--", "-mb", size)
+        self.assertIn("max_bytes discards the oldest", said)
+
     def test_two_keys_become_one_that_a_server_reads(self):
         store, keys = STAN / "two-keys/store", ("first key", "second key")
         self.assertIn("none of the given keys decrypts message 3 of rot",

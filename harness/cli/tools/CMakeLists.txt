@@ -2,7 +2,7 @@ atrest_commands(harness_cli_tools
   SOURCES analysis_options.cc inspect_jetstream.cc
           export_command.cc inspect_command.cc move_command.cc new_store.cc private_output.cc
           rehearse_command.cc rescue_command.cc reseal_command.cc server_words.cc store_access.cc
-          selection_options.cc stan/analysis.cc
+          selection_options.cc stan/analysis.cc stan/node_directories.cc
   DEPS harness_base harness_cli harness_stores harness_stores_formats harness_stores_keys
        harness_stores_jetstream harness_tools_analysis_stan
        harness_stores_raftlog harness_stores_stan harness_tools_common harness_tools_common_dry_run

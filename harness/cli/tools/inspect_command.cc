@@ -15,6 +15,7 @@
 #include "harness/cli/tools/inspect_jetstream.h"
 #include "harness/cli/tools/server_words.h"
 #include "harness/cli/tools/stan/analysis.h"
+#include "harness/cli/tools/stan/node_directories.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/keys/key_readings.h"
 #include "harness/stores/raftlog/inspect.h"
@@ -231,6 +232,25 @@ ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments)
                        SkippedLinks(directory, false), arguments);
 }
 
+// Reports on each node of a NATS Streaming cluster in turn. The worst result is the exit code.
+ExitCode InspectNodes(env::FileSystem& files, const NodeDirectories& nodes,
+                      InspectArguments arguments) {
+  if (nodes.stores.empty()) {
+    arguments.directories = nodes.raft_logs;
+    return InspectRaftDirectories(files, arguments);
+  }
+  if (nodes.stores.size() > 1 && arguments.json)
+    throw CommandError{ExitCode::kUsage, "--json reports on one node; name only one store"};
+  ExitCode worst = ExitCode::kAsExpected;
+  for (size_t i = 0; i < nodes.stores.size(); ++i) {
+    if (i > 0) std::cout << "\n";
+    arguments.directories = {nodes.stores[i]};
+    arguments.raft_logs = nodes.RaftLogsFor(i);
+    worst = std::max(worst, InspectStore(files, arguments));
+  }
+  return worst;
+}
+
 ExitCode InspectDirectory(InspectArguments& arguments) {
   crypto::LockLittleMemory();
   ServerWords words = SplitWords(arguments.words);
@@ -240,13 +260,11 @@ ExitCode InspectDirectory(InspectArguments& arguments) {
   arguments.options.workers = AllProcessors(progress, arguments.json);
   arguments.messages |= arguments.options.keep_payloads;
   env::PosixFileSystem files;
+  const NodeDirectories nodes =
+      FindNodeDirectories(files, arguments.directories, arguments.raft_logs);
+  if (nodes.is_of_cluster && nodes.others.empty()) return InspectNodes(files, nodes, arguments);
   if (inspect::IsRaftDirectory(files, arguments.directories[0])) {
     return InspectRaftDirectories(files, arguments);
-  }
-  while (arguments.directories.size() > 1 &&
-         inspect::IsRaftDirectory(files, arguments.directories[1])) {
-    arguments.raft_logs.push_back(arguments.directories[1]);
-    arguments.directories.erase(arguments.directories.begin() + 1);
   }
   if (arguments.directories.size() > 1) {
     throw CommandError{ExitCode::kUsage,
@@ -263,8 +281,8 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
       program.Add("inspect", "Report what a store contains and what is wrong with it");
   auto arguments = std::make_shared<InspectArguments>();
   verb.Take("directory", arguments->words,
-            "The store (the server's -dir or store_dir), or one or more directories that contain a "
-            "raft.log")
+            "The store (the server's -dir or store_dir). For a NATS Streaming cluster: the stores "
+            "and Raft directories of its nodes, or directories that contain them")
       .Required();
   // The parser gives every word to the first list. It reads on behind "--" only because of the
   // second, which is never filled.
@@ -279,7 +297,7 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault();
   verb.Take(
           "--raft-log", arguments->raft_logs,
-          "For a NATS Streaming cluster node: the directory that contains its raft.log. Repeat it "
+          "For a NATS Streaming cluster node: its Raft directory (-cluster_log_path). Repeat it "
           "for the other nodes to check that this node is up to date")
       .Called("DIR")
       .OneEach();

@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <iostream>
 #include <memory>
+#include <sstream>
 
 #include "harness/base/input_file.h"
 #include "harness/base/printable.h"
@@ -14,6 +15,7 @@
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/selection_options.h"
 #include "harness/cli/tools/stan/analysis.h"
+#include "harness/cli/tools/stan/node_directories.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/jetstream/store_tree.h"
 #include "harness/tools/common/folder.h"
@@ -35,12 +37,16 @@ constexpr char kRescueFooter[] =
     "  atrest rescue /data/nats --key-file old.key --key-file new.key --out rescued\n"
     "  atrest rescue node-a node-b backup --key-file nats.key --out rescued\n"
     "  atrest rescue /data/nats --stream ORDERS --sequence 17 --drop --out rescued\n"
+    "  atrest rescue a/store b/store --raft-log a/raft --raft-log b/raft --out nodes\n"
     "\n"
     "The input is never modified. Stop the server first.\n"
     "\n"
     "To repair a JetStream cluster, run this command once for each node. If you\n"
     "name several JetStream stores in one command, they are merged into one store\n"
     "for a single server. Use --single-server to get that from the only node left.\n"
+    "\n"
+    "To repair a NATS Streaming cluster, name the stores and Raft directories of all\n"
+    "nodes in one command. The output has NODE/store and NODE/raft for each node.\n"
     "\n"
     "Exit codes:\n"
     "  0   Everything was recovered, and a server serves all of it.\n"
@@ -61,9 +67,36 @@ struct RescueArguments {
   std::optional<analysis::Releases> releases;
   uint32_t crc_polynomial = stores::Checksum::kIeee;
   SelectionArguments selection;
+  rescue::StanClusterRequest cluster;
+  bool is_of_stan_cluster = false;
   bool for_single_server = false;
   bool json = false;
 };
+
+// Separates the Raft directories of NATS Streaming from the stores.
+void FindStanNodes(env::FileSystem& files, RescueArguments& arguments) {
+  rescue::StanClusterRequest& cluster = arguments.cluster;
+  const NodeDirectories found = FindNodeDirectories(files, arguments.directories, cluster.raft_logs);
+  const bool is_asked = !cluster.nodes.empty() || !cluster.cluster_id.empty();
+  if (!found.is_of_cluster && !is_asked && !(arguments.for_single_server && found.others.empty()))
+    return;
+  if (!found.others.empty()) {
+    const std::string& path = found.others.front();
+    throw CommandError{ExitCode::kUsage,
+                       "expected the stores and Raft directories of NATS Streaming, but " +
+                           diagnosis::WhatIs(path, ValueOr(diagnosis::Recognise(files, path)))};
+  }
+  arguments.is_of_stan_cluster = true;
+  arguments.directories = found.stores;
+  cluster.raft_logs = found.raft_logs;
+  cluster.for_single_server = arguments.for_single_server;
+  cluster.now_ns = env::SystemClock().NowNs();
+  for (const std::string& directory : found.raft_logs) {
+    if (!files.Exists(directory)) continue;
+    RefuseOutWithin(arguments.out, directory);
+    RefuseUnreadableFiles(directory);
+  }
+}
 
 // Whether they are JetStream's; else they are NATS Streaming's.
 bool AreOfJetstream(env::FileSystem& files, const RescueArguments& arguments) {
@@ -162,16 +195,24 @@ Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments&
         "--seal-with, --cipher and --stream-config apply only to JetStream; use `atrest "
         "reseal` to change the key of a NATS Streaming store"};
   }
-  if (arguments.selection.selection.is_active())
-    throw CommandError{ExitCode::kUsage, "a selection applies only to JetStream"};
   ProgressLine progress;
-  const rescue::StanRequest request{arguments.directories, exporting::AllReadings(arguments.keys),
-                                    arguments.crc_polynomial, AllProcessors(progress)};
-  auto report = rescue::StanRescue(request, files, out).Run();
+  rescue::StanRequest request{arguments.directories, exporting::AllReadings(arguments.keys),
+                              arguments.crc_polynomial, AllProcessors(progress)};
+  if (arguments.is_of_stan_cluster) request.cluster = arguments.cluster;
+  request.selection = arguments.selection.selection;
+  rescue::StanRescue work(request, files, out);
+  auto report = work.Run();
   if (!report.ok() || !report.value().has_any()) return report;
-  const auto written =
+  auto written =
       StanRequestFor(out.path(), arguments.keys, arguments.crc_polynomial, request.workers);
-  report.value().judgement.output = AnalyzeStanStore(files, written);
+  std::optional<analysis::Analysis>& output = report.value().judgement.output;
+  if (work.nodes().empty()) output = AnalyzeStanStore(files, written);
+  for (const std::string& node : work.nodes()) {
+    written.directory = out.path() + "/" + rescue::StoreOfNode(node);
+    written.raft_logs = {out.path() + "/" + rescue::RaftOfNode(node)};
+    output = AnalyzeStanStore(files, written);
+    if (output->answer() != analysis::Answer::kSafe) break;
+  }
   return report;
 }
 
@@ -183,6 +224,7 @@ ExitCode RescueStores(RescueArguments& arguments) {
                        "stream is rescued"};
   }
   env::PosixFileSystem files;
+  FindStanNodes(files, arguments);
   const bool is_jetstream = AreOfJetstream(files, arguments);
   PrivateOutput guard;
   const auto out =
@@ -199,6 +241,27 @@ ExitCode RescueStores(RescueArguments& arguments) {
       report.value().to_check.push_back(link + ".");
   }
   return Finish(arguments, report.value(), *out);
+}
+
+void AddStanClusterOptions(options::Verb verb, options::Option single,
+                           rescue::StanClusterRequest& cluster) {
+  verb.Take("--raft-log", cluster.raft_logs,
+            "Raft directory (-cluster_log_path) of a NATS Streaming node, even if it is damaged or "
+            "empty. Repeat it for each node")
+      .Called("DIR")
+      .OneEach();
+  const auto add_nodes = [&cluster](const std::string& list) {
+    std::istringstream names(list);
+    for (std::string name; std::getline(names, name, ',');) cluster.nodes.push_back(name);
+  };
+  verb.Each("--nodes,--node", add_nodes,
+            "Write a NATS Streaming cluster with these node IDs, such as a,b,c (default: the "
+            "members in the Raft logs). The input may be a single server's store")
+      .Called("IDS")
+      .Excludes(single);
+  verb.Take("--cluster-id", cluster.cluster_id,
+            "Cluster ID of NATS Streaming, needed only if no file shows it")
+      .Called("ID");
 }
 
 }  // namespace
@@ -221,8 +284,10 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
             "Restore a lost stream configuration from this file, which holds the saved output of "
             "`nats stream info STREAM --json` or just the configuration. May be repeated")
       .OneEach();
-  verb.Flag("--single-server", arguments->for_single_server,
-            "Write a store for a single JetStream server, even from one node of a cluster");
+  const options::Option single =
+      verb.Flag("--single-server", arguments->for_single_server,
+                "Write a store for a single server, even from one node of a cluster");
+  AddStanClusterOptions(verb, single, arguments->cluster);
   verb.Take("--out", arguments->out, "Output directory, which must not exist yet").Required();
   AddSelectionOptions(verb, arguments->selection);
   verb.Take("--stream,--channel", arguments->selection.selection.streams,

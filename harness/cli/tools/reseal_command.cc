@@ -9,9 +9,11 @@
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/server_words.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/jetstream/store_tree.h"
+#include "harness/tools/common/dry_run/server_limits.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/common/opener.h"
@@ -40,7 +42,10 @@ constexpr char kResealFooter[] =
     "After exit code 64 or 70, no copy is left behind.";
 
 struct ResealArguments {
+  std::vector<std::string> words;  // The store, and the options of its server.
+  std::vector<std::string> unfilled;
   std::string directory;
+  std::vector<std::string> server;
   std::string out;
   std::vector<keys::GivenKey> keys;
   std::string new_key_file;
@@ -71,13 +76,26 @@ analysis::Judgement JudgeStanCopy(env::FileSystem& files, const ResealArguments&
   std::vector<keys::GivenKey> new_keys;
   if (request.key) new_keys.push_back({request.key->key, "--key-file " + arguments.new_key_file});
   const stores::Workers& workers = request.store.workers;
+  const diagnosis::Request source =
+      StanRequestFor(arguments.directory, arguments.keys, arguments.crc_polynomial, workers);
   return JudgeResealedStan(
-      files, request.store.files,
-      StanRequestFor(arguments.directory, arguments.keys, arguments.crc_polynomial, workers),
-      StanRequestFor(arguments.out, new_keys, arguments.crc_polynomial, workers));
+      files, request.store.files, source,
+      StanRequestFor(arguments.out, new_keys, arguments.crc_polynomial, workers),
+      StartedHere(arguments.server));
 }
 
-ExitCode ResealStore(const ResealArguments& arguments) {
+void TakeResealWords(ResealArguments& arguments) {
+  ServerWords words = SplitWords(arguments.words);
+  if (words.folders.size() > 1)
+    throw CommandError{ExitCode::kUsage, "specify only one store, and reseal each node separately"};
+  arguments.directory = words.folders.front();
+  arguments.server = std::move(words.server);
+  if (!arguments.server.empty())
+    Must(forecast::LimitsOf(arguments.directory, StartedHere(arguments.server)).status());
+}
+
+ExitCode ResealStore(ResealArguments& arguments) {
+  TakeResealWords(arguments);
   env::PosixFileSystem files;
   env::SystemClock clock;
   env::SystemEntropy entropy;
@@ -97,6 +115,8 @@ ExitCode ResealStore(const ResealArguments& arguments) {
     throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
   if (folder.kind != diagnosis::FolderKind::kFile) request.store.files = ValueOr(tree.List());
   request.is_jetstream = folder.kind == diagnosis::FolderKind::kJetStreamStore;
+  if (request.is_jetstream && !arguments.server.empty())
+    throw CommandError{ExitCode::kUsage, "server options apply only to NATS Streaming"};
   const bool has_store = reseal::HasStore(request);
   if (!has_store && folder.kind == diagnosis::FolderKind::kStore)
     Must(reseal::Damaged(directory, "server.dat is missing"));
@@ -133,11 +153,15 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
       program.Add("reseal", "Encrypt or decrypt a store, or change its key or cipher");
   auto arguments = std::make_shared<ResealArguments>();
-  verb.Take("directory", arguments->directory,
+  verb.Take("directory", arguments->words,
             "The store directory (the server's store_dir or -dir). For NATS Streaming, this may "
             "also be a Raft log directory, or a parent directory that contains both the store and "
             "the Raft log")
       .Required();
+  // See inspect_command.cc.
+  verb.Take("server-options", arguments->unfilled,
+            "After --: the options of the NATS Streaming server, to check that its max_bytes keeps "
+            "the same messages when their size changes");
   AddKeyOptions(verb, arguments->keys);
   const auto decrypt = verb.Flag("--decrypt", arguments->decrypt, "Write the copy in plaintext");
   verb.Take("--seal-with", arguments->new_key_file,

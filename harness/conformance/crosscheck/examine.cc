@@ -208,9 +208,13 @@ class Examiner {
 
   Result<Disagreements> Reseal() {
     const Setup resealed = PlanReseal(setup_, trial_.seed);
-    if (!resealed.settings.key_option) return Rewrite("reseal", {"--decrypt"}, resealed);
-    const std::string cipher = resealed.settings.cipher.value_or("");
-    return Rewrite("reseal", {"--seal-with", folder_ + "/new.key", "--cipher", cipher}, resealed);
+    Words options = {"--decrypt"};
+    if (resealed.settings.key_option) {
+      options = {"--seal-with", folder_ + "/new.key", "--cipher",
+                 resealed.settings.cipher.value_or("")};
+    }
+    if (is_stan_ && tool_.has_same_limits) Append(options, ServerOptionsOf(resealed));
+    return Rewrite("reseal", options, resealed);
   }
 
   Result<Disagreements> Rescue() {

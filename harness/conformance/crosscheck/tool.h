@@ -25,7 +25,8 @@ struct Printed {
 struct Tool {
   std::string program;
   std::set<std::string> with_server_version = {};  // The commands that have that option.
-  bool has_same_limits = false;                    // `inspect` and `rehearse` have --same-limits.
+  // `inspect` and `rehearse` have --same-limits, and `reseal` takes the server's options.
+  bool has_same_limits = false;
 
   static Result<Tool> At(const std::string& program);
   // Appends the command and an excerpt of its output to `log`.

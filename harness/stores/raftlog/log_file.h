@@ -24,6 +24,7 @@ class RaftLogFile {
   static Result<std::unique_ptr<RaftLogFile>> Open(env::FileSystem& files, const std::string& path);
 
   uint64_t size() const { return bytes_.size(); }
+  ByteView bytes() const { return bytes_; }
   const BoltFile& outline() const { return outline_; }
 
   // A bucket is divided into parts, which are numbered from 0 in the order of their keys.

@@ -15,9 +15,6 @@ constexpr int kLogReadsMax = 20;
 constexpr size_t kNodeDamageMax = 20;
 constexpr uint64_t kBatchField = 2;
 
-// An ID of 0 comes from an old server, and matches any other.
-bool IsSameChannel(uint64_t a, uint64_t b) { return a == 0 || b == 0 || a == b; }
-
 void ForEachField(ByteView message, uint64_t number, const std::function<void(ByteView)>& visit) {
   FieldWalk walk(message);
   while (const auto field = walk.Next()) {
@@ -26,6 +23,53 @@ void ForEachField(ByteView message, uint64_t number, const std::function<void(By
 }
 
 }  // namespace
+
+NewestSnapshot ReadNewestSnapshot(env::FileSystem& files, const std::string& directory) {
+  NewestSnapshot newest;
+  const auto listed = files.List(directory + "/snapshots");
+  if (!listed.ok()) return newest;
+  for (const env::DirectoryEntry& entry : listed.value()) {
+    if (!entry.is_directory || entry.name.ends_with(".tmp")) continue;
+    const std::string path = directory + "/snapshots/" + entry.name;
+    const auto json = env::ReadWhole(files, path + "/meta.json", kSnapshotFileMax);
+    const auto meta = json.ok() ? ReadAnySnapshotMeta(json.value()) : std::nullopt;
+    newest.has_listed = newest.has_listed || meta.has_value();
+    const auto bytes = env::ReadWhole(files, path + "/state.bin", kSnapshotFileMax);
+    const bool is_valid = meta && bytes.ok() && meta->crc == Crc64(bytes.value());
+    auto snapshot = is_valid ? ReadSnapshotState(bytes.value()) : std::nullopt;
+    if (!meta || !snapshot) {
+      newest.damaged.push_back(entry.name);
+    } else if (std::pair(meta->term, meta->index) >=
+               std::pair(newest.meta.term, newest.meta.index)) {
+      newest.meta = *meta;
+      newest.state = std::move(snapshot);
+    }
+  }
+  return newest;
+}
+
+void ForEachPublished(ByteView operation,
+                      const std::function<void(const Message&, ByteView)>& visit) {
+  ForEachField(operation, kBatchField, [&](ByteView batch) {
+    ForEachField(batch, 1, [&](ByteView record) {
+      const auto message = DecodeMessage(record);
+      if (message.ok()) visit(message.value(), record);
+    });
+  });
+}
+
+Result<NodeState> ReadNodeState(env::FileSystem& files, const std::string& directory,
+                                const std::vector<Secret>& keys) {
+  if (files.Exists(directory + "/" + kRaftLogName)) {
+    ATREST_ASSIGN(NodeLog log, NodeLog::Read(files, directory, keys));
+    return std::move(log.state_);
+  }
+  NodeLog log;
+  SubscriptionReplay replay;
+  log.LoadSnapshot(files, directory, replay);
+  log.state_.durables = replay.Durables();
+  return std::move(log.state_);
+}
 
 bool NodeState::IsDeletedInStore(const std::string& channel) const {
   const auto stored = stored_ids.find(channel);
@@ -49,33 +93,17 @@ std::optional<ByteView> NodeLog::Decrypt(ByteView data, std::optional<size_t>& k
 // A node ignores a snapshot without readable metadata. Of the others, one must be valid.
 void NodeLog::LoadSnapshot(env::FileSystem& files, const std::string& directory,
                            SubscriptionReplay& replay) {
-  const auto listed = files.List(directory);
-  if (!listed.ok()) return;
-  bool has_listed = false;
-  std::optional<SnapshotState> newest;
-  for (const env::DirectoryEntry& entry : listed.value()) {
-    if (!entry.is_directory || entry.name.ends_with(".tmp")) continue;
-    const std::string path = directory + "/" + entry.name;
-    const auto json = env::ReadWhole(files, path + "/meta.json", kSnapshotFileMax);
-    const auto meta = json.ok() ? ReadAnySnapshotMeta(json.value()) : std::nullopt;
-    has_listed = has_listed || meta.has_value();
-    const auto bytes = env::ReadWhole(files, path + "/state.bin", kSnapshotFileMax);
-    const bool is_valid = meta && bytes.ok() && meta->crc == Crc64(bytes.value());
-    auto snapshot = is_valid ? ReadSnapshotState(bytes.value()) : std::nullopt;
-    if (!meta || !snapshot) {
-      state_.damaged_snapshots.push_back(entry.name);
-    } else if (std::pair(meta->term, meta->index) >= std::pair(state_.last_term, snapshot_index_)) {
-      state_.last_term = meta->term;
-      state_.last_index = snapshot_index_ = meta->index;
-      state_.members = meta->servers.size();
-      newest = std::move(snapshot);
-    }
-  }
-  if (has_listed) state_.is_empty = false;
-  if (has_listed && !newest) state_.damage.emplace_back("every snapshot is damaged");
-  if (!newest) return;
-  replay = SubscriptionReplay(*newest);
-  for (const SnapshotChannel& channel : newest->channels)
+  const NewestSnapshot newest = ReadNewestSnapshot(files, directory);
+  state_.damaged_snapshots = newest.damaged;
+  if (newest.has_listed) state_.is_empty = false;
+  if (newest.has_listed && !newest.state) state_.damage.emplace_back("every snapshot is damaged");
+  if (!newest.state) return;
+  state_.has_only_snapshot = true;
+  state_.last_term = newest.meta.term;
+  state_.last_index = snapshot_index_ = newest.meta.index;
+  state_.members = newest.meta.servers.size();
+  replay = SubscriptionReplay(*newest.state);
+  for (const SnapshotChannel& channel : newest.state->channels)
     state_.channels[channel.name] = {channel.id, channel.last, channel.first, channel.last};
 }
 
@@ -87,7 +115,8 @@ void NodeLog::ReadTables() {
     if (!damage.is_odd && state_.damage.size() < kNodeDamageMax)
       state_.damage.push_back("raft.log, page " + std::to_string(damage.page) + ": " + damage.what);
   }
-  file_->ForEachPair("conf", [&](const BoltPair&) { state_.is_empty = false; });
+  file_->ForEachPair("conf",
+                     [&](const BoltPair&) { state_.is_empty = state_.has_only_snapshot = false; });
   file_->ForEachPair("channels", [&](const BoltPair& pair) {
     if (pair.value.size() == sizeof(uint64_t))
       state_.stored_ids[std::string(AsText(pair.key))] = LoadBe64(pair.value.data());
@@ -140,7 +169,7 @@ void NodeLog::ReadEntries(SubscriptionReplay& replay) {
   for (uint32_t part = 0; part < parts; ++part) {
     const std::vector<BoltPair> pairs = file_->ReadPart(kLogBucket, part);
     for (const BoltPair& pair : pairs) {
-      state_.is_empty = false;
+      state_.is_empty = state_.has_only_snapshot = false;
       const auto entry = ReadRaftEntry(pair.value);
       if (!entry || pair.key.size() != sizeof(uint64_t) ||
           LoadBe64(pair.key.data()) != entry->index) {
@@ -171,7 +200,7 @@ Status NodeLog::ReadOnce(env::FileSystem& files, const std::string& directory) {
   state_ = NodeState();
   snapshot_index_ = 0;
   SubscriptionReplay replay;
-  LoadSnapshot(files, directory + "/snapshots", replay);
+  LoadSnapshot(files, directory, replay);
   ATREST_ASSIGN(file_, RaftLogFile::Open(files, directory + "/" + kRaftLogName));
   ReadTables();
   ReadEntries(replay);
@@ -210,12 +239,9 @@ void NodeLog::ForEachMessage(const std::string& channel, uint32_t part,
     const auto parts = ReadOperation(*operation);
     if (!parts || parts->operation != Operation::kPublish || !IsSameChannel(parts->channel_id, id))
       continue;
-    ForEachField(*operation, kBatchField, [&](ByteView batch) {
-      ForEachField(batch, 1, [&](ByteView record) {
-        const auto message = DecodeMessage(record);
-        if (message.ok() && message.value().subject == channel)
-          visit({message.value(), record.size() + (key ? kOverheadBytes : 0), key});
-      });
+    ForEachPublished(*operation, [&](const Message& message, ByteView record) {
+      if (message.subject == channel)
+        visit({message, record.size() + (key ? kOverheadBytes : 0), key});
     });
   }
 }

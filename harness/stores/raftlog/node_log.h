@@ -30,7 +30,8 @@ struct LoggedChannel {
 };
 
 struct NodeState {
-  bool is_empty = true;  // The directory has no term, entry or snapshot.
+  bool is_empty = true;            // The directory has no term, entry or snapshot.
+  bool has_only_snapshot = false;  // Its raft.log is missing or empty, but the node starts.
   uint64_t last_term = 0;
   uint64_t last_index = 0;
   size_t members = 0;                          // Of the cluster.
@@ -51,6 +52,25 @@ struct NodeState {
   bool IsDeletedInStore(const std::string& channel) const;
 };
 
+struct NewestSnapshot {
+  SnapshotMetaLine meta = {};
+  std::optional<SnapshotState> state = {};  // Empty if no snapshot is valid.
+  bool has_listed = false;                  // Some snapshot has readable metadata.
+  std::vector<std::string> damaged = {};    // Their names.
+};
+NewestSnapshot ReadNewestSnapshot(env::FileSystem& files, const std::string& directory);
+
+// An ID of 0 comes from an old server, and matches any other.
+inline bool IsSameChannel(uint64_t a, uint64_t b) { return a == 0 || b == 0 || a == b; }
+
+// Passes each message of a decrypted OPERATION to VISIT, with its encoding.
+void ForEachPublished(ByteView operation,
+                      const std::function<void(const Message&, ByteView)>& visit);
+
+// DIRECTORY need not exist, or have a raft.log.
+Result<NodeState> ReadNodeState(env::FileSystem& files, const std::string& directory,
+                                const std::vector<Secret>& keys);
+
 class NodeLog {
  public:
   struct LoggedMessage {
@@ -70,6 +90,9 @@ class NodeLog {
                       const std::function<void(const LoggedMessage&)>& visit);
 
  private:
+  friend Result<NodeState> ReadNodeState(env::FileSystem& files, const std::string& directory,
+                                         const std::vector<Secret>& keys);
+
   NodeLog() = default;
 
   Status ReadOnce(env::FileSystem& files, const std::string& directory);

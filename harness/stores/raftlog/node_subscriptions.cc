@@ -33,6 +33,22 @@ constexpr Slot<Command> kCommands[] = {{1, "OpType", &Command::type},
 
 // Of the positions to start at; a leader turns all others into it.
 constexpr uint64_t kFromSequence = 3;
+constexpr uint64_t kPassedOverMax = 1 << 20;
+
+// Adds the sequences that ONE and its group pass over on their way to SENT. If there are too many,
+// it returns false, and the subscription must stay where it is.
+bool AddPassedOver(const std::vector<Subscription>& all, const Subscription& one,
+                   const std::vector<uint64_t>& sent, std::set<uint64_t>& pending) {
+  uint64_t last = one.state.last_sent;
+  for (const Subscription& other : all) {
+    if (!one.state.queue_group.empty() && other.state.queue_group == one.state.queue_group)
+      last = std::max(last, other.state.last_sent);
+  }
+  const uint64_t end = sent.empty() ? 0 : std::ranges::max(sent);
+  if (end > last && end - last > kPassedOverMax) return false;
+  while (last < end) pending.insert(++last);
+  return true;
+}
 
 }  // namespace
 
@@ -202,6 +218,9 @@ void SubscriptionReplay::SendAndAck(const Request& request) {
     std::set<uint64_t>* const left = one.state.queue_group.empty()
                                          ? nullptr
                                          : &channel->second.left_behind[one.state.queue_group];
+    if (has_skipped_ && !AddPassedOver(channel->second.subscriptions, one, *sent,
+                                       left != nullptr ? *left : one.pending))
+      return;
     for (const uint64_t sequence : *sent) {
       one.state.last_sent = std::max(one.state.last_sent, sequence);
       one.pending.insert(sequence);

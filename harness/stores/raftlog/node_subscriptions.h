@@ -26,6 +26,9 @@ class SubscriptionReplay {
 
   // PLAIN is the data of a command, opened if it was sealed; false if it is no operation.
   bool Apply(ByteView plain);
+  // Some operations are lost. From here on, a message that a subscription passes over counts as
+  // unacknowledged, because it may have been sent in one of them.
+  void SkipOperations() { has_skipped_ = true; }
   // By channel; of a queue group each member is one.
   std::map<std::string, std::vector<Subscription>> Durables() const;
 
@@ -47,6 +50,7 @@ class SubscriptionReplay {
   void SendAndAck(const Request& request);
 
   std::map<std::string, Channel> channels_;
+  bool has_skipped_ = false;
 };
 
 }  // namespace atrest::stores

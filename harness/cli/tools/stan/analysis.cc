@@ -110,7 +110,8 @@ analysis::Analysis AnalyzeStanMessages(env::FileSystem& files, const diagnosis::
 analysis::Judgement JudgeResealedStan(env::FileSystem& files,
                                       const std::vector<stores::TreeEntry>& entries,
                                       const diagnosis::Request& source,
-                                      const diagnosis::Request& copy) {
+                                      const diagnosis::Request& copy,
+                                      const forecast::Settings& server) {
   const std::vector<std::string> stores = DirectoriesWith(entries, stores::kServerFile);
   std::vector<std::string> unpaired = DirectoriesWith(entries, stores::kRaftLogName);
   analysis::Judgement judgement;
@@ -122,6 +123,15 @@ analysis::Judgement JudgeResealedStan(env::FileSystem& files,
     AddFindingsOf(
         store, FindingsOrFailure(diagnosis::AnalyzeFiles(files, RequestWithin(source, store, {}))),
         judgement.carried_over);
+    if (!server.arguments.empty()) {
+      diagnosis::Request limited = RequestWithin(source, store, {});
+      limited.server = server;
+      limited.keys.insert(limited.keys.end(), copy.keys.begin(), copy.keys.end());
+      AddFindingsOf(
+          store,
+          FindingsOrFailure(diagnosis::CompareLimits(files, limited, copy.directory + store)),
+          output.findings);
+    }
     analysis::Analysis part = AnalyzeStanStore(files, RequestWithin(copy, store, logs));
     AddFindingsOf(store, std::move(part.findings), output.findings);
     for (analysis::StreamOutcome& stream : part.streams) {

@@ -28,10 +28,12 @@ analysis::Analysis AnalyzeStanStore(env::FileSystem& files, diagnosis::Request r
 analysis::Analysis AnalyzeStanMessages(env::FileSystem& files, const diagnosis::Request& request);
 
 // Analyses a resealed copy and its source, which may each hold several stores and Raft directories.
-// ENTRIES lists the source. SOURCE has the old keys, and COPY the new one.
+// ENTRIES lists the source. SOURCE has the old keys, and COPY the new one. If SERVER has
+// options, its limits must keep the same messages of both.
 analysis::Judgement JudgeResealedStan(env::FileSystem& files,
                                       const std::vector<stores::TreeEntry>& entries,
                                       const diagnosis::Request& source,
-                                      const diagnosis::Request& copy);
+                                      const diagnosis::Request& copy,
+                                      const forecast::Settings& server);
 
 }  // namespace atrest::cli

@@ -224,6 +224,34 @@ Result<Diagnosis> Diagnose(env::FileSystem& files, const Request& request) {
   return diagnosis;
 }
 
+Result<analysis::Findings> CompareLimits(env::FileSystem& files, Request request,
+                                         const std::string& copy) {
+  ATREST_ASSIGN(Diagnosis before, Diagnose(files, request));
+  request.directory = copy;
+  ATREST_ASSIGN(Diagnosis after, Diagnose(files, request));
+  for (const Diagnosis* it : {&before, &after}) {
+    if (!it->forecast.starts) return Status(Code::kInvalid, it->forecast.refusal);
+  }
+  analysis::Findings findings;
+  for (const ChannelSummary& channel : after.summary.channels) {
+    const uint64_t old_count = before.beyond_limits[channel.name];
+    const uint64_t new_count = after.beyond_limits[channel.name];
+    if (old_count == new_count) continue;
+    const bool is_loss = new_count > old_count;
+    findings.push_back(
+        {.id = is_loss ? "discarded-after-encryption" : "returned-after-decryption",
+         .effect = is_loss ? analysis::Effect::kNotServed : analysis::Effect::kServedWrongly,
+         .stream = channel.name,
+         .cause = is_loss ? "Encrypted messages are larger, so max_bytes discards the oldest ones."
+                          : "Plaintext messages are smaller, so messages that max_bytes had "
+                            "discarded are delivered again.",
+         .advice = std::string(is_loss ? "Raise" : "Lower") +
+                   " max_bytes by 29 bytes for each message of the channel.",
+         .messages = is_loss ? new_count - old_count : old_count - new_count});
+  }
+  return findings;
+}
+
 Result<analysis::Findings> AnalyzeFiles(env::FileSystem& files, const Request& request) {
   const analysis::Commands commands(request.directory, request.keys);
   ATREST_ASSIGN(const auto summary,

@@ -77,6 +77,11 @@ struct Diagnosis {
 
 Result<Diagnosis> Diagnose(env::FileSystem& files, const Request& request);
 
+// The channels of which the server's limits keep other messages in COPY than in the store of
+// REQUEST. An encrypted message counts more toward max_bytes than a plaintext one.
+Result<analysis::Findings> CompareLimits(env::FileSystem& files, Request request,
+                                         const std::string& copy);
+
 // Only the findings about the files (analysis::IsAboutFiles), for a verb that reads the messages
 // itself. It predicts no server and decrypts no message, so it is much quicker.
 Result<analysis::Findings> AnalyzeFiles(env::FileSystem& files, const Request& request);

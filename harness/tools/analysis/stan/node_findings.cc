@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "harness/base/shell_word.h"
 #include "harness/stores/raftlog/node_log.h"
 #include "harness/stores/stan/consumers.h"
 #include "reference/base/assign.h"
@@ -20,23 +21,15 @@ constexpr char kRejoin[] =
     "If the other nodes are running and have a leader, move this node's store and Raft directory "
     "aside, and start it without -cluster_peers and -cluster_bootstrap. It then joins the cluster "
     "and copies their data.";
-constexpr char kLastNode[] =
-    " If no other node is left, start a single server on a copy of the store, without any cluster "
-    "option. It serves the store's messages, but durable subscriptions lose their positions. Or "
-    "move the messages to JetStream:";
-
-// A directory without a raft.log has an empty state.
-Result<NodeState> ReadNodeState(env::FileSystem& files, const std::string& directory,
-                                const std::vector<stores::Secret>& keys) {
-  if (!files.Exists(directory + "/" + stores::kRaftLogName)) return NodeState();
-  ATREST_ASSIGN(const auto log, stores::NodeLog::Read(files, directory, keys));
-  return log.state();
-}
+constexpr char kRebuild[] =
+    " Otherwise, stop all nodes and write new directories for them with the command below. Add the "
+    "stores and Raft directories of the other nodes, whatever their state. If no Raft log is left, "
+    "list all node IDs with --nodes. With --single-server, you get a store for one server instead:";
 
 // Adds what keeps the log in DIRECTORY from being replayed completely.
 void CheckRaftLog(const NodeState& state, const std::string& directory, const std::string& command,
                   Findings& findings) {
-  const std::string advice = std::string(kRejoin) + (command.empty() ? "" : kLastNode);
+  const std::string advice = std::string(kRejoin) + (command.empty() ? "" : kRebuild);
   const auto add = [&](const char* id, Effect effect, std::string cause) {
     findings.push_back({.id = id,
                         .effect = effect,
@@ -54,6 +47,10 @@ void CheckRaftLog(const NodeState& state, const std::string& directory, const st
         "The Raft directory is missing or empty. A node that has a store exits with \"streaming "
         "state was recovered but cluster log path is empty\". If the directory is somewhere else, "
         "name it with --raft-log.");
+  } else if (state.has_only_snapshot) {
+    add("raft-log-lost", Effect::kMissing,
+        "The Raft directory has a snapshot, but its raft.log is missing or empty. The node starts "
+        "with the subscriptions of the snapshot, and lacks everything that happened after it.");
   } else if (state.invalid > 0) {
     add("raft-entry-invalid", Effect::kMissing,
         "Entries of the Raft log hold no valid operation. The node skips them silently, so "
@@ -141,9 +138,9 @@ class StanNodeCheck {
            .effect = Effect::kNoStart,
            .cause = "A single server wrote this store. A cluster node exits with \"cannot restart "
                     "server in clustered mode if it was not previously clustered\".",
-           .advice = "Start the server without cluster options. The store cannot be converted; to "
-                     "replicate its messages, move them to a JetStream cluster:",
-           .command = commands_.Of("move", "--replicas 3 --to URL")});
+           .advice = "Start the server without cluster options, or write the directories of a "
+                     "cluster from this store, with the IDs of its nodes:",
+           .command = commands_.Rescue("--nodes a,b,c")});
     } else if (!request_.raft_logs.empty()) {
       if (server || !summary_.channels.empty()) ATREST_TRY(CheckLogs());
     } else if (is_node && request_.needs_log && request_.predicts_server) {
@@ -167,18 +164,21 @@ class StanNodeCheck {
   std::string DirectoryOf(const std::string& given) const {
     if (!summary_.found.server) return given;
     const std::string inner = given + "/" + summary_.found.server->cluster_id;
-    return files_.Exists(inner + "/" + stores::kRaftLogName) ? inner : given;
+    return files_.Exists(inner) && !files_.Exists(given + "/" + stores::kRaftLogName) ? inner
+                                                                                      : given;
   }
 
-  std::string MoveAlone() const { return commands_.Of("move", "--without-raft-log --to URL"); }
+  std::string Rebuild() const {
+    return commands_.Rescue("--raft-log " + report::ShellWord(request_.raft_logs.front()));
+  }
 
   Status CheckLogs() {
     const std::string directory = DirectoryOf(request_.raft_logs.front());
     const std::vector<stores::Secret> keys = request_.predicts_server && request_.server_key
                                                  ? std::vector{*request_.server_key}
                                                  : request_.all_keys;
-    ATREST_ASSIGN(const NodeState own, ReadNodeState(files_, directory, keys));
-    CheckRaftLog(own, directory, MoveAlone(), findings_);
+    ATREST_ASSIGN(const NodeState own, stores::ReadNodeState(files_, directory, keys));
+    CheckRaftLog(own, directory, Rebuild(), findings_);
     CheckKey(own, directory);
     if (own.is_complete()) CompareWithStore(own);
     if (!own.is_complete() && !request_.predicts_server && own.locked == 0) {
@@ -192,8 +192,8 @@ class StanNodeCheck {
     for (size_t i = 1; i < request_.raft_logs.size(); ++i) {
       const std::string other_directory = DirectoryOf(request_.raft_logs[i]);
       ATREST_ASSIGN(const NodeState other,
-                    ReadNodeState(files_, other_directory, request_.all_keys));
-      if (other.is_empty || !other.damage.empty()) {
+                    stores::ReadNodeState(files_, other_directory, request_.all_keys));
+      if (other.is_empty || other.has_only_snapshot || !other.damage.empty()) {
         findings_.push_back({.id = "other-node-unread",
                              .effect = Effect::kNotUnderstood,
                              .file = other_directory,
@@ -226,8 +226,8 @@ class StanNodeCheck {
                     " encrypted entries that the node reads when it starts. They have another key "
                     "or are damaged. "
                     "The node exits with \"message authentication failed\".",
-           .advice = std::string("Try the node's other keys. ") + kRejoin + kLastNode,
-           .command = MoveAlone()});
+           .advice = std::string("Try the node's other keys. ") + kRejoin + kRebuild,
+           .command = Rebuild()});
     } else if (own.locked > 0) {
       findings_.push_back(LockedLogFinding(directory));
     } else if (request_.predicts_server && !request_.server_key) {
@@ -255,8 +255,8 @@ class StanNodeCheck {
                           "this node exits with \"unable to restore messages\"."
                         : "The store is older than the node's Raft snapshot, and the node does not "
                           "replay the messages that the snapshot covers.",
-         .advice = std::string(kRejoin) + kLastNode,
-         .command = MoveAlone(),
+         .advice = std::string(kRejoin) + kRebuild,
+         .command = Rebuild(),
          .messages = logged.snapshot_last - first + 1});
     const uint64_t end = logged.first_in_log == 0
                              ? logged.snapshot_last
@@ -292,7 +292,8 @@ class StanNodeCheck {
                                "The store has messages that the Raft log does not know, so the log "
                                "is an older copy or belongs to another cluster. "
                                "Durable subscriptions may be missing or have outdated positions.",
-                           .advice = kRejoin});
+                           .advice = std::string(kRejoin) + kRebuild,
+                           .command = Rebuild()});
     }
     std::map<std::string, StreamOutcome> streams;
     for (StreamOutcome& stream : result_.streams) {
@@ -361,7 +362,7 @@ Result<Findings> RaftDirectoryFindings(env::FileSystem& files,
   std::vector<NodeState> states;
   size_t newest = 0;
   for (const std::string& directory : directories) {
-    ATREST_ASSIGN(NodeState state, ReadNodeState(files, directory, keys));
+    ATREST_ASSIGN(NodeState state, stores::ReadNodeState(files, directory, keys));
     CheckRaftLog(state, directory, "", findings);
     if (state.locked > 0 && !keys.empty()) findings.push_back(LockedLogFinding(directory));
     states.push_back(std::move(state));

@@ -53,12 +53,16 @@ void SliceWriter::Add(uint64_t sequence, int64_t timestamp_ns, ByteView record) 
   }
 }
 
-void SliceWriter::AddEmpty(uint64_t sequence, int64_t timestamp_ns, const std::string& channel) {
+Bytes EmptyRecord(uint64_t sequence, int64_t timestamp_ns, const std::string& channel) {
   Bytes record;
   stores::AppendVarintField(record, 1, sequence);
   stores::AppendBytesField(record, 2, AsBytes(channel));
   if (timestamp_ns != 0) stores::AppendVarintField(record, 5, static_cast<uint64_t>(timestamp_ns));
-  Add(sequence, timestamp_ns, record);
+  return record;
+}
+
+void SliceWriter::AddEmpty(uint64_t sequence, int64_t timestamp_ns, const std::string& channel) {
+  Add(sequence, timestamp_ns, EmptyRecord(sequence, timestamp_ns, channel));
 }
 
 Result<SliceWriter::Files> SliceWriter::Finish() {

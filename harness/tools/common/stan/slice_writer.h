@@ -24,6 +24,9 @@ class SliceCutter {
   uint64_t bytes_ = 0;
 };
 
+// The record of an empty message, as servers put in the place of one that they skipped.
+Bytes EmptyRecord(uint64_t sequence, int64_t timestamp_ns, const std::string& channel);
+
 class SliceWriter {
  public:
   SliceWriter(const stores::Checksum& checksum, OutFolder& out, const std::string& folder,
@@ -31,7 +34,6 @@ class SliceWriter {
 
   // RECORD: the message as it is stored, without size and checksum.
   void Add(uint64_t sequence, int64_t timestamp_ns, ByteView record);
-  // An empty message, as servers put in the place of one that they skipped.
   void AddEmpty(uint64_t sequence, int64_t timestamp_ns, const std::string& channel);
 
   struct Files {

@@ -12,12 +12,32 @@ namespace {
 // Bounds the records that must be skipped to reach the middle of a run.
 constexpr uint64_t kRunBytesMax = 1 << 20;
 
+bool IsDropped(const stores::StoredMessage& message, const selection::MessageSelection& selection) {
+  stores::FoundMessage found;
+  found.subject = message.subject;
+  found.sequence = message.place.sequence;
+  found.timestamp_ns = message.timestamp_ns;
+  return !selection.Keeps(found);
+}
+
 // Authenticated decryption is stronger evidence than the checksum.
-RecordState StateOfRecord(const stores::StoredMessage& message, const std::string& channel) {
-  if (message.subject != channel || message.place.sequence == 0) return RecordState::kDamaged;
-  if (!message.opened_by.empty()) return RecordState::kIntact;
-  if (!message.crc_ok) return RecordState::kDamaged;
-  return message.cipher ? RecordState::kLocked : RecordState::kIntact;
+RecordState StateOfRecord(const stores::StoredMessage& message, const RunCollector& collector) {
+  if (message.subject != collector.channel || message.place.sequence == 0 ||
+      (message.opened_by.empty() && !message.crc_ok))
+    return RecordState::kDamaged;
+  if (collector.selection != nullptr && IsDropped(message, *collector.selection))
+    return RecordState::kDropped;
+  if (collector.marks_empty && message.data_size.value_or(0) == 0) return RecordState::kEmpty;
+  return message.cipher && message.opened_by.empty() ? RecordState::kLocked : RecordState::kIntact;
+}
+
+void Include(uint64_t sequence, int64_t timestamp_ns, RunCollector& to) {
+  if (sequence == 0) return;
+  const bool is_first = to.last_sequence == 0;
+  to.first_sequence = is_first ? sequence : std::min(to.first_sequence, sequence);
+  to.first_ns = is_first ? timestamp_ns : std::min(to.first_ns, timestamp_ns);
+  to.last_sequence = std::max(to.last_sequence, sequence);
+  to.last_ns = std::max(to.last_ns, timestamp_ns);
 }
 
 // Adds the sequences of RUN that CHOSEN, which is indexed by the last sequence, does not have yet.
@@ -44,7 +64,8 @@ void RunCollector::Add(const stores::StoredMessage& message) {
     newest_rank = rank;
   }
   const stores::Place& place = message.place;
-  const RecordState state = StateOfRecord(message, channel);
+  const RecordState state = StateOfRecord(message, *this);
+  if (message.crc_ok) Include(place.sequence, message.timestamp_ns, *this);
   const auto continues = [&](const MessageRun& run) {
     return run.slice == place.slice && run.offset + run.bytes == place.offset &&
            place.sequence != 0 && run.last == place.sequence - 1 && run.state == state &&
@@ -65,14 +86,39 @@ void RunCollector::Append(RunCollector later) {
     newest_key = later.newest_key;
     newest_rank = later.newest_rank;
   }
+  Include(later.first_sequence, later.first_ns, *this);
+  Include(later.last_sequence, later.last_ns, *this);
   std::ranges::move(later.runs, std::back_inserter(runs));
+}
+
+bool RunCollector::Has(uint64_t sequence, int64_t timestamp_ns) const {
+  if (timestamp_ns < first_ns || timestamp_ns > last_ns) return false;
+  const auto run = std::ranges::lower_bound(runs, sequence, {}, &MessageRun::last);
+  return run != runs.end() && run->first <= sequence && sequence <= run->last &&
+         (run->state == RecordState::kIntact || run->state == RecordState::kDropped);
+}
+
+bool RunCollector::IsReplacedBy(const RunCollector& other) const {
+  // An empty message has the time of the one after it, so it can be newer than the one it replaces.
+  const auto is_empty = [](const MessageRun& run) { return run.state == RecordState::kEmpty; };
+  return other.first_sequence != 0 && other.first_sequence <= last_sequence &&
+         last_ns < other.first_ns && !(is_empty(other.runs.front()) && other.first_sequence > 1);
+}
+
+void Selection::DiscardBefore(uint64_t first) {
+  std::erase_if(kept, [&](const inspect::NumberRun& run) { return run.last + 1 < first; });
+  const uint64_t oldest = kept.empty() ? first : std::min(first, kept.front().first);
+  std::erase_if(chosen, [&](const ChosenRun& part) { return part.last < oldest; });
+  if (oldest < 2) return;
+  seen = inspect::DifferenceOf(seen, {{0, 0, oldest - 1}});
+  left_locked = inspect::DifferenceOf(left_locked, {{0, 0, oldest - 1}});
 }
 
 Selection SelectMessages(const std::vector<const RunCollector*>& copies) {
   Selection selection;
   std::map<uint64_t, ChosenRun> chosen;
-  for (const RecordState state :
-       {RecordState::kIntact, RecordState::kLocked, RecordState::kDamaged}) {
+  for (const RecordState state : {RecordState::kDropped, RecordState::kIntact, RecordState::kLocked,
+                                  RecordState::kEmpty, RecordState::kDamaged}) {
     for (size_t copy = 0; copy < copies.size(); ++copy) {
       if (copies[copy] == nullptr) continue;
       for (auto run = copies[copy]->runs.rbegin(); run != copies[copy]->runs.rend(); ++run) {
@@ -87,8 +133,9 @@ Selection SelectMessages(const std::vector<const RunCollector*>& copies) {
     }
   }
   for (const auto& [last, part] : chosen) {
-    selection.chosen.push_back(part);
-    inspect::AppendRun(selection.kept, {0, part.first, part.last});
+    const bool is_dropped = part.run->state == RecordState::kDropped;
+    if (!is_dropped) selection.chosen.push_back(part);
+    inspect::AppendRun(is_dropped ? selection.dropped : selection.kept, {0, part.first, part.last});
   }
   selection.seen = inspect::UnionOf(std::move(selection.seen));
   selection.left_locked =

@@ -10,13 +10,17 @@
 #include <vector>
 
 #include "harness/stores/stan/inspection.h"
+#include "harness/tools/common/message_selection.h"
 
 namespace atrest::rescue {
 
 enum class RecordState {
   kDamaged,
+  // A cluster node stores an empty message in place of one that it has skipped (cluster.md 3g).
+  kEmpty,
   kLocked,  // Intact, but none of the keys decrypts it.
   kIntact,
+  kDropped,  // The user's selection leaves it out.
 };
 
 // Records that lie next to each other in one slice, have consecutive sequences, and are alike.
@@ -33,6 +37,8 @@ struct MessageRun {
 // Collects the runs of messages that arrive in the order of their files.
 struct RunCollector {
   std::string channel;
+  const selection::MessageSelection* selection = nullptr;  // Null if it keeps everything.
+  bool marks_empty = false;                                // Otherwise no record is kEmpty.
   std::vector<MessageRun> runs = {};
   std::string first_subject = {};
   bool has_one_subject = true;
@@ -40,10 +46,19 @@ struct RunCollector {
   // because the damage may be in the timestamp.
   stores::KeyNumber newest_key = 0;
   std::pair<bool, int64_t> newest_rank = {};
+  // The extremes of the messages with a valid checksum. All are 0 if there is none.
+  uint64_t first_sequence = 0;
+  uint64_t last_sequence = 0;
+  int64_t first_ns = 0;
+  int64_t last_ns = 0;
 
   void Add(const stores::StoredMessage& message);
   // LATER holds the next slice of the same channel.
   void Append(RunCollector later);
+  // Whether a readable record has this message. If the runs are out of order, it may be overlooked.
+  bool Has(uint64_t sequence, int64_t timestamp_ns) const;
+  // Whether OTHER uses the same sequences again, for messages that are all newer.
+  bool IsReplacedBy(const RunCollector& other) const;
 };
 
 // The sequences FIRST to LAST of a run.
@@ -56,11 +71,15 @@ struct ChosenRun {
 
 struct Selection {
   std::vector<ChosenRun> chosen;  // In the order of their sequences, which do not overlap.
-  // The next three are as UnionOf returns them.
+  // The others are as UnionOf returns them.
   inspect::NumberRuns kept;
   inspect::NumberRuns seen;  // The sequences of all records, including the damaged ones.
   // Intact, but left out: the keys decrypt other messages, so a server would stop at these.
   inspect::NumberRuns left_locked;
+  inspect::NumberRuns dropped;
+
+  // Leaves out the messages that a gap separates from FIRST and all later sequences.
+  void DiscardBefore(uint64_t first);
 };
 
 // COPIES has null for a copy that lacks the channel. The result points into it. Among equally good

@@ -5,10 +5,12 @@
 #include <set>
 #include <span>
 
+#include "harness/base/text.h"
 #include "harness/stores/stan/frames.h"
 #include "harness/stores/stan/inspect.h"
 #include "harness/stores/stan/store_files.h"
 #include "harness/tools/common/stan/slice_writer.h"
+#include "harness/tools/rescue/stan/durables.h"
 #include "harness/tools/rescue/stan/journals.h"
 #include "harness/tools/rescue/stan/one_key.h"
 #include "harness/tools/rescue/stan/record_reader.h"
@@ -68,12 +70,6 @@ std::string Ranges(const NumberRuns& runs) {
   return text;
 }
 
-// Of several copies of a subscription, the one that came furthest.
-bool IsFurther(const Subscription& a, const Subscription& b) {
-  if (a.state.last_sent != b.state.last_sent) return a.state.last_sent > b.state.last_sent;
-  return a.pending.size() < b.pending.size();
-}
-
 std::string NameOf(const Subscription& subscription) {
   const stores::SubscriptionState& state = subscription.state;
   std::string name = state.durable_name.empty() ? state.queue_group : state.durable_name;
@@ -81,7 +77,25 @@ std::string NameOf(const Subscription& subscription) {
   return state.client_id.empty() ? name : name + " of " + state.client_id;
 }
 
+void AddConsumers(const std::vector<Subscription>& subscriptions, Rescued& outcome) {
+  for (const Subscription& subscription : subscriptions) {
+    stores::FoundConsumer& consumer = outcome.consumers.emplace_back();
+    consumer.stream = outcome.name;
+    consumer.name = NameOf(subscription);
+    consumer.delivered = subscription.state.last_sent;
+    consumer.pending = subscription.pending.size();
+    consumer.acknowledged =
+        subscription.pending.empty() ? consumer.delivered : *subscription.pending.begin() - 1;
+  }
+}
+
 }  // namespace
+
+RunCollector StanRescue::CollectorFor(const std::string& channel) const {
+  const selection::MessageSelection& selection = request_.selection;
+  const bool applies = selection.is_active() && selection.AppliesTo(channel);
+  return {channel, applies ? &selection : nullptr, request_.cluster.has_value()};
+}
 
 std::vector<stores::Secret> StanRescue::Keys() const {
   std::vector<stores::Secret> keys;
@@ -101,13 +115,14 @@ Status StanRescue::ReadCopy(const std::string& directory) {
   std::deque<RunCollector> slices;
   inspect::InspectOptions options = Options();
   options.visitor_for = [&](const std::string& channel, uint64_t) -> inspect::VisitMessage {
-    RunCollector* slice = &slices.emplace_back(RunCollector{channel});
+    RunCollector* slice = &slices.emplace_back(CollectorFor(channel));
     return [slice](const stores::StoredMessage& message) { slice->Add(message); };
   };
   ATREST_ASSIGN(auto found, inspect::Inspect(given_, directory, Keys(), options));
   Copy& copy = copies_.emplace_back(Copy{directory, std::move(found), {}});
   for (RunCollector& slice : slices) {
     RunCollector& channel = copy.runs[slice.channel];
+    channel.channel = slice.channel;
     channel.Append(std::move(slice));
   }
   ATREST_TRY(FindRenamed(copy));
@@ -117,7 +132,9 @@ Status StanRescue::ReadCopy(const std::string& directory) {
     if (runs.newest_key != 0 && (newest == nullptr || runs.newest_rank >= newest->newest_rank))
       newest = &runs;
   }
-  if (standing_ == 0 && newest != nullptr) standing_ = newest->newest_key;
+  if (newest != nullptr) copy.key = newest->newest_key;
+  if (standing_ == 0) standing_ = copy.key;
+  if (!server_) server_ = copy.found.server;
   return Status();
 }
 
@@ -131,7 +148,7 @@ Status StanRescue::FindRenamed(Copy& copy) const {
     const bool is_valid =
         !name.empty() && name != "." && name != ".." && name.find('/') == std::string::npos;
     if (!runs.has_one_subject || !is_valid || !names.insert(name).second) continue;
-    RunCollector renamed{name};
+    RunCollector renamed = CollectorFor(name);
     ATREST_TRY(inspect::ListerOf(given_, copy.directory, Keys(), Options(), name)(
         channel, [&](const stores::StoredMessage& message) { renamed.Add(message); }));
     copy.runs.erase(channel.name);
@@ -143,26 +160,34 @@ Status StanRescue::FindRenamed(Copy& copy) const {
   return Status();
 }
 
-Status StanRescue::WriteJournals() {
+Status StanRescue::WriteJournals(const Target& target) {
   std::map<std::string, stores::ClientInfo> clients;
-  const stores::ServerInfo* server = nullptr;
   for (const Copy& copy : copies_) {
-    if (server == nullptr && copy.found.server) server = &*copy.found.server;
+    if (request_.cluster) break;  // Their subscriptions are not kept.
     for (const stores::ClientInfo& client : copy.found.clients) clients.emplace(client.id, client);
   }
   std::vector<stores::ClientInfo> all;
   for (const auto& [id, client] : clients) all.push_back(client);
-  ATREST_TRY(out_.Put(stores::kClientsFile, ClientsFile(all, checksum_)));
-  if (server != nullptr && !server->node_id.empty()) {
-    report_.next.push_back(
-        "This is the store of a cluster node, which needs its Raft directory as well. Before you "
-        "start the node, check both with `atrest inspect NEW_STORE --raft-log DIRECTORY`.");
-  }
-  if (server != nullptr) return out_.Put(stores::kServerFile, ServerFile(*server, checksum_));
-  report_.next.push_back(
-      "server.dat could not be read, so the server will create a new one. Start it with its "
-      "previous cluster ID (-cluster_id), or clients will not find it.");
-  return Status();
+  ATREST_TRY(out_.Put(target.prefix + stores::kClientsFile, ClientsFile(all, checksum_)));
+  if (!server_) return Status();
+  stores::ServerInfo server = *server_;
+  server.node_id = target.node;
+  return out_.Put(target.prefix + stores::kServerFile, ServerFile(server, checksum_));
+}
+
+// The sequences that the Raft logs count, without those that limits may have discarded since.
+NumberRuns StanRescue::LoggedSequences(const std::string& name, const Selection& selection) const {
+  const auto logged = history_.channels.find(name);
+  if (logged == history_.channels.end()) return {};
+  uint64_t first = std::max<uint64_t>(logged->second.first, 1);
+  const bool has_stored_start = std::ranges::any_of(copies_, [&](const Copy& copy) {
+    const auto runs = copy.runs.find(name);
+    return !copy.is_of_logs && runs != copy.runs.end() && runs->second.last_sequence >= first;
+  });
+  if (has_stored_start && !selection.kept.empty())
+    first = std::max(first, selection.kept.front().first);
+  if (first > logged->second.last) return {};
+  return {{0, first, logged->second.last}};
 }
 
 // The sequences that an index names although their records could not be read.
@@ -192,22 +217,32 @@ void StanRescue::ReportMessages(const std::string& name, const Selection& select
   outcome.messages = inspect::CountOf(kept);
   NumberRuns known = IndexedSequences(name);
   known.insert(known.end(), selection.seen.begin(), selection.seen.end());
+  for (const inspect::NumberRun& run : LoggedSequences(name, selection)) known.push_back(run);
+  outcome.dropped = inspect::CountOf(selection.dropped);
   // Servers leave no gap, so the sequences between two messages did exist.
   for (size_t i = 1; i < kept.size(); ++i) {
     const uint64_t before = kept[i - 1].last;
     known.push_back({0, before, before + std::min(kept[i].first - before, kCountedGapMax)});
   }
-  const NumberRuns missing = inspect::DifferenceOf(
-      inspect::DifferenceOf(inspect::UnionOf(std::move(known)), kept), {{0, 0, 0}});
+  NumberRuns missing = inspect::UnionOf(std::move(known));
+  for (const NumberRuns& present : {kept, selection.dropped, NumberRuns{{0, 0, 0}}})
+    missing = inspect::DifferenceOf(missing, present);
   if (const uint64_t count = inspect::CountOf(missing); count > 0) {
     outcome.lost.push_back(std::to_string(count) + (count == 1 ? " message" : " messages") +
                            ", sequence " + Ranges(missing));
   }
   uint64_t locked = 0;
+  uint64_t logged = 0;
   for (const ChosenRun& part : selection.chosen) {
     const uint64_t count = part.last - part.first + 1;
     if (part.run->state == RecordState::kLocked) locked += count;
+    if (copies_[part.copy].is_of_logs) logged += count;
     for (const auto by : part.run->opened_by) opened_[request_.keys[by - 1].name] += count;
+  }
+  if (logged > 0) {
+    outcome.mended.push_back("took " + Counted(logged, "message") + " from the Raft logs");
+    if (doubtful_.contains(name))
+      outcome.to_check.emplace_back("some come from a damaged log, which has no checksums");
   }
   if (!selection.left_locked.empty()) {
     outcome.lost.push_back(
@@ -301,50 +336,56 @@ void StanRescue::SayOfSubscriptions(const std::string& name, Rescued& outcome) c
   }
 }
 
-void StanRescue::PlanSubscriptions(const std::string& name, Rescued& outcome) {
-  std::map<uint64_t, const Subscription*> best;
+std::vector<Subscription> StanRescue::MergeSubscriptions(const std::string& name,
+                                                         Rescued& outcome) const {
+  std::vector<const std::vector<Subscription>*> copies;
   for (const Copy& copy : copies_) {
-    const Channel* channel = Find(copy.found, name);
-    if (channel == nullptr) continue;
-    for (const Subscription& subscription : channel->subscriptions) {
+    if (const Channel* channel = Find(copy.found, name)) copies.push_back(&channel->subscriptions);
+  }
+  if (!request_.cluster || std::ranges::any_of(copies_, &Copy::is_of_single_server))
+    SayOfSubscriptions(name, outcome);
+  if (request_.cluster) {
+    if (history_.durables.contains(name)) copies.push_back(&history_.durables.at(name));
+    return OfflineDurables(copies);
+  }
+  std::map<uint64_t, const Subscription*> best;
+  for (const std::vector<Subscription>* copy : copies) {
+    for (const Subscription& subscription : *copy) {
       const Subscription*& known = best[subscription.state.id];
       if (known == nullptr || IsFurther(subscription, *known)) known = &subscription;
     }
   }
-  SayOfSubscriptions(name, outcome);
   std::vector<Subscription> all;
-  for (const auto& [id, subscription] : best) {
-    all.push_back(*subscription);
-    stores::FoundConsumer& consumer = outcome.consumers.emplace_back();
-    consumer.stream = name;
-    consumer.name = NameOf(*subscription);
-    consumer.delivered = subscription->state.last_sent;
-    consumer.pending = subscription->pending.size();
-    consumer.acknowledged =
-        subscription->pending.empty() ? consumer.delivered : *subscription->pending.begin() - 1;
-  }
-  subscription_files_.emplace_back(name + "/" + stores::kSubscriptionsFile,
-                                   SubscriptionsFile(all, checksum_));
+  for (const auto& [id, subscription] : best) all.push_back(*subscription);
+  return all;
 }
 
-Status StanRescue::WriteSlice(NewSlice& slice) const {
-  OneKey one_key(Keys(), standing_, slice.channel);
+Status StanRescue::WriteSlice(const Target& target, NewSlice& slice) const {
+  OneKey one_key(Keys(), target.key, slice.channel);
   std::deque<RecordReader> readers;
   for (const Copy& copy : copies_)
     readers.emplace_back(given_, copy.directory + "/" + copy.FolderOf(slice.channel));
-  SliceWriter writer(checksum_, out_, slice.channel, slice.number);
+  const std::string folder = target.prefix + slice.channel;
+  SliceWriter writer(checksum_, out_, folder, slice.number);
   stores::Digest32 sum = {};
   int64_t last_ns = 0;
+  uint64_t next = slice.parts.empty() ? 0 : slice.parts.front().first;
   Bytes record;
+  const auto add = [&](int64_t timestamp_ns) {
+    writer.Add(next++, last_ns = timestamp_ns, record);
+    sum = stores::Sha256({sum, record});
+  };
   for (const ChosenRun& part : slice.parts) {
     ATREST_TRY(readers[part.copy].Read(
         part, [&](const stores::Message& message, ByteView stored) -> Status {
+          while (next < message.sequence) {
+            record = EmptyRecord(next, message.timestamp_ns, slice.channel);
+            add(message.timestamp_ns);
+          }
           record.assign(stored.begin(), stored.end());
           ATREST_ASSIGN(const bool is_anew, one_key.Bring(part.run->opened_by, record));
           slice.is_sealed_anew |= is_anew;
-          last_ns = message.timestamp_ns;
-          writer.Add(message.sequence, last_ns, record);
-          sum = stores::Sha256({sum, record});
+          add(message.timestamp_ns);
           return Status();
         }));
   }
@@ -353,35 +394,87 @@ Status StanRescue::WriteSlice(NewSlice& slice) const {
     ATREST_TRY(VerifySlice(written.data.path, sum));
   }
   if (slice.placeholder == 0) return Status();
-  SliceWriter end(checksum_, out_, slice.channel, slice.number + 1);
+  SliceWriter end(checksum_, out_, folder, slice.number + 1);
   end.AddEmpty(slice.placeholder, last_ns, slice.channel);
   return end.Finish().status();
 }
 
-// A server reads past a gap in the sequences only between two slices, so each gap begins one.
-void StanRescue::PlanSlices(const std::string& name, const Selection& selection) {
+// A server reads past a gap in the sequences only between two slices, so each gap begins one. But a
+// node that copies a channel from its leader discards everything before a gap, so a cluster gets
+// empty messages instead.
+void StanRescue::PlanSlices(const std::string& name, const Selection& selection, Rescued& outcome) {
   uint64_t number = 0;
+  uint64_t filled = 0;
   for (const ChosenRun& part : selection.chosen) {
-    if (number == 0 || slices_.back().parts.back().last + 1 != part.first ||
-        slices_.back().bytes >= kNewSliceBytes) {
+    const uint64_t gap = number == 0 ? 0 : part.first - slices_.back().parts.back().last - 1;
+    if (writes_cluster() && gap > 0 && filled + gap <= kCountedGapMax) {
+      filled += gap;
+    } else if (number == 0 || gap > 0 || slices_.back().bytes >= kNewSliceBytes) {
       slices_.push_back({name, ++number});
+      if (writes_cluster() && gap > 0) {
+        outcome.to_check.push_back("a node that later joins with an empty store will not copy the "
+                                   "messages before the gap at " + std::to_string(part.first));
+      }
     }
     slices_.back().parts.push_back(part);
     slices_.back().bytes +=
         part.run->bytes + (part.last - part.first + 1) * stores::kIndexRecordBytes;
   }
+  if (filled > 0) {
+    outcome.notes.push_back("a cluster needs consecutive sequences, so the gaps were filled with " +
+                            Counted(filled, "empty message"));
+  }
 }
 
-Status StanRescue::WriteChannels() {
+Status StanRescue::WriteTarget(const Target& target) {
   std::vector<uint64_t> sizes;
   sizes.reserve(slices_.size() + subscription_files_.size());
   for (const NewSlice& slice : slices_) sizes.push_back(slice.bytes);
   for (const auto& [path, bytes] : subscription_files_) sizes.push_back(bytes.size());
-  return request_.workers.ForEachFile(sizes, [&](size_t i) {
-    if (i < slices_.size()) return WriteSlice(slices_[i]);
+  ATREST_TRY(request_.workers.ForEachFile(sizes, [&](size_t i) {
+    if (i < slices_.size()) return WriteSlice(target, slices_[i]);
     const auto& [path, bytes] = subscription_files_[i - slices_.size()];
-    return out_.Put(path, bytes);
-  });
+    return out_.Put(target.prefix + path, bytes);
+  }));
+  ATREST_TRY(WriteJournals(target));
+  if (!writes_cluster()) return Status();
+  std::optional<stores::Secret> key;
+  if (target.key != 0) key = request_.keys[target.key - 1].key;
+  return WriteRaftDirectory(files_, out_, RaftOfNode(target.node), cluster_, key);
+}
+
+// Decides how the channel continues if it has used more sequences than the new store has. A
+// subscription that is ahead of its channel would never receive the next messages.
+void StanRescue::PlanEnd(const std::string& name, const Selection& selection,
+                         std::vector<Subscription>& subscriptions, Rescued& outcome) {
+  const uint64_t last = selection.kept.empty() ? 0 : selection.kept.back().last;
+  const auto logged = history_.channels.find(name);
+  // The loss of the messages up to here is reported already, or is none.
+  uint64_t explained = std::max(last, logged == history_.channels.end() ? 0 : logged->second.last);
+  if (!selection.dropped.empty()) explained = std::max(explained, selection.dropped.back().last);
+  uint64_t used = explained;
+  for (const Subscription& it : subscriptions) used = std::max(used, it.state.last_sent);
+  std::string remedy;
+  if (writes_cluster()) {
+    // A snapshot can continue the sequences only of a channel without messages.
+    const uint64_t end = last == 0 ? used : last;
+    const uint64_t first = last == 0 ? used + (used == 0 ? 0 : 1) : selection.kept.front().first;
+    for (Subscription& it : subscriptions) {
+      it.state.last_sent = std::min(it.state.last_sent, end);
+      std::erase_if(it.pending, [&](uint64_t number) { return number < first || number > end; });
+    }
+    cluster_.channels.push_back({name, first, end, 0, subscriptions.size() + 1, subscriptions});
+    remedy = "the next message gets the sequence number " + std::to_string(end + 1) +
+             ", and no subscription skips it";
+  } else if (used > last) {
+    if (last == 0) slices_.push_back({name});
+    slices_.back().placeholder = used;
+    remedy = "an empty message with the sequence number " + std::to_string(used) +
+             " was added so that the server does not reuse the numbers";
+  }
+  if (used > explained)
+    outcome.lost.push_back("the end of the channel, up to message " + std::to_string(used));
+  if (used > last) outcome.notes.push_back(remedy);
 }
 
 void StanRescue::PlanChannel(const std::string& name) {
@@ -392,25 +485,21 @@ void StanRescue::PlanChannel(const std::string& name) {
     const auto found = copy.runs.find(name);
     runs.push_back(found == copy.runs.end() ? nullptr : &found->second);
   }
-  const Selection selection = SelectMessages(runs);
+  Selection selection = SelectMessages(runs);
+  // A node that was down still has messages that the cluster's limits have discarded since.
+  if (history_.channels.contains(name)) selection.DiscardBefore(history_.channels[name].first);
   ReportMessages(name, selection, outcome);
-  PlanSlices(name, selection);
-  PlanSubscriptions(name, outcome);
-  const uint64_t last = selection.kept.empty() ? 0 : selection.kept.back().last;
-  uint64_t sent = 0;
-  for (const stores::FoundConsumer& consumer : outcome.consumers)
-    sent = std::max(sent, consumer.delivered);
-  // A number that was given is not given again: who had that message would never get the new one.
-  if (sent > last) {
-    if (last == 0) slices_.push_back({name});
-    slices_.back().placeholder = sent;
-    outcome.lost.push_back("the end of the channel, up to message " + std::to_string(sent) +
-                           ". An empty message with that sequence number was added so that the "
-                           "server does not reuse the lost numbers");
-  }
+  PlanSlices(name, selection, outcome);
+  std::vector<Subscription> subscriptions = MergeSubscriptions(name, outcome);
+  PlanEnd(name, selection, subscriptions, outcome);
+  AddConsumers(subscriptions, outcome);
+  if (writes_cluster()) subscriptions.clear();  // A node keeps them in its Raft directory.
+  subscription_files_.emplace_back(name + "/" + stores::kSubscriptionsFile,
+                                   SubscriptionsFile(subscriptions, checksum_));
   outcome.is_written = true;
   SayDamage(name, outcome);
-  SayOfCutEnd(name, last, outcome);
+  if (!history_.channels.contains(name))
+    SayOfCutEnd(name, selection.kept.empty() ? 0 : selection.kept.back().last, outcome);
 }
 
 Status StanRescue::VerifySlice(const std::string& file, const stores::Digest32& expected) const {
@@ -424,29 +513,63 @@ Status StanRescue::VerifySlice(const std::string& file, const stores::Digest32& 
   return {Code::kCorrupt, "verification of the new copy of " + file + " failed"};
 }
 
-Result<Report> StanRescue::Run() {
-  report_.what = request_.directories.size() == 1
-                     ? "a NATS Streaming file store"
-                     : std::to_string(request_.directories.size()) + " NATS Streaming file stores";
-  report_.opened = "message";
-  std::set<std::string> channels;
-  for (const std::string& directory : request_.directories) {
-    ATREST_TRY(ReadCopy(directory));
-    for (const Channel& channel : copies_.back().found.channels) channels.insert(channel.name);
+void StanRescue::AddAdvice() {
+  if (request_.cluster) {
+    AddClusterAdvice();
+  } else {
+    if (!server_) {
+      report_.next.emplace_back(
+          "server.dat could not be read, so the server will create a new one. Start it with its "
+          "previous cluster ID (-cluster_id), or clients will not find it.");
+    } else if (!server_->node_id.empty()) {
+      report_.next.emplace_back(
+          "This is the store of a cluster node, which needs its old Raft directory as well. Before "
+          "you start the node, check both with `atrest inspect NEW_STORE --raft-log DIRECTORY`. To "
+          "get new Raft directories too, run rescue with --raft-log, or with --nodes if none is "
+          "left.");
+    }
+    report_.next.emplace_back(
+        "Start the server with `-store file`, and set -dir to the new directory. Keep the same "
+        "key and options.");
   }
+  if (!std::ranges::any_of(slices_, &NewSlice::is_sealed_anew)) return;
+  for (const Target& target : targets_) {
+    const std::string& key = request_.keys[target.key - 1].name;
+    report_.next.push_back(writes_cluster()
+                               ? "The key of node " + target.node + " is " + key + "."
+                               : "The key to use is " + key +
+                                     ", which decrypts the newest message. Messages that had other "
+                                     "keys were re-encrypted with it.");
+  }
+}
+
+Result<Report> StanRescue::Run() {
+  const size_t count = request_.directories.size();
+  report_.what = count == 1 ? "a NATS Streaming file store"
+                            : std::to_string(count) + " NATS Streaming file stores";
+  if (request_.cluster && !request_.cluster->raft_logs.empty()) {
+    report_.what +=
+        " and " + Counted(request_.cluster->raft_logs.size(), "Raft directory", "Raft directories");
+  }
+  report_.opened = "message";
+  for (const std::string& directory : request_.directories) ATREST_TRY(ReadCopy(directory));
+  if (request_.cluster) ATREST_TRY(ReadHistory());
+  std::set<std::string> channels;
+  for (Copy& copy : copies_) {
+    LeaveOutDeletedChannels(copy);
+    for (const Channel& channel : copy.found.channels) channels.insert(channel.name);
+  }
+  for (const auto& [name, channel] : history_.channels) channels.insert(name);
+  const Status fits = CheckStreams(request_.selection, {channels.begin(), channels.end()});
+  if (!fits.ok()) return Status(Code::kUnsupported, fits.message());
   for (const std::string& name : channels) PlanChannel(name);
-  ATREST_TRY(WriteChannels());
   report_.keys = UsesOf(request_.keys, opened_);
   if (!report_.has_any()) return std::move(report_);
-  ATREST_TRY(WriteJournals());
-  report_.next.push_back(
-      "Start the server with `-store file`, and set -dir to the new directory. Keep the same "
-      "key and options.");
-  if (std::ranges::any_of(slices_, &NewSlice::is_sealed_anew)) {
-    report_.next.push_back("The key to use is " + request_.keys[standing_ - 1].name +
-                           ", which decrypts the newest message. Messages that had other keys were "
-                           "re-encrypted with it.");
-  }
+  if (request_.cluster) JudgeHistory();
+  ATREST_TRY(PlanTargets());
+  for (const Target& target : targets_) ATREST_TRY(WriteTarget(target));
+  if (scratch_) ATREST_TRY(files_.RemoveAll(scratch_->path()));
+  AddAdvice();
   return std::move(report_);
 }
 
