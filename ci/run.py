@@ -19,6 +19,7 @@ import subprocess
 import sys
 import time
 
+from idle_build import idle_build
 from machine import compilers, cores
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
@@ -140,10 +141,11 @@ def job_test(run):
     """
     run.install("checks")
     install_node_client(run)
-    run.step(sys.executable, "ci/lint.py")
-    run.build("release", "tests_plain")
-    run.test("release", without=("long", "codec"))
-    run.step(sys.executable, "-B", "ci/instructions.py", "build/release/bin")
+    with idle_build("codec", "tests_codec"):
+        run.step(sys.executable, "ci/lint.py")
+        run.build("release", "tests_plain")
+        run.test("release", without=("long", "codec"))
+        run.step(sys.executable, "-B", "ci/instructions.py", "build/release/bin")
     run.build("codec")
     run.test("codec", "codec")
 
