@@ -29,7 +29,7 @@ case "$distribution" in
 esac
 
 programs=(g++ cmake ninja-build pkg-config ccache mold python3 "${boost[@]}" "$botan"
-          nlohmann-json3-dev libcli11-dev libhighwayhash-dev libnats-dev
+          nlohmann-json3-dev libcli11-dev libhighwayhash-dev libnats-dev libsnappy-dev
           libdeflate-dev libisal-dev libpugixml-dev libssl-dev zlib1g-dev libpq-dev libmariadb-dev)
 list=
 if [ "${1:-}" = --list ]; then

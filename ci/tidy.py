@@ -29,6 +29,7 @@ LIBRARIES = [
      "OpenSSL serves the store readers and the client's logins, and nothing that is judged"),
     (r"highwayhash/", r"harness/stores/jetstream/.*",
      "HighwayHash stays in harness/stores/jetstream"),
+    (r"snappy", r"harness/tools/backup/archive_writer\.cc", "Snappy compresses backups"),
     (r"libdeflate", r"reference/base/crc32\.cc", "libdeflate is the checksum of the reference"),
     (r"isa-l", r"harness/stores/checksum\.cc", "ISA-L is the checksum of harness/stores"),
     (r"zlib", r"harness/conformance/judge/disk/.*", "zlib stays in the disk oracle"),

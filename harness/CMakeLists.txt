@@ -39,7 +39,8 @@ add_subdirectory(tools/inspect)
 atrest_begin_union(harness_tools)
 atrest_add_folders(tools/common tools/common/dry_run tools/analysis tools/analysis/stan
                    tools/inspect/diagnosis
-                   tools/export tools/rescue tools/reseal tools/rehearse tools/move)
+                   tools/export tools/rescue tools/reseal tools/rehearse tools/move
+                   tools/backup tools/restore)
 atrest_add_folders(tools/analysis/jetstream/config
                    tools/analysis/jetstream tools/common/jetstream)
 atrest_end_union()

@@ -66,7 +66,7 @@ class Client:
                             % (before, subject.encode(), len(payload), payload))
         for line in self.input:
             if line.startswith(b"MSG answer "):
-                answer = json.loads(self.input.read(int(line.split()[-1])))
+                answer = json.loads(self.input.read(int(line.split()[-1])) or b"{}")
                 if "error" in answer:
                     raise ServerFailed(f"{subject}: {answer['error']}")
                 return answer

@@ -49,6 +49,8 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen);
 void AddExportCommand(options::Verb program, RunVerb& chosen);
 void AddRescueCommand(options::Verb program, RunVerb& chosen);
 void AddResealCommand(options::Verb program, RunVerb& chosen);
+void AddBackupCommand(options::Verb program, RunVerb& chosen);
+void AddRestoreCommand(options::Verb program, RunVerb& chosen);
 void AddMoveCommand(options::Verb program, RunVerb& chosen);
 void AddRehearseCommand(options::Verb program, RunVerb& chosen);
 void AddReplayCommand(options::Verb program, RunVerb& chosen);

@@ -57,6 +57,20 @@ constexpr VerbText kVerbs[] = {
      "Writes a copy of a NATS Streaming or JetStream store with different encryption, and then "
      "reads the copy back to verify it. No server is needed. If the store is damaged, run `atrest "
      "rescue` first."},
+    {"backup", kOperators,
+     "Writes everything that `atrest rescue` can recover from JetStream stores in the format of "
+     "`nats stream backup`: one folder for each stream, with its consumers. Several copies, such "
+     "as "
+     "the nodes of a cluster, are merged. `atrest restore` and `nats stream restore` take the "
+     "result."},
+    {"restore", kOperators,
+     "Sends the streams of a JetStream store or backup to a running server or cluster, with their "
+     "sequences, timestamps, headers and consumer positions. It then reads each stream back and "
+     "compares it with the source.\n\n"
+     "Use this command to go from a single server to a cluster, to leave a cluster that has lost "
+     "its "
+     "metadata, or to give a stream another name or account. A damaged source is repaired on the "
+     "way, as by `atrest rescue`."},
     {"move", kOperators,
      "Reads the files of a NATS Streaming store and publishes its messages to a running JetStream "
      "server. Each channel becomes a stream with the same sequence numbers. Each durable "

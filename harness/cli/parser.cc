@@ -77,6 +77,8 @@ std::unique_ptr<CLI::App> MakeParser(RunVerb& chosen) {
   AddRescueCommand(program, chosen);
   AddRehearseCommand(program, chosen);
   AddResealCommand(program, chosen);
+  AddBackupCommand(program, chosen);
+  AddRestoreCommand(program, chosen);
   AddMoveCommand(program, chosen);
   AddRunCommand(program, chosen);
   AddSmokeCommand(program, chosen);

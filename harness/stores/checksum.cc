@@ -2,7 +2,24 @@
 
 #include <isa-l/crc.h>
 
+#include <algorithm>
+
 namespace atrest::stores {
+namespace {
+
+uint32_t CastagnoliChecksum(ByteView bytes) {
+  constexpr size_t kPieceMax = 1 << 30;  // The library takes the size as an int.
+  uint32_t value = 0xFFFFFFFF;
+  while (!bytes.empty()) {
+    const size_t size = std::min(bytes.size(), kPieceMax);
+    // The library only reads the bytes.
+    value = crc32_iscsi(const_cast<uint8_t*>(bytes.data()), static_cast<int>(size), value);
+    bytes = bytes.subspan(size);
+  }
+  return value ^ 0xFFFFFFFF;
+}
+
+}  // namespace
 
 // Eight tables, so that eight bytes are taken at a time: table N holds the effect of a byte that
 // is followed by N more.
@@ -22,11 +39,14 @@ Checksum::Tables Checksum::Make(uint32_t polynomial) {
   return tables;
 }
 
-Checksum::Checksum(uint32_t polynomial)
-    : tables_(polynomial == kIeee ? nullptr : std::make_shared<const Tables>(Make(polynomial))) {}
+Checksum::Checksum(uint32_t polynomial) : polynomial_(polynomial) {
+  if (polynomial != kIeee && polynomial != kCastagnoli)
+    tables_ = std::make_shared<const Tables>(Make(polynomial));
+}
 
 uint32_t Checksum::operator()(ByteView bytes) const {
-  if (!tables_) return crc32_gzip_refl(0, bytes.data(), bytes.size());
+  if (polynomial_ == kIeee) return crc32_gzip_refl(0, bytes.data(), bytes.size());
+  if (polynomial_ == kCastagnoli) return CastagnoliChecksum(bytes);
   const Tables& tables = *tables_;
   uint32_t value = 0xFFFFFFFF;
   const uint8_t* at = bytes.data();

@@ -14,6 +14,7 @@ namespace atrest::stores {
 class Checksum {
  public:
   static constexpr uint32_t kIeee = 0xEDB88320;
+  static constexpr uint32_t kCastagnoli = 0x82F63B78;
   explicit Checksum(uint32_t polynomial = kIeee);
   uint32_t operator()(ByteView bytes) const;
 
@@ -21,7 +22,8 @@ class Checksum {
   using Tables = std::array<std::array<uint32_t, 256>, 8>;
   static Tables Make(uint32_t polynomial);
 
-  std::shared_ptr<const Tables> tables_;  // null for kIeee, which a library does
+  uint32_t polynomial_;
+  std::shared_ptr<const Tables> tables_;  // Null for the two named ones, which a library computes.
 };
 
 }  // namespace atrest::stores

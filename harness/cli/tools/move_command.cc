@@ -7,13 +7,13 @@
 #include <memory>
 #include <utility>
 
-#include "harness/base/input_file.h"
 #include "harness/base/printable.h"
 #include "harness/base/table.h"
 #include "harness/base/text_parts.h"
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
+#include "harness/cli/tools/login_options.h"
 #include "harness/cli/tools/server_words.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
@@ -59,7 +59,7 @@ struct MoveArguments {
   std::vector<std::string> raft_logs;  // The node's own, then those of other nodes.
   std::vector<keys::GivenKey> keys;
   moving::MoveOptions options;
-  std::string credentials_file;
+  LoginArguments login;
   uint32_t patience_s = 60;
 };
 
@@ -270,33 +270,6 @@ bool ReportSource(env::FileSystem& files, const MoveArguments& arguments, const 
   return losses.empty();
 }
 
-client::Credentials ReadCredentials(const std::string& file) {
-  constexpr uint64_t kFileBytesMax = uint64_t{1} << 20;
-  if (file.empty()) return {};
-  const auto text = input::ReadFile(file, kFileBytesMax);
-  if (!text.ok()) throw CommandError{ExitCode::kUsage, text.status().message()};
-  auto credentials = client::ParseCredentials(AsText(text.value()));
-  if (credentials.ok()) return std::move(credentials).value();
-  throw CommandError{ExitCode::kUsage, file + ": " + credentials.status().message()};
-}
-
-void AddTargetOptions(options::Verb verb, MoveArguments& arguments) {
-  client::ServerAddress& server = arguments.options.server;
-  verb.Take("--to", server.url,
-            "URL of the JetStream server: nats://HOST:PORT, nats://USER:PASSWORD@HOST:PORT or "
-            "tls://HOST:PORT. The password may be percent-encoded")
-      .Required();
-  verb.Take("--creds,--nkey", arguments.credentials_file,
-            "Credentials file, or file with an NKey seed, for the JetStream server");
-  verb.Take("--domain", server.domain, "JetStream domain, if JetStream is behind a leaf node");
-  verb.Take("--tls-ca", server.trusted, "File with the CA certificates to trust");
-  verb.Take("--tls-cert", server.certificate, "File with the client certificate");
-  verb.Take("--tls-key", server.private_key, "File with the private key of the client certificate");
-  verb.Flag("--tls-first", server.is_tls_first,
-            "Begin with the TLS handshake. Without this option, a server that has handshake_first "
-            "set is detected after a short delay");
-}
-
 ExitCode MoveStore(MoveArguments& arguments) {
   TakeWords(arguments);
   env::PosixFileSystem files;
@@ -304,7 +277,7 @@ ExitCode MoveStore(MoveArguments& arguments) {
   env::SystemEntropy entropy;
   moving::MoveOptions& options = arguments.options;
   CheckLocation(files, options.source.location);
-  options.server.credentials = ReadCredentials(arguments.credentials_file);
+  options.server = AddressFrom(arguments.login);
   options.source.has_keys = !arguments.keys.empty();
   options.patience = std::chrono::seconds(arguments.patience_s);
   MoveProgress progress;
@@ -346,7 +319,7 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("server-options", arguments->unfilled,
             "After --: the options of the NATS Streaming server, so that its channel limits are "
             "applied. Without them, expired messages that are still in the store are also moved");
-  AddTargetOptions(verb, *arguments);
+  AddLoginOptions(verb, arguments->login);
   AddKeyOptions(verb, arguments->keys);
   const options::Option raft_log =
       verb.Take("--raft-log", arguments->raft_logs,

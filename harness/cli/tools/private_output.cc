@@ -33,6 +33,15 @@ void PrivateOutput::NameOnInterrupt(const std::string& path) {
       "\natrest: interrupted. The incomplete output may contain decrypted messages; remove "
       "it with:\n  rm -r -- " +
       report::Printable(report::ShellWord(path)) + "\n";
+  CatchSignals();
+}
+
+void PrivateOutput::SayOnInterrupt(const std::string& advice) {
+  notice_ = "\natrest: interrupted. " + advice + "\n";
+  CatchSignals();
+}
+
+void PrivateOutput::CatchSignals() {
   guarded_output = this;
   struct sigaction action = {};
   action.sa_handler = Interrupted;
@@ -46,7 +55,7 @@ void PrivateOutput::NameOnInterrupt(const std::string& path) {
 // Other threads are still writing, so a signal handler cannot remove the output reliably.
 void PrivateOutput::Interrupted(int signal) {
   const PrivateOutput* output = guarded_output;
-  if (output != nullptr && ::access(output->path_.c_str(), F_OK) == 0) {
+  if (output != nullptr && (output->path_.empty() || ::access(output->path_.c_str(), F_OK) == 0)) {
     [[maybe_unused]] const ssize_t written =
         ::write(STDERR_FILENO, output->notice_.data(), output->notice_.size());
   }

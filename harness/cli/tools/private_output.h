@@ -21,9 +21,12 @@ class PrivateOutput {
 
   // PATH is where the output lies until it is complete. It need not exist yet. Call this once.
   void NameOnInterrupt(const std::string& path);
+  // For a command that writes no files: the signal prints ADVICE instead. Call only one of the two.
+  void SayOnInterrupt(const std::string& advice);
 
  private:
   static constexpr std::array kSignals = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
+  void CatchSignals();
   static void Interrupted(int signal);
 
   const mode_t previous_mask_;

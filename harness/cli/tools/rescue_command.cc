@@ -4,7 +4,6 @@
 #include <memory>
 #include <sstream>
 
-#include "harness/base/input_file.h"
 #include "harness/base/printable.h"
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
@@ -13,6 +12,7 @@
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/recovered_source.h"
 #include "harness/cli/tools/selection_options.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/stan/node_directories.h"
@@ -29,8 +29,6 @@ namespace atrest::cli {
 namespace {
 
 using verdict::ExitCode;
-
-constexpr uint64_t kConfigurationMax = 16u << 20;
 
 constexpr char kRescueFooter[] =
     "Examples:\n"
@@ -137,19 +135,6 @@ std::vector<std::unique_ptr<OpenedStore>> OpenStores(const RescueArguments& argu
   return opened;
 }
 
-std::vector<rescue::GivenConfiguration> ReadConfigurations(const RescueArguments& arguments) {
-  std::vector<rescue::GivenConfiguration> configurations;
-  // Later releases are stricter. Unless the user names one, only the analysis of the new store
-  // applies their rules.
-  const int minor = arguments.releases ? arguments.releases->last.minor : 10;
-  for (const std::string& path : arguments.configurations) {
-    const Bytes text = ValueOr(input::ReadFile(path, kConfigurationMax));
-    configurations.push_back(
-        ValueOr(rescue::ReadConfiguration("--stream-config " + path, AsText(text), minor)));
-  }
-  return configurations;
-}
-
 ExitCode Finish(const RescueArguments& arguments, const rescue::Report& report,
                 rescue::OutFolder& out) {
   if (report.has_any()) Must(out.Finish(), ExitCode::kHarnessFailed);
@@ -173,7 +158,7 @@ Result<rescue::Report> RescueJetstream(RescueArguments& arguments, rescue::OutFo
   const auto opened = OpenStores(arguments);
   ProgressLine progress;
   request.names = arguments.directories;
-  request.configurations = ReadConfigurations(arguments);
+  request.configurations = ReadStreamConfigurations(arguments.configurations, arguments.releases);
   const stores::NamedKeys all = exporting::AllReadings(arguments.keys);
   for (size_t i = 0; i < opened.size(); ++i) {
     request.stores.push_back({opened[i]->tree, opened[i]->files, PlaceOf(arguments.directories[i]),

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "harness/stores/file_tree.h"
+#include "harness/tools/common/file_sink.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
 
@@ -20,7 +21,7 @@ namespace atrest::rescue {
 // thousands of files.
 Status SyncFileSystemOf(const std::string& directory);
 
-class OutFolder {
+class OutFolder : public FileSink {
  public:
   using SyncAll = Status (*)(const std::string& directory);
 
@@ -29,14 +30,14 @@ class OutFolder {
   static Result<std::unique_ptr<OutFolder>> Make(env::FileSystem& files,
                                                  const std::string& directory,
                                                  SyncAll sync_all = nullptr);
-  ~OutFolder();
+  ~OutFolder() override;
   OutFolder(const OutFolder&) = delete;
   OutFolder& operator=(const OutFolder&) = delete;
 
   // Where it is until then.
   const std::string& path() const { return path_; }
   // PATH: from the folder, with '/'; the folders above it are made.
-  Status Put(const std::string& path, ByteView bytes);
+  Status Put(const std::string& path, ByteView bytes) override;
   Status Copy(stores::Tree& from, const stores::TreeEntry& entry, const std::string& path);
   // For a file that is written in pieces. The caller syncs it.
   Result<std::unique_ptr<env::File>> Create(const std::string& path);

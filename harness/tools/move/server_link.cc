@@ -12,7 +12,7 @@ constexpr int64_t kNsInMs = 1'000'000;
 }  // namespace
 
 Status Link::Open() {
-  auto opened = Connection::Open(address_, "atrest move", kAnswerMax);
+  auto opened = Connection::Open(address_, client_name_, kAnswerMax);
   if (!opened.ok()) return opened.status().WithPrefix(address_.Shown() + ": ");
   connection_ = std::move(opened).value();
   return Status();

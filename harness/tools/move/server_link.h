@@ -1,4 +1,4 @@
-// The connection of a move, which is opened again if it breaks. A server that has gone away, or a
+// The connection of a move or a restore, which is opened again if it breaks. A server that has gone away, or a
 // cluster that is electing a leader, is waited for up to a time limit.
 // Errors: as connection.h.
 // Threads: one.
@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "harness/tools/move/client_names.h"
@@ -22,11 +23,12 @@ class Link {
  public:
   // PATIENCE is how long a failure may last. ON_RETRY is told when the waiting begins.
   Link(env::Clock& clock, ServerAddress address, Duration patience,
-       std::function<void(const Status&)> on_retry)
+       std::function<void(const Status&)> on_retry, std::string client_name = "atrest move")
       : clock_(clock),
         address_(std::move(address)),
         patience_(patience),
-        on_retry_(std::move(on_retry)) {}
+        on_retry_(std::move(on_retry)),
+        client_name_(std::move(client_name)) {}
 
   // Makes one attempt to connect.
   Status Open();
@@ -40,6 +42,7 @@ class Link {
   const ServerAddress address_;
   const Duration patience_;
   const std::function<void(const Status&)> on_retry_;
+  const std::string client_name_;
   std::unique_ptr<Connection> connection_;
   bool is_failing_ = false;
 };

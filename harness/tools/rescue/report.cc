@@ -100,6 +100,11 @@ std::string PrintReport(const Report& report, const std::string& out) {
             (report.is_all() ? all
                              : " Something was lost or needs checking; see LOST and CHECK below."));
   }
+  return text.text() + PrintDetails(report);
+}
+
+std::string PrintDetails(const Report& report) {
+  diagnosis::Paragraphs text;
   const auto opened = [&](uint64_t count) {
     return Counted(count, report.opened, report.opened + "s");
   };

@@ -65,6 +65,8 @@ struct Report {
 std::vector<KeyUse> UsesOf(const stores::NamedKeys& keys,
                            const std::map<std::string, uint64_t>& opened);
 
+// The paragraphs on keys, streams and what to do next, which follow the head of a report.
+std::string PrintDetails(const Report& report);
 // OUT: where the new store is.
 std::string PrintReport(const Report& report, const std::string& out);
 std::string ReportJson(const Report& report, const std::string& out);

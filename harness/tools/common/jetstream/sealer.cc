@@ -35,7 +35,7 @@ Bytes JetstreamSealer::Seal(const Seed& seed, ByteView plain) {
   return stores::jetstream::SealWithNonce(seed.cipher, seed.key, Random(seed.nonce.size()), plain);
 }
 
-Status PutMetafile(OutFolder& out, const std::string& folder, const std::string& hashed,
+Status PutMetafile(FileSink& out, const std::string& folder, const std::string& hashed,
                    ByteView stored) {
   ATREST_TRY(out.Put(folder + "meta.inf", stored));
   uint8_t sum[8];

@@ -7,7 +7,7 @@
 
 #include "harness/stores/format.h"
 #include "harness/stores/jetstream/sealed_file.h"
-#include "harness/tools/common/out_folder.h"
+#include "harness/tools/common/file_sink.h"
 #include "reference/env/env.h"
 
 namespace atrest::rescue {
@@ -37,7 +37,7 @@ class JetstreamSealer {
 
 // meta.inf as it is stored, and the meta.sum that belongs to it. FOLDER ends with '/'; HASHED is
 // the name that its checksum is keyed with: "STREAM", or "STREAM/CONSUMER".
-Status PutMetafile(OutFolder& out, const std::string& folder, const std::string& hashed,
+Status PutMetafile(FileSink& out, const std::string& folder, const std::string& hashed,
                    ByteView stored);
 
 }  // namespace atrest::rescue

@@ -6,31 +6,17 @@
 
 #include "harness/base/parse_json.h"
 #include "harness/stores/jetstream/named_hash.h"
+#include "harness/tools/common/jetstream/merged_cursor.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rescue {
 namespace {
 
 namespace jetstream = stores::jetstream;
-using stores::FoundMessage;
 
 constexpr size_t kIndexHashBytes = 8;
 // Up to here, filling the gaps of a stream costs at most 3 MB.
 constexpr uint64_t kCheapGapsMax = 100'000;
-
-Status ChangedMeanwhile(const StreamCopy& copy) {
-  return {Code::kIo, copy.folder.shown + " changed while it was being read; is a server using it?"};
-}
-
-// The oldest version of the index that can describe such a stream.
-uint8_t IndexVersionFor(const std::string& configuration) {
-  const auto json = ParseJsonMessage(configuration);
-  const auto allows = [&](const char* name) {
-    return json.ok() && json.value().contains(name) && json.value().at(name) == true;
-  };
-  if (allows("allow_msg_schedules")) return 3;
-  return allows("allow_msg_ttl") ? 2 : 1;
-}
 
 bool IsSparse(const std::vector<const StreamCopy*>& copies) {
   return std::ranges::any_of(copies, [](const StreamCopy* copy) {
@@ -38,10 +24,6 @@ bool IsSparse(const std::vector<const StreamCopy*>& copies) {
     return !held.empty() &&
            copy->contents.last.sequence - held.first() > 2 * held.size() + kCheapGapsMax;
   });
-}
-
-bool IsSameMessage(const FoundMessage& a, const FoundMessage& b) {
-  return a.subject == b.subject && Equal(a.payload, b.payload);
 }
 
 // A server never encrypts these. It rebuilds a damaged side file.
@@ -52,6 +34,34 @@ bool IsCopiedAsItIs(const StreamCopy& copy, const std::string& path) {
 }
 
 }  // namespace
+
+uint8_t IndexVersionFor(const std::string& configuration) {
+  const auto json = ParseJsonMessage(configuration);
+  const auto allows = [&](const char* name) {
+    return json.ok() && json.value().contains(name) && json.value().at(name) == true;
+  };
+  if (allows("allow_msg_schedules")) return 3;
+  return allows("allow_msg_ttl") ? 2 : 1;
+}
+
+WriterTuning TuningFor(const std::vector<const StreamCopy*>& copies,
+                       const analysis::Releases& releases, const stores::Workers& workers) {
+  WriterTuning tuning{workers};
+  tuning.fills_gaps = releases.first < analysis::Release{2, 10, 0} || !IsSparse(copies);
+  return tuning;
+}
+
+// A server cannot tell from the messages alone how far it has read each source, or when a repeating
+// schedule is due.
+std::pair<std::vector<std::string>, const StreamCopy*> LastingSideFiles(
+    const std::vector<const StreamCopy*>& copies) {
+  const StreamCopy* newest = std::ranges::max(
+      copies, {}, [](const StreamCopy* copy) { return copy->contents.last.sequence; });
+  std::vector<std::string> paths = {"sources.db", "msgs/sched.db"};
+  std::erase_if(paths,
+                [&](const std::string& path) { return !newest->files.side_files.contains(path); });
+  return {paths, newest};
+}
 
 bool CanCopyFiles(const StreamContents& contents, bool is_encrypting,
                   const analysis::Releases& releases) {
@@ -98,15 +108,16 @@ Bytes StreamOutput::Encrypted(const std::optional<Seed>& seed, ByteView plaintex
 // CONSUMER is empty for the configuration of the stream.
 Status StreamOutput::WriteMetafile(const std::string& consumer, const std::optional<Seed>& seed,
                                    const std::string& json) const {
+  if (settings_.out == nullptr) return {};
   const auto with = [&](const char* separator) {
     return consumer.empty() ? place_.stream : place_.stream + separator + consumer;
   };
   const std::string folder = place_.folder + (consumer.empty() ? "" : "obs/" + consumer + "/");
   if (seed) {
-    ATREST_TRY(settings_.out.Put(folder + "meta.key",
-                                 settings_.sealer->KeyFile(*seed, place_.account, with("."))));
+    ATREST_TRY(settings_.out->Put(folder + "meta.key",
+                                  settings_.sealer->KeyFile(*seed, place_.account, with("."))));
   }
-  return PutMetafile(settings_.out, folder, with("/"), Encrypted(seed, AsBytes(json)));
+  return PutMetafile(*settings_.out, folder, with("/"), Encrypted(seed, AsBytes(json)));
 }
 
 Status StreamOutput::WriteConfiguration(const std::string& json) {
@@ -117,10 +128,11 @@ Status StreamOutput::WriteConfiguration(const std::string& json) {
 Status StreamOutput::WriteConsumer(const std::string& name, const std::string& json,
                                    const Bytes& state) {
   written_.consumers.emplace_back(name, state);
+  written_.consumer_configurations[name] = json;
   const auto seed = NewSeed();
   ATREST_TRY(WriteMetafile(name, seed, json));
-  if (state.empty()) return {};
-  return settings_.out.Put(place_.folder + "obs/" + name + "/o.dat", Encrypted(seed, state));
+  if (state.empty() || settings_.out == nullptr) return {};
+  return settings_.out->Put(place_.folder + "obs/" + name + "/o.dat", Encrypted(seed, state));
 }
 
 Status StreamOutput::CopyBlock(const StreamCopy& copy, uint64_t number) const {
@@ -135,14 +147,14 @@ Status StreamOutput::CopyBlock(const StreamCopy& copy, uint64_t number) const {
   const std::optional<Seed> to = is_kept ? *from : NewSeed();
   if (to) {
     const std::string context = place_.stream + ":" + std::to_string(number);
-    ATREST_TRY(settings_.out.Put(place_.folder + name + ".key",
-                                 settings_.sealer->KeyFile(*to, place_.account, context)));
+    ATREST_TRY(settings_.out->Put(place_.folder + name + ".key",
+                                  settings_.sealer->KeyFile(*to, place_.account, context)));
   }
   ATREST_ASSIGN(Bytes block, copy.store->tree.Read(entry, 0));
   if (block.size() != entry.size) return ChangedMeanwhile(copy);
   if (from != nullptr && !is_kept) jetstream::Decrypt(*from, 0, block);
   if (to && !is_kept) jetstream::Decrypt(*to, 0, block);
-  ATREST_TRY(settings_.out.Put(place_.folder + name + ".blk", block));
+  ATREST_TRY(settings_.out->Put(place_.folder + name + ".blk", block));
 
   // The index of 2.9 is encrypted with the key and the nonce of its block.
   if (!copy.files.block_indexes.contains(number)) return {};
@@ -152,7 +164,7 @@ Status StreamOutput::CopyBlock(const StreamCopy& copy, uint64_t number) const {
     index = jetstream::SealWithNonce(to->cipher, to->key, to->nonce, index);
     index.erase(index.begin(), index.begin() + std::ssize(to->nonce));
   }
-  return settings_.out.Put(place_.folder + name + ".idx", index);
+  return settings_.out->Put(place_.folder + name + ".idx", index);
 }
 
 Status StreamOutput::CopyIndex(const StreamCopy& copy) const {
@@ -177,7 +189,7 @@ Status StreamOutput::CopyIndex(const StreamCopy& copy) const {
   }
   if (seed_) index = Encrypted(seed_, index);
   AppendLe(index, jetstream::NamedHash(place_.stream)(index), kIndexHashBytes);
-  return settings_.out.Put(place_.folder + "msgs/index.db", index);
+  return settings_.out->Put(place_.folder + "msgs/index.db", index);
 }
 
 Status StreamOutput::CopyMessages(const StreamCopy& copy) {
@@ -190,70 +202,46 @@ Status StreamOutput::CopyMessages(const StreamCopy& copy) {
   ATREST_TRY(workers_.ForEachFile(sizes, [&](size_t i) { return CopyBlock(copy, blocks[i]); }));
   for (const auto& [path, entry] : copy.folder.files) {
     if (IsCopiedAsItIs(copy, path))
-      ATREST_TRY(settings_.out.Copy(copy.store->tree, entry, place_.folder + path));
+      ATREST_TRY(settings_.out->Copy(copy.store->tree, entry, place_.folder + path));
   }
   return CopyIndex(copy);
 }
 
+// WRITER is null in a dry run.
 Result<uint64_t> StreamOutput::Merge(const std::vector<const StreamCopy*>& copies,
-                                     StreamWriter& writer, const Visitor& visit) {
-  // Only the first copy shows progress and reads ahead, so that memory does not grow with copies.
-  const stores::Workers alone;
-  std::vector<CopyCursor> cursors;
-  cursors.reserve(copies.size());
-  std::vector<CopyCursor*> open;
-  for (const StreamCopy* copy : copies) {
-    CopyCursor& cursor = cursors.emplace_back(*copy, cursors.empty() ? workers_ : alone);
-    if (cursor.Next()) open.push_back(&cursor);
+                                     StreamWriter* writer, const Visitor& visit) {
+  if (writer == nullptr && copies.size() == 1 && !visit) {
+    written_.messages = copies.front()->contents.held;
+    return uint64_t{0};
   }
-  uint64_t differing = 0;
-  while (!open.empty()) {
-    const auto sequence_of = [](const CopyCursor* cursor) { return cursor->message().sequence; };
-    const FoundMessage& message = std::ranges::min(open, {}, sequence_of)->message();
-    const uint64_t sequence = message.sequence;
-    const auto has_removed = [&](const StreamCopy* copy) {
-      return copy->contents.WasRemoved(sequence);
-    };
-    const auto differs = [&](const CopyCursor* cursor) {
-      return &cursor->message() != &message && sequence_of(cursor) == sequence &&
-             !IsSameMessage(cursor->message(), message);
-    };
-    if (copies.size() == 1 || std::ranges::none_of(copies, has_removed)) {
-      ATREST_TRY(writer.Add(message));
-      written_.messages.Add(sequence);
-      if (visit) visit(message);
-      if (std::ranges::any_of(open, differs)) ++differing;
-    }
-    for (CopyCursor*& cursor : open) {
-      if (sequence_of(cursor) == sequence && !cursor->Next()) cursor = nullptr;
-    }
-    std::erase(open, nullptr);
+  MergedCursor cursor(copies, workers_);
+  while (cursor.Next()) {
+    if (writer != nullptr) ATREST_TRY(writer->Add(cursor.message()));
+    written_.messages.Add(cursor.message().sequence);
+    if (visit) visit(cursor.message());
   }
-  for (size_t i = 0; i < copies.size(); ++i) {
-    if (!cursors[i].is_complete()) return ChangedMeanwhile(*copies[i]);
-  }
-  return differing;
+  ATREST_TRY(cursor.status());
+  return cursor.differing();
 }
 
 Result<uint64_t> StreamOutput::RewriteMessages(const std::vector<const StreamCopy*>& copies,
                                                const jetstream::Place& last,
                                                const std::string& configuration,
                                                const Visitor& visit) {
-  WriterTuning tuning{workers_};
-  tuning.fills_gaps = settings_.releases.first < analysis::Release{2, 10, 0} || !IsSparse(copies);
-  StreamWriter writer(settings_.out, place_, settings_.sealer, settings_.cipher,
-                      IndexVersionFor(configuration), tuning);
-  ATREST_ASSIGN(const uint64_t differing, Merge(copies, writer, visit));
-  ATREST_TRY(writer.Finish(last, seed_));
+  std::optional<StreamWriter> writer;
+  if (settings_.out != nullptr) {
+    writer.emplace(*settings_.out, place_, settings_.sealer, settings_.cipher,
+                   IndexVersionFor(configuration), TuningFor(copies, settings_.releases, workers_));
+  }
+  ATREST_ASSIGN(const uint64_t differing, Merge(copies, writer ? &*writer : nullptr, visit));
   written_.last_sequence = std::max(last.sequence, written_.messages.last());
-  // A server cannot tell from the messages alone how far it has read each source, or when a
-  // repeating schedule is due.
-  const StreamCopy& newest = *std::ranges::max(
-      copies, {}, [](const StreamCopy* copy) { return copy->contents.last.sequence; });
-  for (const char* const path : {"sources.db", "msgs/sched.db"}) {
-    if (!newest.files.side_files.contains(path)) continue;
+  written_.last_time_ns = last.timestamp_ns;
+  if (!writer) return differing;
+  ATREST_TRY(writer->Finish(last, seed_));
+  const auto [paths, newest] = LastingSideFiles(copies);
+  for (const std::string& path : paths) {
     ATREST_TRY(
-        settings_.out.Copy(newest.store->tree, *newest.folder.Find(path), place_.folder + path));
+        settings_.out->Copy(newest->store->tree, *newest->folder.Find(path), place_.folder + path));
   }
   return differing;
 }

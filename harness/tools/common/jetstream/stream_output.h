@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -17,7 +18,8 @@
 namespace atrest::rescue {
 
 struct OutputSettings {
-  OutFolder& out;
+  // Null for a dry run, which only finds out what would be written. It cannot copy messages.
+  OutFolder* out = nullptr;
   JetstreamSealer* sealer = nullptr;  // Null for a plaintext store.
   stores::Cipher cipher = stores::Cipher::kAes;
   // Whether a block that has this cipher already is copied as it is, with only its key file
@@ -31,12 +33,24 @@ struct OutputSettings {
 bool CanCopyFiles(const StreamContents& contents, bool is_encrypting,
                   const analysis::Releases& releases);
 
+// Returns the oldest version of the index that can describe a stream with this configuration.
+uint8_t IndexVersionFor(const std::string& configuration);
+// Returns how the messages of COPIES are best written for these RELEASES.
+WriterTuning TuningFor(const std::vector<const StreamCopy*>& copies,
+                       const analysis::Releases& releases, const stores::Workers& workers);
+// Returns the side files that a stream still needs after its messages were rewritten: their paths,
+// and the copy to take them from.
+std::pair<std::vector<std::string>, const StreamCopy*> LastingSideFiles(
+    const std::vector<const StreamCopy*>& copies);
+
 // What a stream of the new store must turn out to have.
 struct WrittenStream {
   stores::jetstream::Sequences messages = {};
   uint64_t last_sequence = 0;
   std::string configuration = {};
   std::vector<std::pair<std::string, Bytes>> consumers = {};  // Their names and positions.
+  std::map<std::string, std::string> consumer_configurations = {};
+  int64_t last_time_ns = 0;  // Set if the messages were rewritten.
 };
 
 // Returns how COPY, a stream of the new store, differs from WRITTEN, or "" if it does not.
@@ -72,7 +86,7 @@ class StreamOutput {
                        const std::string& json) const;
   Status CopyBlock(const StreamCopy& copy, uint64_t number) const;
   Status CopyIndex(const StreamCopy& copy) const;
-  Result<uint64_t> Merge(const std::vector<const StreamCopy*>& copies, StreamWriter& writer,
+  Result<uint64_t> Merge(const std::vector<const StreamCopy*>& copies, StreamWriter* writer,
                          const Visitor& visit);
 
   const OutputSettings settings_;

@@ -62,7 +62,7 @@ void FillInChecksums(const NamedHash& hash, Bytes& records) {
 
 }  // namespace
 
-StreamWriter::StreamWriter(OutFolder& out, Place place, JetstreamSealer* sealer,
+StreamWriter::StreamWriter(FileSink& out, Place place, JetstreamSealer* sealer,
                            stores::Cipher cipher, uint8_t index_version, WriterTuning tuning)
     : out_(out),
       place_(std::move(place)),

@@ -13,9 +13,9 @@
 
 #include "harness/stores/format.h"
 #include "harness/stores/jetstream/sealed_file.h"
+#include "harness/tools/common/file_sink.h"
 #include "harness/tools/common/jetstream/index_writer.h"
 #include "harness/tools/common/jetstream/sealer.h"
-#include "harness/tools/common/out_folder.h"
 
 namespace atrest::rescue {
 
@@ -37,7 +37,7 @@ class StreamWriter {
     std::string stream;   // "ORDERS"
   };
   // SEALER is null for a plaintext stream.
-  StreamWriter(OutFolder& out, Place place, JetstreamSealer* sealer, stores::Cipher cipher,
+  StreamWriter(FileSink& out, Place place, JetstreamSealer* sealer, stores::Cipher cipher,
                uint8_t index_version, WriterTuning tuning = {});
 
   // REQUIRES: its sequence is higher than that of the one before.
@@ -65,7 +65,7 @@ class StreamWriter {
   Status WriteFullBlocks();
   Status WriteBlock(FullBlock& block) const;
 
-  OutFolder& out_;
+  FileSink& out_;
   const Place place_;
   JetstreamSealer* const sealer_;
   const stores::Cipher cipher_;

@@ -177,7 +177,7 @@ void JetstreamRescue::ChooseStanding() {
   const auto used =
       std::ranges::find_if(request_.standing, [&](const NamedKey& key) { return HasOpened(key); });
   standing_ = used != request_.standing.end() ? &*used : &AsTyped(request_.standing);
-  sealer_.emplace(standing_->key, entropy_);
+  sealer_.emplace(standing_->key, *entropy_);
 }
 
 // The whole store gets one key and one cipher, so that the server has nothing to convert: an
@@ -247,7 +247,7 @@ Status JetstreamRescue::GuessLostConfigurations() {
 }
 
 Status JetstreamRescue::WriteRaftGroups() {
-  RaftRescue raft(out_, sealer_ ? &*sealer_ : nullptr, standing_, report_.cluster);
+  RaftRescue raft(*out_, sealer_ ? &*sealer_ : nullptr, standing_, report_.cluster);
   for (const StreamCopy* group : raft_groups_) ATREST_TRY(raft.Write(*group));
   if (raft.reencrypted() > 0) {
     report_.cluster.repaired.push_back(
@@ -265,7 +265,7 @@ void JetstreamRescue::CheckCluster() {
 
 Status JetstreamRescue::HandleOtherFiles() {
   for (size_t i = 0; i < stores_.size(); ++i) {
-    ATREST_ASSIGN(const FilesBeside beside, CopyFilesBeside(stores_[i], i == 0 ? &out_ : nullptr));
+    ATREST_ASSIGN(const FilesBeside beside, CopyFilesBeside(stores_[i], i == 0 ? out_ : nullptr));
     const std::string of = stores_.size() > 1 ? " of " + request_.names[i] : "";
     if (!beside.copied.empty())
       report_.notes.push_back("Copied the account resolver's files" + of + ": " +
@@ -284,7 +284,7 @@ Status JetstreamRescue::Verify() {
   analysis::Question question = request_.question;
   question.releases = settings_->releases;
   ATREST_ASSIGN(ExaminedStore examined,
-                ExamineOutput(out_, settings_->sealer != nullptr ? standing_ : nullptr,
+                ExamineOutput(*out_, settings_->sealer != nullptr ? standing_ : nullptr,
                               request_.stores.front().workers, question));
   std::map<std::string, const StreamCopy*> copies;
   for (const StreamCopy& copy : examined.copies) copies[copy.folder.path] = &copy;
@@ -403,17 +403,36 @@ void JetstreamRescue::SayNext() {
   }
 }
 
-Result<Report> JetstreamRescue::Run() {
+Status JetstreamRescue::Recover() {
   report_.what = "a JetStream store";
   if (request_.stores.size() > 1) {
     report_.what = std::to_string(request_.stores.size()) + " JetStream stores";
   }
   report_.opened = "key file";
   ATREST_TRY(ReadAll());
-  ChooseStanding();
+  if (out_ != nullptr) ChooseStanding();
   ChooseCipher();
   report_.keys = UsesOf(request_.stores.front().keys, opened_);
-  ATREST_TRY(WriteStreams());
+  return WriteStreams();
+}
+
+Result<Report> JetstreamRescue::Plan(std::vector<RecoveredStream>& streams) {
+  ATREST_TRY(Recover());
+  auto joined = streams_.begin();
+  for (StreamRescue& stream : rescues_) {
+    const std::vector<const StreamCopy*>& copies = (joined++)->second.copies;
+    if (!stream.outcome().is_written) continue;
+    streams.push_back({stream.place().account, stream.place().stream, copies, stream.written(),
+                       settings_->releases});
+  }
+  WarnOfDeletedConsumers();
+  ReportFindingsOfInput();
+  SayUnused();
+  return std::move(report_);
+}
+
+Result<Report> JetstreamRescue::Run() {
+  ATREST_TRY(Recover());
   if (!is_merged_ && report_.has_any()) CheckCluster();
   if (!is_single_server_) ATREST_TRY(WriteRaftGroups());
   if (report_.has_any()) {

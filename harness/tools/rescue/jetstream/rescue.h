@@ -24,6 +24,7 @@
 #include "harness/tools/rescue/jetstream/bit_repair.h"
 #include "harness/tools/rescue/jetstream/configuration.h"
 #include "harness/tools/rescue/jetstream/join.h"
+#include "harness/tools/rescue/jetstream/recovered_stream.h"
 #include "harness/tools/rescue/jetstream/stream_rescue.h"
 #include "harness/tools/rescue/report.h"
 #include "reference/env/env.h"
@@ -39,7 +40,7 @@ struct JetstreamRequest {
   std::vector<GivenConfiguration> configurations;
   analysis::Question question = {};
   std::optional<stores::Cipher> cipher = {};  // Of the new store; by default, that of the input.
-  bool has_earlier_key = false;  // The user gave the key that the store had before a rotation.
+  bool has_earlier_key = false;    // The user gave the key that the store had before a rotation.
   bool for_single_server = false;  // Even if the input is one node of a cluster.
   selection::MessageSelection selection = {};
 };
@@ -47,13 +48,19 @@ struct JetstreamRequest {
 class JetstreamRescue {
  public:
   JetstreamRescue(const JetstreamRequest& request, OutFolder& out, env::Entropy& entropy)
-      : request_(request), out_(out), entropy_(entropy) {}
+      : request_(request), out_(&out), entropy_(&entropy) {}
+  // For Plan. REQUIRES: request.for_single_server, so that the Raft logs are applied.
+  explicit JetstreamRescue(const JetstreamRequest& request) : request_(request) {}
 
   Result<Report> Run();
+  // A dry run, which writes nothing. Adds what can be recovered to STREAMS, which are valid as long
+  // as this object. They keep their number of replicas.
+  Result<Report> Plan(std::vector<RecoveredStream>& streams);
 
  private:
   using Group = std::pair<std::string, std::string>;  // account and stream
 
+  Status Recover();
   Status ReadAll();
   Result<ExaminedStore> ReadStore(size_t number);
   Status Select(const std::map<Group, std::vector<StreamCopy*>>& streams);
@@ -73,8 +80,8 @@ class JetstreamRescue {
   void SayNext();
 
   const JetstreamRequest& request_;
-  OutFolder& out_;
-  env::Entropy& entropy_;
+  OutFolder* const out_ = nullptr;  // These two are null in a dry run.
+  env::Entropy* const entropy_ = nullptr;
   std::deque<RepairedTree> trees_;          // of the given ones
   std::deque<stores::StoreToRead> stores_;  // with them
   std::vector<StreamCopy> copies_;

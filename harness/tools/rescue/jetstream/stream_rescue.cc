@@ -86,7 +86,7 @@ std::string StreamRescue::StoredConfiguration() {
           "the stream configuration did not match its checksum. An interrupted update leaves it "
           "so, but check its settings");
     }
-    return options_.is_single_server ? ForSingleServer(meta.json) : meta.json;
+    return drops_replicas() ? ForSingleServer(meta.json) : meta.json;
   }
   return "";
 }
@@ -95,8 +95,8 @@ std::string StreamRescue::StoredConfiguration() {
 // DELIVERED. A mirror and a replica instead fetch the missing messages under the same sequences.
 stores::jetstream::Place StreamRescue::LastPlace(uint64_t delivered, const std::string& json) {
   auto last = LastOf(copies_);
-  const bool catches_up =
-      stores::jetstream::RulesOf(json).is_mirror || ForSingleServer(json) != json;
+  const bool catches_up = stores::jetstream::RulesOf(json).is_mirror ||
+                          (!options_.is_single_server && ForSingleServer(json) != json);
   if (delivered <= last.sequence || catches_up) return last;
   // A work queue has no use for what its consumers have acknowledged, so that is no loss.
   const bool is_loss = std::ranges::any_of(copies_, [](const StreamCopy* copy) {
@@ -134,10 +134,13 @@ Status StreamRescue::RewriteMessages(const stores::jetstream::Place& last, const
   }
   const bool was_compressed = std::ranges::any_of(
       copies_, [](const StreamCopy* copy) { return copy->contents.has_compressed_blocks; });
-  outcome_.mended.push_back(std::string("rewrote the message blocks") +
-                            (was_compressed ? ", without compression," : "") +
-                            " and gave them a new index");
-  ReportLosses(copies_, written().messages, outcome_);
+  if (!is_dry_run()) {
+    outcome_.mended.push_back(std::string("rewrote the message blocks") +
+                              (was_compressed ? ", without compression," : "") +
+                              " and gave them a new index");
+  }
+  const bool is_intact = copies_.size() == 1 && first_.contents.is_settled;
+  if (!is_dry_run() || !is_intact) ReportLosses(copies_, written().messages, outcome_);
   return {};
 }
 
@@ -155,12 +158,12 @@ Status StreamRescue::Write(const stores::Workers& workers) {
   uses_given_ = stored.empty() && options_.given != nullptr;
   std::string json = stored;
   if (uses_given_) json = RestoreConfiguration(*options_.given, 0, 0).json;
-  if (options_.is_single_server) json = ForSingleServer(json);
+  if (drops_replicas()) json = ForSingleServer(json);
   ATREST_ASSIGN(const uint64_t delivered,
-                RescueConsumers(copies_, options_.is_single_server, *output_, outcome_));
+                RescueConsumers(copies_, drops_replicas(), *output_, outcome_));
   const auto last = LastPlace(delivered, json);
   const bool is_copied =
-      copies_.size() == 1 &&
+      !is_dry_run() && copies_.size() == 1 &&
       CanCopyFiles(first_.contents, settings_.sealer != nullptr, settings_.releases) &&
       !stored.empty() && last.sequence == first_.contents.last.sequence;
   std::optional<MessageCensus> census;
@@ -183,8 +186,7 @@ Status StreamRescue::Write(const stores::Workers& workers) {
 Status StreamRescue::Configure(const NewConfiguration& made) {
   unconfigured_.reset();
   (made.is_guess ? outcome_.to_check : outcome_.mended).push_back(made.remark);
-  return output_->WriteConfiguration(options_.is_single_server ? ForSingleServer(made.json)
-                                                               : made.json);
+  return output_->WriteConfiguration(drops_replicas() ? ForSingleServer(made.json) : made.json);
 }
 
 }  // namespace atrest::rescue

@@ -39,6 +39,9 @@ class StreamRescue {
   Rescued& outcome() { return outcome_; }
 
  private:
+  bool is_dry_run() const { return settings_.out == nullptr; }
+  // A dry run keeps the replicas, because its streams may go back into a cluster.
+  bool drops_replicas() const { return options_.is_single_server && !is_dry_run(); }
   bool IsUnreadable() const;
   void ExplainUnreadable();
   std::string StoredConfiguration();

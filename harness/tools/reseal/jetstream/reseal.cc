@@ -100,7 +100,7 @@ class JetstreamReseal {
     const StreamCopy& copy = store_.copies[number];
     const jetstream::StreamFolder& folder = copy.folder;
     rescue::StreamOutput output(
-        {work_.out, sealer_ ? &*sealer_ : nullptr, CipherFor(copy), false,
+        {&work_.out, sealer_ ? &*sealer_ : nullptr, CipherFor(copy), false,
          store_.analysis.releases},
         {folder.path, folder.is_raft ? folder.name : folder.account, folder.stream}, workers);
     const std::string& json = copy.files.meta.json;

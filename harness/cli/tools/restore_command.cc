@@ -1,0 +1,174 @@
+#include <unistd.h>
+
+#include <cstdio>
+#include <cstdlib>
+#include <iostream>
+#include <memory>
+#include <set>
+
+#include "harness/base/printable.h"
+#include "harness/base/text.h"
+#include "harness/cli/command.h"
+#include "harness/cli/tools/login_options.h"
+#include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/recovered_source.h"
+#include "harness/tools/restore/restore_report.h"
+
+namespace atrest::cli {
+namespace {
+
+using verdict::ExitCode;
+
+constexpr char kRestoreFooter[] =
+    "Examples:\n"
+    "  atrest restore backup --to nats://localhost:4222\n"
+    "  atrest restore /data/nats --key-file nats.key --to nats://n1 --replicas 3\n"
+    "  atrest restore node-a node-b node-c --account A --to nats://n1 --creds a.creds\n"
+    "  atrest restore backup/ORDERS --to nats://n1 --as OLD --set subjects='old.>'\n"
+    "\n"
+    "The source is never modified. If it is a store, stop its server first.\n"
+    "\n"
+    "The streams go into the account of the login, whichever account they come from.\n"
+    "A stream that the server already has is never changed, only compared with the\n"
+    "source, so you can run an interrupted command again.\n"
+    "\n"
+    "Exit codes:\n"
+    "  0   Every stream is on the server and was compared with the source.\n"
+    "  1   A stream was not restored or differs, or the source had lost something.\n"
+    "  3   Nothing could be recovered from the source.\n"
+    "  64  The source, an option or the login must be fixed first.\n"
+    "  70  The restore was interrupted. Run the same command again.";
+
+constexpr char kRestoreAgain[] =
+    "The source is unchanged, and finished streams are kept. Run the same command again to go on";
+
+struct RestoreArguments {
+  SourceArguments source;
+  LoginArguments login;
+  std::optional<std::string> name;
+  int replicas = 0;
+  std::vector<std::string> settings;
+  uint32_t patience_s = 60;
+  bool json = false;
+};
+
+class RestoreProgress : public restore::RestoreWatcher {
+ public:
+  void ShowStreams(size_t done, size_t all, const std::string& what) override {
+    streams_.Show(done, all, what.c_str());
+  }
+
+  void ShowBlocks(size_t done, size_t all, const std::string& what, uint64_t bytes) override {
+    blocks_.Show(done, all, report::Printable(what).c_str(), bytes);
+  }
+
+  void ShowWaiting(const std::string& line) override {
+    if (!is_terminal_ || (line.empty() && !is_waiting_)) return;
+    is_waiting_ = !line.empty();
+    std::fprintf(stderr, "\r%.79s\x1b[K", report::Printable(line).c_str());
+  }
+
+  void Say(const std::string& line) override {
+    std::fprintf(stderr, "%s%s\n", is_terminal_ ? "\r\x1b[K" : "", report::Printable(line).c_str());
+  }
+
+ private:
+  const bool is_terminal_ = ::isatty(STDERR_FILENO) == 1;
+  ProgressLine streams_;
+  ProgressLine blocks_;
+  bool is_waiting_ = false;
+};
+
+// Returns "" if the user has no home directory.
+std::string StateDirectory() {
+  const char* const state = std::getenv("XDG_STATE_HOME");
+  if (state != nullptr && *state == '/') return std::string(state) + "/atrest";
+  const char* const home = std::getenv("HOME");
+  return home != nullptr && *home == '/' ? std::string(home) + "/.local/state/atrest" : "";
+}
+
+restore::RestoreOptions RestoreOptionsFrom(const RestoreArguments& arguments) {
+  restore::RestoreOptions options;
+  options.server = AddressFrom(arguments.login);
+  options.patience = std::chrono::seconds(arguments.patience_s);
+  if (arguments.name) Must(restore::CheckStreamName(*arguments.name).WithPrefix("--as: "));
+  options.changes = {arguments.name.value_or(""), arguments.replicas,
+                     ValueOr(restore::ParseSettings(arguments.settings))};
+  options.journal_directory = StateDirectory();
+  return options;
+}
+
+// A login belongs to one account, and a name fits one stream.
+void RefuseAmbiguousSource(const RestoreArguments& arguments,
+                           const std::vector<rescue::RecoveredStream>& streams) {
+  std::set<std::string> accounts;
+  for (const rescue::RecoveredStream& stream : streams) accounts.insert(stream.account);
+  if (accounts.size() > 1) {
+    throw CommandError{ExitCode::kUsage,
+                       "the source has streams of several accounts (" + Join(accounts) +
+                           "). Run the command once for each, with --account NAME and the login "
+                           "of the account that is to get its streams"};
+  }
+  if (arguments.name && streams.size() > 1) {
+    throw CommandError{ExitCode::kUsage, "--as names one stream, but the source has " +
+                                             std::to_string(streams.size()) +
+                                             "; choose one with --stream"};
+  }
+}
+
+ExitCode RestoreStreams(const RestoreArguments& arguments) {
+  const restore::RestoreOptions options = RestoreOptionsFrom(arguments);
+  RecoveredSource source(arguments.source);
+  PrivateOutput guard;
+  guard.SayOnInterrupt(std::string(kRestoreAgain) + ".");
+  env::SystemClock clock;
+  RestoreProgress progress;
+  restore::Restorer restorer(options, clock, {Processors(), ParallelFor}, progress);
+  const auto exit_code = [](const Status& failure) {
+    return moving::IsPassing(failure) ? ExitCode::kHarnessFailed : ExitCode::kUsage;
+  };
+  const Status connected = restorer.Connect();
+  Must(connected, exit_code(connected));
+  source.Recover();
+  RefuseAmbiguousSource(arguments, source.streams());
+  restore::RestoreReport report{options.server.Shown(), source.report()};
+  const Status restored = restorer.Run(source.streams(), report.streams);
+  report.error = restored.message();
+  std::cout << (arguments.json ? restore::RestoreReportJson(report)
+                               : report::Printable(restore::RestoreReportText(report), true))
+            << std::flush;
+  if (!restored.ok()) throw CommandError{exit_code(restored), report.error + ". " + kRestoreAgain};
+  if (report.streams.empty()) return ExitCode::kNothingRun;
+  return report.is_complete() ? ExitCode::kAsExpected : ExitCode::kConformanceFailed;
+}
+
+}  // namespace
+
+void AddRestoreCommand(options::Verb program, RunVerb& chosen) {
+  const options::Verb verb =
+      program.Add("restore", "Put a JetStream store or backup into a running server or cluster");
+  auto arguments = std::make_shared<RestoreArguments>();
+  AddLoginOptions(verb, arguments->login);
+  verb.Take("--replicas", arguments->replicas,
+            "Number of replicas of each stream and its consumers (default: as in the source, or 1 "
+            "on a single server)")
+      .Within(1, 5);
+  verb.Take("--as,--name", arguments->name, "Restore one stream under this name");
+  verb.Take("--set", arguments->settings,
+            "Change a member of the configuration of each stream, such as max_age=0, "
+            "subjects='old.>' or placement=null. The value is JSON or plain text. With "
+            "consumers.NAME=VALUE, change one of each consumer. May be repeated")
+      .Called("NAME=VALUE")
+      .OneEach();
+  AddSourceOptions(verb, arguments->source);
+  verb.Take(
+          "--wait", arguments->patience_s,
+          "Seconds to wait for a server that has gone away, or for replicas that make no progress")
+      .ShowDefault();
+  verb.Flag("--json", arguments->json, "Print the report as JSON");
+  verb.Footer(kRestoreFooter);
+  verb.WhenChosen(
+      [arguments, &chosen] { chosen = [arguments] { return RestoreStreams(*arguments); }; });
+}
+
+}  // namespace atrest::cli

@@ -1,0 +1,123 @@
+#include "harness/tools/backup/stream_image.h"
+
+#include <utility>
+
+#include "harness/base/print_json.h"
+#include "harness/stores/jetstream/block.h"
+#include "harness/stores/jetstream/json_members.h"
+#include "harness/tools/rescue/jetstream/configuration.h"
+#include "reference/base/assign.h"
+
+namespace atrest::backup {
+namespace {
+
+namespace members = stores::jetstream::json_members;
+
+nlohmann::json ObjectIn(const std::string& text) {
+  nlohmann::json json = members::Parse(text);
+  return json.is_object() ? json : nlohmann::json::object();
+}
+
+std::string TimeOrNever(int64_t time_ns) {
+  return time_ns == 0 ? "0001-01-01T00:00:00Z" : rescue::TimeText(time_ns);
+}
+
+Status WriteConfigurationFiles(const StreamImage& image, ArchiveWriter& archive) {
+  nlohmann::json stored = image.config;
+  if (!image.created.empty()) stored["Created"] = image.created;
+  ATREST_TRY(rescue::PutMetafile(archive, "", image.name, AsBytes(JsonText(stored))));
+  // The consumers come before the messages, so that an archive that is cut off still has them.
+  for (const ConsumerImage& consumer : image.consumers) {
+    const std::string folder = "obs/" + consumer.name + "/";
+    ATREST_TRY(rescue::PutMetafile(archive, folder, image.name + "/" + consumer.name,
+                                   AsBytes(JsonText(consumer.config))));
+    if (!consumer.state.empty()) ATREST_TRY(archive.Put(folder + "o.dat", consumer.state));
+  }
+  return {};
+}
+
+Status WriteSideFiles(const StreamImage& image, ArchiveWriter& archive) {
+  const auto [paths, copy] = rescue::LastingSideFiles(image.source->copies);
+  for (const std::string& path : paths) {
+    const Result<Bytes> bytes = copy->store->tree.Read(*copy->folder.Find(path), 0);
+    if (!bytes.ok()) return {Code::kCorrupt, bytes.status().message()};
+    ATREST_TRY(archive.Put(path, bytes.value()));
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string StreamImage::RenamedSubject(const std::string& subject) const {
+  return subject.starts_with(old_prefix) ? new_prefix + subject.substr(old_prefix.size()) : subject;
+}
+
+StreamImage ImageOf(const rescue::RecoveredStream& stream) {
+  StreamImage image{&stream, stream.name};
+  image.config = ObjectIn(stream.contents.configuration);
+  image.created = members::Text(image.config, "Created");
+  image.config.erase("Created");
+  image.config["name"] = stream.name;
+  image.releases = stream.releases;
+  for (const auto& [name, state] : stream.contents.consumers)
+    image.consumers.push_back(
+        {name, ObjectIn(stream.contents.consumer_configurations.at(name)), state});
+  return image;
+}
+
+bool ImageCursor::Next() {
+  if (!merged_.Next()) return false;
+  if (image_.old_prefix.empty()) return true;
+  renamed_ = merged_.message();
+  renamed_->subject = image_.RenamedSubject(renamed_->subject);
+  return true;
+}
+
+Status ImageCursor::status() const {
+  const Status read = merged_.status();
+  return read.ok() ? read : Status(Code::kCorrupt, read.message());
+}
+
+Result<MessageTotals> WriteArchive(const StreamImage& image, const stores::Workers& workers,
+                                   const ArchiveWriter::Output& output) {
+  constexpr uint64_t kHeaderSizeBytes = 4;
+  ArchiveWriter archive(output, workers);
+  ATREST_TRY(WriteConfigurationFiles(image, archive));
+  // The writer gets no workers, which would put its blocks into the archive in any order.
+  rescue::StreamWriter writer(archive, {"", image.source->account, image.name}, nullptr,
+                              stores::Cipher::kAes, rescue::IndexVersionFor(JsonText(image.config)),
+                              rescue::TuningFor(image.source->copies, image.releases, {}));
+  MessageTotals totals;
+  ImageCursor cursor(image, workers);
+  while (cursor.Next()) {
+    const stores::FoundMessage& message = cursor.message();
+    if (writer.messages() == 0) totals.first_time_ns = message.timestamp_ns;
+    totals.bytes += stores::jetstream::kRecordBytesMin + message.subject.size() +
+                    (message.header.empty() ? 0 : kHeaderSizeBytes + message.header.size()) +
+                    message.payload.size();
+    ATREST_TRY(writer.Add(message));
+  }
+  ATREST_TRY(cursor.status());
+  const rescue::WrittenStream& contents = image.source->contents;
+  ATREST_TRY(writer.Finish({contents.last_sequence, contents.last_time_ns}, std::nullopt));
+  ATREST_TRY(WriteSideFiles(image, archive));
+  ATREST_TRY(archive.Finish());
+  return totals;
+}
+
+nlohmann::json DescriptionOf(const StreamImage& image, const MessageTotals& totals) {
+  const rescue::WrittenStream& contents = image.source->contents;
+  const uint64_t last = contents.last_sequence;
+  uint64_t first = contents.messages.first();
+  if (contents.messages.empty() && last > 0) first = last + 1;
+  const nlohmann::json state = {{"messages", contents.messages.size()},
+                                {"bytes", totals.bytes},
+                                {"first_seq", first},
+                                {"first_ts", TimeOrNever(totals.first_time_ns)},
+                                {"last_seq", last},
+                                {"last_ts", TimeOrNever(contents.last_time_ns)},
+                                {"consumer_count", image.consumers.size()}};
+  return {{"config", image.config}, {"state", state}};
+}
+
+}  // namespace atrest::backup

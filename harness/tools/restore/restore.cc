@@ -1,0 +1,403 @@
+#include "harness/tools/restore/restore.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/base/shell_word.h"
+#include "harness/base/text.h"
+#include "harness/tools/common/message_selection.h"
+#include "harness/tools/rescue/jetstream/losses.h"
+#include "harness/tools/restore/consumer_check.h"
+#include "harness/tools/restore/snapshot_reader.h"
+#include "harness/tools/restore/transfer.h"
+#include "reference/base/assign.h"
+
+namespace atrest::restore {
+namespace {
+
+using client::Answered;
+using client::AskApi;
+using client::Connection;
+using client::NumberOf;
+using client::PartOf;
+using Outcome = StreamOutcome::Result;
+
+constexpr int kNoSuitablePeers = 10005;
+constexpr int kSubjectsOverlap = 10065;
+constexpr int kReplicasNeedCluster = 10074;
+constexpr int kMaxBytesRequired = 10113;
+constexpr int kNameTakenAtRestore = 10130;
+constexpr int64_t kNsPerMs = 1'000'000;
+constexpr client::Duration kPollInterval{50};
+constexpr char kRefusedStream[] = "the server refused the stream";
+
+std::string AdviceFor(const Answered& refusal) {
+  switch (refusal.error) {
+    case kNoSuitablePeers:
+      return ". Start the missing nodes, lower --replicas, or add --set placement=null";
+    case kSubjectsOverlap:
+      return ". Give this stream other subjects with --set subjects=SUBJECT";
+    case kMaxBytesRequired:
+      return ". Add --set max_bytes=NUMBER";
+    default:
+      return "";
+  }
+}
+
+std::string HowToGoOn(const std::string& name) {
+  return "Restore under another name with --as, or delete that stream with `nats stream rm " +
+         report::ShellWord(name) + "` and run the command again";
+}
+
+Status OtherStreamExists(const std::string& name, const std::string& how) {
+  return {Code::kUnsupported, "the server already has a stream " + name + ", which " + how +
+                                  ". It was not changed. " + HowToGoOn(name)};
+}
+
+// What the server's clock is ahead of NOW_NS, if INFO says so.
+int64_t ClockOffset(const nlohmann::json& info, int64_t now_ns) {
+  const auto time = selection::ParseTime(client::TextOf(info, "ts"), now_ns);
+  return time.ok() ? time.value() - now_ns : 0;
+}
+
+// Whether INFO describes the empty stream that a cluster has made for an upload at BEGAN_NS.
+bool IsPlaceholder(const nlohmann::json& info, int64_t began_ns, int64_t now_ns) {
+  constexpr int64_t kCreationDelayMaxNs = 30'000 * kNsPerMs;
+  const auto created = selection::ParseTime(client::TextOf(info, "created"), now_ns);
+  const nlohmann::json& state = PartOf(info, "state");
+  return created.ok() && NumberOf(state, "messages") == 0 &&
+         NumberOf(state, "consumer_count") == 0 &&
+         NumberOf(PartOf(info, "config"), "num_replicas") > 1 &&
+         std::abs(created.value() - ClockOffset(info, now_ns) - began_ns) < kCreationDelayMaxNs;
+}
+
+bool HasOrigin(const backup::StreamImage& image) {
+  return image.config.contains("mirror") || image.config.contains("sources");
+}
+
+void Describe(const MessageDifferences& found, StreamOutcome& outcome) {
+  outcome.verified_messages = found.identical.size();
+  outcome.expired_messages = found.expired.size();
+  if (!found.expired.empty()) {
+    outcome.notes.push_back(
+        Counted(found.expired.size(), "message") +
+        " had expired, so the server removed them. To keep them, delete the stream and restore it "
+        "with --set max_age=0, or read them with `atrest export`");
+  }
+  if (!found.acknowledged.empty()) {
+    outcome.notes.push_back("the server removed " + Counted(found.acknowledged.size(), "message") +
+                            " that the consumers had acknowledged");
+  }
+  if (found.newer > 0)
+    outcome.notes.push_back("the stream also has " + Counted(found.newer, "newer message"));
+  if (!found.missing.empty()) {
+    outcome.problems.push_back(
+        "the server lacks " + rescue::LostRangesText(found.missing.Ranges()) +
+        (found.newer > 0 ? ". Newer messages may have replaced them"
+                         : ". The stream's limits or its clients may have removed them"));
+  }
+  if (!found.foreign.empty()) {
+    outcome.problems.push_back("the server has " + rescue::LostRangesText(found.foreign.Ranges()) +
+                               ", that the source lacks or has with other contents");
+  }
+}
+
+}  // namespace
+
+Restorer::Restorer(const RestoreOptions& options, env::Clock& clock, stores::Workers workers,
+                   RestoreWatcher& watcher)
+    : options_(options),
+      clock_(clock),
+      workers_(std::move(workers)),
+      watcher_(watcher),
+      link_(
+          clock, options.server, options.patience,
+          [this](const Status& failure) {
+            watcher_.Say(failure.message() + "; trying again for up to " +
+                         std::to_string(options_.patience.count() / 1000) + " s");
+          },
+          "atrest restore"),
+      journal_(options.journal_directory, options.server) {}
+
+Status Restorer::Connect() {
+  ATREST_TRY(link_.Open());
+  return link_.Do([&](Connection& connection) -> Status {
+    const Result<Answered> info = AskApi(connection, "INFO");
+    if (info.status().code() == Code::kNotFound) {
+      return {Code::kInvalid, options_.server.Shown() +
+                                  " has no JetStream for this login. If JetStream is behind a leaf "
+                                  "node, name its --domain"};
+    }
+    ATREST_TRY(info.status());
+    if (!info.value().ok()) return info.value().refusal(options_.server.Shown());
+    server_ = TargetServerOf(info.value().body);
+    return {};
+  });
+}
+
+stores::Workers Restorer::WorkersFor(const std::string& what, std::function<void()> on_block) {
+  stores::Workers workers = workers_;
+  watcher_.ShowBlocks(0, 1, what, 0);
+  workers.on_progress = [this, what, on_block = std::move(on_block)](size_t done, size_t all,
+                                                                     uint64_t bytes) {
+    watcher_.ShowBlocks(done, all, what, bytes);
+    if (on_block) on_block();
+  };
+  return workers;
+}
+
+// A cluster keeps the name of a stream whose upload broke off. With one replica the stream is "not
+// found", and with more it is empty.
+Status Restorer::RemoveUnfinished(Connection& connection, const Job& job, bool may_be_running) {
+  // Until the server has given up on the old upload, its failure could delete the new stream.
+  constexpr client::Duration kServerGivesUpAfter{6'000};
+  const std::string& name = job.image.name;
+  const std::optional<int64_t> began_ns = journal_.Unfinished(name);
+  if (!began_ns) return {};
+  ATREST_ASSIGN(const Answered names, client::ListAll(connection, "STREAM.NAMES", "streams"));
+  if (!names.ok()) return names.refusal("listing the streams");
+  if (std::ranges::count(PartOf(names.body, "streams"), nlohmann::json(name)) > 0) {
+    if (may_be_running) client::Pause(kServerGivesUpAfter);
+    ATREST_ASSIGN(const Answered info, AskApi(connection, "STREAM.INFO." + name));
+    const bool is_absent = info.error == client::kStreamNotFound;
+    if (!info.ok() && !is_absent) return info.refusal("stream " + name);
+    if (is_absent || IsPlaceholder(info.body, *began_ns, clock_.NowNs())) {
+      watcher_.Say("Removing the empty stream " + name + " that an interrupted restore has left");
+      ATREST_ASSIGN(const Answered removed, AskApi(connection, "STREAM.DELETE." + name));
+      if (!removed.ok() && removed.error != client::kStreamNotFound)
+        return removed.refusal("removing what an interrupted restore has left");
+    }
+  }
+  journal_.End(name);
+  return {};
+}
+
+Result<Answered> Restorer::RequestRestore(Connection& connection, Job& job) {
+  const std::string endpoint = "STREAM.RESTORE." + job.image.name;
+  ATREST_ASSIGN(Answered answer, AskApi(connection, endpoint, backup::DescriptionOf(job.image)));
+  // nats-server 2.9 gives this refusal the code of any invalid configuration.
+  const bool needs_cluster =
+      answer.error == kReplicasNeedCluster || answer.why.ends_with("non-clustered mode");
+  if (!needs_cluster || options_.changes.replicas > 0) return answer;
+  SetReplicas(1, job.image);
+  job.outcome->notes.emplace_back("the server is not in a cluster, so the stream has one replica");
+  return AskApi(connection, endpoint, backup::DescriptionOf(job.image));
+}
+
+Status Restorer::SendArchive(Connection& connection, Job& job, const std::string& subject) {
+  const std::string& name = job.image.name;
+  Upload upload(connection, clock_, subject);
+  const int64_t began_ns = clock_.NowNs();
+  journal_.Begin(name, began_ns);
+  const stores::Workers workers =
+      WorkersFor("blocks of " + name + " sent", [&] { upload.KeepAlive(); });
+  Status sent = backup::WriteArchive(job.image, workers, [&](ByteView chunks) {
+                  return upload.Add(chunks);
+                }).status();
+  if (sent.ok()) sent = upload.Drain();
+  if (sent.code() == Code::kInvalid && !connection.IsClosed())
+    ATREST_TRY(RemoveUnfinished(connection, job, true));
+  ATREST_TRY(sent);
+  // From here on the server completes the stream, even if this process dies.
+  journal_.End(name);
+  job.was_sent = true;
+  const Result<Answered> created = upload.Finish(options_.patience, [&](uint64_t seconds) {
+    watcher_.ShowWaiting("the server is unpacking " + name + ", " + std::to_string(seconds) + " s");
+  });
+  watcher_.ShowWaiting("");
+  ATREST_TRY(created.status());
+  if (created.value().ok()) return {};
+  job.was_sent = false;
+  if (created.value().error != kNameTakenAtRestore) {
+    journal_.Begin(name, began_ns);
+    ATREST_TRY(RemoveUnfinished(connection, job, false));
+  }
+  return {Code::kInvalid,
+          std::string(kRefusedStream) + ": " + created.value().why + AdviceFor(created.value())};
+}
+
+Status Restorer::Send(Connection& connection, Job& job) {
+  const std::string& name = job.image.name;
+  ATREST_TRY(RemoveUnfinished(connection, job, true));
+  ATREST_ASSIGN(const Answered info, AskApi(connection, "STREAM.INFO." + name));
+  if (!info.ok() && info.error != client::kStreamNotFound) return info.refusal("stream " + name);
+  if (!info.ok()) {
+    ATREST_ASSIGN(const Answered request, RequestRestore(connection, job));
+    if (request.error == kNameTakenAtRestore) {
+      return {job.was_sent ? Code::kIo : Code::kInvalid,
+              "the name " + name +
+                  " is taken by a stream that the server does not show. Either a restore of it is "
+                  "still running or was interrupted, or a node could not load it. " +
+                  HowToGoOn(name)};
+    }
+    if (!request.ok()) {
+      const Status refusal = request.refusal(kRefusedStream);
+      return {refusal.code(), refusal.message() + AdviceFor(request)};
+    }
+    ATREST_TRY(SendArchive(connection, job, client::TextOf(request.body, "deliver_subject")));
+  }
+  job.outcome->result = Outcome::kUnverified;
+  return {};
+}
+
+// Returns the last STREAM.INFO. The wait goes on for as long as the replicas make progress.
+Result<Answered> Restorer::AwaitReplicas(Connection& connection, const Job& job) {
+  const std::string& name = job.image.name;
+  uint64_t last_lag = UINT64_MAX;
+  for (int64_t until_ns = 0;; client::Pause(kPollInterval)) {
+    ATREST_ASSIGN(Answered info, AskApi(connection, "STREAM.INFO." + name));
+    if (!info.ok() && info.error != client::kStreamNotFound) return info.refusal("stream " + name);
+    if (!info.ok()) return Status(Code::kIo, "the server no longer shows the stream " + name);
+    const std::string behind = ReplicasBehind(info.body);
+    uint64_t lag = 0;
+    for (const nlohmann::json& replica : PartOf(PartOf(info.body, "cluster"), "replicas"))
+      lag += NumberOf(replica, "lag");
+    // A replica reports its real lag only once it has begun to catch up.
+    if (lag != std::exchange(last_lag, lag) && (job.was_sent || until_ns == 0))
+      until_ns = clock_.NowNs() + options_.patience.count() * kNsPerMs;
+    const bool is_over = behind.empty() || clock_.NowNs() >= until_ns;
+    watcher_.ShowWaiting(is_over ? "" : name + " " + behind);
+    if (is_over) return info;
+  }
+}
+
+Result<MessageDifferences> Restorer::CompareMessages(Connection& connection, const Job& job,
+                                                     const nlohmann::json& info) {
+  const std::string& name = job.image.name;
+  const int64_t offset_ns = ClockOffset(info, clock_.NowNs());
+  const stores::Workers workers = WorkersFor("blocks of " + name + " compared");
+  MessageComparison comparison(job.image, workers, [&] { return clock_.NowNs() + offset_ns; });
+  SnapshotReader reader(name, [&](const stores::FoundMessage& record) {
+    comparison.Take(record);
+    return comparison.has_conflict() && !job.was_sent
+               ? OtherStreamExists(name, "has other messages")
+               : Status();
+  });
+  ATREST_TRY(ReceiveSnapshot(
+      connection, name, [&](const client::StreamState& state) { comparison.Begin(state); },
+      [&](ByteView piece) { return reader.Add(piece); }));
+  ATREST_TRY(reader.Finish());
+  if (!comparison.has_deleted_records()) return comparison.Finish({});
+  ATREST_ASSIGN(client::StreamState state, client::StateOf(connection, name, true));
+  const Sequences gaps = Sequences::Of(std::move(state.deleted));
+  const Sequences before =
+      job.image.source->contents.messages.Within({0, std::max<uint64_t>(state.first, 1) - 1});
+  return comparison.Finish(Sequences::UnionOf({&gaps, &before}));
+}
+
+Status Restorer::CheckConsumers(Connection& connection, const Job& job, const Sequences& messages,
+                                StreamOutcome& outcome) {
+  // A cluster assigns the consumers after it has confirmed the stream, and their positions follow.
+  constexpr client::Duration kSettlingMax{20'000};
+  const client::Duration settling =
+      job.is_clustered ? std::min(kSettlingMax, options_.patience) : client::Duration(0);
+  int64_t until_ns = clock_.NowNs() + settling.count() * kNsPerMs;
+  for (const backup::ConsumerImage& consumer : job.image.consumers) {
+    ConsumerCheck check;
+    for (;; client::Pause(kPollInterval)) {
+      ATREST_ASSIGN(check, CheckConsumer(connection, job.image.name, consumer, messages));
+      if (check.result != ConsumerCheck::Result::kDiffers || clock_.NowNs() >= until_ns) break;
+      watcher_.ShowWaiting("consumer " + consumer.name + " of " + job.image.name + " is not ready");
+    }
+    watcher_.ShowWaiting("");
+    const std::string line = "consumer " + consumer.name + " " + check.difference;
+    if (check.result == ConsumerCheck::Result::kDiffers) {
+      outcome.problems.push_back(line);
+      continue;
+    }
+    until_ns = clock_.NowNs() + settling.count() * kNsPerMs;
+    if (check.result == ConsumerCheck::Result::kSame) {
+      ++outcome.verified_consumers;
+    } else {
+      outcome.notes.push_back(line);
+    }
+  }
+  return {};
+}
+
+Status Restorer::Verify(Connection& connection, Job& job) {
+  const std::string& name = job.image.name;
+  StreamOutcome outcome = *job.outcome;  // An attempt that fails must leave no remarks.
+  ATREST_ASSIGN(const Answered info, AwaitReplicas(connection, job));
+  const uint64_t last = client::StateIn(info.body).last;
+  const uint64_t source_last = job.image.source->contents.last_sequence;
+  if (last < source_last) {
+    const std::string how =
+        last == 0 ? "is empty, as if a client or an interrupted restore had created it"
+                  : "ends at sequence " + std::to_string(last) + " instead of " +
+                        std::to_string(source_last);
+    if (!job.was_sent) return OtherStreamExists(name, how);
+    outcome.problems.push_back("the stream " + how);
+  }
+  ATREST_ASSIGN(const MessageDifferences found, CompareMessages(connection, job, info.body));
+  if (!job.was_sent && found.identical.empty() && !(found.missing.empty() && found.foreign.empty()))
+    return OtherStreamExists(name, "has none of the source's messages");
+  Describe(found, outcome);
+  const nlohmann::json& config = PartOf(info.body, "config");
+  if (const auto settings = SettingsNotKept(job.image.config, config); !settings.empty())
+    outcome.problems.push_back("the stream has other settings than the source: " + Join(settings));
+  outcome.replicas = NumberOf(config, "num_replicas");
+  job.is_clustered = !client::TextOf(PartOf(info.body, "cluster"), "name").empty();
+  const int replicas = options_.changes.replicas;
+  if (replicas > 0 && outcome.replicas != static_cast<uint64_t>(replicas)) {
+    outcome.problems.push_back("the stream has " + Counted(outcome.replicas, "replica") +
+                               "; change that with `nats stream edit --replicas`");
+  }
+  if (const std::string behind = ReplicasBehind(info.body); !behind.empty())
+    outcome.problems.push_back("the stream " + behind + ". Run the command again to check later");
+  ATREST_TRY(CheckConsumers(connection, job, found.identical, outcome));
+  if (outcome.problems.empty())
+    outcome.result = job.was_sent ? Outcome::kRestored : Outcome::kAlreadyThere;
+  *job.outcome = std::move(outcome);
+  return {};
+}
+
+// Runs STEP for each job, and removes the jobs for which the server refuses it.
+Status Restorer::ForEachJob(std::vector<Job>& jobs, Step step, const std::string& what) {
+  for (size_t i = 0; i < jobs.size(); ++i) {
+    watcher_.ShowStreams(i, jobs.size(), what);
+    Job& job = jobs[i];
+    bool is_connected = false;
+    const Status done = link_.Do([&](Connection& connection) {
+      Status status = (this->*step)(connection, job);
+      is_connected = !connection.IsClosed();
+      return status;
+    });
+    if (done.ok()) continue;
+    // A denied permission closes the connection, and would concern the next stream too.
+    const bool is_refusal =
+        done.code() == Code::kUnsupported || (done.code() == Code::kInvalid && is_connected);
+    if (!is_refusal) return done;
+    if (done.code() == Code::kUnsupported || job.outcome->result == Outcome::kPending)
+      job.outcome->result = Outcome::kRefused;
+    job.outcome->problems.push_back(done.message());
+  }
+  watcher_.ShowStreams(jobs.size(), jobs.size(), what);
+  std::erase_if(jobs, [](const Job& job) { return job.outcome->result == Outcome::kRefused; });
+  return {};
+}
+
+Status Restorer::Run(const std::vector<rescue::RecoveredStream>& streams,
+                     std::vector<StreamOutcome>& outcomes) {
+  outcomes.assign(streams.size(), {});
+  std::vector<Job> jobs;
+  for (size_t i = 0; i < streams.size(); ++i) {
+    StreamOutcome& outcome = outcomes[i];
+    outcome.source = streams[i].shown();
+    outcome.name = options_.changes.name.empty() ? streams[i].name : options_.changes.name;
+    auto image = ImageFor(streams[i], options_.changes, server_, outcome.notes);
+    if (image.ok()) {
+      jobs.push_back({std::move(image).value(), &outcome});
+    } else {
+      outcome.result = Outcome::kRefused;
+      outcome.problems.push_back(image.status().message());
+    }
+  }
+  // A mirror or a stream with sources finds its origins at once if they come first.
+  std::ranges::stable_sort(jobs, {}, [](const Job& job) { return HasOrigin(job.image); });
+  // Replicas catch up and consumers elect leaders while the other streams are sent.
+  ATREST_TRY(ForEachJob(jobs, &Restorer::Send, "streams sent"));
+  return ForEachJob(jobs, &Restorer::Verify, "streams compared");
+}
+
+}  // namespace atrest::restore

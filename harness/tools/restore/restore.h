@@ -1,0 +1,113 @@
+// Puts recovered streams into a running server or cluster through its restore API:
+//  1. Each stream that the server does not have is sent as an archive. An existing stream is never
+//     changed.
+//  2. Each stream is read back from the server and compared with its source, whether this run or an
+//     earlier one has sent it. So are its settings, its consumers and the state of its replicas.
+// Errors: kIo or kNotFound if the server stays away; kInvalid if it cannot be used at all; kCorrupt
+// if the source has changed meanwhile. What concerns one stream is in its outcome.
+// Ownership: all is borrowed. Threads: one caller; the workers decrypt and compress.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/tools/move/server_link.h"
+#include "harness/tools/restore/comparison.h"
+#include "harness/tools/restore/target_image.h"
+#include "harness/tools/restore/upload_journal.h"
+
+namespace atrest::restore {
+
+struct RestoreOptions {
+  client::ServerAddress server = {};
+  client::Duration patience{
+      60'000};  // For a server that is away, and for replicas that stand still.
+  Changes changes = {};
+  std::string journal_directory = {};
+};
+
+// Is told how far a restore is.
+class RestoreWatcher {
+ public:
+  virtual ~RestoreWatcher() = default;
+  // WHAT is the unit and what happens to it, such as "blocks of ORDERS sent". Each step begins with
+  // DONE = 0 and ends with DONE = ALL.
+  virtual void ShowStreams(size_t done, size_t all, const std::string& what) = 0;
+  virtual void ShowBlocks(size_t done, size_t all, const std::string& what, uint64_t bytes) = 0;
+  // LINE says what is being waited for, and replaces the previous one. It is empty at the end.
+  virtual void ShowWaiting(const std::string& line) = 0;
+  virtual void Say(const std::string& line) = 0;
+};
+
+struct StreamOutcome {
+  enum class Result {
+    kPending,      // The run ended before the stream was sent.
+    kRefused,      // It was not sent, or the server did not take it.
+    kUnverified,   // It is on the server, and was not compared or differs.
+    kRestored,     // This run has sent it, and it is verified.
+    kAlreadyThere  // It was there before this run, and it is verified.
+  };
+
+  std::string source = {};  // ACCOUNT/STREAM
+  std::string name = {};    // On the server.
+  Result result = Result::kPending;
+  uint64_t replicas = 0;
+  uint64_t verified_messages = 0;
+  uint64_t expired_messages = 0;
+  uint64_t verified_consumers = 0;
+  std::vector<std::string> problems = {};  // Sentences without their full stop, like the notes.
+  std::vector<std::string> notes = {};
+
+  bool is_verified() const {
+    return result == Result::kRestored || result == Result::kAlreadyThere;
+  }
+};
+
+class Restorer {
+ public:
+  Restorer(const RestoreOptions& options, env::Clock& clock, stores::Workers workers,
+           RestoreWatcher& watcher);
+
+  // Makes one attempt to reach JetStream, so that a wrong address fails before the source is read.
+  Status Connect();
+  // Sets OUTCOMES to one for each of STREAMS, even if it fails.
+  Status Run(const std::vector<rescue::RecoveredStream>& streams,
+             std::vector<StreamOutcome>& outcomes);
+
+ private:
+  struct Job {
+    backup::StreamImage image = {};
+    StreamOutcome* outcome = nullptr;
+    bool was_sent = false;  // Completely, by this run.
+    bool is_clustered = false;
+  };
+  using Step = Status (Restorer::*)(client::Connection&, Job&);
+
+  Status ForEachJob(std::vector<Job>& jobs, Step step, const std::string& what);
+  stores::Workers WorkersFor(const std::string& what, std::function<void()> on_block = {});
+
+  Status Send(client::Connection& connection, Job& job);
+  Status RemoveUnfinished(client::Connection& connection, const Job& job, bool may_be_running);
+  Result<client::Answered> RequestRestore(client::Connection& connection, Job& job);
+  Status SendArchive(client::Connection& connection, Job& job, const std::string& subject);
+
+  Status Verify(client::Connection& connection, Job& job);
+  Result<client::Answered> AwaitReplicas(client::Connection& connection, const Job& job);
+  Result<MessageDifferences> CompareMessages(client::Connection& connection, const Job& job,
+                                             const nlohmann::json& info);
+  Status CheckConsumers(client::Connection& connection, const Job& job, const Sequences& messages,
+                        StreamOutcome& outcome);
+
+  const RestoreOptions& options_;
+  env::Clock& clock_;
+  const stores::Workers workers_;
+  RestoreWatcher& watcher_;
+  moving::Link link_;
+  UploadJournal journal_;
+  TargetServer server_;
+};
+
+}  // namespace atrest::restore

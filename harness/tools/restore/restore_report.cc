@@ -1,0 +1,135 @@
+#include "harness/tools/restore/restore_report.h"
+
+#include <algorithm>
+#include <map>
+
+#include "harness/base/paragraphs.h"
+#include "harness/base/parse_json.h"
+#include "harness/base/print_json.h"
+#include "harness/base/table.h"
+#include "harness/base/text.h"
+
+namespace atrest::restore {
+namespace {
+
+struct ResultWords {
+  const char* text;
+  const char* json;
+};
+
+ResultWords WordsFor(StreamOutcome::Result result) {
+  switch (result) {
+    case StreamOutcome::Result::kPending:
+      return {"NOT RESTORED", "pending"};
+    case StreamOutcome::Result::kRefused:
+      return {"NOT RESTORED", "refused"};
+    case StreamOutcome::Result::kUnverified:
+      return {"NOT VERIFIED", "unverified"};
+    case StreamOutcome::Result::kRestored:
+      return {"restored", "restored"};
+    case StreamOutcome::Result::kAlreadyThere:
+      break;
+  }
+  return {"already there", "already_there"};
+}
+
+std::string OutcomeTable(const std::vector<StreamOutcome>& streams) {
+  using inspect::Align;
+  inspect::Table table({{"source"},
+                        {"stream"},
+                        {"messages", Align::kRight},
+                        {"consumers", Align::kRight},
+                        {"replicas", Align::kRight},
+                        {"result"}});
+  for (const StreamOutcome& stream : streams) {
+    const auto cell = [&](uint64_t count) {
+      return stream.replicas == 0 ? "-" : std::to_string(count);
+    };
+    table.Add({stream.source, stream.name, cell(stream.verified_messages),
+               cell(stream.verified_consumers), cell(stream.replicas),
+               WordsFor(stream.result).text});
+  }
+  return table.empty() ? "" : table.Print(0) + "\n";
+}
+
+// The table has all that there is to say about a stream without remarks.
+rescue::Report OnlyRemarks(rescue::Report source) {
+  for (rescue::Rescued& stream : source.streams) stream.consumers.clear();
+  std::erase_if(source.streams, [](const rescue::Rescued& stream) {
+    return stream.mended.empty() && stream.to_check.empty() && stream.lost.empty() &&
+           stream.notes.empty() && stream.dropped == 0;
+  });
+  return source;
+}
+
+std::string Conclusion(const RestoreReport& report) {
+  if (report.streams.empty()) return "Nothing could be recovered, and the server was not changed.";
+  uint64_t streams = 0;
+  uint64_t messages = 0;
+  uint64_t consumers = 0;
+  uint64_t expired = 0;
+  for (const StreamOutcome& stream : report.streams) {
+    if (!stream.is_verified()) continue;
+    ++streams;
+    messages += stream.verified_messages;
+    consumers += stream.verified_consumers;
+    expired += stream.expired_messages;
+  }
+  std::string text;
+  if (streams > 0) {
+    text = "Verified " + Counted(streams, "stream") + " with " + Counted(messages, "message") +
+           " and " + Counted(consumers, "consumer") + " on " + report.server + ". ";
+  }
+  if (expired > 0) text += Counted(expired, "message") + " had expired. ";
+  if (streams < report.streams.size())
+    text +=
+        Counted(report.streams.size() - streams, "stream") + " could not be restored or verified. ";
+  if (!report.source.is_all())
+    text += "The source had lost something or needs checking; see LOST and CHECK above. ";
+  text.pop_back();
+  return text;
+}
+
+}  // namespace
+
+bool RestoreReport::is_complete() const {
+  return error.empty() && !streams.empty() && source.is_all() &&
+         std::ranges::all_of(streams, &StreamOutcome::is_verified);
+}
+
+std::string RestoreReportText(const RestoreReport& report) {
+  diagnosis::Paragraphs text;
+  for (const StreamOutcome& stream : report.streams) {
+    for (const std::string& note : stream.notes) text.Add("Note", stream.name + ": " + note + ".");
+  }
+  for (const StreamOutcome& stream : report.streams) {
+    for (const std::string& problem : stream.problems)
+      text.Add("CHECK", stream.name + ": " + problem + ".");
+  }
+  text.Add("Result", Conclusion(report));
+  return OutcomeTable(report.streams) + rescue::PrintDetails(OnlyRemarks(report.source)) +
+         text.text();
+}
+
+std::string RestoreReportJson(const RestoreReport& report) {
+  using Json = nlohmann::ordered_json;
+  Json json = {{"to", report.server}, {"complete", report.is_complete()}};
+  json["error"] = report.error.empty() ? Json() : Json(report.error);
+  json["streams"] = Json::array();
+  for (const StreamOutcome& stream : report.streams) {
+    json["streams"].push_back({{"source", stream.source},
+                               {"name", stream.name},
+                               {"result", WordsFor(stream.result).json},
+                               {"messages", stream.verified_messages},
+                               {"expired", stream.expired_messages},
+                               {"consumers", stream.verified_consumers},
+                               {"replicas", stream.replicas},
+                               {"to_check", stream.problems},
+                               {"notes", stream.notes}});
+  }
+  json["source"] = ParseOrderedJson(rescue::ReportJson(report.source, ""));
+  json["source"].erase("out");
+  return JsonText(json, 2) + "\n";
+}
+
+}  // namespace atrest::restore

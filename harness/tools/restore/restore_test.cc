@@ -1,0 +1,136 @@
+// The parts of a restore that need no server. harness/cli/restore_test.py has the others.
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <string>
+#include <vector>
+
+#include "harness/tools/restore/consumer_check.h"
+#include "harness/tools/restore/snapshot_reader.h"
+#include "harness/tools/restore/target_image.h"
+
+namespace atrest::restore {
+namespace {
+
+using nlohmann::json;
+
+rescue::RecoveredStream StreamToRestore(const std::string& name, const json& config,
+                                        const json& consumer = json::object()) {
+  rescue::RecoveredStream stream{"A", name};
+  stream.contents.configuration = config.dump();
+  stream.contents.consumers = {{"C", {}}};
+  stream.contents.consumer_configurations["C"] = consumer.dump();
+  return stream;
+}
+
+Result<backup::StreamImage> ImageOnLevel(const rescue::RecoveredStream& stream, uint64_t api_level,
+                                         const std::vector<std::string>& settings = {}) {
+  std::vector<std::string> notes;
+  return ImageFor(stream, {"", 0, ParseSettings(settings).value()}, {api_level}, notes);
+}
+
+TEST(TargetImage, RefusesAFeatureThatTheServerLacksUntilTheUserGivesItUp) {
+  const auto stream = StreamToRestore(
+      "S",
+      {{"allow_atomic", true}, {"allow_msg_ttl", false}, {"metadata", {{"_nats.req.level", "2"}}}},
+      {{"priority_groups", {"g"}}});
+  EXPECT_TRUE(ImageOnLevel(stream, 2).ok());
+  EXPECT_TRUE(ImageOnLevel(stream, 1).status().message().ends_with("--set allow_atomic=null"));
+  EXPECT_TRUE(ImageOnLevel(stream, 0, {"allow_atomic=null"})
+                  .status()
+                  .message()
+                  .ends_with("--set consumers.priority_groups=null"));
+  const auto image =
+      ImageOnLevel(stream, 0, {"allow_atomic=null", "consumers.priority_groups=null"});
+  ASSERT_TRUE(image.ok());
+  EXPECT_EQ(image.value().config, json({{"name", "S"}, {"metadata", {{"_nats.req.level", "0"}}}}));
+  EXPECT_EQ(image.value().consumers.at(0).config, json::object());
+}
+
+TEST(TargetImage, RenamesTheSubjectsOfABucketAndLetsConsumersFollowTheReplicas) {
+  const auto stream = StreamToRestore("KV_a", {{"subjects", {"$KV.a.>"}}},
+                                      {{"filter_subject", "$KV.a.x"}, {"num_replicas", 1}});
+  std::vector<std::string> notes;
+  const auto image = ImageFor(stream, {"KV_b", 3}, {}, notes).value();
+  EXPECT_EQ(image.config, json({{"name", "KV_b"}, {"subjects", {"$KV.b.>"}}, {"num_replicas", 3}}));
+  EXPECT_EQ(image.consumers.at(0).config,
+            json({{"filter_subject", "$KV.b.x"}, {"num_replicas", 0}}));
+  EXPECT_EQ(image.RenamedSubject("$KV.ab.x"), "$KV.ab.x");
+}
+
+TEST(TargetImage, ParsesSettings) {
+  const Settings expected = {{"max_age", 129'600'000'000'000},
+                             {"subjects", json::array({"old.>"})},
+                             {"retention", "limits"},
+                             {"max_bytes", 5}};
+  EXPECT_EQ(
+      ParseSettings({"max_age=36h", "subjects=old.>", "retention=limits", "max_bytes=5"}).value(),
+      expected);
+  for (const char* word : {"max_age", "=1", "max_age=soon", "name=B", "num_replicas=3"})
+    EXPECT_FALSE(ParseSettings({word}).ok()) << word;
+}
+
+TEST(TargetImage, NoticesSettingsThatAServerHasDropped) {
+  const json wanted = {{"compression", "s2"},
+                       {"max_msgs", -1},
+                       {"sources", {{{"name", "O"}, {"filter_subject", "a"}}}}};
+  json actual = wanted;
+  actual["max_msgs"] = 7;
+  actual["added"] = true;
+  EXPECT_TRUE(SettingsNotKept(wanted, actual).empty());
+  actual.erase("compression");
+  actual["sources"][0].erase("filter_subject");
+  EXPECT_EQ(SettingsNotKept(wanted, actual), (std::vector<std::string>{"compression", "sources"}));
+}
+
+TEST(RestoredReplicas, MustBeCurrentUnderALeader) {
+  json info = {{"cluster", {{"leader", "a"}, {"replicas", {{{"name", "b"}, {"current", true}}}}}}};
+  EXPECT_EQ(ReplicasBehind(info), "");
+  info["cluster"]["replicas"][0]["lag"] = 4U;
+  EXPECT_EQ(ReplicasBehind(info), "has not caught up on b (lag 4)");
+  info["cluster"].erase("leader");
+  EXPECT_EQ(ReplicasBehind(info), "has no leader");
+}
+
+std::string WholeFileAt(const std::filesystem::path& path) {
+  std::ifstream in(path, std::ios::binary);
+  return {std::istreambuf_iterator<char>(in), {}};
+}
+
+// Returns the sequences of the records in SNAPSHOT, which arrives in pieces of 7 bytes.
+Result<std::vector<uint64_t>> SequencesInSnapshot(const std::string& stream,
+                                                  std::string_view snapshot) {
+  std::vector<uint64_t> sequences;
+  SnapshotReader reader(stream, [&](const stores::FoundMessage& message) {
+    sequences.push_back(message.sequence);
+    return Status();
+  });
+  for (size_t at = 0; at < snapshot.size(); at += 7)
+    ATREST_TRY(reader.Add(AsBytes(snapshot.substr(at, 7))));
+  ATREST_TRY(reader.Finish());
+  return sequences;
+}
+
+TEST(SnapshotReader, ReadsWhatRealServersSentAndRefusesHalfOfIt) {
+  for (const char* release : {"2.9.10", "2.14.5", "2.15.1"}) {
+    size_t read = 0;
+    for (const auto& entry : std::filesystem::recursive_directory_iterator(
+             std::string("fixtures/jetstream/backups/") + release)) {
+      if (entry.path().filename() != "backup.json") continue;
+      const json description = json::parse(WholeFileAt(entry.path()));
+      const std::string name = description.at("config").at("name");
+      const std::string snapshot = WholeFileAt(entry.path().parent_path() / "stream.tar.s2");
+      const auto sequences = SequencesInSnapshot(name, snapshot);
+      ASSERT_TRUE(sequences.ok()) << entry.path();
+      EXPECT_GE(sequences.value().size(), description.at("state").at("messages").get<size_t>());
+      read += sequences.value().size();
+      EXPECT_FALSE(SequencesInSnapshot(name, snapshot.substr(0, snapshot.size() / 2)).ok());
+    }
+    EXPECT_GT(read, 0U) << release;
+  }
+}
+
+}  // namespace
+}  // namespace atrest::restore

@@ -1,0 +1,241 @@
+#include "harness/tools/restore/target_image.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <string_view>
+
+#include "harness/base/parse_json.h"
+#include "harness/base/text.h"
+#include "harness/drivers/client/jetstream/api.h"
+#include "harness/tools/common/message_selection.h"
+
+namespace atrest::restore {
+namespace {
+
+using backup::ConsumerImage;
+using backup::StreamImage;
+
+constexpr char kRequiredLevel[] = "_nats.req.level";
+
+struct Feature {
+  const char* member;
+  uint64_t api_level;
+  const char* release;
+};
+constexpr std::array<Feature, 7> kStreamFeatures = {{{"allow_msg_ttl", 1, "2.11"},
+                                                     {"subject_delete_marker_ttl", 1, "2.11"},
+                                                     {"allow_atomic", 2, "2.12"},
+                                                     {"allow_msg_counter", 2, "2.12"},
+                                                     {"allow_msg_schedules", 2, "2.12"},
+                                                     {"persist_mode", 2, "2.12"},
+                                                     {"allow_batched", 4, "2.14"}}};
+constexpr std::array<Feature, 5> kConsumerFeatures = {{{"pause_until", 1, "2.11"},
+                                                       {"priority_groups", 1, "2.11"},
+                                                       {"priority_policy", 1, "2.11"},
+                                                       {"priority_timeout", 1, "2.11"},
+                                                       {"sourcing", 4, "2.14"}}};
+
+// Whether a server reads VALUE as it reads an absent member.
+bool IsUnset(const nlohmann::json& value) {
+  if (value.is_string())
+    return value.get_ref<const std::string&>().empty() || value == "0001-01-01T00:00:00Z";
+  return value.empty() || value == false || value == 0;
+}
+
+bool IsInUse(const nlohmann::json& config, const Feature& feature) {
+  const nlohmann::json& value = client::PartOf(config, feature.member);
+  return !IsUnset(value) && value != "none" && value != "default";
+}
+
+// A server takes a stream or consumer offline at its next start if this level is above its own.
+void LimitRequiredLevel(uint64_t api_level, nlohmann::json& config) {
+  if (!client::PartOf(config, "metadata").is_object()) return;
+  nlohmann::json& metadata = config["metadata"];
+  metadata.erase("_nats.ver");
+  metadata.erase("_nats.level");
+  if (std::strtoull(client::TextOf(metadata, kRequiredLevel).c_str(), nullptr, 10) > api_level)
+    metadata[kRequiredLevel] = std::to_string(api_level);
+}
+
+void RenameSubjects(const StreamImage& image, nlohmann::json& config, const char* member) {
+  if (!config.contains(member)) return;
+  // Iterating over a string visits the string itself.
+  for (nlohmann::json& subject : config[member]) {
+    if (subject.is_string()) subject = image.RenamedSubject(subject.get<std::string>());
+  }
+}
+
+void Rename(const std::string& name, StreamImage& image, std::vector<std::string>& notes) {
+  constexpr std::array<std::pair<std::string_view, const char*>, 2> kBuckets = {
+      {{"KV_", "$KV."}, {"OBJ_", "$O."}}};
+  const std::string old_name = std::exchange(image.name, name);
+  image.config["name"] = name;
+  for (const auto& [kind, prefix] : kBuckets) {
+    // The mirror of a bucket keeps the subjects of its origin.
+    if (!old_name.starts_with(kind) || !name.starts_with(kind) || image.config.contains("mirror"))
+      continue;
+    image.old_prefix = prefix + old_name.substr(kind.size()) + ".";
+    image.new_prefix = prefix + name.substr(kind.size()) + ".";
+    RenameSubjects(image, image.config, "subjects");
+    for (ConsumerImage& consumer : image.consumers) {
+      RenameSubjects(image, consumer.config, "filter_subject");
+      RenameSubjects(image, consumer.config, "filter_subjects");
+    }
+    notes.push_back("the subjects of the bucket begin with " + image.new_prefix +
+                    "> under its new name");
+    if (image.config.contains("sources") || image.config.contains("republish"))
+      notes.emplace_back("its sources and republish rules still use the old subjects");
+  }
+}
+
+Status CheckStreamFeatures(const StreamImage& image, const TargetServer& server) {
+  std::vector<std::string> lacking;
+  std::string options;
+  for (const Feature& feature : kStreamFeatures) {
+    if (feature.api_level <= server.api_level || !IsInUse(image.config, feature)) continue;
+    lacking.push_back(std::string(feature.member) + " (nats-server " + feature.release + ")");
+    options += std::string(" --set ") + feature.member + "=null";
+  }
+  if (lacking.empty()) return {};
+  return {Code::kInvalid, "the server is too old for the stream's " + Join(lacking) +
+                              ". Upgrade it, or give that up with" + options};
+}
+
+Status CheckConsumerFeatures(const StreamImage& image, const TargetServer& server) {
+  for (const ConsumerImage& consumer : image.consumers) {
+    for (const Feature& feature : kConsumerFeatures) {
+      if (feature.api_level <= server.api_level || !IsInUse(consumer.config, feature)) continue;
+      return {Code::kInvalid,
+              "the server is too old for " + std::string(feature.member) + " (nats-server " +
+                  feature.release + ") of consumer " + consumer.name +
+                  ". Upgrade it, or give that up with --set consumers." + feature.member + "=null"};
+    }
+  }
+  return {};
+}
+
+void ApplySettings(const Settings& settings, StreamImage& image) {
+  constexpr std::string_view kOfConsumers = "consumers.";
+  for (const auto& [member, value] : settings) {
+    if (!member.starts_with(kOfConsumers)) {
+      image.config[member] = value;
+      continue;
+    }
+    for (ConsumerImage& consumer : image.consumers) {
+      const std::string own = member.substr(kOfConsumers.size());
+      consumer.config[own] = value;
+      if (value.is_null()) consumer.config.erase(own);
+    }
+  }
+  // Strict servers refuse a member that they do not know, even if it is unset.
+  for (auto member = image.config.begin(); member != image.config.end();)
+    member = IsUnset(*member) ? image.config.erase(member) : std::next(member);
+}
+
+// Whether ACTUAL has everything that is set in WANTED. The depth is bounded by the JSON parser.
+bool Covers(const nlohmann::json& actual, const nlohmann::json& wanted) {
+  if (IsUnset(wanted) || actual == wanted) return true;
+  if (wanted.is_array()) {
+    return actual.is_array() && std::ranges::equal(actual, wanted, Covers);
+  }
+  if (!wanted.is_object()) return actual.is_null() && (wanted == "none" || wanted == "default");
+  for (const auto& [name, value] : wanted.items()) {
+    if (!name.starts_with("_nats.") && !Covers(client::PartOf(actual, name.c_str()), value))
+      return false;
+  }
+  return true;
+}
+
+}  // namespace
+
+Result<Settings> ParseSettings(const std::vector<std::string>& words) {
+  constexpr std::array<std::string_view, 3> kDurations = {"max_age", "duplicate_window",
+                                                          "subject_delete_marker_ttl"};
+  Settings settings;
+  for (const std::string& word : words) {
+    const size_t equals = word.find('=');
+    if (equals == 0 || equals == std::string::npos)
+      return Status(Code::kInvalid, "--set needs NAME=VALUE, such as max_age=0");
+    const std::string name = word.substr(0, equals);
+    const std::string text = word.substr(equals + 1);
+    if (name == "name" || name == "num_replicas" || name == "storage") {
+      return Status(Code::kInvalid, "--set cannot change " + name +
+                                        (name == "storage" ? "" : "; see --as and --replicas"));
+    }
+    const auto parsed = ParseJsonMessage(text);
+    nlohmann::json value = parsed.ok() ? parsed.value() : nlohmann::json(text);
+    if (value.is_string() && name == "subjects") value = nlohmann::json::array({value});
+    if (value.is_string() && std::ranges::count(kDurations, name) > 0) {
+      const auto before_zero = selection::ParseTime(text, 0);
+      if (!before_zero.ok() || before_zero.value() > 0)
+        return Status(Code::kInvalid, "--set " + name + " needs a duration, such as 36h or 30d");
+      value = -before_zero.value();
+    }
+    settings.emplace_back(name, std::move(value));
+  }
+  return settings;
+}
+
+Status CheckStreamName(const std::string& name) {
+  constexpr size_t kNameBytesMax = 255;
+  const auto is_forbidden = [](unsigned char c) {
+    return c <= ' ' || c == 0x7f ||
+           std::string_view(".*>/\\").find(static_cast<char>(c)) != std::string_view::npos;
+  };
+  if (!name.empty() && name.size() <= kNameBytesMax && std::ranges::none_of(name, is_forbidden))
+    return {};
+  return {Code::kInvalid,
+          "the name of a stream has 1 to 255 bytes, and no spaces, dots, wildcards or slashes"};
+}
+
+TargetServer TargetServerOf(const nlohmann::json& account_info) {
+  return {client::NumberOf(client::PartOf(account_info, "api"), "level"),
+          !account_info.contains("reserved_storage")};
+}
+
+void SetReplicas(int replicas, StreamImage& image) {
+  if (std::max<uint64_t>(client::NumberOf(image.config, "num_replicas"), 1) ==
+      static_cast<uint64_t>(replicas)) {
+    return;
+  }
+  image.config["num_replicas"] = replicas;
+  // With 0, a consumer has as many replicas as its stream.
+  for (ConsumerImage& consumer : image.consumers) consumer.config["num_replicas"] = 0;
+}
+
+Result<StreamImage> ImageFor(const rescue::RecoveredStream& stream, const Changes& changes,
+                             const TargetServer& server, std::vector<std::string>& notes) {
+  StreamImage image = backup::ImageOf(stream);
+  image.releases = {{2, server.may_be_2_9 ? 9 : 10, 0}};
+  if (!changes.name.empty() && changes.name != stream.name) Rename(changes.name, image, notes);
+  ATREST_TRY(CheckStreamName(image.name));
+  if (changes.replicas > 0) SetReplicas(changes.replicas, image);
+  ApplySettings(changes.settings, image);
+  if (client::TextOf(image.config, "storage") == "memory") {
+    image.config["storage"] = "file";
+    notes.emplace_back("the stream was kept in memory, and is restored to file storage");
+  }
+  ATREST_TRY(CheckStreamFeatures(image, server));
+  ATREST_TRY(CheckConsumerFeatures(image, server));
+  LimitRequiredLevel(server.api_level, image.config);
+  for (ConsumerImage& consumer : image.consumers)
+    LimitRequiredLevel(server.api_level, consumer.config);
+  return image;
+}
+
+std::vector<std::string> SettingsNotKept(const nlohmann::json& wanted,
+                                         const nlohmann::json& actual) {
+  constexpr std::array<std::string_view, 6> kAdjusted = {
+      "Created", "Name", "num_replicas", "mirror_direct", "duplicate_window", "placement"};
+  std::vector<std::string> members;
+  for (const auto& [name, value] : wanted.items()) {
+    // -1 is "no limit", which the limits of the server or the account may replace.
+    const bool is_compared = std::ranges::count(kAdjusted, name) == 0 && value != -1;
+    if (is_compared && !Covers(client::PartOf(actual, name.c_str()), value))
+      members.push_back(name);
+  }
+  return members;
+}
+
+}  // namespace atrest::restore
