@@ -2,11 +2,30 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 
 #include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/stores/jetstream/overwrites.h"
 
 namespace atrest::stores::jetstream {
 namespace {
+
+// A sign that one healthy stream in so many shows by chance is taken as a reason for doubt.
+constexpr uint64_t kChance = 100;
+// In fewer messages than these, it is no surprise that none is overwritten.
+constexpr uint64_t kTellingMessages = 20;
+// The sizes at which a server begins a new block. The stream's limits decide which one applies.
+constexpr uint64_t kBlockSizes[] = {32'000, 2 << 20, 4 << 20, 8 << 20};
+
+// Returns the smallest size that fits the blocks. A single large message can exceed any size.
+uint64_t BlockSizeOf(const StreamScan& scan) {
+  uint64_t largest = 0;
+  for (const BlockScan& block : scan.blocks) {
+    if (block.intact_records > 1) largest = std::max(largest, block.file_bytes);
+  }
+  const uint64_t* size = std::ranges::lower_bound(kBlockSizes, largest);
+  return size == std::end(kBlockSizes) ? UINT64_MAX : *size;
+}
 
 class GapFinder {
  public:
@@ -17,7 +36,13 @@ class GapFinder {
         index_(files.is_index_intact ? &*files.index : nullptr),
         acknowledgements_(files.consumers),
         is_replicated_(IsReplicated(files.meta.json)),
-        removes_anywhere_(RemovesAnywhere()) {}
+        block_size_(BlockSizeOf(scan)),
+        unrecorded_up_to_(EndOfLostTombstones()),
+        removes_anywhere_(RemovesAnywhere()) {
+    if (rules_.max_messages_per_subject > 0 && !scan.blocks.empty() &&
+        scan.blocks.back().number > 1)
+      overwrites_.emplace(index_, scan);
+  }
 
   std::vector<SequenceRange> Run() const {
     std::vector<SequenceRange> gaps;
@@ -33,6 +58,7 @@ class GapFinder {
       before = &block;
       is_beside_damage = false;
     }
+    if (IsLastBlockFull()) gaps.push_back({scan_.last.sequence + 1, scan_.last.sequence + 1});
     return gaps;
   }
 
@@ -41,12 +67,14 @@ class GapFinder {
     SequenceRange range;
     uint64_t absent_blocks = 0;
     const BlockScan& after;
+    const BlockScan* before = nullptr;
   };
 
   static Gap Between(const BlockScan& before, const BlockScan& after) {
     return {{before.last.sequence + 1, after.messages.first() - 1},
             after.number - before.number - 1,
-            after};
+            after,
+            &before};
   }
 
   Gap Before(const BlockScan& first) const {
@@ -61,10 +89,32 @@ class GapFinder {
       return std::ranges::any_of(block.marks, [](MessageMarks it) { return it.is_past_its_ttl; });
     };
     const auto had_ttl = [](const BlockIndex& block) { return block.with_ttl > 0; };
-    return std::ranges::any_of(scan_.blocks, &BlockScan::has_rollup) ||
+    // With a limit per subject, a rollup of one subject counts as an overwrite.
+    const auto rolls_up = rules_.max_messages_per_subject > 0 ? &BlockScan::has_rollup_of_all
+                                                              : &BlockScan::has_rollup;
+    return std::ranges::any_of(scan_.blocks, rolls_up) ||
            (rules_.allows_ttl &&
             (scan_.now_ns == kTimeUnknown || std::ranges::any_of(scan_.blocks, has_expired) ||
              (index_ != nullptr && std::ranges::any_of(index_->blocks, had_ttl))));
+  }
+
+  // When deletions empty the last block, a server removes it with the tombstones in it, and begins
+  // the next block with one for the last sequence. Returns the latest such sequence that the index
+  // does not know to be removed, or 0. Other retention policies empty the last block all the time.
+  uint64_t EndOfLostTombstones() const {
+    if (rules_.retention != Retention::kLimits) return 0;
+    uint64_t end = 0;
+    for (size_t i = 1; i < scan_.blocks.size(); ++i) {
+      const BlockScan& block = scan_.blocks[i];
+      if (scan_.blocks[i - 1].number + 1 == block.number) continue;
+      const uint64_t last =
+          block.messages.empty() ? block.tombstones.last() : block.messages.first() - 1;
+      const bool is_news =
+          index_ == nullptr || last > index_->last.sequence || scan_.indexed.Contains(last);
+      if (is_news && last > scan_.blocks[i - 1].last.sequence && block.tombstones.Contains(last))
+        end = last;
+    }
+    return end;
   }
 
   bool IsExplained(const Gap& gap) const {
@@ -80,23 +130,65 @@ class GapFinder {
     const Sequences erased = gap.after.erased.Within(range);
     const Sequences removed = Sequences::UnionOf({&tombstones, &erased});
     const uint64_t listed = scan_.indexed.Within(range).Without(removed).size();
-    // The last message to be deleted from a block gets no tombstone.
-    const uint64_t unrecorded = HasSuspectKey(gap) ? 0 : gap.absent_blocks;
-    if (listed + later.size() - removed.Within(later).size() <= unrecorded) return true;
+    const uint64_t unlisted = later.size() - removed.Within(later).size();
+    // The last message to be deleted from a block gets no tombstone, but the others do.
+    const uint64_t recorded = range.size() - listed - unlisted;
+    const uint64_t unrecorded =
+        index_ != nullptr && HasSuspectKey(gap) ? 0 : std::min(gap.absent_blocks, recorded);
+    if (listed + unlisted <= unrecorded || range.last <= unrecorded_up_to_) return true;
+    if (rules_.retention != Retention::kLimits && IsConsumed(gap)) return true;
+    if (!overwrites_) return false;
     // Each message that is published displaces at most one of its subject.
-    if (rules_.max_messages_per_subject > 0 &&
-        listed <= unrecorded + (scan_.last.sequence - indexed_to)) {
-      return true;
-    }
-    return rules_.retention != Retention::kLimits && IsConsumed(gap);
+    const bool has_rollup = std::ranges::any_of(scan_.blocks, &BlockScan::has_rollup);
+    if (!has_rollup && listed > unrecorded + (scan_.last.sequence - indexed_to)) return false;
+    const SequenceRange blocks{gap.after.number - gap.absent_blocks, gap.after.number - 1};
+    if (overwrites_->ShrunkenSubjects(blocks) > removed.size() + unrecorded) return false;
+    const bool is_checked = unlisted == 0 && index_->subject_count <= index_->subjects.size();
+    return is_checked || LooksOverwritten(gap);
   }
 
-  // A server removes the key file of every block that it has made since its start.
+  // The overwrites that empty a block hardly ever end exactly at its boundaries, so they also
+  // remove the messages beside it. No single sign is certain, so it takes two to raise a doubt.
+  bool LooksOverwritten(const Gap& gap) const {
+    const uint64_t per_block = gap.range.size() / gap.absent_blocks;
+    const auto edge =
+        static_cast<size_t>(std::min<uint64_t>(1 + per_block / kChance, Overwrites::kEdgeMax));
+    const bool is_isolated =
+        !IsCompacted(gap.after) && !overwrites_->BeginsRemoved(gap.after, edge) &&
+        (gap.before == nullptr ||
+         (!IsCompacted(*gap.before) && !overwrites_->EndsRemoved(*gap.before, edge)));
+    const uint64_t beside =
+        gap.after.messages.size() + (gap.before == nullptr ? 0 : gap.before->messages.size());
+    const bool is_large = beside >= kTellingMessages || per_block >= kChance;
+    return HasSuspectKey(gap) ? !is_isolated && !is_large : !is_isolated || !is_large;
+  }
+
+  // A server rewrites a closed block without its removed messages once these take half of it.
+  bool IsCompacted(const BlockScan& block) const {
+    const Sequences& held = block.messages;
+    return held.size() < SequenceRange{held.first(), held.last()}.size() ||
+           (&block != &scan_.blocks.back() &&
+            (block.is_compressed || 2 * block.file_bytes <= block_size_));
+  }
+
+  // A server removes the key file of every block that it has made since its start. It leaves one of
+  // a block that no index lists only if it was killed twice in a row.
   bool HasSuspectKey(const Gap& gap) const {
-    if (index_ == nullptr) return false;
+    const uint64_t indexed = index_ == nullptr ? 0 : index_->last_block;
     const auto key = files_.retired_keys.lower_bound(
-        std::max(gap.after.number - gap.absent_blocks, index_->last_block + 1));
+        std::max(gap.after.number - gap.absent_blocks, indexed + 1));
     return key != files_.retired_keys.end() && key->first < gap.after.number;
+  }
+
+  // Whether the last block has no room for another of its many messages. A server is seldom killed
+  // at just that moment, but every block that it has closed looks so.
+  bool IsLastBlockFull() const {
+    if (scan_.blocks.empty() || is_replicated_) return false;
+    const BlockScan& last = scan_.blocks.back();
+    const bool is_reported = !scan_.missing.empty() && scan_.missing.back().block >= last.number;
+    if (is_reported || last.damage || last.is_compressed || last.messages.size() < kChance)
+      return false;
+    return last.file_bytes + last.file_bytes / last.intact_records > block_size_;
   }
 
   // After a kill, the tombstones can be ahead of the files of the consumers.
@@ -127,7 +219,11 @@ class GapFinder {
         largest = std::max(largest, size);
       }
     }
-    return bytes + 2 * largest > rules_.max_bytes;
+    // Deletions may have emptied later blocks since.
+    const uint64_t span = scan_.blocks.back().number - scan_.blocks.front().number + 1;
+    const uint64_t room = rules_.max_bytes - std::min(rules_.max_bytes, bytes + 2 * largest);
+    return bytes + 2 * largest > rules_.max_bytes ||
+           span - scan_.blocks.size() > room / block_size_;
   }
 
   bool HasExpired(const Gap& gap) const {
@@ -144,7 +240,10 @@ class GapFinder {
   const StreamIndex* const index_;
   const Acknowledgements acknowledgements_;
   const bool is_replicated_;
+  const uint64_t block_size_;
+  const uint64_t unrecorded_up_to_;
   const bool removes_anywhere_;
+  std::optional<Overwrites> overwrites_;  // Set if a limit per subject may have emptied a block.
 };
 
 }  // namespace

@@ -166,13 +166,25 @@ class IndexCheck {
     }
   }
 
+  // A server that finds all messages expired at its start numbers its blocks from 1 again.
+  bool MayHaveRenumbered() const {
+    return scan_.rules.max_age_ns > 0 && !scan_.blocks.front().messages.Contains(1);
+  }
+
   // A server makes a block before its key file, and a later block before it removes the last one.
   void FindKeyOfLostLastBlock() {
     if (files_.retired_keys.empty() || scan_.blocks.empty()) return;
-    const uint64_t number = files_.retired_keys.rbegin()->first;
+    const BlockScan& last = scan_.blocks.back();
+    uint64_t number = files_.retired_keys.rbegin()->first;
+    if (MayHaveRenumbered()) {
+      // Older keys can have any number, so only that of the successor of a full block counts.
+      constexpr uint64_t kFullBytesMin = 16'000;  // Half of the smallest block size.
+      number = last.number + 1;
+      const bool may_be_full = last.is_compressed || last.file_bytes >= kFullBytesMin;
+      if (!may_be_full || !files_.retired_keys.contains(number)) return;
+    }
     const bool is_reported = !scan_.missing.empty() && scan_.missing.back().block >= number;
-    if (number > scan_.blocks.back().number && !is_reported)
-      scan_.missing.push_back({number, Cause::kNoFile});
+    if (number > last.number && !is_reported) scan_.missing.push_back({number, Cause::kNoFile});
   }
 
   const StreamFolder& folder_;

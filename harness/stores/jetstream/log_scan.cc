@@ -89,6 +89,14 @@ void ScanLog(const StoreToRead& store, const StreamFolder& folder, const StreamF
     for (const BlockScan& block : scan.blocks)
       block.messages.ForEach([&](uint64_t sequence) { removals.See(sequence, ""); });
   }
+  if (!log.tail.initial_purges.empty()) {
+    visit_stored([&](uint64_t sequence, std::string_view subject) {
+      const auto matches = [&](const std::string& filter) {
+        return filter.empty() || MatchSubjectFilter(filter, subject);
+      };
+      if (std::ranges::any_of(log.tail.initial_purges, matches)) log.initially_purged.Add(sequence);
+    });
+  }
   for (LogCursor cursor(log.tail); cursor.Next();) {
     add(cursor.message(), log.block);
     removals.See(cursor.message().sequence, cursor.message().subject);

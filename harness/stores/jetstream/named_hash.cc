@@ -36,6 +36,8 @@ bool IsSumOf(ByteView file, ByteView sum, std::string_view name) {
   const std::string_view digits = AsText(sum);
   const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), hash, 16);
   if (digits.size() != kDigits || parsed.ptr != digits.data() + kDigits) return false;
+  // A server compares the text, which it writes in lower case.
+  if (digits.find_first_of("ABCDEF") != std::string_view::npos) return false;
   // The digits are those of the bytes in their order.
   uint8_t as_bytes[8];
   StoreBe64(as_bytes, hash);

@@ -9,7 +9,8 @@ namespace atrest::stores::jetstream {
 namespace {
 
 // The first releases with each behaviour.
-constexpr ServerRelease kStreamIndex = {10, 0};  // Also tombstones and first_seq.
+constexpr ServerRelease kPurgesUpToSequence = {9, 18};  // When it replays a Raft log.
+constexpr ServerRelease kStreamIndex = {10, 0};         // Also tombstones and first_seq.
 constexpr ServerRelease kKeepsFirstSequence10 = {10, 28};
 constexpr ServerRelease kMessageTtl = {11, 0};
 constexpr ServerRelease kKeepsFirstSequence11 = {11, 2};  // Also leaves max_age to delete markers.
@@ -18,7 +19,9 @@ constexpr ServerRelease kChecksAllBlocks = {11, 8};
 constexpr ServerRelease kSingleAcks11 = {11, 12};
 constexpr ServerRelease kIndexVersion3 = {12, 0};
 constexpr ServerRelease kSingleAcks12 = {12, 3};
+constexpr ServerRelease kBoundsInitialPurge12 = {12, 10};
 constexpr ServerRelease kIndexVersion4 = {14, 0};
+constexpr ServerRelease kBoundsInitialPurge14 = {14, 2};
 
 int HighestIndexVersion(const ServerRelease& release) {
   return release >= kIndexVersion4   ? 4
@@ -199,6 +202,16 @@ class Recoverer {
     }
     fates_.AdmitLogged(LastOfLog());
     apply_limits();
+    if (log.initially_purged.empty() || !RepeatsInitialPurge()) return;
+    fates_.RemoveIf(Removal::kReplayedPurge, [&](const HeldMessage& it) {
+      return log.initially_purged.Contains(it.sequence);
+    });
+  }
+
+  // The purge of an empty stream ends before sequence 1, which these releases take for no end.
+  bool RepeatsInitialPurge() const {
+    return (release_ >= kPurgesUpToSequence && release_ < kBoundsInitialPurge12) ||
+           (release_ >= kIndexVersion4 && release_ < kBoundsInitialPurge14);
   }
 
   void RemoveTooOld() {
@@ -284,8 +297,9 @@ class Recoverer {
 std::vector<ServerRelease> ReleasesToTry(const ServerRelease& first, const ServerRelease& last) {
   std::vector<ServerRelease> releases = {first};
   for (const ServerRelease& change :
-       {kStreamIndex, kKeepsFirstSequence10, kMessageTtl, kKeepsFirstSequence11, kKeepsLastOfIndex,
-        kChecksAllBlocks, kSingleAcks11, kIndexVersion3, kSingleAcks12, kIndexVersion4}) {
+       {kPurgesUpToSequence, kStreamIndex, kKeepsFirstSequence10, kMessageTtl,
+        kKeepsFirstSequence11, kKeepsLastOfIndex, kChecksAllBlocks, kSingleAcks11, kIndexVersion3,
+        kSingleAcks12, kBoundsInitialPurge12, kIndexVersion4, kBoundsInitialPurge14}) {
     if (first < change && change <= last) releases.push_back(change);
   }
   return releases;
@@ -316,6 +330,9 @@ const char* Explain(Removal removal) {
       return "a server does not read it, because it follows damage in its block";
     case Removal::kFirstSequence:
       return "a server purges the stream at its start, because it does not begin above first_seq";
+    case Removal::kReplayedPurge:
+      return "a server deletes it at its start, because it repeats a purge from the Raft log that "
+             "was made while the stream was still empty";
   }
   return "";
 }

@@ -39,6 +39,7 @@ enum class Removal : uint8_t {
   kTooOldForever,  // max_age removes it at the start although it has "Nats-TTL: never".
   kBehindDamage,   // The server reads a block only up to its first bad record.
   kFirstSequence,  // The server purges a stream that still begins at its configured first_seq.
+  kReplayedPurge,  // The Raft log has a purge of the empty stream, which the server does not bound.
 };
 
 bool WasGoneBefore(Removal removal);

@@ -161,5 +161,20 @@ TEST(SequencesTest, SetOperationsAcrossWords) {
   EXPECT_EQ(Shown(Sequences::UnionOf({&set, &other}).Within({0, 99})), "1-2,63-65");
 }
 
+TEST(RecoveryTest, SomeReleasesRepeatAPurgeOfTheEmptyStream) {
+  MadeStream stream;
+  stream.Publish(1, 1, 3);
+  StreamScan scan = stream.Scan();
+  scan.log.tail.group = std::make_shared<const RaftFolder>();
+  scan.log.initially_purged = Sequences::Of({1, 2});
+  const auto served = [&](ServerRelease release) {
+    return Shown(Recover(stream.read, scan, {release}).served);
+  };
+  EXPECT_EQ(served({10, 27}), "3");
+  EXPECT_EQ(served({12, 10}), "1-3");
+  EXPECT_EQ(served({14, 1}), "3");
+  EXPECT_EQ(served({14, 2}), "1-3");
+}
+
 }  // namespace
 }  // namespace atrest::stores::jetstream

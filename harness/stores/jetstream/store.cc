@@ -84,6 +84,13 @@ class ServerView {
         served == 0 ? Explain(*reason) : "only some releases serve it; see --server-version";
   }
 
+  // Whether the stream is over a limit, and a server removes this message at its start.
+  bool IsOverLimit(uint64_t sequence) const {
+    return std::ranges::any_of(recoveries_, [&](const Recovery& recovery) {
+      return recovery.RemovalOf(sequence) == Removal::kLoweredLimit;
+    });
+  }
+
  private:
   static std::vector<ServerRelease> ReleasesOf(const StreamFiles& files, const StreamScan& scan,
                                                const AssumedServer& server) {
@@ -163,6 +170,7 @@ class ServedFilter : public MessageVisitor {
 
  private:
   int64_t ExpiryOf(const FoundMessage& message) const {
+    if (view_.IsOverLimit(message.sequence)) return 0;
     if (acknowledgements_ &&
         acknowledgements_->Of(message.sequence, message.subject) != Acknowledged::kNo) {
       return 0;

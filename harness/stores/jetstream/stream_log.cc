@@ -11,6 +11,8 @@
 #include <deque>
 #include <iterator>
 
+#include "harness/stores/jetstream/stream_rules.h"
+
 namespace atrest::stores::jetstream {
 
 // Applies the operations of a log in order, as a node does.
@@ -48,6 +50,8 @@ class LogReplay {
 
   const StreamOperation& operation() const { return operations_.operation(); }
   bool is_committed() const { return operations_.log().entry().index <= tail_.log.commit; }
+  uint64_t index() const { return operations_.log().entry().index; }
+  bool has_wrong_last_id() const { return has_wrong_last_id_; }
   bool is_after_anchor() const { return operation().number > tail_.anchor; }
   // The last sequence of the stream when the current operation was first applied.
   uint64_t position() const { return position_; }
@@ -95,7 +99,12 @@ class LogReplay {
     context.bytes_max += kRecordOverhead + proposal.subject.size() + proposal.header.size() +
                          proposal.payload.size();
     outcome_ = tail_.rules.Judge(proposal, context);
-    if (is_after_anchor() && outcome_.kind == ProposalOutcome::Kind::kRejected) {
+    const bool is_rejected = outcome_.kind == ProposalOutcome::Kind::kRejected;
+    if (is_new && (is_rejected || outcome_.may_be_rejected) &&
+        !HeaderValue(proposal.header, "Nats-Expected-Last-Msg-Id").empty()) {
+      has_wrong_last_id_ = true;
+    }
+    if (is_after_anchor() && is_rejected) {
       outcome_.replaces.reset();
       ++rejected_;
       return;
@@ -122,6 +131,7 @@ class LogReplay {
   FoundMessage message_;
   bool has_message_ = false;
   bool is_undecided_ = false;
+  bool has_wrong_last_id_ = false;
   uint64_t rejected_ = 0;
   uint64_t first_ = 1;
   uint64_t snapshot_last_ = 0;
@@ -309,10 +319,14 @@ LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules
   tail.stored_bytes = stored.bytes;
   if (tail.group == nullptr) return tail;
   FindAnchor(tail);
+  tail.last_change = SnapshotIndexOf(tail.log.snapshot).value_or(0);
   std::vector<KeepingPurge> keeping;
   for (LogReplay replay(tail); replay.Next(); tail.last.sequence = replay.last_sequence()) {
     const StreamOperation& operation = replay.operation();
     LoggedRemovals& removals = replay.is_committed() ? tail.removals : tail.uncommitted_removals;
+    tail.has_wrong_last_id = replay.has_wrong_last_id();
+    if (operation.kind != StreamOperation::Kind::kOther)
+      tail.last_change = std::max(tail.last_change, replay.index());
     if (replay.doubt() == LogDoubt::kNone) tail.committed_last = replay.last_sequence();
     if (const FoundMessage* message = replay.message()) {
       CountLoggedMessage(replay, *message, tail);
@@ -325,6 +339,7 @@ LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules
     } else if (operation.kind == StreamOperation::Kind::kPurge) {
       const Purge& purge = operation.purge;
       tail.has_partial_purge = tail.has_partial_purge || purge.is_partial;
+      if (purge.before == 1) tail.initial_purges.push_back(purge.filter);
       if (purge.before > 0) {
         removals.RemoveBefore(purge.filter, std::min(purge.before, replay.position() + 1),
                               replay.position());

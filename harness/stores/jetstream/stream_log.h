@@ -81,6 +81,11 @@ struct LogTail {
   // server forgets them at its start, and then takes as many of the newest entries for new ones.
   uint64_t forgotten_rejections = 0;
   bool has_partial_purge = false;
+  // Whether a message after the last stored one may fail its Nats-Expected-Last-Msg-Id.
+  bool has_wrong_last_id = false;
+  // The filters of the purges that were made before the stream's first message.
+  std::vector<std::string> initial_purges = {};
+  uint64_t last_change = 0;  // The index of the last entry with an operation, or of the snapshot.
 
   // Whether the snapshot or a committed entry removes a message, be it in the log or in a block.
   bool IsRemoved(uint64_t sequence, std::string_view subject) const;

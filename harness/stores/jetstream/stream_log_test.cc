@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/stores/jetstream/consumer_log.h"
+#include "harness/stores/jetstream/divergence.h"
 #include "harness/stores/jetstream/named_hash.h"
 
 namespace atrest::stores::jetstream {
@@ -89,6 +90,30 @@ TEST_F(RaftLogTest, GivesTheMessagesAfterTheBlocksAndDoubtsTheLastEntry) {
   EXPECT_THAT(Replay({4, 1003}), IsEmpty());
 }
 
+TEST_F(RaftLogTest, NotesAPurgeOfTheEmptyStream) {
+  Add(Le(5, 1) + R"({"last_seq":0,"request":{"filter":"a"}})");
+  Add(Message(0, "a"));
+  Add(Le(5, 1) + R"({"last_seq":1,"request":{"filter":"b"}})");
+  Commit();
+  EXPECT_THAT(Replay({0, 0}), ElementsAre("1 a"));
+  EXPECT_THAT(tail_.initial_purges, ElementsAre("a"));
+  EXPECT_EQ(tail_.last_change, 3U);
+}
+
+TEST_F(RaftLogTest, AReplicaThatIsBehindHasNotDiverged) {
+  for (uint64_t i = 0; i < 3; ++i) Add(Message(i, "a"));
+  Replay({3, 1002});
+  const Replica holder = ReplicaOf(tail_, {}, Sequences::Of({1, 2, 3})).value();
+  Commit();
+  Replay({3, 1002});
+  EXPECT_EQ(DivergedMessages(holder, ReplicaOf(tail_, {}, Sequences::Of({2, 3})).value()),
+            Sequences::Of({1}));
+  Add(Le(6, 1) + R"({"seq":1})");
+  Replay({3, 1002});
+  EXPECT_TRUE(
+      DivergedMessages(holder, ReplicaOf(tail_, {}, Sequences::Of({2, 3})).value()).empty());
+}
+
 TEST_F(RaftLogTest, LearnsOfEarlierRejectionsFromTheLastStoredMessage) {
   for (uint64_t i = 0; i < 5; ++i) Add(Message(i, "a"));
   Commit();
@@ -104,6 +129,9 @@ TEST_F(RaftLogTest, GivesNoSequenceToARejectedMessage) {
   Add(Message(4, "e", "Nats-Expected-Last-Sequence: 2"));
   Commit();
   EXPECT_THAT(Replay({}), ElementsAre("1 a", "2 d", "3 e"));
+  EXPECT_TRUE(tail_.has_wrong_last_id);
+  Replay({3, 1004});
+  EXPECT_FALSE(tail_.has_wrong_last_id);
 }
 
 TEST_F(RaftLogTest, DoubtsEverythingFromAMessageThatMayHaveBeenRejected) {

@@ -27,7 +27,6 @@ struct ScanContext {
   const StreamRules& rules;
   int64_t now_ns = 0;
   std::optional<Acknowledgements> acknowledgements = {};
-  NamedHash subject_hash = NamedHash("subject");
 };
 
 MessageMarks MarksOf(const ScanContext& context, const FoundMessage& message) {
@@ -53,9 +52,12 @@ void AddMessage(const ScanContext& context, const FoundMessage& message, uint64_
   block.marks.push_back(MarksOf(context, message));
   if (rules.max_bytes > 0) block.sizes.push_back(static_cast<uint32_t>(size));
   if (rules.max_messages_per_subject > 0)
-    block.subject_hashes.push_back(context.subject_hash(AsBytes(message.subject)));
-  if (rules.allows_rollup && !HeaderValue(message.header, "Nats-Rollup").empty())
-    block.has_rollup = true;
+    block.subject_hashes.push_back(HashOfSubject(message.subject));
+  if (rules.allows_rollup) {
+    const std::string_view rollup = HeaderValue(message.header, "Nats-Rollup");
+    block.has_rollup = block.has_rollup || !rollup.empty();
+    block.has_rollup_of_all = block.has_rollup_of_all || (!rollup.empty() && rollup != "sub");
+  }
   block.ends_in_open_batch = !message.header.empty() &&
                              !HeaderValue(message.header, "Nats-Batch-Id").empty() &&
                              HeaderValue(message.header, "Nats-Batch-Commit").empty();
@@ -88,6 +90,10 @@ class BlockScanner {
     block_.is_undecipherable = key != nullptr && block_.intact_records == 0 &&
                                !block_.is_compressed && file.status().ok() &&
                                entry_.size >= kRecordBytesMin && !BeginsLikeRecord(file.records());
+    if (block_.is_undecipherable) {
+      damage_.assign(1, {context_.folder.shown, entry_.path, 0, entry_.size,
+                         "the block does not decrypt with its key file"});
+    }
     block_.tombstones = Sequences::Of(std::move(tombstones_));
     block_.erased = Sequences::Of(std::move(erased_));
     if (block_.damage)
@@ -197,6 +203,11 @@ void JoinBlocks(StreamScan& scan) {
 }
 
 }  // namespace
+
+uint64_t HashOfSubject(std::string_view subject) {
+  static const NamedHash kHash("subject");
+  return kHash(AsBytes(subject));
+}
 
 uint64_t StreamScan::MissingCount() const {
   uint64_t count = 0;

@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/stores/format.h"
@@ -57,6 +58,7 @@ struct BlockScan {
   Place highest = {};  // The same, including tombstones.
   bool ends_in_open_batch = false;
   bool has_rollup = false;
+  bool has_rollup_of_all = false;
 
   // These have an element for each of `messages`, or none if the stream's rules do not need them.
   std::vector<MessageMarks> marks = {};
@@ -86,6 +88,7 @@ struct LogScan {
   std::map<uint64_t, Sequences> stages = {};
   uint64_t stage_width = 1;
   Sequences removed_if_committed = {};  // Those whose removal is not known to be committed.
+  Sequences initially_purged = {};  // The messages in blocks that match LogTail::initial_purges.
 };
 
 struct StreamScan {
@@ -102,7 +105,8 @@ struct StreamScan {
   bool has_grown = false;
   std::vector<MissingMessages> missing = {};
   // Gaps before a block that nothing explains. A server that was killed can leave them after a
-  // purge by subject, but so does the loss of a block that no current index lists.
+  // purge by subject, but so does the loss of a block that no current index lists. A gap above
+  // `last` means that the last block is full, as if a later one had been begun.
   std::vector<SequenceRange> unexplained_gaps = {};
   // Blocks that begin later than index.db says, as after a purge that was interrupted.
   std::vector<uint64_t> rewritten_blocks = {};
@@ -125,6 +129,9 @@ class ClusterNodes;
 StreamScan ScanStream(const StoreToRead& store, const StreamFolder& folder,
                       const StreamFiles& files, int64_t now_ns,
                       const ClusterNodes* nodes = nullptr);
+
+// Returns the value that stands for SUBJECT in BlockScan::subject_hashes.
+uint64_t HashOfSubject(std::string_view subject);
 
 // Describes MISSING as damage of its block file.
 Unread AsUnread(const StreamFolder& folder, const MissingMessages& missing);

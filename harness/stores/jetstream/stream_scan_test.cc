@@ -77,6 +77,11 @@ TEST(StreamScanTest, OnlyALimitThatIsReachedExplainsTheFirstGap) {
   EXPECT_TRUE(IsGapNoticed(ThreeBlocks(R"("max_age":100000000000,)"), 1, 50));
   EXPECT_FALSE(IsGapNoticed(ThreeBlocks(R"("max_age":100000000000,)"), 1, 104));
   EXPECT_FALSE(IsGapNoticed(ThreeBlocks(R"("first_seq":4,)"), 1));
+  MadeStream emptied(R"("max_bytes":30000,)");
+  for (uint64_t i = 4; i <= 6; ++i) emptied.Delete(4, i);
+  emptied.Publish(2, 3, 3);
+  emptied.Publish(4, 7, 9);
+  EXPECT_FALSE(IsGapNoticed(emptied, 1));
   MadeStream purged = ThreeBlocks();
   purged.Delete(2, 3);
   EXPECT_FALSE(IsGapNoticed(purged, 1));
@@ -103,6 +108,85 @@ TEST(StreamScanTest, OneNewValueCannotDisplaceAWholeBlock) {
   bucket.Publish(3, 10, 10);
   bucket.files.erase("msgs/2.blk");
   EXPECT_EQ(bucket.Scan().unexplained_gaps, (std::vector<SequenceRange>{{4, 6}}));
+}
+
+TEST(StreamScanTest, TombstonesGoWithTheLastBlock) {
+  MadeStream stream = ThreeBlocks();
+  stream.Publish(5, 13, 13);
+  EXPECT_TRUE(IsGapNoticed(stream, 2));
+  stream.Delete(5, 12);
+  EXPECT_FALSE(IsGapNoticed(stream, 2));
+}
+
+TEST(StreamScanTest, ABlockOfOneMessageIsNotTakenForDeleted) {
+  MadeStream stream;
+  for (uint64_t block = 1; block <= 3; ++block) stream.Publish(block, block, block);
+  EXPECT_TRUE(IsGapNoticed(stream, 1));
+  EXPECT_TRUE(IsGapNoticed(stream, 2));
+  stream.Delete(3, 2);
+  EXPECT_FALSE(IsGapNoticed(stream, 2));
+}
+
+// Three blocks of 600 values. Message N has the key that KEY_OF returns for N.
+MadeStream BucketOf(uint64_t (*key_of)(uint64_t)) {
+  MadeStream bucket(R"("max_msgs_per_subject":1,"allow_rollup_hdrs":true,)");
+  for (uint64_t n = 1; n <= 1800; ++n)
+    bucket.Publish((n + 599) / 600, n, n, std::to_string(key_of(n)));
+  return bucket;
+}
+
+TEST(StreamScanTest, OverwritesThatEmptyABlockReachItsNeighbours) {
+  MadeStream distinct = BucketOf([](uint64_t n) { return n; });
+  EXPECT_TRUE(IsGapNoticed(distinct, 1));
+  EXPECT_TRUE(IsGapNoticed(distinct, 2));
+  distinct.Publish(3, 1801, 1801, "7", "NATS/1.0\r\nNats-Rollup: sub\r\n\r\n");
+  EXPECT_TRUE(IsGapNoticed(distinct, 2));
+  distinct.Publish(3, 1802, 1802, "7", "NATS/1.0\r\nNats-Rollup: all\r\n\r\n");
+  EXPECT_FALSE(IsGapNoticed(distinct, 1));
+
+  EXPECT_FALSE(IsGapNoticed(BucketOf([](uint64_t n) { return n % 1000; }), 1));
+  MadeStream compacted = BucketOf([](uint64_t n) { return n; });
+  compacted.Block(1).resize(9 * MadeStream::kRecordBytes);
+  EXPECT_FALSE(IsGapNoticed(compacted, 2));
+  MadeStream burst = BucketOf([](uint64_t n) { return n >= 590 && n <= 1201 ? 0 : n; });
+  EXPECT_FALSE(IsGapNoticed(burst, 2));
+  burst.files["msgs/2.key"] = Bytes(64);
+  EXPECT_TRUE(IsGapNoticed(burst, 2));
+}
+
+TEST(StreamScanTest, AnOverwrittenKeyStillHasAValue) {
+  for (const std::string key : {"a", "b"}) {
+    MadeStream bucket(R"("max_msgs_per_subject":1,)");
+    bucket.Publish(1, 1, 1, "a");
+    bucket.Publish(2, 2, 2, "b");
+    bucket.subjects = {{"a", 1}, {"b", 2}};
+    bucket.Index({{1, 1, 1}, {2, 2, 2}});
+    bucket.Publish(2, 3, 4, key);
+    bucket.files.erase("msgs/1.blk");
+    EXPECT_EQ(bucket.Scan().unexplained_gaps.empty(), key == "a");
+  }
+}
+
+TEST(StreamScanTest, AFullLastBlockMayHaveHadASuccessor) {
+  constexpr uint64_t kFitting = 32'000 / MadeStream::kRecordBytes;
+  MadeStream stream;
+  stream.Publish(1, 1, kFitting - 1);
+  EXPECT_TRUE(stream.Scan().unexplained_gaps.empty());
+  stream.Publish(1, kFitting, kFitting);
+  EXPECT_EQ(stream.Scan().unexplained_gaps,
+            (std::vector<SequenceRange>{{kFitting + 1, kFitting + 1}}));
+  stream.Index({{1, 1, kFitting}});
+  EXPECT_TRUE(stream.Scan().unexplained_gaps.empty());
+}
+
+TEST(StreamScanTest, ExpiryAtAStartLeavesKeysOfLaterBlocks) {
+  MadeStream stream(R"("max_age":1000000000,)");
+  stream.Delete(1, 90);
+  stream.files["msgs/2.key"] = stream.files["msgs/14.key"] = Bytes(64);
+  EXPECT_TRUE(stream.Scan().missing.empty());
+  stream.Publish(1, 91, 900);
+  ASSERT_EQ(stream.Scan().missing.size(), 1U);
+  EXPECT_EQ(stream.Scan().missing[0].block, 2U);
 }
 
 TEST(StreamScanTest, TheOtherFilesOfALostLastBlockRevealIt) {

@@ -66,6 +66,8 @@ std::string ToText(const Releases& releases) {
   const bool is_whole = first.patch == 0 && last.patch == kAnyNumber;
   const std::string from = is_whole ? SeriesText(first) : ReleaseText(first);
   if (!has_end) return from + " and later";
+  if (!is_whole && last.patch == kAnyNumber && first.minor == last.minor)
+    return from + " to " + ReleaseText(last) + ".x";
   return from == ReleaseText(last) ? from : from + " to " + ReleaseText(last);
 }
 

@@ -42,7 +42,14 @@ class MadeStream {
     for (const Listed& it : blocks) messages += it.last - it.first + 1;
     Bytes file = {11, version};
     PutNumbers(file, {messages, messages * kRecordBytes, blocks.front().first, 2 * kBegin,
-                      blocks.back().last, 0, 0, blocks.size()});
+                      blocks.back().last, 0, subjects.size()});
+    for (const auto& [subject, block] : subjects) {
+      PutNumbers(file, {subject.size()});
+      Append(file, AsBytes(subject));
+      PutNumbers(file, {1, block});
+      if (version >= 4) PutNumbers(file, {block});
+    }
+    PutNumbers(file, {blocks.size()});
     for (const Listed& it : blocks) {
       PutNumbers(file, {it.block, (it.last - it.first + 1) * kRecordBytes, it.first,
                         2 * it.first * kSecond, it.last, 2 * it.last * kSecond, 0});
@@ -95,8 +102,9 @@ class MadeStream {
     for (size_t i = 0; i < size; ++i) to.push_back(static_cast<uint8_t>(number >> 8 * i));
   }
 
-  std::map<std::string, Bytes> files;  // By their paths in the stream's folder.
-  StreamFiles read;                    // From the last scan.
+  std::map<std::string, Bytes> files;        // By their paths in the stream's folder.
+  std::map<std::string, uint64_t> subjects;  // For Index: the block of each one's only message.
+  StreamFiles read;                          // From the last scan.
 
  private:
   void PutMeta(const std::string& folder, const std::string& name, const std::string& json) {

@@ -11,6 +11,7 @@
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/jetstream/key_use.h"
 #include "harness/tools/analysis/jetstream/release_findings.h"
+#include "harness/tools/analysis/jetstream/replica_comparison.h"
 #include "harness/tools/analysis/jetstream/store_findings.h"
 #include "harness/tools/analysis/jetstream/stream_outcome.h"
 
@@ -168,13 +169,19 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const Request& reques
   const AssumedServer server = AssumeServer(overview.keys, store.keys, config);
   js::Keyring keys(store.keys);
   const js::ClusterNodes nodes(store, layout.folders, keys);
-  const StoreContext context{request.question, server, ranges, request.observe, nodes};
+  ReplicaComparison replicas;
+  const StreamObserver observe = [&](const auto& folder, const auto& files, const auto& scan) {
+    if (nodes.nodes().size() > 1) replicas.Add(folder, files, scan);
+    if (request.observe) request.observe(folder, files, scan);
+  };
+  const StoreContext context{request.question, server, ranges, observe, nodes};
   std::vector<AnalysedStream> results =
       AnalyzeFolders(store, layout.folders, surroundings, context);
   for (size_t i = 0; i < results.size(); ++i) {
     if (!layout.folders[i].is_raft) analysis.streams.push_back(std::move(results[i].outcome));
     Append(std::move(results[i].findings), analysis.findings);
   }
+  replicas.Report(analysis.findings);
   AddNodeFindings(nodes, layout.folders, request, analysis.findings);
   AddOtherFileFindings(layout, analysis.findings);
   ApplyFailedStart(analysis);

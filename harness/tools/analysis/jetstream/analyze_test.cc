@@ -103,6 +103,21 @@ TEST_F(JetStreamAnalysisTest, OnlyTheChecksumRevealsDamageToAPlaintextConsumer) 
   EXPECT_EQ(found_.answer(), Answer::kUnknown);
 }
 
+TEST_F(JetStreamAnalysisTest, ADowngradeLosesAConsumerWithALaterPolicy) {
+  Load("2.10.27/plain");
+  Change("obs/PEND/meta.inf", [](Bytes& bytes) {
+    bytes = ToBytes(R"({"priority_policy":"prioritized",)" + std::string(AsText(bytes).substr(1)));
+  });
+  EXPECT_THAT(Problems("2.11.17"), Contains("needs-newer-release"));
+  EXPECT_THAT(Problems("2.12.15"), testing::Not(Contains("needs-newer-release")));
+}
+
+TEST_F(JetStreamAnalysisTest, AChecksumMustBeInLowerCase) {
+  Load("2.10.27/plain");
+  Change("meta.sum", [](Bytes& bytes) { bytes.at(AsText(bytes).find_first_of("abcdef")) ^= 0x20; });
+  EXPECT_EQ(Problems(), FindingIds{"interrupted-update"});
+}
+
 TEST_F(JetStreamAnalysisTest, ABlockThatIsLostWithItsKeyAndTheIndexLeavesAGap) {
   const std::string blocks = "jetstream/$G/streams/BLK/msgs/";
   Load("2.10.27/blocks-aes");

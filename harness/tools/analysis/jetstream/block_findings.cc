@@ -104,6 +104,19 @@ bool IsCompleteByIndex(const StreamFacts& facts, const js::BlockScan& block) {
          facts.files.index->last_hash == last.last_hash;
 }
 
+// How many sequences lie between the neighbours of BLOCK; 0 if they do not tell.
+uint64_t SpanOf(const js::StreamScan& scan, const js::BlockScan& block) {
+  const auto messages_of = [&](uint64_t number) {
+    const auto found = std::ranges::lower_bound(scan.blocks, number, {}, &js::BlockScan::number);
+    return found != scan.blocks.end() && found->number == number ? found->messages
+                                                                 : js::Sequences();
+  };
+  const uint64_t before = messages_of(block.number - 1).last();
+  const uint64_t after = messages_of(block.number + 1).first();
+  if (after == 0 || (before == 0 && block.number != 1)) return 0;
+  return js::SequenceRange{std::max(before + 1, scan.rules.first_sequence), after - 1}.size();
+}
+
 void ReportDamagedBlock(StreamCase& stream, const js::BlockScan& block, const stores::Unread& first,
                         uint64_t missing) {
   const std::string file = FileOfBlock(block.number);
@@ -116,7 +129,7 @@ void ReportDamagedBlock(StreamCase& stream, const js::BlockScan& block, const st
              "cipher was interrupted after the server had replaced the key file, the block's key "
              "is gone. Otherwise the whole block was overwritten.",
              Step::kRescueWithOlderCopy)
-        .messages = missing;
+        .messages = missing > 0 ? missing : SpanOf(stream.facts.scan, block);
   } else if (missing == 0 && IsCompleteByIndex(stream.facts, block)) {
     stream.Add("damaged-leftover", Effect::kHarmless, file,
                "A block is damaged " + where +
@@ -191,6 +204,15 @@ void ReportSequences(StreamCase& stream) {
                Step::kRescueWithOlderCopy);
   }
   for (const js::SequenceRange& gap : scan.unexplained_gaps) {
+    if (gap.first > scan.last.sequence) {
+      stream.Add("full-last-block", Effect::kNotUnderstood, FileOfBlock(scan.blocks.back().number),
+                 "The last block is full, and no index shows that the stream ends at sequence " +
+                     std::to_string(scan.last.sequence) +
+                     ". Either the server was killed at just that point, or a later block is "
+                     "missing.",
+                 Step::kRescueWithOlderCopy);
+      continue;
+    }
     stream.Add("unexplained-gap", Effect::kNotUnderstood, "",
                "No file has the sequences " + std::to_string(gap.first) + " to " +
                    std::to_string(gap.last) +

@@ -103,7 +103,9 @@ class ConsumerCheck {
 
   void ReportOtherKey(KeyFit fit) {
     const bool deletes = kDeleteFailedConsumers.Contains(stream_.release);
-    const std::string fate = deletes ? "DELETES it." : "starts without it.";
+    std::string fate = deletes ? "DELETES it." : "starts without it.";
+    if (deletes && facts_.scan.rules.retention == js::Retention::kInterest)
+      fate += " The stream then drops the messages that only this consumer needed.";
     const Effect effect = deletes ? Effect::kDeleted : Effect::kNotServed;
     if (fit == KeyFit::kOtherKey) {
       Report("consumer-of-previous-key", Effect::kNotServed, nullptr,
@@ -197,7 +199,11 @@ class ConsumerCheck {
     const bool needs_them = facts_.scan.rules.retention == js::Retention::kLimits ||
                             state.acknowledged.stream < delivered;
     const uint64_t known = std::max(last, facts_.scan.last.sequence);
-    if (delivered > known && needs_them) {
+    // 2.9 forgets the sequences that an interest stream has skipped for lack of consumers.
+    const bool were_skipped = facts_.scan.rules.retention == js::Retention::kInterest &&
+                              state.delivered.consumer == 0 &&
+                              !facts_.folder.indexed_blocks.empty();
+    if (delivered > known && needs_them && !were_skipped) {
       Report("messages-behind-consumer", Effect::kMissing, nullptr,
              at + ", ahead of its stream, whose files end at " + std::to_string(known) +
                  ". The messages in between are lost.",
@@ -250,7 +256,17 @@ class ConsumerCheck {
 
   void CheckAcceptance() {
     const std::string offline = WhyOffline(settings_, stream_.release);
-    if (!offline.empty()) {
+    // A release that knows a setting but not its value fails to parse the configuration.
+    const bool has_later_policy =
+        (settings_.is_prioritized && stream_.release.minor == 11) ||
+        (settings_.acknowledges_by_flow_control && stream_.release < kStrictRecovery);
+    if (has_later_policy) {
+      Report("needs-newer-release", Effect::kNotServed, nullptr,
+             "The consumer has an ack or priority policy that only later releases know. A server "
+             "logs \"Error unmarshalling consumer metafile\" and starts without it.",
+             Step::kNone);
+      stream_.findings.back().advice = "Use a later release, or replace the consumer first.";
+    } else if (!offline.empty()) {
       Report("needs-newer-release", Effect::kNotServed, nullptr,
              "The consumer " + offline + ". A server keeps it offline, and its stream too.",
              Step::kNone);

@@ -142,6 +142,8 @@ void DescribeKeys(const KeyUse& use, const stores::NamedKeys& keys, const Releas
   if (use.files == 0) return say("The store is not encrypted.");
   say("The store is encrypted" + CiphersText(use) + ". It has " + Counted(use.files, "key file") +
       ", which a server decrypts with the `key` in its configuration.");
+  if (use.ciphers.size() > 1)
+    say("A server uses one cipher, so a change of the cipher was interrupted or is incomplete.");
   if (use.plaintext_streams > 0) {
     say("It also has " + Counted(use.plaintext_streams, "stream") +
         " in PLAINTEXT, which a server with a key encrypts.");

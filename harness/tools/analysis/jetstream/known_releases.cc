@@ -96,6 +96,10 @@ void WriterEvidence::Add(const stores::jetstream::StreamFolder& folder,
   raise(folder.Find("msgs/sched.db") != nullptr, kSeries12);
   raise(folder.Find("sources.db") != nullptr || folder.Find("commit.idx") != nullptr, kSeries15);
   raise(true, settings.newest_member_since);
+  if (files.meta.json.empty() && !files.consumers.empty()) {
+    const StoredSettings consumer = ConsumerSettingsOf(files.consumers.front().meta.json);
+    raise(consumer.has_api_level, kApiLevels[1]);
+  }
   const auto level = std::clamp<int64_t>(settings.api_level, 0, kApiLevels.size() - 1);
   raise(true, kApiLevels.at(static_cast<size_t>(level)));
 }

@@ -217,12 +217,14 @@ void CheckSettings(StreamCase& stream) {
                   "The stream's subjects overlap those of " + facts.surroundings.rival +
                       ". A server loads only one of the two (error 10065).",
                   Step::kRescueWithSettings);
-  } else if (stream.release < facts.settings.newest_member_since &&
-             facts.settings.newest_member_since > kHasStreamIndex) {
-    stream.Add("ignored-setting", Effect::kHarmless, "",
-               "A server ignores the stream's setting \"" + facts.settings.newest_member +
-                   "\", which only later releases know.",
-               Step::kNone);
+  } else {
+    for (const auto& [member, since] : facts.settings.used_members) {
+      if (stream.release >= since) continue;
+      stream.Add("ignored-setting", Effect::kHarmless, "",
+                 "A server ignores the stream's setting \"" + member +
+                     "\", which only later releases know.",
+                 Step::kNone);
+    }
   }
 }
 

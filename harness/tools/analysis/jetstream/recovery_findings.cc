@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <string>
 
+#include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/jetstream/stream_case.h"
 
 namespace atrest::analysis::jetstream {
@@ -244,6 +245,7 @@ void ReportRemovals(StreamCase& stream) {
                      : removal == Removal::kDisplaced     ? "displaced-messages"
                      : removal == Removal::kTooOldForever ? "ttl-ignored"
                      : removal == Removal::kBehindDamage  ? "behind-damage"
+                     : removal == Removal::kReplayedPurge ? "replay-purges-messages"
                      : removal == Removal::kFirstSequence ? "purged-at-first-sequence"
                                                           : "expired";
     const Step step = removal == Removal::kBehindDamage || removal == Removal::kDisplaced
@@ -253,6 +255,8 @@ void ReportRemovals(StreamCase& stream) {
         "The files hold a message, but " + std::string(js::Explain(removal)) + ".";
     stream.Add(id, js::IsLoss(removal) ? Effect::kDeleted : Effect::kExpired, "", cause, step)
         .messages = sequences.size();
+    if (removal == Removal::kReplayedPurge)
+      RecommendSingleServer(stream.commands, stream.findings.back());
   }
 }
 

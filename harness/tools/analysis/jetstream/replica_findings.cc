@@ -172,6 +172,12 @@ class ReplicaCheck {
               "as many of the newest messages a second time.");
       stream_.served_first = stream_.served_second = std::nullopt;
     }
+    if (tail_.has_wrong_last_id && stream_.release >= kStrictRecovery) {
+      Add("replay-stops-stream", Effect::kUnpredictable,
+          "The Raft log has a message whose Nats-Expected-Last-Msg-Id may be wrong. From 2.14 on, "
+          "a node then logs \"last msgid mismatch\" and stops the stream, at every start.");
+      stream_.served_first = stream_.served_second = std::nullopt;
+    }
     if (tail_.has_partial_purge && stream_.release < kHasStreamIndex) {
       Add("replay-purges-stream", Effect::kUnpredictable,
           "The Raft log has a purge of a part of the stream. At their start, releases up to "

@@ -58,7 +58,7 @@ std::string StringOf(const nlohmann::json& object, const char* name) {
 }
 
 // A server matches the names of members whatever their case.
-void NoteMember(const std::string& name, std::span<const MembersOfSeries> known,
+void NoteMember(const std::string& name, bool is_used, std::span<const MembersOfSeries> known,
                 StoredSettings& settings) {
   std::string word = " " + name + " ";
   for (char& letter : word) {
@@ -66,7 +66,10 @@ void NoteMember(const std::string& name, std::span<const MembersOfSeries> known,
   }
   for (const auto& [minor, names] : known) {
     if (names.find(word) == std::string_view::npos) continue;
-    if (const Release since{2, minor, 0}; settings.newest_member_since < since) {
+    const Release since{2, minor, 0};
+    // Every later release writes some of the members of 2.10, whether or not they are set.
+    if (is_used && minor > 10) settings.used_members[name] = since;
+    if (settings.newest_member_since < since) {
       settings.newest_member_since = since;
       settings.newest_member = name;
     }
@@ -82,7 +85,7 @@ nlohmann::json ReadCommonMembers(const std::string& text, std::span<const Member
   if (!parsed.ok() || !parsed.value().is_object()) return nlohmann::json::object();
   const nlohmann::json& json = parsed.value();
   for (auto member = json.begin(); member != json.end(); ++member) {
-    NoteMember(member.key(), known, settings);
+    NoteMember(member.key(), member.value() != false, known, settings);
   }
   const std::string level = StringOf(MemberOf(json, "metadata"), "_nats.req.level");
   settings.has_api_level = !level.empty();
@@ -121,6 +124,8 @@ StoredSettings ConsumerSettingsOf(const std::string& text) {
   settings.is_filtered =
       !StringOf(json, "filter_subject").empty() || !MemberOf(json, "filter_subjects").empty();
   settings.acknowledges_each = StringOf(json, "ack_policy") == "explicit";
+  settings.acknowledges_by_flow_control = StringOf(json, "ack_policy") == "flow_control";
+  settings.is_prioritized = StringOf(json, "priority_policy") == "prioritized";
   const std::string policy = StringOf(json, "deliver_policy");
   settings.delivers_all = policy.empty() || policy == "all";
   settings.start_sequence = IntegerOf(json, "opt_start_seq");

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -17,7 +18,9 @@ struct StoredSettings {
   int64_t api_level = 0;             // That a server must have to load it.
   std::string newest_member = {};    // The member that was introduced last,
   Release newest_member_since = {};  // and the first release that knows it.
-  std::string unknown_member = {};   // One that no release knows.
+  std::map<std::string, Release> used_members =
+      {};                           // Those since 2.11 that are set, with their first releases.
+  std::string unknown_member = {};  // One that no release knows.
   // For a stream, these two are the limits on its consumers.
   int64_t max_ack_pending = 0;
   int64_t inactive_threshold_ns = 0;
@@ -35,6 +38,8 @@ struct StoredSettings {
   bool is_internal = false;  // The server made it for a mirror or a source.
   bool is_filtered = false;
   bool acknowledges_each = false;
+  bool acknowledges_by_flow_control = false;
+  bool is_prioritized = false;
   bool delivers_all = false;
   int64_t start_sequence = 0;
   int64_t max_batch = 0;

@@ -7,6 +7,7 @@
 #include "harness/base/text.h"
 #include "harness/stores/file_tree.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
+#include "harness/tools/analysis/jetstream/replica_comparison.h"
 #include "harness/tools/rehearse/plan_findings.h"
 #include "reference/base/assign.h"
 #include "reference/base/utf8.h"
@@ -90,9 +91,13 @@ Status AnalyzeCopies(const Folders& copies, const std::vector<analysis::ServerCo
                      analysis::Findings& findings) {
   const auto release = analysis::ParseReleases(server.substr(server.rfind(' ') + 1));
   std::vector<analysis::Analysis> nodes;
+  analysis::jetstream::ReplicaComparison replicas;
   for (size_t i = 0; i < copies.size(); ++i) {
     analysis::jetstream::Request request{setup.questions[i], planned[i]};
     if (release.ok()) request.question.releases = release.value();
+    request.observe = [&](const auto& folder, const auto& files, const auto& scan) {
+      replicas.Add(folder, files, scan);
+    };
     // UntestedSettings has judged these.
     request.check_store_dir = false;
     request.config->not_understood.clear();
@@ -120,6 +125,7 @@ Status AnalyzeCopies(const Folders& copies, const std::vector<analysis::ServerCo
   }
   for (analysis::Finding& finding : FindingsOfCluster(nodes))
     findings.push_back(std::move(finding));
+  replicas.Report(findings);
   return {};
 }
 

@@ -87,8 +87,11 @@ class StreamReader {
     config_ = PartOf(info.body, "config");
     state_ = client::StateIn(info.body);
     const uint64_t end = stored_.last_used.value_or(stored_.messages.last_sequence());
+    // When a node stops, an additional consumer can make it empty a replicated interest stream.
+    const bool is_fragile =
+        client::TextOf(config_, "retention") == "interest" && NumberOf(config_, "num_replicas") > 1;
     // A consumer would search for ever among sequences of 2^62 and more.
-    if (state_.messages >= kConsumerWorthFrom && state_.last < end + kAddedMax)
+    if (state_.messages >= kConsumerWorthFrom && state_.last < end + kAddedMax && !is_fragile)
       ATREST_TRY(Consume(deliveries, login));
     ATREST_TRY(GetMissing());
     ATREST_TRY(GetOthers());
