@@ -61,6 +61,7 @@ struct RescueArguments {
   std::vector<keys::GivenKey> keys;
   std::string standing;  // file
   std::vector<std::string> configurations;
+  std::vector<std::string> rewinds;
   std::string cipher;
   std::optional<analysis::Releases> releases;
   uint32_t crc_polynomial = stores::Checksum::kIeee;
@@ -152,6 +153,8 @@ Result<rescue::Report> RescueJetstream(RescueArguments& arguments, rescue::OutFo
   request.cipher = CipherCalled(arguments.cipher);
   request.for_single_server = arguments.for_single_server;
   request.selection = arguments.selection.selection;
+  for (const std::string& text : arguments.rewinds)
+    request.rewinds.push_back(ValueOr(rescue::ParseRewind(text), ExitCode::kUsage));
   request.has_earlier_key = arguments.keys.size() > 1;
   if (!arguments.standing.empty()) arguments.keys.push_back(KeyToSealWith(arguments.standing));
   if (!arguments.keys.empty()) RefuseBlankKey(arguments.keys.back());
@@ -180,6 +183,8 @@ Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments&
         "--seal-with, --cipher and --stream-config apply only to JetStream; use `atrest "
         "reseal` to change the key of a NATS Streaming store"};
   }
+  if (!arguments.rewinds.empty())
+    throw CommandError{ExitCode::kUsage, "--rewind applies only to JetStream"};
   ProgressLine progress;
   rescue::StanRequest request{arguments.directories, exporting::AllReadings(arguments.keys),
                               arguments.crc_polynomial, AllProcessors(progress)};
@@ -268,6 +273,10 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--stream-config", arguments->configurations,
             "Restore a lost stream configuration from this file, which holds the saved output of "
             "`nats stream info STREAM --json` or just the configuration. May be repeated")
+      .OneEach();
+  verb.Take("--rewind", arguments->rewinds,
+            "Make a JetStream consumer deliver again from a sequence, given as "
+            "STREAM/CONSUMER=SEQUENCE. May be repeated")
       .OneEach();
   const options::Option single =
       verb.Flag("--single-server", arguments->for_single_server,

@@ -2,7 +2,8 @@ atrest_library(harness_tools_rescue
   SOURCES report.cc jetstream/bit_repair.cc jetstream/configuration.cc
           jetstream/configuration_guess.cc jetstream/consumer_rescue.cc jetstream/join.cc
           jetstream/losses.cc
-          jetstream/raft_rescue.cc jetstream/rescue.cc jetstream/stream_rescue.cc stan/journals.cc
+          jetstream/raft_rescue.cc jetstream/rescue.cc jetstream/rewind.cc
+          jetstream/stream_rescue.cc stan/journals.cc
           stan/message_runs.cc stan/one_key.cc stan/record_reader.cc stan/rescue.cc
           stan/right_versions.cc raftlog/raft_directory.cc stan/durables.cc
           stan/logged_messages.cc stan/rescue_cluster.cc

@@ -93,12 +93,16 @@ std::string PrintReport(const Report& report, const std::string& out) {
         std::ranges::any_of(report.streams, [](const Rescued& it) { return it.dropped > 0; });
     const char* const all = has_dropped ? " Only what the selection leaves out is missing."
                                         : " All data in the store's files was recovered.";
+    const bool has_lost =
+        report.locked > 0 ||
+        std::ranges::any_of(report.streams, [](const Rescued& it) { return !it.lost.empty(); });
+    const char* const rest = has_lost ? " Something was lost; see LOST and CHECK below."
+                                      : " Something needs checking; see CHECK below.";
     text.Add(
         "Rescued",
         "Recovered " + Counted(report.messages(), "message", "messages") + " in " +
             Counted(report.streams.size(), "stream", "streams") + " from " + report.what + "." +
-            (report.is_all() ? all
-                             : " Something was lost or needs checking; see LOST and CHECK below."));
+            (report.is_all() ? all : rest));
   }
   return text.text() + PrintDetails(report);
 }
@@ -109,7 +113,8 @@ std::string PrintDetails(const Report& report) {
     return Counted(count, report.opened, report.opened + "s");
   };
   for (const KeyUse& key : report.keys) {
-    text.Add("Keys", key.name + " decrypts " + opened(key.opened) + ".");
+    const std::string name = key.name.starts_with('k') ? "K" + key.name.substr(1) : key.name;
+    text.Add("Keys", name + " decrypts " + opened(key.opened) + ".");
   }
   if (report.locked > 0 && report.keys.empty()) {
     text.Add("Keys", "A key is needed to decrypt " + opened(report.locked) +

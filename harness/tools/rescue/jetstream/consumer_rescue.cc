@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/base/shell_word.h"
 #include "harness/tools/rescue/jetstream/configuration.h"
 #include "harness/tools/rescue/jetstream/losses.h"
 
@@ -50,7 +51,8 @@ std::map<std::string, ConsumerCopies> ConsumersIn(const std::vector<const Stream
       if (found == consumers.end() || analysis::IsSafe(finding.effect)) continue;
       found->second.has_problem = true;
       found->second.has_lost_position |= finding.id == "lost-position";
-      found->second.is_ahead |= finding.id == "consumer-ahead";
+      found->second.is_ahead |=
+          finding.id == "consumer-ahead" || finding.id == "messages-behind-consumer";
       found->second.is_changed |= finding.id == "changed-consumer";
     }
     // The analysis does not look at the position of a consumer that a server cannot load.
@@ -76,6 +78,18 @@ std::string WhyConsumerIsLost(const ConsumerFiles& files) {
   if (!files.state) return why;
   return why + ". It had acknowledged all messages up to " +
          std::to_string(files.state->acknowledged.stream);
+}
+
+bool HasMessages(const std::vector<const StreamCopy*>& copies) {
+  return std::ranges::any_of(copies,
+                             [](const StreamCopy* it) { return !it->contents.held.empty(); });
+}
+
+std::string RewindAdvice(const std::string& stream, const std::string& consumer) {
+  return "consumer " + consumer +
+         " was ahead of the stream, and skips all that was published after the stream fell back. "
+         "To deliver such messages, run the command again with --rewind " +
+         report::ShellWord(stream + "/" + consumer + "=1") + ", or with the first new sequence";
 }
 
 }  // namespace
@@ -104,6 +118,8 @@ Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
       consumer.pending = state->pending.size();
       // A consumer that has received nothing may have been told to start at a future sequence.
       if (state->delivered.consumer > 0 || found.is_ahead) passed = std::max(passed, reached);
+      if (found.is_ahead && reached > last && HasMessages(copies))
+        outcome.to_check.push_back(RewindAdvice(outcome.name, name));
     } else if (state || found.has_lost_position) {
       consumer.remark = kStartsOver;
       outcome.lost.push_back("the position of consumer " + name +

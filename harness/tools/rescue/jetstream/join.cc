@@ -8,6 +8,7 @@
 
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/stores/jetstream/divergence.h"
 #include "harness/stores/jetstream/json_members.h"
 
 namespace atrest::rescue {
@@ -161,8 +162,34 @@ void CheckQuorum(const std::vector<StreamCopy*>& copies, Rescued& remarks) {
                              "acknowledged newer changes than the new store has");
 }
 
+// The joined stream lacks every message that one of the copies has removed.
+void CheckDivergence(const std::vector<StreamCopy*>& copies, Rescued& remarks) {
+  namespace js = stores::jetstream;
+  std::vector<std::pair<const StreamCopy*, js::Replica>> replicas;
+  for (const StreamCopy* copy : copies) {
+    if (TailOf(copy) == nullptr || !copy->contents.damage.empty()) continue;
+    auto replica =
+        ReplicaOf(*TailOf(copy), js::RulesOf(copy->files.meta.json), copy->replayed->held);
+    if (replica) replicas.emplace_back(copy, std::move(*replica));
+  }
+  for (const auto& [copy, holder] : replicas) {
+    for (const auto& other : replicas) {
+      const js::Sequences diverged = DivergedMessages(holder, other.second);
+      if (diverged.empty()) continue;
+      remarks.to_check.push_back(
+          "the replicas have diverged: " + copy->store_name + " has " +
+          Counted(diverged.size(), "message") + " from sequence " +
+          std::to_string(diverged.first()) + " to " + std::to_string(diverged.last()) + " that " +
+          other.first->store_name +
+          " has removed. If you need them, rescue that node by itself with --single-server");
+      break;
+    }
+  }
+}
+
 void ApplyRaftLogs(const std::vector<StreamCopy*>& copies, Rescued& remarks) {
   CheckQuorum(copies, remarks);
+  CheckDivergence(copies, remarks);
   const LogTail* leading = LeadingLog(copies);
   uint64_t stored_last = 0;
   for (const StreamCopy* copy : copies)

@@ -112,11 +112,15 @@ void ReportLosses(const StreamCopies& copies, const Sequences& written, Rescued&
     return copy->files.has_index_file || !copy->folder.indexed_blocks.empty();
   });
   if (has_index || written.empty()) return;
-  // A server that is killed before it writes its first index serves the same messages.
-  (has_lost_index || is_lost ? outcome.to_check : outcome.notes)
-      .emplace_back(
-          "the stream had no usable index. Only the index records some removals, such as those "
-          "of a purge, so removed messages may have reappeared");
+  if (has_lost_index || is_lost) {
+    outcome.to_check.emplace_back(
+        "the stream had no usable index. Only the index records some removals, such as those of a "
+        "purge, so removed messages may have reappeared");
+  } else {
+    outcome.notes.emplace_back(
+        "the stream had no index, as is usual after an early kill or during a conversion. Like a "
+        "server, rescue went by the blocks, so purged messages may have reappeared");
+  }
 }
 
 }  // namespace atrest::rescue

@@ -118,7 +118,28 @@ Status JetstreamRescue::ReadAll() {
   is_single_server_ = is_merged_ || raft_groups_.empty();
   for (const auto& [group, copies] : streams)
     streams_[group] = JoinCopies(copies, is_single_server_);
+  ATREST_TRY(RewindConsumers(streams));
   return Select(streams);
+}
+
+Status JetstreamRescue::RewindConsumers(const std::map<Group, std::vector<StreamCopy*>>& streams) {
+  for (const Rewind& rewind : request_.rewinds) {
+    const auto is_named = [&](const auto& stream) {
+      const Group& group = stream.first;
+      return rewind.stream == group.second || rewind.stream == group.first + "/" + group.second;
+    };
+    const auto count = std::ranges::count_if(streams, is_named);
+    if (count != 1) {
+      return {Code::kUnsupported, count == 0 ? "the store has no stream " + rewind.stream
+                                             : "several accounts have a stream " + rewind.stream +
+                                                   "; name it as ACCOUNT/STREAM"};
+    }
+    const auto& [group, copies] = *std::ranges::find_if(streams, is_named);
+    ATREST_TRY(ApplyRewind(rewind, copies, is_single_server_));
+    streams_.at(group).remarks.mended.push_back("set consumer " + rewind.consumer +
+        " to deliver every message from sequence " + std::to_string(rewind.sequence));
+  }
+  return {};
 }
 
 Status JetstreamRescue::Select(const std::map<Group, std::vector<StreamCopy*>>& streams) {

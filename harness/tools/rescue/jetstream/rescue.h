@@ -25,6 +25,7 @@
 #include "harness/tools/rescue/jetstream/configuration.h"
 #include "harness/tools/rescue/jetstream/join.h"
 #include "harness/tools/rescue/jetstream/recovered_stream.h"
+#include "harness/tools/rescue/jetstream/rewind.h"
 #include "harness/tools/rescue/jetstream/stream_rescue.h"
 #include "harness/tools/rescue/report.h"
 #include "reference/env/env.h"
@@ -43,6 +44,7 @@ struct JetstreamRequest {
   bool has_earlier_key = false;    // The user gave the key that the store had before a rotation.
   bool for_single_server = false;  // Even if the input is one node of a cluster.
   selection::MessageSelection selection = {};
+  std::vector<Rewind> rewinds = {};
 };
 
 class JetstreamRescue {
@@ -64,6 +66,7 @@ class JetstreamRescue {
   Status ReadAll();
   Result<ExaminedStore> ReadStore(size_t number);
   Status Select(const std::map<Group, std::vector<StreamCopy*>>& streams);
+  Status RewindConsumers(const std::map<Group, std::vector<StreamCopy*>>& streams);
   void CountKeys(const StreamCopy& copy);
   bool HasOpened(const stores::NamedKey& key) const;
   void ChooseStanding();

@@ -406,6 +406,26 @@ TEST_F(JetstreamRescueTest, RaisesAStreamToAConsumerThatIsAheadOfIt) {
   EXPECT_TRUE(is_served_);
 }
 
+TEST(RewindTest, ForgetsTheDeliveriesFromItsSequenceOn) {
+  StreamCopy copy;
+  auto& consumer = copy.files.consumers.emplace_back();
+  consumer.name = "C";
+  consumer.meta.json = "{}";
+  consumer.state = {{1, 1}, {8, 8}, {{2, {2, 0}}, {6, {6, 0}}}, {{6, 1}}};
+  const auto rewind = [&](const char* text) {
+    EXPECT_TRUE(ApplyRewind(ParseRewind(text).value(), {&copy}, true).ok());
+    const auto state = stores::jetstream::ReadConsumerState(consumer.state_bytes).value();
+    return std::vector<uint64_t>{state.acknowledged.stream, state.delivered.stream,
+                                 state.pending.size(), state.redelivered.size()};
+  };
+  EXPECT_THAT(rewind("S/C=20"), ElementsAre(1, 8, 2, 1));
+  EXPECT_THAT(rewind("$G/S/C=5"), ElementsAre(1, 4, 1, 0));
+  EXPECT_THAT(rewind("S/C=1"), ElementsAre(0, 0, 0, 0));
+  EXPECT_FALSE(ApplyRewind({"S", "D"}, {&copy}, true).ok());
+  for (const char* text : {"S/C", "C=1", "S/C=0", "S/C=-1", "S/C=1x", "S/=1", "S/C="})
+    EXPECT_FALSE(ParseRewind(text).ok()) << text;
+}
+
 TEST_F(JetstreamRescueTest, WarnsThatARotationMayHaveDeletedTheConsumers) {
   const std::string store = "2.15.1/rotated";
   Give(store, [](MemoryTree& tree) {
