@@ -78,6 +78,21 @@ Result<Starts> StartThreeTimes(const Setup& setup, const std::string& directory)
   return starts;
 }
 
+Result<std::vector<Served>> ReadEachReplica(const Setup& setup, const std::string& directory) {
+  ATREST_ASSIGN(const auto deployment, Deployment::Make(setup, directory));
+  ATREST_ASSIGN(const Served first, StartAndRead(*deployment, setup, 0));
+  std::vector<Served> replicas = {first};
+  for (uint64_t node = 0; node < setup.nodes && first.refusal.empty(); ++node) {
+    const std::string name(1, static_cast<char>('a' + node));
+    const auto seen = deployment->driver().ActOn({name}, scenario::Elect{}, setup.keys);
+    if (!seen.ok() || !std::holds_alternative<verdict::Done>(seen.value().front().outcome))
+      continue;
+    if (auto served = deployment->Read(setup.settings); served.ok())
+      replicas.push_back(std::move(served).value());
+  }
+  return replicas;
+}
+
 int64_t NextSecond() { return env::SystemClock().NowNs() / 1'000'000'000 + 1; }
 
 std::string FailureIn(const verdict::Observation& seen) {

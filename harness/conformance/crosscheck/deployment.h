@@ -49,6 +49,10 @@ class Deployment {
 // lasts until the servers have removed the streams that their metadata does not list.
 Result<Starts> StartThreeTimes(const Setup& setup, const std::string& directory);
 
+// Starts a cluster on the stores in `directory`, which it changes, and returns what it serves under
+// each node as the leader. A node that does not get elected in time is left out.
+Result<std::vector<Served>> ReadEachReplica(const Setup& setup, const std::string& directory);
+
 // Describes a refused start or a crash; empty for any other outcome.
 std::string FailureIn(const verdict::Observation& seen);
 

@@ -24,6 +24,15 @@ void Append(Words& words, const Words& more) {
   words.insert(words.end(), more.begin(), more.end());
 }
 
+// Adds those of `more` whose kind is not in `found` yet.
+Disagreements Joined(Disagreements found, const Disagreements& more) {
+  for (const Disagreement& disagreement : more) {
+    if (std::ranges::find(found, disagreement.kind, &Disagreement::kind) == found.end())
+      found.push_back(disagreement);
+  }
+  return found;
+}
+
 // Reads a JetStream server as if it were the NATS Streaming server that it replaces.
 Result<Served> ReadAsChannels(Deployment& target) {
   ATREST_ASSIGN(Served served, target.Read({}));
@@ -58,6 +67,7 @@ class Examiner {
     ATREST_TRY(WriteKeys());
     truth_ = {before, {}, {}, trial_.IsKilled(), trial_.IsDamaged()};
     ATREST_ASSIGN(truth_.source, StartOnCopy(setup_, "source"));
+    if (setup_.nodes != 0) ATREST_TRY(CompareReplicas());
     if (!is_stan_)
       truth_.unserved = UnservedFolders(setup_, folder_ + "/store", truth_.source.first);
     result_.is_served_in_full = truth_.IsServedInFull();
@@ -126,6 +136,19 @@ class Examiner {
     return StartThreeTimes(setup, copy);
   }
 
+  Status CompareReplicas() {
+    const std::string copy = scratch_.path() + "/replicas";
+    ATREST_TRY(env::CopyFolder(files_, folder_ + "/store", files_, copy));
+    ATREST_ASSIGN(std::vector<Served> replicas, ReadEachReplica(setup_, copy));
+    // The files of a single node show deliberate damage, so it excuses nothing.
+    for (Served& served : replicas)
+      std::erase_if(served.streams, [&](const auto& named) { return trial_.Damages(named.first); });
+    truth_.CompareReplicas(replicas);
+    for (const auto& [name, has_loss] : truth_.divided)
+      result_.log += "The messages of " + name + " depend on which node leads.\n";
+    return {};
+  }
+
   // The command line of `verb` up to its own options.
   Words Command(const std::string& verb, const Words& stores) const {
     Words words = {verb};
@@ -160,7 +183,9 @@ class Examiner {
     Answer answer;
     for (const std::string& store : stores_)
       ATREST_TRY(CallForAnswer(Command("inspect", {store}), options, answer));
-    return JudgeInspect(truth_, answer);
+    if (setup_.nodes == 0) return JudgeInspect(truth_, answer);
+    ATREST_TRY(CallForAnswer(Command("inspect", {folder_ + "/store"}), options, answer));
+    return Joined(JudgeInspect(truth_, answer), JudgeDivided(truth_, answer));
   }
 
   Result<Disagreements> Export() {
@@ -203,6 +228,7 @@ class Examiner {
     for (auto& [name, stream] : output.first.streams) {
       if (merges) stream.config.clear();  // The number of replicas differs.
     }
+    if (!merges) truth_.SetDividedAside(output);
     return JudgeRewrite(truth_, report, output);
   }
 
@@ -224,12 +250,9 @@ class Examiner {
     if (rescued.nodes == 0) return found;
     rescued.nodes = 0;
     ATREST_ASSIGN(Disagreements merged, Rewrite("rescue", {}, rescued));
-    for (Disagreement& disagreement : merged) {
-      if (std::ranges::find(found, disagreement.kind, &Disagreement::kind) != found.end()) continue;
+    for (Disagreement& disagreement : merged)
       disagreement.what = "with all nodes merged, " + disagreement.what;
-      found.push_back(std::move(disagreement));
-    }
-    return found;
+    return Joined(std::move(found), merged);
   }
 
   Result<Disagreements> Rehearse() {
@@ -248,11 +271,12 @@ class Examiner {
     ATREST_TRY(Call(Command("rehearse", stores_), options,
                     [&](const Printed& printed) { return AddRehearsal(printed, report); }));
     if (planned.settings == setup_.settings && planned.target.program == setup_.target.program)
-      return JudgeRehearse(truth_, report, truth_.source);
+      return Joined(JudgeRehearse(truth_, report, truth_.source), JudgeDivided(truth_, report));
     ATREST_ASSIGN(Starts changed, StartOnCopy(planned, "changed"));
     Log("the store after the real change", changed);
     // Each release describes a configuration in its own way.
     for (auto& [name, stream] : changed.first.streams) stream.config.clear();
+    truth_.SetDividedAside(changed);
     return JudgeRehearse(truth_, report, changed);
   }
 

@@ -63,7 +63,8 @@ bool LosesIn(Changes changes, const std::string& stream) {
 bool IsIntact(const Truth& truth, const std::string& stream, uint64_t sequence) {
   const Message* const before = truth.before.Find(stream, sequence);
   const Message* const served = truth.source.first.Find(stream, sequence);
-  return before != nullptr && served != nullptr && before->IsSameAs(*served);
+  return before != nullptr && served != nullptr && before->IsSameAs(*served) &&
+         !truth.divided.contains(stream);
 }
 
 // Whether the server has added to the stream since the store was written.
@@ -112,6 +113,29 @@ std::string PositionsOf(const Stream& stream) {
 
 }  // namespace
 
+void Truth::CompareReplicas(const std::vector<Served>& replicas) {
+  for (const Served& one : replicas) {
+    for (const Served& other : replicas) {
+      for (const Change& change : ChangesBetween(one, other)) {
+        if (change.kind != Effect::kLost || change.sequence == 0) continue;
+        // The nodes remove what no consumer needs at their own pace.
+        if (one.Find(change.stream)->is_queue) continue;
+        divided[change.stream] |= before.Find(change.stream, change.sequence) != nullptr;
+      }
+    }
+  }
+  SetDividedAside(source);
+}
+
+void Truth::SetDividedAside(Starts& starts) const {
+  for (auto& [name, stream] : starts.first.streams) stream.is_moving |= divided.contains(name);
+  const auto is_divided = [&](const Change& change) {
+    return change.sequence != 0 && divided.contains(change.stream);
+  };
+  std::erase_if(starts.at_second, is_divided);
+  std::erase_if(starts.at_third, is_divided);
+}
+
 Changes Truth::Since(const Served& served) const {
   Changes changes = ChangesBetween(before, served);
   for (Change& change : changes) {
@@ -151,9 +175,19 @@ bool Truth::IsServedInFull() const {
   const auto is_sound = [](const auto& named) {
     return named.second.undelivered == 0 && !named.second.has_consumer_ahead;
   };
-  return Since(source.first).empty() && unserved.empty() && source.at_second.empty() &&
-         source.at_third.empty() && std::ranges::all_of(before.streams, is_sound) &&
+  return divided.empty() && Since(source.first).empty() && unserved.empty() &&
+         source.at_second.empty() && source.at_third.empty() &&
+         std::ranges::all_of(before.streams, is_sound) &&
          std::ranges::all_of(source.first.streams, is_sound);
+}
+
+Disagreements JudgeDivided(const Truth& truth, const Answer& answer) {
+  Judgement judgement(truth, answer);
+  for (const auto& [name, has_loss] : truth.divided) {
+    if (has_loss && answer.exit_code == 0)
+      judgement.Add(Kind::kFalseSafe, name + ": messages are gone when another node leads");
+  }
+  return judgement.Take();
 }
 
 Disagreements JudgeInspect(const Truth& truth, const Answer& answer) {
@@ -172,13 +206,19 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
     return stream + ": message " + std::to_string(sequence);
   };
   std::set<std::pair<std::string, uint64_t>> given;
+  // A follower may not know that a message was committed, so one node without doubt is enough.
+  std::set<std::pair<std::string, uint64_t>> certain;
+  for (const Exported::Line& line : exported.lines) {
+    if (exported.is_of_cluster && !line.has_doubt) certain.emplace(line.stream, line.sequence);
+  }
   for (const Exported::Line& line : exported.lines) {
     given.emplace(line.stream, line.sequence);
     if (HasGrown(truth, line.stream)) continue;
     const Message* const message = served.Find(line.stream, line.sequence);
     const std::string where = place(line.stream, line.sequence);
     if (line.has_doubt) {
-      if (message != nullptr && message->expires_s == 0 && message->IsSameAs(line.message))
+      if (message != nullptr && message->expires_s == 0 && message->IsSameAs(line.message) &&
+          !certain.contains({line.stream, line.sequence}))
         judgement.AddAlarm(where + " is served, but marked with doubt");
     } else if (message != nullptr) {
       if (!message->IsSameAs(line.message))

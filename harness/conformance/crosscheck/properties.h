@@ -38,7 +38,14 @@ struct Truth {
   Changes unserved = {};  // The streams and consumers that have files but are not served.
   bool is_killed = false;
   bool is_damaged = false;
+  // The streams of a cluster whose messages depend on which node leads. The value tells whether
+  // some node lacks a message that was served before.
+  std::map<std::string, bool> divided = {};
 
+  // Sets `divided` from what the cluster serves under different leaders.
+  void CompareReplicas(const std::vector<Served>& replicas);
+  // Keeps the divided streams of `starts` from being compared with any other reading.
+  void SetDividedAside(Starts& starts) const;
   // How `served` differs from `before`. A loss that no tool can see in the files is kUnclear.
   Changes Since(const Served& served) const;
   // Describes something that the server loses within two starts; empty if there is nothing.
@@ -52,6 +59,9 @@ struct Answer {
   int exit_code = 0;      // The highest one.
   std::string text = {};  // An excerpt of the report, for people.
 };
+
+// For a command that was given all nodes of a cluster at once.
+Disagreements JudgeDivided(const Truth& truth, const Answer& answer);
 
 Disagreements JudgeInspect(const Truth& truth, const Answer& answer);
 

@@ -72,6 +72,16 @@ std::vector<std::string> KindsOf(const Disagreements& found) {
   return kinds;
 }
 
+TEST(CrosscheckTest, ReplicasThatDifferMakeAClusterUnsafe) {
+  Truth truth = HealthyStore();
+  truth.CompareReplicas({ThreeOrders(), ThreeOrders()});
+  EXPECT_THAT(JudgeDivided(truth, {0}), IsEmpty());
+  truth.CompareReplicas({ThreeOrders(), WithoutOrder(2)});
+  EXPECT_FALSE(truth.IsServedInFull());
+  EXPECT_EQ(JudgeDivided(truth, {0}).at(0).kind, Disagreement::Kind::kFalseSafe);
+  EXPECT_THAT(JudgeDivided(truth, {1}), IsEmpty());
+}
+
 TEST(CrosscheckTest, RightAnswersAgree) {
   const Truth truth = HealthyStore();
   EXPECT_THAT(JudgeInspect(truth, {0}), IsEmpty());

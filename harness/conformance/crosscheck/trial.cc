@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
 #include "harness/conformance/crosscheck/damage.h"
 #include "harness/conformance/crosscheck/jetstream/ending.h"
@@ -147,6 +148,19 @@ bool Trial::IsKilled() const {
 
 bool Trial::IsDamaged() const {
   return !scenario.steps.empty() && scenario::Is<scenario::Tamper>(scenario.steps.back().action);
+}
+
+bool Trial::Damages(std::string stream) const {
+  if (!IsDamaged()) return false;
+  const std::string directory = stream.insert(stream.find('/'), "/streams") + "/";
+  const auto is_within = [&](const auto& operation) {
+    if constexpr (requires { operation.file; })
+      return operation.file.find(directory) != std::string::npos;
+    return false;
+  };
+  return std::ranges::any_of(
+      scenario::As<scenario::Tamper>(scenario.steps.back().action)->operations,
+      [&](const auto& operation) { return std::visit(is_within, operation); });
 }
 
 size_t Trial::LastRelease() const { return LastSettings(scenario.steps).server ? older : release; }

@@ -49,6 +49,8 @@ struct Trial {
   std::string Name() const;  // Such as "single-17".
   bool IsKilled() const;
   bool IsDamaged() const;
+  // Whether that damage is in the directory of the JetStream stream ACCOUNT/STREAM.
+  bool Damages(std::string stream) const;
   // The release and the settings of the last start.
   size_t LastRelease() const;
   Setup LastSetup(const Servers& servers) const;

@@ -78,7 +78,8 @@ void AddMessage(std::string& answer, const json& config, Stream& stream) {
   stream.messages[stored->sequence] = std::move(message);
 }
 
-Status ReadMessages(Connection& connection, const json& info, Stream& stream) {
+// Asks for each sequence of the stream that `stream` does not have yet.
+Status AskForMessages(Connection& connection, const json& info, Stream& stream) {
   const json& config = PartOf(info, "config");
   const std::string subject = client::ApiSubject("STREAM.MSG.GET." + TextOf(config, "name"));
   const client::StreamState state = client::StateIn(info);
@@ -87,12 +88,23 @@ Status ReadMessages(Connection& connection, const json& info, Stream& stream) {
   const uint64_t end = next + std::min(state.last + 1 - next, kSequencesMax);
   while (next < end && next <= state.last) {
     std::vector<std::string> requests;
-    for (; next < end && requests.size() < kRequestsInFlight; ++next)
-      requests.push_back(R"({"seq":)" + std::to_string(next) + "}");
+    for (; next < end && requests.size() < kRequestsInFlight; ++next) {
+      if (!stream.messages.contains(next))
+        requests.push_back(R"({"seq":)" + std::to_string(next) + "}");
+    }
+    if (requests.empty()) break;
     ATREST_ASSIGN(auto answers, connection.AskAll(subject, requests));
     for (std::string& answer : answers) AddMessage(answer, config, stream);
   }
-  stream.undelivered = state.messages - std::min<uint64_t>(state.messages, stream.messages.size());
+  return {};
+}
+
+Status ReadMessages(Connection& connection, const json& info, Stream& stream) {
+  const uint64_t counted = client::StateIn(info).messages;
+  ATREST_TRY(AskForMessages(connection, info, stream));
+  // The request that makes a server cut a damaged block short fails, even for an intact message.
+  if (stream.messages.size() < counted) ATREST_TRY(AskForMessages(connection, info, stream));
+  stream.undelivered = counted - std::min<uint64_t>(counted, stream.messages.size());
   return {};
 }
 
@@ -138,12 +150,14 @@ Status ReadConsumers(Connection& connection, const std::string& name, Stream& st
     if (PartOf(config, "mem_storage") == true || (threshold != 0 && threshold < kLastingConsumerNs))
       continue;
     const json& delivered = PartOf(info, "delivered");
-    if (NumberOf(delivered, "consumer_seq") != 0 && NumberOf(delivered, "stream_seq") > stream.last)
+    // A consumer may wait for a later sequence to start at. Any other skips new messages.
+    const uint64_t position = NumberOf(delivered, "stream_seq");
+    if (position > stream.last && position >= NumberOf(config, "opt_start_seq"))
       stream.has_consumer_ahead = true;
     // The server's own count, num_pending, is only an estimate in some releases.
-    const auto ahead = std::count_if(
-        stream.messages.upper_bound(NumberOf(delivered, "stream_seq")), stream.messages.end(),
-        [&](const auto& numbered) { return IsForConsumer(numbered.second, config); });
+    const auto ahead =
+        std::count_if(stream.messages.upper_bound(position), stream.messages.end(),
+                      [&](const auto& numbered) { return IsForConsumer(numbered.second, config); });
     stream.consumers[TextOf(info, "name")] =
         std::to_string(NumberOf(delivered, "consumer_seq")) + " deliveries, " +
         std::to_string(NumberOf(info, "num_ack_pending")) + " unacknowledged, " +
