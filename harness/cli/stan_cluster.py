@@ -93,7 +93,7 @@ class Cluster:
     def read(self, channel: str, last: bytes, name: str = "reader", **how: Any) -> list[bytes]:
         """Publishes LAST, and returns the payloads that a subscription receives before it."""
         with self.client(name) as client:
-            assert not client.publish(channel, last)
             subscription, _ = client.subscribe(channel, in_flight=1_000_000, **how)
+            assert not client.publish(channel, last)
             payloads = iter(lambda: client.receive(subscription).get(4, b""), last)
             return list(payloads)

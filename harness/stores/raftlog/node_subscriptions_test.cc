@@ -120,6 +120,16 @@ class SubscriptionReplayTest : public testing::Test {
   uint64_t last_sent = 0;
 };
 
+TEST_F(SubscriptionReplayTest, MessagesOfLostOperationsStayUnacknowledged) {
+  Subscribe("a", "inbox a");
+  Subscribe("b", "inbox b");
+  SendAndAck("inbox a", {1}, {1});
+  replay.SkipOperations();
+  SendAndAck("inbox a", {5}, {5});
+  SendAndAck("inbox b", {4}, {4});
+  EXPECT_THAT(Owed(), ElementsAre(2, 3));
+}
+
 TEST_F(SubscriptionReplayTest, WhatAMemberLeavesIsOwedToItsGroup) {
   Subscribe("x", "ix");
   Subscribe("y", "iy");

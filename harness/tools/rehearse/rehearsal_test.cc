@@ -130,6 +130,22 @@ TEST_F(RehearsalTest, AConsumerMustNotSkipOrRepeatMessages) {
   EXPECT_EQ(answer_at({true, 1, 4, 2, 3}), Answer::kSafe);  // Message 4 was delivered.
 }
 
+TEST_F(RehearsalTest, APendingMessageThatHasExpiredIsNotRedelivered) {
+  Message expired{1, 11};
+  expired.expires_ns = 0;
+  stored.messages = ListOfMessages({expired, {2, 12}, {4, 14}});
+  stored.consumers["C"] = {true, 0, 4, 2, 0, stores::kNeverExpires, {1, 4}};
+  const auto answer_with = [&](const Consumer& position) {
+    change = [=](Stream& served) {
+      served.messages = ListOfMessages({{2, 12}, {4, 14}});
+      served.consumers["C"] = position;
+    };
+    return Rehearsed().answer();
+  };
+  EXPECT_EQ(answer_with({true, 3, 4, 1}), Answer::kSafe);
+  EXPECT_EQ(answer_with({true, 4, 4, 0}), Answer::kNotSafe);
+}
+
 TEST_F(RehearsalTest, WhatWasNotReadOrNotAnsweredIsUnknown) {
   change = [&](Stream& served) { served.is_unanswered = starts == 1; };
   EXPECT_EQ(Rehearsed().answer(), Answer::kUnknown);

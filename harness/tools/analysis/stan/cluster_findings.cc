@@ -34,6 +34,8 @@ std::string WhatIsWrongWithLog(const stores::NodeState& node) {
   if (!node.damage.empty()) return "is damaged (" + node.damage.front() + ")";
   if (node.is_empty) return "is missing or empty";
   if (node.has_only_snapshot) return "has a snapshot, but its raft.log is missing or empty";
+  // A wiped node that is started with -cluster_peers writes this entry itself (cluster.md 1.4).
+  if (node.last_index <= 1) return "has nothing from the cluster yet";
   if (IsLocked(node)) return "is encrypted, and no given key decrypts it";
   if (node.locked + node.invalid == 0) return "";
   return "has " + Counted(node.locked + node.invalid, "entry", "entries") +

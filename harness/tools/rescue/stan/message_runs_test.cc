@@ -52,5 +52,27 @@ TEST(MessageRuns, TheLastRecordOfASequenceWins) {
   EXPECT_EQ(ChoicesOf(SelectMessages({&copy})), "1-3@0 4-6@0 ");
 }
 
+TEST(MessageRuns, NewerMessagesWithTheSameSequencesReplaceAChannel) {
+  RunCollector old = CollectedRange(1, 9);
+  RunCollector created_again = CollectedRange(1, 3);
+  RunCollector continued = CollectedRange(10, 12);
+  old.last_ns = 100;
+  created_again.first_ns = continued.first_ns = 200;
+  EXPECT_TRUE(old.IsReplacedBy(created_again));
+  EXPECT_FALSE(old.IsReplacedBy(continued));
+  EXPECT_FALSE(old.IsReplacedBy(CollectedRange(1, 3)));
+}
+
+TEST(MessageRuns, OnlyMessagesBeforeAGapAreDiscarded) {
+  const RunCollector behind = CollectedRange(1, 5);
+  const RunCollector current = CollectedRange(20, 30);
+  Selection selection = SelectMessages({&behind, &current});
+  selection.DiscardBefore(6);
+  EXPECT_EQ(ChoicesOf(selection), "1-5@0 20-30@1 ");
+  selection.DiscardBefore(25);
+  EXPECT_EQ(ChoicesOf(selection), "20-30@1 ");
+  EXPECT_EQ(inspect::CountOf(selection.seen), 11U);
+}
+
 }  // namespace
 }  // namespace atrest::rescue

@@ -96,10 +96,10 @@ void StanRescue::LeaveOutDeletedChannels(Copy& copy) {
       history_.durables.erase(name);
     }
     if (!is_old) return false;
-    if (is_deleted) {
+    if (is_deleted && own.last_sequence > 0) {
       report_.notes.push_back("The cluster has deleted the channel " + name + " that " +
                               copy.directory + " holds, so it was left out.");
-    } else if (!copy.is_of_logs) {
+    } else if (!is_deleted && !copy.is_of_logs) {
       report_.to_check.push_back(
           "The channel " + name + " of " + copy.directory +
           " was left out, because another copy has newer messages with the same sequences. The "
@@ -200,7 +200,8 @@ void StanRescue::AddClusterAdvice() {
       "Only durable subscriptions are kept. All clients must connect and subscribe again.");
   if (!writes_cluster()) {
     report_.next.emplace_back(
-        "Start one server with `-store file` and without any cluster option, and set -dir to the "
+        "Start one server with `-store file` and without any cluster option or `cluster` block, "
+        "and set -dir to the "
         "new directory. Keep the cluster ID " +
         cluster_.id + " and the key.");
     return;
