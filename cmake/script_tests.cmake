@@ -60,6 +60,10 @@ atrest_python_test(continued_clusters SCRIPT harness/conformance/sim/continued_t
   ARGS "$<TARGET_FILE:harness_conformance_sim_test>" "$<TARGET_FILE:atrest>")
 atrest_python_test(database_instance SCRIPT harness/drivers/database/instance_test.py
   ARGS "$<TARGET_FILE:atrest-database>")
+set(store_option_test SCRIPT harness/cli/store_option_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(store_option ${store_option_test} StoreOptionTest)
+atrest_python_test(suite_on_postgres ${store_option_test} SuiteTest.test_postgres LABELS long)
+atrest_python_test(suite_on_mysql ${store_option_test} SuiteTest.test_mysql LABELS long)
 atrest_python_test(run_program SCRIPT harness/cli/run_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(file_calls SCRIPT harness/cli/file_calls_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")

@@ -38,7 +38,8 @@ class ReferenceTest(ProgramTest):
         self.assertGreaterEqual(counts["scenarios"] - len(skipped), 190)
         self.assertEqual({each["message"] for each in skipped} - {
             f'the target lacks the capability "{name}"'
-            for name in ("client", "raw", "program", "cluster", "nodes", "jetstream")}, set())
+            for name in ("client", "raw", "program", "cluster", "nodes", "jetstream", "sql",
+                         "postgres", "mysql")}, set())
 
     def test_the_seed_changes_nothing_but_nonces(self):
         verdicts = [by_id(self.report("run", "--target", "inproc", "--seed", seed)[1])

@@ -297,6 +297,8 @@ Status KnownFailures::MayUpdateFrom(const verdict::RunSummary& summary) {
     if (verdict.kind != verdict::Kind::kHarnessError && verdict.kind != verdict::Kind::kTimeout &&
         verdict.kind != verdict::Kind::kUndecided)
       continue;
+    // Only a person can tell a server that hangs from a slow machine, and list it.
+    if (verdict.kind == verdict::Kind::kTimeout && !verdict.known.empty()) continue;
     return {Code::kInvalid, verdict.scenario + ": " + verdict::ShownKind(verdict) + ": " +
                                 report::Printable(verdict.message)};
   }

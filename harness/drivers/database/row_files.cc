@@ -196,8 +196,9 @@ std::string_view TextField(ByteView record, uint64_t number) {
 
 RowFiles FilesOfRows(const StoreRows& rows) {
   RowFiles files;
-  Bytes& server = files[stores::kServerFile] = EmptyRowFile();
-  for (const Bytes& record : rows.servers) Append(server, stores::Framed(record));
+  if (!rows.servers.empty()) files[stores::kServerFile] = EmptyRowFile();
+  for (const Bytes& record : rows.servers)
+    Append(files[stores::kServerFile], stores::Framed(record));
   Bytes& clients = files[stores::kClientsFile] = EmptyRowFile();
   for (const auto& [id, record] : rows.clients)
     Append(clients, stores::Framed(record, kClientAdded));

@@ -230,7 +230,9 @@ Status ServerProcess::WaitUntilReady(Duration poll_interval) {
     child_->WaitForOutput(poll_interval);
   }
   child_->Kill();
-  return Status(Code::kIo, target_.program + " " + kLate);
+  // The lists of known failures for SQL stores contain this message, so it has no path there.
+  return Status(Code::kIo,
+                (target_.database.empty() ? target_.program : "the server") + " " + kLate);
 }
 
 std::string ServerProcess::RefusalText() const {

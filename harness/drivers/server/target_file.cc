@@ -129,6 +129,9 @@ void UseSqlStore(const std::string& database, TargetFile& target) {
     if (std::ranges::count(target.capabilities, name) == 0) target.capabilities.push_back(name);
   }
   std::erase(target.capabilities, "interrupt");
+  // An SQL store has no location, so the line before that one is the last of a start (sql.md 4).
+  if (target.cluster && target.cluster->ready_line == "Store location")
+    target.cluster->ready_line = "Message store is";
 }
 
 Result<TargetFile> ParseTargetFile(const std::string& file, std::string_view json) {
