@@ -6,6 +6,7 @@
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/consumer_state.h"
 #include "harness/tools/restore/target_image.h"
+#include "harness/tools/restore/transfer.h"
 #include "reference/base/assign.h"
 
 namespace atrest::restore {
@@ -100,7 +101,7 @@ Result<ConsumerCheck> CheckConsumer(client::Connection& connection, const std::s
                                     const backup::ConsumerImage& consumer,
                                     const stores::jetstream::Sequences& messages) {
   ATREST_ASSIGN(const client::Answered info,
-                client::AskApi(connection, "CONSUMER.INFO." + stream + "." + consumer.name));
+                AskUntilAnswered(connection, "CONSUMER.INFO." + stream + "." + consumer.name));
   if (info.error == kConsumerNotFound) {
     const bool is_temporary = TextOf(consumer.config, "durable_name").empty() ||
                               NumberOf(consumer.config, "inactive_threshold") > 0;

@@ -113,7 +113,8 @@ Restorer::Restorer(const RestoreOptions& options, env::Clock& clock, stores::Wor
       link_(
           clock, options.server, options.patience,
           [this](const Status& failure) {
-            watcher_.Say(failure.message() + "; trying again for up to " +
+            watcher_.Say(options_.server.Shown() + " is not available (" + failure.message() +
+                         "); trying again for up to " +
                          std::to_string(options_.patience.count() / 1000) + " s");
           },
           "atrest restore"),
@@ -158,7 +159,7 @@ Status Restorer::RemoveUnfinished(Connection& connection, const Job& job, bool m
   if (!names.ok()) return names.refusal("listing the streams");
   if (std::ranges::count(PartOf(names.body, "streams"), nlohmann::json(name)) > 0) {
     if (may_be_running) client::Pause(kServerGivesUpAfter);
-    ATREST_ASSIGN(const Answered info, AskApi(connection, "STREAM.INFO." + name));
+    ATREST_ASSIGN(const Answered info, AskUntilAnswered(connection, "STREAM.INFO." + name));
     const bool is_absent = info.error == client::kStreamNotFound;
     if (!info.ok() && !is_absent) return info.refusal("stream " + name);
     if (is_absent || IsPlaceholder(info.body, *began_ns, clock_.NowNs())) {
@@ -219,7 +220,7 @@ Status Restorer::SendArchive(Connection& connection, Job& job, const std::string
 Status Restorer::Send(Connection& connection, Job& job) {
   const std::string& name = job.image.name;
   ATREST_TRY(RemoveUnfinished(connection, job, true));
-  ATREST_ASSIGN(const Answered info, AskApi(connection, "STREAM.INFO." + name));
+  ATREST_ASSIGN(const Answered info, AskUntilAnswered(connection, "STREAM.INFO." + name));
   if (!info.ok() && info.error != client::kStreamNotFound) return info.refusal("stream " + name);
   if (!info.ok()) {
     ATREST_ASSIGN(const Answered request, RequestRestore(connection, job));
@@ -245,7 +246,7 @@ Result<Answered> Restorer::AwaitReplicas(Connection& connection, const Job& job)
   const std::string& name = job.image.name;
   uint64_t last_lag = UINT64_MAX;
   for (int64_t until_ns = 0;; client::Pause(kPollInterval)) {
-    ATREST_ASSIGN(Answered info, AskApi(connection, "STREAM.INFO." + name));
+    ATREST_ASSIGN(Answered info, AskUntilAnswered(connection, "STREAM.INFO." + name));
     if (!info.ok() && info.error != client::kStreamNotFound) return info.refusal("stream " + name);
     if (!info.ok()) return Status(Code::kIo, "the server no longer shows the stream " + name);
     const std::string behind = ReplicasBehind(info.body);
@@ -367,7 +368,8 @@ Status Restorer::ForEachJob(std::vector<Job>& jobs, Step step, const std::string
     // A denied permission closes the connection, and would concern the next stream too.
     const bool is_refusal =
         done.code() == Code::kUnsupported || (done.code() == Code::kInvalid && is_connected);
-    if (!is_refusal) return done;
+    if (!is_refusal)
+      return done.WithPrefix("stream " + job.image.name + " on " + options_.server.Shown() + ": ");
     if (done.code() == Code::kUnsupported || job.outcome->result == Outcome::kPending)
       job.outcome->result = Outcome::kRefused;
     job.outcome->problems.push_back(done.message());

@@ -60,6 +60,14 @@ TEST(TargetImage, RenamesTheSubjectsOfABucketAndLetsConsumersFollowTheReplicas) 
   EXPECT_EQ(image.RenamedSubject("$KV.ab.x"), "$KV.ab.x");
 }
 
+TEST(TargetImage, KeepsAnOlderClusterFromMovingAConsumerThatHasReceivedNothing) {
+  auto stream = StreamToRestore("S", {{"num_replicas", 3}}, {{"deliver_policy", "new"}});
+  stream.contents.messages.Add(1);
+  stream.contents.consumers.at(0).second = {22, 2, 0, 0, 0, 0, 0, 0};
+  EXPECT_EQ(ImageOnLevel(stream, 0).value().consumers.at(0).config.at("deliver_policy"), "all");
+  EXPECT_EQ(ImageOnLevel(stream, 3).value().consumers.at(0).config.at("deliver_policy"), "new");
+}
+
 TEST(TargetImage, ParsesSettings) {
   const Settings expected = {{"max_age", 129'600'000'000'000},
                              {"subjects", json::array({"old.>"})},

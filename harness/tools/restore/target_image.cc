@@ -8,6 +8,7 @@
 #include "harness/base/parse_json.h"
 #include "harness/base/text.h"
 #include "harness/drivers/client/jetstream/api.h"
+#include "harness/stores/jetstream/consumer_state.h"
 #include "harness/tools/common/message_selection.h"
 
 namespace atrest::restore {
@@ -133,6 +134,20 @@ void ApplySettings(const Settings& settings, StreamImage& image) {
     member = IsUnset(*member) ? image.config.erase(member) : std::next(member);
 }
 
+// The other nodes of an older cluster take a position of zero for none at all. They then apply the
+// delivery policy again, and a consumer that was created on the empty stream skips its messages.
+void PinConsumersAtStart(StreamImage& image, std::vector<std::string>& notes) {
+  for (ConsumerImage& consumer : image.consumers) {
+    const auto state = stores::jetstream::ReadConsumerState(consumer.state);
+    const std::string policy = client::TextOf(consumer.config, "deliver_policy");
+    if (!state || state->delivered.stream != 0 || (policy != "new" && policy != "last")) continue;
+    consumer.config["deliver_policy"] = "all";
+    notes.push_back(
+        "consumer " + consumer.name + " has `deliver_policy: all` instead of `" + policy +
+        "`, with which this release would skip the messages that it has not received yet");
+  }
+}
+
 // Whether ACTUAL has everything that is set in WANTED. The depth is bounded by the JSON parser.
 bool Covers(const nlohmann::json& actual, const nlohmann::json& wanted) {
   if (IsUnset(wanted) || actual == wanted) return true;
@@ -216,6 +231,14 @@ Result<StreamImage> ImageFor(const rescue::RecoveredStream& stream, const Change
     image.config["storage"] = "file";
     notes.emplace_back("the stream was kept in memory, and is restored to file storage");
   }
+  if (changes.replicas > 1 && client::TextOf(image.config, "persist_mode") == "async") {
+    image.config.erase("persist_mode");
+    notes.emplace_back(
+        "a replicated stream cannot have `persist_mode: async`, so that was removed");
+  }
+  const bool is_replicated = client::PartOf(image.config, "num_replicas") > 1;
+  if (is_replicated && server.api_level < 2 && !stream.contents.messages.empty())
+    PinConsumersAtStart(image, notes);
   ATREST_TRY(CheckStreamFeatures(image, server));
   ATREST_TRY(CheckConsumerFeatures(image, server));
   LimitRequiredLevel(server.api_level, image.config);

@@ -15,16 +15,14 @@ constexpr client::Duration kPieceWaitMax{30'000};
 }  // namespace
 
 Status Upload::AwaitConfirmation() {
-  ATREST_ASSIGN(const auto answer, answers_->Next(kPieceWaitMax));
-  if (!answer || !client::CheckResponders(*answer).ok()) {
-    return {Code::kIo,
-            "the server stopped taking the stream, perhaps because it has no room for it"};
-  }
+  Result<client::Received> received = answers_->Require(kPieceWaitMax);
   --unconfirmed_;
-  if (answer->payload.empty()) return {};
-  const client::Answered refusal = client::ReadAnswer(answer->payload);
+  if (!received.ok()) return received.status().WithPrefix("the server stopped taking the stream: ");
+  const std::string& answer = received.value().payload;
+  if (answer.empty()) return {};
+  const client::Answered refusal = client::ReadAnswer(answer);
   return {Code::kInvalid, "the server could not store the stream: " +
-                              (refusal.is_malformed() ? answer->payload : refusal.why)};
+                              (refusal.is_malformed() ? answer : refusal.why)};
 }
 
 Status Upload::Send(ByteView piece) {
@@ -39,13 +37,24 @@ Status Upload::Send(ByteView piece) {
   return {};
 }
 
+// In a cluster, the answer that names the subject can overtake the subscription to it.
+Status Upload::SendFirst(ByteView piece) {
+  constexpr int kAttemptsMax = 60;
+  constexpr client::Duration kAttemptPause{50};
+  for (int attempts = 1;; ++attempts, client::Pause(kAttemptPause)) {
+    ATREST_TRY(Send(piece));
+    Status confirmed = AwaitConfirmation();
+    if (confirmed.code() != Code::kNotFound || attempts == kAttemptsMax) return confirmed;
+  }
+}
+
 Status Upload::Add(ByteView chunks) {
   // A quarter of the limit leaves room for the headers that leaf nodes and imports add.
   const uint64_t piece_max =
       std::clamp<uint64_t>(connection_.payload_max() / 4 * 3, 1, kPieceBytesMax);
   while (failure_.ok() && !chunks.empty()) {
     const ByteView piece = chunks.first(std::min<uint64_t>(chunks.size(), piece_max));
-    failure_ = Send(piece);
+    failure_ = bytes_sent_ == 0 ? SendFirst(piece) : Send(piece);
     chunks = chunks.subspan(piece.size());
   }
   return failure_;
@@ -79,6 +88,22 @@ Result<client::Answered> Upload::Finish(client::Duration patience,
     on_wait(seconds);
   }
   return client::NoAnswerInTime();
+}
+
+Result<client::Answered> AskUntilAnswered(client::Connection& connection,
+                                          const std::string& endpoint) {
+  constexpr int kRequestsMax = 15;
+  constexpr client::Duration kRequestInterval{1'000};
+  ATREST_ASSIGN(const auto answers, connection.Listen());
+  for (int i = 0; i < kRequestsMax; ++i) {
+    ATREST_TRY(connection.Send(client::ApiSubject(endpoint, connection.domain()),
+                               answers->subject(), {}, {}));
+    ATREST_ASSIGN(const auto answer, answers->Next(kRequestInterval));
+    if (!answer) continue;
+    ATREST_TRY(client::CheckResponders(*answer));
+    return client::ReadAnswer(answer->payload);
+  }
+  return Status(Code::kIo, "the server did not answer " + endpoint);
 }
 
 Status ReceiveSnapshot(client::Connection& connection, const std::string& stream,

@@ -36,6 +36,7 @@ class Upload {
 
  private:
   Status Send(ByteView piece);
+  Status SendFirst(ByteView piece);
   Status AwaitConfirmation();
 
   client::Connection& connection_;
@@ -47,6 +48,11 @@ class Upload {
   uint64_t bytes_sent_ = 0;
   int64_t last_sent_ns_ = 0;
 };
+
+// Like AskApi, for a request that changes nothing. It is repeated each second, because nobody
+// answers for a new stream or consumer until that has a leader.
+Result<client::Answered> AskUntilAnswered(client::Connection& connection,
+                                          const std::string& endpoint);
 
 // Asks for a snapshot of STREAM without its consumers. Gives the state of the stream to BEGIN, and
 // then the snapshot in pieces to TAKE. Stops at the first failure.
