@@ -187,8 +187,11 @@ std::string PeerIdOf(const std::string& server_name) {
 
 void RecommendSingleServer(const Commands& commands, Finding& finding) {
   finding.advice =
-      "Check the other nodes before you start the cluster. To be independent of it, write a store "
-      "for a single server, and add the directories of all other nodes to this command.";
+      "Check the other nodes before you start the cluster. If they have lost the metadata too, "
+      "move all stores aside, start the cluster on empty directories, and run `" +
+      commands.Of("restore", "--to URL") +
+      "`. Or write a store for a single server with the command below. Add the directories of all "
+      "other nodes to either command.";
   finding.command = commands.Rescue("--single-server");
 }
 

@@ -64,8 +64,8 @@ class ReplicaCheck {
           "the start (\"Detected orphaned stream\").");
       stream_.findings.back().command.clear();
       stream_.findings.back().advice =
-          "Start the cluster with empty stores, and bring the stream over with `nats stream "
-          "backup` and `nats stream restore`.";
+          "Start the cluster with empty stores, and bring the stream over with `atrest restore "
+          "STORE --to URL --replicas 3`.";
       return stream_.Lose(UINT64_MAX, 1);
     }
     if (node_ == nullptr || node_->metadata.empty()) {

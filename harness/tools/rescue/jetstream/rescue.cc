@@ -25,8 +25,9 @@ constexpr char kUnsafeMetadataAdvice[] =
     "Do not start this node in a cluster yet: the cluster could delete its streams about 30 "
     "seconds later. Rescue the other nodes first. If more than half of all nodes have intact "
     "metadata, start those, check that they list every stream, and only then start this node. "
-    "Otherwise, pass all nodes to one `atrest rescue --single-server` command and run the result "
-    "without a cluster configuration.";
+    "Otherwise, start the cluster on empty directories and pass all old ones to one `atrest "
+    "restore` command. Or pass them to one `atrest rescue --single-server` command and run the "
+    "result without a cluster configuration.";
 
 constexpr size_t kCausesShownMax = 10;
 constexpr size_t kFilesShownMax = 10;
@@ -137,7 +138,8 @@ Status JetstreamRescue::RewindConsumers(const std::map<Group, std::vector<Stream
     const auto& [group, copies] = *std::ranges::find_if(streams, is_named);
     ATREST_TRY(ApplyRewind(rewind, copies, is_single_server_));
     streams_.at(group).remarks.mended.push_back("set consumer " + rewind.consumer +
-        " to deliver every message from sequence " + std::to_string(rewind.sequence));
+                                                " to deliver every message from sequence " +
+                                                std::to_string(rewind.sequence));
   }
   return {};
 }
@@ -409,7 +411,8 @@ void JetstreamRescue::SayNext() {
   if (is_single_server_) {
     report_.next.emplace_back(
         "This store is for a single server. Do not add a cluster configuration: a cluster would "
-        "delete these streams, because its metadata does not list them.");
+        "delete these streams, because its metadata does not list them. To get them into a "
+        "cluster, use `atrest restore`.");
     if (!is_merged_) {
       report_.next.emplace_back(
           "The input has no Raft groups (_js_). If it is a cluster node that has lost them, start "
