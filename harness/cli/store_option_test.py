@@ -10,7 +10,7 @@ from program import ProgramTest
 
 # One scenario of each family, one that begins with a golden store, and one that changes rows.
 PASSING = ("crypto/plaintext_store/detected_and_returned", "crypto/cipher_switch/aes_to_chacha",
-           "crypto/wrong_key/aes_not_delivered", "cluster/raft_log/sealed_beside_a_file_store",
+           "crypto/wrong_key/aes_not_delivered", "cluster/nodes/keys/raft_log_sealed",
            "crypto/round_trip/golden_aes", "crypto/tampering/swapped", "sql/outage/database_kill")
 KNOWN = "sql/rows/cut_record"
 SKIPPED = "store/slices/by_count"
@@ -69,7 +69,7 @@ class StoreOptionTest(ProgramTest):
     def test_what_cannot_work_is_refused(self):
         for arguments, text in (
                 (("crash", *on("postgres")), "cannot test an SQL store"),
-                (("run", "--target", "inproc", "--store", "mysql"), "needs a NATS Streaming server"),
+                (("run", "--target", "inproc", "--store", "mysql"), "needs a NATS Streaming"),
                 (("run", *on("oracle")), "file, postgres and mysql")):
             self.assertIn(text, self.ended(64, *arguments).stderr)
         done = self.ended(70, "run", KNOWN, *on("postgres"), ATREST_DATABASE_PATH="")

@@ -27,6 +27,7 @@ bool NeedsWideColumn(const Scenario& scenario) {
   // This leaves room for the encryption, the channel's name and the other fields of a record.
   constexpr size_t kAlwaysFits = kMysqlBlobBytes - 2048;
   return !IsOfSql(scenario) && std::ranges::any_of(scenario.steps, [](const Step& step) {
+    if (std::holds_alternative<UseGolden>(step.action)) return true;  // Some have large messages.
     const auto* publish = std::get_if<Publish>(&step.action);
     return publish != nullptr && std::ranges::any_of(publish->payloads, [](const auto& payload) {
              return payload.size() > kAlwaysFits;
