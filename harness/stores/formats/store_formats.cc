@@ -5,6 +5,7 @@
 #include "harness/stores/jetstream/store.h"
 #include "harness/stores/probe.h"
 #include "harness/stores/raftlog/node_store.h"
+#include "harness/stores/sql/store.h"
 #include "harness/stores/stan/store.h"
 #include "reference/base/assign.h"
 
@@ -15,6 +16,7 @@ namespace {
 constexpr const Format* kFormats[] = {
     &kStanFileFormat,
     &kJetStreamFormat,
+    &kSqlDumpFormat,
 };
 
 }  // namespace

@@ -27,6 +27,7 @@ struct ServerInfo {
   std::string acks_subs;
   std::string node_id;
 };
+Result<ServerInfo> DecodeServer(ByteView record);
 
 struct ClientInfo {
   std::string id;

@@ -160,6 +160,39 @@ Sample CorruptedJetStreamSample(const std::string& scratch) {
                           scratch);
 }
 
+Sample SqlSample(const std::string& name) {
+  const std::string fixture = "fixtures/sql/" + name;
+  const json expected = ExpectationsIn(fixture);
+  Sample sample = SampleAt({fixture + "/" + expected.at("dump").at("file").get<std::string>()});
+  for (const json& key : expected.at("keys")) sample.keys.push_back(KeyFrom(key));
+  // The first opening is the one without encryption, and the second has the first key.
+  AddDelivered(expected.at("opens").at(sample.keys.empty() ? 0 : 1), sample.messages);
+  return sample;
+}
+
+std::vector<Sample> SqlSamples() {
+  std::vector<Sample> samples;
+  for (const char* name : {"pg-clear-copy", "pg-aes-inserts", "mariadb-clear-raw",
+                           "mariadb-aes-hex", "pg-subscriptions-inserts"})
+    samples.push_back(SqlSample(name));
+  // The fixture's note says which messages of "partly" are truly pending.
+  samples.back().consumers["jobs"] = {{"alice/partly", Position(2, 6, 3)},
+                                      {"bob/online", Position(0, 2, 2)},
+                                      {"early/done", Position(6, 6, 0)},
+                                      {"dq:pool", Position(1, 4, 3)}};
+  return samples;
+}
+
+// The length of the subject of foo's second message is made to exceed its blob.
+Sample CorruptedSqlSample(const std::string& scratch) {
+  Sample sample = SqlSample("pg-aes-inserts");
+  std::string text(AsText(env::ReadWhole(Disk(), sample.name, kFixtureBytesMax).value()));
+  text.replace(text.find("x08021203"), 9, "x080212ff");
+  ATREST_CHECK(env::WriteWhole(Disk(), scratch + "/dump.sql", AsBytes(text)).ok());
+  sample.open = SampleAt({scratch + "/dump.sql"}).open;
+  return sample;
+}
+
 // The rows are the ciphertexts that the real server delivered when it was started without a key.
 Sample MemorySample(bool is_corrupted) {
   std::map<std::string, Payloads> stored;
@@ -195,6 +228,7 @@ std::vector<Implementation> Implementations() {
       {"StanFiles", StanSamples, CorruptedStanSample},
       {"ClusterNode", NodeSamples, CorruptedNodeSample},
       {"JetStream", JetStreamSamples, CorruptedJetStreamSample},
+      {"SqlDump", SqlSamples, CorruptedSqlSample},
       {"Memory", [] { return std::vector<Sample>{MemorySample(false)}; },
        [](const std::string&) { return MemorySample(true); }},
   };

@@ -1,0 +1,101 @@
+// Collects the tables that a reader finds in a dump. A dump may hold several databases and schemas,
+// with tables of other applications, some of which have the same names as the store's.
+// Errors: a bad row counts only if its schema turns out to be the store. Threads: none shared.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/stores/sql/message_spool.h"
+#include "harness/stores/sql/table_builder.h"
+
+namespace atrest::stores::sql {
+
+struct TableName {
+  std::string qualifier;  // The schema in PostgreSQL, and the database in MySQL; it may be empty.
+  std::string name;
+};
+
+// Where the rows of one statement go.
+struct RowTarget {
+  size_t store = 0;
+  RowLayout layout = {};
+};
+
+// What a reader knows about the end of its dump.
+enum class DumpEnd { kVerified, kUnmarked };
+
+class DumpContents {
+ public:
+  // SPOOL is borrowed.
+  DumpContents(Dialect dialect, MessageSpool& spool) : dialect_(dialect), spool_(spool) {}
+
+  Dialect dialect() const { return dialect_; }
+  // These apply to the tables that follow.
+  void set_database(std::string database) { database_ = std::move(database); }
+  void set_default_schema(std::string schema) { default_schema_ = std::move(schema); }
+  void set_encoding(TextEncoding encoding) { encoding_ = encoding; }
+
+  // Whether NAME is called like a table of the store, or is a partition of one.
+  bool IsStoreTable(const TableName& name) const { return Resolve(name).has_value(); }
+  void Declare(const TableName& name, const DeclaredColumns& columns);
+  void AddPartition(const TableName& parent, const TableName& partition);
+  // Records that the dump has a section for the rows of the table, which may be empty.
+  void NoteData(const TableName& name);
+  // Records that only some rows of the last such section were dumped.
+  void NoteFilter();
+  // Makes the store of the table unreadable.
+  void Refuse(const TableName& name, const Status& why);
+
+  // COLUMNS is the column list of the statement; it may be empty. Returns nothing for a table that
+  // is not the store's.
+  std::optional<RowTarget> TargetOf(const TableName& name, const DeclaredColumns& columns);
+  // OFFSET is the place in the dump, for errors. This fails only if the spool does.
+  Status Add(const RowTarget& target, Cells& cells, uint64_t offset);
+
+  struct Chosen {
+    size_t store;  // For MessageSpool::Key.
+    Tables tables;
+  };
+  // Returns the only store, or the one whose database or schema is called WANTED.
+  Result<Chosen> Choose(const std::string& wanted, DumpEnd end);
+
+ private:
+  struct Space {
+    std::string database;
+    std::string schema;
+    TableBuilder builder;
+    std::array<std::optional<RowLayout>, kTableCount> declared = {};
+    std::array<bool, kTableCount> is_foreign = {};
+    std::array<bool, kTableCount> has_data = {};
+    bool is_server_after_messages = false;
+    Status status = {};
+
+    std::string name() const;
+    bool IsStore() const;
+  };
+  using Path = std::array<std::string, 3>;  // The database, the schema and the table.
+
+  Path PathOf(const TableName& name) const;
+  std::optional<std::pair<Path, Table>> Resolve(const TableName& name) const;
+  size_t SpaceAt(const Path& path);
+  void MarkDoubts(Space& space, DumpEnd end) const;
+
+  const Dialect dialect_;
+  MessageSpool& spool_;
+  std::string database_;
+  std::string default_schema_ = "public";
+  TextEncoding encoding_ = TextEncoding::kUtf8;
+  std::map<Path, Path> parents_;  // By partition.
+  std::map<std::pair<std::string, std::string>, size_t> space_numbers_;
+  std::vector<Space> spaces_;
+  std::optional<std::pair<size_t, Table>> last_section_;
+};
+
+}  // namespace atrest::stores::sql

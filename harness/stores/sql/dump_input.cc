@@ -1,0 +1,157 @@
+#include "harness/stores/sql/dump_input.h"
+
+#include <zlib.h>
+
+#include <algorithm>
+#include <cstring>
+#include <memory>
+
+#include "reference/base/utf8.h"
+
+namespace atrest::stores::sql {
+namespace {
+
+constexpr size_t kPullBytes = 64 << 10;
+
+class DumpInflater {
+ public:
+  explicit DumpInflater(DumpInput& source) : source_(source) {
+    constexpr int kZlibOrGzip = MAX_WBITS + 32;
+    ATREST_CHECK(inflateInit2(&stream_, kZlibOrGzip) == Z_OK);
+  }
+  ~DumpInflater() { inflateEnd(&stream_); }
+  DumpInflater(const DumpInflater&) = delete;
+  DumpInflater& operator=(const DumpInflater&) = delete;
+
+  Result<size_t> Read(std::span<char> into) {
+    stream_.next_out = reinterpret_cast<Bytef*>(into.data());
+    stream_.avail_out = static_cast<uInt>(into.size());
+    while (stream_.avail_out == into.size()) {
+      const std::string_view input = source_.Peek(kGzipMagic.size());
+      ATREST_TRY(source_.status());
+      if (is_between_members_ && !input.starts_with(kGzipMagic)) break;
+      if (std::exchange(is_between_members_, false)) inflateReset(&stream_);
+      stream_.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(input.data()));
+      stream_.avail_in = static_cast<uInt>(input.size());
+      const int result = inflate(&stream_, Z_NO_FLUSH);
+      source_.Skip(input.size() - stream_.avail_in);
+      is_between_members_ = result == Z_STREAM_END;
+      if (result == Z_BUF_ERROR) return source_.Truncated("in its compressed data");
+      if (result != Z_OK && result != Z_STREAM_END) {
+        return Status(Code::kCorrupt, std::string("the compressed data is damaged: ") +
+                                          (stream_.msg != nullptr ? stream_.msg : zError(result)));
+      }
+    }
+    return into.size() - stream_.avail_out;
+  }
+
+ private:
+  DumpInput& source_;
+  z_stream stream_{};
+  bool is_between_members_ = false;
+};
+
+}  // namespace
+
+void DumpInput::Fill(size_t count) {
+  if (has_ended_) return;
+  buffer_.erase(0, begin_);
+  end_ -= std::exchange(begin_, 0);
+  buffer_.resize(count + kPullBytes);
+  while (end_ < count && !has_ended_) {
+    const auto pulled = pull_(std::span(buffer_).subspan(end_));
+    status_ = pulled.status();
+    has_ended_ = !pulled.ok() || pulled.value() == 0;
+    if (!has_ended_) end_ += pulled.value();
+  }
+}
+
+bool DumpInput::SkipIf(std::string_view prefix) {
+  if (!Peek(prefix.size()).starts_with(prefix)) return false;
+  Skip(prefix.size());
+  return true;
+}
+
+bool DumpInput::Take(uint64_t count, std::string* to) {
+  while (count > 0) {
+    const std::string_view part = Peek().substr(0, count);
+    if (part.empty()) return false;
+    if (to != nullptr) to->append(part);
+    Skip(part.size());
+    count -= part.size();
+  }
+  return true;
+}
+
+bool DumpInput::TakeLine(std::string& line, size_t limit) {
+  line.clear();
+  for (std::string_view bytes = Peek(); !bytes.empty(); bytes = Peek()) {
+    const size_t end = bytes.find('\n');
+    line.append(bytes.substr(0, std::min(end, limit - line.size())));
+    Skip(end == std::string_view::npos ? bytes.size() : end + 1);
+    if (end == std::string_view::npos) continue;
+    while (line.ends_with('\r')) line.pop_back();
+    return true;
+  }
+  return false;
+}
+
+Result<size_t> DumpInput::Read(std::span<char> into) {
+  const std::string_view part = Peek().substr(0, into.size());
+  if (part.empty()) ATREST_TRY(status_);
+  part.copy(into.data(), part.size());
+  Skip(part.size());
+  return part.size();
+}
+
+Status DumpInput::Truncated(const std::string& where) const {
+  if (!status_.ok()) return status_;
+  return Status(Code::kCorrupt, "the dump is cut short: it ends " + where);
+}
+
+DumpInput::Pull Inflated(DumpInput& source) {
+  return [inflater = std::make_shared<DumpInflater>(source)](std::span<char> into) {
+    return inflater->Read(into);
+  };
+}
+
+DumpInput::Pull FromUtf16(DumpInput& source, bool is_big_endian) {
+  return [&source, is_big_endian](std::span<char> into) -> Result<size_t> {
+    constexpr size_t kCharacterBytesMax = 4;
+    std::string text;
+    while (text.size() + kCharacterBytesMax <= into.size()) {
+      const std::string_view bytes = source.Peek(kCharacterBytesMax);
+      if (bytes.size() < 2) break;
+      const auto unit = [&](size_t at) {
+        const uint32_t first = static_cast<uint8_t>(bytes[at]);
+        const uint32_t second = static_cast<uint8_t>(bytes[at + 1]);
+        return is_big_endian ? first << 8 | second : second << 8 | first;
+      };
+      const bool is_pair = (unit(0) & 0xFC00) == 0xD800 && bytes.size() >= kCharacterBytesMax;
+      AppendUtf8(is_pair ? 0x10000 + ((unit(0) & 0x3FF) << 10 | (unit(2) & 0x3FF)) : unit(0), text);
+      source.Skip(is_pair ? 4 : 2);
+    }
+    if (text.empty()) ATREST_TRY(source.status());
+    return text.copy(into.data(), text.size());
+  };
+}
+
+DumpInput::Pull PartOf(DumpInput& source, uint64_t count) {
+  return [&source, count](std::span<char> into) mutable -> Result<size_t> {
+    if (count == 0) return size_t{0};
+    if (source.Peek().empty()) return source.Truncated("in the data of a table");
+    auto read = source.Read(into.first(std::min<uint64_t>(count, into.size())));
+    if (read.ok()) count -= read.value();
+    return read;
+  };
+}
+
+DumpInput::Pull FromText(std::string_view text) {
+  return [text](std::span<char> into) mutable -> Result<size_t> {
+    const size_t count = text.copy(into.data(), into.size());
+    text.remove_prefix(count);
+    return count;
+  };
+}
+
+}  // namespace atrest::stores::sql

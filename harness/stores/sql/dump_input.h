@@ -1,0 +1,76 @@
+// A buffered stream of the bytes of a dump, and the filters that undo compression and UTF-16.
+// Errors: after a failure the stream appears to end, and status() says why.
+// Ownership: a filter borrows its source. Threads: none shared.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "reference/base/status.h"
+
+namespace atrest::stores::sql {
+
+// The text of one value may be this long: a payload of 64 MiB in hexadecimal, and a little more.
+inline constexpr size_t kValueBytesMax = size_t{129} << 20;
+
+class DumpInput {
+ public:
+  // Fills the beginning of a buffer and returns the number of bytes; 0 at the end.
+  using Pull = std::function<Result<size_t>(std::span<char>)>;
+
+  explicit DumpInput(Pull pull) : pull_(std::move(pull)) {}
+
+  // Returns the buffered bytes without consuming them: at least COUNT, unless the input ends
+  // sooner. They are valid until the next call of a function other than Skip.
+  std::string_view Peek(size_t count = 1) {
+    if (end_ - begin_ < count) Fill(count);
+    return {buffer_.data() + begin_, end_ - begin_};
+  }
+  // REQUIRES: the bytes are buffered.
+  void Skip(size_t count) {
+    begin_ += count;
+    offset_ += count;
+  }
+  bool SkipIf(std::string_view prefix);
+  // Consumes COUNT bytes, and appends them to TO unless that is null. False if the input ends first.
+  bool Take(uint64_t count, std::string* to);
+  // Consumes a line, and sets LINE to at most LIMIT of its bytes, without LF or CRLF. Returns false
+  // if the input ends before a line feed.
+  bool TakeLine(std::string& line, size_t limit);
+  // Consumes as much as is buffered and fits INTO.
+  Result<size_t> Read(std::span<char> into);
+
+  uint64_t offset() const { return offset_; }
+  const Status& status() const { return status_; }
+  // The error for an input that ends too early, WHERE being "in a row" or similar.
+  Status Truncated(const std::string& where) const;
+
+ private:
+  void Fill(size_t count);
+
+  Pull pull_;
+  std::string buffer_;
+  size_t begin_ = 0;
+  size_t end_ = 0;
+  uint64_t offset_ = 0;
+  bool has_ended_ = false;
+  Status status_;
+};
+
+inline constexpr std::string_view kGzipMagic = "\x1f\x8b";
+
+// Decompresses a zlib stream, or the members of a gzip file, and verifies their checksums.
+DumpInput::Pull Inflated(DumpInput& source);
+// Converts UTF-16 to UTF-8.
+DumpInput::Pull FromUtf16(DumpInput& source, bool is_big_endian);
+// The next COUNT bytes of SOURCE.
+DumpInput::Pull PartOf(DumpInput& source, uint64_t count);
+// TEXT is borrowed.
+DumpInput::Pull FromText(std::string_view text);
+
+}  // namespace atrest::stores::sql

@@ -1,0 +1,161 @@
+#include "harness/stores/sql/dump_rows.h"
+
+#include <cstdlib>
+#include <list>
+#include <utility>
+
+#include "harness/stores/sql/dump_contents.h"
+#include "harness/stores/sql/pg_archive.h"
+#include "harness/stores/sql/schema.h"
+#include "harness/stores/sql/script_reader.h"
+#include "reference/base/assign.h"
+
+namespace atrest::stores::sql {
+namespace {
+
+constexpr size_t kDumpHeadBytes = 16 << 10;
+// A compressed archive is sometimes compressed once more.
+constexpr int kGzipLayersMax = 2;
+
+// A file without its compression, its byte order mark and any password prompt before the dump.
+class PlainDump {
+ public:
+  explicit PlainDump(DumpInput::Pull bytes) {
+    layers_.emplace_back(std::move(bytes));
+    for (int i = 0; i < kGzipLayersMax && input().Peek(2).starts_with(kGzipMagic); ++i)
+      layers_.emplace_back(Inflated(input()));
+    if (input().SkipIf("\xFF\xFE")) {
+      layers_.emplace_back(FromUtf16(input(), false));
+    } else if (input().SkipIf("\xFE\xFF")) {
+      layers_.emplace_back(FromUtf16(input(), true));
+    }
+    input().SkipIf("\xEF\xBB\xBF");
+    input().SkipIf("Enter password: ");
+  }
+
+  DumpInput& input() { return layers_.back(); }
+  std::string_view head() { return input().Peek(kDumpHeadBytes).substr(0, kDumpHeadBytes); }
+  bool IsArchive() { return head().starts_with(kArchiveMagic) || IsTarArchive(head()); }
+
+ private:
+  std::list<DumpInput> layers_;  // Each reads from the one before it.
+};
+
+class DumpRows : public Rows {
+ public:
+  DumpRows(env::FileSystem& files, const DumpOptions& options)
+      : spool_(files, TemporaryDirectory(options), options.buffer_bytes) {}
+
+  MessageSpool& spool() { return spool_; }
+
+  Status Finish(DumpContents& contents, const std::string& schema, DumpEnd end,
+                std::string description) {
+    ATREST_ASSIGN(DumpContents::Chosen chosen, contents.Choose(schema, end));
+    store_ = chosen.store;
+    tables_ = std::move(chosen.tables);
+    tables_.description = std::move(description);
+    return spool_.Finish();
+  }
+
+  const Tables& tables() const override { return tables_; }
+
+  Status ReadMessages(int64_t channel, uint64_t first_sequence,
+                      const MessageRowVisitor& visit) override {
+    return spool_.ReadAscending({store_, channel}, first_sequence, visit);
+  }
+
+  Status ListMessages(int64_t channel, const MessageSizeVisitor& visit) override {
+    return spool_.ReadDescending({store_, channel}, [&](const MessageRow& row) {
+      visit(row, row.data ? row.data->size() : 0);
+      return Status();
+    });
+  }
+
+ private:
+  static std::string TemporaryDirectory(const DumpOptions& options) {
+    if (!options.temporary_directory.empty()) return options.temporary_directory;
+    const char* directory = std::getenv("TMPDIR");
+    return directory != nullptr && *directory != '\0' ? directory : "/tmp";
+  }
+
+  MessageSpool spool_;
+  size_t store_ = 0;
+  Tables tables_;
+};
+
+Result<DumpInput::Pull> BytesOfFile(env::FileSystem& files, const std::string& path,
+                                    const DumpOptions& options) {
+  ATREST_ASSIGN(const std::shared_ptr<env::File> file,
+                files.Open(path, env::FileSystem::Mode::kRead));
+  ATREST_ASSIGN(const uint64_t size, file->Size());
+  options.on_progress(0, size);
+  return DumpInput::Pull([file, size, offset = uint64_t{0},
+                          on_progress = options.on_progress](std::span<char> into) mutable {
+    auto read = file->ReadAt(offset, {reinterpret_cast<uint8_t*>(into.data()), into.size()});
+    if (read.ok()) offset += read.value();
+    if (offset <= size) on_progress(offset, size);
+    return read;
+  });
+}
+
+Result<std::unique_ptr<Rows>> ReadDumpDirectory(env::FileSystem& files, const std::string& path,
+                                                const DumpOptions& options) {
+  auto rows = std::make_unique<DumpRows>(files, options);
+  DumpContents contents(Dialect::kPostgres, rows->spool());
+  const auto open = [&](const std::string& name) {
+    return BytesOfFile(files, path + "/" + name, options);
+  };
+  ATREST_TRY(ReadDirectoryArchive(open, contents));
+  ATREST_TRY(rows->Finish(contents, options.schema, DumpEnd::kVerified, "a pg_dump archive"));
+  return std::unique_ptr<Rows>(std::move(rows));
+}
+
+}  // namespace
+
+bool IsDump(env::FileSystem& files, const std::string& path) {
+  const std::string toc = path + "/" + kTocFile;
+  auto bytes = BytesOfFile(files, files.Exists(toc) ? toc : path, {});
+  if (!bytes.ok()) return false;
+  PlainDump dump(std::move(bytes).value());
+  return dump.IsArchive() || DialectOfScript(dump.head()).has_value();
+}
+
+Result<std::unique_ptr<Rows>> ReadDump(env::FileSystem& files, DumpInput::Pull bytes,
+                                       const DumpOptions& options) {
+  PlainDump dump(std::move(bytes));
+  const bool is_archive = dump.IsArchive();
+  const auto dialect = is_archive ? Dialect::kPostgres : DialectOfScript(dump.head());
+  if (!dialect) {
+    ATREST_TRY(dump.input().status());
+    return Status(Code::kInvalid, "this is not a dump of PostgreSQL or MySQL");
+  }
+  auto rows = std::make_unique<DumpRows>(files, options);
+  DumpContents contents(*dialect, rows->spool());
+  DumpEnd end = DumpEnd::kVerified;
+  if (!is_archive) {
+    ATREST_ASSIGN(end, ReadScript(dump.input(), contents));
+  } else if (IsTarArchive(dump.head())) {
+    ATREST_TRY(ReadTarArchive(dump.input(), contents));
+  } else {
+    ATREST_TRY(ReadCustomArchive(dump.input(), contents));
+  }
+  ATREST_TRY(rows->Finish(
+      contents, options.schema, end,
+      is_archive ? "a pg_dump archive" : std::string("a ") + NameOf(*dialect) + " dump"));
+  return std::unique_ptr<Rows>(std::move(rows));
+}
+
+Result<std::unique_ptr<Rows>> OpenDump(env::FileSystem& files, const std::string& path,
+                                       const DumpOptions& options) {
+  const auto read = [&]() -> Result<std::unique_ptr<Rows>> {
+    if (files.Exists(path + "/" + kTocFile)) return ReadDumpDirectory(files, path, options);
+    ATREST_ASSIGN(auto bytes, BytesOfFile(files, path, options));
+    return ReadDump(files, std::move(bytes), options);
+  };
+  auto rows = read();
+  options.on_progress(1, 1);
+  if (!rows.ok()) return rows.status().WithPrefix(path + ": ");
+  return rows;
+}
+
+}  // namespace atrest::stores::sql

@@ -1,0 +1,313 @@
+#include "harness/stores/sql/pg_archive.h"
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "harness/stores/sql/script_reader.h"
+#include "reference/base/assign.h"
+
+namespace atrest::stores::sql {
+namespace {
+
+constexpr int kArchiveMinorFirst = 12;
+constexpr int kArchiveMinorLast = 16;
+constexpr int64_t kArchiveStringBytesMax = 64 << 20;
+constexpr int64_t kArchiveEntriesMax = 2'000'000;
+constexpr size_t kPgTarBlockBytes = 512;
+
+enum ArchiveFormat { kCustomArchive = 1, kTarArchive = 3, kDirectoryArchive = 5 };
+enum ArchiveBlock { kTableBlock = 1, kLargeObjectsBlock = 3 };
+constexpr int kEntryWithoutData = 3;
+
+// An entry of the table of contents that has data.
+struct DataEntry {
+  bool is_wanted = false;  // The data is the rows of one of the store's tables.
+  std::string table = {};
+  std::string copy_statement = {};  // Empty if the data is INSERT statements.
+  std::string file = {};            // In the tar and directory formats.
+};
+
+// Reads the integers and strings of an archive. After a failure they are all zero or empty.
+class ArchiveFields {
+ public:
+  explicit ArchiveFields(DumpInput& input) : input_(input) {}
+
+  int Byte() {
+    if (!status_.ok()) return 0;
+    const std::string_view next = input_.Peek();
+    if (next.empty()) {
+      status_ = input_.Truncated("before all of its tables were read");
+      return 0;
+    }
+    input_.Skip(1);
+    return static_cast<uint8_t>(next[0]);
+  }
+
+  int64_t Int() {
+    const int sign = Byte();
+    if (sign > 1) Fail();
+    int64_t value = 0;
+    for (int shift = 0; shift < 32; shift += 8) value |= int64_t{Byte()} << shift;
+    return !status_.ok() ? 0 : sign == 0 ? value : -value;
+  }
+
+  std::optional<std::string> String() {
+    const int64_t length = Int();
+    if (length > kArchiveStringBytesMax) Fail();
+    if (length < 0 || !status_.ok()) return std::nullopt;
+    std::string text;
+    if (!input_.Take(static_cast<uint64_t>(length), &text))
+      status_ = input_.Truncated("in its table of contents");
+    return text;
+  }
+  std::string Text() { return String().value_or(""); }
+
+  void SkipInts(int count) {
+    for (int i = 0; i < count; ++i) Int();
+  }
+  void SkipStrings(int count) {
+    for (int i = 0; i < count; ++i) String();
+  }
+
+  void Fail() {
+    if (!status_.ok()) return;
+    status_ = Status(Code::kCorrupt,
+                     "the archive is damaged near byte " + std::to_string(input_.offset()));
+  }
+  const Status& status() const { return status_; }
+
+ private:
+  DumpInput& input_;
+  Status status_;
+};
+
+Status ReadToEnd(DumpInput& input) {
+  while (!input.Peek().empty()) input.Skip(input.Peek().size());
+  return input.status();
+}
+
+Status ReadStatements(const std::string& text, DumpContents& contents) {
+  DumpInput input(FromText(text));
+  return ReadScript(input, contents).status();
+}
+
+// Reads the data of an entry as the script that pg_restore would make of it.
+Status ReadEntryData(const DataEntry& entry, DumpInput& data, DumpContents& contents) {
+  if (!entry.is_wanted) return ReadToEnd(data);
+  DumpInput statement(FromText(entry.copy_statement));
+  DumpInput script([&](std::span<char> into) {
+    return statement.Peek().empty() ? data.Read(into) : statement.Read(into);
+  });
+  return ReadScript(script, contents).status();
+}
+
+class TableOfContents {
+ public:
+  TableOfContents(DumpInput& input, DumpContents& contents)
+      : input_(input), fields_(input), contents_(contents) {}
+
+  Status Read(bool is_custom) {
+    is_custom_ = is_custom;
+    ATREST_TRY(ReadHeader());
+    const int64_t count = fields_.Int();
+    if (count < 0 || count > kArchiveEntriesMax) fields_.Fail();
+    for (int64_t i = 0; i < count && fields_.status().ok(); ++i) ATREST_TRY(ReadEntry());
+    return fields_.status();
+  }
+
+  bool is_compressed() const { return is_compressed_; }
+  // By the ID of the entry.
+  std::map<int64_t, DataEntry>& entries() { return entries_; }
+
+ private:
+  Status ReadHeader() {
+    if (!input_.SkipIf(kArchiveMagic)) fields_.Fail();
+    const int major = fields_.Byte();
+    minor_ = fields_.Byte();
+    fields_.Byte();
+    ATREST_TRY(fields_.status());
+    if (major != 1 || minor_ < kArchiveMinorFirst || minor_ > kArchiveMinorLast) {
+      return Status(Code::kUnsupported,
+                    "the archive has the unknown version " + std::to_string(major) + "." +
+                        std::to_string(minor_) +
+                        " (1.12 to 1.16 are known); convert it with `pg_restore -f dump.sql`");
+    }
+    const int int_bytes = fields_.Byte();
+    offset_bytes_ = fields_.Byte();
+    const int format = fields_.Byte();
+    if (is_custom_ && (format == kTarArchive || format == kDirectoryArchive))
+      return Status(Code::kInvalid, "this is only the table of contents; name its directory");
+    if (int_bytes != 4 || (format == kCustomArchive) != is_custom_) fields_.Fail();
+    const int64_t compression = minor_ >= 15 ? fields_.Byte() : fields_.Int();
+    if (minor_ >= 15 && compression > 1) {
+      return Status(Code::kUnsupported,
+                    "the archive is compressed with a method other than gzip, such as lz4 or zstd; "
+                    "convert it with `pg_restore -f dump.sql`");
+    }
+    is_compressed_ = compression != 0;
+    fields_.SkipInts(7);  // The time of the dump.
+    contents_.set_database(fields_.Text());
+    fields_.SkipStrings(2);  // The versions of the server and of pg_dump.
+    return fields_.status();
+  }
+
+  Status ReadEntry() {
+    const int64_t id = fields_.Int();
+    bool has_data = fields_.Int() != 0;
+    fields_.SkipStrings(2);  // Object IDs.
+    DataEntry entry;
+    entry.table = fields_.Text();
+    const std::string kind = fields_.Text();
+    fields_.SkipInts(1);  // The section.
+    const std::string definition = fields_.Text();
+    fields_.SkipStrings(1);  // The DROP statement.
+    entry.copy_statement = fields_.Text();
+    const TableName table{fields_.Text(), entry.table};
+    fields_.SkipStrings(minor_ >= 14 ? 2 : 1);  // The tablespace and the access method.
+    fields_.SkipInts(minor_ >= 16 ? 1 : 0);     // The kind of relation.
+    fields_.SkipStrings(2);                     // The owner, and whether rows have object IDs.
+    for (int64_t i = 0; i < kArchiveEntriesMax && fields_.String(); ++i) continue;  // Dependencies.
+    if (is_custom_) {
+      has_data = fields_.Byte() != kEntryWithoutData;
+      for (int i = 0; i < offset_bytes_; ++i) fields_.Byte();
+    } else {
+      entry.file = fields_.Text();
+    }
+    ATREST_TRY(fields_.status());
+    if (!table.qualifier.empty()) contents_.set_default_schema(table.qualifier);
+    if (kind == "TABLE" || kind == "TABLE ATTACH" || kind == "ENCODING")
+      ATREST_TRY(ReadStatements(definition, contents_));
+    entry.is_wanted = kind == "TABLE DATA" && contents_.IsStoreTable(table);
+    if (entry.is_wanted) contents_.NoteData(table);
+    if (entry.is_wanted && !has_data) fields_.Fail();
+    if (has_data) entries_[id] = entry.is_wanted ? std::move(entry) : DataEntry();
+    return Status();
+  }
+
+  DumpInput& input_;
+  ArchiveFields fields_;
+  DumpContents& contents_;
+  bool is_custom_ = true;
+  int minor_ = 0;
+  int offset_bytes_ = 0;
+  bool is_compressed_ = false;
+  std::map<int64_t, DataEntry> entries_;
+};
+
+// Joins the chunks of a data block, each of which follows its length.
+DumpInput::Pull ChunksOf(DumpInput& input) {
+  return [&input, left = int64_t{0}](std::span<char> into) mutable -> Result<size_t> {
+    if (left == 0) {
+      ArchiveFields fields(input);
+      left = fields.Int();
+      if (left < 0) fields.Fail();
+      ATREST_TRY(fields.status());
+    }
+    auto read = PartOf(input, static_cast<uint64_t>(left))(into);
+    if (read.ok()) left -= static_cast<int64_t>(read.value());
+    return read;
+  };
+}
+
+Status ReadTableBlock(DumpInput& input, const DataEntry& entry, bool is_compressed,
+                      DumpContents& contents) {
+  DumpInput chunks(ChunksOf(input));
+  if (!entry.is_wanted || !is_compressed) return ReadEntryData(entry, chunks, contents);
+  DumpInput inflated(Inflated(chunks));
+  ATREST_TRY(ReadEntryData(entry, inflated, contents));
+  return ReadToEnd(chunks);
+}
+
+struct TarMember {
+  std::string name;
+  uint64_t size = 0;
+};
+
+Result<TarMember> ReadPgTarHeader(DumpInput& input) {
+  std::string header;
+  const uint64_t padding =
+      (kPgTarBlockBytes - input.offset() % kPgTarBlockBytes) % kPgTarBlockBytes;
+  if (!input.Take(padding, nullptr) || !input.Take(kPgTarBlockBytes, &header) || header[0] == '\0')
+    return input.Truncated("before all of its tables were read");
+  TarMember member{header.substr(0, header.find('\0'))};
+  constexpr size_t kSizeOffset = 124;
+  const char* size = header.data() + kSizeOffset;
+  // A size of 8 GiB or more is binary instead of octal.
+  if ((*size & 0x80) != 0) {
+    member.size = LoadBe64(reinterpret_cast<const uint8_t*>(size) + 4);
+  } else {
+    std::from_chars(size, size + 12, member.size, 8);
+  }
+  return member;
+}
+
+}  // namespace
+
+bool IsTarArchive(std::string_view head) {
+  return head.starts_with(std::string(kTocFile) + '\0') && head.size() > kPgTarBlockBytes &&
+         head.substr(kPgTarBlockBytes).starts_with(kArchiveMagic);
+}
+
+Status ReadCustomArchive(DumpInput& input, DumpContents& contents) {
+  TableOfContents toc(input, contents);
+  ATREST_TRY(toc.Read(true));
+  // The offsets of the blocks are unset if pg_dump wrote to a pipe, so they are read in order.
+  ArchiveFields fields(input);
+  for (auto& entries = toc.entries(); !entries.empty();) {
+    const int type = fields.Byte();
+    const auto entry = entries.extract(fields.Int());
+    if (entry.empty() || (type != kTableBlock && type != kLargeObjectsBlock)) fields.Fail();
+    ATREST_TRY(fields.status());
+    if (type == kTableBlock) {
+      ATREST_TRY(ReadTableBlock(input, entry.mapped(), toc.is_compressed(), contents));
+      continue;
+    }
+    if (entry.mapped().is_wanted) fields.Fail();
+    while (fields.Int() != 0) ATREST_TRY(ReadTableBlock(input, DataEntry(), false, contents));
+  }
+  return fields.status().ok() ? ReadToEnd(input) : fields.status();
+}
+
+Status ReadTarArchive(DumpInput& input, DumpContents& contents) {
+  ATREST_ASSIGN(const TarMember first, ReadPgTarHeader(input));
+  DumpInput toc_file(PartOf(input, first.size));
+  TableOfContents toc(toc_file, contents);
+  ATREST_TRY(toc.Read(false));
+  ATREST_TRY(ReadToEnd(toc_file));
+  std::map<std::string, DataEntry> wanted;
+  for (const auto& [id, entry] : toc.entries()) {
+    if (entry.is_wanted) wanted[entry.file] = entry;
+  }
+  while (!wanted.empty()) {
+    ATREST_ASSIGN(const TarMember member, ReadPgTarHeader(input));
+    DumpInput data(PartOf(input, member.size));
+    const auto entry = wanted.extract(member.name);
+    ATREST_TRY(ReadEntryData(entry.empty() ? DataEntry() : entry.mapped(), data, contents));
+  }
+  return ReadToEnd(input);
+}
+
+Status ReadDirectoryArchive(const FileOpener& open, DumpContents& contents) {
+  ATREST_ASSIGN(auto pull, open(kTocFile));
+  DumpInput toc_file(std::move(pull));
+  TableOfContents toc(toc_file, contents);
+  ATREST_TRY(toc.Read(false));
+  for (const auto& [id, entry] : toc.entries()) {
+    if (!entry.is_wanted) continue;
+    if (entry.file.empty() || entry.file.find_first_not_of("0123456789.dat") != std::string::npos)
+      return Status(Code::kCorrupt, "the table of contents names a file outside the archive");
+    auto file = open(entry.file);
+    const bool is_compressed = file.status().code() == Code::kNotFound;
+    if (is_compressed) file = open(entry.file + ".gz");
+    ATREST_TRY(file.status());
+    DumpInput stored(std::move(file).value());
+    DumpInput inflated(Inflated(stored));
+    ATREST_TRY(ReadEntryData(entry, is_compressed ? inflated : stored, contents));
+  }
+  return Status();
+}
+
+}  // namespace atrest::stores::sql
