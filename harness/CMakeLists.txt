@@ -38,6 +38,7 @@ set(ATREST_TEST_PROGRAM tools)
 add_subdirectory(tools/inspect)
 atrest_begin_union(harness_tools)
 atrest_add_folders(tools/common tools/common/dry_run tools/analysis tools/analysis/stan
+                   tools/analysis/sql
                    tools/inspect/diagnosis
                    tools/export tools/rescue tools/reseal tools/rehearse tools/move
                    tools/backup tools/restore)

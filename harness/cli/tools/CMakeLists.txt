@@ -4,7 +4,9 @@ atrest_commands(harness_cli_tools
           rehearse_command.cc rescue_command.cc reseal_command.cc server_words.cc store_access.cc
           selection_options.cc stan/analysis.cc stan/node_directories.cc
           backup_command.cc login_options.cc recovered_source.cc restore_command.cc
+          sql/copy.cc sql/input.cc sql/inspection.cc
   DEPS harness_base harness_cli harness_stores harness_stores_formats harness_stores_keys
+       harness_stores_sql harness_tools_analysis_sql reference_database
        harness_stores_jetstream harness_tools_analysis_stan
        harness_stores_raftlog harness_stores_stan harness_tools_common harness_tools_common_dry_run
        harness_tools_export harness_tools_inspect harness_tools_inspect_diagnosis

@@ -17,6 +17,7 @@
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/selection_options.h"
+#include "harness/cli/tools/sql/input.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/formats/store_formats.h"
@@ -41,6 +42,7 @@ constexpr char kExportFooter[] =
     "Examples:\n"
     "  atrest export /var/lib/stan --key-file stan.key --out messages.jsonl\n"
     "  atrest export /var/lib/stan --key-file old.key --key-file new.key --files out\n"
+    "  atrest export stan.sql.gz --key-file stan.key --out messages.jsonl\n"
     "\n"
     "Exit codes:\n"
     "  0   The whole store was read. Messages that a server would not serve, such\n"
@@ -65,6 +67,7 @@ struct ExportArguments {
   stores::Workers workers;
   SelectionArguments selection;
   exporting::ExportOptions options;
+  SqlArguments sql;
 };
 
 // The report goes to stderr, because the messages may be on stdout.
@@ -121,6 +124,19 @@ std::unique_ptr<stores::Store> OpenStoreToExport(env::FileSystem& files,
   throw CommandError{ExitCode::kUsage, folder.format != nullptr
                                            ? store.status().message()
                                            : diagnosis::WhatIs(address, folder)};
+}
+
+std::unique_ptr<stores::Store> OpenSqlToExport(env::FileSystem& files, const SqlInput& sql,
+                                               const ExportArguments& arguments,
+                                               ProgressLine& progress) {
+  const bool shares_terminal =
+      (arguments.out + arguments.folder).empty() && ::isatty(STDOUT_FILENO) == 1;
+  const stores::OpenOptions options{files, exporting::AllReadings(arguments.keys),
+                                    shares_terminal ? stores::Workers() : RowProgress(progress)};
+  auto store = ValueOr(OpenStoreOf(sql, options, arguments.raft_log));
+  // This fails unless the whole log could be read.
+  Must(store->ListConsumers().status().WithPrefix(arguments.raft_log + ": "));
+  return store;
 }
 
 // Returns the one of CHANNELS that NAME means. A stream needs its account only if it is ambiguous.
@@ -237,10 +253,14 @@ ExitCode ExportStore(ExportArguments arguments) {
   arguments.options.has_keys = !arguments.keys.empty();
   arguments.options.selection = SelectionToRead(arguments.selection);
   env::PosixFileSystem files;
-  const stores::Format* format = stores::DetectFormat(files, arguments.directory);
+  const auto sql = OpenSqlInput({arguments.directory}, arguments.sql);
+  if (sql) arguments.directory = sql->name;
+  const stores::Format* format = sql ? nullptr : stores::DetectFormat(files, arguments.directory);
   const auto question = QuestionAbout(arguments.directory, arguments.keys, arguments.releases);
-  const auto analyzed = AnalyzeForExport(format, arguments, question);
-  const auto store = OpenStoreToExport(files, format, arguments, analyzed, question.now_ns);
+  const auto analyzed = sql ? AnalyzeSql(*sql, {arguments.keys, {}, false})
+                            : AnalyzeForExport(format, arguments, question);
+  const auto store = sql ? OpenSqlToExport(files, *sql, arguments, progress)
+                         : OpenStoreToExport(files, format, arguments, analyzed, question.now_ns);
   if (analyzed) MarkUnserved(*analyzed, arguments.options);
   std::string output = arguments.out + arguments.folder;
   while (output.size() > 1 && output.ends_with('/')) output.pop_back();
@@ -282,9 +302,10 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<ExportArguments>();
   verb.Take("directory", arguments->directory,
             "Store directory: the -dir of NATS Streaming, the store_dir of JetStream, or a "
-            "folder of `nats stream backup`")
+            "folder of `nats stream backup`. For an SQL store, a dump or the server's -sql_source")
       .Required();
   AddKeyOptions(verb, arguments->keys);
+  AddSqlOptions(verb, arguments->sql);
   AddServerVersionOption(verb, arguments->releases);
   const options::Option out = verb.Take(
       "--out", arguments->out,

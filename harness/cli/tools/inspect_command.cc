@@ -14,6 +14,7 @@
 #include "harness/cli/tools/analysis_options.h"
 #include "harness/cli/tools/inspect_jetstream.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/sql/inspection.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/stan/node_directories.h"
 #include "harness/cli/tools/store_access.h"
@@ -54,6 +55,7 @@ struct InspectArguments {
   bool has_same_limits = false;
   std::vector<std::string> raft_logs;
   inspect::InspectOptions options;
+  SqlArguments sql;
 };
 
 std::vector<stores::Secret> Secrets(const std::vector<keys::GivenKey>& given) {
@@ -259,6 +261,13 @@ ExitCode InspectDirectory(InspectArguments& arguments) {
   ProgressLine progress;
   arguments.options.workers = AllProcessors(progress, arguments.json);
   arguments.messages |= arguments.options.keep_payloads;
+  if (const auto sql = OpenSqlInput(arguments.directories, arguments.sql)) {
+    return InspectSql(*sql, {{arguments.keys, arguments.server, true, arguments.has_same_limits},
+                             arguments.json,
+                             arguments.messages,
+                             arguments.options.keep_payloads,
+                             arguments.check});
+  }
   env::PosixFileSystem files;
   const NodeDirectories nodes =
       FindNodeDirectories(files, arguments.directories, arguments.raft_logs);
@@ -282,7 +291,8 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<InspectArguments>();
   verb.Take("directory", arguments->words,
             "The store (the server's -dir or store_dir). For a NATS Streaming cluster: the stores "
-            "and Raft directories of its nodes, or directories that contain them")
+            "and Raft directories of its nodes, or directories that contain them. For an SQL "
+            "store, a dump or the server's -sql_source")
       .Required();
   // The parser gives every word to the first list. It reads on behind "--" only because of the
   // second, which is never filled.
@@ -290,6 +300,7 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
             "After --: the command-line options of your server, which are used to "
             "predict what it would do");
   AddKeyOptions(verb, arguments->keys);
+  AddSqlOptions(verb, arguments->sql);
   AddServerVersionOption(verb, arguments->releases);
   verb.Take("--crc-poly", arguments->options.crc_polynomial,
             "CRC-32 polynomial of a NATS Streaming store, in reversed notation. Needed only if the "

@@ -15,6 +15,7 @@
 #include "harness/cli/progress_line.h"
 #include "harness/cli/tools/login_options.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/sql/input.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/formats/store_formats.h"
@@ -38,6 +39,7 @@ constexpr char kMoveFooter[] =
     "  atrest move /var/lib/stan --to nats://localhost:4222 --key-file stan.key\n"
     "  atrest move /var/lib/stan --to nats://localhost -- -sc /etc/stan.conf\n"
     "  atrest move a/store --raft-log a/raft/my-cluster --to nats://localhost\n"
+    "  atrest move postgres://stan@db/stan --password-file pw --to nats://localhost\n"
     "\n"
     "The store is never modified, and its server may still be running. Run the\n"
     "command once to copy most of the data. Then stop the NATS Streaming server and\n"
@@ -61,6 +63,8 @@ struct MoveArguments {
   moving::MoveOptions options;
   LoginArguments login;
   uint32_t patience_s = 60;
+  SqlArguments sql_options;
+  std::unique_ptr<SqlInput> sql;  // Set if the store is a dump or a database.
 };
 
 // How far it is, on stderr: in one line of a terminal, else a line now and then.
@@ -210,12 +214,13 @@ void PrintMove(const moving::MoveSummary& summary) {
 void TakeWords(MoveArguments& arguments) {
   const ServerWords words = SplitWords(arguments.words);
   moving::SourceOptions& source = arguments.options.source;
+  arguments.sql = OpenSqlInput(words.folders, arguments.sql_options);
   if (words.folders.size() > 1) {
     throw CommandError{ExitCode::kUsage,
                        "specify only one store; for a cluster, use the node that is furthest "
                        "ahead. `atrest inspect` compares the nodes' Raft directories"};
   }
-  source.location.address = words.folders.front();
+  source.location.address = arguments.sql ? arguments.sql->name : words.folders.front();
   if (!arguments.raft_logs.empty()) source.location.raft_log = arguments.raft_logs.front();
   if (words.server.empty()) return;
   const auto limits =
@@ -255,7 +260,9 @@ bool ReportSource(env::FileSystem& files, const MoveArguments& arguments, const 
   diagnosis::Request request = StanRequestFor(source.location.address, arguments.keys,
                                               stores::Checksum::kIeee, AllProcessors(progress));
   request.raft_logs = arguments.raft_logs;
-  const analysis::Findings losses = LossesBeyondReading(files, request, arguments.options.channels);
+  const analysis::Findings losses =
+      arguments.sql ? SqlLosses(*arguments.sql, arguments.keys, arguments.options.channels)
+                    : LossesBeyondReading(files, request, arguments.options.channels);
   if (!losses.empty())
     std::cout << "NOT MOVED: The source is incomplete.\n" << analysis::FindingsText(losses);
   if (node.empty()) return losses.empty();
@@ -276,14 +283,16 @@ ExitCode MoveStore(MoveArguments& arguments) {
   env::SystemClock clock;
   env::SystemEntropy entropy;
   moving::MoveOptions& options = arguments.options;
-  CheckLocation(files, options.source.location);
   options.server = AddressFrom(arguments.login);
+  if (!arguments.sql) CheckLocation(files, options.source.location);
   options.source.has_keys = !arguments.keys.empty();
   options.patience = std::chrono::seconds(arguments.patience_s);
   MoveProgress progress;
   moving::MoveSummary summary;
-  const auto store =
-      stores::OpenStore(options.source.location, {files, exporting::AllReadings(arguments.keys)});
+  const stores::OpenOptions opening{files, exporting::AllReadings(arguments.keys)};
+  const auto store = arguments.sql
+                         ? OpenStoreOf(*arguments.sql, opening, options.source.location.raft_log)
+                         : stores::OpenStore(options.source.location, opening);
   const Status moved =
       store.ok() ? moving::Move({files, clock, entropy}, *store.value(), options, progress, summary)
                  : store.status();
@@ -313,7 +322,8 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
       program.Add("move", "Migrate a NATS Streaming store to a JetStream server");
   auto arguments = std::make_shared<MoveArguments>();
   moving::MoveOptions& options = arguments->options;
-  verb.Take("directory", arguments->words, "Store directory: the -dir of NATS Streaming")
+  verb.Take("directory", arguments->words,
+            "The -dir of NATS Streaming. For an SQL store, a dump or the server's -sql_source")
       .Required();
   // See inspect_command.cc.
   verb.Take("server-options", arguments->unfilled,
@@ -321,6 +331,7 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
             "applied. Without them, expired messages that are still in the store are also moved");
   AddLoginOptions(verb, arguments->login);
   AddKeyOptions(verb, arguments->keys);
+  AddSqlOptions(verb, arguments->sql_options);
   const options::Option raft_log =
       verb.Take("--raft-log", arguments->raft_logs,
                 "For a cluster node: the directory that contains its raft.log, which holds the "

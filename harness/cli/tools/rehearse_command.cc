@@ -13,12 +13,16 @@
 #include "harness/cli/tools/analysis_options.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/sql/input.h"
 #include "harness/stores/jetstream/store_tree.h"
+#include "harness/stores/sql/channels.h"
+#include "harness/stores/sql/database_rows.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/rehearse/jetstream/plan.h"
 #include "harness/tools/rehearse/rehearsal.h"
 #include "harness/tools/rehearse/rehearsal_report.h"
+#include "harness/tools/rehearse/sql/database_copy.h"
 #include "harness/tools/rehearse/stan/plan.h"
 #include "harness/tools/rehearse/store_copies.h"
 #include "reference/env/posix_env.h"
@@ -34,6 +38,7 @@ constexpr char kRehearseFooter[] =
     "  atrest rehearse store --server nats-server --config new.conf --key-file key\n"
     "  atrest rehearse n1 n2 n3 --server nats-server --config new.conf\n"
     "  atrest rehearse /data/stan --server ./stan-server -- -encrypt -sc new.conf\n"
+    "  atrest rehearse stan.sql --server ./stan-server -- -sc new.conf\n"
     "\n"
     "The store is never modified. The server runs on a copy in TMPDIR and listens\n"
     "only on the loopback interface. Settings that would contact other servers, run\n"
@@ -68,6 +73,7 @@ struct RehearseArguments {
   std::vector<keys::GivenKey> keys;
   bool has_same_limits = false;
   bool json = false;
+  SqlArguments sql;
 };
 
 bool IsFolder(const std::filesystem::path& path) {
@@ -166,10 +172,49 @@ rehearse::StoreCopies::Wanted RaftLogIn(const std::string& given) {
   return {PlaceOf(given), rehearse::kCopiedLog};
 }
 
+ExitCode PrintRehearsal(const Result<rehearse::Rehearsal>& done, const analysis::Commands& commands,
+                        bool as_json) {
+  const bool is_usage = done.status().code() == Code::kInvalid;
+  Must(done.status(), is_usage ? ExitCode::kUsage : ExitCode::kHarnessFailed);
+  const rehearse::Rehearsal& rehearsal = done.value();
+  std::cout << (as_json ? rehearse::ReportJson(rehearsal)
+                        : report::Printable(rehearse::PrintReport(rehearsal, commands), true));
+  if (!rehearsal.outcome.refusal.empty()) return kNoStart;
+  return rehearsal.IsSafe() ? ExitCode::kAsExpected : kNotSafe;
+}
+
+ExitCode RehearseSql(const SqlInput& sql, const RehearseArguments& arguments) {
+  CheckCounts(arguments, false);
+  const stores::sql::Tables& tables = sql.rows->tables();
+  const auto server = stores::sql::ServerInfoOf(tables);
+  if (!arguments.raft_logs.empty() || (server && !server->node_id.empty()))
+    throw CommandError{ExitCode::kUsage, "the SQL store of a cluster node cannot be rehearsed"};
+  std::vector<std::string> options = arguments.options;
+  if (!arguments.configs.empty()) options.insert(options.end(), {"-sc", arguments.configs.front()});
+  ProgressLine line;
+  rehearse::Setup setup{arguments.server, exporting::AllReadings(arguments.keys), arguments.keys};
+  setup.workers = RowProgress(line);
+  setup.progress = [&](uint64_t done, uint64_t all, const char* what) {
+    line.Show(done, all, what);
+  };
+  rehearse::StanPlan::Planned planned{setup, {options}};
+  planned.sql = {database::NameOf(stores::sql::DriverOf(tables.dialect)), tables.message_count,
+                 AnalyzeSql(sql, {arguments.keys, options, false}).findings};
+  const auto plan = ValueOr(rehearse::StanPlan::Make(std::move(planned)));
+  rehearse::ForgetDatabaseEnvironment();
+  rehearse::DatabaseCopy copy(*sql.rows, setup.progress);
+  const auto done = rehearse::Rehearse([&] { return copy.Make(); }, *plan);
+  const ExitCode code = PrintRehearsal(done, CommandsFor(sql, arguments.keys), arguments.json);
+  // The copy has a standard schema, so a server can start on it although it would not on the store.
+  return analysis::PreventsStart(done.value().findings) ? kNoStart : code;
+}
+
 ExitCode RehearseStart(RehearseArguments& arguments) {
   const ServerWords words = SplitWords(arguments.words);
   arguments.directories = words.folders;
   arguments.options = words.server;
+  if (const auto sql = OpenSqlInput(arguments.directories, arguments.sql))
+    return RehearseSql(*sql, arguments);
   const bool is_jetstream = AreStoresOfJetstream(arguments.directories);
   ProgressLine line;
   rehearse::Setup setup{arguments.server, exporting::AllReadings(arguments.keys), arguments.keys};
@@ -190,15 +235,7 @@ ExitCode RehearseStart(RehearseArguments& arguments) {
   rehearse::StoreCopies copies(std::move(stores), setup.progress);
   const auto plan = is_jetstream ? JetstreamPlanOf(arguments, setup) : StanPlanOf(arguments, setup);
   const auto done = rehearse::Rehearse([&] { return copies.Make(); }, *plan);
-  const bool is_usage = done.status().code() == Code::kInvalid;
-  Must(done.status(), is_usage ? ExitCode::kUsage : ExitCode::kHarnessFailed);
-  const rehearse::Rehearsal& rehearsal = done.value();
-  std::cout << (arguments.json ? rehearse::ReportJson(rehearsal)
-                               : report::Printable(rehearse::PrintReport(
-                                                       rehearsal, setup.questions.front().commands),
-                                                   true));
-  if (!rehearsal.outcome.refusal.empty()) return kNoStart;
-  return rehearsal.IsSafe() ? ExitCode::kAsExpected : kNotSafe;
+  return PrintRehearsal(done, setup.questions.front().commands, arguments.json);
 }
 
 }  // namespace
@@ -209,7 +246,8 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<RehearseArguments>();
   verb.Take("store", arguments->words,
             "The store directory (the server's store_dir or -dir). For a cluster, list the store "
-            "of every node")
+            "of every node. For an SQL store, a dump or the server's -sql_source; its rows are "
+            "copied to a private database")
       .Required();
   // The parser gives every word to the first list. It reads on behind "--" only because of the
   // second, which is never filled.
@@ -236,6 +274,7 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
             "The NATS Streaming server already runs with the planned channel limits, so the "
             "messages beyond them are no loss");
   AddKeyOptions(verb, arguments->keys);
+  AddSqlOptions(verb, arguments->sql);
   verb.Flag("--json", arguments->json, "Print the report as JSON");
   verb.Footer(kRehearseFooter);
   verb.WhenChosen(

@@ -14,6 +14,7 @@
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/recovered_source.h"
 #include "harness/cli/tools/selection_options.h"
+#include "harness/cli/tools/sql/copy.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/stan/node_directories.h"
 #include "harness/cli/tools/store_access.h"
@@ -36,6 +37,7 @@ constexpr char kRescueFooter[] =
     "  atrest rescue node-a node-b backup --key-file nats.key --out rescued\n"
     "  atrest rescue /data/nats --stream ORDERS --sequence 17 --drop --out rescued\n"
     "  atrest rescue a/store b/store --raft-log a/raft --raft-log b/raft --out nodes\n"
+    "  atrest rescue stan.sql --key-file stan.key --out rescued.sql\n"
     "\n"
     "The input is never modified. Stop the server first.\n"
     "\n"
@@ -70,6 +72,8 @@ struct RescueArguments {
   bool is_of_stan_cluster = false;
   bool for_single_server = false;
   bool json = false;
+  SqlArguments sql;
+  SqlOutputArguments sql_output;
 };
 
 // Separates the Raft directories of NATS Streaming from the stores.
@@ -206,7 +210,21 @@ Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments&
   return report;
 }
 
+ExitCode RescueSqlStore(const SqlInput& sql, const RescueArguments& arguments) {
+  const selection::MessageSelection& selection = arguments.selection.selection;
+  if (selection.has_condition() || !selection.streams.empty() ||
+      !arguments.configurations.empty()) {
+    throw CommandError{ExitCode::kUsage,
+                       "selections and --stream-config do not apply to an SQL store"};
+  }
+  return RescueSql(sql, {arguments.out, arguments.sql_output, arguments.keys, arguments.standing,
+                         arguments.cipher, false, arguments.json});
+}
+
 ExitCode RescueStores(RescueArguments& arguments) {
+  if (const auto sql = OpenSqlInput(arguments.directories, arguments.sql))
+    return RescueSqlStore(*sql, arguments);
+  RefuseSqlOutputOptions(arguments.sql_output);
   if (!SelectionToWrite(arguments.selection).is_active() &&
       !arguments.selection.selection.streams.empty()) {
     throw CommandError{ExitCode::kUsage,
@@ -261,7 +279,8 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<RescueArguments>();
   verb.Take("directory", arguments->directories,
             "The store directory (the server's store_dir or -dir). If you have several copies, "
-            "such as nodes or backups, list the most reliable one first")
+            "such as nodes or backups, list the most reliable one first. For an SQL store, a dump "
+            "or the server's -sql_source")
       .Required();
   AddKeyOptions(verb, arguments->keys);
   verb.Take(
@@ -282,7 +301,8 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
       verb.Flag("--single-server", arguments->for_single_server,
                 "Write a store for a single server, even from one node of a cluster");
   AddStanClusterOptions(verb, single, arguments->cluster);
-  verb.Take("--out", arguments->out, "Output directory, which must not exist yet").Required();
+  verb.Take("--out", arguments->out, "Output directory or SQL dump, which must not exist yet")
+      .Required();
   AddSelectionOptions(verb, arguments->selection);
   verb.Take("--stream,--channel", arguments->selection.selection.streams,
             "Apply the selection only to this stream ([ACCOUNT/]STREAM) or channel, and rescue the "
@@ -291,6 +311,8 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--crc-poly", arguments->crc_polynomial,
             "CRC polynomial of a NATS Streaming store, in reversed notation")
       .ShowDefault();
+  AddSqlOptions(verb, arguments->sql);
+  AddSqlOutputOptions(verb, arguments->sql_output);
   AddServerVersionOption(verb, arguments->releases);
   verb.Flag("--json", arguments->json, "Print the report as JSON");
   verb.Footer(kRescueFooter);

@@ -10,6 +10,7 @@
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/sql/copy.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/stores/jetstream/store_tree.h"
@@ -30,6 +31,7 @@ constexpr char kResealFooter[] =
     "  atrest reseal /data/stan --seal-with new.key --out encrypted\n"
     "  atrest reseal /data/nats --key-file old.key --seal-with new.key --out rotated\n"
     "  atrest reseal /data/nats --key-file old.key --decrypt --out plaintext\n"
+    "  atrest reseal stan.sql --seal-with new.key --out encrypted.sql\n"
     "\n"
     "The input is never modified. Stop the server first. For a cluster, run the\n"
     "command once for each node.\n"
@@ -55,6 +57,8 @@ struct ResealArguments {
   bool decrypt = false;
   bool as_stored = false;
   bool json = false;
+  SqlArguments sql;
+  SqlOutputArguments sql_output;
 };
 
 std::optional<stores::NamedKey> NewKeyOf(const ResealArguments& arguments) {
@@ -95,6 +99,13 @@ void TakeResealWords(ResealArguments& arguments) {
 }
 
 ExitCode ResealStore(ResealArguments& arguments) {
+  if (const auto sql = OpenSqlInput(SplitWords(arguments.words).folders, arguments.sql)) {
+    NewKeyOf(arguments);  // It ends the command unless there is a new key or --decrypt.
+    return ResealSql(*sql,
+                     {arguments.out, arguments.sql_output, arguments.keys, arguments.new_key_file,
+                      arguments.cipher, arguments.as_stored, arguments.json});
+  }
+  RefuseSqlOutputOptions(arguments.sql_output);
   TakeResealWords(arguments);
   env::PosixFileSystem files;
   env::SystemClock clock;
@@ -156,7 +167,7 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("directory", arguments->words,
             "The store directory (the server's store_dir or -dir). For NATS Streaming, this may "
             "also be a Raft log directory, or a parent directory that contains both the store and "
-            "the Raft log")
+            "the Raft log. For an SQL store, a dump or the server's -sql_source")
       .Required();
   // See inspect_command.cc.
   verb.Take("server-options", arguments->unfilled,
@@ -174,7 +185,7 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
             "server's default if the store is not encrypted)")
       .Called("NAME")
       .Excludes(decrypt);
-  verb.Take("--out", arguments->out, "Output directory, which must not exist yet")
+  verb.Take("--out", arguments->out, "Output directory or SQL dump, which must not exist yet")
       .Called("DIR")
       .Required();
   verb.Flag(
@@ -183,6 +194,8 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--crc-poly", arguments->crc_polynomial,
             "CRC polynomial of a NATS Streaming store, in reversed notation")
       .ShowDefault();
+  AddSqlOptions(verb, arguments->sql);
+  AddSqlOutputOptions(verb, arguments->sql_output);
   AddServerVersionOption(verb, arguments->releases);
   verb.Flag("--json", arguments->json, "Print the report as JSON");
   verb.Footer(kResealFooter);

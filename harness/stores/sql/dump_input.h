@@ -37,7 +37,8 @@ class DumpInput {
     offset_ += count;
   }
   bool SkipIf(std::string_view prefix);
-  // Consumes COUNT bytes, and appends them to TO unless that is null. False if the input ends first.
+  // Consumes COUNT bytes, and appends them to TO unless that is null. Returns false if the input
+  // ends first.
   bool Take(uint64_t count, std::string* to);
   // Consumes a line, and sets LINE to at most LIMIT of its bytes, without LF or CRLF. Returns false
   // if the input ends before a line feed.

@@ -110,7 +110,9 @@ void Replay(const Frame& record, Subscriptions& live, DamageList& damage) {
 Result<ClientInfo> DecodeClient(ByteView record) {
   return Decode<ClientInfo>(record, kClientSlots);
 }
-Result<ServerInfo> DecodeServer(ByteView record) { return Decode<ServerInfo>(record, kServerSlots); }
+Result<ServerInfo> DecodeServer(ByteView record) {
+  return Decode<ServerInfo>(record, kServerSlots);
+}
 Result<SubscriptionState> DecodeSubscription(ByteView record) {
   return Decode<SubscriptionState>(record, kSubscriptionSlots);
 }

@@ -101,7 +101,7 @@ std::string Named(FolderKind kind) {
     case FolderKind::kChannel:
       return "one channel of a store, not the whole store";
     case FolderKind::kFile:
-      return "a file, not a store directory";
+      return "a file, not a store directory or a database dump";
     case FolderKind::kOther:
       return "not a store. It contains neither NATS Streaming files (server.dat or channel "
              "directories) nor JetStream streams";

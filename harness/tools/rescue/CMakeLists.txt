@@ -7,11 +7,13 @@ atrest_library(harness_tools_rescue
           stan/message_runs.cc stan/one_key.cc stan/record_reader.cc stan/rescue.cc
           stan/right_versions.cc raftlog/raft_directory.cc stan/durables.cc
           stan/logged_messages.cc stan/rescue_cluster.cc
+          sql/dump_writer.cc sql/file_store_writer.cc sql/store_copy.cc
   TESTS jetstream/configuration_guess_test.cc jetstream/join_test.cc
         jetstream/configuration_test.cc jetstream/raft_rescue_test.cc jetstream/rescue_test.cc
         stan/message_runs_test.cc stan/rescue_test.cc
   DEPS harness_base harness_stores harness_stores_jetstream harness_stores_stan
        harness_tools_analysis harness_stores_raftlog harness_tools_analysis_stan reference_raftlog
+       harness_stores_sql harness_tools_export
        harness_tools_common reference_base reference_env nlohmann_json::nlohmann_json
        harness_tools_common_jetstream
   TEST_DEPS harness_drivers_tamper harness_tools_analysis_jetstream)

@@ -42,6 +42,7 @@ struct Summary {
   std::string start;                // how a server is started on the copy, but for its key
   bool is_unsafe_to_start = false;  // a cluster could delete streams of the store and of the copy
   analysis::Judgement judgement = {};
+  std::string next = {};  // Replaces the usual advice on putting the copy in place.
 
   bool is_complete() const { return to_check.empty() && judgement.is_safe(); }
 };

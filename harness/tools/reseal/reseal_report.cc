@@ -39,6 +39,10 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
   const std::string head = text.text() + summary.judgement.Text();
   text = {};
   for (const std::string& note : summary.notes) text.Add("Note", note);
+  if (!summary.next.empty()) {
+    text.Add("Next", summary.next);
+    return head + text.text();
+  }
   if (summary.is_unsafe_to_start) {
     text.Add("Next",
              "Do not start a cluster on the copy or on the original store: it could delete "

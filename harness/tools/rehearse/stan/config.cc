@@ -34,16 +34,17 @@ bool IsLeftOut(const OptionRow& row) {
       row.section == OptionSection::kNats || row.section == OptionSection::kAuthorization ||
       server::IsForClusters(row) || row.support == server::OptionSupport::kRefused;
   return is_of_others ||
-         HasAnyWord(row.flags, {"st", "dir", "ns", "c", "sc", "routes", "cluster", "cluster_name",
-                                "ft_group", "P", "l", "t", "sl", "file_slice_archive_script",
-                                "control", "record-events", "replay-events"}) ||
+         HasAnyWord(row.flags,
+                    {"st", "dir", "ns", "c", "sc", "routes", "cluster", "cluster_name", "ft_group",
+                     "P", "l", "t", "sl", "file_slice_archive_script", "sql_driver", "sql_source",
+                     "control", "record-events", "replay-events"}) ||
          HasAnyWord(row.keys, {"username", "password", "token", "syslog_name"});
 }
 
 // What is told of the user's options only where somebody might miss it.
 bool IsTold(const OptionRow& row) {
   return !HasAnyWord(row.flags, {"st", "dir", "c", "sc", "a", "p", "l", "P", "D", "V", "DV", "T",
-                                 "s", "clustered"});
+                                 "s", "clustered", "sql_driver", "sql_source"});
 }
 
 template <typename IsDropped>
@@ -85,6 +86,8 @@ ConfigMap MembersWithout(const ConfigMap& members, const IsDropped& is_dropped,
     auto* nested = std::get_if<ConfigMap>(&kept.emplace_back(member).value.data);
     if (nested != nullptr && server::HasWord(row->keys, "file_options"))
       *nested = MembersWithout(*nested, is_dropped, OptionSection::kFile);
+    if (nested != nullptr && server::HasWord(row->keys, "sql_options"))
+      *nested = MembersWithout(*nested, is_dropped, OptionSection::kSql);
   }
   return kept;
 }

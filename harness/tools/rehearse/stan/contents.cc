@@ -5,17 +5,24 @@
 
 #include "harness/stores/formats/store_formats.h"
 #include "harness/stores/stan/store.h"
+#include "harness/tools/rehearse/sql/database_copy.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::rehearse {
 namespace {
 
+// COPY is a directory, or the data source of a private database.
+Result<std::unique_ptr<stores::Store>> OpenStanCopy(const std::string& copy,
+                                                    const stores::OpenOptions& options) {
+  if (!options.files.Exists(copy)) return OpenDatabaseCopy(copy, options);
+  return stores::OpenStore({copy, &stores::kStanFileFormat}, options);
+}
+
 Status AddStore(const std::string& directory, const stores::NamedKeys& keys,
                 const stores::Workers& workers, StanStored& stored) {
   env::PosixFileSystem files;
-  ATREST_ASSIGN(const auto store,
-                stores::OpenStore({directory, &stores::kStanFileFormat}, {files, keys, workers}));
+  ATREST_ASSIGN(const auto store, OpenStanCopy(directory, {files, keys, workers}));
   ContentsOptions options;
   // Damaged records count too, so that those which a server does not deliver are reported as lost.
   options.mode = stores::ReadMode::kSalvage;
@@ -58,7 +65,7 @@ Result<StanStored> ReadStan(const std::vector<std::string>& stores, const stores
 void AddDurables(const std::string& directory, Contents& seen) {
   // If the store cannot be read, its durable subscriptions are reported as lost.
   env::PosixFileSystem files;
-  const auto store = stores::OpenStore({directory, &stores::kStanFileFormat}, {files});
+  const auto store = OpenStanCopy(directory, {files});
   if (!store.ok()) return;
   const auto list = store.value()->ListConsumers();
   if (!list.ok()) return;

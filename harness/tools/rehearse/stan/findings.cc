@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <memory>
 #include <system_error>
+#include <utility>
 
 #include "harness/base/text.h"
 #include "harness/tools/analysis/stan/diagnosis.h"
@@ -43,6 +44,19 @@ analysis::Findings UntestedSettings(const StanConfig& config, const StanStored& 
             ". It is delivered only if the max_payload of the external NATS server is higher than "
             "its default, and the rehearsal used a NATS server of its own.",
         "Check the max_payload of the NATS server."));
+  }
+  return findings;
+}
+
+analysis::Findings UntestedSqlSettings(StanConfig config, const StanStored& stored) {
+  const std::string type = std::exchange(config.store_type, "");
+  config.directory.clear();
+  analysis::Findings findings = UntestedSettings(config, stored, "");
+  if (!type.empty() && type != "sql") {
+    findings.push_back(UntestedFinding(
+        "store-type-replaced",
+        "The planned store type is " + type + ", but the rehearsal used an SQL store.",
+        "Start the server with `-store SQL`."));
   }
   return findings;
 }

@@ -20,6 +20,8 @@ bool ExceedsMaxPayload(const StanConfig& config, const StanStored& stored);
 // could matter for the store in the directory ORIGINAL.
 analysis::Findings UntestedSettings(const StanConfig& config, const StanStored& stored,
                                     const std::string& original);
+// The same for an SQL store. Its own analysis covers the options that choose the store.
+analysis::Findings UntestedSqlSettings(StanConfig config, const StanStored& stored);
 
 // Returns the findings about the files of the store in ORIGINAL, which is only read.
 Result<analysis::Findings> AnalyzeStanFiles(const std::string& original, const Setup& setup);

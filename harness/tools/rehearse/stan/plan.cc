@@ -10,6 +10,7 @@
 #include "harness/tools/rehearse/canary.h"
 #include "harness/tools/rehearse/last_words.h"
 #include "harness/tools/rehearse/plan_findings.h"
+#include "harness/tools/rehearse/sql/database_copy.h"
 #include "harness/tools/rehearse/stan/durables.h"
 #include "harness/tools/rehearse/stan/findings.h"
 #include "harness/tools/rehearse/stan/reader.h"
@@ -20,6 +21,7 @@ namespace atrest::rehearse {
 namespace {
 
 constexpr std::chrono::milliseconds kEndMax(2'000);
+constexpr uint64_t kRowsOfPatience = 200'000;
 constexpr char kOwnKey[] = "the planned key";
 constexpr char kWithPlannedKey[] = "--seal-with PLANNED-KEY-FILE";
 constexpr char kOwnChannel[] = "atrest.rehearsal";
@@ -69,6 +71,9 @@ bool LacksOldest(const Contents& stored, const Contents& served) {
 Result<std::unique_ptr<Plan>> StanPlan::Make(Planned planned) {
   std::unique_ptr<StanPlan> plan(new StanPlan(std::move(planned)));
   plan->nats_target_ = plan->target_ = StanTarget(plan->planned_.setup.program);
+  if (const auto& sql = plan->planned_.sql)
+    plan->target_.file_store = {"-store",    "SQL",         "-sql_driver",
+                                sql->driver, "-sql_source", "{store}"};
   ATREST_ASSIGN(plan->scratch_, driver::TemporaryFolder::Make());
   plan->server_ = NameIn(driver::VersionOf(plan->target_));
   for (const auto& arguments : plan->planned_.arguments) {
@@ -97,7 +102,8 @@ Result<Contents> StanPlan::Read(const Folders& copies) {
       stream.last_used = stream.messages.last_sequence();
     target_.ready_line = "Store location";  // a node may need the others to get any further
   }
-  for (size_t i = 0; i < configs_.size(); ++i) {
+  if (planned_.sql) findings_ = planned_.sql->findings;
+  for (size_t i = 0; i < planned_.setup.originals.size(); ++i) {
     const std::string& original = planned_.setup.originals[i];
     ATREST_ASSIGN(const analysis::Findings of_files, AnalyzeStanFiles(original, planned_.setup));
     std::ranges::copy(of_files, std::back_inserter(findings_));
@@ -107,6 +113,11 @@ Result<Contents> StanPlan::Read(const Folders& copies) {
   if (const auto& server = planned_.with_same_limits)
     ATREST_TRY(ExpireBeyondLimits(copies.front(), *server, planned_.setup, stored_.contents));
   patience_ = PatienceFor(copies);
+  if (planned_.sql) {
+    patience_ += static_cast<int>(planned_.sql->messages / kRowsOfPatience);
+    std::ranges::copy(UntestedSqlSettings(configs_.front(), stored_),
+                      std::back_inserter(findings_));
+  }
   FindTrials();
   return stored_.contents;
 }
@@ -268,7 +279,8 @@ Result<Seen> StanPlan::Start(const Folders& copies, std::optional<size_t> trial)
   }
   seen.refusal = running.nodes.Refusal();
   if (!seen.refusal.empty()) return seen;
-  if (!trial && !planned_.with_same_limits && LacksOldest(stored_.contents, seen.views.front()))
+  if (!trial && !planned_.with_same_limits && !planned_.sql &&
+      LacksOldest(stored_.contents, seen.views.front()))
     is_beyond_limits_ = true;
   seen.time.now_ns = env::SystemClock().NowNs();
   ATREST_ASSIGN(seen.log, running.nodes.Stop());
@@ -302,8 +314,12 @@ Result<Use> StanPlan::TryUse(const Folders& copies, const std::vector<std::strin
   const auto* published = std::get_if<verdict::Published>(&answer.outcome);
   const bool is_stored = published != nullptr && published->acked > 0;
   // If the server takes no further channel, the configuration has to tell.
-  const bool is_clear =
-      is_stored ? HasCanary(copies[leader] + "/" + kOwnChannel) : !configs_[leader].key;
+  bool is_clear = !configs_[leader].key;
+  if (is_stored && planned_.sql) {
+    ATREST_ASSIGN(is_clear, HasCanaryRow(copies[leader], kOwnChannel));
+  } else if (is_stored) {
+    is_clear = HasCanary(copies[leader] + "/" + kOwnChannel);
+  }
   if (is_clear && stored_.sealed > 0) {
     use.in_clear.push_back("every message that is published after the change");
   } else if (is_clear) {

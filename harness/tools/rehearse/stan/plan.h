@@ -23,11 +23,18 @@ namespace atrest::rehearse {
 
 class StanPlan : public Plan {
  public:
+  // For an SQL store, whose copy is named by its data source (sql/database_copy.h).
+  struct SqlStore {
+    std::string driver;
+    uint64_t messages = 0;
+    analysis::Findings findings = {};  // Of the original.
+  };
   struct Planned {
     Setup setup;
     std::vector<std::vector<std::string>> arguments;  // of each node
     // How the first node is started, if it already runs with the planned channel limits.
     std::optional<forecast::Settings> with_same_limits = {};
+    std::optional<SqlStore> sql = {};
   };
   static Result<std::unique_ptr<Plan>> Make(Planned planned);
 

@@ -1,0 +1,205 @@
+"""The store tools on SQL stores: the recorded dumps, other dumps by the real dump programs, and
+live databases. Arguments: atrest, atrest-server, atrest-database."""
+import base64
+import gzip
+import hashlib
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import unittest
+from typing import Any
+
+import jetstream_client
+import program
+
+sys.path.append(str(program.ROOT / "harness/drivers/database/testing"))
+from private_database import PrivateDatabase  # noqa: E402
+
+SERVER, DATABASE = (os.path.abspath(sys.argv.pop(1)) for _ in range(2))
+GOLDEN = program.ROOT / "fixtures/sql"
+KEY = ("--key", "mykey")
+PASSWORD = "S3cr/t@pw"
+Messages = dict[tuple[str, int], bytes]
+
+
+def golden(name: str) -> pathlib.Path:
+    return next((GOLDEN / name).glob("dump.*"))
+
+
+class SqlTest(program.ProgramTest):
+    def exported(self, code: int, *arguments: object, **how: Any) -> Messages:
+        lines = self.ended(code, "export", *arguments, **how).stdout.split("\n")[:-1]
+        return {(line["channel"], line["sequence"]):
+                line["payload"].encode() if "payload" in line
+                else base64.b64decode(line["payload_base64"])
+                for line in map(json.loads, lines) if "error" not in line}
+
+    def findings(self, code: int, store: object, *arguments: object) -> set[str]:
+        done = self.ended(code, "inspect", store, "--check", "--json", *arguments)
+        return {finding["id"] for finding in json.loads(done.stdout)["analysis"]["findings"]}
+
+    def edited(self, name: str, old: bytes, new: bytes) -> pathlib.Path:
+        text = golden(name).read_bytes()
+        self.assertIn(old, text)
+        (self.folder / "edited.sql").write_bytes(text.replace(old, new))
+        return self.folder / "edited.sql"
+
+
+class DumpTest(SqlTest):
+    def test_export_gives_what_the_real_server_served(self) -> None:
+        for folder in sorted(GOLDEN.iterdir()):
+            expected = json.loads((folder / "expect.json").read_text())
+            keys = [word for key in expected["keys"] for word in ("--key", key)]
+            is_damaged = folder.name == "mariadb-truncated-raw"
+            messages = self.exported(1 if is_damaged else 0, golden(folder.name), *keys)
+            if is_damaged:
+                self.assertEqual(messages["a😀", 1], b"sealed under the true name")
+                self.assertNotIn(("foo", 3), messages)
+                messages["foo", 3] = b""
+            served = [(channel, int(sequence), payload) for opening in expected["opens"]
+                      if opening["encrypt"] == bool(keys)
+                      for channel, read in opening["read"].items()
+                      for sequence, payload in read.items() if payload is not None]
+            self.assertTrue(served)
+            for channel, sequence, payload in served:
+                got = messages[channel, sequence]
+                if isinstance(payload, dict):
+                    self.assertEqual(hashlib.sha256(got).hexdigest(), payload["sha256"])
+                else:
+                    self.assertEqual(got.hex(), payload, (folder.name, channel, sequence))
+
+    def test_inspect_names_what_the_real_server_does_wrong(self) -> None:
+        aes = golden("pg-aes-inserts")
+        self.assertEqual(self.findings(0, aes, *KEY), set())
+        self.assertEqual(self.findings(0, golden("pg-clear-copy")), set())
+        self.assertEqual(self.findings(0, golden("mysql-deleted-raw"), *KEY), {"deleted-channel"})
+        self.assertEqual(self.findings(1, aes), {"delivered-as-ciphertext"})
+        self.assertIn("undeliverable-messages", self.findings(64, aes, "--key", "another"))
+        self.assertIn("plaintext-like-ciphertext", self.findings(1, golden("pg-clear-copy"), *KEY))
+        self.assertEqual(self.findings(1, golden("pg-subscriptions-inserts"), *KEY),
+                         {"acks-before-pending"})
+        self.assertEqual(self.findings(1, golden("mariadb-truncated-raw"), *KEY),
+                         {"payload-cut", "timestamp-cut", "channel-name-altered"})
+        gap = self.edited("pg-aes-inserts", b"INSERT INTO public.messages VALUES (1, 3,", b"--")
+        self.assertEqual(self.findings(1, gap, *KEY), {"missing-rows"})
+
+    def test_inspect_applies_the_options_of_the_server(self) -> None:
+        store = golden("mariadb-subscriptions-hex")
+        source = f"u:{PASSWORD}@tcp(127.0.0.1:1)/d?autocommit=0"
+        for code, options, found in (
+                (0, ["-sql_no_caching"], set()),
+                (1, [], {"caching-switched"}),
+                (1, ["-sql_no_caching", "-mm", "2"], {"beyond-limits"}),
+                (1, ["-sql_no_caching", "-sql_source", source], {"never-committed"}),
+                (2, ["-sql_no_caching", "-cid", "other"], {"start-refused"}),
+                (2, ["-sql_no_caching", "-sql_max_open_conns", "2"], {"too-few-connections"})):
+            self.assertEqual(self.findings(code, store, *KEY, "--", "-encrypt", *options), found)
+
+    def test_a_cut_dump_and_an_unknown_version_are_refused(self) -> None:
+        whole = golden("mariadb-aes-hex").read_bytes()
+        for bytes_ in (whole[:whole.index(b"UNLOCK")], gzip.compress(whole)[:-9]):
+            (self.folder / "cut").write_bytes(bytes_)
+            self.assertIn("cut short", self.ended(64, "export", self.folder / "cut").stderr)
+        newer = self.edited("mariadb-aes-hex", b"72,1);", b"72,2);")
+        self.assertIn("unknown store version 2", self.ended(64, "inspect", newer).stderr)
+
+    def test_rescue_repairs_names_and_keys(self) -> None:
+        out = self.folder / "new.sql"
+        report = self.ended(1, "rescue", golden("mariadb-truncated-raw"), *KEY, "--out", out,
+                            "--widen")
+        self.assertIn("message 3 was cut", report.stdout)
+        self.assertEqual(out.stat().st_mode & 0o777, 0o600)
+        self.assertEqual(self.findings(0, out, *KEY), set())
+        self.assertEqual(self.exported(0, out, *KEY),
+                         {**self.exported(1, golden("mariadb-truncated-raw"), *KEY),
+                          ("foo", 3): b""})
+        keys = ("--key", "first key", "--key", "second key")
+        self.ended(0, "rescue", golden("pg-mixed-copy"), *keys, "--out", f"{self.folder}/files/")
+        self.assertEqual(self.exported(0, self.folder / "files", *keys[2:]),
+                         self.exported(0, golden("pg-mixed-copy"), *keys))
+
+    def test_reseal_refuses_a_row_that_would_not_fit_its_column(self) -> None:
+        blob = b"\x08\x08\x12\x03foo\x22\xea\xff\x03" + b"x" * 65514 + b"\x28\x01"
+        row = b"INSERT INTO `Messages` VALUES (1,8,1,%d,0x%s);\n" % (len(blob), blob.hex().encode())
+        store = self.edited("mariadb-clear-raw", b"-- Dump completed", row + b"-- Dump completed")
+        command = ("reseal", store, "--seal-with", self.write("key", "new"), "--out",
+                   self.folder / "new.sql")
+        self.assertIn("message 8 of channel foo needs", self.ended(64, *command).stderr)
+        self.assertEqual(list(self.folder.glob("new*")), [])
+        self.ended(0, *command, "--widen")
+        self.assertEqual(self.exported(0, self.folder / "new.sql", "--key", "new"),
+                         self.exported(0, store))
+
+    def test_move_takes_the_true_positions(self) -> None:
+        server = jetstream_client.Server(self.folder)
+        self.addCleanup(server.stop)
+        done = self.ended(0, "move", golden("pg-subscriptions-inserts"), *KEY, "--to",
+                          f"nats://127.0.0.1:{server.port}")
+        self.assertRegex(done.stdout, r"partly of client alice .* 3 +7\n")
+
+    def test_rehearse_runs_nothing_of_a_dump_and_contacts_no_planned_database(self) -> None:
+        mark = self.folder / "mark"
+        self.folder.chmod(0o777)
+        commands = f"\\! touch {mark}\nCOPY public.other TO PROGRAM 'touch {mark}';\nSET row_sec"
+        store = self.edited("pg-aes-inserts", b"SET row_sec", commands.encode())
+        config = self.write("conf", "streaming { store: SQL, encrypt: true, encryption_key: mykey\n"
+                            f'sql {{ driver: postgres, source: "host={self.folder}" }} }}')
+        self.ended(0, "rehearse", store, "--server", SERVER, "--config", config)
+        self.assertFalse(mark.exists())
+
+    def test_rehearse_finds_a_wrong_key(self) -> None:
+        done = self.ended(1, "rehearse", golden("mariadb-aes-hex"), *KEY, "--server", SERVER,
+                          "--json", "--", "-encrypt", "-encryption_key", "another")
+        self.assertEqual(json.loads(done.stdout)["cause"]["setting"], "the key")
+
+
+class LiveTest(SqlTest):
+    def check(self, driver: str, client: list[str], dumper: str, variants: list[str]) -> None:
+        """Loads what reseal writes, and reads it live and from each kind of dump."""
+        expected = self.exported(0, golden("pg-aes-inserts"), *KEY)
+        key = ("--key-file", self.write("key", "new"))
+        out = self.folder / "new.sql"
+        self.ended(0, "reseal", golden("pg-aes-inserts"), *KEY, "--seal-with", key[1], "--format",
+                   driver, "--out", out)
+        with PrivateDatabase(DATABASE, driver, PASSWORD) as database:
+            database.create("copy", tables=False)
+            subprocess.run([client[0], *database.client_options(), *client[1:], "copy"],
+                           input=out.read_bytes(), check=True)
+            self.assertEqual(self.findings(0, database.source("copy"), *key), set())
+            for number, options in enumerate(variants):
+                dumped = subprocess.run(
+                    [dumper, *database.client_options(), *options.split(), "copy"],
+                    capture_output=True, check=True).stdout
+                (self.folder / "dump").write_bytes(gzip.compress(dumped) if number % 2 else dumped)
+                self.assertEqual(self.exported(0, self.folder / "dump", *key), expected, options)
+            url = f"{driver}://stan@127.0.0.1:{database.port}/copy"
+            password = self.write("password", PASSWORD + "\n")
+            self.assertEqual(self.exported(0, url, *key, "--password-file", password), expected)
+            source = f"stan:{PASSWORD}@tcp(127.0.0.1:{database.port})/copy" if driver == "mysql" \
+                else f"host=127.0.0.1 port={database.port} user=stan password={PASSWORD} dbname=copy"
+            for code, words in ((1, ["inspect", source, "--check"]),
+                                (0, ["inspect", source, "--json"]),
+                                (1, ["export", source]),
+                                (64, ["export", source, "--channel", "none"]),
+                                (64, ["export", source.replace("copy", "none")]),
+                                (64, ["export", source.replace("t@", "tt@")]),
+                                (64, ["inspect", *f"host=/none password={PASSWORD}".split()]),
+                                (64, ["export", f"stan:{PASSWORD}@localhost:3306/copy"]),
+                                (0, ["rescue", source, *key, "--out", self.folder / "saved.sql"])):
+                done = self.ended(code, *words)
+                self.assertNotIn(PASSWORD[:4], done.stdout + done.stderr)
+
+    def test_postgres(self) -> None:
+        self.check("postgres", ["psql", "-qX"], "pg_dump",
+                   ["-c", "--inserts", "--column-inserts -a", "-Fc", "-Fc -Z0 --inserts", "-Ft"])
+
+    def test_mysql(self) -> None:
+        self.check("mysql", ["mariadb"], "mariadb-dump",
+                   ["", "--hex-blob", "--skip-extended-insert -c -t", "--compact", "--databases",
+                    "--skip-comments --replace --compatible=ansi"])
+
+
+if __name__ == "__main__":
+    unittest.main()
