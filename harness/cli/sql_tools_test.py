@@ -177,8 +177,10 @@ class LiveTest(SqlTest):
             url = f"{driver}://stan@127.0.0.1:{database.port}/copy"
             password = self.write("password", PASSWORD + "\n")
             self.assertEqual(self.exported(0, url, *key, "--password-file", password), expected)
-            source = f"stan:{PASSWORD}@tcp(127.0.0.1:{database.port})/copy" if driver == "mysql" \
-                else f"host=127.0.0.1 port={database.port} user=stan password={PASSWORD} dbname=copy"
+            port = database.port
+            source = f"host=127.0.0.1 port={port} user=stan password={PASSWORD} dbname=copy"
+            if driver == "mysql":
+                source = f"stan:{PASSWORD}@tcp(127.0.0.1:{port})/copy"
             for code, words in ((1, ["inspect", source, "--check"]),
                                 (0, ["inspect", source, "--json"]),
                                 (1, ["export", source]),

@@ -90,6 +90,16 @@ TEST_F(SqlDumpTest, LineEndsAndByteOrderMarksChangeNothing) {
   EXPECT_EQ(Summary(wide), Summary(dump));
 }
 
+TEST_F(SqlDumpTest, NamesInLatin1AreConverted) {
+  const std::string dump = DumpFixture("mariadb-mixed-raw/dump.sql");
+  const std::string latin1 = WithReplaced(dump, "'été'", "'\xE9t\xE9'");
+  ASSERT_NE(latin1, dump);
+  EXPECT_EQ(Summary(latin1), Summary(dump));
+  EXPECT_EQ(Summary(WithReplaced(latin1, "NAMES utf8mb4", "NAMES latin1")), Summary(dump));
+  EXPECT_NE(Summary(WithReplaced(latin1, "NAMES utf8mb4", "NAMES koi8r")).find("character set"),
+            std::string::npos);
+}
+
 TEST_F(SqlDumpTest, AnUnknownArchiveVersionIsNamed) {
   std::string archive = DumpFixture("pg-chacha-custom/dump.dump");
   archive[6] = 17;

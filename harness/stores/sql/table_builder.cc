@@ -117,12 +117,15 @@ class TableBuilder::Reader {
   std::string Text(size_t column) {
     const Cell* cell = NoteNull(column, At(column));
     if (cell == nullptr) return "";
-    if (builder_.encoding_ == TextEncoding::kUtf8) return cell->bytes;
+    // A MySQL dump made with --compatible does not name its character set, which is latin1.
+    if (builder_.encoding_ == TextEncoding::kUtf8 && ReplaceBadUtf8(cell->bytes) == cell->bytes)
+      return cell->bytes;
     std::string text;
     for (const char character : cell->bytes) {
       const auto byte = static_cast<uint8_t>(character);
       // MySQL's latin1 differs from ISO 8859-1 below 0xA0.
-      if (byte >= 0x80 && (builder_.encoding_ == TextEncoding::kOther || byte < 0xA0))
+      const bool is_ambiguous = builder_.encoding_ == TextEncoding::kLatin1 && byte < 0xA0;
+      if (byte >= 0x80 && (builder_.encoding_ == TextEncoding::kOther || is_ambiguous))
         Fail(column, "in a known character set; make the dump in UTF-8");
       AppendUtf8(byte, text);
     }

@@ -35,8 +35,8 @@ TEST_F(FolderTest, OneFolderTooHighOrTooLow) {
             "backup/node/data/foo is one channel of a store, not the whole store. Did you mean "
             "backup/node/data?");
   EXPECT_EQ(Say("backup/node/data/server.dat"),
-            "backup/node/data/server.dat is a file, not a store directory. Did you mean "
-            "backup/node/data?");
+            "backup/node/data/server.dat is a file, not a store directory or a database dump. Did "
+            "you mean backup/node/data?");
   EXPECT_EQ(Say("backup/nothing"), "open backup/nothing: no such file or directory");
 }
 
