@@ -33,6 +33,15 @@ class BenchTest(ProgramTest):
         for name, spread in list(figures["values"][0].items())[3:]:
             self.assertTrue(0 < spread["low"] <= spread["median"] <= spread["high"], name)
 
+    def test_an_sql_store_is_measured(self):
+        report = self.folder / "bench.json"
+        for store, size in (("postgres", 200), ("mysql", 70_000)):
+            done = self.ended(0, "bench", "--target", "reference", "--store", store, "--size", size,
+                              "--messages", 10, "--rounds", 1, "--json", report)
+            self.assertIn(f"--store {store}", done.stdout)
+            for row in json.loads(report.read_text())["values"]:
+                self.assertGreater(row["disk_bytes_per_message"]["median"], size)
+
     def test_a_server_that_refuses_messages_gets_no_figures(self):
         done = self.ended(1, "bench", "--target", self.target("mine", "-mc", "1"), *SMALL)
         self.assertIn("too many channels", done.stderr)

@@ -19,11 +19,15 @@ namespace {
 
 using verdict::ExitCode;
 
+// A database takes about a tenth as many messages per second as a file store.
+constexpr uint64_t kSqlMessages = 10'000;
+
 struct BenchArguments {
   TargetArguments target;
   TargetArguments against;
   bench::Plan plan;
   std::vector<uint32_t> sizes;
+  uint64_t messages = 0;  // 0 selects the default for the kind of store.
   std::string json;
   std::string html;
   std::string root;
@@ -34,19 +38,30 @@ driver::TargetFile ServerToMeasure(const TargetArguments& given, const std::stri
   options.targets = root + "/harness/targets";
   options.executables = OwnDirectory();
   options.server = given.server;
+  options.store = given.store;
   RequireTarget(given.name, options);
   driver::TargetFile target = ValueOr(driver::ProgramOf(given.name, options));
   target.control.clear();  // it runs by the machine's clock
   return target;
 }
 
-bench::Samples Measure(const bench::Plan& plan) {
+std::unique_ptr<driver::DatabaseInstance> StartDatabase(const std::string& store) {
+  const auto kind = database::DriverNamed(store);
+  if (!kind) return nullptr;
+  return ValueOr(driver::DatabaseInstance::Start({.driver = *kind, .has_default_tuning = true}),
+                 ExitCode::kHarnessFailed);
+}
+
+bench::Samples Measure(bench::Plan plan, const std::string& store) {
   const runner::Interruption interruption;
+  std::unique_ptr<driver::DatabaseInstance> instance = StartDatabase(store);
+  plan.database = instance.get();
   ProgressLine progress;
   auto samples = bench::RunRounds(plan, [&](size_t done, size_t all) {
     progress.Show(done, all, "trials");
     return runner::Interruption::Signal() == 0 ? Status() : Status(Code::kIo, "interrupted");
   });
+  instance.reset();
   if (const int signal = runner::Interruption::Signal()) runner::Interruption::EndBy(signal);
   const bool is_of_server = samples.status().code() == Code::kIo;
   return ValueOr(std::move(samples),
@@ -62,6 +77,7 @@ std::string CommandOf(const BenchArguments& arguments, const bench::Plan& plan) 
   add("--server", arguments.target.server);
   add("--against", arguments.against.name);
   add("--against-server", arguments.against.server);
+  add("--store", arguments.target.store);
   for (const uint32_t size : plan.sizes) add("--size", std::to_string(size));
   add("--rounds", std::to_string(plan.rounds));
   add("--messages", std::to_string(plan.messages));
@@ -72,8 +88,11 @@ ExitCode RunBench(const BenchArguments& arguments) {
   const std::string root = FindRoot(arguments.root);
   bench::Plan plan = arguments.plan;
   if (!arguments.sizes.empty()) plan.sizes = arguments.sizes;
+  if (!arguments.target.store.empty()) plan.messages = kSqlMessages;
+  if (arguments.messages > 0) plan.messages = arguments.messages;
   plan.targets.push_back(ServerToMeasure(arguments.target, root));
   TargetArguments against = arguments.against;
+  against.store = arguments.target.store;
   if (against.name.empty() && !against.server.empty()) against.name = arguments.target.name;
   if (!against.name.empty()) {
     plan.targets.push_back(ServerToMeasure(against, root));
@@ -90,7 +109,7 @@ ExitCode RunBench(const BenchArguments& arguments) {
     names.push_back(target.name);
     report.about.emplace_back(target.name, driver::VersionOf(target));
   }
-  report.figures = bench::FiguresOf(Measure(plan), names);
+  report.figures = bench::FiguresOf(Measure(plan, arguments.target.store), names);
   std::cout << bench::PrintText(report);
   json.Finish(bench::PrintJson(report));
   html.Finish(bench::PrintHtml(report));
@@ -114,6 +133,7 @@ void AddBenchCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--against-server", arguments->against.server,
             "Server executable for the second target")
       .Called("PROGRAM");
+  AddStoreOption(verb, arguments->target.store);
   verb.Take("--size", arguments->sizes,
             "Measure with payloads of N bytes instead of the default sizes 128, 1024 and 16384; "
             "may be repeated")
@@ -122,9 +142,9 @@ void AddBenchCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--rounds", arguments->plan.rounds, "Number of times to repeat each measurement")
       .ShowDefault()
       .Within(1, 1'000);
-  verb.Take("--messages", arguments->plan.messages,
-            "Number of messages per measurement; reduced if their payloads would exceed 128 MiB")
-      .ShowDefault()
+  verb.Take("--messages", arguments->messages,
+            "Number of messages per measurement (default: 100000, or 10000 with an SQL store); "
+            "reduced if their payloads would exceed 128 MiB")
       .Within(1, 10'000'000);
   verb.Take("--json", arguments->json, "Write the results to FILE as JSON");
   verb.Take("--html", arguments->html, "Write an HTML report with charts to FILE");

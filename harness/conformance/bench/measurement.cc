@@ -4,6 +4,7 @@
 
 #include "harness/conformance/bench/load/jetstream/client.h"
 #include "harness/conformance/bench/load/throughput.h"
+#include "harness/conformance/bench/sql/tables.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/start.h"
 #include "harness/drivers/process/process_usage.h"
@@ -93,18 +94,31 @@ Status PutUnderLoad(const driver::TargetFile& target, driver::Server& server,
   return {};
 }
 
+Result<uint64_t> BytesOfFiles(const std::string& directory) {
+  ATREST_ASSIGN(const auto files, stores::PosixTree(directory).List());
+  uint64_t bytes = 0;
+  for (const stores::TreeEntry& file : files) bytes += file.size;
+  return bytes;
+}
+
 }  // namespace
 
-Result<Sample> RunTrial(const driver::TargetFile& target, const Workload& workload) {
+Result<Sample> RunTrial(const driver::TargetFile& target, const Workload& workload,
+                        const driver::DatabaseInstance* database) {
   Sample sample{};
   ATREST_ASSIGN(const auto folder, driver::TemporaryFolder::Make());
-  const driver::Place place{folder.path() + "/store", folder.path()};
+  driver::Place place{folder.path() + "/store", folder.path()};
+  if (database != nullptr) {
+    ATREST_TRY(EmptyTables(*database, workload.size));
+    place.data_source = database->Source();
+  }
   ATREST_ASSIGN(auto server, StartTimed(target, place, workload, sample[kStart]));
   ATREST_TRY(PutUnderLoad(target, *server, workload, sample));
   server->Stop();
-  ATREST_ASSIGN(const auto files, stores::PosixTree(place.store).List());
-  for (const stores::TreeEntry& file : files) sample[kDisk] += static_cast<double>(file.size);
-  sample[kDisk] /= kStoringPhases * static_cast<double>(workload.messages);
+  ATREST_ASSIGN(const uint64_t bytes,
+                database ? BytesOfTables(*database) : BytesOfFiles(place.store));
+  sample[kDisk] =
+      static_cast<double>(bytes) / (kStoringPhases * static_cast<double>(workload.messages));
   server.reset();
   ATREST_ASSIGN(server, StartTimed(target, place, workload, sample[kOpen]));
   if (driver::IsJetstream(target)) ATREST_TRY(CheckStreamsRecovered(*server, workload));

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <string>
 
+#include "harness/drivers/database/instance.h"
 #include "harness/drivers/server/target_file.h"
 
 namespace atrest::bench {
@@ -56,6 +57,8 @@ struct Workload {
   uint64_t messages = 0;
 };
 
-Result<Sample> RunTrial(const driver::TargetFile& target, const Workload& workload);
+// `database` is the target's SQL store, which is emptied first; null means a file store.
+Result<Sample> RunTrial(const driver::TargetFile& target, const Workload& workload,
+                        const driver::DatabaseInstance* database);
 
 }  // namespace atrest::bench

@@ -20,8 +20,8 @@ Result<Samples> RunRounds(const Plan& plan, const std::function<Status(size_t, s
     const size_t round = i / in_round;
     const size_t cipher = (i / targets + round) % kCiphers.size();
     const size_t target = (i + round) % targets;
-    const auto sample =
-        RunTrial(plan.targets[target], {kCiphers[cipher], size, plan.MessagesOf(size)});
+    const auto sample = RunTrial(plan.targets[target],
+                                 {kCiphers[cipher], size, plan.MessagesOf(size)}, plan.database);
     ATREST_TRY(sample.status().WithPrefix(plan.targets[target].name + ", encryption " +
                                           kCiphers[cipher] + ", " + std::to_string(size) +
                                           " bytes: "));

@@ -21,6 +21,8 @@ struct Plan {
   std::vector<uint32_t> sizes = {128, 1024, 16384};
   uint64_t rounds = 5;
   uint64_t messages = 100'000;  // of a phase; fewer where they are large
+  // The SQL store of all targets, borrowed; null if they use their file stores.
+  const driver::DatabaseInstance* database = nullptr;
 
   uint64_t MessagesOf(uint32_t size) const;
 };
