@@ -113,7 +113,8 @@ constexpr VerbText kVerbs[] = {
      "without encryption, with AES and with ChaCha20. With --against, a second server is measured "
      "in the same run and the two are compared.\n\n"
      "The test stores are created in TMPDIR. Set TMPDIR to a directory on the disk that you want "
-     "to measure."},
+     "to measure. With an SQL store, CPU time and memory are those of the server without the "
+     "database."},
     {"judge", kTesters,
      "Reads a run that was saved with `atrest run --keep`, applies the checks to the saved "
      "observations again, and reports which results have changed. The server that was tested is "
@@ -201,11 +202,17 @@ constexpr VerbExample kExamples[] = {
      {"atrest bench --target my-server.json --against nats-streaming-server",
       "Compare your server with the real one."}},
     {"bench",
+     {"atrest bench --target reference --against nats-streaming-server --store postgres",
+      "Compare two servers on one private PostgreSQL with default settings."}},
+    {"bench",
      {"atrest bench --target jetstream --server ./new --against-server ./old",
       "Compare two releases of nats-server."}},
     {"prove",
      {"atrest prove --quick --target inproc",
       "Check that each fault in the storage layer is detected."}},
+    {"prove",
+     {"atrest prove --quick --faults 'sql/*'",
+      "Check that each fault in the SQL store is detected, on PostgreSQL or MariaDB."}},
     {"judge",
      {"atrest judge saved-run", "Check the results of `atrest run --keep saved-run` again."}},
     {"fuzz",

@@ -46,8 +46,9 @@ class GateTest(unittest.TestCase):
         self.assertEqual(figures["killed"], figures["faults"])
         self.assertEqual(figures["lawful"], figures["variants"])
         self.assertEqual((figures["unexecuted"], figures["trouble"]), (0, 0))
-        # No scenario of --quick is of clusters.
-        of_servers = figures["faults"] - sum(each["target"] == "sim" for each in report["faults"])
+        # No scenario of --quick is of clusters, and few are of SQL stores.
+        of_servers = figures["faults"] - sum(
+            each["target"] == "sim" or each["name"].startswith("sql/") for each in report["faults"])
         self.assertGreaterEqual(100 * figures["quick"], QUICK_PERCENT * of_servers)
 
     def test_no_variant_differs_in_what_its_row_does_not_name(self):
@@ -96,6 +97,12 @@ class ProveTest(unittest.TestCase):
         self.assertIn(f"[{kill['requirement']}]", done.stdout)
         without = program.atrest(*replay[:replay.index("--fault")])
         self.assertEqual(without.returncode, 0, without.stdout)
+
+    def test_a_fault_of_the_sql_store_is_tried_on_its_database(self):
+        done, report = prove("--faults", "sql/max-sequence-not-saved", "--quick")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        kill = next(kill for kill in report["faults"][0]["kills"] if kill["stated"])
+        self.assertIn("--target reference --store postgres --fault sql/", kill["replay"])
 
     def test_a_target_that_is_named_twice_is_tried_on_once(self):
         done, report = prove("--faults", "key/without-channel", "--target", "inproc", "--target",

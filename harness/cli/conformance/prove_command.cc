@@ -12,12 +12,15 @@
 #include "harness/conformance/prove/matrix.h"
 #include "harness/conformance/prove/prove.h"
 #include "harness/conformance/prove/sim_trial.h"
+#include "harness/conformance/prove/sql/selection.h"
 #include "harness/conformance/prove/trial.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
+#include "harness/drivers/database/instance.h"
 #include "harness/drivers/process/platform.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/sql.h"
 #include "reference/env/posix_env.h"
 #include "reference/env/temporary_directory.h"
 
@@ -99,7 +102,9 @@ class Proof {
     for (const std::string& target : arguments_.targets) {
       const Rows chosen = RowsOn(target, rows, arguments_);
       if (!chosen.empty()) RunOn(target, chosen);
-      if (target == kReference) RunCrashes(rows);
+      if (target != kReference) continue;
+      RunCrashes(rows);
+      for (const char* store : {scenario::kPostgres, scenario::kMysql}) RunSql(store, rows);
     }
     matrix_.options = Options();
     matrix_.seconds = runner::SecondsOf(clock_.NowNs() - began);
@@ -124,10 +129,11 @@ class Proof {
   std::vector<prove::Tried> RunSeed(const std::string& target, const Rows& rows, uint64_t index) {
     TargetArguments named;
     named.name = target;
+    named.store = prove::DatabaseOf(*rows.front());
     prove::TrialOptions options;
     options.make_driver = FactoryFor(named, root_);
     options.make_reference = ReferenceFactory(root_);
-    options.cases = CasesOn(target);
+    options.cases = named.store.empty() ? CasesOn(target) : arguments_.cases;
     options.seed = arguments_.seed + index * std::max<uint64_t>(options.cases, 1);
     auto scenarios = ScenariosFor(options.make_driver);
     std::set<std::string> quick;
@@ -137,14 +143,33 @@ class Proof {
     // A scenario depends on the seed by the entropy of the target alone, and a server takes time:
     // after the first round it is asked the quick ones only.
     if (target != kInproc && index > 0) scenarios = std::move(quick_ones);
+    if (!named.store.empty()) scenarios = prove::ScenariosForSqlFaults(scenarios, rows, quick);
     const unsigned seconds_max = target == kInproc ? kSecondsMax : kServerSecondsMax;
     const env::TemporaryDirectory folder;
     options.seconds_max = seconds_max;
     options.temporary = folder.path();
     prove::Trial trial(suite_, files_, options, std::move(scenarios), std::move(quick));
-    Say(target + ": the reference as it is, seed " + std::to_string(options.seed));
+    Say(target + (named.store.empty() ? "" : " on " + named.store) +
+        ": the reference as it is, seed " + std::to_string(options.seed));
     Must(trial.Learn(arguments_.jobs), ExitCode::kHarnessFailed);
     return Try(trial, target, rows, target == kInproc ? "" : folder.path(), seconds_max);
+  }
+
+  // A missing database is an error only if nothing but faults of the SQL store was asked for.
+  void RunSql(const std::string& store, Rows rows) {
+    const bool is_only_sql = std::ranges::none_of(
+        rows, [](const fault::Row* row) { return prove::DatabaseOf(*row).empty(); });
+    std::erase_if(rows, [&](const fault::Row* row) { return prove::DatabaseOf(*row) != store; });
+    if (rows.empty()) return;
+    const auto kind = database::DriverNamed(store).value_or(database::Driver::kPostgres);
+    const Status prepared = driver::DatabaseInstance::Prepare({kind});
+    if (prepared.code() == Code::kUnsupported && !is_only_sql) {
+      std::cerr << "atrest: skipping " << rows.size()
+                << " faults of the SQL store: " << prepared.message() << '\n';
+      return;
+    }
+    Must(prepared, ExitCode::kHarnessFailed);
+    RunOn(kReference, rows);
   }
 
   // Crash states do not depend on a seed.
@@ -252,9 +277,11 @@ void CheckTargets(ProveArguments& arguments) {
 
 bool AreAnyThere(const Rows& rows, const ProveArguments& arguments) {
   return std::ranges::any_of(arguments.targets, [&](const std::string& target) {
-    const auto is_of_crashes = [](const auto* row) { return row->place == fault::Place::kCrash; };
+    const auto is_run_apart = [](const fault::Row* row) {
+      return row->place == fault::Place::kCrash || !prove::DatabaseOf(*row).empty();
+    };
     return !RowsOn(target, rows, arguments).empty() ||
-           (target == kReference && std::ranges::any_of(rows, is_of_crashes));
+           (target == kReference && std::ranges::any_of(rows, is_run_apart));
   });
 }
 

@@ -1,6 +1,6 @@
 atrest_library(harness_conformance_prove
   SOURCES crash_trial.cc digest.cc evidence.cc matrix.cc matrix_json.cc matrix_text.cc prove.cc
-          seen.cc sim_trial.cc trial.cc
+          seen.cc sim_trial.cc sql/selection.cc trial.cc
   TESTS matrix_test.cc prove_test.cc seen_test.cc sim_trial_test.cc
   DEPS harness_base harness_conformance_crash harness_conformance_fuzz_campaign
        harness_conformance_judge_cluster harness_conformance_runner harness_conformance_sim

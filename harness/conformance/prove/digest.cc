@@ -1,6 +1,7 @@
 #include "harness/conformance/prove/digest.h"
 
 #include "harness/conformance/prove/sim_trial.h"
+#include "harness/conformance/prove/sql/selection.h"
 
 namespace atrest::prove {
 namespace {
@@ -39,8 +40,10 @@ std::string ReplayOf(const Tried& tried, const Kill& kill) {
   if (tried.row->place == fault::Place::kCluster)
     return "atrest simulate " + SimArguments(kill.seed) + " --fault " +
            std::string(tried.row->name);
-  const std::string target =
-      " --target " + tried.target + " --fault " + std::string(tried.row->name);
+  const std::string store = DatabaseOf(*tried.row);
+  const std::string target = " --target " + tried.target +
+                             (store.empty() ? "" : " --store " + store) + " --fault " +
+                             std::string(tried.row->name);
   if (tried.row->place == fault::Place::kCrash) return "atrest crash " + kill.check + target;
   const std::string seed = std::to_string(kill.target_seed);
   const bool is_usual = kill.target_seed == 1;
