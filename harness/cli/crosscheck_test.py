@@ -29,7 +29,8 @@ class CrosscheckTest(ProgramTest):
         report = self.crosscheck(0, ATREST, "--single", 6, "--seed", 4, "--steps", 40,
                                  "--shrink", 0)
         self.assertEqual(report["commands"].keys(),
-                         {"inspect", "export", "reseal", "rescue", "rehearse"})
+                         {"inspect", "export", "reseal", "rescue", "rehearse", "restore",
+                          "export-backup"})
         for fact in ("killed", "damaged", "full"):
             self.assertGreater(report["stores"]["total"][fact], 0)
 

@@ -1,7 +1,7 @@
 atrest_library(harness_conformance_crosscheck
   SOURCES damage.cc deployment.cc examine.cc plans.cc properties.cc run.cc saved_trial.cc served.cc
           tally.cc tool.cc trial.cc jetstream/deployment.cc jetstream/ending.cc stan/deployment.cc
-          stan/history.cc
+          stan/history.cc jetstream/backups.cc
   TESTS properties_test.cc
   DEPS harness_base harness_conformance_fuzz_generate harness_conformance_fuzz_shrink
        harness_drivers_client harness_drivers_jetstream harness_drivers_process

@@ -5,6 +5,7 @@
 #include <functional>
 #include <utility>
 
+#include "harness/conformance/crosscheck/jetstream/backups.h"
 #include "harness/conformance/crosscheck/jetstream/deployment.h"
 #include "harness/conformance/crosscheck/plans.h"
 #include "harness/conformance/crosscheck/stan/deployment.h"
@@ -84,6 +85,7 @@ class Examiner {
       if (verbs.contains(verb) && (is_stan_ || check != &Examiner::Move))
         Note(verb, (this->*check)());
     }
+    if (!is_stan_) ExamineBackups(verbs);
     result_.log = driver::Replaced(std::move(result_.log), scratch_.path() + "/", "");
     result_.log = driver::Replaced(std::move(result_.log), folder_ + "/", "");
     return std::move(result_);
@@ -278,6 +280,22 @@ class Examiner {
     for (auto& [name, stream] : changed.first.streams) stream.config.clear();
     truth_.SetDividedAside(changed);
     return JudgeRehearse(truth_, report, changed);
+  }
+
+  void ExamineBackups(const std::set<std::string>& verbs) {
+    const ToolCall call = [&](const Words& words, const auto& read) {
+      return Call(words, {}, read);
+    };
+    if (verbs.contains("restore")) {
+      Note("restore", CheckBackupAndRestore(truth_, Command("backup", stores_),
+                                            PlanRestore(setup_, trial_, servers_), call,
+                                            scratch_.path() + "/restore"));
+    }
+    if (!verbs.contains("export-backup")) return;
+    const std::string copy = scratch_.path() + "/backed-up";
+    const Status copied = env::CopyFolder(files_, folder_ + "/store", files_, copy);
+    Note("export-backup", copied.ok() ? CheckExportOfServerBackup(truth_, setup_, copy, call)
+                                      : Result<Disagreements>(copied));
   }
 
   Result<Disagreements> Move() {

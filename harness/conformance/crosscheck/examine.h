@@ -16,8 +16,8 @@
 
 namespace atrest::crosscheck {
 
-inline constexpr const char* kVerbs[] = {"inspect", "export",   "reseal",
-                                         "rescue",  "rehearse", "move"};
+inline constexpr const char* kVerbs[] = {"inspect",  "export", "reseal",  "rescue",
+                                         "rehearse", "move",   "restore", "export-backup"};
 
 struct Examination {
   bool is_served_in_full = false;

@@ -1,0 +1,30 @@
+// The properties of backups: a store that goes through `backup` and `restore` is served unchanged,
+// and a backup that a real server has made exports what that server serves.
+// Errors: a Status if servers could not be run or read; those of `call`.
+// Threads: one.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "harness/conformance/crosscheck/tool.h"
+#include "harness/conformance/crosscheck/trial.h"
+
+namespace atrest::crosscheck {
+
+// Runs the tool with the given words, and passes its output to the given function.
+using ToolCall = std::function<Status(const Words&, const std::function<Status(const Printed&)>&)>;
+
+// Returns `source` as it is for the target of a restore: three nodes
+// of the last release of the trial or of a later one. For nats-server 2.9 it is a single server.
+Setup PlanRestore(const Setup& source, const Trial& trial, const Servers& servers);
+
+// `backup` is the command up to its own options. `scratch` is a folder that does not exist yet.
+Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, const Setup& target,
+                                            const ToolCall& call, const std::string& scratch);
+
+// `store` is a copy that servers may change.
+Result<Disagreements> CheckExportOfServerBackup(const Truth& truth, const Setup& setup,
+                                                const std::string& store, const ToolCall& call);
+
+}  // namespace atrest::crosscheck
