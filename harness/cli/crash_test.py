@@ -30,6 +30,21 @@ class CrashTest(ProgramTest):
         for workload in document["scenarios"]:
             self.assertGreater(workload["timeline"]["states"], 4)
 
+    def test_the_reference_shares_one_defect_with_the_real_server(self):
+        code, document = self.crash("crash/stan/new_store", "--target", "reference", "--model",
+                                    "kill", "--strict")
+        self.assertEqual(code, 0)
+        self.assertGreater(document["scenarios"][0]["timeline"]["unencrypted"], 0)
+        for finding in findings_of(document):
+            self.assertRegex(finding["message"], "^kill, after create .* file version: EOF$")
+
+    def test_a_file_that_is_never_synced_is_told_from_one_that_a_kill_leaves_empty(self):
+        _, document = self.crash("crash/stan/new_store", "--target", "reference", "--model", "ext4",
+                                 "--no-tools", "--no-unencrypted")
+        triggers = [one["message"].split(":")[0] for one in findings_of(document)
+                    if "subscription store" in one["message"]]
+        self.assertEqual(triggers, ["kill, after create subs.dat", "ext4, unsynced subs.dat lost"])
+
     def test_a_missing_sync_is_found_under_ext4_explained_and_replayed(self):
         target = ["--target", "reference", "--fault", "crash/ext4-acked-before-sync", "--no-tools"]
         html, junit = self.folder / "report.html", self.folder / "report.xml"

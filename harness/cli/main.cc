@@ -1,11 +1,18 @@
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <csignal>
 #include <cstdio>
 #include <exception>
 #include <iostream>
 #include <new>
 #include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include "harness/base/printable.h"
+#include "harness/base/tool_worker_argument.h"
 #include "harness/cli/command.h"
 #include "harness/cli/parser.h"
 #include "harness/drivers/process/scratch_folder.h"
@@ -41,9 +48,7 @@ int Main(int argc, char** argv) {
   return static_cast<int>(code);
 }
 
-}  // namespace
-
-int main(int argc, char** argv) {
+int MainOrError(int argc, char** argv) {
   try {
     return Main(argc, argv);
   } catch (const atrest::cli::CommandError& error) {
@@ -59,4 +64,33 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "atrest: %s\n", atrest::report::Printable(error.what(), true).c_str());
     return static_cast<int>(ExitCode::kHarnessFailed);
   }
+}
+
+// tool_worker_argument.h describes the protocol.
+int RunCommandsFromInput(char* program) {
+  const int answers = ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
+  const int null = ::open("/dev/null", O_WRONLY | O_CLOEXEC);
+  if (answers < 0 || ::dup2(null, STDOUT_FILENO) < 0 || ::dup2(null, STDERR_FILENO) < 0)
+    return static_cast<int>(ExitCode::kHarnessFailed);
+  std::vector<std::string> words;
+  for (std::string word; std::getline(std::cin, word, '\0');) {
+    if (!word.empty()) {
+      words.push_back(word);
+      continue;
+    }
+    std::vector<char*> arguments = {program};
+    for (std::string& one : words) arguments.push_back(one.data());
+    arguments.push_back(nullptr);
+    ::dprintf(answers, "%d\n", MainOrError(static_cast<int>(words.size()) + 1, arguments.data()));
+    words.clear();
+  }
+  return 0;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  if (argc == 2 && std::string_view(argv[1]) == atrest::kToolWorkerArgument)
+    return RunCommandsFromInput(argv[0]);
+  return MainOrError(argc, argv);
 }

@@ -43,6 +43,7 @@ struct CrashArguments {
   std::optional<uint64_t> generate;
   uint64_t repeat = 1;
   uint64_t max_states = crash::ExplorationOptions().states_max;
+  uint64_t rescued_starts = crash::StateJudgeOptions().rescued_starts_max;
   uint64_t seed = 1;
   uint64_t jobs = 0;  // With 0, the target decides.
   bool unsynced_acks = false;
@@ -143,7 +144,7 @@ class CrashCommand {
                                   .keep = arguments_.keep == "none" ? "" : arguments_.keep,
                                   .target_arguments = runner::TargetArguments(run)};
     crash::ExplorationOptions& exploration = options.exploration;
-    exploration.judge = {make_driver_, arguments_.seed};
+    exploration.judge = {make_driver_, arguments_.seed, "", arguments_.rescued_starts};
     const bool has_known_format = HasCapability(target_, "format:jetstream") ||
                                   HasCapability(target_, scenario::kNeedsStanFiles);
     if (has_known_format && !arguments_.no_tools) exploration.judge.tools = OwnProgram();
@@ -282,6 +283,11 @@ void AddWorkloadOptions(options::Verb verb, CrashArguments& arguments) {
             "Do not repeat failing workloads without encryption");
   verb.Flag("--no-tools", arguments.no_tools,
             "Do not test the store tools of atrest on the states");
+  verb.Take("--rescued-starts", arguments.rescued_starts,
+            "Start the server on the output of `atrest rescue` for N states of each symptom and "
+            "workload. The other outputs are only read back")
+      .ShowDefault()
+      .Within(0, kCrashCountMax);
 }
 
 }  // namespace

@@ -89,6 +89,7 @@ class Examination {
 
   Status Gather(Exploration& explored) {
     const std::optional<Exploration> control = ExploreUnencrypted(explored.groups);
+    if (control) explored.timeline.unencrypted = control->timeline.states;
     std::optional<CrashExample> only_encrypted;
     for (SymptomGroup& group : explored.groups) {
       CrashExample& example = group.simplest.example;
@@ -112,7 +113,7 @@ class Examination {
     return Status();
   }
 
-  // Only the models that GROUPS need are tried.
+  // Only the models that GROUPS need are tried, and only until all their symptoms have shown.
   std::optional<Exploration> ExploreUnencrypted(const std::vector<SymptomGroup>& groups) const {
     const std::optional<scenario::Scenario> unencrypted = Unencrypted(workload_);
     if (!options_.compares_unencrypted || !unencrypted ||
@@ -122,8 +123,9 @@ class Examination {
     options.judge.tools.clear();
     options.model = CrashModel::kKill;
     for (const SymptomGroup& group : groups) {
-      if (IsComparable(group))
-        options.model = std::max(options.model, group.simplest.example.model);
+      if (!IsComparable(group)) continue;
+      options.model = std::max(options.model, group.simplest.example.model);
+      options.sought.try_emplace(Generalised(group.violation.text), group.simplest.example.model);
     }
     return Explore(*unencrypted, options, suite_, files_);
   }
@@ -185,7 +187,7 @@ Verdict ExamineSaved(const SavedState& state, const StateJudgeOptions& options) 
   const auto& start = std::get<scenario::Start>(state.workload.steps[state.start_step].action);
   StateJudge judge(options, state.workload, {start.settings, state.workload.keys, state.candidates},
                    state.excused);
-  const auto judged = judge.Judge(state.image, {state.moment});
+  const auto judged = judge.Judge(state.image, {state.moment}, state.held, state.held);
   if (!judged.ok() || !judged.value().recovery.undecided.empty()) {
     verdict.kind = judged.ok() ? verdict::Kind::kUndecided : verdict::Kind::kHarnessError;
     verdict.message = judged.ok() ? judged.value().recovery.undecided : judged.status().message();

@@ -10,6 +10,7 @@
 #include "harness/base/text.h"
 #include "harness/conformance/crash/ledger.h"
 #include "harness/conformance/crash/recorded_run.h"
+#include "harness/conformance/crash/requirements.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/scenario/verdict/message_pattern.h"
 #include "reference/base/assign.h"
@@ -61,18 +62,25 @@ class Explorer {
  public:
   Explorer(const scenario::Scenario& workload, const ExplorationOptions& options,
            RecordedWorkload recorded)
-      : workload_(workload), options_(options), runs_(std::move(recorded.runs)) {
+      : workload_(workload),
+        options_(options),
+        runs_(std::move(recorded.runs)),
+        unseen_(options.sought) {
     result_.verdict = std::move(recorded.verdict);
   }
 
   Exploration Run() {
-    for (size_t run = 0; run < runs_.size(); ++run) {
+    for (size_t run = 0; run < runs_.size() && !HasSeenEnough(); ++run) {
       const Status explored = ExploreRun(run);
       if (explored.ok()) continue;
       result_.verdict.kind = explored.code() == Code::kUnsupported ? verdict::Kind::kUndecided
                                                                    : verdict::Kind::kHarnessError;
       result_.verdict.message = explored.message();
       return std::move(result_);
+    }
+    if (!runs_.empty() && result_.timeline.points.empty()) {
+      result_.verdict.kind = verdict::Kind::kUndecided;
+      result_.verdict.message = "no crash was tested, because the server fails even without one";
     }
     Group();
     if (!runs_.empty()) {
@@ -95,7 +103,10 @@ class Explorer {
     Violation violation = {};
     std::vector<std::string> served = {};
     std::vector<std::string> warnings = {};
+    Owed held = {};
   };
+
+  bool HasSeenEnough() const { return !options_.sought.empty() && unseen_.empty(); }
 
   void Note(const std::string& sentence) {
     std::vector<std::string>& notes = result_.verdict.unchecked;
@@ -125,6 +136,7 @@ class Explorer {
     for (const State& state : list.states) {
       if (runner::Interruption::Signal() != 0) return Status(Code::kUnsupported, "interrupted");
       ATREST_TRY(JudgeState(index, state, points));
+      if (HasSeenEnough()) break;
     }
     return Status();
   }
@@ -195,7 +207,10 @@ class Explorer {
       }
     }
     const Image image = BuildState(runs_[run].trace, state.front()).image;
-    ATREST_ASSIGN(const StateVerdict judged, judges_[run].Judge(image, moments));
+    Crash killed = state.front();
+    killed.model = CrashModel::kKill;
+    const Owed& live = MomentOf(run, WindowsOf(runs_[run], killed).front()).owed;
+    ATREST_ASSIGN(const StateVerdict judged, judges_[run].Judge(image, moments, live));
     if (!judged.recovery.undecided.empty()) {
       result_.verdict.kind = verdict::Kind::kUndecided;
       result_.verdict.message = "a crash state could not be judged: " + judged.recovery.undecided;
@@ -206,8 +221,11 @@ class Explorer {
     ++point.states;
     ++result_.timeline.states;
     if (judged.violations.empty()) {
-      for (const std::string& line : judged.recovery.warnings) harmless_.insert(Generalised(line));
+      NoteHarmlessWarnings(judged.recovery);
       return Status();
+    }
+    for (const Crash& crash : state) {
+      if (crash.model == CrashModel::kKill) bad_kills_.emplace(run, crash.prefix);
     }
     ++point.bad;
     ++result_.timeline.bad;
@@ -216,9 +234,23 @@ class Explorer {
       const Crash& crash = *crashes[violation.moment];
       sightings_.push_back({run, crash, state.front(), windows[violation.moment],
                             points[crash.prefix], violation, judged.recovery.trace,
-                            judged.recovery.warnings});
+                            judged.recovery.warnings, judged.held});
+      const auto sought = unseen_.find(Generalised(violation.text));
+      if (sought != unseen_.end() && crash.model <= sought->second) unseen_.erase(sought);
     }
     return Status();
+  }
+
+  // A state may be good only because a stream or a consumer that the server drops was not yet owed.
+  void NoteHarmlessWarnings(const Recovery& good) {
+    const auto has_error = [](const auto& answers) {
+      return std::ranges::any_of(answers,
+                                 [](const auto& one) { return !one.second.error.empty(); });
+    };
+    if (has_error(good.second) ||
+        std::ranges::any_of(good.fetched, [&](const auto& one) { return has_error(one.second); }))
+      return;
+    for (const std::string& line : good.warnings) harmless_.insert(Generalised(line));
   }
 
   // The last warning that the server never logs for a good state.
@@ -230,15 +262,26 @@ class Explorer {
     return "";
   }
 
+  // A server that fails to start may say the same about two defects: a file that a kill leaves
+  // incomplete for an instant, and one that is never synced.
+  bool IsRefusedForLostData(const Sighting& sighting) const {
+    return sighting.violation.requirement == kRecovers &&
+           sighting.violation.mark == Violation::Mark::kNone &&
+           sighting.crash.loss != Crash::Loss::kNone &&
+           !bad_kills_.contains({sighting.run, sighting.crash.prefix});
+  }
+
   void Group();
   SymptomGroup GroupOf(const Sighting& sighting) const;
 
   const scenario::Scenario& workload_;
   const ExplorationOptions& options_;
   const std::vector<RecordedRun> runs_;
-  std::deque<StateJudge> judges_;  // One for each run that has been explored.
+  std::map<std::string, CrashModel> unseen_;  // Of the symptoms that are sought.
+  std::deque<StateJudge> judges_;             // One for each run that has been explored.
   std::map<std::pair<size_t, Window>, Moment> moments_;
   std::vector<Sighting> sightings_;
+  std::set<std::pair<size_t, size_t>> bad_kills_;  // By run and prefix.
   std::set<std::string> harmless_;
   Exploration result_;
 };
@@ -251,7 +294,8 @@ void Explorer::Group() {
   std::map<std::string, size_t> by_symptom;
   for (const Sighting& sighting : sightings_) {
     const Violation& violation = sighting.violation;
-    const std::string key = Generalised(violation.text) + violation.fate + WarningOf(sighting);
+    const std::string key = Generalised(violation.text) + violation.fate + WarningOf(sighting) +
+                            (IsRefusedForLostData(sighting) ? "+" : "");
     const auto [entry, is_new] = by_symptom.emplace(key, result_.groups.size());
     if (is_new) result_.groups.push_back(GroupOf(sighting));
     verdict::CrashExample& example = result_.groups[entry->second].simplest.example;
@@ -270,7 +314,7 @@ SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
       sighting.violation,
       "",
       {workload_, run.steps.front().index, BuildState(run.trace, sighting.built).image, moment,
-       judge.plan().candidates, judge.excused()}};
+       judge.plan().candidates, sighting.held, judge.excused()}};
   const std::string warning = WarningOf(sighting);
   const std::string trigger = TriggerOf(run.trace, crash);
   std::string symptom = Generalised(sighting.violation.text);
@@ -281,6 +325,7 @@ SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
   verdict::CrashExample& example = group.simplest.example;
   const bool names_cause = !warning.empty() || sighting.violation.mark == Violation::Mark::kNone;
   example.cause = names_cause ? symptom : trigger + ": " + symptom;
+  if (IsRefusedForLostData(sighting)) example.cause.insert(0, "unsynced data lost: ");
   example.model = crash.model;
   const size_t steps = run.steps[std::get<1>(sighting.window) - 1].index + 1;
   for (size_t i = 0; i < steps; ++i)

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -22,6 +23,9 @@ struct ExplorationOptions {
   CrashModel model = CrashModel::kXfs;
   size_t states_max = StateLimits().states_max;  // For each workload.
   bool has_unsynced_acks = false;                // The target never promises to sync before acks.
+  // If there are any, the exploration ends once each of these symptoms, Generalised, has been seen
+  // under the given model or a weaker one.
+  std::map<std::string, CrashModel> sought = {};
 };
 
 // The bad states of a workload that have one symptom and one warning in the log.

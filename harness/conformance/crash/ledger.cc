@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "harness/base/text.h"
@@ -181,11 +182,20 @@ std::unique_ptr<Ledger> Ledger::For(const scenario::Scenario& workload) {
   return std::make_unique<StanLedger>(workload);
 }
 
-// NATS Streaming syncs unless it is told otherwise, so only an option that names it can end that.
+// NATS Streaming syncs unless it is told otherwise, so only an option that names it and is not set
+// to true can end that. The interval `auto_sync` only adds syncs.
 bool SyncsBeforeAcks(const scenario::Scenario& workload, const scenario::Settings& settings) {
   if (scenario::IsOfJetstream(workload)) return settings.sync_interval == "always";
   const std::string options = Join(settings.arguments) + settings.config.value_or("");
-  return options.find("sync") == std::string::npos;
+  for (size_t at = options.find("sync"); at != std::string::npos;
+       at = options.find("sync", at + 1)) {
+    const std::string_view before = std::string_view(options).substr(0, at);
+    const size_t value = options.find_first_not_of("abcdefghijklmnopqrstuvwxyz_", at);
+    const size_t word = options.find_first_not_of("=: \"", value);
+    const bool is_true = word != std::string::npos && options.compare(word, 4, "true") == 0;
+    if (!is_true && !before.ends_with("auto_")) return false;
+  }
+  return true;
 }
 
 }  // namespace atrest::crash

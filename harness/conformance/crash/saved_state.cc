@@ -31,11 +31,13 @@ bool ReadMembers(const nlohmann::json& document, SavedState& state) {
   document.at("owed").get_to(state.moment.owed);
   document.at("rests_on_acks").get_to(state.moment.rests_on_acks);
   document.at("candidates").get_to(state.candidates);
+  state.held = document.value("held", Owed());
   document.at("excused").get_to(state.excused);
   document.at("steps").get_to(state.example.workload);
   document.at("calls").get_to(state.example.calls);
   document.at("dropped").get_to(state.example.dropped);
   AddCandidates(state.moment.owed, state.candidates);
+  AddCandidates(state.held, state.candidates);
   const auto& steps = state.workload.steps;
   return verdict::FindIn(verdict::kCrashModels, document.at("model").get<std::string>(),
                          state.example.model) &&
@@ -58,6 +60,7 @@ Status SaveState(const SavedState& state, env::FileSystem& files, const std::str
                                    {"owed", state.moment.owed},
                                    {"rests_on_acks", state.moment.rests_on_acks},
                                    {"candidates", state.candidates},
+                                   {"held", state.held},
                                    {"excused", state.excused}};
   ATREST_TRY(files.RemoveAll(folder + kStoreFolder));
   ATREST_TRY(files.MakeDirectories(folder));

@@ -24,6 +24,7 @@ struct SavedState {
   Image image = {};
   Moment moment = {};
   Owed candidates = {};
+  Owed held = {};  // See StateVerdict.
   StateJudge::Excused excused = {};
   // Of this, the model, the steps, the calls and the dropped data are saved.
   verdict::CrashExample example = {};

@@ -6,6 +6,7 @@
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/crash/workloads.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/verdict/verdict.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -14,8 +15,6 @@ namespace {
 
 // How much longer the server is waited for when a timeout is confirmed.
 constexpr int kRecoveryPatience = 3;
-// Every rescued store is read back, but the server is started on only so many for each symptom.
-constexpr int kRescuedStartsMax = 4;
 
 bool Encrypts(const scenario::Scenario& workload, const scenario::Settings& settings) {
   const auto& key = settings.key_variable ? settings.key_variable : settings.key_option;
@@ -54,29 +53,60 @@ Violation::Mark MarkOf(const Symptom& symptom) {
 }
 
 // Whether HELD has one of the messages that SYMPTOM misses.
-bool HoldsAnyOf(const Held& held, const Symptom& symptom) {
-  return std::ranges::any_of(held, [&](const auto& stream) {
-    return (symptom.stream.empty() || symptom.stream == stream.first) &&
-           std::ranges::any_of(symptom.lost,
-                               [&](uint64_t one) { return stream.second.contains(one); });
-  });
+bool HoldsAnyOf(const Owed& held, const Symptom& symptom) {
+  const auto stream = held.find(symptom.stream);
+  return stream != held.end() &&
+         std::ranges::any_of(stream->second.messages, [&](const auto& message) {
+           return std::ranges::count(symptom.lost, message.second) > 0;
+         });
 }
 
 bool HoldsAllOf(const Held& held, const Owed& owed) {
   return std::ranges::all_of(owed, [&](const auto& stream) {
     const auto found = held.find(stream.first);
-    return found != held.end() &&
-           std::ranges::all_of(stream.second.messages, [&](const auto& message) {
-             return found->second.contains(message.second);
-           });
+    return std::ranges::all_of(stream.second.messages, [&](const auto& message) {
+      return found != held.end() && found->second.contains(message.second);
+    });
   });
+}
+
+size_t MessageCountOf(const Owed& owed) {
+  size_t count = 0;
+  for (const auto& [key, stream] : owed) count += stream.messages.size();
+  return count;
+}
+
+// Adds the messages of MORE to ALL, with the streams that ALL lacks.
+Owed WithMessagesOf(const Owed& more, Owed all) {
+  for (const auto& [key, stream] : more) {
+    all.try_emplace(key, stream)
+        .first->second.messages.insert(stream.messages.begin(), stream.messages.end());
+  }
+  return all;
+}
+
+// The gravest way in which the server fails to start or loses a part of HELD; "" if there is none.
+std::string LossOf(const Recovery& recovery, Owed held, const Owed& candidates) {
+  for (auto& [key, stream] : held) stream.open_subject = candidates.at(key).open_subject;
+  for (const Symptom& symptom : SymptomsOf(recovery, held, candidates)) {
+    if (symptom.kind != Symptom::Kind::kNewMessageRefused) return symptom.text;
+  }
+  return "";
+}
+
+bool IsAbnormal(int exit_code) {
+  return exit_code == ToolWorker::kAbnormalEnd ||
+         exit_code == static_cast<int>(verdict::ExitCode::kHarnessFailed);
 }
 
 }  // namespace
 
 StateJudge::StateJudge(const StateJudgeOptions& options, const scenario::Scenario& workload,
                        RecoveryPlan plan, Excused excused)
-    : options_(options), plan_(std::move(plan)), excused_(std::move(excused)) {
+    : options_(options),
+      plan_(std::move(plan)),
+      excused_(std::move(excused)),
+      tools_(options.tools) {
   AddSecrets(workload, secrets_);
 }
 
@@ -86,6 +116,8 @@ Result<StateJudge::Recovered> StateJudge::RecoverPatiently(const Image& state) c
     driver::DriverOptions made;
     made.seed = options_.seed;
     made.patience = patience;
+    // A Go server starts with less CPU if it has no idle threads.
+    made.environment = {{"GOMAXPROCS", "1"}};
     ATREST_ASSIGN(recovered.driver, options_.make_driver(made));
     ATREST_ASSIGN(recovered.recovery, Recover(state, plan_, *recovered.driver));
     if (!recovered.recovery.is_late && recovered.recovery.undecided.empty()) break;
@@ -123,6 +155,7 @@ Result<std::vector<std::string>> StateJudge::ExcuseFailuresOf(const Image& store
   }
   ATREST_ASSIGN(const Recovered recovered, RecoverPatiently(store));
   if (!recovered.recovery.undecided.empty()) return failures;
+  if (!options_.tools.empty()) witnesses_.Add(store, recovered.recovery, plan_.candidates);
   for (const Symptom& symptom : SymptomsOf(recovered.recovery, owed, plan_.candidates)) {
     failures.push_back(symptom.text);
     if (symptom.stream.empty()) {
@@ -136,7 +169,8 @@ Result<std::vector<std::string>> StateJudge::ExcuseFailuresOf(const Image& store
   return failures;
 }
 
-Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Moment>& moments) {
+Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Moment>& moments,
+                                       const Owed& live, const Owed& known) {
   ATREST_ASSIGN(Recovered recovered, RecoverPatiently(state));
   StateVerdict verdict{{}, std::move(recovered.recovery)};
   if (!verdict.recovery.undecided.empty()) return verdict;
@@ -158,48 +192,68 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Mom
         {kNoPlaintext, "a payload or a subject is in plaintext in " + file});
   if (options_.tools.empty()) return verdict;
 
+  witnesses_.Add(state, verdict.recovery, plan_.candidates);
   ATREST_ASSIGN(const ToolBench bench, ToolBench::Make(options_.tools, state, plan_));
-  const Held held = HeldIn(bench.store(), plan_, stores::ReadMode::kSalvage);
-  const auto is_held = [&](const Symptom& symptom) { return HoldsAnyOf(held, symptom); };
+  verdict.held = HeldOf(state, bench, Unexcused(WithMessagesOf(moments[moment].owed, live)), known);
   if (!symptoms.empty() && !symptoms.front().lost.empty() && !symptoms.front().stream.empty()) {
-    const Held left = HeldIn(recovered.driver->directory(), plan_, stores::ReadMode::kSalvage);
-    verdict.violations.front().fate = !is_held(symptoms.front()) ? "the data is not in the files"
-                                      : HoldsAnyOf(left, symptoms.front())
-                                          ? "the data is still in the files"
-                                          : "the server destroyed data that the files held";
+    std::string& fate = verdict.violations.front().fate;
+    fate = "the data is not in the files";
+    if (HoldsAnyOf(verdict.held, symptoms.front())) {
+      Owed left;
+      AddOwedAndHeld(verdict.held,
+                     HeldIn(recovered.driver->directory(), plan_, stores::ReadMode::kSalvage),
+                     left);
+      fate = HoldsAnyOf(left, symptoms.front()) ? "the data is still in the files"
+                                                : "the server destroyed data that the files held";
+    }
   }
-  ATREST_TRY(CheckTools(bench, OwedAndHeld(Unexcused(moments[moment].owed), held),
-                        std::ranges::any_of(symptoms, is_held), moment, verdict));
+  ATREST_TRY(CheckInspect(bench, moment, verdict));
+  ATREST_TRY(CheckRescue(bench, moment, verdict));
   return verdict;
 }
 
-// HELD is what was owed and is in the files. IS_LOST says that the server does not serve all of it.
-Status StateJudge::CheckTools(const ToolBench& bench, const Owed& held, bool is_lost, size_t moment,
-                              StateVerdict& verdict) {
-  const auto add = [&](const std::string& text) {
-    verdict.violations.push_back({kToolsCope, text, "", moment});
-  };
-  ATREST_ASSIGN(const int inspected, bench.Inspect());
-  if (inspected == ToolBench::kAbnormalEnd) add("`atrest inspect` crashes or hangs");
-  if (inspected == 0 && is_lost)
-    add("`atrest inspect --check` passes a state in which " + verdict.violations.front().text);
-  ATREST_ASSIGN(const int rescued, bench.Rescue());
-  if (rescued == ToolBench::kAbnormalEnd) {
-    add("`atrest rescue` crashes or hangs");
-  } else if (!HoldsAllOf(HeldIn(bench.output(), plan_, stores::ReadMode::kServed), held)) {
-    add("`atrest rescue` does not recover all that the files hold (exit code " +
-        std::to_string(rescued) + ")");
-  } else if (is_lost && ++rescued_starts_[verdict.violations.front().text] <= kRescuedStartsMax) {
-    env::PosixFileSystem files;
-    ATREST_ASSIGN(const Image output, ReadImage(files, bench.output()));
-    ATREST_ASSIGN(const Recovered again, RecoverPatiently(output));
-    if (!again.recovery.undecided.empty()) return Status();
-    const std::vector<Symptom> symptoms = SymptomsOf(again.recovery, held, plan_.candidates);
-    const auto loss =
-        std::ranges::find_if(symptoms, [](const Symptom& one) { return !one.lost.empty(); });
-    if (loss != symptoms.end()) add("in the store that `atrest rescue` writes, " + loss->text);
+// Adds to HELD what STATE holds of WANTED, according to the witnesses or to the store readers.
+Owed StateJudge::HeldOf(const Image& state, const ToolBench& bench, const Owed& wanted,
+                        Owed held) const {
+  held = WithMessagesOf(witnesses_.HeldIn(state, wanted), std::move(held));
+  if (MessageCountOf(held) < MessageCountOf(wanted))
+    AddOwedAndHeld(wanted, HeldIn(bench.store(), plan_, stores::ReadMode::kSalvage), held);
+  return held;
+}
+
+Status StateJudge::CheckInspect(const ToolBench& bench, size_t moment, StateVerdict& verdict) {
+  ATREST_ASSIGN(const int code, tools_.Run(bench.Inspect()));
+  const std::string loss = LossOf(verdict.recovery, verdict.held, plan_.candidates);
+  if (IsAbnormal(code)) {
+    verdict.violations.push_back({kToolsCope, "`atrest inspect` crashes or hangs", "", moment});
+  } else if (code == 0 && !loss.empty()) {
+    verdict.violations.push_back(
+        {kToolsCope, "`atrest inspect --check` passes a state in which " + loss, "", moment});
   }
   return Status();
+}
+
+Status StateJudge::CheckRescue(const ToolBench& bench, size_t moment, StateVerdict& verdict) {
+  const auto add = [&](const std::string& text) {
+    verdict.violations.push_back({kToolsCope, text, "", moment});
+    return Status();
+  };
+  ATREST_ASSIGN(const int code, tools_.Run(bench.Rescue()));
+  if (IsAbnormal(code)) return add("`atrest rescue` crashes or hangs");
+  if (MessageCountOf(verdict.held) > 0 &&
+      !HoldsAllOf(HeldIn(bench.output(), plan_, stores::ReadMode::kServed), verdict.held)) {
+    return add("`atrest rescue` does not recover all that the files hold (exit code " +
+               std::to_string(code) + ")");
+  }
+  const std::string symptom = LossOf(verdict.recovery, verdict.held, plan_.candidates);
+  if (verdict.held.empty() || ++rescued_starts_[symptom] > options_.rescued_starts_max)
+    return Status();
+  env::PosixFileSystem files;
+  ATREST_ASSIGN(const Image output, ReadImage(files, bench.output()));
+  ATREST_ASSIGN(const Recovered again, RecoverPatiently(output));
+  if (!again.recovery.undecided.empty()) return Status();
+  const std::string loss = LossOf(again.recovery, verdict.held, plan_.candidates);
+  return loss.empty() ? Status() : add("in the store that `atrest rescue` writes, " + loss);
 }
 
 }  // namespace atrest::crash

@@ -18,6 +18,8 @@
 #include "harness/conformance/crash/recovery.h"
 #include "harness/conformance/crash/symptoms.h"
 #include "harness/conformance/crash/tool_checks.h"
+#include "harness/conformance/crash/tool_worker.h"
+#include "harness/conformance/crash/witnesses.h"
 #include "harness/conformance/judge/disk/canary_check.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
@@ -47,12 +49,15 @@ struct Violation {
 struct StateVerdict {
   std::vector<Violation> violations = {};
   Recovery recovery = {};
+  Owed held = {};  // The messages and consumers to which the tools were held.
 };
 
 struct StateJudgeOptions {
   driver::DriverFactory make_driver = {};
   uint64_t seed = 1;
   std::string tools = {};  // The path of atrest, or "" if its tools are not tested.
+  // Every rescued store is read back, but the server is started on only so many for each symptom.
+  size_t rescued_starts_max = 2;
 };
 
 class StateJudge {
@@ -72,8 +77,11 @@ class StateJudge {
   // sentence for each such failure.
   Result<std::vector<std::string>> ExcuseFailuresOf(const Image& store, const Owed& owed);
 
-  // MOMENTS are in order, the simplest first. REQUIRES: there is one.
-  Result<StateVerdict> Judge(const Image& state, const std::vector<Moment>& moments);
+  // MOMENTS are in order, the simplest first. LIVE is what the server had when it wrote STATE,
+  // whether it had promised to keep it or not. The tools must save as much of that as the files
+  // hold. KNOWN is a part of it that they are known to hold. REQUIRES: there is a moment.
+  Result<StateVerdict> Judge(const Image& state, const std::vector<Moment>& moments,
+                             const Owed& live, const Owed& known = {});
 
   const RecoveryPlan& plan() const { return plan_; }
   const Excused& excused() const { return excused_; }
@@ -87,14 +95,17 @@ class StateJudge {
   Result<Recovered> RecoverPatiently(const Image& state) const;
   Owed Unexcused(Owed owed) const;
   std::string PlaintextIn(const Image& state) const;
-  Status CheckTools(const ToolBench& bench, const Owed& held, bool is_lost, size_t moment,
-                    StateVerdict& verdict);
+  Owed HeldOf(const Image& state, const ToolBench& bench, const Owed& wanted, Owed held) const;
+  Status CheckInspect(const ToolBench& bench, size_t moment, StateVerdict& verdict);
+  Status CheckRescue(const ToolBench& bench, size_t moment, StateVerdict& verdict);
 
   const StateJudgeOptions& options_;
   const RecoveryPlan plan_;
   Excused excused_;
   disktruth::CanaryCheck secrets_;
-  std::map<std::string, int> rescued_starts_;  // By the text of the symptom.
+  Witnesses witnesses_;
+  ToolWorker tools_;
+  std::map<std::string, size_t> rescued_starts_;  // By the text of the symptom.
 };
 
 }  // namespace atrest::crash

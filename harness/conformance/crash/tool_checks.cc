@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "harness/conformance/crash/states.h"
+#include "harness/conformance/crash/tool_worker.h"
 #include "harness/conformance/crash/workloads.h"
 #include "harness/drivers/process/call_log.h"
 #include "harness/drivers/process/child_process.h"
@@ -14,7 +15,6 @@
 namespace atrest::crash {
 namespace {
 
-constexpr driver::ChildProcess::Duration kToolTimeMax(120'000);
 constexpr size_t kToolStatesMax = 2'000;
 constexpr char kOutputName[] = "result";
 
@@ -39,10 +39,11 @@ class HeldCollector : public stores::MessageVisitor {
   Held held_;
 };
 
-Result<int> RunTool(const driver::ChildProcess::Command& command) {
+// Whether the program has exited by itself in time.
+Result<bool> RunTool(const driver::ChildProcess::Command& command) {
   ATREST_ASSIGN(const auto child, driver::ChildProcess::Start(command));
   const auto end = child->WaitFor(kToolTimeMax);
-  return end ? end->code.value_or(ToolBench::kAbnormalEnd) : ToolBench::kAbnormalEnd;
+  return end && end->code;
 }
 
 Image OutputIn(Image image) {
@@ -73,8 +74,7 @@ Held HeldIn(const std::string& directory, const RecoveryPlan& plan, stores::Read
   return collector.Take();
 }
 
-Owed OwedAndHeld(const Owed& owed, const Held& held) {
-  Owed both;
+void AddOwedAndHeld(const Owed& owed, const Held& held, Owed& both) {
   for (const auto& [key, stream] : owed) {
     const auto found = held.find(key);
     if (found == held.end()) continue;
@@ -82,7 +82,6 @@ Owed OwedAndHeld(const Owed& owed, const Held& held) {
       if (found->second.contains(digest)) both[key].messages[sequence] = digest;
     }
   }
-  return both;
 }
 
 Result<ToolBench> ToolBench::Make(const std::string& program, const Image& state,
@@ -112,15 +111,6 @@ std::vector<std::string> ToolBench::Arguments(const std::vector<std::string>& wo
   return arguments;
 }
 
-Result<int> ToolBench::Inspect() const {
-  return RunTool({program_, Arguments({"inspect", "--check"}), driver::EnvironmentWithout({})});
-}
-
-Result<int> ToolBench::Rescue() const {
-  return RunTool(
-      {program_, Arguments({"rescue", "--out", output()}), driver::EnvironmentWithout({})});
-}
-
 Result<std::string> ToolBench::CrashOneTool(const std::vector<std::string>& words,
                                             verdict::CrashModel model) const {
   env::PosixFileSystem files;
@@ -131,7 +121,8 @@ Result<std::string> ToolBench::CrashOneTool(const std::vector<std::string>& word
   command.files = {parent, ""};
   command.calls = std::make_shared<driver::CallLog>(parent, folder_.path());
   ATREST_TRY(command.calls->RecordForCrashes());
-  ATREST_TRY(RunTool(command).status());
+  ATREST_ASSIGN(const bool has_exited, RunTool(command));
+  if (!has_exited) return "`atrest " + words[0] + " " + words[1] + "` crashes or hangs";
   const auto recording = command.calls->Take();
   if (!recording->gaps.empty()) return Status(Code::kUnsupported, recording->gaps.front());
   Trace trace{{}, recording->calls};

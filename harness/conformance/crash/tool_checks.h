@@ -1,5 +1,5 @@
-// Holds atrest's own store tools to crash states (the requirement P7-tools). The tools are run as
-// programs, as an operator runs them.
+// Holds atrest's own store tools to crash states (the requirement P7-tools). The tools are run in
+// another process, with the command lines of an operator.
 // Errors: a Status if a program cannot be run or a file cannot be written.
 // Threads: as child_process.h.
 #pragma once
@@ -28,8 +28,8 @@ using Held = std::map<std::string, std::set<uint64_t>>;
 // if the directory holds no store of a known format.
 Held HeldIn(const std::string& directory, const RecoveryPlan& plan, stores::ReadMode mode);
 
-// The messages of OWED that are in HELD, and nothing else.
-Owed OwedAndHeld(const Owed& owed, const Held& held);
+// Adds to BOTH the messages of OWED that are in HELD.
+void AddOwedAndHeld(const Owed& owed, const Held& held, Owed& both);
 
 // A copy of one state, in a temporary folder of its own, for the tools to work on.
 class ToolBench {
@@ -41,10 +41,9 @@ class ToolBench {
   std::string store() const { return folder_.path() + "/store"; }
   std::string output() const { return folder_.path() + "/out/result"; }
 
-  // Both return the exit code, or kAbnormalEnd. Rescue writes to output().
-  static constexpr int kAbnormalEnd = -1;
-  Result<int> Inspect() const;
-  Result<int> Rescue() const;
+  // The command lines, without the program. Rescue writes to output().
+  std::vector<std::string> Inspect() const { return Arguments({"inspect", "--check"}); }
+  std::vector<std::string> Rescue() const { return Arguments({"rescue", "--out", output()}); }
 
   // Records `rescue`, `reseal` and `export` on the store. Returns a sentence for each of them that
   // a crash under MODEL can leave with an incomplete output under its final name.

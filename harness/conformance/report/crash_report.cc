@@ -96,6 +96,7 @@ std::vector<std::string> CrashNotices(const verdict::RunSummary& summary) {
     total.states += verdict.timeline->states;
     total.bad += verdict.timeline->bad;
     total.left_out += verdict.timeline->left_out;
+    total.unencrypted += verdict.timeline->unencrypted;
     bounded += verdict.timeline->left_out > 0 ? 1 : 0;
   }
   if (workloads == 0) return {};
@@ -103,6 +104,10 @@ std::vector<std::string> CrashNotices(const verdict::RunSummary& summary) {
       "The server was started on " + Counted(total.states, "crash state") + " of " +
       Counted(workloads, "workload") + ", of which " + std::to_string(total.bad) +
       (total.bad == 1 ? " breaks" : " break") + " a requirement."};
+  if (total.unencrypted > 0) {
+    notices.push_back("For comparison, it was started on " +
+                      Counted(total.unencrypted, "crash state") + " of unencrypted stores.");
+  }
   if (bounded > 0) {
     notices.push_back("The bound --max-states left out " + Counted(total.left_out, "state") +
                       " of " + Counted(bounded, "workload") + ".");
@@ -137,6 +142,7 @@ nlohmann::ordered_json CrashJson(const CrashTimeline& timeline) {
   return {{"states", timeline.states},
           {"bad", timeline.bad},
           {"left_out", timeline.left_out},
+          {"unencrypted", timeline.unencrypted},
           {"points", points}};
 }
 

@@ -160,6 +160,7 @@ Result<std::unique_ptr<Driver>> MakeFromFile(const std::string& path,
   if (!options.platform.empty()) target.value().platform = options.platform;
   if (!options.may_record) target.value().why_unrecorded = CallLog::kSwitchedOff;
   target.value().answer_max = std::chrono::milliseconds(options.answer_ms);
+  target.value().environment.insert(options.environment.begin(), options.environment.end());
   ATREST_TRY(AddFault(options, target.value()));
   if (options.wire_only) {
     target.value().control.clear();

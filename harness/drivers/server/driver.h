@@ -203,6 +203,8 @@ struct DriverOptions {
     std::string directory;
   };
   Hooks hooks;
+  // More variables for a server program. Those of its target file take precedence.
+  std::map<std::string, std::string> environment = {};
 };
 
 // Has the target as a whole do ACTION. REQUIRES: one that is for the target, rather than for its

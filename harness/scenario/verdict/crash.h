@@ -32,9 +32,10 @@ struct CrashPoint {
 
 struct CrashTimeline {
   std::vector<CrashPoint> points = {};
-  uint64_t states = 0;    // The distinct states on which the server was started.
-  uint64_t bad = 0;       // Those of them that break a requirement.
-  uint64_t left_out = 0;  // The distinct states beyond the bound.
+  uint64_t states = 0;       // The distinct states on which the server was started.
+  uint64_t bad = 0;          // Those of them that break a requirement.
+  uint64_t left_out = 0;     // The distinct states beyond the bound.
+  uint64_t unencrypted = 0;  // The states of the same workload without encryption, for comparison.
 };
 
 // The simplest of the states that show one finding.

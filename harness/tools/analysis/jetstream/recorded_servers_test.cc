@@ -71,5 +71,15 @@ TEST_F(RecordedServersTest, EachCrashIsNamedAndTheMessagesOfBothStartsArePredict
   }
 }
 
+// 2.12.15 served the messages 594 to 597 at its first start, and lost the first two at its second.
+// It survives the same crash of 2.15.1 only because it cannot read that release's index.
+TEST_F(RecordedServersTest, AnInterruptedPurgeAlsoHarmsAnOlderReleaseThatAcceptsTheIndex) {
+  Load("crashes/purge-before-index-2.12.15");
+  keys_ = {KeyOf("crash-key-one")};
+  EXPECT_THAT(Problems("2.12.15"), testing::Contains("interrupted-purge"));
+  EXPECT_EQ(found_.streams.at(0).served_at_first_start, 4U);
+  EXPECT_EQ(found_.streams.at(0).served_at_second_start, 2U);
+}
+
 }  // namespace
 }  // namespace atrest::analysis::jetstream

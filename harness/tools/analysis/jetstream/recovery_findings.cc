@@ -160,9 +160,7 @@ void CheckSubjectTotals(StreamCase& stream) {
     return;
   }
   const bool is_skewed = facts.files.index->subject_messages != facts.files.index->messages;
-  const bool gets_skewed =
-      !facts.scan.rewritten_blocks.empty() && stream.release >= kStrictRecovery;
-  if (!is_skewed && !gets_skewed) return;
+  if (!is_skewed && facts.scan.rewritten_blocks.empty()) return;
   for (const js::BlockScan& block : facts.scan.blocks) {
     if (&block == &facts.scan.blocks.back()) break;
     LoseBlock(stream, block, "interrupted-purge",

@@ -287,6 +287,17 @@ TEST_F(JetstreamRescueTest, NamesBlocksWhoseKeyIsLost) {
   EXPECT_FALSE(sequences_.begin()->second.empty());
 }
 
+TEST_F(JetstreamRescueTest, KeepsTheConsumersOfAStreamWhoseKeyFilesAreAllEmpty) {
+  const std::string store = "2.15.1/aes";
+  Give(store, [](MemoryTree& tree) {
+    for (const char* key : {"meta.key", "msgs/1.key"}) tree.Put(std::string(kOrders) + key, {});
+  });
+  EXPECT_FALSE(Rescue(KeysOf(store)).is_all());
+  EXPECT_TRUE(is_served_);
+  EXPECT_FALSE(sequences_.contains("$G/ORDERS"));
+  EXPECT_THAT(positions_, Contains(testing::StartsWith("$G/ORDERS ")));
+}
+
 // As a crash or a full disk leaves them: nothing in the file is wrong, it is only too short.
 TEST_F(JetstreamRescueTest, SaysWhatAnEmptyBlockHad) {
   for (const std::string store : {"2.10.27/blocks-aes", "2.10.27/blocks-plain", "2.9.10/plain"}) {

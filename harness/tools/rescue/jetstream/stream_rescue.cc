@@ -25,12 +25,20 @@ uint64_t StreamRescue::SizeOnDisk() const {
   return bytes;
 }
 
-// Whether the stream is encrypted, and neither its messages nor its configuration can be read.
+// Whether the stream is encrypted, and neither its messages nor its configuration can be read. Its
+// consumers alone are worth saving only if no other key could decrypt more.
 bool StreamRescue::IsUnreadable() const {
   const auto is_readable = [](const StreamCopy* copy) {
     const bool has_key = std::ranges::any_of(
         copy->files.block_keys, [](const auto& key) { return key.second.opened.has_value(); });
-    return has_key || !copy->files.meta.json.empty() || !copy->contents.held.empty();
+    const bool needs_other_key =
+        (copy->files.meta.key && copy->files.meta.key->cipher && !copy->files.meta.key->opened) ||
+        std::ranges::any_of(copy->files.block_keys,
+                            [](const auto& key) { return key.second.cipher.has_value(); });
+    const bool has_consumer = std::ranges::any_of(
+        copy->files.consumers, [](const auto& consumer) { return !consumer.meta.json.empty(); });
+    return has_key || !copy->files.meta.json.empty() || !copy->contents.held.empty() ||
+           (has_consumer && !needs_other_key);
   };
   return std::ranges::any_of(copies_, &StreamCopy::is_sealed) &&
          std::ranges::none_of(copies_, is_readable);
