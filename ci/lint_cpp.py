@@ -14,7 +14,8 @@ from machine import compilers
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 WORK = ROOT / "build" / "lint"
-FLAGS = ["-std=c++20", f"-I{ROOT}", "-DATREST_FAULTS", "-DNATS_HAS_STREAMING"]
+FLAGS = ["-std=c++20", f"-I{ROOT}", "-DATREST_FAULTS", "-DNATS_HAS_STREAMING",
+         "-isystem/usr/include/postgresql", "-isystem/usr/include/mariadb"]
 
 
 def groups_of(sources: list[str]) -> list[list[str]]:

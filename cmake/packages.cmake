@@ -26,6 +26,16 @@ find_package(OpenSSL 3.0 REQUIRED COMPONENTS Crypto SSL)
 find_package(pugixml REQUIRED CONFIG)
 find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
+# The shared libarchive loads libxml2, ICU and ten more libraries, which adds milliseconds to every
+# start. Its tar reader alone needs none of them.
+find_path(ATREST_LIBARCHIVE_INCLUDE archive_entry.h REQUIRED)
+find_library(ATREST_LIBARCHIVE NAMES libarchive.a archive REQUIRED)
+mark_as_advanced(ATREST_LIBARCHIVE_INCLUDE ATREST_LIBARCHIVE)
+add_library(atrest::archive UNKNOWN IMPORTED GLOBAL)
+set_target_properties(atrest::archive PROPERTIES
+  IMPORTED_LOCATION ${ATREST_LIBARCHIVE}
+  INTERFACE_INCLUDE_DIRECTORIES ${ATREST_LIBARCHIVE_INCLUDE}
+  INTERFACE_LINK_LIBRARIES ZLIB::ZLIB)
 find_path(ATREST_HIGHWAYHASH_INCLUDE highwayhash/c_bindings.h REQUIRED)
 find_library(ATREST_HIGHWAYHASH highwayhash REQUIRED)
 mark_as_advanced(ATREST_HIGHWAYHASH_INCLUDE ATREST_HIGHWAYHASH)

@@ -30,6 +30,8 @@ atrest_python_test(jetstream_readers_agree SCRIPT harness/stores/jetstream/reade
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(export_served SCRIPT harness/tools/export/jetstream/served_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(archives SCRIPT harness/tools/export/jetstream/archives_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(checks SCRIPT ci/checks_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(compare_program SCRIPT harness/cli/compare_test.py
   ARGS "$<TARGET_FILE:atrest>")

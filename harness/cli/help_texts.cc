@@ -31,8 +31,9 @@ constexpr VerbText kVerbs[] = {
      "a server would do with the store, and what to do next. The store is never modified, and no "
      "server is needed.\n\n"
      "DIRECTORY can be a NATS Streaming file store, a JetStream store, a folder of `nats stream "
-     "backup`, or the store and the Raft directory of clustered NATS Streaming nodes. If you name "
-     "only Raft directories, their logs are compared.\n\n"
+     "backup` or `nats account backup`, the store and the Raft directory of clustered NATS "
+     "Streaming nodes, or a .tar or .tar.gz that contains one of these. If you name only Raft "
+     "directories, their logs are compared.\n\n"
      "If a key does not work as given, common mistakes are tried, such as a trailing newline, "
      "surrounding quotes or base64 encoding. The report says which form of the key works.\n\n"
      "The answer is safe, not safe or unknown. It covers a server's first and second start, and "
@@ -41,13 +42,17 @@ constexpr VerbText kVerbs[] = {
      "Reads a NATS Streaming or JetStream store, decrypts its messages, and writes one line of "
      "JSON per message or one file per payload. Messages are exported even if a server would no "
      "longer deliver them, for example because they follow a damaged record. The store is never "
-     "modified, and no server is needed."},
+     "modified, and no server is needed.\n\n"
+     "It also reads stream backups and archives of volumes, and can give the current values of a "
+     "key-value bucket or the files of an object store."},
     {"rescue", kOperators,
      "Use this command when a NATS Streaming or JetStream server refuses a store or no longer "
      "delivers its messages. It copies every message that can still be read into a new store, and "
      "then reads the new store back to verify it.\n\n"
      "If you name several copies of the store, such as other nodes or backups, their messages are "
-     "merged. Give every key that the server has ever used."},
+     "merged. Give every key that the server has ever used.\n\n"
+     "With a selection and --drop, it leaves messages out, such as a poison message or a leaked "
+     "secret. Damaged bytes are saved in a lost-and-found folder beside the new store."},
     {"rehearse", kOperators,
      "Use this command before you upgrade a NATS Streaming or JetStream server or change its key "
      "or configuration. It starts the server that you plan to use on a temporary copy of the "

@@ -13,10 +13,12 @@
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
 #include "harness/cli/tools/analysis_options.h"
+#include "harness/cli/tools/export_buckets.h"
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/selection_options.h"
+#include "harness/cli/tools/source_options.h"
 #include "harness/cli/tools/sql/input.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
@@ -42,6 +44,9 @@ constexpr char kExportFooter[] =
     "Examples:\n"
     "  atrest export /var/lib/stan --key-file stan.key --out messages.jsonl\n"
     "  atrest export /var/lib/stan --key-file old.key --key-file new.key --files out\n"
+    "  atrest export volume.tar.gz --stream ORDERS --subject 'orders.eu.>' --since 2h\n"
+    "  atrest export /data/nats --key-file nats.key --kv settings\n"
+    "  atrest export backup --objects images --files out\n"
     "  atrest export stan.sql.gz --key-file stan.key --out messages.jsonl\n"
     "\n"
     "Exit codes:\n"
@@ -66,6 +71,7 @@ struct ExportArguments {
   std::optional<analysis::Releases> releases;
   stores::Workers workers;
   SelectionArguments selection;
+  BucketArguments bucket;
   exporting::ExportOptions options;
   SqlArguments sql;
 };
@@ -83,7 +89,7 @@ std::optional<analysis::Analysis> AnalyzeForExport(const stores::Format* format,
     diagnosis::Request request = StanRequestFor(arguments.directory, arguments.keys,
                                                 arguments.crc_polynomial, arguments.workers);
     if (!arguments.raft_log.empty()) request.raft_logs = {arguments.raft_log};
-    env::PosixFileSystem files;
+    stores::archive::SourceFileSystem files;
     return AnalyzeStanMessages(files, request);
   }
   if (!arguments.raft_log.empty())
@@ -247,14 +253,54 @@ void MarkUnserved(const analysis::Analysis& analyzed, exporting::ExportOptions& 
   }
 }
 
+[[noreturn]] void FailExport(const Status& status) {
+  throw CommandError{ExitCode::kHarnessFailed, "the export failed: " + status.message()};
+}
+
+exporting::ExportSummary WriteMessages(env::FileSystem& files, const ExportArguments& arguments,
+                                       stores::Store& store,
+                                       const std::vector<std::string>& channels) {
+  const auto sink = MakeSink(files, arguments, channels);
+  auto exported = exporting::Export(store, arguments.options, *sink);
+  if (!exported.ok()) FailExport(exported.status());
+  PrintExported(exported.value(), arguments.out + arguments.folder);
+  return std::move(exported).value();
+}
+
+// In the summary, keys or objects take the place of messages. PATH is the output, or empty.
+exporting::ExportSummary WriteBucket(env::FileSystem& files, const ExportArguments& arguments,
+                                     stores::Store& store, const std::string& path) {
+  using exporting::BucketOutput;
+  const std::unique_ptr<BucketOutput> output =
+      arguments.folder.empty()
+          ? std::make_unique<BucketOutput>(
+                files, path.empty() ? exporting::MakeStreamOutput(stdout)
+                                    : ValueOr(exporting::MakeFileOutput(files, path)))
+          : ValueOr(BucketOutput::ToFolder(files, path, BucketLinesName(arguments.bucket),
+                                           rescue::SyncFileSystemOf));
+  const auto exported = ExportBucket(arguments.bucket, store, arguments.options, *output);
+  if (!exported.ok()) FailExport(exported.status());
+  Say(BucketSummaryText(arguments.bucket, exported.value(), path));
+  exporting::ExportSummary summary = exported.value().read;
+  summary.written = exported.value().written + exported.value().links;
+  summary.unreadable += summary.doubtful;
+  summary.doubtful = exported.value().failed;
+  return summary;
+}
+
 ExitCode ExportStore(ExportArguments arguments) {
   ProgressLine progress;
   arguments.workers = AllProcessors(progress, (arguments.out + arguments.folder).empty());
   arguments.options.has_keys = !arguments.keys.empty();
   arguments.options.selection = SelectionToRead(arguments.selection);
-  env::PosixFileSystem files;
   const auto sql = OpenSqlInput({arguments.directory}, arguments.sql);
-  if (sql) arguments.directory = sql->name;
+  if (sql) {
+    arguments.directory = sql->name;
+  } else {
+    ResolveSource(arguments.directory);
+  }
+  ResolveSource(arguments.raft_log, stores::archive::Wanted::kRaftDirectory);
+  stores::archive::SourceFileSystem files;
   const stores::Format* format = sql ? nullptr : stores::DetectFormat(files, arguments.directory);
   const auto question = QuestionAbout(arguments.directory, arguments.keys, arguments.releases);
   const auto analyzed = sql ? AnalyzeSql(*sql, {arguments.keys, {}, false})
@@ -269,18 +315,15 @@ ExitCode ExportStore(ExportArguments arguments) {
                                              ? std::vector<std::string>()
                                              : SkippedLinks(arguments.directory, false);
   const std::vector<std::string> channels = ValueOr(exporting::ChannelNames(*store));
+  if (arguments.bucket.is_given())
+    arguments.options.channels = {StreamOfBucket(arguments.bucket, channels)};
   for (std::string& name : arguments.options.channels)
     name = ChannelNamed(name, channels, arguments.directory);
   PrivateOutput guard;
   if (!output.empty()) guard.NameOnInterrupt(output + exporting::kPartial);
-  const auto sink = MakeSink(files, arguments, channels);
-  const auto exported = exporting::Export(*store, arguments.options, *sink);
-  if (!exported.ok()) {
-    throw CommandError{ExitCode::kHarnessFailed,
-                       "the export failed: " + exported.status().message()};
-  }
-  const exporting::ExportSummary& summary = exported.value();
-  PrintExported(summary, arguments.out + arguments.folder);
+  const exporting::ExportSummary summary = arguments.bucket.is_given()
+                                               ? WriteBucket(files, arguments, *store, output)
+                                               : WriteMessages(files, arguments, *store, channels);
   PrintNotExported(summary);
   for (const std::string& link : links) Say("NOT READ: " + link + ".");
   const analysis::Findings findings =
@@ -301,8 +344,9 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
       program.Add("export", "Decrypt the messages of a store and write them as JSON or files");
   auto arguments = std::make_shared<ExportArguments>();
   verb.Take("directory", arguments->directory,
-            "Store directory: the -dir of NATS Streaming, the store_dir of JetStream, or a "
-            "folder of `nats stream backup`. For an SQL store, a dump or the server's -sql_source")
+            "Store directory: the -dir of NATS Streaming, the store_dir of JetStream, a "
+            ".tar or .tar.gz that contains one, or a folder of `nats stream backup` or `nats "
+            "account backup`. For an SQL store, a dump or the server's -sql_source")
       .Required();
   AddKeyOptions(verb, arguments->keys);
   AddSqlOptions(verb, arguments->sql);
@@ -318,6 +362,7 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
           "--channel,--stream", arguments->options.channels,
           "Export only this channel, or this JetStream stream ([ACCOUNT/]STREAM); can be repeated")
       .OneEach();
+  AddBucketOptions(verb, arguments->bucket, verb.Of("--channel"));
   AddSelectionOptions(verb, arguments->selection);
   verb.Take("--raft-log", arguments->raft_log,
             "For a NATS Streaming cluster node: the directory that contains its raft.log, which "
@@ -327,6 +372,7 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--crc-poly", arguments->crc_polynomial,
             "CRC-32 polynomial that the server used (its -file_crc_poly), in reversed notation")
       .ShowDefault();
+  AddArchiveOptions(verb);
   verb.Footer(kExportFooter);
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return ExportStore(*arguments); }; });

@@ -14,6 +14,7 @@
 #include "harness/cli/tools/analysis_options.h"
 #include "harness/cli/tools/inspect_jetstream.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/source_options.h"
 #include "harness/cli/tools/sql/inspection.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/stan/node_directories.h"
@@ -268,7 +269,10 @@ ExitCode InspectDirectory(InspectArguments& arguments) {
                              arguments.options.keep_payloads,
                              arguments.check});
   }
-  env::PosixFileSystem files;
+  for (auto* paths : {&arguments.directories, &arguments.raft_logs}) {
+    for (std::string& path : *paths) ResolveSource(path, stores::archive::Wanted::kNodes);
+  }
+  stores::archive::SourceFileSystem files;
   const NodeDirectories nodes =
       FindNodeDirectories(files, arguments.directories, arguments.raft_logs);
   if (nodes.is_of_cluster && nodes.others.empty()) return InspectNodes(files, nodes, arguments);
@@ -290,9 +294,10 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
       program.Add("inspect", "Report what a store contains and what is wrong with it");
   auto arguments = std::make_shared<InspectArguments>();
   verb.Take("directory", arguments->words,
-            "The store (the server's -dir or store_dir). For a NATS Streaming cluster: the stores "
-            "and Raft directories of its nodes, or directories that contain them. For an SQL "
-            "store, a dump or the server's -sql_source")
+            "The store (the server's -dir or store_dir), a .tar or .tar.gz that contains it, or a "
+            "backup folder. For a NATS Streaming cluster: the stores and Raft directories of its "
+            "nodes, or directories that contain them. For an SQL store, a dump or the server's "
+            "-sql_source")
       .Required();
   // The parser gives every word to the first list. It reads on behind "--" only because of the
   // second, which is never filled.
@@ -315,6 +320,7 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--same-limits", arguments->has_same_limits,
             "The NATS Streaming server has run with the channel limits of these options, so the "
             "messages beyond them are no loss");
+  AddArchiveOptions(verb);
   verb.Flag("--messages", arguments->messages, "Also list each message and subscription");
   verb.Flag("--payloads", arguments->options.keep_payloads,
             "Like --messages, and also show the decrypted payloads");

@@ -80,12 +80,6 @@ verdict::ExitCode InspectJetStream(const JetStreamInspection& inspection) {
   for (analysis::Finding& finding : found.findings) {
     if (finding.id == "only-key-form") finding.effect = analysis::Effect::kUnpredictable;
   }
-  if (tree.is_backup()) {
-    found.remarks.push_back(
-        {"Backup",
-         "This is a backup, shown as the store that it restores to. Load it "
-         "with `atrest restore` or `nats stream restore`, or unpack it with `atrest rescue`."});
-  }
   if (inspection.json) {
     const std::string member = "\"analysis\": " + JsonText(analysis::AnalysisJson(found));
     Must(inspect::PrintStoreAsJson(store, inspection.payloads, member, std::cout));

@@ -15,6 +15,7 @@
 #include "harness/cli/progress_line.h"
 #include "harness/cli/tools/login_options.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/source_options.h"
 #include "harness/cli/tools/sql/input.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
@@ -279,7 +280,12 @@ bool ReportSource(env::FileSystem& files, const MoveArguments& arguments, const 
 
 ExitCode MoveStore(MoveArguments& arguments) {
   TakeWords(arguments);
-  env::PosixFileSystem files;
+  stores::Location& location = arguments.options.source.location;
+  if (!arguments.sql) ResolveSource(location.address);
+  ResolveSource(location.raft_log, stores::archive::Wanted::kRaftDirectory);
+  for (std::string& log : arguments.raft_logs)
+    ResolveSource(log, stores::archive::Wanted::kRaftDirectory);
+  stores::archive::SourceFileSystem files;
   env::SystemClock clock;
   env::SystemEntropy entropy;
   moving::MoveOptions& options = arguments.options;
@@ -323,7 +329,8 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<MoveArguments>();
   moving::MoveOptions& options = arguments->options;
   verb.Take("directory", arguments->words,
-            "The -dir of NATS Streaming. For an SQL store, a dump or the server's -sql_source")
+            "The -dir of NATS Streaming, or a .tar or .tar.gz that contains it. For an SQL store, "
+            "a dump or the server's -sql_source")
       .Required();
   // See inspect_command.cc.
   verb.Take("server-options", arguments->unfilled,
@@ -359,6 +366,7 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--wait", arguments->patience_s,
             "Seconds to wait for a JetStream server that has gone away or is electing a leader")
       .ShowDefault();
+  AddArchiveOptions(verb);
   verb.Footer(kMoveFooter);
   verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return MoveStore(*arguments); }; });
 }

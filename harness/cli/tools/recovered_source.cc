@@ -9,6 +9,7 @@
 #include "harness/cli/key_options.h"
 #include "harness/cli/tools/analysis_options.h"
 #include "harness/cli/tools/place.h"
+#include "harness/cli/tools/source_options.h"
 #include "harness/cli/tools/store_access.h"
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
@@ -19,7 +20,7 @@ namespace {
 using verdict::ExitCode;
 
 void RequireJetstreamSource(const std::string& directory) {
-  env::PosixFileSystem files;
+  stores::archive::SourceFileSystem files;
   const auto folder = ValueOr(diagnosis::Recognise(files, directory));
   if (folder.format != nullptr || stores::IsJetStreamStoreDir(directory)) {
     RefuseLinks(directory);
@@ -50,8 +51,9 @@ std::string SomeNames(const std::set<std::string>& names) {
 
 void AddSourceOptions(options::Verb verb, SourceArguments& arguments) {
   verb.Take("directory", arguments.directories,
-            "A JetStream store (the server's store_dir) or a backup. If you have several copies, "
-            "such as the nodes of a cluster, name them all, the most reliable one first")
+            "A JetStream store (the server's store_dir), a .tar or .tar.gz that contains one, or "
+            "a backup. If you have several copies, such as the nodes of a cluster, name them all, "
+            "the most reliable one first")
       .Required();
   AddKeyOptions(verb, arguments.keys);
   verb.Take("--account", arguments.account, "Take only the streams of this account of the source");
@@ -64,6 +66,7 @@ void AddSourceOptions(options::Verb verb, SourceArguments& arguments) {
             "does. May be repeated")
       .OneEach();
   AddServerVersionOption(verb, arguments.releases);
+  AddArchiveOptions(verb);
 }
 
 std::vector<rescue::GivenConfiguration> ReadStreamConfigurations(
@@ -88,7 +91,10 @@ RecoveredSource::RecoveredSource(const SourceArguments& arguments)
     const bool needs_account = !arguments.account.empty() && stream.find('/') == std::string::npos;
     request_.selection.streams.push_back(needs_account ? arguments.account + "/" + stream : stream);
   }
-  for (const std::string& directory : directories_) RequireJetstreamSource(directory);
+  for (std::string& directory : directories_) {
+    ResolveSource(directory);
+    RequireJetstreamSource(directory);
+  }
   request_.question = QuestionAbout(directories_.front(), arguments.keys, arguments.releases);
   request_.for_single_server = true;
   request_.has_earlier_key = arguments.keys.size() > 1;

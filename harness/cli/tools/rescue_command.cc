@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <iostream>
 #include <memory>
 #include <sstream>
@@ -14,6 +15,7 @@
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/recovered_source.h"
 #include "harness/cli/tools/selection_options.h"
+#include "harness/cli/tools/source_options.h"
 #include "harness/cli/tools/sql/copy.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/stan/node_directories.h"
@@ -22,6 +24,7 @@
 #include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/rescue/jetstream/rescue.h"
+#include "harness/tools/rescue/lost_and_found.h"
 #include "harness/tools/rescue/report.h"
 #include "harness/tools/rescue/stan/rescue.h"
 #include "reference/env/posix_env.h"
@@ -60,6 +63,7 @@ constexpr ExitCode kNotAll = ExitCode::kConformanceFailed;
 struct RescueArguments {
   std::vector<std::string> directories;
   std::string out;
+  std::string lost_and_found;
   std::vector<keys::GivenKey> keys;
   std::string standing;  // file
   std::vector<std::string> configurations;
@@ -140,6 +144,28 @@ std::vector<std::unique_ptr<OpenedStore>> OpenStores(const RescueArguments& argu
   return opened;
 }
 
+// By default it lies beside the new store, under a name that no earlier run has used.
+std::string LostAndFoundPath(env::FileSystem& files, const RescueArguments& arguments) {
+  constexpr int kNamesMax = 1000;
+  const std::string out = WithoutLink(arguments.out);
+  std::string path = arguments.lost_and_found;
+  if (path.empty()) {
+    path = out + ".lost+found";
+    for (int i = 2; i <= kNamesMax && files.Exists(path); ++i)
+      path = out + ".lost+found-" + std::to_string(i);
+    return path;
+  }
+  for (const std::string& directory : arguments.directories) RefuseOutWithin(path, directory);
+  const auto full = [](const std::string& it) {
+    return std::filesystem::weakly_canonical(std::filesystem::absolute(it)).string() + "/";
+  };
+  if (full(path).starts_with(full(out)) || files.Exists(path)) {
+    throw CommandError{ExitCode::kUsage,
+                       "--lost-and-found must name a new directory outside the new store"};
+  }
+  return path;
+}
+
 ExitCode Finish(const RescueArguments& arguments, const rescue::Report& report,
                 rescue::OutFolder& out) {
   if (report.has_any()) Must(out.Finish(), ExitCode::kHarnessFailed);
@@ -150,7 +176,8 @@ ExitCode Finish(const RescueArguments& arguments, const rescue::Report& report,
   return report.is_all() ? ExitCode::kAsExpected : kNotAll;
 }
 
-Result<rescue::Report> RescueJetstream(RescueArguments& arguments, rescue::OutFolder& out) {
+Result<rescue::Report> RescueJetstream(RescueArguments& arguments, rescue::OutFolder& out,
+                                       rescue::LostAndFound& lost) {
   rescue::JetstreamRequest request;
   request.question =
       QuestionAbout(arguments.directories.front(), arguments.keys, arguments.releases);
@@ -175,11 +202,14 @@ Result<rescue::Report> RescueJetstream(RescueArguments& arguments, rescue::OutFo
   std::ranges::copy_if(all, std::back_inserter(request.standing),
                        [&](const stores::NamedKey& key) { return key.name.starts_with(last); });
   env::SystemEntropy entropy;
-  return rescue::JetstreamRescue(request, out, entropy).Run();
+  rescue::JetstreamRescue work(request, out, entropy);
+  auto report = work.Run();
+  if (report.ok() && report.value().has_any()) lost.Finish(work.SaveUnplaced(lost), report.value());
+  return report;
 }
 
 Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments& arguments,
-                                  rescue::OutFolder& out) {
+                                  rescue::OutFolder& out, rescue::LostAndFound& lost) {
   if (!arguments.standing.empty() || !arguments.configurations.empty() ||
       !arguments.cipher.empty()) {
     throw CommandError{
@@ -197,6 +227,11 @@ Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments&
   rescue::StanRescue work(request, files, out);
   auto report = work.Run();
   if (!report.ok() || !report.value().has_any()) return report;
+  lost.Finish(work.SaveUnplaced(lost), report.value());
+  for (const std::string& directory : arguments.directories) {
+    for (const std::string& problem : stores::archive::ArchiveProblems(directory))
+      report.value().to_check.push_back(directory + ": " + problem + ".");
+  }
   auto written =
       StanRequestFor(out.path(), arguments.keys, arguments.crc_polynomial, request.workers);
   std::optional<analysis::Analysis>& output = report.value().judgement.output;
@@ -231,15 +266,20 @@ ExitCode RescueStores(RescueArguments& arguments) {
                        "--stream only limits a selection, such as --sequence 17 --drop. Every "
                        "stream is rescued"};
   }
-  env::PosixFileSystem files;
+  for (auto* paths : {&arguments.directories, &arguments.cluster.raft_logs}) {
+    for (std::string& path : *paths) ResolveSource(path, stores::archive::Wanted::kNodes);
+  }
+  stores::archive::SourceFileSystem files;
   FindStanNodes(files, arguments);
   const bool is_jetstream = AreOfJetstream(files, arguments);
+  rescue::LostAndFound lost(files, LostAndFoundPath(files, arguments),
+                            arguments.selection.selection);
   PrivateOutput guard;
   const auto out =
       ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out), rescue::SyncFileSystemOf));
   guard.NameOnInterrupt(out->path());
-  auto report =
-      is_jetstream ? RescueJetstream(arguments, *out) : RescueStan(files, arguments, *out);
+  auto report = is_jetstream ? RescueJetstream(arguments, *out, lost)
+                             : RescueStan(files, arguments, *out, lost);
   if (report.status().code() == Code::kUnsupported) Must(report.status());
   MustBeWritten(report.status());
   if (const auto doubt = DoubtAboutNewKey(arguments.standing))
@@ -278,9 +318,10 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb = program.Add("rescue", "Recover a damaged store into a new directory");
   auto arguments = std::make_shared<RescueArguments>();
   verb.Take("directory", arguments->directories,
-            "The store directory (the server's store_dir or -dir). If you have several copies, "
-            "such as nodes or backups, list the most reliable one first. For an SQL store, a dump "
-            "or the server's -sql_source")
+            "The store directory (the server's store_dir or -dir), a .tar or .tar.gz that "
+            "contains it, or a backup folder. If you have several copies, such as nodes or "
+            "backups, list the most reliable one first. For an SQL store, a dump or the "
+            "server's -sql_source")
       .Required();
   AddKeyOptions(verb, arguments->keys);
   verb.Take(
@@ -303,6 +344,10 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   AddStanClusterOptions(verb, single, arguments->cluster);
   verb.Take("--out", arguments->out, "Output directory or SQL dump, which must not exist yet")
       .Required();
+  verb.Take("--lost-and-found", arguments->lost_and_found,
+            "Directory for damaged bytes that cannot be placed in the new store (default: "
+            "OUT.lost+found). It is created only if there are any")
+      .Called("DIR");
   AddSelectionOptions(verb, arguments->selection);
   verb.Take("--stream,--channel", arguments->selection.selection.streams,
             "Apply the selection only to this stream ([ACCOUNT/]STREAM) or channel, and rescue the "
@@ -314,6 +359,7 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   AddSqlOptions(verb, arguments->sql);
   AddSqlOutputOptions(verb, arguments->sql_output);
   AddServerVersionOption(verb, arguments->releases);
+  AddArchiveOptions(verb);
   verb.Flag("--json", arguments->json, "Print the report as JSON");
   verb.Footer(kRescueFooter);
   verb.WhenChosen(

@@ -1,5 +1,6 @@
 atrest_library(harness_stores_jetstream
-  SOURCES backup.cc backup_archive.cc store_tree.cc block.cc block_file.cc config_check.cc
+  SOURCES backup.cc message_archive.cc s2_file.cc store_tree.cc
+          block.cc block_file.cc config_check.cc
           consumer_state.cc gaps.cc index.cc index_check.cc
           leftovers.cc message_fates.cc overwrites.cc recovery.cc sequences.cc stream_rules.cc
           stream_scan.cc
@@ -11,6 +12,16 @@ atrest_library(harness_stores_jetstream
   TESTS block_test.cc recovery_test.cc stream_scan_test.cc config_check_test.cc s2_test.cc
         stream_log_test.cc
         backup_test.cc
-  DEPS harness_base harness_stores reference_base reference_env atrest::highwayhash
-       nlohmann_json::nlohmann_json OpenSSL::Crypto
+  DEPS harness_base harness_stores harness_stores_archive reference_base reference_env
+       atrest::highwayhash nlohmann_json::nlohmann_json OpenSSL::Crypto
+  LABELS codec)
+atrest_fuzzer(harness_stores_s2_fuzz
+  SOURCES s2_fuzz.cc
+  DEPS harness_stores_jetstream
+  SEEDS fixtures/jetstream/backups
+  LABELS codec)
+atrest_fuzzer(harness_stores_backup_fuzz
+  SOURCES testing/backup_fuzz.cc
+  DEPS harness_stores_jetstream
+  SEEDS fixtures/jetstream/backups
   LABELS codec)

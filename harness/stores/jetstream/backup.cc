@@ -1,33 +1,30 @@
 #include "harness/stores/jetstream/backup.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
-#include <nlohmann/json.hpp>
 #include <string_view>
 #include <utility>
 
-#include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
 #include "harness/stores/jetstream/block.h"
-#include "harness/stores/jetstream/named_hash.h"
+#include "harness/stores/jetstream/consumer_log.h"
+#include "harness/stores/jetstream/json_members.h"
+#include "harness/stores/jetstream/s2_file.h"
+#include "reference/base/assign.h"
 
 namespace atrest::stores::jetstream {
 namespace {
 
+using archive::TarEntry;
+using archive::TarListing;
+using json_members::Json;
 using FileKind = Backup::File::Kind;
 
-constexpr uint64_t kBackupJsonMax = 64 << 20;
-constexpr uint64_t kArchivedFileMax = 1 << 30;
-constexpr uint64_t kMadeBlockBytes = 4 << 20;
-
-const nlohmann::json& BackupMember(const nlohmann::json& object, const char* name) {
-  static const nlohmann::json kAbsent;
-  return object.is_object() && object.contains(name) ? object.at(name) : kAbsent;
-}
-
-uint64_t BackupNumber(const nlohmann::json& value) {
-  return value.is_number_unsigned() ? value.get<uint64_t>() : 0;
-}
+constexpr uint64_t kBackupJsonMax = 16 << 20;
+constexpr uint64_t kArchivedBlockMax = 80 << 20;
+constexpr uint64_t kErasedMark = uint64_t{1} << 63;
+constexpr uint64_t kTombstoneMark = uint64_t{1} << 62;
 
 uint64_t LeadingNumber(std::string_view text) {
   uint64_t number = 0;
@@ -40,210 +37,382 @@ bool IsPlainName(std::string_view name) {
          name.find_first_of(std::string_view("/\\\0", 3)) == std::string_view::npos;
 }
 
-bool StaysInside(std::string_view path) {
-  for (size_t slash = path.find('/'); slash != std::string_view::npos; slash = path.find('/')) {
-    if (!IsPlainName(path.substr(0, slash))) return false;
-    path.remove_prefix(slash + 1);
+std::string BlockPath(uint64_t number) { return "msgs/" + std::to_string(number) + ".blk"; }
+
+// Returns 0 if PATH is no block.
+uint64_t BlockNumberOf(const std::string& path) {
+  const uint64_t number = LeadingNumber(std::string_view(path).substr(path.find('/') + 1));
+  return path == BlockPath(number) && number < kTombstoneMark ? number : 0;
+}
+
+bool IsFileOfStream(const TarEntry& entry) {
+  return entry.kind == TarEntry::Kind::kFile &&
+         (entry.path.starts_with("msgs/") || entry.path.starts_with("obs/") ||
+          entry.path.starts_with("meta."));
+}
+
+std::optional<BackedUpState> BackedUpStateOf(const Json& json) {
+  using json_members::Number;
+  if (!json_members::Member(json, "last_seq").is_number_unsigned()) return std::nullopt;
+  BackedUpState state{Number(json, "messages"), Number(json, "first_seq"), Number(json, "last_seq"),
+                      Number(json, "consumer_count")};
+  if (state.last_sequence >= kTombstoneMark) return std::nullopt;
+  for (const Json& sequence : json_members::Member(json, "deleted")) {
+    if (sequence.is_number_unsigned() && sequence.get<uint64_t>() <= state.last_sequence)
+      state.deleted.push_back(sequence.get<uint64_t>());
   }
-  return IsPlainName(path);
+  return state;
 }
 
-Status PointsOutside() {
-  return {Code::kInvalid, "it has an entry that points outside the stream"};
-}
-
-void AppendLittleEndian(Bytes& to, uint64_t number, size_t size) {
-  for (size_t i = 0; i < size; ++i) to.push_back(static_cast<uint8_t>(number >> 8 * i));
-}
-
-void AppendGoUvarint(Bytes& to, uint64_t number) {
-  for (; number >= 0x80; number >>= 7) to.push_back(static_cast<uint8_t>(number | 0x80));
-  to.push_back(static_cast<uint8_t>(number));
-}
-
-uint64_t RecordSizeOf(const ArchiveEntry& message) {
-  return kRecordBytesMin + message.name.size() + (message.header_size > 0 ? 4 : 0) + message.size;
-}
-
-// block.h describes the record.
-void AppendRecordOf(const ArchiveEntry& message, ByteView contents, const NamedHash& hash,
-                    Bytes& to) {
-  Bytes hashed;
-  AppendLittleEndian(hashed, message.sequence, 8);
-  AppendLittleEndian(hashed, static_cast<uint64_t>(message.timestamp_ns), 8);
-  AppendLittleEndian(to, RecordSizeOf(message) | (message.header_size > 0 ? 1U << 31 : 0), 4);
-  Append(to, hashed);
-  AppendLittleEndian(to, message.name.size(), 2);
-  Append(to, AsBytes(message.name));
-  if (message.header_size > 0) AppendLittleEndian(to, message.header_size, 4);
-  Append(to, contents);
-  Append(hashed, AsBytes(message.name));
-  Append(hashed, contents);
-  AppendLittleEndian(to, hash(hashed), 8);
-}
-
-// The contents of o.dat. All pending messages get the same time of delivery.
-Bytes EncodedState(const nlohmann::json& state) {
+ConsumerState ConsumerStateOf(const Json& json) {
+  using json_members::Member;
+  using json_members::Number;
   constexpr uint64_t kNsPerSecond = 1'000'000'000;
-  const nlohmann::json& floor = BackupMember(state, "ack_floor");
-  const uint64_t floor_delivery = BackupNumber(BackupMember(floor, "consumer_seq"));
-  const uint64_t floor_sequence = BackupNumber(BackupMember(floor, "stream_seq"));
-  Bytes file = {22, 2};
-  AppendGoUvarint(file, floor_delivery);
-  AppendGoUvarint(file, floor_sequence);
-  for (const char* member : {"consumer_seq", "stream_seq"})
-    AppendGoUvarint(file, BackupNumber(BackupMember(BackupMember(state, "delivered"), member)));
-  const nlohmann::json& pending = BackupMember(state, "pending");
-  AppendGoUvarint(file, pending.size());
-  if (!pending.empty())
-    AppendGoUvarint(file,
-                    BackupNumber(BackupMember(pending.front(), "Timestamp")) / kNsPerSecond * 2);
-  for (const auto& item : pending.items()) {
-    AppendGoUvarint(file, LeadingNumber(item.key()) - floor_sequence);
-    AppendGoUvarint(file, BackupNumber(BackupMember(item.value(), "Sequence")) - floor_delivery);
-    file.push_back(0);
+  const auto position = [&](const char* name) {
+    return ConsumerState::Position{Number(Member(json, name), "consumer_seq"),
+                                   Number(Member(json, name), "stream_seq")};
+  };
+  ConsumerState state{position("ack_floor"), position("delivered"), {}, {}};
+  for (const auto& item : Member(json, "pending").items()) {
+    state.pending[LeadingNumber(item.key())] = {
+        Number(item.value(), "Sequence"),
+        static_cast<int64_t>(Number(item.value(), "Timestamp") / kNsPerSecond)};
   }
-  const nlohmann::json& redelivered = BackupMember(state, "redelivered");
-  AppendGoUvarint(file, redelivered.size());
-  for (const auto& item : redelivered.items()) {
-    AppendGoUvarint(file, LeadingNumber(item.key()) - floor_sequence);
-    AppendGoUvarint(file, BackupNumber(item.value()));
+  for (const auto& item : Member(json, "redelivered").items()) {
+    if (item.value().is_number_unsigned())
+      state.redelivered[LeadingNumber(item.key())] = item.value().get<uint64_t>();
   }
-  return file;
+  return state;
+}
+
+// Where the intact records of a block lie among other bytes.
+struct RecordExtent {
+  uint64_t begin = 0;
+  uint64_t end = 0;  // 0 if there are none.
+  uint64_t first_sequence = 0;
+};
+
+RecordExtent FindRecords(ByteView bytes, const std::string& stream, uint64_t number) {
+  MemorySource source(bytes);
+  BlockWalk walk(source, stream, number);
+  RecordExtent extent;
+  std::optional<FoundMessage> message;
+  std::optional<Unread> unread;
+  while (walk.Next(message, unread)) {
+    if (!message || !message->is_right) continue;
+    if (extent.end == 0) extent.begin = message->offset;
+    if (extent.first_sequence == 0 && message->kind == FoundKind::kMessage)
+      extent.first_sequence = message->sequence;
+    extent.end = walk.at();
+  }
+  return extent;
 }
 
 }  // namespace
 
-Result<Backup> Backup::Open(Tree& tree, const TreeEntry& description, const TreeEntry& archive) {
-  const Status no_stream(Code::kInvalid, description.path + " does not describe a stream");
-  if (description.size > kBackupJsonMax) return no_stream;
-  ATREST_ASSIGN(const Bytes text, tree.Read(description, 0));
-  const auto parsed = ParseJsonMessage(AsText(text));
-  if (!parsed.ok()) return no_stream;
-  const nlohmann::json& config = BackupMember(parsed.value(), "config");
-  const nlohmann::json& name = BackupMember(config, "name");
-  if (!name.is_string() || !IsPlainName(name.get<std::string>())) return no_stream;
-  Backup backup(tree, archive);
-  backup.stream_ = name.get<std::string>();
-  backup.AddMetafile("", backup.stream_, JsonText(config));
-  BackupArchive reader(tree, archive);
-  const Result<bool> has_messages = reader.Begin();
-  Status status = has_messages.status();
-  const nlohmann::json& last = BackupMember(BackupMember(parsed.value(), "state"), "last_seq");
-  if (status.ok()) {
-    status = has_messages.value() ? backup.ListMessages(reader, BackupNumber(last))
-                                  : backup.ListFiles(reader);
+Result<Backup> Backup::Open(Tree& tree, const TreeEntry* description, const TreeEntry* archive,
+                            const std::string& name) {
+  Backup backup;
+  backup.stream_ = IsPlainName(name) ? name : "UNKNOWN";
+  ATREST_TRY(backup.ReadDescription(tree, description));
+  if (archive != nullptr) {
+    backup.contents_ = OpenS2File(tree, *archive);
+    ATREST_TRY(backup.ReadArchive(archive->size).WithPrefix("cannot read " + archive->path + ": "));
+  } else {
+    backup.note_.damage.emplace_back("stream.tar.s2 is missing");
+    backup.note_.is_incomplete = true;
+    backup.AddBlock(1, {FileKind::kLost, kRecordBytesMin});
   }
-  if (status.ok()) return backup;
-  if (status.code() != Code::kCorrupt)
-    return Status(Code::kInvalid, "cannot read " + archive.path + ": " + status.message());
-  backup.damage_ = Status(Code::kCorrupt, "the rest of the backup is lost, because " +
-                                              archive.path + " is damaged: " + status.message());
-  backup.AddBlock({FileKind::kUnreadable, kRecordBytesMin});
+  if (!backup.files_.contains("meta.inf") && !backup.configuration_.empty())
+    backup.AddMetafile("", backup.stream_, backup.configuration_);
   return backup;
+}
+
+// `nats` writes the description last, so an interrupted backup has none, or an empty one.
+Status Backup::ReadDescription(Tree& tree, const TreeEntry* description) {
+  Bytes text;
+  if (description != nullptr && description->size <= kBackupJsonMax) {
+    ATREST_ASSIGN(text, tree.Read(*description, 0));
+  }
+  const Json json = json_members::Parse(AsText(text));
+  Json config = json_members::Member(json, "config");
+  const std::string name = json_members::Text(config, "name");
+  if (name.empty()) {
+    note_.damage.emplace_back(description == nullptr ? "backup.json is missing"
+                                                     : "backup.json does not describe a stream");
+    return {};
+  }
+  if (!IsPlainName(name))
+    return {Code::kInvalid, "the stream's name in " + description->path + " points outside it"};
+  stream_ = name;
+  note_.was_in_memory = json_members::Text(config, "storage") == "memory";
+  if (note_.was_in_memory) config["storage"] = "file";
+  configuration_ = JsonText(config);
+  note_.state = BackedUpStateOf(json_members::Member(json, "state"));
+  return {};
+}
+
+Status Backup::ReadArchive(uint64_t file_size) {
+  constexpr size_t kFlawsShownMax = 3;
+  ATREST_ASSIGN(const Bytes magic, contents_->Read(0, kMessageArchiveMagic.size()));
+  const bool has_messages = AsText(magic) == kMessageArchiveMagic;
+  if (!has_messages && AsText(magic).starts_with("NATSARC") && contents_->flaws().empty())
+    return {Code::kInvalid, "it has a version of the format that atrest does not know"};
+  TarListing files;
+  if (!has_messages) {
+    ATREST_ASSIGN(files, archive::ListTar(*contents_, file_size, IsFileOfStream));
+  }
+  // If the beginning is damaged, only trying tells the two formats apart.
+  if (files.entries.empty()) {
+    ATREST_ASSIGN(const MessageArchive messages, ListMessageArchive(*contents_));
+    ATREST_TRY(AddMessages(messages));
+  } else {
+    ATREST_TRY(AddArchivedFiles(files));
+  }
+  const std::vector<archive::Flaw>& flaws = contents_->flaws();
+  for (size_t i = 0; i < flaws.size(); ++i) {
+    note_.is_incomplete = note_.is_incomplete || !flaws[i].is_corrected;
+    if (i < kFlawsShownMax) note_.damage.push_back("stream.tar.s2: " + flaws[i].why);
+  }
+  if (flaws.size() > kFlawsShownMax)
+    note_.damage.push_back("it is damaged in " + std::to_string(flaws.size()) + " places in all");
+  if (note_.is_incomplete && flaws.empty())
+    note_.damage.emplace_back("the archive in stream.tar.s2 is incomplete");
+  return {};
 }
 
 void Backup::AddMetafile(const std::string& folder, const std::string& name,
                          const std::string& json) {
-  Bytes sum;
-  AppendLittleEndian(sum, NamedHash(name)(AsBytes(json)), 8);
+  std::array<uint8_t, sizeof(uint64_t)> sum{};
+  StoreLe64(sum.data(), NamedHash(name)(AsBytes(json)));
   files_[folder + "meta.inf"] = {FileKind::kMade, json.size(), ToBytes(json)};
   files_[folder + "meta.sum"] = {FileKind::kMade, 2 * sum.size(), ToBytes(ToHex(sum))};
 }
 
-Backup::File& Backup::AddBlock(File block) {
-  block.block = ++last_block_;
-  return files_["msgs/" + std::to_string(last_block_) + ".blk"] = std::move(block);
+void Backup::AddBlock(uint64_t number, File block) {
+  block.block = number;
+  last_block_ = std::max(last_block_, number);
+  files_[BlockPath(number)] = std::move(block);
 }
 
-Status Backup::ListFiles(BackupArchive& archive) {
-  for (;;) {  // Each round takes at least one block of the archive.
-    ATREST_ASSIGN(const auto entry, archive.NextFile());
-    if (!entry) return Status();
-    const std::string path = entry->name.substr(entry->name.starts_with("./") ? 2 : 0);
-    if (!StaysInside(path)) return PointsOutside();
-    if (entry->size > kArchivedFileMax) return {Code::kCorrupt, "an entry is too large"};
-    if (path == "errors.txt") return {Code::kCorrupt, "the server failed while it wrote it"};
-    const File file{FileKind::kArchived, entry->size, {}, archive.position()};
-    ATREST_TRY(archive.Take(entry->size, nullptr));
-    files_[path] = file;
-    if (path.starts_with("msgs/") && path.ends_with(".blk"))
-      last_block_ = std::max(last_block_, LeadingNumber(path.substr(path.find('/') + 1)));
+Status Backup::AddArchivedFiles(const TarListing& listing) {
+  note_.is_incomplete = !listing.has_end || !listing.bad_headers.empty();
+  bool has_all_blocks = listing.has_end;
+  for (const TarEntry& entry : listing.entries) {
+    if (entry.kind == TarEntry::Kind::kDirectory) continue;
+    if (entry.kind != TarEntry::Kind::kFile || entry.path.find('\\') != std::string::npos)
+      return {Code::kInvalid, "its entry " + entry.path + " is no file of a stream"};
+    if (entry.path == "errors.txt") {
+      note_.damage.emplace_back("the server failed while it wrote the backup");
+      note_.is_incomplete = true;
+      has_all_blocks = false;
+      break;
+    }
+    files_[entry.path] = {FileKind::kArchived, entry.size, {}, entry};
+    last_block_ = std::max(last_block_, BlockNumberOf(entry.path));
+    // These follow the blocks.
+    if (entry.path.starts_with("obs/") || entry.path == "msgs/index.db") has_all_blocks = true;
+    if (entry.path.starts_with("obs/") && entry.path.ends_with("/o.dat") &&
+        contents_->FlawIn(entry.at, entry.at + entry.stored) != nullptr) {
+      note_.doubtful_consumers.push_back(entry.path.substr(4, entry.path.rfind('/') - 4));
+    }
   }
+  ATREST_TRY(ChooseConfiguration());
+  if (!note_.is_incomplete && contents_->FlawIn(0, UINT64_MAX) == nullptr) return {};
+  ATREST_TRY(RecoverBlocks(listing));
+  if (!has_all_blocks || last_block_ == 0)
+    AddBlock(last_block_ + 1, {FileKind::kLost, kRecordBytesMin});
+  return MarkRemoved();
 }
 
-Status Backup::AddConsumer(const std::string& name, ByteView json) {
-  if (!IsPlainName(name)) return PointsOutside();
-  const auto parsed = ParseJsonMessage(AsText(json));
-  if (!parsed.ok() || !BackupMember(parsed.value(), "config").is_object())
-    return {Code::kCorrupt, "the entry of a consumer is not valid"};
-  nlohmann::json config = BackupMember(parsed.value(), "config");
+// The archive's configuration also has the time of the stream's creation, so it is preferred.
+Status Backup::ChooseConfiguration() {
+  const auto read = [&](const char* path) {
+    const auto found = files_.find(path);
+    return found == files_.end() ? Result<Bytes>(Bytes()) : Read(found->second, 0, kBackupJsonMax);
+  };
+  ATREST_ASSIGN(const Bytes text, read("meta.inf"));
+  ATREST_ASSIGN(const Bytes sum, read("meta.sum"));
+  const std::string name = json_members::Text(json_members::Parse(AsText(text)), "name");
+  if (IsPlainName(name) && (configuration_.empty() || IsSumOf(text, sum, name))) {
+    stream_ = name;
+  } else if (!configuration_.empty()) {
+    AddMetafile("", stream_, configuration_);
+  }
+  return {};
+}
+
+Status Backup::RecoverBlocks(const TarListing& listing) {
+  constexpr size_t kPlacesMax = 1000;
+  std::vector<uint64_t> places = listing.bad_headers;
+  for (const archive::Flaw& flaw : contents_->flaws()) {
+    if (!flaw.is_corrected) places.push_back(flaw.at);
+  }
+  std::ranges::sort(places);
+  places.resize(std::min(places.size(), kPlacesMax));
+  for (const uint64_t place : places) ATREST_TRY(RecoverBlock(place, listing));
+  return {};
+}
+
+// Damage at BEGIN may have destroyed the header of a block whose records follow. Their checksums
+// depend on the block's number, so the numbers that are missing there are tried.
+Status Backup::RecoverBlock(uint64_t begin, const TarListing& listing) {
+  constexpr uint64_t kNumbersTriedMax = 16;
+  uint64_t before = 0;
+  uint64_t after = UINT64_MAX;
+  uint64_t end = begin + kArchivedBlockMax;
+  for (const TarEntry& entry : listing.entries) {
+    if (entry.header_at > begin) end = std::min(end, entry.header_at);
+  }
+  for (const auto& [path, file] : files_) {
+    const uint64_t number = BlockNumberOf(path);
+    if (number == 0 || file.kind != FileKind::kArchived) continue;
+    if (file.entry.at <= begin) before = std::max(before, number);
+    if (file.entry.at > begin) after = std::min(after, number);
+  }
+  if (before + 1 >= after) return {};
+  ATREST_ASSIGN(const Bytes bytes, contents_->Read(begin, end - begin));
+  // Without an earlier block, the numbers below the next one are the likely ones.
+  const bool counts_down = before == 0 && after != UINT64_MAX;
+  const uint64_t first = counts_down ? after - std::min(after - 1, kNumbersTriedMax) : before + 1;
+  for (uint64_t number = first; number < std::min(after, first + kNumbersTriedMax); ++number) {
+    const RecordExtent records = FindRecords(bytes, stream_, number);
+    if (records.end == 0) continue;
+    // The byte before the first record shows a reader that the block has lost its beginning.
+    TarEntry found{BlockPath(number)};
+    found.at = begin + records.begin - std::min<uint64_t>(begin + records.begin, 1);
+    found.stored = found.size = begin + records.end - found.at;
+    if (const auto previous = files_.find(BlockPath(before)); previous != files_.end()) {
+      File& file = previous->second;
+      file.size = file.entry.size =
+          std::min(file.size, found.at - std::min(found.at, file.entry.at));
+    }
+    AddBlock(number, {FileKind::kArchived, found.size, {}, found});
+    before = number;
+  }
+  return {};
+}
+
+// Only the index, which comes last, records what limits and purges have removed from the first
+// block. If it is lost, tombstones keep those messages from returning.
+Status Backup::MarkRemoved() {
+  constexpr uint64_t kTombstonesMax = 1 << 20;
+  const auto index = files_.find("msgs/index.db");
+  const bool has_index = index != files_.end() && !index->second.entry.is_cut &&
+                         contents_->FlawIn(index->second.entry.at,
+                                           index->second.entry.at + index->second.size) == nullptr;
+  if (!note_.state || has_index) return {};
+  uint64_t lowest = UINT64_MAX;
+  for (const auto& [path, file] : files_) {
+    if (path.ends_with(".idx")) return {};  // nats-server 2.9 has an index for each block.
+    if (const uint64_t number = BlockNumberOf(path);
+        number != 0 && file.kind == FileKind::kArchived)
+      lowest = std::min(lowest, number);
+  }
+  if (lowest == UINT64_MAX) return {};
+  ATREST_ASSIGN(const Bytes bytes, Read(files_.at(BlockPath(lowest)), 0, kArchivedBlockMax));
+  std::vector<uint64_t> removed = note_.state->deleted;
+  for (uint64_t sequence = FindRecords(bytes, stream_, lowest).first_sequence;
+       sequence > 0 && sequence < note_.state->first_sequence && removed.size() < kTombstonesMax;
+       ++sequence) {
+    removed.push_back(sequence);
+  }
+  File block;
+  const NamedHash hash(stream_ + "-" + std::to_string(last_block_ + 1));
+  for (const uint64_t sequence : removed)
+    AppendMarkRecord({sequence | kTombstoneMark, 0}, hash, block.made);
+  block.size = block.made.size();
+  if (!removed.empty()) AddBlock(last_block_ + 1, std::move(block));
+  return {};
+}
+
+Status Backup::AddConsumer(const MessageArchive::Document& consumer) {
+  const Json json = json_members::Parse(consumer.json);
+  Json config = json_members::Member(json, "config");
+  const size_t slash = consumer.name.find('/');
+  const std::string name = slash == std::string::npos ? json_members::Text(config, "durable_name")
+                                                      : consumer.name.substr(slash + 1);
+  if (!IsPlainName(name) && !name.empty() && !consumer.is_doubtful)
+    return {Code::kInvalid, "its entry " + consumer.name + " points outside the stream"};
+  if (!IsPlainName(name) || !config.is_object()) {
+    note_.is_incomplete = true;
+    return {};
+  }
   config["Name"] = name;
   AddMetafile("obs/" + name + "/", stream_ + "/" + name, JsonText(config));
-  const Bytes state = EncodedState(BackupMember(parsed.value(), "state"));
+  const Bytes state = EncodeConsumerState(ConsumerStateOf(json_members::Member(json, "state")));
   files_["obs/" + name + "/o.dat"] = {FileKind::kMade, state.size(), state};
-  return Status();
+  if (consumer.is_doubtful) note_.doubtful_consumers.push_back(name);
+  return {};
 }
 
-// An erased record stands for the deleted messages between LAST and NEXT_SEQUENCE.
-void Backup::EndBlock(File& block, const ArchiveEntry& last, uint64_t next_sequence) const {
-  constexpr uint64_t kErasedBit = uint64_t{1} << 63;
-  if (next_sequence <= last.sequence + 1) return;
-  const NamedHash hash(stream_ + "-" + std::to_string(block.block));
-  AppendRecordOf({"", 0, (next_sequence - 1) | kErasedBit, last.timestamp_ns}, {}, hash,
-                 block.made);
-  block.size += block.made.size();
+// An erased record at the end of the last block stands for the deleted messages up to SEQUENCE.
+void Backup::MarkDeletedUpTo(uint64_t sequence, int64_t timestamp_ns) {
+  File& block = files_.at(BlockPath(last_block_));
+  AppendMarkRecord({sequence | kErasedMark, timestamp_ns},
+                   NamedHash(stream_ + "-" + std::to_string(last_block_)), block.made);
+  block.size += kRecordBytesMin;
 }
 
-Status Backup::ListMessages(BackupArchive& archive, uint64_t last_sequence) {
-  constexpr std::string_view kConsumerPrefix = "consumers/";
-  constexpr uint64_t kSequenceEnd = uint64_t{1} << 62;
-  File* block = nullptr;
-  ArchiveEntry last;
-  for (;;) {  // Each round takes at least one byte of the archive.
-    const BackupArchive::Position begin = archive.position();
-    ATREST_ASSIGN(auto entry, archive.NextMessage());
-    if (!entry) break;
-    Bytes contents;
-    ATREST_TRY(archive.Take(entry->size, entry->sequence == 0 ? &contents : nullptr));
-    if (entry->sequence == 0 && block == nullptr && entry->name == "state.json") continue;
-    if (entry->sequence == 0 && block == nullptr && entry->name.starts_with(kConsumerPrefix)) {
-      ATREST_TRY(AddConsumer(entry->name.substr(kConsumerPrefix.size()), contents));
-      continue;
+Status Backup::AddMessages(const MessageArchive& listing) {
+  note_.is_incomplete = !listing.has_end;
+  for (const MessageArchive::Document& document : listing.documents) {
+    if (document.name != "state.json") {
+      ATREST_TRY(AddConsumer(document));
+    } else if (!document.is_doubtful) {
+      if (auto state = BackedUpStateOf(json_members::Parse(document.json))) note_.state = state;
     }
-    if (entry->sequence <= last.sequence || entry->sequence >= kSequenceEnd)
-      return {Code::kCorrupt, "an entry is out of order or of an unknown kind"};
-    if (block == nullptr || block->size >= kMadeBlockBytes) {
-      if (block != nullptr) EndBlock(*block, last, entry->sequence);
-      block = &AddBlock({FileKind::kMessages, 0, {}, begin});
-    }
-    block->size += RecordSizeOf(*entry);
-    ++block->messages;
-    last = std::move(*entry);
   }
-  EndBlock(block != nullptr ? *block : AddBlock({}), last, last_sequence + 1);
-  return Status();
+  const uint64_t first = note_.state ? note_.state->first_sequence : 0;
+  const uint64_t last = note_.state ? note_.state->last_sequence : 0;
+  Place previous;
+  bool follows_damage = false;
+  for (size_t i = 0; i < listing.runs.size(); ++i) {
+    const MessageRun& run = listing.runs[i];
+    const bool is_intact = run.kind == MessageRun::Kind::kIntact;
+    note_.is_incomplete = note_.is_incomplete || !is_intact;
+    // Damage before the first message or after the last one has cost none.
+    const bool precedes_all = i + 1 < listing.runs.size() && first > 0 &&
+                              listing.runs[i + 1].kind == MessageRun::Kind::kIntact &&
+                              listing.runs[i + 1].first_sequence == first;
+    const bool follows_all =
+        note_.state && (previous.sequence >= last || note_.state->messages == 0);
+    if (run.kind == MessageRun::Kind::kUnreadable && (precedes_all || follows_all)) continue;
+    if (last_block_ == 0 && !is_intact && first > 1) {
+      AddBlock(1, {});
+      MarkDeletedUpTo(first - 1, 0);
+    }
+    if (last_block_ > 0 && is_intact && !follows_damage &&
+        run.first_sequence > previous.sequence + 1)
+      MarkDeletedUpTo(run.first_sequence - 1, previous.timestamp_ns);
+    AddBlock(last_block_ + 1, {FileKind::kMessages, run.record_bytes, {}, {}, run});
+    if (is_intact) previous = run.last;
+    follows_damage = !is_intact;
+  }
+  if (last_block_ == 0) AddBlock(1, {});
+  if (!follows_damage && last > previous.sequence) MarkDeletedUpTo(last, previous.timestamp_ns);
+  return {};
 }
 
-Result<Bytes> Backup::Read(const File& file) const {
-  if (file.kind == FileKind::kUnreadable) return damage_;
-  if (file.kind == FileKind::kMade) return file.made;
-  BackupArchive archive(*tree_, archive_);
-  ATREST_TRY(archive.Seek(file.begin));
-  Bytes bytes;
-  bytes.reserve(file.size);
-  if (file.kind == FileKind::kArchived) ATREST_TRY(archive.Take(file.size, &bytes));
-  const NamedHash hash(stream_ + "-" + std::to_string(file.block));
-  Bytes contents;
-  for (uint64_t i = 0; i < file.messages; ++i) {
-    ATREST_ASSIGN(const auto entry, archive.NextMessage());
-    if (!entry) return Status(Code::kIo, kBecameShorter);
-    contents.clear();
-    ATREST_TRY(archive.Take(entry->size, &contents));
-    AppendRecordOf(*entry, contents, hash, bytes);
+Result<Bytes> Backup::Read(const File& file, uint64_t offset, uint64_t size) const {
+  if (file.kind == FileKind::kArchived) return ReadTarFile(*contents_, file.entry, offset, size);
+  if (file.kind == FileKind::kLost)
+    return Status(Code::kCorrupt, "the backup ends here, and any further messages are lost");
+  archive::PieceCache::Piece block;
+  if (file.kind == FileKind::kMessages && (block = blocks_.Find(file.block)) == nullptr) {
+    ATREST_ASSIGN(const Bytes entries,
+                  contents_->Read(file.run.begin, file.run.end - file.run.begin));
+    Bytes records;
+    records.reserve(file.size);
+    AppendRecords(file.run, entries, NamedHash(stream_ + "-" + std::to_string(file.block)),
+                  records);
+    Append(records, file.made);
+    block = blocks_.Put(file.block, std::move(records));
   }
-  Append(bytes, file.made);
-  return bytes;
+  ByteView bytes = block != nullptr ? *block : file.made;
+  bytes = bytes.subspan(std::min<uint64_t>(offset, bytes.size()));
+  bytes = bytes.first(std::min<uint64_t>(size, bytes.size()));
+  return Bytes(bytes.begin(), bytes.end());
 }
 
 }  // namespace atrest::stores::jetstream

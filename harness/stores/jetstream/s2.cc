@@ -1,6 +1,7 @@
 #include "harness/stores/jetstream/s2.h"
 
 #include <algorithm>
+#include <cstring>
 
 #include "harness/stores/checksum.h"
 #include "harness/stores/jetstream/cursor.h"
@@ -11,9 +12,6 @@ namespace {
 constexpr uint32_t kCastagnoli = 0x82F63B78;
 constexpr char kBegin[] = "\xff\x06\0\0S2sTwO";
 constexpr size_t kBeginBytes = sizeof kBegin - 1;
-constexpr uint64_t kChunkMax = 4 << 20;
-constexpr uint8_t kCompressedChunk = 0;
-constexpr uint8_t kPlainChunk = 1;
 constexpr uint8_t kReservedEnd = 0x7F;  // the last type that must not be passed over
 
 struct Copy {
@@ -24,25 +22,31 @@ struct Copy {
 // The elements of one block: literals, and copies of what was there before.
 class Elements {
  public:
-  explicit Elements(ByteView from) : from_(from) {}
+  // Appends to OUT, up to the size END.
+  Elements(ByteView from, Bytes& out, size_t end)
+      : from_(from), out_(out), begin_(out.size()), at_(out.size()), end_(end) {}
 
-  std::optional<Bytes> Read(size_t size) {
-    while (from_.left() > 0) {
+  // Returns whether the block is valid. If it is not, OUT has what precedes the mistake.
+  bool Read() {
+    out_.resize(end_);
+    bool is_right = true;
+    while (is_right && from_.left() > 0) {
       const auto tag = static_cast<uint8_t>(from_.Le(1));
-      const bool is_right = (tag & 3) == 0 ? Literal(tag >> 2, size) : Repeat(CopyOf(tag), size);
-      if (!is_right || from_.failed()) return std::nullopt;
+      is_right = (tag & 3) == 0 ? Literal(tag >> 2) : Repeat(CopyOf(tag));
     }
-    if (out_.size() != size) return std::nullopt;
-    return std::move(out_);
+    out_.resize(at_);
+    return is_right && at_ == end_;
   }
 
  private:
-  bool Literal(uint64_t code, size_t size) {
+  bool Literal(uint64_t code) {
     constexpr uint64_t kInline = 60;
     const uint64_t length = 1 + (code < kInline ? code : from_.Le(code - kInline + 1));
-    if (length > from_.left() || length > size - out_.size()) return false;
-    Append(out_, from_.Take(length));
-    return true;
+    if (length > end_ - at_) return false;
+    const ByteView bytes = from_.Take(std::min<uint64_t>(length, from_.left()));
+    std::ranges::copy(bytes, out_.data() + at_);
+    at_ += bytes.size();
+    return bytes.size() == length;
   }
 
   Copy CopyOf(uint8_t tag) {
@@ -57,17 +61,25 @@ class Elements {
     return {last_, kLeast[code - 5] + from_.Le(code - 4)};
   }
 
-  bool Repeat(const Copy& copy, size_t size) {
-    if (copy.offset == 0 || copy.offset > out_.size() || copy.length > size - out_.size()) {
-      return false;
+  bool Repeat(const Copy& copy) {
+    if (from_.failed() || copy.offset == 0 || copy.offset > at_ - begin_) return false;
+    if (copy.length > end_ - at_) return false;
+    // A copy may overlap its source, whose pattern then doubles with each round.
+    const size_t source = at_ - copy.offset;
+    for (const size_t end = at_ + copy.length; at_ < end;) {
+      const size_t part = std::min(end - at_, at_ - source);
+      std::memcpy(out_.data() + at_, out_.data() + source, part);
+      at_ += part;
     }
-    for (uint64_t i = 0; i < copy.length; ++i) out_.push_back(out_[out_.size() - copy.offset]);
     last_ = copy.offset;
     return true;
   }
 
   Cursor from_;
-  Bytes out_;
+  Bytes& out_;
+  const size_t begin_;
+  size_t at_;
+  const size_t end_;
   uint64_t last_ = 0;
 };
 
@@ -78,24 +90,33 @@ uint32_t ChecksumOf(ByteView bytes) {
 }
 
 // Adds what BODY stands for; why it could not, or "".
-std::string AddChunk(uint8_t type, Cursor body, uint64_t max, Bytes& to) {
-  const auto checksum = static_cast<uint32_t>(body.Le(4));
-  if (body.failed()) return "a chunk is too short for its checksum";
-  const ByteView rest = body.rest();
-  const uint64_t size = type == kPlainChunk ? rest.size() : Cursor(rest).Uvarint();
-  if (size > std::min(kChunkMax, max - to.size())) return "a chunk exceeds the maximum size";
-  const auto bytes = type == kPlainChunk ? std::optional<Bytes>(Bytes(rest.begin(), rest.end()))
-                                         : ReadS2Block(rest, size);
-  const bool is_right = bytes && ChecksumOf(*bytes) == checksum;
-  if (is_right) {
-    Append(to, *bytes);
-    return "";
-  }
-  to.resize(to.size() + size);
+std::string AddChunk(uint8_t type, ByteView body, uint64_t max, Bytes& to) {
+  if (body.size() < 4) return "a chunk is too short for its checksum";
+  const ByteView rest = body.subspan(4);
+  const uint64_t size = type == kS2PlainChunk ? rest.size() : Cursor(rest).Uvarint();
+  const size_t before = to.size();
+  if (size > std::min(kS2ChunkMax, max - before)) return "a chunk exceeds the maximum size";
+  if (AppendS2Chunk(type, body, to)) return "";
+  to.resize(before);
+  to.resize(before + size);
   return "the checksum of a chunk is wrong";
 }
 
 }  // namespace
+
+bool AppendS2Chunk(uint8_t type, ByteView body, Bytes& to) {
+  Cursor from(body);
+  const uint64_t checksum = from.Le(4);
+  const uint64_t size = type == kS2PlainChunk ? from.left() : from.Uvarint();
+  const size_t begin = to.size();
+  if (from.failed() || size > kS2ChunkMax) return false;
+  if (type == kS2PlainChunk) {
+    Append(to, from.rest());
+  } else if (!Elements(from.rest(), to, begin + size).Read()) {
+    return false;
+  }
+  return ChecksumOf(ByteView(to).subspan(begin)) == checksum;
+}
 
 bool BeginsS2Stream(ByteView stream) {
   return stream.size() >= kBeginBytes &&
@@ -117,8 +138,8 @@ S2Stream ReadS2Stream(ByteView stream, uint64_t max) {
       complain(at, "the compressed data ends within a chunk");
       break;
     }
-    const Cursor body(from.Take(size));
-    if (type == kCompressedChunk || type == kPlainChunk) {
+    const ByteView body = from.Take(size);
+    if (type == kS2CompressedChunk || type == kS2PlainChunk) {
       const std::string why = AddChunk(type, body, max, read.bytes);
       if (!why.empty()) complain(at, why);
     } else if (type <= kReservedEnd) {
@@ -132,7 +153,9 @@ std::optional<Bytes> ReadS2Block(ByteView block, uint64_t max) {
   Cursor from(block);
   const uint64_t size = from.Uvarint();
   if (from.failed() || size > max) return std::nullopt;
-  return Elements(from.rest()).Read(static_cast<size_t>(size));
+  Bytes bytes;
+  if (!Elements(from.rest(), bytes, static_cast<size_t>(size)).Read()) return std::nullopt;
+  return bytes;
 }
 
 }  // namespace atrest::stores::jetstream

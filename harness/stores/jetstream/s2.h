@@ -12,6 +12,14 @@
 
 namespace atrest::stores::jetstream {
 
+inline constexpr uint64_t kS2ChunkMax = 4 << 20;
+inline constexpr uint8_t kS2CompressedChunk = 0;
+inline constexpr uint8_t kS2PlainChunk = 1;
+
+// Appends the contents of one chunk of these two types, and returns whether its checksum is right.
+// Of a damaged or cut chunk, it appends what can be decoded.
+bool AppendS2Chunk(uint8_t type, ByteView body, Bytes& to);
+
 struct S2Stream {
   Bytes bytes;      // a chunk that cannot be read is zeros, as long as it says to be
   std::string why;  // the first trouble; "" if there was none

@@ -1,55 +1,92 @@
 #include "harness/stores/jetstream/store_tree.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 
+#include "harness/stores/archive/mounts.h"
 #include "harness/stores/jetstream/stream_folders.h"
+#include "reference/base/assign.h"
 
 namespace atrest::stores::jetstream {
 namespace {
 
-// Returns the archive that belongs to FILE if that describes a backup, or null.
-const TreeEntry* ArchiveBeside(const TreeEntry& file, const std::vector<TreeEntry>& files) {
-  const size_t name = file.path.rfind('/') + 1;
-  if (file.path.substr(name) != kBackupDescription || std::ranges::count(file.path, '/') > 1)
-    return nullptr;
-  const auto found =
-      std::ranges::find(files, file.path.substr(0, name) + kBackupArchive, &TreeEntry::path);
-  return found != files.end() && found->kind == TreeEntry::Kind::kStored ? &*found : nullptr;
+struct BackupFiles {
+  const TreeEntry* description = nullptr;
+  const TreeEntry* archive = nullptr;
+};
+
+// By their folders.
+std::map<std::filesystem::path, BackupFiles> FindBackups(const std::vector<TreeEntry>& files) {
+  std::map<std::filesystem::path, BackupFiles> backups;
+  for (const TreeEntry& file : files) {
+    const std::string name = file.path.substr(file.path.rfind('/') + 1);
+    const bool is_archive = name == archive::kBackupArchive;
+    if (file.kind != TreeEntry::Kind::kStored ||
+        (!is_archive && name != archive::kBackupDescription))
+      continue;
+    BackupFiles& backup = backups[std::filesystem::path(file.path).parent_path()];
+    (is_archive ? backup.archive : backup.description) = &file;
+  }
+  return backups;
+}
+
+std::filesystem::path FullPathOf(const std::filesystem::path& folder) {
+  std::error_code error;
+  const std::filesystem::path path = std::filesystem::absolute(folder, error).lexically_normal();
+  return path.has_filename() ? path : path.parent_path();
 }
 
 }  // namespace
 
 bool IsBackup(const std::vector<TreeEntry>& files) {
-  return !IsStore(files) && std::ranges::any_of(files, [&](const TreeEntry& file) {
-    return ArchiveBeside(file, files) != nullptr;
-  });
+  const auto has_archive = [](const auto& backup) { return backup.second.archive != nullptr; };
+  return std::ranges::any_of(FindBackups(files), has_archive) && !IsStore(files);
 }
 
-Status StoreTree::AddBackup(const TreeEntry& description, const TreeEntry& archive) {
-  ATREST_ASSIGN(Backup opened, Backup::Open(disk_, description, archive));
+StoreTree::StoreTree(std::string directory, PosixTree::Options options)
+    : directory_(std::move(directory)),
+      source_(archive::OpenTree(directory_, std::move(options))) {}
+
+Status StoreTree::AddBackup(Backup opened, const std::string& account,
+                            const std::string& parent_name) {
   const Backup& backup = backups_.emplace_back(std::move(opened));
-  const std::string folder = "jetstream/$G/streams/" + backup.stream() + "/";
-  for (const auto& [path, file] : backup.files()) {
-    if (archived_.try_emplace(folder + path, &backup, &file).second) continue;
+  BackupNote& note = notes_.backups.emplace_back(backup.note());
+  note.parent_name = parent_name;
+  note.has_account = !account.empty();
+  note.folder =
+      "jetstream/" + (account.empty() ? "$G" : account) + "/streams/" + backup.stream() + "/";
+  const auto next = archived_.lower_bound(note.folder);
+  if (next != archived_.end() && next->first.starts_with(note.folder)) {
     return {Code::kInvalid, "there are several backups of the stream " + backup.stream() +
                                 "; name the folder of one"};
   }
-  return Status();
+  for (const auto& [path, file] : backup.files()) archived_[note.folder + path] = {&backup, &file};
+  return {};
 }
 
 Result<std::vector<TreeEntry>> StoreTree::List() {
-  backups_.clear();
   archived_.clear();
-  recent_.clear();
-  ATREST_ASSIGN(std::vector<TreeEntry> files, disk_.List());
+  backups_.clear();
+  notes_ = {{}, archive::ArchiveProblems(directory_)};
+  ATREST_ASSIGN(std::vector<TreeEntry> files, source_->List());
   if (!IsBackup(files)) return files;
+  const auto found = FindBackups(files);
+  std::set<std::filesystem::path> parents;
+  for (const auto& [folder, backup] : found) parents.insert(folder.parent_path());
   std::set<std::string> replaced;
-  for (const TreeEntry& file : files) {
-    const TreeEntry* archive = ArchiveBeside(file, files);
-    if (archive == nullptr) continue;
-    ATREST_TRY(AddBackup(file, *archive));
-    replaced.insert({file.path, archive->path});
+  for (const auto& [folder, backup] : found) {
+    const std::filesystem::path full = FullPathOf(directory_ / folder);
+    // `nats account backup` names each folder after its stream, whose name cannot have a dot.
+    const std::string name = full.filename().string();
+    ATREST_ASSIGN(Backup opened, Backup::Open(*source_, backup.description, backup.archive,
+                                              name.substr(0, name.find_first_of(". "))));
+    ATREST_TRY(AddBackup(std::move(opened),
+                         parents.size() > 1 ? folder.parent_path().filename().string() : "",
+                         full.parent_path().filename().string()));
+    for (const TreeEntry* file : {backup.description, backup.archive}) {
+      if (file != nullptr) replaced.insert(file->path);
+    }
   }
   std::erase_if(files, [&](const TreeEntry& file) {
     return file.kind == TreeEntry::Kind::kDirectory || replaced.contains(file.path);
@@ -61,30 +98,11 @@ Result<std::vector<TreeEntry>> StoreTree::List() {
   return files;
 }
 
-Result<StoreTree::Unpacked> StoreTree::Unpack(const std::string& path) {
-  constexpr size_t kRecentMax = 16;
-  std::unique_lock lock(mutex_);
-  for (auto at = recent_.begin(); at != recent_.end(); ++at) {
-    if (at->first != path) continue;
-    recent_.splice(recent_.begin(), recent_, at);
-    return at->second;
-  }
-  lock.unlock();
-  const auto& [backup, file] = archived_.at(path);
-  ATREST_ASSIGN(Bytes bytes, backup->Read(*file));
-  Unpacked unpacked = std::make_shared<const Bytes>(std::move(bytes));
-  lock.lock();
-  recent_.emplace_front(path, unpacked);
-  if (recent_.size() > kRecentMax) recent_.pop_back();
-  return unpacked;
-}
-
 Result<Bytes> StoreTree::Read(const TreeEntry& entry, uint64_t from) {
-  if (!archived_.contains(entry.path)) return disk_.Read(entry, from);
-  ATREST_ASSIGN(const Unpacked whole, Unpack(entry.path));
-  const uint64_t end = std::min<uint64_t>(entry.size, whole->size());
-  const ByteView part = ByteView(*whole).first(end).subspan(std::min(from, end));
-  return Bytes(part.begin(), part.end());
+  const auto found = archived_.find(entry.path);
+  if (found == archived_.end()) return source_->Read(entry, from);
+  const auto& [backup, file] = found->second;
+  return backup->Read(*file, from, entry.size - std::min(entry.size, from));
 }
 
 }  // namespace atrest::stores::jetstream

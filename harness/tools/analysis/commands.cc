@@ -4,6 +4,7 @@
 #include <system_error>
 
 #include "harness/base/shell_word.h"
+#include "harness/stores/archive/mounts.h"
 
 namespace atrest::analysis {
 namespace {
@@ -47,7 +48,7 @@ std::string Commands::Path(const std::string& file) const {
 }
 
 std::string Commands::Beside(std::string_view suffix) const {
-  std::filesystem::path path = store_;
+  std::filesystem::path path = stores::archive::ArchiveOrPath(store_);
   std::error_code error;
   if (path.filename() == "." || path.filename() == "..") {
     const std::filesystem::path resolved = std::filesystem::canonical(path, error);

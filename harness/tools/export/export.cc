@@ -92,7 +92,7 @@ class Exporter : public stores::MessageVisitor {
     return sink_.Write(ExportedMessage{target.channel, message.sequence, message.timestamp_ns,
                                        message.subject, message.reply, message.header,
                                        message.payload, message.is_locked(), doubt, message.slice,
-                                       message.offset});
+                                       message.offset, message.is_right});
   }
 
   Status See(const Unread& unread) override {

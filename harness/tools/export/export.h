@@ -35,6 +35,7 @@ struct ExportedMessage {
   // The place of the record, which distinguishes several records with one sequence.
   uint64_t slice = 0;
   uint64_t offset = 0;
+  bool is_intact = true;  // The checksum of the record is valid.
 };
 
 // Something that is or was a message, or bytes that may hold some.

@@ -37,7 +37,7 @@ std::string LineOf(const Unreadable& unreadable) {
   Json line = {{"channel", ReplaceBadUtf8(unreadable.channel)}};
   if (unreadable.sequence != 0) line["sequence"] = unreadable.sequence;
   if (unreadable.timestamp_ns != 0) line["time"] = inspect::Utc(unreadable.timestamp_ns);
-  line["file"] = ReplaceBadUtf8(unreadable.file);
+  if (!unreadable.file.empty()) line["file"] = ReplaceBadUtf8(unreadable.file);
   if (unreadable.offset != 0) line["offset"] = unreadable.offset;
   line["error"] = unreadable.why;
   return Line(line);
@@ -262,6 +262,10 @@ class PayloadFiles : public Sink {
 };
 
 }  // namespace
+
+bool IsPlainText(std::string_view bytes) { return IsText(bytes); }
+
+std::string UnreadableLine(const Unreadable& unreadable) { return LineOf(unreadable); }
 
 std::unique_ptr<Sink> MakeJsonLines(std::unique_ptr<Output> output, stores::Workers workers) {
   return std::make_unique<JsonLines>(std::move(output), std::move(workers));

@@ -20,6 +20,10 @@
 
 namespace atrest::exporting {
 
+// Whether BYTES are written as text rather than in Base64.
+bool IsPlainText(std::string_view bytes);
+std::string UnreadableLine(const Unreadable& unreadable);
+
 std::unique_ptr<Sink> MakeJsonLines(std::unique_ptr<Output> output, stores::Workers workers = {});
 
 // Makes everything below a directory durable.

@@ -1,7 +1,8 @@
 atrest_library(harness_tools_rescue
   SOURCES report.cc jetstream/bit_repair.cc jetstream/configuration.cc
           jetstream/configuration_guess.cc jetstream/consumer_rescue.cc jetstream/join.cc
-          jetstream/losses.cc
+          jetstream/backup_copies.cc jetstream/losses.cc
+          lost_and_found.cc jetstream/unplaced_bytes.cc stan/unplaced_bytes.cc
           jetstream/raft_rescue.cc jetstream/rescue.cc jetstream/rewind.cc
           jetstream/stream_rescue.cc stan/journals.cc
           stan/message_runs.cc stan/one_key.cc stan/record_reader.cc stan/rescue.cc

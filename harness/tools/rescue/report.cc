@@ -170,6 +170,7 @@ std::string ReportJson(const Report& report, const std::string& out) {
                                {"consumers", std::move(consumers)}});
   }
   json["cluster"] = {{"mended", report.cluster.repaired}, {"to_check", report.cluster.to_check}};
+  json["lost_and_found"] = report.lost_and_found.empty() ? Json() : Json(report.lost_and_found);
   json["to_check"] = report.to_check;
   json["notes"] = report.notes;
   json["next"] = report.next;

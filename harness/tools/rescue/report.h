@@ -53,6 +53,7 @@ struct Report {
   std::vector<std::string> causes = {};  // What was wrong with the input, each kind once.
   std::vector<std::string> notes = {};
   analysis::Judgement judgement = {};
+  std::string lost_and_found = {};  // The folder, if one was written.
 
   uint64_t messages() const;
   bool has_any() const;

@@ -14,6 +14,7 @@
 #include "harness/tools/analysis/jetstream/replica_comparison.h"
 #include "harness/tools/analysis/jetstream/store_findings.h"
 #include "harness/tools/analysis/jetstream/stream_outcome.h"
+#include "harness/tools/analysis/source_findings.h"
 
 namespace atrest::analysis::jetstream {
 namespace {
@@ -134,6 +135,19 @@ void AddConfigurationFindings(const ServerConfig& config, const std::vector<Rele
   AddConfigurationDoubts(config, analysis.findings);
 }
 
+void AddSourceFindings(const js::SourceNotes& notes, const std::vector<js::StreamFolder>& folders,
+                       const Commands& commands, Analysis& analysis) {
+  AddArchiveFindings(notes.archive_problems, analysis.findings);
+  for (const js::BackupNote& backup : notes.backups) {
+    const auto folder = std::ranges::find(folders, backup.folder, &js::StreamFolder::path);
+    if (folder == folders.end()) continue;
+    const auto stream = std::ranges::find(analysis.streams, folder->shown, &StreamOutcome::name);
+    if (stream != analysis.streams.end())
+      AddBackupFindings(backup, *stream, commands, analysis.findings);
+  }
+  if (!notes.backups.empty()) analysis.remarks.push_back(BackupRemark(notes.backups.size()));
+}
+
 // A server that does not start serves nothing.
 void ApplyFailedStart(Analysis& analysis) {
   if (!PreventsStart(analysis.findings)) return;
@@ -184,6 +198,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const Request& reques
   replicas.Report(analysis.findings);
   AddNodeFindings(nodes, layout.folders, request, analysis.findings);
   AddOtherFileFindings(layout, analysis.findings);
+  AddSourceFindings(js::NotesOf(store.tree), layout.folders, request.question.commands, analysis);
   ApplyFailedStart(analysis);
   return analysis;
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "harness/stores/keys/key_readings.h"
+#include "harness/stores/archive/mounts.h"
+#include "harness/tools/analysis/source_findings.h"
 #include "harness/tools/analysis/stan/file_findings.h"
 #include "harness/tools/analysis/stan/server_findings.h"
 #include "harness/tools/common/dry_run/server_choice.h"
@@ -151,6 +153,8 @@ Status AddFindings(env::FileSystem& files, const Request& request, const forecas
   ATREST_ASSIGN(result.findings,
                 analysis::StanFileFindings(files, request.directory, diagnosis.summary,
                                            request.options, commands));
+  analysis::AddArchiveFindings(stores::archive::ArchiveProblems(request.directory),
+                               result.findings);
   analysis::AddStanServerFindings(diagnosis, commands, result);
   const analysis::NodeRequest node = NodeRequestFor(files, request, choice, diagnosis);
   diagnosis.is_cluster_node = node.is_clustered;
@@ -259,6 +263,8 @@ Result<analysis::Findings> AnalyzeFiles(env::FileSystem& files, const Request& r
   analysis::Analysis result;
   ATREST_ASSIGN(result.findings, analysis::StanFileFindings(files, request.directory, summary,
                                                             request.options, commands));
+  analysis::AddArchiveFindings(stores::archive::ArchiveProblems(request.directory),
+                               result.findings);
   analysis::NodeRequest node;
   node.raft_logs = request.raft_logs;
   node.is_clustered = !request.raft_logs.empty();

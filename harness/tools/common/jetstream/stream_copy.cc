@@ -62,6 +62,20 @@ void LeaveOutReturned(StreamCopy& copy) {
   copy.replayed->is_settled = false;
 }
 
+// Only the description of a cut backup shows which sequences the stream had used.
+void AddBackupFacts(const stores::jetstream::BackupNote& backup, StreamCopy& copy) {
+  copy.backup = &backup;
+  StreamContents& contents = copy.contents;
+  if (!backup.is_incomplete || !backup.state) return;
+  for (StreamContents::Range& range : contents.unreadable)
+    range.first = std::max(range.first, backup.state->first_sequence);
+  if (backup.state->last_sequence <= contents.last.sequence) return;
+  contents.unreadable.push_back(
+      {std::max(contents.last.sequence + 1, backup.state->first_sequence), UINT64_MAX});
+  contents.last.sequence = backup.state->last_sequence;
+  contents.is_settled = false;
+}
+
 void AddClusterFacts(const stores::jetstream::ClusterNodes& nodes, StreamCopy& copy) {
   const stores::jetstream::ClusterNode* node = nodes.NodeOf(copy.folder);
   copy.is_of_node = node != nullptr;
@@ -125,6 +139,9 @@ Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::
     if (!node.metadata.empty()) examined.metadata.push_back(node.metadata.front().group);
   }
   for (auto& [path, copy] : copies) AddClusterFacts(nodes, copy);
+  for (const auto& backup : stores::jetstream::NotesOf(store.tree).backups) {
+    if (copies.contains(backup.folder)) AddBackupFacts(backup, copies.at(backup.folder));
+  }
   for (const StreamFolder& folder : folders) {
     if (!folder.is_raft) continue;
     copies[folder.path] = {&store, name, folder, ReadStreamFiles(store.tree, folder, keys)};

@@ -15,6 +15,7 @@
 #include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/block_file.h"
 #include "harness/stores/jetstream/meta_group.h"
+#include "harness/stores/jetstream/source_notes.h"
 #include "harness/stores/jetstream/stream_files.h"
 #include "harness/stores/jetstream/stream_folders.h"
 #include "harness/tools/analysis/analysis.h"
@@ -33,6 +34,7 @@ struct StreamCopy {
   std::vector<std::string> repaired = {};  // Its files that had one flipped bit.
   StreamContents contents = {};            // Empty for a Raft group.
   analysis::Findings findings = {};
+  const stores::jetstream::BackupNote* backup = nullptr;  // Set if the copy is a backup.
   // These concern a stream on a cluster node.
   bool is_of_node = false;
   std::optional<StreamContents> replayed = {};  // The contents once its Raft log is applied.

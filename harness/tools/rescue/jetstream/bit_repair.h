@@ -9,19 +9,23 @@
 
 #include "harness/stores/file_tree.h"
 #include "harness/stores/format.h"
+#include "harness/stores/jetstream/source_notes.h"
 #include "harness/stores/jetstream/stream_files.h"
 #include "harness/stores/jetstream/stream_folders.h"
 
 namespace atrest::rescue {
 
 // A tree with other contents for some of its files, of the same sizes.
-class RepairedTree : public stores::Tree {
+class RepairedTree : public stores::jetstream::NotedTree {
  public:
   explicit RepairedTree(stores::Tree& tree) : tree_(tree) {}
 
   void Repair(const std::string& path, Bytes bytes) { repaired_[path] = std::move(bytes); }
   Result<std::vector<stores::TreeEntry>> List() override { return tree_.List(); }
   Result<Bytes> Read(const stores::TreeEntry& entry, uint64_t from) override;
+  const stores::jetstream::SourceNotes& notes() const override {
+    return stores::jetstream::NotesOf(tree_);
+  }
 
  private:
   stores::Tree& tree_;

@@ -9,7 +9,9 @@
 #include "harness/stores/jetstream/keyring.h"
 #include "harness/tools/common/jetstream/apply_selection.h"
 #include "harness/tools/common/new_key.h"
+#include "harness/tools/rescue/jetstream/backup_copies.h"
 #include "harness/tools/rescue/jetstream/raft_rescue.h"
+#include "harness/tools/rescue/jetstream/unplaced_bytes.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rescue {
@@ -102,6 +104,7 @@ Status JetstreamRescue::ReadAll() {
       if (!copy.IsLeftover()) copies_.push_back(std::move(copy));
     }
   }
+  ATREST_TRY(AssignAccountsToBackups(copies_));
   std::set<Group> raft_names;
   std::map<Group, std::vector<StreamCopy*>> streams;
   for (StreamCopy& copy : copies_) {
@@ -210,6 +213,8 @@ void JetstreamRescue::ChooseCipher() {
   std::optional<stores::Cipher> cipher = request_.cipher;
   bool is_encrypted = false;
   for (const StreamCopy& copy : copies_) {
+    // A backup is plaintext even if its stream was not, so a given key is meant to be used.
+    is_encrypted = is_encrypted || copy.backup != nullptr;
     for (const KeyFile* key : copy.KeyFiles()) {
       is_encrypted = true;
       if (!cipher && !copy.folder.is_raft) cipher = key->cipher;
@@ -299,6 +304,16 @@ Status JetstreamRescue::HandleOtherFiles() {
           " are not part of JetStream and were not copied: " + FileList(beside.left_out) + ".");
     }
   }
+  return {};
+}
+
+Status JetstreamRescue::SaveUnplaced(LostAndFound& lost) const {
+  for (const auto& [group, joined] : streams_) {
+    for (const StreamCopy* copy : joined.copies)
+      ATREST_TRY(SaveUnplacedBytes(*copy, group.first + "/" + group.second, lost));
+  }
+  for (size_t i = 0; i < stores_.size(); ++i)
+    ATREST_TRY(SaveUnknownFiles(stores_[i], request_.names[i], lost));
   return {};
 }
 
@@ -413,7 +428,7 @@ void JetstreamRescue::SayNext() {
         "This store is for a single server. Do not add a cluster configuration: a cluster would "
         "delete these streams, because its metadata does not list them. To get them into a "
         "cluster, use `atrest restore`.");
-    if (!is_merged_) {
+    if (!is_merged_ && copies_.front().backup == nullptr) {
       report_.next.emplace_back(
           "The input has no Raft groups (_js_). If it is a cluster node that has lost them, start "
           "it only after the other nodes, and only if they list its streams.");

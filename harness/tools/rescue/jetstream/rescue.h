@@ -47,6 +47,8 @@ struct JetstreamRequest {
   std::vector<Rewind> rewinds = {};
 };
 
+class LostAndFound;
+
 class JetstreamRescue {
  public:
   JetstreamRescue(const JetstreamRequest& request, OutFolder& out, env::Entropy& entropy)
@@ -55,6 +57,8 @@ class JetstreamRescue {
   explicit JetstreamRescue(const JetstreamRequest& request) : request_(request) {}
 
   Result<Report> Run();
+  // Call this after Run.
+  Status SaveUnplaced(LostAndFound& lost) const;
   // A dry run, which writes nothing. Adds what can be recovered to STREAMS, which are valid as long
   // as this object. They keep their number of replicas.
   Result<Report> Plan(std::vector<RecoveredStream>& streams);

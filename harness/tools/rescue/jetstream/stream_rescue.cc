@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/tools/rescue/jetstream/backup_copies.h"
 #include "harness/tools/rescue/jetstream/consumer_rescue.h"
 #include "harness/tools/rescue/jetstream/losses.h"
 #include "reference/base/assign.h"
@@ -169,6 +170,7 @@ Status StreamRescue::Write(const stores::Workers& workers) {
   if (drops_replicas()) json = ForSingleServer(json);
   ATREST_ASSIGN(const uint64_t delivered,
                 RescueConsumers(copies_, drops_replicas(), *output_, outcome_));
+  ReportBackups(copies_, outcome_);
   const auto last = LastPlace(delivered, json);
   const bool is_copied =
       !is_dry_run() && copies_.size() == 1 &&

@@ -51,6 +51,8 @@ struct StanRequest {
   selection::MessageSelection selection = {};
 };
 
+class LostAndFound;
+
 class StanRescue {
  public:
   StanRescue(const StanRequest& request, env::FileSystem& files, OutFolder& out)
@@ -64,6 +66,8 @@ class StanRescue {
   Result<Report> Run();
   // The nodes that Run has written. It is empty if the output is one store.
   const std::vector<std::string>& nodes() const { return cluster_.members; }
+  // Call this after Run.
+  Status SaveUnplaced(LostAndFound& lost) const;
 
  private:
   struct Copy {

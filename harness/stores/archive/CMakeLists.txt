@@ -1,0 +1,8 @@
+atrest_library(harness_stores_archive
+  SOURCES expansion.cc gzip.cc mounts.cc store_search.cc tar.cc volume.cc
+  DEPS harness_stores reference_base reference_env atrest::archive ZLIB::ZLIB
+  LABELS codec)
+atrest_fuzzer(harness_stores_tar_fuzz
+  SOURCES tar_fuzz.cc
+  DEPS harness_stores_archive
+  LABELS codec)

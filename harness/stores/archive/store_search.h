@@ -1,0 +1,17 @@
+// Finds the stores in an archive by the names of their files, at any depth.
+// Threads: pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/stores/archive/mounts.h"
+#include "harness/stores/archive/volume.h"
+
+namespace atrest::stores::archive {
+
+// Returns the directories that a user may mean. The JetStream stores of several nodes count as one,
+// and so do several stream backups, because the tools read a directory that holds them.
+std::vector<std::string> FindStores(const Volume& volume, Wanted wanted);
+
+}  // namespace atrest::stores::archive

@@ -1,0 +1,58 @@
+#include "harness/tools/rescue/jetstream/backup_copies.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+
+#include "harness/base/text.h"
+
+namespace atrest::rescue {
+
+Status AssignAccountsToBackups(std::vector<StreamCopy>& copies) {
+  std::map<std::string, std::set<std::string>> owners;  // By the name of the stream.
+  std::set<std::string> accounts;
+  for (const StreamCopy& copy : copies) {
+    if (copy.folder.is_raft || (copy.backup != nullptr && !copy.backup->has_account)) continue;
+    const std::string account = copy.folder.account.empty() ? "$G" : copy.folder.account;
+    owners[copy.folder.stream].insert(account);
+    accounts.insert(account);
+  }
+  for (StreamCopy& copy : copies) {
+    if (copy.backup == nullptr || copy.backup->has_account || accounts.empty()) continue;
+    const std::set<std::string>& own = owners[copy.folder.stream];
+    const std::set<std::string>& possible = own.empty() ? accounts : own;
+    const bool is_named = accounts.contains(copy.backup->parent_name);
+    if (!is_named && possible.size() > 1) {
+      return {Code::kUnsupported,
+              "a backup does not say which account its stream belongs to, and " +
+                  copy.folder.stream + " in " + copy.store_name + " could belong to " +
+                  Join(possible, " or ") +
+                  ". Put the backup's folder into a directory that is named after the account"};
+    }
+    copy.folder.account = is_named ? copy.backup->parent_name : *possible.begin();
+  }
+  return {};
+}
+
+void ReportBackups(const std::vector<const StreamCopy*>& copies, Rescued& outcome) {
+  if (copies.front()->backup != nullptr && copies.front()->backup->was_in_memory)
+    outcome.notes.emplace_back("the stream was kept in memory, and gets file storage");
+  uint64_t expected = 0;
+  for (const StreamCopy* copy : copies) {
+    if (copy->backup == nullptr || !copy->backup->is_incomplete) continue;
+    if (copy->backup->state) expected = std::max(expected, copy->backup->state->consumers);
+    if (!copy->backup->state && copies.size() == 1)
+      outcome.to_check.emplace_back("consumers may be missing, because the backup is incomplete");
+    for (const std::string& name : copy->backup->doubtful_consumers) {
+      outcome.to_check.push_back("consumer " + name + " was read from a damaged part of " +
+                                 copy->store_name + ", so its position may be wrong");
+    }
+  }
+  if (expected <= outcome.consumers.size()) return;
+  outcome.lost.push_back(std::to_string(expected - outcome.consumers.size()) + " of the " +
+                         Counted(expected, "consumer") +
+                         " that the stream had when it was backed up");
+}
+
+}  // namespace atrest::rescue
