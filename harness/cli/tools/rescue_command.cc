@@ -83,7 +83,8 @@ struct RescueArguments {
 // Separates the Raft directories of NATS Streaming from the stores.
 void FindStanNodes(env::FileSystem& files, RescueArguments& arguments) {
   rescue::StanClusterRequest& cluster = arguments.cluster;
-  const NodeDirectories found = FindNodeDirectories(files, arguments.directories, cluster.raft_logs);
+  const NodeDirectories found =
+      FindNodeDirectories(files, arguments.directories, cluster.raft_logs);
   const bool is_asked = !cluster.nodes.empty() || !cluster.cluster_id.empty();
   if (!found.is_of_cluster && !is_asked && !(arguments.for_single_server && found.others.empty()))
     return;

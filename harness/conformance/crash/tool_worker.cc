@@ -5,6 +5,7 @@
 
 #include "harness/base/tool_worker_argument.h"
 #include "reference/base/assign.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::crash {
 
@@ -19,9 +20,10 @@ Result<int> ToolWorker::Run(const std::vector<std::string>& words) {
   std::string request;
   for (const std::string& word : words) request += word + '\0';
   ATREST_TRY(child_->Write(request + '\0', kToolTimeMax));
-  const auto until = std::chrono::steady_clock::now() + kToolTimeMax;
+  env::SystemClock clock;
+  const int64_t until_ns = clock.NowNs() + std::chrono::nanoseconds(kToolTimeMax).count();
   std::string answer;
-  while (!child_->HasClosedOutput() && std::chrono::steady_clock::now() < until) {
+  while (!child_->HasClosedOutput() && clock.NowNs() < until_ns) {
     child_->WaitForOutput(std::chrono::seconds(1));
     answer += child_->TakeOutput().out;
     if (answer.ends_with('\n')) return static_cast<int>(std::strtol(answer.c_str(), nullptr, 10));

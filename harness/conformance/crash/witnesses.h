@@ -1,7 +1,7 @@
-// A lower bound for what a crash state holds that uses no store reader, because the tools under test
-// share those. Every state on which the server was started is a witness: what the server served
-// there is in any other state that has the same bytes in the right files. No file is parsed; only
-// the names of the files in a JetStream or NATS Streaming store are known.
+// A lower bound for what a crash state holds that uses no store reader, because the tools under
+// test share those. Every state on which the server was started is a witness: what the server
+// served there is in any other state that has the same bytes in the right files. No file is parsed;
+// only the names of the files in a JetStream or NATS Streaming store are known.
 // Threads: none shared.
 #pragma once
 

@@ -1,5 +1,5 @@
-// The connection of a move or a restore, which is opened again if it breaks. A server that has gone away, or a
-// cluster that is electing a leader, is waited for up to a time limit.
+// The connection of a move or a restore, which is opened again if it breaks. A server that has
+// gone away, or a cluster that is electing a leader, is waited for up to a time limit.
 // Errors: as connection.h.
 // Threads: one.
 #pragma once
