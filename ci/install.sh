@@ -30,8 +30,8 @@ esac
 
 programs=(g++ cmake ninja-build pkg-config ccache mold python3 "${boost[@]}" "$botan"
           nlohmann-json3-dev libcli11-dev libhighwayhash-dev libnats-dev libsnappy-dev
-          libarchive-dev
-          libdeflate-dev libisal-dev libpugixml-dev libssl-dev zlib1g-dev libpq-dev libmariadb-dev)
+          libarchive-dev libdeflate-dev libisal-dev libpugixml-dev libssl-dev zlib1g-dev libpq-dev
+          libmariadb-dev)
 list=
 if [ "${1:-}" = --list ]; then
   list=1

@@ -36,7 +36,7 @@ JETSTREAM_MESSAGES = 20_000
 JETSTREAM_COLUMNS = {"publish_per_s": 0, "replay_per_s": 0, "cpu_us_per_message": 1, "open_ms": 0}
 KEY = "bench"
 UNLIMITED = ("-mm=0", "-mb=0")
-TOOLS_HEADING = "## The store tools"  # of the last section, which tools_speed.py writes
+TOOLS_HEADING = "## The store tools"  # From this heading on, the page is left alone.
 PAGE = """\
 # Speed
 

@@ -18,6 +18,9 @@ GIVEN = pathlib.Path(sys.argv[1]).resolve()
 TIMEOUT_S = 300
 KEY = "correct horse battery staple"
 
+sys.path.append(str(SOURCE / "harness/cli"))
+import jetstream_client  # noqa: E402
+
 
 def run(*command, **options):
     return subprocess.run([str(word) for word in command], capture_output=True, text=True,
@@ -69,6 +72,24 @@ class PortableTest(unittest.TestCase):
         self.assertEqual(len([json.loads(line) for line in exported.splitlines()]), 20)
         self.in_empty_root("rescue", "stan", "--out", "rescued", *key)
         self.assertEqual(self.in_empty_root("export", "rescued", *key), exported)
+
+    @unittest.skipUnless(jetstream_client.SERVER, "there is no nats-server")
+    def test_a_store_gets_into_a_server_from_an_empty_root(self):
+        fixture = jetstream_client.golden_stores() / "aes"
+        expected = json.loads((fixture / "expect.json").read_text())
+        store, = fixture.rglob("jetstream")
+        with tarfile.open(self.root / "volume.tar.gz", "w:gz") as volume:
+            volume.add(store.parent, "data")
+        server = jetstream_client.Server(self.folder)
+        self.addCleanup(server.stop)
+        self.in_empty_root("backup", "volume.tar.gz", "--key", expected["setting"]["key"],
+                           "--out", "backup")
+        self.in_empty_root("restore", "backup", "--to", f"nats://127.0.0.1:{server.port}")
+        client = jetstream_client.Client(server.port)
+        self.addCleanup(client.close)
+        for name, stream in expected["accounts"]["$G"].items():
+            self.assertEqual(client.ask(f"STREAM.INFO.{name}")["state"]["messages"],
+                             len(stream["messages"]))
 
     def test_no_library_of_the_system_is_loaded(self):
         done = run(self.top / "bin/atrest", "--version", env={"LD_DEBUG": "libs"})
