@@ -15,6 +15,7 @@ import unittest
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 GIVEN = pathlib.Path(sys.argv[1]).resolve()
+CMAKE = sys.argv[-1]
 TIMEOUT_S = 300
 KEY = "correct horse battery staple"
 
@@ -35,7 +36,7 @@ class PortableTest(unittest.TestCase):
         cls.archive = GIVEN
         if GIVEN.is_dir():
             subprocess.run([sys.executable, SOURCE / "packaging/portable/make_archive.py", GIVEN,
-                            cls.folder, "--cmake", sys.argv[2], "--level", "0"], check=True)
+                            cls.folder, "--cmake", CMAKE, "--level", "0"], check=True)
             cls.archive, = cls.folder.glob("*.tar.gz")
         cls.root = cls.folder / "root"
         with tarfile.open(cls.archive) as archive:
