@@ -7,7 +7,7 @@
 #include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
 #include "harness/base/text.h"
-#include "harness/stores/jetstream/backup.h"
+#include "harness/stores/archive/mounts.h"
 #include "harness/stores/jetstream/json_members.h"
 #include "harness/stores/jetstream/store_tree.h"
 #include "harness/tools/backup/stream_image.h"
@@ -20,11 +20,11 @@ using rescue::RecoveredStream;
 
 Status WriteBackupFolder(const StreamImage& image, const stores::Workers& workers,
                          rescue::OutFolder& out, const std::string& folder) {
-  ATREST_ASSIGN(const auto file, out.Create(folder + stores::jetstream::kBackupArchive));
+  ATREST_ASSIGN(const auto file, out.Create(folder + stores::archive::kBackupArchive));
   ATREST_ASSIGN(const MessageTotals totals,
                 WriteArchive(image, workers, [&](ByteView bytes) { return file->Append(bytes); }));
   ATREST_TRY(file->Sync());
-  return out.Put(folder + stores::jetstream::kBackupDescription,
+  return out.Put(folder + stores::archive::kBackupDescription,
                  AsBytes(JsonText(DescriptionOf(image, totals), 2) + "\n"));
 }
 
