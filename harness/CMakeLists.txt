@@ -27,23 +27,23 @@ atrest_add_folders(conformance/judge/model conformance/judge/cluster conformance
                    conformance/crash conformance/prove conformance/bench/load conformance/bench
                    conformance/crosscheck)
 atrest_end_union()
-# This code mostly waits for servers or calls the libraries above, and -O1 compiles it in 30% less
-# time than -O2. Packages are built with full optimisation.
-if(ATREST_UNITY AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo)
-  target_compile_options(harness_running PRIVATE -O1)
-endif()
 
 # The store tools.
 set(ATREST_TEST_PROGRAM tools)
 add_subdirectory(tools/inspect)
 atrest_begin_union(harness_tools)
 atrest_add_folders(tools/common tools/common/dry_run tools/analysis tools/analysis/stan
-                   tools/analysis/sql
-                   tools/inspect/diagnosis
-                   tools/export tools/rescue tools/reseal tools/rehearse tools/move
-                   tools/backup tools/restore)
+                   tools/analysis/sql tools/inspect/diagnosis tools/export tools/rescue tools/reseal
+                   tools/rehearse tools/move tools/backup tools/restore)
 atrest_add_folders(tools/analysis/jetstream/config
                    tools/analysis/jetstream tools/common/jetstream)
 atrest_end_union()
+
+# This code mostly waits for servers or calls the readers, and -O1 compiles it in 30% less time than
+# -O2. Packages are built with full optimisation.
+if(ATREST_UNITY AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo)
+  target_compile_options(harness_running PRIVATE -O1)
+  target_compile_options(harness_tools PRIVATE -O1)
+endif()
 
 atrest_add_folders(cli/conformance cli/tools cli)

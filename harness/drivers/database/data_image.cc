@@ -111,7 +111,7 @@ Result<Bytes> WrittenBlocks(const std::string& path, ByteView original) {
       const ByteView before = BlockAt(original, offset + at);
       const bool is_unchanged = before.size() == block.size() &&
                                 std::memcmp(before.data(), block.data(), block.size()) == 0;
-      if (!is_unchanged && !IsZeroBlock(block)) Append(written, block);
+      if (!is_unchanged && !IsZeroBlock(block)) atrest::Append(written, block);
     }
     offset += chunk.size();
   }

@@ -48,8 +48,8 @@ void AddMessageFiles(const std::string& name, const StoreRows::Channel& channel,
     StoreLe32(&entry[24], static_cast<uint32_t>(message.size));
     StoreLe32(&entry[kIndexCheckedBytes],
               stores::Checksum()(ByteView(entry).first(kIndexCheckedBytes)));
-    Append(index, entry);
-    Append(data, stores::Framed(message.record));
+    atrest::Append(index, entry);
+    atrest::Append(data, stores::Framed(message.record));
   }
 }
 
@@ -59,10 +59,10 @@ Bytes SubscriptionsFile(const StoreRows::Channel& channel) {
     Bytes record;
     stores::AppendVarintField(record, 1, id);
     stores::AppendVarintField(record, 2, sequence);
-    Append(file, stores::Framed(record, type));
+    atrest::Append(file, stores::Framed(record, type));
   };
   for (const auto& [id, subscription] : channel.subscriptions) {
-    Append(file, stores::Framed(subscription.record, kSubscriptionNew));
+    atrest::Append(file, stores::Framed(subscription.record, kSubscriptionNew));
     for (const uint64_t sequence : subscription.pending) add(kMessageSent, id, sequence);
     if (subscription.last_sent == 0 || subscription.pending.contains(subscription.last_sent))
       continue;
@@ -198,10 +198,10 @@ RowFiles FilesOfRows(const StoreRows& rows) {
   RowFiles files;
   if (!rows.servers.empty()) files[stores::kServerFile] = EmptyRowFile();
   for (const Bytes& record : rows.servers)
-    Append(files[stores::kServerFile], stores::Framed(record));
+    atrest::Append(files[stores::kServerFile], stores::Framed(record));
   Bytes& clients = files[stores::kClientsFile] = EmptyRowFile();
   for (const auto& [id, record] : rows.clients)
-    Append(clients, stores::Framed(record, kClientAdded));
+    atrest::Append(clients, stores::Framed(record, kClientAdded));
   for (const auto& [name, channel] : rows.channels) {
     files[name + "/" + stores::kSubscriptionsFile] = SubscriptionsFile(channel);
     AddMessageFiles(name, channel, files);

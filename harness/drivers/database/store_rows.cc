@@ -32,7 +32,7 @@ std::vector<uint64_t> NumbersInArray(std::string_view text) {
 
 void AppendCells(Bytes& to, const Row& row) {
   for (size_t column = 0; column < row.cells.size(); ++column) {
-    Append(to, row.Blob(column));
+    atrest::Append(to, row.Blob(column));
     to.push_back('\n');
   }
 }
@@ -121,7 +121,7 @@ Bytes WithSubscriptionId(ByteView record, uint64_t id) {
   stores::FieldWalk walk(record);
   while (const auto field = walk.Next()) {
     if (field->number != kSubscriptionIdField)
-      Append(changed, record.subspan(field->begin, field->end - field->begin));
+      atrest::Append(changed, record.subspan(field->begin, field->end - field->begin));
   }
   return changed;
 }
