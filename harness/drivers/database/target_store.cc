@@ -78,7 +78,7 @@ Status SqlStore::ReadDatabaseFiles() {
   ATREST_ASSIGN(const auto written, instance_->WrittenFiles());
   database_files_ = {{InDatabaseFolder("server-log"), ToBytes(instance_->Log())}};
   for (const WrittenFile& file : written)
-    Append(database_files_[InDatabaseFolder(KindOfDatabaseFile(file.path))], file.bytes);
+    atrest::Append(database_files_[InDatabaseFolder(KindOfDatabaseFile(file.path))], file.bytes);
   return {};
 }
 
@@ -88,7 +88,7 @@ Status SqlStore::Show(bool with_files) {
   if (with_files) ATREST_TRY(ReadDatabaseFiles());
   RowFiles files = FilesOfRows(rows_);
   files.insert(database_files_.begin(), database_files_.end());
-  Append(files[InDatabaseFolder("other-rows")] = other_tables_, rows_.other_cells);
+  atrest::Append(files[InDatabaseFolder("other-rows")] = other_tables_, rows_.other_cells);
   ATREST_TRY(Write(files));
   shown_ = std::move(files);
   return {};
