@@ -109,6 +109,7 @@ class FilesTest(NodesTest):
         self.assertIn("raft-log-lost", self.findings(1, "b"))
         shutil.rmtree(self.old / "c/raft/gold")
         self.assertIn("raft-log-empty", self.findings(2, "c/store", "c/raft"))
+        self.assertIn("raft-log-empty", self.findings(2, "c/store", "c/gone"))
         said = self.ended(2, "inspect", self.old / "a", self.old / "b", *self.keys, "--check")
         self.assertEqual(said.stdout.count("Answer "), 2)
         self.assertIn("atrest rescue ", said.stdout)

@@ -98,7 +98,10 @@ std::optional<analysis::Analysis> AnalyzeForExport(const stores::Format* format,
   stores::jetstream::StoreTree tree(arguments.directory, {.follow_links = true});
   const stores::StoreToRead store{tree, ValueOr(tree.List()), PlaceOf(arguments.directory),
                                   exporting::AllReadings(arguments.keys), arguments.workers};
-  return ValueOr(analysis::jetstream::Analyze(store, {question}));
+  analysis::Analysis analyzed = ValueOr(analysis::jetstream::Analyze(store, {question}));
+  // The server that made a backup served its messages, whatever older releases would do to them.
+  if (tree.is_backup() && !arguments.releases) analyzed.releases.first = analyzed.releases.last;
+  return analyzed;
 }
 
 stores::jetstream::ServerRelease AsServerRelease(const analysis::Release& release) {

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <iostream>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -254,6 +255,18 @@ ExitCode InspectNodes(env::FileSystem& files, const NodeDirectories& nodes,
   return worst;
 }
 
+// After a NATS Streaming store, a directory that is gone stands for its Raft directory. Its
+// parent must exist, so that a key that was typed in its place is not printed.
+void TakeAbsentRaftDirectory(env::FileSystem& files, InspectArguments& arguments) {
+  std::vector<std::string>& paths = arguments.directories;
+  if (paths.size() != 2 || files.Exists(paths[1])) return;
+  const std::string parent = std::filesystem::path(paths[1]).parent_path().string();
+  if (parent.empty() || !files.Exists(parent)) return;
+  if (FindNodeDirectories(files, {paths[0]}, {}).stores.empty()) return;
+  arguments.raft_logs.insert(arguments.raft_logs.begin(), paths[1]);
+  paths.pop_back();
+}
+
 ExitCode InspectDirectory(InspectArguments& arguments) {
   crypto::LockLittleMemory();
   ServerWords words = SplitWords(arguments.words);
@@ -273,6 +286,7 @@ ExitCode InspectDirectory(InspectArguments& arguments) {
     for (std::string& path : *paths) ResolveSource(path, stores::archive::Wanted::kNodes);
   }
   stores::archive::SourceFileSystem files;
+  TakeAbsentRaftDirectory(files, arguments);
   const NodeDirectories nodes =
       FindNodeDirectories(files, arguments.directories, arguments.raft_logs);
   if (nodes.is_of_cluster && nodes.others.empty()) return InspectNodes(files, nodes, arguments);
@@ -282,7 +296,8 @@ ExitCode InspectDirectory(InspectArguments& arguments) {
   if (arguments.directories.size() > 1) {
     throw CommandError{ExitCode::kUsage,
                        "only one store can be inspected at a time, although several Raft "
-                       "directories can be compared. To supply a key, use --key-file"};
+                       "directories can be compared. Name a lost Raft directory with --raft-log. "
+                       "To supply a key, use --key-file"};
   }
   return InspectStore(files, arguments);
 }

@@ -35,6 +35,7 @@ struct Flaw {
   uint64_t size = 0;  // Of the contents that may be wrong. Any amount may be missing after them.
   std::string why;    // A clause that names the place in the file.
   bool is_corrected = false;  // The contents are known to be right all the same.
+  uint64_t unchecked = 0;     // Of a cut: how many bytes before it no checksum covers.
 };
 
 // Pieces of bytes that can be made again. The least recently used ones are forgotten.

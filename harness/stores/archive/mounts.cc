@@ -158,7 +158,7 @@ Result<std::string> MountSource(const std::string& path, Wanted wanted) {
   const std::string file = FileAlong(path);
   if (file.empty()) return path;
   const std::string name = fs::path(file).filename().string();
-  if (name == kBackupArchive || name == kBackupDescription) return DirectoryOfFile(file);
+  if (IsBackupArchiveName(name) || name == kBackupDescription) return DirectoryOfFile(file);
   if (!Mounts().contains(file))
     ATREST_TRY(MountFile(file).WithPrefix("cannot read " + file + ": "));
   const auto mounted = Locate(path);

@@ -16,6 +16,12 @@ namespace atrest::stores::archive {
 
 inline constexpr char kBackupDescription[] = "backup.json";
 inline constexpr char kBackupArchive[] = "stream.tar.s2";
+// Recent releases of `nats` use this name for the format of nats-server 2.15.
+inline constexpr char kBackupMessageArchive[] = "stream.arc.s2";
+
+inline bool IsBackupArchiveName(const std::string& name) {
+  return name == kBackupArchive || name == kBackupMessageArchive;
+}
 
 enum class Wanted {
   kStore,

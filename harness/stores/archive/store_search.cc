@@ -52,7 +52,7 @@ std::vector<std::string> FindStores(const Volume& volume, Wanted wanted) {
     if (name == "server.dat" || name == "clients.dat") stores.insert(directory);
     if (name.starts_with("msgs.") && name.ends_with(".dat")) stores.insert(directory.parent_path());
     if (name == "raft.log") raft.insert(directory);
-    if (name == kBackupArchive) backups.insert(directory);
+    if (IsBackupArchiveName(name)) backups.insert(directory);
     if (const auto store = JetStreamStoreOf(path)) jetstream.insert(*store);
   }
   if (wanted == Wanted::kNodes && !raft.empty() && jetstream.empty() && backups.empty()) {

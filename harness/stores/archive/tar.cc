@@ -93,7 +93,8 @@ Status NormalizePaths(TarEntry& entry) {
   const auto target = NormalPath(entry.target);
   if (!path || !target) {
     return {Code::kInvalid, "its entry " + entry.path + (path ? ", a link," : "") +
-                                " points outside the archive, so the archive is refused"};
+                                " points outside the archive, so the archive is refused. If you "
+                                "trust it, unpack it and name the directory"};
   }
   entry.path = *path;
   entry.target = *target;

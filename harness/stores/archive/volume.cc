@@ -6,6 +6,26 @@
 #include "reference/base/assign.h"
 
 namespace atrest::stores::archive {
+namespace {
+
+// An archive does not record the name of its top directory. If that holds the accounts of
+// JetStream, it was the directory "jetstream" of a store.
+void NameTopDirectory(std::vector<TarEntry>& entries) {
+  const auto is_of_account = [](const TarEntry& entry) {
+    const std::string& path = entry.path;
+    return std::ranges::count(path, '/') == 3 && path.ends_with("/meta.inf") &&
+           path.find("/streams/") == path.find('/');
+  };
+  const auto is_named = [](const TarEntry& entry) { return entry.path.starts_with("jetstream/"); };
+  if (std::ranges::none_of(entries, is_of_account) || std::ranges::any_of(entries, is_named))
+    return;
+  for (TarEntry& entry : entries) {
+    for (std::string* path : {&entry.path, &entry.target})
+      *path = path->empty() ? "jetstream" : "jetstream/" + *path;
+  }
+}
+
+}  // namespace
 
 Volume::Volume(std::unique_ptr<Expansion> contents) : contents_(std::move(contents)) {
   entries_[""] = {"", TarEntry::Kind::kDirectory};
@@ -23,6 +43,7 @@ Result<Volume> Volume::Open(std::unique_ptr<Expansion> contents, uint64_t file_s
   if (volume.damage_.empty() && !listing.has_end) volume.damage_.emplace_back("it is cut off");
   if (!listing.entries.empty() && listing.entries.back().is_cut)
     volume.damage_.push_back("it ends within " + listing.entries.back().path);
+  NameTopDirectory(listing.entries);
   for (TarEntry& entry : listing.entries) ATREST_TRY(volume.Add(std::move(entry)));
   ATREST_TRY(volume.ResolveLinks(file_size));
   return volume;
@@ -48,6 +69,9 @@ Status Volume::Add(TarEntry entry) {
     return {Code::kInvalid, "it has too many entries; unpack it and name the directory"};
   for (size_t end = path.find('/'); end != std::string::npos; end = path.find('/', end + 1))
     entries_.try_emplace(path.substr(0, end), TarEntry{"", TarEntry::Kind::kDirectory});
+  // tar writes a link to itself for a file that it is given twice.
+  if (entry.kind == TarEntry::Kind::kLink && entry.target == path && entries_.contains(path))
+    return {};
   if (!path.empty()) entries_[path] = std::move(entry);
   return {};
 }

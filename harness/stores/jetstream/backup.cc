@@ -11,6 +11,7 @@
 #include "harness/stores/jetstream/consumer_log.h"
 #include "harness/stores/jetstream/json_members.h"
 #include "harness/stores/jetstream/s2_file.h"
+#include "harness/stores/jetstream/stream_rules.h"
 #include "reference/base/assign.h"
 
 namespace atrest::stores::jetstream {
@@ -62,6 +63,12 @@ std::optional<BackedUpState> BackedUpStateOf(const Json& json) {
       state.deleted.push_back(sequence.get<uint64_t>());
   }
   return state;
+}
+
+bool RemovesMessagesByItself(const StreamRules& rules) {
+  return rules.retention != Retention::kLimits || rules.max_age_ns > 0 || rules.allows_ttl ||
+         rules.allows_rollup || rules.max_messages > 0 || rules.max_bytes > 0 ||
+         rules.max_messages_per_subject > 0;
 }
 
 ConsumerState ConsumerStateOf(const Json& json) {
@@ -117,9 +124,9 @@ Result<Backup> Backup::Open(Tree& tree, const TreeEntry* description, const Tree
   ATREST_TRY(backup.ReadDescription(tree, description));
   if (archive != nullptr) {
     backup.contents_ = OpenS2File(tree, *archive);
-    ATREST_TRY(backup.ReadArchive(archive->size).WithPrefix("cannot read " + archive->path + ": "));
+    ATREST_TRY(backup.ReadArchive(*archive).WithPrefix("cannot read " + archive->path + ": "));
   } else {
-    backup.note_.damage.emplace_back("stream.tar.s2 is missing");
+    backup.note_.damage.emplace_back("its archive, stream.tar.s2 or stream.arc.s2, is missing");
     backup.note_.is_incomplete = true;
     backup.AddBlock(1, {FileKind::kLost, kRecordBytesMin});
   }
@@ -148,23 +155,26 @@ Status Backup::ReadDescription(Tree& tree, const TreeEntry* description) {
   note_.was_in_memory = json_members::Text(config, "storage") == "memory";
   if (note_.was_in_memory) config["storage"] = "file";
   configuration_ = JsonText(config);
+  note_.may_shrink = RemovesMessagesByItself(RulesOf(configuration_));
   note_.state = BackedUpStateOf(json_members::Member(json, "state"));
   return {};
 }
 
-Status Backup::ReadArchive(uint64_t file_size) {
+Status Backup::ReadArchive(const TreeEntry& file) {
   constexpr size_t kFlawsShownMax = 3;
+  const std::string name = file.path.substr(file.path.rfind('/') + 1);
   ATREST_ASSIGN(const Bytes magic, contents_->Read(0, kMessageArchiveMagic.size()));
   const bool has_messages = AsText(magic) == kMessageArchiveMagic;
   if (!has_messages && AsText(magic).starts_with("NATSARC") && contents_->flaws().empty())
     return {Code::kInvalid, "it has a version of the format that atrest does not know"};
   TarListing files;
   if (!has_messages) {
-    ATREST_ASSIGN(files, archive::ListTar(*contents_, file_size, IsFileOfStream));
+    ATREST_ASSIGN(files, archive::ListTar(*contents_, file.size, IsFileOfStream));
   }
   // If the beginning is damaged, only trying tells the two formats apart.
   if (files.entries.empty()) {
     ATREST_ASSIGN(const MessageArchive messages, ListMessageArchive(*contents_));
+    note_.has_message_archive = has_messages;
     ATREST_TRY(AddMessages(messages));
   } else {
     ATREST_TRY(AddArchivedFiles(files));
@@ -172,12 +182,12 @@ Status Backup::ReadArchive(uint64_t file_size) {
   const std::vector<archive::Flaw>& flaws = contents_->flaws();
   for (size_t i = 0; i < flaws.size(); ++i) {
     note_.is_incomplete = note_.is_incomplete || !flaws[i].is_corrected;
-    if (i < kFlawsShownMax) note_.damage.push_back("stream.tar.s2: " + flaws[i].why);
+    if (i < kFlawsShownMax) note_.damage.push_back(name + ": " + flaws[i].why);
   }
   if (flaws.size() > kFlawsShownMax)
     note_.damage.push_back("it is damaged in " + std::to_string(flaws.size()) + " places in all");
   if (note_.is_incomplete && flaws.empty())
-    note_.damage.emplace_back("the archive in stream.tar.s2 is incomplete");
+    note_.damage.emplace_back("the archive in " + name + " is incomplete");
   return {};
 }
 
@@ -191,6 +201,7 @@ void Backup::AddMetafile(const std::string& folder, const std::string& name,
 
 void Backup::AddBlock(uint64_t number, File block) {
   block.block = number;
+  if (block.kind == FileKind::kLost) note_.lost_block = BlockPath(number);
   last_block_ = std::max(last_block_, number);
   files_[BlockPath(number)] = std::move(block);
 }
@@ -218,7 +229,8 @@ Status Backup::AddArchivedFiles(const TarListing& listing) {
     }
   }
   ATREST_TRY(ChooseConfiguration());
-  if (!note_.is_incomplete && contents_->FlawIn(0, UINT64_MAX) == nullptr) return {};
+  if (!note_.is_incomplete && contents_->FlawIn(0, UINT64_MAX) == nullptr)
+    return CountEncryptedBlocks();
   ATREST_TRY(RecoverBlocks(listing));
   if (!has_all_blocks || last_block_ == 0)
     AddBlock(last_block_ + 1, {FileKind::kLost, kRecordBytesMin});
@@ -238,6 +250,22 @@ Status Backup::ChooseConfiguration() {
     stream_ = name;
   } else if (!configuration_.empty()) {
     AddMetafile("", stream_, configuration_);
+  }
+  return {};
+}
+
+// Such a block begins with neither the size nor the sequence of a record.
+Status Backup::CountEncryptedBlocks() {
+  constexpr uint32_t kSizeMask = 0x7FFFFFFF;
+  constexpr uint64_t kLikelySequenceMax = uint64_t{1} << 48;
+  for (const auto& [path, file] : files_) {
+    if (BlockNumberOf(path) == 0) continue;
+    ATREST_ASSIGN(const Bytes head, Read(file, 0, kRecordBytesMin));
+    if (head.size() < kRecordBytesMin || AsText(head).starts_with("cmp")) continue;
+    if ((LoadLe32(head.data()) & kSizeMask) > file.size &&
+        LoadLe64(&head[4]) % kTombstoneMark > kLikelySequenceMax) {
+      ++note_.encrypted_blocks;
+    }
   }
   return {};
 }

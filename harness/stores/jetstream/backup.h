@@ -1,7 +1,8 @@
 // One folder of `nats stream backup`, shown as the files of the stream that a restore would make.
-// stream.tar.s2 is an S2 stream around a tar archive of those files or, from nats-server 2.15 on,
-// around a message archive (message_archive.h), whose messages are put into blocks. Nothing is
-// unpacked to the disk. Where messages are lost, the stream has a damaged block in their place.
+// stream.tar.s2 or stream.arc.s2 is an S2 stream around a tar archive of those files or, from
+// nats-server 2.15 on, around a message archive (message_archive.h), whose messages are put into
+// blocks. Nothing is unpacked to the disk. Where messages are lost, the stream has a damaged block
+// in their place.
 // Errors: a Status of the disk; kInvalid if an entry points outside the stream, or the archive
 // expands beyond the limit. Damage is data, and is described in note().
 // Threads: once it is opened, a Backup may be shared.
@@ -46,9 +47,10 @@ class Backup {
   Backup() = default;
 
   Status ReadDescription(Tree& tree, const TreeEntry* description);
-  Status ReadArchive(uint64_t file_size);
+  Status ReadArchive(const TreeEntry& file);
   Status AddArchivedFiles(const archive::TarListing& listing);
   Status ChooseConfiguration();
+  Status CountEncryptedBlocks();
   Status RecoverBlocks(const archive::TarListing& listing);
   Status RecoverBlock(uint64_t begin, const archive::TarListing& listing);
   Status MarkRemoved();

@@ -113,6 +113,22 @@ TEST(BackupTest, DamageIsNoticedAndGivesNoWrongMessage) {
   }
 }
 
+// The last chunk then seems to be cut, and no checksum covers it.
+TEST(BackupTest, BytesMissingFromTheMiddleGiveNoWrongMessage) {
+  const Bytes compressed = ArchiveOfRelease("2.15.1");
+  const Bytes plain = PlainS2(ReadS2Stream(compressed, 1 << 20).bytes, 1 << 20);
+  for (const Bytes& whole : {compressed, plain}) {
+    MemoryTree tree;
+    const BackedUpPayloads all = PayloadsIn(OpenArchive(tree, whole).value());
+    for (size_t at = whole.size() - 200; at + 40 < whole.size(); ++at) {
+      Bytes bytes = whole;
+      const auto gap = bytes.begin() + static_cast<std::ptrdiff_t>(at);
+      bytes.erase(gap, gap + 17);
+      EXPECT_TRUE(std::ranges::includes(all, PayloadsIn(OpenArchive(tree, bytes).value()))) << at;
+    }
+  }
+}
+
 TEST(BackupTest, ReadingGoesOnAfterALostChunk) {
   constexpr size_t kChunkBytes = 100;
   for (const std::string release : kBackupReleases) {

@@ -67,9 +67,25 @@ void AppendRecord(const EntryHead& head, ByteView contents, const NamedHash& has
   Append(to, ByteView(fixed).first(8));
 }
 
+bool IsLikelyMessageTime(int64_t time_ns) {
+  constexpr int64_t kYear2020Ns = 1'577'836'800'000'000'000;
+  constexpr int64_t kYear2100Ns = 4'102'444'800'000'000'000;
+  return time_ns > kYear2020Ns && time_ns < kYear2100Ns;
+}
+
+struct ArchiveSuspicion {
+  // Almost any text can be read as entries, but not with likely times.
+  bool needs_likely_times = false;
+  uint64_t doubtful_from = UINT64_MAX;
+};
+
 class MessageArchiveWalk {
  public:
-  explicit MessageArchiveWalk(archive::Expansion& contents) : contents_(contents) {}
+  MessageArchiveWalk(archive::Expansion& contents, ArchiveSuspicion suspicion)
+      : contents_(contents), suspicion_(suspicion) {}
+
+  // The end of the last entry that no other followed; 0 if there is none.
+  uint64_t last_break() const { return last_break_; }
 
   Result<MessageArchive> Run() {
     uint64_t at = kMessageArchiveMagic.size();
@@ -86,9 +102,11 @@ class MessageArchiveWalk {
       const uint64_t sequence = entry->place.sequence;
       std::optional<Entry> next = EntryAt(entry->end, last_);
       // Only what follows an entry shows that no intact chunks were cut out of it.
-      const bool is_followed = next || View(entry->end).size() <= kEntryHeadMax;
-      const bool is_doubtful =
-          !is_followed || contents_.FlawIn(entry->begin, entry->end) != nullptr;
+      const bool is_followed = (next && (sequence == 0 || next->place.sequence > sequence)) ||
+                               IsEnd(entry->end) || IsHeadLost(entry->end);
+      if (!is_followed) last_break_ = entry->end;
+      const bool is_doubtful = !is_followed || entry->end > suspicion_.doubtful_from ||
+                               contents_.FlawIn(entry->begin, entry->end) != nullptr;
       if (sequence == 0) {
         ATREST_TRY(AddDocument(*entry, is_doubtful));
       } else {
@@ -136,6 +154,18 @@ class MessageArchiveWalk {
 
   bool IsEnd(uint64_t at) { return Equal(View(at), Bytes(kEndEntryBytes)); }
 
+  // Whether a damaged chunk or the end of the contents explains that no entry can be read at AT.
+  bool IsHeadLost(uint64_t at) {
+    constexpr uint64_t kUsualHeadMax = 512;
+    const archive::Flaw* flaw = contents_.FlawIn(at - 1, at + kUsualHeadMax);
+    if (flaw != nullptr && flaw->unchecked == 0) return true;
+    Cursor from(View(at));
+    if (from.left() > kEntryHeadMax) return false;
+    from.Uvarint();
+    const int64_t time_ns = from.Varint();
+    return from.failed() ? View(at).size() < 12 : IsLikelyMessageTime(time_ns);
+  }
+
   // Returns the entry at AT if there can be one after the message with the sequence AFTER.
   std::optional<Entry> EntryAt(uint64_t at, uint64_t after) {
     Cursor from(View(at));
@@ -146,6 +176,10 @@ class MessageArchiveWalk {
                                                           head->name.starts_with("consumers"))
                                          : head->place.sequence > after;
     if (!is_possible) return std::nullopt;
+    if (!is_document && suspicion_.needs_likely_times &&
+        !IsLikelyMessageTime(head->place.timestamp_ns)) {
+      return std::nullopt;
+    }
     return Entry{head->place,         at,
                  at + from.at(),      at + from.at() + head->size,
                  head->record_size(), std::string(is_document ? head->name : "")};
@@ -159,11 +193,8 @@ class MessageArchiveWalk {
 
   // Returns the first entry after AT that has a likely time and is followed by another.
   std::optional<Entry> Search(uint64_t at) {
-    constexpr int64_t kYear2020Ns = 1'577'836'800'000'000'000;
-    constexpr int64_t kYear2100Ns = 4'102'444'800'000'000'000;
     const auto is_likely = [](const std::optional<Entry>& entry) {
-      return entry && entry->place.timestamp_ns > kYear2020Ns &&
-             entry->place.timestamp_ns < kYear2100Ns;
+      return entry && IsLikelyMessageTime(entry->place.timestamp_ns);
     };
     // A cut archive has nothing after its last entry but the contents of that entry.
     if (const auto cut = EntryAt(at, last_);
@@ -229,6 +260,8 @@ class MessageArchiveWalk {
   }
 
   archive::Expansion& contents_;
+  const ArchiveSuspicion suspicion_;
+  uint64_t last_break_ = 0;
   Bytes window_;
   uint64_t window_at_ = 0;
   Status status_;
@@ -241,7 +274,21 @@ class MessageArchiveWalk {
 }  // namespace
 
 Result<MessageArchive> ListMessageArchive(archive::Expansion& contents) {
-  return MessageArchiveWalk(contents).Run();
+  ATREST_ASSIGN(MessageArchive listing, MessageArchiveWalk(contents, {}).Run());
+  const auto is_intact = [](const MessageRun& run) {
+    return run.kind == MessageRun::Kind::kIntact;
+  };
+  if (listing.has_end && contents.FlawIn(0, UINT64_MAX) == nullptr &&
+      std::ranges::all_of(listing.runs, is_intact)) {
+    return listing;
+  }
+  MessageArchiveWalk careful(contents, {true});
+  ATREST_ASSIGN(listing, careful.Run());
+  if (contents.flaws().empty() || contents.flaws().back().unchecked == 0) return listing;
+  // The entries of a chunk that was merely cut follow each other up to the cut, and have no end.
+  const uint64_t unchecked_from = contents.flaws().back().at - contents.flaws().back().unchecked;
+  if (!listing.has_end && careful.last_break() <= unchecked_from) return listing;
+  return MessageArchiveWalk(contents, {true, unchecked_from}).Run();
 }
 
 void AppendRecords(const MessageRun& run, ByteView bytes, const NamedHash& hash, Bytes& to) {

@@ -107,6 +107,15 @@ class S2File : public archive::PiecewiseExpansion {
     return FindChunk(begin + 1);
   }
 
+  // A chunk that lacks bytes in its middle is too short as well, but soon stops making sense.
+  static bool DecodesToItsEnd(uint8_t type, ByteView body, size_t decoded_size) {
+    constexpr size_t kTailBytes = 16;  // More than the checksum and an element without literals.
+    if (body.size() <= kTailBytes) return true;
+    Bytes without_tail;
+    AppendS2Chunk(type, body.first(body.size() - kTailBytes), without_tail);
+    return without_tail.size() < decoded_size;
+  }
+
   Result<Salvaged> Salvage(const PiecePlace& place, Bytes& to) const {
     ATREST_ASSIGN(const Bytes bytes, ReadFile(place.begin, std::min(place.end - place.begin,
                                                                     kS2HeadBytes + kS2BodyMax)));
@@ -120,8 +129,9 @@ class S2File : public archive::PiecewiseExpansion {
     }
     if (head.has_data())
       AppendS2Chunk(head.type, body.first(std::min<uint64_t>(body.size(), head.size)), to);
-    const bool is_cut = place.end == file_size() && head.size > body.size() &&
-                        (head.has_data() || head.is_skipped());
+    const bool is_cut =
+        place.end == file_size() && head.size > body.size() &&
+        (head.has_data() ? DecodesToItsEnd(head.type, body, to.size()) : head.is_skipped());
     return is_cut ? Salvaged::kCut : Salvaged::kDoubtful;
   }
 
@@ -135,7 +145,8 @@ class S2File : public archive::PiecewiseExpansion {
     const std::string at = std::to_string(place.begin);
     if (how == Salvaged::kCut) {
       AddFlaw({expanded() + piece.size(), 0,
-               "it is cut off after " + std::to_string(file_size()) + " bytes"});
+               "it is cut off after " + std::to_string(file_size()) + " bytes", false,
+               piece.size()});
     } else if (how == Salvaged::kCorrected) {
       AddFlaw({expanded(), 0, "the header of the chunk at byte " + at + " is damaged", true});
     } else {

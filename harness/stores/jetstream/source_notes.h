@@ -21,11 +21,15 @@ struct BackedUpState {
 };
 
 struct BackupNote {
-  std::string folder = {};       // StreamFolder::path.
-  bool has_account = false;      // Whether the directories tell the stream's account.
-  std::string parent_name = {};  // Of the directory that contains the backup's folder.
-  bool was_in_memory = false;    // The stream is shown with file storage instead.
+  std::string folder = {};           // StreamFolder::path.
+  bool has_account = false;          // Whether the directories tell the stream's account.
+  std::string parent_name = {};      // Of the directory that contains the backup's folder.
+  bool was_in_memory = false;        // The stream is shown with file storage instead.
+  bool has_message_archive = false;  // The format of nats-server 2.15.
+  bool may_shrink = false;           // The stream removes messages by itself, also during a backup.
   std::optional<BackedUpState> state = {};
+  uint64_t encrypted_blocks = 0;  // The server has archived these without decrypting them.
+  std::string lost_block = {};    // The file that stands for the rest of a cut archive, if any.
   // Clauses that say what is wrong with the files. A server restores no such backup.
   std::vector<std::string> damage = {};
   bool is_incomplete = false;  // Parts of the archive are lost or may be wrong.

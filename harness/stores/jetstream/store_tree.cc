@@ -14,6 +14,7 @@ namespace {
 struct BackupFiles {
   const TreeEntry* description = nullptr;
   const TreeEntry* archive = nullptr;
+  bool has_two_archives = false;
 };
 
 // By their folders.
@@ -21,11 +22,12 @@ std::map<std::filesystem::path, BackupFiles> FindBackups(const std::vector<TreeE
   std::map<std::filesystem::path, BackupFiles> backups;
   for (const TreeEntry& file : files) {
     const std::string name = file.path.substr(file.path.rfind('/') + 1);
-    const bool is_archive = name == archive::kBackupArchive;
+    const bool is_archive = archive::IsBackupArchiveName(name);
     if (file.kind != TreeEntry::Kind::kStored ||
         (!is_archive && name != archive::kBackupDescription))
       continue;
     BackupFiles& backup = backups[std::filesystem::path(file.path).parent_path()];
+    if (is_archive && backup.archive != nullptr) backup.has_two_archives = true;
     (is_archive ? backup.archive : backup.description) = &file;
   }
   return backups;
@@ -77,6 +79,11 @@ Result<std::vector<TreeEntry>> StoreTree::List() {
   std::set<std::string> replaced;
   for (const auto& [folder, backup] : found) {
     const std::filesystem::path full = FullPathOf(directory_ / folder);
+    if (backup.has_two_archives) {
+      return Status(Code::kInvalid, full.string() +
+                                        " has both stream.arc.s2 and stream.tar.s2; move the one "
+                                        "that does not belong to its backup.json elsewhere");
+    }
     // `nats account backup` names each folder after its stream, whose name cannot have a dot.
     const std::string name = full.filename().string();
     ATREST_ASSIGN(Backup opened, Backup::Open(*source_, backup.description, backup.archive,

@@ -5,6 +5,68 @@
 #include "harness/base/text.h"
 
 namespace atrest::analysis {
+namespace {
+
+using stores::jetstream::BackupNote;
+
+Finding& AddOfBackup(const char* id, Effect effect, const BackupNote& backup,
+                     const StreamOutcome& stream, Findings& findings) {
+  Finding& finding = findings.emplace_back(Finding{id, effect, stream.name});
+  finding.folder = backup.folder;
+  return finding;
+}
+
+void ReportEncryptedBlocks(const BackupNote& backup, const StreamOutcome& stream,
+                           Findings& findings) {
+  // These would only say that the ciphertext is no record.
+  uint64_t messages = 0;
+  std::erase_if(findings, [&](const Finding& it) {
+    const bool is_same = it.folder == backup.folder && it.id == "damaged-block";
+    if (is_same) messages += it.messages;
+    return is_same;
+  });
+  Finding& finding =
+      AddOfBackup("ciphertext-in-backup", Effect::kMissing, backup, stream, findings);
+  finding.messages = messages;
+  finding.cause =
+      "The backup has message blocks that are still encrypted, and not their key files, so no key "
+      "can decrypt them. Releases 2.10 to 2.14 do this to the blocks of an encrypted stream that "
+      "they have not read since their start. `nats stream restore` may report success, but the "
+      "messages are lost.";
+  finding.advice =
+      "Make the backup again with `nats stream backup --check`, or from the server's store with "
+      "`atrest backup`.";
+}
+
+// An archive with valid checksums may still differ from the stream that it was made of.
+void CompareWithBackedUpState(const BackupNote& backup, const StreamOutcome& stream,
+                              Findings& findings) {
+  const stores::jetstream::BackedUpState& state = *backup.state;
+  const std::string counts = "The stream had " + Counted(state.messages, "message") +
+                             " when the backup began, and the backup has " +
+                             std::to_string(stream.held) + ".";
+  if (backup.has_message_archive && stream.held < state.messages) {
+    AddOfBackup("backup-count-differs",
+                backup.may_shrink ? Effect::kHarmless : Effect::kNotUnderstood, backup, stream,
+                findings)
+        .cause = counts + (backup.may_shrink
+                               ? " The stream's own rules can have removed the others meanwhile."
+                               : " Unless a client deleted the others meanwhile, they are lost.");
+  } else if (!backup.has_message_archive && stream.held > state.messages &&
+             stream.last_held <= state.last_sequence) {
+    AddOfBackup("backup-count-differs", Effect::kNotUnderstood, backup, stream, findings).cause =
+        counts + " The others had been deleted, and a restore brings them back.";
+  }
+  if (stream.consumers.size() >= state.consumers) return;
+  Finding& finding =
+      AddOfBackup("backup-lacks-consumers", Effect::kHarmless, backup, stream, findings);
+  finding.cause =
+      "The backup has fewer consumers than the stream had. A server leaves them out on request "
+      "(--no-consumers), and before 2.15 also those that it keeps in memory or that live on other "
+      "nodes.";
+}
+
+}  // namespace
 
 void AddArchiveFindings(const std::vector<std::string>& problems, Findings& findings) {
   for (const std::string& problem : problems) {
@@ -17,9 +79,20 @@ void AddArchiveFindings(const std::vector<std::string>& problems, Findings& find
 
 void AddBackupFindings(const stores::jetstream::BackupNote& backup, const StreamOutcome& stream,
                        const Commands& commands, Findings& findings) {
+  if (backup.encrypted_blocks > 0) ReportEncryptedBlocks(backup, stream, findings);
+  if (backup.state && !backup.is_incomplete) CompareWithBackedUpState(backup, stream, findings);
   if (backup.damage.empty()) return;
-  Finding finding{.id = "damaged-backup", .effect = Effect::kNotServed, .stream = stream.name};
-  finding.folder = backup.folder;
+  // The state tells what the lost end of the archive held.
+  std::erase_if(findings, [&](const Finding& it) {
+    return backup.state && it.id == "unreadable-file" &&
+           it.file == backup.folder + backup.lost_block;
+  });
+  for (Finding& other : findings) {
+    if (other.folder != backup.folder || other.effect != Effect::kMissing) continue;
+    if (other.id == "truncated-block") other.cause = "The backup ends within a message.";
+    other.advice = other.command = "";
+  }
+  Finding& finding = AddOfBackup("damaged-backup", Effect::kNotServed, backup, stream, findings);
   finding.cause =
       "The backup is damaged, and `nats stream restore` cannot be relied on to load "
       "it: " +
@@ -36,12 +109,13 @@ void AddBackupFindings(const stores::jetstream::BackupNote& backup, const Stream
                      Counted(backup.state->consumers, "consumer") + "; the backup still has " +
                      Counted(stream.held, "intact message") + " and " +
                      Counted(stream.consumers.size(), "consumer") + ".";
+    if (!backup.has_message_archive)
+      finding.cause += " Messages that had been deleted may be among them.";
   }
   finding.advice =
       "`atrest backup` writes an intact backup of what is left, and `atrest rescue` a store. Name "
       "any other copies of the stream too, to fill the gaps.";
-  finding.command = commands.Rescue();
-  findings.push_back(std::move(finding));
+  finding.command = commands.Of("backup", "--out REPAIRED");
 }
 
 Remark BackupRemark(size_t backups) {

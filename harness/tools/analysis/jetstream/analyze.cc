@@ -46,6 +46,16 @@ Overview ReadOverview(const stores::StoreToRead& store,
   return overview;
 }
 
+Releases WritersOf(const Overview& overview, const js::SourceNotes& notes) {
+  constexpr Release kWritesMessageArchives = {2, 15, 0};
+  Releases writers = overview.writer.PossibleWriters();
+  if (!notes.backups.empty() && writers.last >= kWritesMessageArchives &&
+      std::ranges::all_of(notes.backups, &js::BackupNote::has_message_archive)) {
+    writers.first = std::max(writers.first, kWritesMessageArchives);
+  }
+  return writers;
+}
+
 // Returns the known releases that come closest to those that are asked about.
 Releases ReleasesToJudge(const Releases& asked, Findings& findings) {
   constexpr Releases kNeverReleased = {{2, 13, 0}, {2, 13, kAnyNumber}};
@@ -169,7 +179,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const Request& reques
                                   WithConfiguredKeys(given.keys, config), given.workers};
   const js::StoreLayout layout = js::LayoutOf(store);
   const Overview overview = ReadOverview(store, layout.folders);
-  const Releases writers = overview.writer.PossibleWriters();
+  const Releases writers = WritersOf(overview, js::NotesOf(store.tree));
 
   Analysis analysis{"nats-server", request.question.releases.value_or(writers)};
   analysis.remarks.push_back({"Store", "It was written by nats-server " + ToText(writers) + "."});

@@ -215,6 +215,9 @@ class ConsumerCheck {
              at + ", ahead of its stream, which a server continues after " + std::to_string(last) +
                  ". The consumer skips the new messages up to its position.",
              Step::kRescue);
+      stream_.findings.back().advice +=
+          " If clients have published since the stream fell back, add --rewind "
+          "STREAM/CONSUMER=SEQUENCE with the first of those messages.";
     }
   }
 

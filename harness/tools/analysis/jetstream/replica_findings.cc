@@ -5,6 +5,7 @@
 
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/json_members.h"
+#include "harness/stores/jetstream/source_notes.h"
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
 
 namespace atrest::analysis::jetstream {
@@ -26,6 +27,8 @@ class ReplicaCheck {
 
   void Run() {
     const ServerConfig* config = stream_.server.config;
+    // A backup is restored through a server, which makes the metadata and the Raft groups anew.
+    if (!js::NotesOf(facts_.tree).backups.empty()) return;
     const bool is_of_node = node_ != nullptr || is_replicated_ || facts_.surroundings.is_in_cluster;
     if (config != nullptr && config->ClusteredBy().empty()) {
       CheckOnSingleServer();

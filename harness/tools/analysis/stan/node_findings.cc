@@ -151,7 +151,8 @@ class StanNodeCheck {
                                "checked, but decides "
                                "whether the node starts. It also holds the durable subscriptions, "
                                "which a single server on this store would not have.",
-                           .advice = "Name the directory that contains the node's raft.log:",
+                           .advice = "Name the node's Raft directory (its -cluster_log_path), even "
+                                     "if it is empty or gone:",
                            .command = commands_.Of("inspect", "--raft-log DIRECTORY")});
     }
     if (!PreventsFirstStart(findings_)) return {};

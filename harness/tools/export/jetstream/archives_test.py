@@ -35,7 +35,7 @@ def crc32c(data):
 
 
 def write_backup(folder, messages):
-    """A backup in the format of 2.15. MESSAGES are pairs of a subject and a payload."""
+    """A backup as `nats` names it for 2.15. MESSAGES are pairs of a subject and a payload."""
     data = b"NATSARC1"
     for sequence, (subject, payload) in enumerate(messages, 1):
         head = (len(subject), 2 * (1_700_000_000 + sequence) * 10**9, sequence, 0, len(payload))
@@ -44,7 +44,7 @@ def write_backup(folder, messages):
     crc = crc32c(data)
     masked = ((crc >> 15 | crc << 17) + 0xA282EAD8) & 0xFFFFFFFF
     folder.mkdir()
-    (folder / "stream.tar.s2").write_bytes(
+    (folder / "stream.arc.s2").write_bytes(
         b"\xff\x06\0\0S2sTwO\x01" + (len(data) + 4).to_bytes(3, "little")
         + masked.to_bytes(4, "little") + data)
     (folder / "backup.json").write_text(
@@ -113,6 +113,18 @@ class ArchiveTest(Case):
             self.rescue(archive, *key)
             self.assertEqual(self.export(self.out, *key), expected)
 
+    def test_the_contents_of_the_jetstream_directory_are_a_store(self):
+        archive = self.pack("a.tar", {".": JETSTREAM[0] / "jetstream"})
+        self.assertEqual(self.export(archive, *JETSTREAM[1:]), self.export(*JETSTREAM))
+
+    def test_a_file_that_was_archived_twice_is_read(self):
+        archive = self.pack("a.tar", {".": STAN[0]})
+        with tarfile.open(archive, "a") as more:
+            entry = tarfile.TarInfo("server.dat")
+            entry.type, entry.linkname = tarfile.LNKTYPE, "server.dat"
+            more.addfile(entry)
+        self.atrest("inspect", archive, *STAN[1:], "--check")
+
     def test_several_stores_must_be_told_apart(self):
         archive = self.pack("two.tar", {"js": JETSTREAM[0], "stan": STAN[0]})
         self.assertIn("two.tar/stan", self.atrest("export", archive, code=64).stderr)
@@ -162,6 +174,49 @@ class BackupTest(Case):
         self.assertIn("sequence 5 to 8", self.rescue(backup, code=1)["streams"][0]["lost"][0])
         self.rescue(backup, BACKUPS / "2.15.1")
         self.assertEqual(self.sequences(self.out), [1, 2, 3, 4, 6, 7])
+
+    def findings(self, backup, code):
+        report = json.loads(self.atrest("inspect", backup, "--check", "--json", code=code).stdout)
+        return [it["id"] for it in report["analysis"]["findings"]]
+
+    def test_an_intact_copy_makes_up_for_a_damaged_one(self):
+        for release in ("2.14.5", "2.15.1"):
+            archive = self.copy(release) / "stream.tar.s2"
+            whole = archive.read_bytes()
+            for damaged in (whole[:len(whole) // 2], whole[:14] + bytes(4) + whole[18:]):
+                archive.write_bytes(damaged)
+                self.assertEqual(self.rescue(archive, BACKUPS / release)["messages"], 6)
+
+    def test_the_archive_may_have_the_name_for_2_15(self):
+        backup = self.copy("2.15.1")
+        archive = (backup / "stream.tar.s2").rename(backup / "stream.arc.s2")
+        for source in (backup, archive, backup.parent, self.pack("a.tgz", {"x/y": backup})):
+            self.assertEqual(self.sequences(source), [1, 2, 3, 4, 6, 7])
+        shutil.copy(archive, backup / "stream.tar.s2")
+        self.assertIn("both", self.atrest("export", backup, code=64).stderr)
+
+    def test_a_backup_of_a_replicated_stream_needs_no_raft_log(self):
+        description = self.copy("2.15.1") / "backup.json"
+        described = json.loads(description.read_text())
+        described["config"]["num_replicas"] = 3
+        description.write_text(json.dumps(described))
+        self.assertEqual(self.findings(description, 0), [])
+        self.rescue(description)
+
+    def test_what_a_server_has_archived_wrongly_is_named(self):
+        faulty = FIXTURES / "jetstream/faulty-backups"
+        self.assertIn("ciphertext-in-backup", self.findings(faulty / "2.14.5-ciphertext", 1))
+        self.assertIn("backup-count-differs", self.findings(faulty / "2.9.10-purged", 1))
+        self.export(faulty / "2.9.10-purged", code=1)
+
+    def test_fewer_messages_than_described_matter_unless_the_stream_removes_them(self):
+        backup = self.scratch / "S"
+        write_backup(backup, [("s", b"1"), ("s", b"2")])
+        for retention, code in (("limits", 1), ("workqueue", 0)):
+            (backup / "backup.json").write_text(json.dumps({
+                "config": {"name": "S", "storage": "file", "retention": retention},
+                "state": {"messages": 3, "first_seq": 1, "last_seq": 3}}))
+            self.assertEqual(self.findings(backup, code), ["backup-count-differs"])
 
     def test_a_backup_without_its_description_is_read(self):
         for release in ("2.14.5", "2.15.1"):

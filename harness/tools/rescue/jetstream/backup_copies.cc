@@ -8,6 +8,18 @@
 #include "harness/base/text.h"
 
 namespace atrest::rescue {
+namespace {
+
+bool HasConsumerNamed(const StreamCopy& copy, const std::string& name) {
+  return std::ranges::count(copy.files.consumers, name, &stores::jetstream::ConsumerFiles::name) >
+         0;
+}
+
+bool IsDoubtfulConsumer(const StreamCopy& copy, const std::string& name) {
+  return copy.backup != nullptr && std::ranges::count(copy.backup->doubtful_consumers, name) > 0;
+}
+
+}  // namespace
 
 Status AssignAccountsToBackups(std::vector<StreamCopy>& copies) {
   std::map<std::string, std::set<std::string>> owners;  // By the name of the stream.
@@ -35,6 +47,24 @@ Status AssignAccountsToBackups(std::vector<StreamCopy>& copies) {
   return {};
 }
 
+void PreferIntactConsumers(const std::vector<StreamCopy*>& copies) {
+  const auto is_intact_somewhere = [&](const std::string& name) {
+    return std::ranges::any_of(copies, [&](const StreamCopy* copy) {
+      return !IsDoubtfulConsumer(*copy, name) &&
+             std::ranges::any_of(copy->files.consumers, [&](const auto& consumer) {
+               return consumer.name == name && consumer.state && !consumer.meta.json.empty();
+             });
+    });
+  };
+  for (StreamCopy* copy : copies) {
+    if (copy->backup == nullptr) continue;
+    for (const std::string& name : copy->backup->doubtful_consumers) {
+      if (!is_intact_somewhere(name)) continue;
+      std::erase_if(copy->files.consumers, [&](const auto& it) { return it.name == name; });
+    }
+  }
+}
+
 void ReportBackups(const std::vector<const StreamCopy*>& copies, Rescued& outcome) {
   if (copies.front()->backup != nullptr && copies.front()->backup->was_in_memory)
     outcome.notes.emplace_back("the stream was kept in memory, and gets file storage");
@@ -45,11 +75,18 @@ void ReportBackups(const std::vector<const StreamCopy*>& copies, Rescued& outcom
     if (!copy->backup->state && copies.size() == 1)
       outcome.to_check.emplace_back("consumers may be missing, because the backup is incomplete");
     for (const std::string& name : copy->backup->doubtful_consumers) {
+      if (!HasConsumerNamed(*copy, name)) continue;
       outcome.to_check.push_back("consumer " + name + " was read from a damaged part of " +
                                  copy->store_name + ", so its position may be wrong");
     }
   }
-  if (expected <= outcome.consumers.size()) return;
+  // The count includes consumers that no backup has, such as those in memory.
+  const auto has_all_that_were_saved = [&](const StreamCopy* copy) {
+    return copy->backup != nullptr && !copy->backup->is_incomplete && copy->backup->state &&
+           copy->backup->state->consumers == expected && !copy->files.consumers.empty();
+  };
+  if (expected <= outcome.consumers.size() || std::ranges::any_of(copies, has_all_that_were_saved))
+    return;
   outcome.lost.push_back(std::to_string(expected - outcome.consumers.size()) + " of the " +
                          Counted(expected, "consumer") +
                          " that the stream had when it was backed up");

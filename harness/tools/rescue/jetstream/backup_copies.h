@@ -13,6 +13,10 @@ namespace atrest::rescue {
 // for its stream, so that they are merged.
 Status AssignAccountsToBackups(std::vector<StreamCopy>& copies);
 
+// Removes each consumer that was read from a damaged part of a backup, if another of the COPIES of
+// its stream has it.
+void PreferIntactConsumers(const std::vector<StreamCopy*>& copies);
+
 // Adds to OUTCOME what the backups among COPIES show besides messages, such as lost consumers.
 void ReportBackups(const std::vector<const StreamCopy*>& copies, Rescued& outcome);
 

@@ -111,7 +111,11 @@ void ReportLosses(const StreamCopies& copies, const Sequences& written, Rescued&
   const bool has_lost_index = std::ranges::any_of(copies, [](const StreamCopy* copy) {
     return copy->files.has_index_file || !copy->folder.indexed_blocks.empty();
   });
-  if (has_index || written.empty()) return;
+  // Such a backup needs no index, because it has no removed messages.
+  const bool has_only_message_archives = std::ranges::all_of(copies, [](const StreamCopy* copy) {
+    return copy->backup != nullptr && copy->backup->has_message_archive;
+  });
+  if (has_index || written.empty() || has_only_message_archives) return;
   if (has_lost_index || is_lost) {
     outcome.to_check.emplace_back(
         "the stream had no usable index. Only the index records some removals, such as those of a "

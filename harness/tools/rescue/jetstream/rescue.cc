@@ -120,8 +120,10 @@ Status JetstreamRescue::ReadAll() {
   is_merged_ = request_.for_single_server || request_.stores.size() > 1 || has_several ||
                raft_names.size() < raft_groups_.size();
   is_single_server_ = is_merged_ || raft_groups_.empty();
-  for (const auto& [group, copies] : streams)
+  for (const auto& [group, copies] : streams) {
+    PreferIntactConsumers(copies);
     streams_[group] = JoinCopies(copies, is_single_server_);
+  }
   ATREST_TRY(RewindConsumers(streams));
   return Select(streams);
 }
