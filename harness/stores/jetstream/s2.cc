@@ -31,6 +31,8 @@ class Elements {
     out_.resize(end_);
     bool is_right = true;
     while (is_right && from_.left() > 0) {
+      ReadShortElements();
+      if (from_.left() == 0) break;
       const auto tag = static_cast<uint8_t>(from_.Le(1));
       is_right = (tag & 3) == 0 ? Literal(tag >> 2) : Repeat(CopyOf(tag));
     }
@@ -39,6 +41,51 @@ class Elements {
   }
 
  private:
+  // Most elements are short. Away from both ends they are copied in pieces of a fixed size, which
+  // is several times as fast. This stops before any other element, including an invalid one.
+  void ReadShortElements() {
+    constexpr size_t kStep = 16;
+    constexpr size_t kCopyMax = 64;
+    const ByteView input = from_.rest();
+    uint8_t* const out = out_.data();
+    const size_t begin = begin_;
+    const size_t end = end_;
+    size_t used = 0;
+    size_t at = at_;
+    uint64_t last = last_;
+    while (input.size() - used > kStep && end - at >= kCopyMax) {
+      const uint8_t* const element = input.data() + used;
+      const size_t tag = element[0];
+      const size_t kind = tag & 3;
+      const size_t length = kind == 1 ? 4 + tag / 4 % 8 : 1 + tag / 4;
+      if (kind == 0) {
+        if (length > kStep) break;
+        std::memcpy(out + at, element + 1, kStep);
+        used += 1 + length;
+        at += length;
+        continue;
+      }
+      size_t offset = LoadLe32(element + 1);
+      if (kind == 1) offset = tag / 32 << 8 | (offset & 0xff);
+      if (kind == 2) offset &= 0xffff;
+      if (offset == 0 || offset > at - begin) break;
+      if (offset >= kStep) {
+        for (size_t i = at; i < at + length; i += kStep)
+          std::memcpy(out + i, out + i - offset, kStep);
+      } else if (offset == 1) {
+        std::memset(out + at, out[at - 1], kCopyMax);
+      } else {
+        for (size_t i = at; i < at + length; ++i) out[i] = out[i - offset];
+      }
+      used += kind == 3 ? 5 : 1 + kind;
+      at += length;
+      last = offset;
+    }
+    from_.Take(used);
+    at_ = at;
+    last_ = last;
+  }
+
   bool Literal(uint64_t code) {
     constexpr uint64_t kInline = 60;
     const uint64_t length = 1 + (code < kInline ? code : from_.Le(code - kInline + 1));

@@ -45,6 +45,40 @@ TEST(S2BlockTest, RepeatedOffsets) {
   repeated({7 << 2 | 1, 0, 1, 0, 1}, 65540 + 65537);
 }
 
+// Elements that are far from both ends of a block take a faster path.
+TEST(S2BlockTest, CopiesOfEveryShortLengthAndOffsetInALongBlock) {
+  constexpr uint8_t kBefore = 20;
+  constexpr uint8_t kAfter = 70;
+  const auto check = [](const Bytes& copy, size_t offset, size_t length) {
+    // The copy is followed by a repetition of 4 bytes.
+    const size_t size = kBefore + length + 4 + kAfter;
+    Bytes block = {static_cast<uint8_t>(size | 0x80), static_cast<uint8_t>(size >> 7)};
+    std::string expected;
+    const auto add_literals = [&](size_t count) {
+      for (size_t i = 0; i < count; ++i) {
+        expected += static_cast<char>('0' + i);
+        Append(block, Bytes{0, static_cast<uint8_t>(expected.back())});
+      }
+    };
+    add_literals(kBefore);
+    Append(block, copy);
+    Append(block, Bytes{1, 0});
+    for (size_t i = 0; i < length + 4 && offset <= kBefore; ++i)
+      expected += expected[expected.size() - offset];
+    add_literals(kAfter);
+    EXPECT_EQ(Decoded(block), offset <= kBefore ? expected : "refused") << offset << " " << length;
+  };
+  for (uint8_t offset = 1; offset <= kBefore + 1; ++offset) {
+    for (size_t length = 1; length <= 64; ++length) {
+      const size_t tag = (length - 1) << 2;
+      check({static_cast<uint8_t>(tag | 2), offset, 0}, offset, length);
+      check({static_cast<uint8_t>(tag | 3), offset, 0, 0, 0}, offset, length);
+      if (length >= 4 && length <= 11)
+        check({static_cast<uint8_t>((length - 4) << 2 | 1), offset}, offset, length);
+    }
+  }
+}
+
 TEST(S2BlockTest, WhatIsNoBlockIsRefused) {
   EXPECT_EQ(Decoded({}), "refused");
   EXPECT_EQ(Decoded({4, 2 << 2, 'a', 'b', 'c'}), "refused");     // too little
