@@ -119,7 +119,9 @@ class RestoreTest(program.ProgramTest):
         stores, key, expected = self.golden("aes")
         before = contents(stores[0])
         backup = self.folder / "backup"
-        self.ended(0, "backup", *stores, *key, "--out", backup)
+        (self.folder / "backup.unfinished").mkdir()
+        done = self.ended(0, "backup", *stores, *key, "--out", backup)
+        self.assertIn("backup.unfinished", done.stdout)
         self.assertEqual({str(path) for path in contents(backup)},
                          {f"{name}/{file}" for name in expected
                           for file in ("backup.json", "stream.tar.s2")})
@@ -155,7 +157,9 @@ class RestoreTest(program.ProgramTest):
             before = self.messages("S")
             self.assertEqual(self.restore(1, store)["S"]["result"], "refused")
             self.assertEqual(self.messages("S"), before)
-        self.assertIn("--set subjects=", self.restore(1, store, "--as", "T")["T"]["to_check"][0])
+        refusal = " ".join(self.ended(1, "restore", store, "--to", self.url, "--as", "T")
+                           .stdout.split())
+        self.assertRegex(refusal, "--set subjects=.* The source is unchanged.* command again")
         self.restore(0, store, "--as", "T", "--set", "subjects=other")
         self.assertEqual([base64.b64decode(message["data"]) for message in self.messages("T")],
                          [b"one", b"two", b"three"])

@@ -1,3 +1,4 @@
+#include <filesystem>
 #include <iostream>
 #include <memory>
 
@@ -42,6 +43,13 @@ struct BackupArguments {
 void AddBackupAdvice(const std::vector<rescue::RecoveredStream>& streams, const std::string& out,
                      rescue::Report& report) {
   report.notes.emplace_back("The backup is not encrypted. Protect it like the key of the store.");
+  std::error_code ignored;
+  const std::string leftover = WithoutLink(out) + ".unfinished";
+  if (std::filesystem::exists(leftover, ignored)) {
+    report.notes.push_back(
+        "Another run has left " + leftover +
+        ", which may contain decrypted messages. Remove it if that run has ended.");
+  }
   const std::string folder = backup::FoldersFor(streams).front();
   const bool has_accounts = folder != streams.front().name + "/";
   report.next.push_back(

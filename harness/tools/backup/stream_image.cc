@@ -79,7 +79,8 @@ Status ImageCursor::status() const {
 }
 
 Result<MessageTotals> WriteArchive(const StreamImage& image, const stores::Workers& workers,
-                                   const ArchiveWriter::Output& output) {
+                                   const ArchiveWriter::Output& output,
+                                   const rescue::StreamOutput::Visitor& visit) {
   constexpr uint64_t kHeaderSizeBytes = 4;
   ArchiveWriter archive(output, workers);
   ATREST_TRY(WriteConfigurationFiles(image, archive));
@@ -96,6 +97,7 @@ Result<MessageTotals> WriteArchive(const StreamImage& image, const stores::Worke
                     (message.header.empty() ? 0 : kHeaderSizeBytes + message.header.size()) +
                     message.payload.size();
     ATREST_TRY(writer.Add(message));
+    if (visit) visit(message);
   }
   ATREST_TRY(cursor.status());
   const rescue::WrittenStream& contents = image.source->contents;

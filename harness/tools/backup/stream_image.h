@@ -64,9 +64,10 @@ struct MessageTotals {
   int64_t first_time_ns = 0;
 };
 
-// Writes the whole archive of IMAGE to OUTPUT.
+// Writes the whole archive of IMAGE to OUTPUT, and shows each message to VISIT.
 Result<MessageTotals> WriteArchive(const StreamImage& image, const stores::Workers& workers,
-                                   const ArchiveWriter::Output& output);
+                                   const ArchiveWriter::Output& output,
+                                   const rescue::StreamOutput::Visitor& visit = {});
 
 // The contents of backup.json, which are also the request that starts a restore.
 nlohmann::json DescriptionOf(const StreamImage& image, const MessageTotals& totals = {});

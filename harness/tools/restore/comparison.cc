@@ -1,5 +1,7 @@
 #include "harness/tools/restore/comparison.h"
 
+#include <array>
+#include <cstring>
 #include <utility>
 
 #include "harness/base/print_json.h"
@@ -41,6 +43,26 @@ int64_t ExpiryOf(const FoundMessage& message, const StreamRules& rules) {
 Sequences CommonTo(const Sequences& a, const Sequences& b) { return a.Without(a.Without(b)); }
 
 }  // namespace
+
+void MessageDigest::Add(const FoundMessage& message) {
+  // Copying a small payload is cheaper than hashing it separately.
+  constexpr size_t kCopiedBytesMax = 1024;
+  const bool is_copied = message.payload.size() <= kCopiedBytesMax;
+  const std::array<uint64_t, 6> numbers = {
+      sum_,
+      message.sequence,
+      static_cast<uint64_t>(message.timestamp_ns),
+      message.subject.size(),
+      message.header.size(),
+      is_copied ? message.payload.size() : hash_(message.payload)};
+  covered_.resize(sizeof numbers);
+  std::memcpy(covered_.data(), numbers.data(), sizeof numbers);
+  Append(covered_, AsBytes(message.subject));
+  Append(covered_, message.header);
+  if (is_copied) Append(covered_, message.payload);
+  sum_ = hash_(covered_);
+  ++messages_;
+}
 
 MessageComparison::MessageComparison(const backup::StreamImage& image,
                                      const stores::Workers& workers,

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/drivers/client/jetstream/api.h"
+#include "harness/stores/jetstream/named_hash.h"
 #include "harness/stores/jetstream/stream_rules.h"
 #include "harness/tools/backup/stream_image.h"
 
@@ -25,6 +26,22 @@ struct MessageDifferences {
   Sequences missing = {};  // The other messages that only the source has.
   Sequences foreign = {};  // The server has these, and the source has none or another message.
   uint64_t newer = 0;      // The server's messages after the source's last sequence.
+};
+
+// A checksum of a series of messages, which covers all that a MessageComparison compares.
+class MessageDigest {
+ public:
+  void Add(const stores::FoundMessage& message);
+  uint64_t messages() const { return messages_; }
+  bool operator==(const MessageDigest& other) const {
+    return messages_ == other.messages_ && sum_ == other.sum_;
+  }
+
+ private:
+  stores::jetstream::NamedHash hash_{"restore"};
+  Bytes covered_;
+  uint64_t messages_ = 0;
+  uint64_t sum_ = 0;
 };
 
 class MessageComparison {

@@ -33,12 +33,14 @@ constexpr char kRefusedStream[] = "the server refused the stream";
 
 std::string AdviceFor(const Answered& refusal) {
   switch (refusal.error) {
+    case kReplicasNeedCluster:
+      return ". Leave out --replicas, or name a node of the cluster in --to";
     case kNoSuitablePeers:
       return ". Start the missing nodes, lower --replicas, or add --set placement=null";
     case kSubjectsOverlap:
       return ". Give this stream other subjects with --set subjects=SUBJECT";
     case kMaxBytesRequired:
-      return ". Add --set max_bytes=NUMBER";
+      return ". Add --set max_bytes=SIZE";
     default:
       return "";
   }
@@ -73,6 +75,10 @@ bool IsPlaceholder(const nlohmann::json& info, int64_t began_ns, int64_t now_ns)
 
 bool HasOrigin(const backup::StreamImage& image) {
   return image.config.contains("mirror") || image.config.contains("sources");
+}
+
+bool IsReplicated(const backup::StreamImage& image) {
+  return PartOf(image.config, "num_replicas") > 1;
 }
 
 void Describe(const MessageDifferences& found, StreamOutcome& outcome) {
@@ -173,15 +179,21 @@ Status Restorer::RemoveUnfinished(Connection& connection, const Job& job, bool m
   return {};
 }
 
+// Returns whether ANSWER says that there is no cluster, and JOB was changed for a second attempt.
+bool Restorer::FallBackToOneReplica(const Answered& answer, Job& job) const {
+  // nats-server 2.9 may give this refusal the code of any invalid configuration.
+  const bool needs_cluster =
+      answer.error == kReplicasNeedCluster || answer.why.ends_with("non-clustered mode");
+  if (!needs_cluster || options_.changes.replicas > 0 || !IsReplicated(job.image)) return false;
+  SetReplicas(1, job.image);
+  job.outcome->notes.emplace_back("the server is not in a cluster, so the stream has one replica");
+  return true;
+}
+
 Result<Answered> Restorer::RequestRestore(Connection& connection, Job& job) {
   const std::string endpoint = "STREAM.RESTORE." + job.image.name;
   ATREST_ASSIGN(Answered answer, AskApi(connection, endpoint, backup::DescriptionOf(job.image)));
-  // nats-server 2.9 gives this refusal the code of any invalid configuration.
-  const bool needs_cluster =
-      answer.error == kReplicasNeedCluster || answer.why.ends_with("non-clustered mode");
-  if (!needs_cluster || options_.changes.replicas > 0) return answer;
-  SetReplicas(1, job.image);
-  job.outcome->notes.emplace_back("the server is not in a cluster, so the stream has one replica");
+  if (!FallBackToOneReplica(answer, job)) return answer;
   return AskApi(connection, endpoint, backup::DescriptionOf(job.image));
 }
 
@@ -192,9 +204,10 @@ Status Restorer::SendArchive(Connection& connection, Job& job, const std::string
   journal_.Begin(name, began_ns);
   const stores::Workers workers =
       WorkersFor("blocks of " + name + " sent", [&] { upload.KeepAlive(); });
-  Status sent = backup::WriteArchive(job.image, workers, [&](ByteView chunks) {
-                  return upload.Add(chunks);
-                }).status();
+  job.sent = {};
+  const auto output = [&](ByteView chunks) { return upload.Add(chunks); };
+  const auto visit = [&](const stores::FoundMessage& message) { job.sent.Add(message); };
+  Status sent = backup::WriteArchive(job.image, workers, output, visit).status();
   if (sent.ok()) sent = upload.Drain();
   if (sent.code() == Code::kInvalid && !connection.IsClosed())
     ATREST_TRY(RemoveUnfinished(connection, job, true));
@@ -209,6 +222,8 @@ Status Restorer::SendArchive(Connection& connection, Job& job, const std::string
   ATREST_TRY(created.status());
   if (created.value().ok()) return {};
   job.was_sent = false;
+  // nats-server 2.9 checks the configuration only once it has the whole archive.
+  if (FallBackToOneReplica(created.value(), job)) return Send(connection, job);
   if (created.value().error != kNameTakenAtRestore) {
     journal_.Begin(name, began_ns);
     ATREST_TRY(RemoveUnfinished(connection, job, false));
@@ -241,6 +256,43 @@ Status Restorer::Send(Connection& connection, Job& job) {
   return {};
 }
 
+Result<std::optional<StorageBalance>> Restorer::BalanceFor(const std::vector<Job>& jobs) {
+  std::optional<StorageBalance> balance;
+  if (std::ranges::none_of(jobs, IsReplicated, &Job::image)) return balance;
+  const Status asked = link_.Do([&](Connection& connection) -> Status {
+    ATREST_ASSIGN(balance, AskStorageBalance(connection));
+    return {};
+  });
+  if (!asked.ok()) return asked.WithPrefix(options_.server.Shown() + ": ");
+  return balance;
+}
+
+Status Restorer::AwaitCatchUp(const std::vector<Job>& jobs,
+                              const std::optional<StorageBalance>& before) {
+  using State = CatchUpWatch::State;
+  constexpr client::Duration kBalanceInterval{250};
+  if (std::ranges::none_of(jobs, IsReplicated, &Job::image)) return {};
+  CatchUpWatch watch(before, clock_.NowNs(), options_.patience.count() * kNsPerMs);
+  State state = State::kWaiting;
+  std::string missing;
+  for (;; client::Pause(kBalanceInterval)) {  // The watch bounds the wait.
+    ATREST_ASSIGN(const auto balance, BalanceFor(jobs));
+    state = watch.Take(balance, clock_.NowNs());
+    if (state != State::kWaiting) break;
+    if (!balance || balance->missing() < 0) continue;
+    missing = Counted(static_cast<uint64_t>(balance->missing()), "byte");
+    watcher_.ShowWaiting("the replicas are catching up, " + missing + " to go");
+  }
+  watcher_.ShowWaiting("");
+  for (const Job& job : jobs) {
+    if (state != State::kStalled || !IsReplicated(job.image)) continue;
+    job.outcome->problems.push_back(
+        "the replicas in this account lack " + missing +
+        " and have stopped catching up. Keep the source and look at the logs of the nodes");
+  }
+  return {};
+}
+
 // Returns the last STREAM.INFO. The wait goes on for as long as the replicas make progress.
 Result<Answered> Restorer::AwaitReplicas(Connection& connection, const Job& job) {
   const std::string& name = job.image.name;
@@ -262,9 +314,39 @@ Result<Answered> Restorer::AwaitReplicas(Connection& connection, const Job& job)
   }
 }
 
+// Compares digests, which saves reading the source once more.
+Result<bool> Restorer::HasWhatWasSent(Connection& connection, const Job& job) {
+  const std::string what = "messages of " + job.image.name + " compared";
+  const uint64_t all = job.sent.messages();
+  MessageDigest received;
+  uint64_t stated = 0;
+  uint64_t bytes = 0;
+  SnapshotReader reader(job.image.name, [&](const stores::FoundMessage& record) {
+    received.Add(record);
+    bytes += record.payload.size();
+    return Status();
+  });
+  watcher_.ShowBlocks(0, all, what, 0);
+  ATREST_TRY(ReceiveSnapshot(
+      connection, job.image.name, [&](const client::StreamState& it) { stated = it.messages; },
+      [&](ByteView piece) {
+        if (received.messages() > 0 && received.messages() < all)
+          watcher_.ShowBlocks(received.messages(), all, what, bytes);
+        return reader.Add(piece);
+      }));
+  watcher_.ShowBlocks(all, all, what, bytes);
+  ATREST_TRY(reader.Finish());
+  return stated == all && received == job.sent;
+}
+
 Result<MessageDifferences> Restorer::CompareMessages(Connection& connection, const Job& job,
                                                      const nlohmann::json& info) {
   const std::string& name = job.image.name;
+  const uint64_t messages = client::StateIn(info).messages;
+  if (job.was_sent && messages > 0 && messages == job.sent.messages()) {
+    ATREST_ASSIGN(const bool is_same, HasWhatWasSent(connection, job));
+    if (is_same) return MessageDifferences{job.image.source->contents.messages};
+  }
   const int64_t offset_ns = ClockOffset(info, clock_.NowNs());
   const stores::Workers workers = WorkersFor("blocks of " + name + " compared");
   MessageComparison comparison(job.image, workers, [&] { return clock_.NowNs() + offset_ns; });
@@ -397,8 +479,10 @@ Status Restorer::Run(const std::vector<rescue::RecoveredStream>& streams,
   }
   // A mirror or a stream with sources finds its origins at once if they come first.
   std::ranges::stable_sort(jobs, {}, [](const Job& job) { return HasOrigin(job.image); });
+  ATREST_ASSIGN(const auto before, BalanceFor(jobs));
   // Replicas catch up and consumers elect leaders while the other streams are sent.
   ATREST_TRY(ForEachJob(jobs, &Restorer::Send, "streams sent"));
+  ATREST_TRY(AwaitCatchUp(jobs, before));
   return ForEachJob(jobs, &Restorer::Verify, "streams compared");
 }
 

@@ -1,7 +1,8 @@
 // Puts recovered streams into a running server or cluster through its restore API:
 //  1. Each stream that the server does not have is sent as an archive. An existing stream is never
 //     changed.
-//  2. Each stream is read back from the server and compared with its source, whether this run or an
+//  2. In a cluster, the replicas get time to catch up.
+//  3. Each stream is read back from the server and compared with its source, whether this run or an
 //     earlier one has sent it. So are its settings, its consumers and the state of its replicas.
 // Errors: kIo or kNotFound if the server stays away; kInvalid if it cannot be used at all; kCorrupt
 // if the source has changed meanwhile. What concerns one stream is in its outcome.
@@ -16,6 +17,7 @@
 
 #include "harness/tools/move/server_link.h"
 #include "harness/tools/restore/comparison.h"
+#include "harness/tools/restore/replica_storage.h"
 #include "harness/tools/restore/target_image.h"
 #include "harness/tools/restore/upload_journal.h"
 
@@ -83,6 +85,7 @@ class Restorer {
     StreamOutcome* outcome = nullptr;
     bool was_sent = false;  // Completely, by this run.
     bool is_clustered = false;
+    MessageDigest sent = {};
   };
   using Step = Status (Restorer::*)(client::Connection&, Job&);
 
@@ -91,11 +94,17 @@ class Restorer {
 
   Status Send(client::Connection& connection, Job& job);
   Status RemoveUnfinished(client::Connection& connection, const Job& job, bool may_be_running);
+  bool FallBackToOneReplica(const client::Answered& answer, Job& job) const;
   Result<client::Answered> RequestRestore(client::Connection& connection, Job& job);
   Status SendArchive(client::Connection& connection, Job& job, const std::string& subject);
 
+  // These do nothing unless one of JOBS is replicated.
+  Result<std::optional<StorageBalance>> BalanceFor(const std::vector<Job>& jobs);
+  Status AwaitCatchUp(const std::vector<Job>& jobs, const std::optional<StorageBalance>& before);
+
   Status Verify(client::Connection& connection, Job& job);
   Result<client::Answered> AwaitReplicas(client::Connection& connection, const Job& job);
+  Result<bool> HasWhatWasSent(client::Connection& connection, const Job& job);
   Result<MessageDifferences> CompareMessages(client::Connection& connection, const Job& job,
                                              const nlohmann::json& info);
   Status CheckConsumers(client::Connection& connection, const Job& job, const Sequences& messages,

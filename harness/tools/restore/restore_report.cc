@@ -54,6 +54,8 @@ std::string OutcomeTable(const std::vector<StreamOutcome>& streams) {
 
 // The table has all that there is to say about a stream without remarks.
 rescue::Report OnlyRemarks(rescue::Report source) {
+  // What a server would do with the source is of interest only as the reason for a loss.
+  if (source.is_all()) source.causes.clear();
   for (rescue::Rescued& stream : source.streams) stream.consumers.clear();
   std::erase_if(source.streams, [](const rescue::Rescued& stream) {
     return stream.mended.empty() && stream.to_check.empty() && stream.lost.empty() &&
@@ -84,6 +86,14 @@ std::string Conclusion(const RestoreReport& report) {
   if (streams < report.streams.size())
     text +=
         Counted(report.streams.size() - streams, "stream") + " could not be restored or verified. ";
+  const auto is_refused = [](const StreamOutcome& stream) {
+    return stream.result == StreamOutcome::Result::kRefused;
+  };
+  if (report.error.empty() && std::ranges::any_of(report.streams, is_refused)) {
+    text +=
+        "The source is unchanged. Fix what CHECK names and run the command again; it skips "
+        "finished streams. ";
+  }
   if (!report.source.is_all())
     text += "The source had lost something or needs checking; see LOST and CHECK above. ";
   text.pop_back();

@@ -7,7 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "harness/tools/restore/comparison.h"
 #include "harness/tools/restore/consumer_check.h"
+#include "harness/tools/restore/replica_storage.h"
 #include "harness/tools/restore/snapshot_reader.h"
 #include "harness/tools/restore/target_image.h"
 
@@ -72,11 +74,12 @@ TEST(TargetImage, ParsesSettings) {
   const Settings expected = {{"max_age", 129'600'000'000'000},
                              {"subjects", json::array({"old.>"})},
                              {"retention", "limits"},
-                             {"max_bytes", 5}};
+                             {"max_bytes", 5 << 20}};
   EXPECT_EQ(
-      ParseSettings({"max_age=36h", "subjects=old.>", "retention=limits", "max_bytes=5"}).value(),
+      ParseSettings({"max_age=36h", "subjects=old.>", "retention=limits", "max_bytes=5MB"}).value(),
       expected);
-  for (const char* word : {"max_age", "=1", "max_age=soon", "name=B", "num_replicas=3"})
+  for (const char* word :
+       {"max_age", "=1", "max_age=soon", "max_bytes=many", "name=B", "num_replicas=3"})
     EXPECT_FALSE(ParseSettings({word}).ok()) << word;
 }
 
@@ -100,6 +103,57 @@ TEST(RestoredReplicas, MustBeCurrentUnderALeader) {
   EXPECT_EQ(ReplicasBehind(info), "has not caught up on b (lag 4)");
   info["cluster"].erase("leader");
   EXPECT_EQ(ReplicasBehind(info), "has no leader");
+}
+
+TEST(RestoredReplicas, NeedTheBytesOfEachStreamInFileStorageOnEachNode) {
+  json list = json::parse(R"({"total": 2, "streams": [
+      {"config": {"storage": "file", "num_replicas": 3}, "state": {"bytes": 815}},
+      {"config": {"storage": "memory", "num_replicas": 3}, "state": {"bytes": 7}}]})");
+  const json account = {{"storage", 815U}};
+  EXPECT_EQ(StorageBalanceOf(account, list).value_or(StorageBalance()).missing(), 2 * 815);
+  list["missing"] = {"leaderless"};
+  EXPECT_FALSE(StorageBalanceOf(account, list));
+}
+
+TEST(RestoredReplicas, AreAwaitedUntilTheAccountStoresAllTheirBytes) {
+  using State = CatchUpWatch::State;
+  constexpr int64_t kSecond = 1'000'000'000;
+  CatchUpWatch quiet(StorageBalance{0, 0}, 0, 30 * kSecond);
+  EXPECT_EQ(quiet.Take(StorageBalance{100, 300}, 0), State::kWaiting);
+  EXPECT_EQ(quiet.Take(StorageBalance{200, 300}, 25 * kSecond), State::kWaiting);
+  EXPECT_EQ(quiet.Take(std::nullopt, 54 * kSecond), State::kWaiting);
+  EXPECT_EQ(quiet.Take(StorageBalance{200, 300}, 55 * kSecond), State::kStalled);
+  EXPECT_EQ(quiet.Take(StorageBalance{300, 300}, 56 * kSecond), State::kComplete);
+
+  CatchUpWatch in_use(StorageBalance{0, 0}, 0, 0);
+  EXPECT_EQ(in_use.Take(StorageBalance{100, 300}, 6 * kSecond), State::kWaiting);
+  EXPECT_EQ(in_use.Take(StorageBalance{330, 360}, 12 * kSecond), State::kInconclusive);
+
+  CatchUpWatch off_before(StorageBalance{10, 50}, 0, 0);
+  EXPECT_EQ(off_before.Take(StorageBalance{310, 350}, 12 * kSecond), State::kInconclusive);
+}
+
+TEST(MessageDigest, CoversEveryPartOfEveryMessage) {
+  const auto digest_of = [](const stores::FoundMessage& first) {
+    MessageDigest digest;
+    digest.Add(first);
+    digest.Add({});
+    return digest;
+  };
+  const std::string large(2000, 'a');
+  const std::string other_large = large.substr(1) + "b";
+  std::vector<stores::FoundMessage> variants(8);
+  variants[1].sequence = 1;
+  variants[2].timestamp_ns = 1;
+  variants[3].subject = "a";
+  variants[4].header = AsBytes(large).first(1);
+  variants[5].payload = AsBytes(large).first(1);
+  variants[6].payload = AsBytes(large);
+  variants[7].payload = AsBytes(other_large);
+  for (size_t a = 0; a < variants.size(); ++a) {
+    for (size_t b = 0; b < variants.size(); ++b)
+      EXPECT_EQ(digest_of(variants[a]) == digest_of(variants[b]), a == b) << a << " " << b;
+  }
 }
 
 std::string WholeFileAt(const std::filesystem::path& path) {

@@ -29,16 +29,20 @@ std::optional<uint64_t> NumberAtStart(std::string_view text, int base) {
 
 Status SnapshotReader::Add(ByteView bytes) {
   constexpr size_t kChunkHeadBytes = 4;
-  constexpr uint64_t kChunkOutputMax = 4 << 20;
+  constexpr uint8_t kFirstSkippedType = 0x80;
   Append(compressed_, bytes);
   ByteView rest = compressed_;
   while (rest.size() >= kChunkHeadBytes) {
     const size_t size = kChunkHeadBytes + (LoadLe32(rest.data()) >> 8);
     if (size > rest.size()) break;
-    const auto chunk = stores::jetstream::ReadS2Stream(rest.first(size), kChunkOutputMax);
-    if (!chunk.why.empty()) return BadSnapshot(chunk.why);
+    const uint8_t type = rest.front();
+    const ByteView body = rest.subspan(kChunkHeadBytes, size - kChunkHeadBytes);
     rest = rest.subspan(size);
-    Append(entries_, chunk.bytes);
+    if (type >= kFirstSkippedType) continue;
+    if (type > stores::jetstream::kS2PlainChunk ||
+        !stores::jetstream::AppendS2Chunk(type, body, entries_)) {
+      return BadSnapshot("a chunk is damaged");
+    }
     ATREST_TRY(TakeEntries());
   }
   compressed_.erase(compressed_.begin(), compressed_.end() - std::ssize(rest));

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <cstdlib>
+#include <optional>
 #include <string_view>
 
 #include "harness/base/parse_json.h"
@@ -10,6 +12,7 @@
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/stores/jetstream/consumer_state.h"
 #include "harness/tools/common/message_selection.h"
+#include "reference/base/utf8.h"
 
 namespace atrest::restore {
 namespace {
@@ -148,6 +151,20 @@ void PinConsumersAtStart(StreamImage& image, std::vector<std::string>& notes) {
   }
 }
 
+// Reads a size such as 10MB. As in the configuration of a server, a kilobyte has 1024 bytes.
+std::optional<int64_t> BytesInSize(const std::string& text) {
+  int64_t count = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), count);
+  const std::string unit = ToLower(std::string(parsed.ptr));
+  int shift = 0;
+  for (const std::string letter : {"k", "m", "g", "t"}) {
+    shift += 10;
+    const bool is_unit = unit == letter || unit == letter + "b" || unit == letter + "ib";
+    if (is_unit && count > 0 && count <= INT64_MAX >> shift) return count << shift;
+  }
+  return std::nullopt;
+}
+
 // Whether ACTUAL has everything that is set in WANTED. The depth is bounded by the JSON parser.
 bool Covers(const nlohmann::json& actual, const nlohmann::json& wanted) {
   if (IsUnset(wanted) || actual == wanted) return true;
@@ -186,6 +203,11 @@ Result<Settings> ParseSettings(const std::vector<std::string>& words) {
       if (!before_zero.ok() || before_zero.value() > 0)
         return Status(Code::kInvalid, "--set " + name + " needs a duration, such as 36h or 30d");
       value = -before_zero.value();
+    }
+    if (value.is_string() && (name == "max_bytes" || name == "max_msg_size")) {
+      const std::optional<int64_t> bytes = BytesInSize(text);
+      if (!bytes) return Status(Code::kInvalid, "--set " + name + " needs a size, such as 10GB");
+      value = *bytes;
     }
     settings.emplace_back(name, std::move(value));
   }

@@ -15,8 +15,15 @@ constexpr client::Duration kPieceWaitMax{30'000};
 }  // namespace
 
 Status Upload::AwaitConfirmation() {
+  constexpr client::Duration kReasonWaitMax{1'000};
   Result<client::Received> received = answers_->Require(kPieceWaitMax);
-  --unconfirmed_;
+  // A server that fails stops listening before it says why, so "no responders" for later pieces can
+  // overtake its reason.
+  for (--unconfirmed_; received.status().code() == Code::kNotFound && unconfirmed_ > 0;
+       --unconfirmed_) {
+    Result<client::Received> later = answers_->Require(kReasonWaitMax);
+    if (later.ok() && !later.value().payload.empty()) received = std::move(later);
+  }
   if (!received.ok()) return received.status().WithPrefix("the server stopped taking the stream: ");
   const std::string& answer = received.value().payload;
   if (answer.empty()) return {};

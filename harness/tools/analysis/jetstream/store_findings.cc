@@ -85,7 +85,9 @@ class PlaceCheck {
                        "The configuration has no account " + folder.account +
                            " with JetStream. A server loads only the streams of its accounts.",
                        "Define the account with `jetstream: enabled`. To move streams to another "
-                       "account, rename the account's directory and run `atrest rescue`.");
+                       "account, start the server on an empty directory and run `atrest restore "
+                       "STORE --to URL` with a login of that account. Or rename the account's "
+                       "directory and run `atrest rescue`.");
   }
 
   const stores::StoreToRead& store_;
