@@ -411,6 +411,14 @@ def job_tools_speed(run):
              run.options.against.resolve(), "--scale", run.options.scale)
 
 
+def job_transfer_speed(run):
+    """Measure a 5 GB backup and restore, and a move of one million SQL rows."""
+    run.install()
+    run.build("release", "atrest", "atrest-database")
+    for script in ("restore_speed.py", "sql_move.py"):
+        run.step(sys.executable, f"ci/bench/{script}", (run.options.server or NATS).resolve())
+
+
 def server_and_load(run):
     """The programs atrest-load and that of --server, built if they are ours."""
     run.install()
