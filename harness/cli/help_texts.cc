@@ -207,7 +207,7 @@ constexpr VerbExample kExamples[] = {
      {"atrest bench --target my-server.json --against nats-streaming-server",
       "Compare your server with the real one."}},
     {"bench",
-     {"atrest bench --target reference --against nats-streaming-server --store postgres",
+     {"atrest bench --target my-server.json --against reference --store postgres",
       "Compare two servers on one private PostgreSQL with default settings."}},
     {"bench",
      {"atrest bench --target jetstream --server ./new --against-server ./old",
