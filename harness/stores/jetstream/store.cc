@@ -58,10 +58,21 @@ class ServerView {
     }
   }
 
+  // No server loads a damaged backup, so nothing brings back what its stream had removed.
+  void LeaveOutRemoved(const BackupNote& backup) {
+    if (!backup.is_incomplete) return;
+    removed_before_backup_ = recoveries_.back().returned;
+    if (backup.state) first_of_backup_ = backup.state->first_sequence;
+  }
+
   // A message counts as deleted if it was gone for every release before the server stopped.
   void Judge(FoundMessage& message) const {
     if (message.kind != FoundKind::kMessage || !message.is_right) return;
     if (!message.why_not_served.empty()) return;
+    if (message.sequence < first_of_backup_ || removed_before_backup_.Contains(message.sequence)) {
+      message.is_deleted = true;
+      return;
+    }
     if (removed_if_committed_.Contains(message.sequence)) {
       message.is_deleted = false;
       message.why_not_served =
@@ -107,6 +118,8 @@ class ServerView {
 
   std::vector<Recovery> recoveries_;
   Sequences removed_if_committed_;
+  Sequences removed_before_backup_;
+  uint64_t first_of_backup_ = 0;
 };
 
 // Passes on every record, and adds the size of unread bytes to their description.
@@ -283,7 +296,10 @@ class JetStreamStore : public Store {
       StreamFiles files = ReadStreamFiles(tree_, stream.folder, keyring_);
       nodes_->ReplayConsumers(stream.folder, files);
       const StreamScan scan = ScanStream(store_, stream.folder, files, server_.start_ns, &*nodes_);
-      const ServerView view(files, scan, server_);
+      ServerView view(files, scan, server_);
+      for (const BackupNote& backup : tree_.notes().backups) {
+        if (backup.folder == stream.folder.path) view.LeaveOutRemoved(backup);
+      }
       if (request.mode == ReadMode::kSalvage) {
         SalvageFilter filter(view, stream, visitor);
         ATREST_TRY(ReadScanned(store_, stream.folder, files, scan, filter));

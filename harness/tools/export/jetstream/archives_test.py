@@ -187,6 +187,16 @@ class BackupTest(Case):
                 archive.write_bytes(damaged)
                 self.assertEqual(self.rescue(archive, BACKUPS / release)["messages"], 6)
 
+    def test_damage_does_not_bring_back_what_precedes_the_first_sequence(self):
+        backup = self.scratch / "KEEP"
+        shutil.copytree(FIXTURES / "jetstream/faulty-backups/2.9.10-purged", backup)
+        described = json.loads((backup / "backup.json").read_text())
+        described["state"]["first_seq"] = 35
+        (backup / "backup.json").write_text(json.dumps(described))
+        archive = backup / "stream.tar.s2"
+        archive.write_bytes(archive.read_bytes()[:-300])
+        self.assertEqual(self.sequences(backup, code=1)[:2], [35, 37])
+
     def test_the_archive_may_have_the_name_for_2_15(self):
         backup = self.copy("2.15.1")
         archive = (backup / "stream.tar.s2").rename(backup / "stream.arc.s2")
