@@ -60,21 +60,14 @@ class SqlDumpTest : public ::testing::Test {
   env::MemFileSystem files_;
 };
 
-TEST_F(SqlDumpTest, ACutDumpIsRefusedOrComplete) {
+TEST_F(SqlDumpTest, ACutDumpIsRefused) {
   for (const char* path : {"pg-clear-copy/dump.sql", "pg-subscriptions-inserts/dump.sql",
                            "pg-chacha-custom/dump.dump", "pg-deleted-custom/dump.dump",
                            "mariadb-clear-raw/dump.sql", "mysql-deleted-raw/dump.sql"}) {
     const std::string dump = DumpFixture(path);
-    const std::string whole = Summary(dump);
-    size_t refused = 0;
-    for (size_t size = 0; size < dump.size(); size += dump.size() / 23) {
-      if (!Read(dump.substr(0, size)).ok()) {
-        ++refused;
-      } else {
-        EXPECT_EQ(Summary(dump.substr(0, size)), whole) << path << " cut at " << size;
-      }
-    }
-    EXPECT_GT(refused, 10U) << path;
+    ASSERT_TRUE(Read(dump).ok()) << path;
+    for (size_t part = 0; part < 23; ++part)
+      EXPECT_FALSE(Read(dump.substr(0, dump.size() * part / 23)).ok()) << path << " " << part;
   }
 }
 

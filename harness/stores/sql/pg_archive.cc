@@ -16,6 +16,7 @@ constexpr int kArchiveMinorFirst = 12;
 constexpr int kArchiveMinorLast = 16;
 constexpr int64_t kArchiveStringBytesMax = 64 << 20;
 constexpr int64_t kArchiveEntriesMax = 2'000'000;
+constexpr size_t kArchiveIntBytes = 5;
 constexpr size_t kPgTarBlockBytes = 512;
 
 enum ArchiveFormat { kCustomArchive = 1, kTarArchive = 3, kDirectoryArchive = 5 };
@@ -112,10 +113,21 @@ class TableOfContents {
   Status Read(bool is_custom) {
     is_custom_ = is_custom;
     ATREST_TRY(ReadHeader());
+    const uint64_t list_offset = input_.offset();
+    list_head_ = input_.Peek(kArchiveIntBytes).substr(0, kArchiveIntBytes);
     const int64_t count = fields_.Int();
     if (count < 0 || count > kArchiveEntriesMax) fields_.Fail();
     for (int64_t i = 0; i < count && fields_.status().ok(); ++i) ATREST_TRY(ReadEntry());
+    list_bytes_ = input_.offset() - list_offset;
     return fields_.status();
+  }
+
+  // If its output is redirected to a file, pg_dump can append the entries again (sql.md 10).
+  Status SkipRepeatedEntries() {
+    const std::string_view head = input_.Peek(kArchiveIntBytes).substr(0, kArchiveIntBytes);
+    if (head.empty() || !list_head_.starts_with(head)) return Status();
+    if (input_.Take(list_bytes_, nullptr)) return Status();
+    return input_.Truncated("in its second table of contents");
   }
 
   bool is_compressed() const { return is_compressed_; }
@@ -194,6 +206,8 @@ class TableOfContents {
   int minor_ = 0;
   int offset_bytes_ = 0;
   bool is_compressed_ = false;
+  std::string list_head_;  // The first bytes of the list of entries, and its length.
+  uint64_t list_bytes_ = 0;
   std::map<int64_t, DataEntry> entries_;
 };
 
@@ -222,7 +236,7 @@ Status ReadTableBlock(DumpInput& input, const DataEntry& entry, bool is_compress
 }
 
 struct TarMember {
-  std::string name;
+  std::string name;  // It is empty at the end of the archive.
   uint64_t size = 0;
 };
 
@@ -230,8 +244,8 @@ Result<TarMember> ReadPgTarHeader(DumpInput& input) {
   std::string header;
   const uint64_t padding =
       (kPgTarBlockBytes - input.offset() % kPgTarBlockBytes) % kPgTarBlockBytes;
-  if (!input.Take(padding, nullptr) || !input.Take(kPgTarBlockBytes, &header) || header[0] == '\0')
-    return input.Truncated("before all of its tables were read");
+  if (!input.Take(padding, nullptr) || !input.Take(kPgTarBlockBytes, &header))
+    return input.Truncated("before the end of its tar archive");
   TarMember member{header.substr(0, header.find('\0'))};
   constexpr size_t kSizeOffset = 124;
   const char* size = header.data() + kSizeOffset;
@@ -268,7 +282,9 @@ Status ReadCustomArchive(DumpInput& input, DumpContents& contents) {
     if (entry.mapped().is_wanted) fields.Fail();
     while (fields.Int() != 0) ATREST_TRY(ReadTableBlock(input, DataEntry(), false, contents));
   }
-  return fields.status().ok() ? ReadToEnd(input) : fields.status();
+  ATREST_TRY(fields.status());
+  ATREST_TRY(toc.SkipRepeatedEntries());
+  return ReadToEnd(input);
 }
 
 Status ReadTarArchive(DumpInput& input, DumpContents& contents) {
@@ -281,13 +297,14 @@ Status ReadTarArchive(DumpInput& input, DumpContents& contents) {
   for (const auto& [id, entry] : toc.entries()) {
     if (entry.is_wanted) wanted[entry.file] = entry;
   }
-  while (!wanted.empty()) {
+  for (bool has_ended = false; !has_ended;) {
     ATREST_ASSIGN(const TarMember member, ReadPgTarHeader(input));
+    has_ended = member.name.empty();
     DumpInput data(PartOf(input, member.size));
     const auto entry = wanted.extract(member.name);
     ATREST_TRY(ReadEntryData(entry.empty() ? DataEntry() : entry.mapped(), data, contents));
   }
-  return ReadToEnd(input);
+  return wanted.empty() ? ReadToEnd(input) : input.Truncated("before all of its tables were read");
 }
 
 Status ReadDirectoryArchive(const FileOpener& open, DumpContents& contents) {
