@@ -122,7 +122,9 @@ std::string WhyRefused(const CLI::App& parser, const std::string& first,
   for (const CLI::App* verb : parser.get_subcommands({})) names.push_back(verb->get_name());
   std::string why = "a command is required, for example `atrest run --target reference`";
   if (first.starts_with('-')) why = WhyExtra(first, parser);
-  if (!first.empty() && !first.starts_with('-'))
+  // A word with one of these characters may be a data source with its password.
+  const bool may_quote = first.find_first_of("@=") == std::string::npos;
+  if (!first.empty() && !first.starts_with('-') && may_quote)
     why = "there is no command \"" + first + "\"" + DidYouMean(first, names);
   return why + "\nRun `atrest --help` for a list of commands.";
 }

@@ -85,6 +85,19 @@ class DumpTest(SqlTest):
         gap = self.edited("pg-aes-inserts", b"INSERT INTO public.messages VALUES (1, 3,", b"--")
         self.assertEqual(self.findings(1, gap, *KEY), {"missing-rows"})
 
+    def test_rows_that_were_changed_by_hand_are_not_safe(self) -> None:
+        for name, old, new, code, found in (
+                ("pg-aes-inserts", b"serverinfo VALUES (1,", b"serverinfo VALUES (2,", 2,
+                 "server-info-damaged"),
+                ("pg-aes-inserts", b"messages VALUES (1, 3, 17", b"messages VALUES (1, 3, 7", 1,
+                 "columns-differ-from-blob"),
+                ("pg-subscriptions-inserts", b"INSERT INTO public.subscriptions",
+                 b"INSERT INTO public.other", 1, "subscription-row-lost"),
+                ("pg-subscriptions-inserts", b"INSERT INTO public.messages",
+                 b"INSERT INTO public.other", 1, "messages-removed")):
+            self.assertIn(found, self.findings(code, self.edited(name, old, new), *KEY))
+        self.ended(1, "rescue", self.folder / "edited.sql", *KEY, "--out", self.folder / "new.sql")
+
     def test_inspect_applies_the_options_of_the_server(self) -> None:
         store = golden("mariadb-subscriptions-hex")
         source = f"u:{PASSWORD}@tcp(127.0.0.1:1)/d?autocommit=0"
@@ -92,10 +105,47 @@ class DumpTest(SqlTest):
                 (0, ["-sql_no_caching"], set()),
                 (1, [], {"caching-switched"}),
                 (1, ["-sql_no_caching", "-mm", "2"], {"beyond-limits"}),
+                (1, ["-sql_no_caching", "-mm", "3000000000"], {"count-limit-too-high"}),
                 (1, ["-sql_no_caching", "-sql_source", source], {"never-committed"}),
                 (2, ["-sql_no_caching", "-cid", "other"], {"start-refused"}),
                 (2, ["-sql_no_caching", "-sql_max_open_conns", "2"], {"too-few-connections"})):
             self.assertEqual(self.findings(code, store, *KEY, "--", "-encrypt", *options), found)
+
+    def test_a_new_limit_on_inactivity_is_not_safe(self) -> None:
+        for code, same in ((1, []), (0, ["--same-limits"])):
+            self.assertEqual(self.findings(code, golden("pg-aes-inserts"), *KEY, *same, "--",
+                                           "-encrypt", "-mi", "1h"), {"inactive-channel"})
+
+    def test_a_dump_may_come_from_standard_input(self) -> None:
+        with golden("pg-aes-inserts").open("rb") as dump:
+            piped = self.exported(0, "-", *KEY, before=lambda: os.dup2(dump.fileno(), 0))
+        self.assertEqual(piped, self.exported(0, golden("pg-aes-inserts"), *KEY))
+
+    def test_a_cluster_node_is_compared_with_raft_logs(self) -> None:
+        node = program.ROOT / "fixtures/sql-node"
+        store, own = (node / "c.sql", "--key", "k"), ("--raft-log", node / "c")
+        both = (*own, "--raft-log", node / "a")
+        self.assertEqual(self.findings(1, *store), {"cluster-node"})
+        self.assertEqual(self.findings(0, *store, *own), {"other-nodes-not-checked"})
+        self.assertIn("node-behind", self.findings(1, *store, *both))
+        self.assertIn("raft-log-empty", self.findings(2, *store, "--raft-log", self.folder))
+        server = jetstream_client.Server(self.folder)
+        self.addCleanup(server.stop)
+        done = self.ended(1, "move", *store, *both, "--to", f"nats://127.0.0.1:{server.port}")
+        self.assertIn("is behind", " ".join(done.stdout.split()))
+        done = self.ended(64, "rescue", *store, *own, "--out", self.folder / "new.sql")
+        self.assertIn("--format files", done.stderr)
+        done = self.ended(1, "reseal", *store, "--decrypt", "--out", self.folder / "new.sql")
+        self.assertIn("Raft directory is not part", " ".join(done.stdout.split()))
+
+    def test_a_misplaced_data_source_is_not_printed(self) -> None:
+        store = golden("pg-clear-copy")
+        source = f"stan:{PASSWORD}@tcp(127.0.0.1:1)/d"
+        for words in ([source], ["export", store, "--out", source],
+                      ["rescue", store, "--out", source],
+                      ["reseal", store, "--decrypt", "--out", source],
+                      ["export", source, "--password-file", PASSWORD]):
+            self.assertNotIn(PASSWORD[:4], self.ended(64, *words).stderr)
 
     def test_a_cut_dump_and_an_unknown_version_are_refused(self) -> None:
         whole = golden("mariadb-aes-hex").read_bytes()
@@ -131,6 +181,15 @@ class DumpTest(SqlTest):
         self.ended(0, *command, "--widen")
         self.assertEqual(self.exported(0, self.folder / "new.sql", "--key", "new"),
                          self.exported(0, store))
+
+    def test_a_copy_is_checked_against_max_bytes(self) -> None:
+        reseal = ("reseal", golden("pg-aes-inserts"), *KEY, "--seal-with", self.write("key", "new"))
+        done = self.ended(1, *reseal, "--out", self.folder / "new.sql", "--", "-mb", "200")
+        self.assertIn("AT RISK", done.stdout)
+        store = self.edited("pg-aes-inserts", b"1000000, 1024000000,", b"1000000, 800,")
+        self.assertEqual(self.findings(0, store, *KEY), set())
+        done = self.ended(1, "rescue", store, *KEY, "--out", f"{self.folder}/files/")
+        self.assertIn("raise max_bytes", " ".join(done.stdout.split()))
 
     def test_move_takes_the_true_positions(self) -> None:
         server = jetstream_client.Server(self.folder)
@@ -174,6 +233,9 @@ class LiveTest(SqlTest):
                     capture_output=True, check=True).stdout
                 (self.folder / "dump").write_bytes(gzip.compress(dumped) if number % 2 else dumped)
                 self.assertEqual(self.exported(0, self.folder / "dump", *key), expected, options)
+                if options == "-Ft":
+                    (self.folder / "dump").write_bytes(dumped[:-2000])
+                    self.ended(64, "export", self.folder / "dump", *key)
             url = f"{driver}://stan@127.0.0.1:{database.port}/copy"
             password = self.write("password", PASSWORD + "\n")
             self.assertEqual(self.exported(0, url, *key, "--password-file", password), expected)

@@ -296,6 +296,7 @@ ExitCode ExportStore(ExportArguments arguments) {
   arguments.workers = AllProcessors(progress, (arguments.out + arguments.folder).empty());
   arguments.options.has_keys = !arguments.keys.empty();
   arguments.options.selection = SelectionToRead(arguments.selection);
+  RefuseDataSourceAsOutput(arguments.out + arguments.folder);
   const auto sql = OpenSqlInput({arguments.directory}, arguments.sql);
   if (sql) {
     arguments.directory = sql->name;

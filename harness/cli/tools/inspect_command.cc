@@ -276,7 +276,10 @@ ExitCode InspectDirectory(InspectArguments& arguments) {
   arguments.options.workers = AllProcessors(progress, arguments.json);
   arguments.messages |= arguments.options.keep_payloads;
   if (const auto sql = OpenSqlInput(arguments.directories, arguments.sql)) {
-    return InspectSql(*sql, {{arguments.keys, arguments.server, true, arguments.has_same_limits},
+    for (std::string& path : arguments.raft_logs)
+      ResolveSource(path, stores::archive::Wanted::kRaftDirectory);
+    return InspectSql(*sql, {{arguments.keys, arguments.server, true, arguments.has_same_limits,
+                              arguments.raft_logs},
                              arguments.json,
                              arguments.messages,
                              arguments.options.keep_payloads,

@@ -262,7 +262,8 @@ bool ReportSource(env::FileSystem& files, const MoveArguments& arguments, const 
                                               stores::Checksum::kIeee, AllProcessors(progress));
   request.raft_logs = arguments.raft_logs;
   const analysis::Findings losses =
-      arguments.sql ? SqlLosses(*arguments.sql, arguments.keys, arguments.options.channels)
+      arguments.sql ? SqlLosses(*arguments.sql, arguments.keys, arguments.options.channels,
+                                arguments.raft_logs)
                     : LossesBeyondReading(files, request, arguments.options.channels);
   if (!losses.empty())
     std::cout << "NOT MOVED: The source is incomplete.\n" << analysis::FindingsText(losses);

@@ -248,16 +248,21 @@ Result<rescue::Report> RescueStan(env::FileSystem& files, const RescueArguments&
 
 ExitCode RescueSqlStore(const SqlInput& sql, const RescueArguments& arguments) {
   const selection::MessageSelection& selection = arguments.selection.selection;
-  if (selection.has_condition() || !selection.streams.empty() ||
-      !arguments.configurations.empty()) {
+  if (!arguments.configurations.empty() || !arguments.rewinds.empty())
+    throw CommandError{ExitCode::kUsage, "--stream-config and --rewind apply only to JetStream"};
+  const rescue::StanClusterRequest& cluster = arguments.cluster;
+  if (selection.has_condition() || !selection.streams.empty() || arguments.for_single_server ||
+      !cluster.raft_logs.empty() || !cluster.nodes.empty() || !cluster.cluster_id.empty()) {
     throw CommandError{ExitCode::kUsage,
-                       "selections and --stream-config do not apply to an SQL store"};
+                       "selections and the options for clusters need a file store. Write one with "
+                       "`atrest rescue --format files`, and then run this command on it"};
   }
   return RescueSql(sql, {arguments.out, arguments.sql_output, arguments.keys, arguments.standing,
                          arguments.cipher, false, arguments.json});
 }
 
 ExitCode RescueStores(RescueArguments& arguments) {
+  RefuseDataSourceAsOutput(arguments.out);
   if (const auto sql = OpenSqlInput(arguments.directories, arguments.sql))
     return RescueSqlStore(*sql, arguments);
   RefuseSqlOutputOptions(arguments.sql_output);

@@ -99,11 +99,13 @@ void TakeResealWords(ResealArguments& arguments) {
 }
 
 ExitCode ResealStore(ResealArguments& arguments) {
-  if (const auto sql = OpenSqlInput(SplitWords(arguments.words).folders, arguments.sql)) {
+  RefuseDataSourceAsOutput(arguments.out);
+  const ServerWords words = SplitWords(arguments.words);
+  if (const auto sql = OpenSqlInput(words.folders, arguments.sql)) {
     NewKeyOf(arguments);  // It ends the command unless there is a new key or --decrypt.
     return ResealSql(*sql,
                      {arguments.out, arguments.sql_output, arguments.keys, arguments.new_key_file,
-                      arguments.cipher, arguments.as_stored, arguments.json});
+                      arguments.cipher, arguments.as_stored, arguments.json, words.server});
   }
   RefuseSqlOutputOptions(arguments.sql_output);
   TakeResealWords(arguments);

@@ -203,9 +203,10 @@ class DatabaseRows : public Rows {
 
 bool LooksLikeDataSource(const std::string& address) {
   const size_t at = address.rfind('@');
+  const std::string lower = ToLower(address);
   return database::GuessDriver(address).has_value() ||
          (at != std::string::npos && address.find(':') < at) ||
-         ToLower(address).find("password=") != std::string::npos;
+         lower.find("password=") != std::string::npos || lower.find("pwd=") != std::string::npos;
 }
 
 Result<database::DataSource> ParseAnyDataSource(const std::string& address) {

@@ -1,6 +1,7 @@
 #include "harness/cli/tools/sql/copy.h"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <iostream>
 #include <map>
@@ -12,12 +13,15 @@
 #include "harness/cli/key_options.h"
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/private_output.h"
+#include "harness/cli/tools/server_words.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/stores/formats/store_formats.h"
+#include "harness/stores/sql/channels.h"
 #include "harness/stores/sql/dump_rows.h"
 #include "harness/stores/sql/schema.h"
 #include "harness/stores/stan/store.h"
 #include "harness/tools/analysis/report.h"
+#include "harness/tools/common/dry_run/sql/planned_server.h"
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/rescue/sql/store_copy.h"
@@ -120,6 +124,12 @@ stores::NamedKeys NamedKeysOfCopy(const CopyRequest& request) {
   return request.new_key ? stores::NamedKeys{*request.new_key} : stores::NamedKeys();
 }
 
+// Returns an empty function if no options were given.
+forecast::LimitsByChannel PlannedLimits(const SqlCopyCommand& command) {
+  if (command.server_options.empty()) return {};
+  return ValueOr(forecast::SqlServerOf(StartedHere(command.server_options))).limits;
+}
+
 WrittenCopy WriteDump(const SqlInput& input, const SqlCopyCommand& command,
                       const CopyRequest& request, Dialect dialect) {
   env::PosixFileSystem files;
@@ -137,7 +147,8 @@ WrittenCopy WriteDump(const SqlInput& input, const SqlCopyCommand& command,
   ProgressLine line;
   const auto store = OpenStoreOf(copy, {files, NamedKeysOfCopy(request), RowProgress(line)});
   MustBeWritten(store.ok() ? VerifyCopy(*store.value(), written.copied) : store.status());
-  written.analysis = AnalyzeSql(copy, {KeysOfCopy(request)});
+  written.analysis =
+      AnalyzeSql(copy, {.keys = KeysOfCopy(request), .limits = PlannedLimits(command)});
   MustBeWritten(exporting::TakeName(files, command.out));
   const bool is_mysql = dialect == Dialect::kMysql;
   written.start = std::string("-store SQL -sql_driver ") + (is_mysql ? "mysql" : "postgres");
@@ -186,11 +197,18 @@ std::string NextStep(const WrittenCopy& written, const CopyRequest& request) {
          ". The original store is unchanged; delete it once the server works with the copy.";
 }
 
+bool HasFinding(const analysis::Analysis& found, const char* id) {
+  return std::ranges::find(found.findings, id, &analysis::Finding::id) != found.findings.end();
+}
+
 analysis::Judgement JudgeSqlCopy(analysis::Analysis input, analysis::Analysis output) {
   analysis::Judgement judgement;
   // The copy is a complete dump or store, so it no longer shows what its source may lack.
+  constexpr std::array kLacks = {"dump-may-lack-rows", "no-snapshot", "subscription-row-lost",
+                                 "messages-removed", "cluster-node"};
   for (const analysis::Finding& finding : input.findings) {
-    if (finding.id == "dump-may-lack-rows" || finding.id == "no-snapshot")
+    if (std::find(kLacks.begin(), kLacks.end(), finding.id) != kLacks.end() &&
+        !HasFinding(output, finding.id.c_str()))
       judgement.carried_over.push_back(finding);
   }
   judgement.SetInput(std::move(input));
@@ -199,10 +217,19 @@ analysis::Judgement JudgeSqlCopy(analysis::Analysis input, analysis::Analysis ou
 }
 
 std::vector<std::string> SqlCopyNotes(const SqlInput& input) {
-  if (!input.is_live()) return {};
-  return {
-      "The database was read in one snapshot. What a running server has stored since is not "
-      "in the copy."};
+  std::vector<std::string> notes;
+  if (input.is_live()) {
+    notes.emplace_back(
+        "The database was read in one snapshot. What a running server has stored since is not "
+        "in the copy.");
+  }
+  const auto server = stores::sql::ServerInfoOf(input.rows->tables());
+  if (server && !server->node_id.empty()) {
+    notes.emplace_back(
+        "The node's Raft directory is not part of the copy. If the key changes, run `atrest "
+        "reseal` on that directory too.");
+  }
+  return notes;
 }
 
 stores::NamedKey NewKeyIn(const std::string& file) {
@@ -246,10 +273,6 @@ stores::NamedKey KeyToKeep(const SqlInput& input, const std::vector<keys::GivenK
   }
   RefuseBlankKey(given.back());
   return rescue::AsTyped(last_forms);
-}
-
-bool HasFinding(const analysis::Analysis& found, const char* id) {
-  return std::ranges::find(found.findings, id, &analysis::Finding::id) != found.findings.end();
 }
 
 ExitCode PrintRescue(const rescue::Report& report, const SqlCopyCommand& command) {
@@ -319,6 +342,8 @@ ExitCode ResealSql(const SqlInput& input, const SqlCopyCommand& command) {
   request.cipher = CipherCalled(command.cipher);
   request.is_reseal = true;
   request.as_stored = command.as_stored;
+  if (const auto limits = PlannedLimits(command))
+    request.max_bytes = [limits](const std::string& channel) { return limits(channel).bytes; };
   analysis::Analysis source = AnalyzeSql(input, {command.keys, {}, false});
   analysis::Findings damage = source.findings;
   std::erase_if(damage, [](const auto& it) { return it.effect != analysis::Effect::kMissing; });

@@ -29,6 +29,7 @@ struct SqlCopyCommand {
   std::string cipher = {};
   bool as_stored = false;
   bool json = false;
+  std::vector<std::string> server_options = {};  // Only their limits matter.
 };
 
 verdict::ExitCode RescueSql(const SqlInput& input, const SqlCopyCommand& command);

@@ -8,6 +8,7 @@
 #include "harness/base/input_file.h"
 #include "harness/cli/command.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/stores/archive/mounts.h"
 #include "harness/stores/raftlog/node_store.h"
 #include "harness/stores/sql/database_rows.h"
 #include "harness/stores/sql/dump_rows.h"
@@ -32,6 +33,7 @@ enum class SqlAddress { kNone, kDump, kPipe, kDataSource };
 SqlAddress KindOfAddress(const std::string& address) {
   std::error_code error;
   if (!std::filesystem::exists(address, error)) {
+    if (address == "-") return SqlAddress::kPipe;
     return stores::sql::LooksLikeDataSource(address) ? SqlAddress::kDataSource : SqlAddress::kNone;
   }
   if (std::filesystem::is_fifo(address, error)) return SqlAddress::kPipe;
@@ -41,7 +43,11 @@ SqlAddress KindOfAddress(const std::string& address) {
 SqlInput OpenLiveDatabase(const std::string& address, const SqlArguments& arguments) {
   database::DataSource source = ValueOr(stores::sql::ParseAnyDataSource(address));
   if (!arguments.password_file.empty()) {
-    source.password = AsText(ValueOr(input::ReadFile(arguments.password_file, kPasswordBytesMax)));
+    const auto bytes = input::ReadFile(arguments.password_file, kPasswordBytesMax);
+    // The password itself may have been given in place of the path.
+    if (!bytes.ok())
+      throw CommandError{verdict::ExitCode::kUsage, "the file of --password-file cannot be read"};
+    source.password = AsText(bytes.value());
     if (source.password.ends_with('\n')) source.password.pop_back();
     if (source.password.ends_with('\r')) source.password.pop_back();
   }
@@ -56,8 +62,8 @@ SqlInput OpenDumpFile(const std::string& path, bool is_pipe, const SqlArguments&
   stores::sql::DumpOptions options{arguments.schema};
   options.on_progress = [&](uint64_t done, uint64_t all) { line.Show(done, all, "bytes", done); };
   if (!is_pipe) return {path, ValueOr(stores::sql::OpenDump(DumpFiles(), path, options))};
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> pipe(std::fopen(path.c_str(), "rb"),
-                                                             std::fclose);
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> pipe(
+      path == "-" ? stdin : std::fopen(path.c_str(), "rb"), std::fclose);
   const auto pull = [&](std::span<char> into) -> Result<size_t> {
     const size_t count = pipe ? std::fread(into.data(), 1, into.size(), pipe.get()) : 0;
     if (!pipe || std::ferror(pipe.get()) != 0) return Status(Code::kIo, "the pipe cannot be read");
@@ -100,6 +106,15 @@ std::unique_ptr<SqlInput> OpenSqlInput(const std::vector<std::string>& addresses
   return input;
 }
 
+void RefuseDataSourceAsOutput(const std::string& out) {
+  std::error_code error;
+  if (!database::GuessDriver(out) ||
+      std::filesystem::is_directory(std::filesystem::path(out).parent_path(), error))
+    return;
+  throw CommandError{verdict::ExitCode::kUsage,
+                     "the output must be a path, because atrest never writes to a database"};
+}
+
 stores::Workers RowProgress(ProgressLine& line) {
   stores::Workers workers;
   workers.on_progress = [&line](size_t done, size_t all, uint64_t) {
@@ -130,15 +145,19 @@ analysis::Analysis AnalyzeSql(const SqlInput& input, const SqlQuestion& question
     request.server = ValueOr(forecast::SqlServerOf(StartedHere(question.server_options)));
   request.has_same_limits = question.has_same_limits;
   request.predicts_delivery = question.predicts_delivery;
+  request.raft_logs = question.raft_logs;
+  request.limits = question.limits;
   request.workers = RowProgress(line);
-  auto result = analysis::sql::Analyze(*input.rows, request);
+  stores::archive::SourceFileSystem files;
+  auto result = analysis::sql::Analyze(*input.rows, files, request);
   if (!result.ok()) Must(result.status().WithPrefix(input.name + ": "));
   return std::move(result).value();
 }
 
 analysis::Findings SqlLosses(const SqlInput& input, const std::vector<keys::GivenKey>& keys,
-                             const std::vector<std::string>& channels) {
-  analysis::Findings findings = AnalyzeSql(input, {keys, {}, false}).findings;
+                             const std::vector<std::string>& channels,
+                             const std::vector<std::string>& raft_logs) {
+  analysis::Findings findings = AnalyzeSql(input, {keys, {}, false, false, raft_logs}).findings;
   std::erase_if(findings, [&](const analysis::Finding& finding) {
     const bool is_selected = channels.empty() || finding.stream.empty() ||
                              std::ranges::find(channels, finding.stream) != channels.end();

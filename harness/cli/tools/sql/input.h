@@ -12,6 +12,7 @@
 #include "harness/stores/keys/given_key.h"
 #include "harness/stores/sql/rows.h"
 #include "harness/tools/analysis/analysis.h"
+#include "harness/tools/common/dry_run/server_limits.h"
 
 namespace atrest::cli {
 
@@ -34,6 +35,9 @@ struct SqlInput {
 std::unique_ptr<SqlInput> OpenSqlInput(const std::vector<std::string>& addresses,
                                        const SqlArguments& arguments);
 
+// Ends the verb if OUT, the path of an output, is a data source. The error does not quote it.
+void RefuseDataSourceAsOutput(const std::string& out);
+
 // Shows the progress of reading rows on LINE, which is borrowed.
 stores::Workers RowProgress(ProgressLine& line);
 
@@ -47,12 +51,15 @@ struct SqlQuestion {
   std::vector<std::string> server_options = {};
   bool predicts_delivery = true;  // See analysis::sql::Request.
   bool has_same_limits = false;
+  std::vector<std::string> raft_logs = {};
+  forecast::LimitsByChannel limits = {};
 };
 analysis::Commands CommandsFor(const SqlInput& input, const std::vector<keys::GivenKey>& keys);
 analysis::Analysis AnalyzeSql(const SqlInput& input, const SqlQuestion& question);
 
 // The findings about the rows of CHANNELS, or of all channels if none is named.
 analysis::Findings SqlLosses(const SqlInput& input, const std::vector<keys::GivenKey>& keys,
-                             const std::vector<std::string>& channels);
+                             const std::vector<std::string>& channels,
+                             const std::vector<std::string>& raft_logs);
 
 }  // namespace atrest::cli

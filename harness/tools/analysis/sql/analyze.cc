@@ -10,6 +10,7 @@
 #include "harness/stores/sql/schema.h"
 #include "harness/tools/analysis/sql/channel_findings.h"
 #include "harness/tools/analysis/sql/table_findings.h"
+#include "harness/tools/analysis/stan/node_findings.h"
 #include "reference/base/assign.h"
 
 namespace atrest::analysis::sql {
@@ -92,9 +93,42 @@ void AddStoreRemarks(const stores::sql::Tables& tables, const Request& request, 
   if (!text.empty()) result.remarks.push_back({"Store", text.substr(0, text.size() - 1)});
 }
 
+// Compares the store of a cluster node with its Raft log, and that with the logs of other nodes.
+Status AddNodeFindings(const stores::sql::Tables& tables, env::FileSystem& files,
+                       const ServerKey& server_key, const Request& request, Analysis& result) {
+  NodeRequest node{request.raft_logs, true};
+  const auto& server = request.server;
+  if (node.raft_logs.empty() && server && server->is_clustered && request.predicts_delivery &&
+      !server->cluster_log_path.empty())
+    node.raft_logs = {server->cluster_log_path + "/" + server->cluster_id};
+  diagnosis::StoreSummary summary;
+  summary.found.server = stores::sql::ServerInfoOf(tables);
+  if (node.raft_logs.empty()) {
+    if (!summary.found.server || summary.found.server->node_id.empty()) return Status();
+    result.findings.push_back(
+        {.id = "cluster-node",
+         .effect = Effect::kUnpredictable,
+         .cause = "The store belongs to a cluster node. Its subscriptions, and possibly its newest "
+                  "messages, are in its Raft log, which was not compared with the rows.",
+         .advice = "Name the directory that contains the node's raft.log:",
+         .command = request.question.commands.Of("inspect", "--raft-log DIRECTORY")});
+    return Status();
+  }
+  node.proceeds_on_restore_failure = server && server->proceeds_on_restore_failure;
+  node.predicts_server = request.predicts_delivery;
+  if (server_key.encrypts && server_key.key != nullptr) node.server_key = server_key.key->key;
+  for (const stores::NamedKey& key : request.keys) node.all_keys.push_back(key.key);
+  for (const StreamOutcome& stream : result.streams) {
+    diagnosis::ChannelSummary& channel = summary.channels.emplace_back();
+    channel.name = stream.name;
+    channel.last = stream.last_sequence;
+  }
+  return AddStanNodeFindings(files, node, summary, request.question.commands, result);
+}
+
 }  // namespace
 
-Result<Analysis> Analyze(stores::sql::Rows& rows, const Request& request) {
+Result<Analysis> Analyze(stores::sql::Rows& rows, env::FileSystem& files, const Request& request) {
   const stores::sql::Tables& tables = rows.tables();
   ATREST_ASSIGN(const auto channels, stores::sql::ListChannels(rows));
   const stores::NamedKeys keys = KeysToTry(request);
@@ -126,6 +160,7 @@ Result<Analysis> Analyze(stores::sql::Rows& rows, const Request& request) {
       if (finding.command == RescueCommand(request)) finding.command += " --widen";
     }
   }
+  ATREST_TRY(AddNodeFindings(tables, files, server_key, request, result));
   if (!request.predicts_delivery) return result;
   AddKeyResults(keys, totals, server_key, result);
   if (!PreventsStart(result.findings)) return result;

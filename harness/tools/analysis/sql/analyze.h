@@ -4,10 +4,13 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "harness/stores/sql/rows.h"
 #include "harness/tools/analysis/analysis.h"
 #include "harness/tools/common/dry_run/sql/planned_server.h"
+#include "reference/env/env.h"
 
 namespace atrest::analysis::sql {
 
@@ -17,6 +20,10 @@ struct Request {
   // Without its options, the server is taken to have the store's cluster ID and limits, and the
   // given key that decrypts the most messages.
   std::optional<forecast::SqlServer> server = {};
+  forecast::LimitsByChannel limits = {};  // If set, they replace the stored ones.
+  // For a cluster node: its own Raft directory, followed by those of other nodes. By default it is
+  // the one that the server's options name.
+  std::vector<std::string> raft_logs = {};
   bool has_same_limits = false;  // Messages beyond the server's limits are no loss.
   // If false, no message is decrypted, and keys and limits give no findings. That is for a verb
   // which reads the messages itself or starts a real server.
@@ -24,6 +31,7 @@ struct Request {
   stores::Workers workers = {};
 };
 
-Result<Analysis> Analyze(stores::sql::Rows& rows, const Request& request);
+// FILES holds the Raft directories.
+Result<Analysis> Analyze(stores::sql::Rows& rows, env::FileSystem& files, const Request& request);
 
 }  // namespace atrest::analysis::sql

@@ -38,9 +38,19 @@ class ChannelJudge {
     Repairable("null-message-columns", Effect::kUnpredictable, tally_.without_columns,
                "Rows of Messages have NULL as their timestamp or size, so a server fails to "
                "deliver or to remove them.");
-    Add("columns-differ-from-blob", Effect::kHarmless, tally_.with_other_columns,
-        "The timestamp or size of some rows differs from the message in them. Limits and start "
-        "positions use the columns.");
+    Repairable("columns-differ-from-blob", Effect::kUnpredictable, tally_.with_other_columns,
+               "The timestamp or size of some rows differs from the message in them. A server "
+               "applies its limits by the columns, so it can delete the wrong messages.");
+    // A limit on count or bytes leaves one message, and expiry saves the last sequence.
+    if (tally_.rows == 0 && channel_.row.max_age_ns == 0 &&
+        channel_.known_sequence > channel_.row.max_sequence) {
+      findings_.push_back({.id = "messages-removed",
+                           .effect = Effect::kUnpredictable,
+                           .stream = channel_.name,
+                           .cause = "A subscription has received messages, but the channel has "
+                                    "none left and no max_age. Its rows seem to have been deleted "
+                                    "by hand, and a server can use their sequences again."});
+    }
     if (!IsHidden()) return;
     Repairable("newest-rows-missing", Effect::kMissing, channel_.known_sequence - tally_.last_row,
                "Channels.maxseq or a subscription shows messages after the last row.");
@@ -114,6 +124,7 @@ class ChannelJudge {
         "The channel exceeds its limit on count or bytes. A server serves the oldest messages only "
         "until the next publish, and then deletes them (N36).",
         advice, command);
+    if (request_.server) CheckInactivity(request_.server->limits(channel_.row.name));
     if (!tally_.is_emptied_by_age || channel_.known_sequence >= tally_.last_row) return;
     findings_.push_back(
         {.id = "sequences-restart",
@@ -165,6 +176,18 @@ class ChannelJudge {
 
  private:
   bool IsHidden() const { return tally_.rows > 0 && channel_.known_sequence > tally_.last_row; }
+
+  // The store does not record this limit, so only the caller knows whether it is new.
+  void CheckInactivity(const forecast::ServerLimits& limits) {
+    const bool is_active = std::ranges::any_of(
+        channel_.subscriptions, [](const auto& it) { return !it.subscription.state.is_closed; });
+    if (limits.inactivity_ns <= 0 || is_active) return;
+    Add("inactive-channel", request_.has_same_limits ? Effect::kExpired : Effect::kUnpredictable,
+        tally_.kept,
+        "The given options set max_inactivity. A server deletes the channel with its messages "
+        "unless a client publishes or subscribes within that time.",
+        "If the server already runs with this limit, add --same-limits.");
+  }
 
   // These two add nothing if no message is affected.
   void Add(const char* id, Effect effect, uint64_t messages, const char* cause,

@@ -25,6 +25,7 @@ uint64_t NotNegative(int64_t value) { return static_cast<uint64_t>(std::max<int6
 
 forecast::ServerLimits LimitsFor(const Channel& channel, const Request& request) {
   if (!request.predicts_delivery) return {};
+  if (request.limits) return request.limits(channel.row.name);
   if (request.server) return request.server->limits(channel.row.name);
   return {NotNegative(channel.row.max_messages), NotNegative(channel.row.max_bytes),
           channel.row.max_age_ns};

@@ -1,6 +1,7 @@
 #include "harness/tools/analysis/sql/table_findings.h"
 
 #include <algorithm>
+#include <limits>
 #include <set>
 #include <string>
 #include <utility>
@@ -26,6 +27,7 @@ class TableJudge {
     CheckSchema();
     CheckServerInfo();
     CheckLeftovers();
+    CheckPendingRows();
     CheckClients();
     if (request_.server) CheckOptions(*request_.server);
     return std::move(findings_);
@@ -99,7 +101,11 @@ class TableJudge {
   void CheckServerInfo() {
     const stores::sql::ServerRow* row = stores::sql::ServerRowOf(tables_);
     const auto server = stores::sql::ServerInfoOf(tables_);
-    if (row == nullptr) {
+    if (row == nullptr && !tables_.servers.empty()) {
+      Repairable("server-info-damaged", Effect::kNoStart,
+                 "A server does not start, because the row of ServerInfo has a uniquerow other "
+                 "than 1.");
+    } else if (row == nullptr) {
       if (tables_.channels.empty()) return;
       Add("server-info-missing", Effect::kHarmless,
           "ServerInfo has no row. A server writes one and recovers the channels.");
@@ -107,11 +113,6 @@ class TableJudge {
       Repairable("server-info-damaged", Effect::kNoStart,
                  "A server does not start, because the blob in ServerInfo is damaged or has "
                  "another cluster ID than its row.");
-    } else if (!server->node_id.empty()) {
-      Add("cluster-node", Effect::kUnpredictable,
-          "The store belongs to a cluster node. Its subscriptions, and possibly its newest "
-          "messages, are in its Raft log, which was not compared with the rows.",
-          "Run `atrest inspect` on the node's Raft directory too.");
     }
   }
 
@@ -123,6 +124,37 @@ class TableJudge {
           "never served or removed (N36), and atrest leaves them out.");
       findings_.back().file = "Channels.id " + std::to_string(row.id);
     }
+  }
+
+  // A server keeps the row of its highest subscription ID, so that it never uses an ID twice.
+  void CheckPendingRows() {
+    uint64_t highest = 0;
+    bool has_empty_row = false;
+    for (const stores::sql::SubscriptionRow& row : tables_.subscriptions) {
+      highest = std::max(highest, row.id);
+      has_empty_row |= !row.is_deleted && !row.proto;
+    }
+    const bool has_orphan = std::ranges::any_of(
+        tables_.pending, [&](const auto& row) { return row.subscription > highest; });
+    if (!has_empty_row && !has_orphan) return;
+    Repairable("subscription-row-lost", Effect::kUnpredictable,
+               "The row of a subscription is NULL or missing, so its position is lost. A new "
+               "subscription can inherit its pending messages.");
+  }
+
+  // A server writes each channel's limit to an INTEGER column.
+  void CheckCountLimit(const forecast::SqlServer& server) {
+    constexpr int64_t kIntegerMax = std::numeric_limits<int32_t>::max();
+    bool is_too_high = false;
+    for (const stores::sql::ChannelRow& row : tables_.channels) {
+      if (row.max_messages > kIntegerMax) return;  // The column has been widened.
+      is_too_high |= std::cmp_greater(server.limits(row.name).messages, kIntegerMax);
+    }
+    if (!is_too_high) return;
+    Add("count-limit-too-high", Effect::kUnpredictable,
+        "With a max_msgs above 2147483647, a server does not start, unless the column "
+        "Channels.maxmsgs has been widened.",
+        "Set max_msgs to 0, which means no limit.");
   }
 
   // MySQL takes two client IDs that differ only in case as one.
@@ -166,6 +198,7 @@ class TableJudge {
       Add("clustering-changed", Effect::kUnpredictable,
           "The given options switch clustering on or off for an existing store.");
     }
+    CheckCountLimit(server);
     const bool has_subscription = std::ranges::any_of(
         channels_, [](const stores::sql::Channel& it) { return !it.subscriptions.empty(); });
     if (server.open_connections_max == 1 || server.open_connections_max == 2) {

@@ -14,7 +14,7 @@ Result<LimitsByChannel> LimitsOf(const std::string& directory, const Settings& s
   ATREST_ASSIGN(auto limits, server::ResolveLimits(choice.options));
   return LimitsByChannel([limits = std::move(limits)](const std::string& channel) {
     const store::ChannelLimits& of = limits.For(channel);
-    return ServerLimits{of.max_messages, of.max_bytes, of.max_age_ns};
+    return ServerLimits{of.max_messages, of.max_bytes, of.max_age_ns, of.max_inactivity_ns};
   });
 }
 

@@ -18,6 +18,7 @@ struct ServerLimits {
   uint64_t messages = 0;
   uint64_t bytes = 0;  // with 40 for each message
   int64_t age_ns = 0;
+  int64_t inactivity_ns = 0;
 };
 using LimitsByChannel = std::function<ServerLimits(const std::string& channel)>;
 

@@ -69,6 +69,7 @@ class DumpWriter : public StoreWriter {
 
   bool allows_gaps() const override { return false; }
   bool keeps_last_sequence() const override { return true; }
+  uint64_t overhead_bytes() const override { return 0; }
 
   Status AddMessage(const Channel& channel, uint64_t sequence, int64_t timestamp_ns,
                     ByteView record) override {

@@ -27,6 +27,9 @@ class FileStoreWriter : public StoreWriter {
 
   bool allows_gaps() const override { return true; }
   bool keeps_last_sequence() const override { return false; }
+  uint64_t overhead_bytes() const override {
+    return stores::kFrameHeaderBytes + stores::kIndexRecordBytes;
+  }
 
   Status AddMessage(const stores::sql::Channel& channel, uint64_t sequence, int64_t timestamp_ns,
                     ByteView record) override {

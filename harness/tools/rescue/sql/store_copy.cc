@@ -105,6 +105,7 @@ class ChannelCopy {
     ATREST_TRY(writer_.EndChannel(written));
     rescued_.is_written = true;
     ReportRepairs();
+    ReportOverhead();
     ReportSubscriptions();
     return std::move(rescued_);
   }
@@ -155,8 +156,9 @@ class ChannelCopy {
     written_ = sequence;
     timestamp_ns_ = record.timestamp_ns;
     AddMessageToDigest(channel_.name, sequence, record.timestamp_ns, payload, copied_.digest);
-    return writer_.AddMessage(channel_, sequence, record.timestamp_ns,
-                              stores::sql::EncodeRecord(sequence, record));
+    const Bytes encoded = stores::sql::EncodeRecord(sequence, record);
+    counted_bytes_ += encoded.size() + writer_.overhead_bytes();
+    return writer_.AddMessage(channel_, sequence, record.timestamp_ns, encoded);
   }
 
   Status WritePlaceholder(uint64_t sequence, int64_t timestamp_ns) {
@@ -201,6 +203,20 @@ class ChannelCopy {
                                 ", so this one has another name");
   }
 
+  // A file store does not record its limits, so the analysis of the copy cannot show this.
+  void ReportOverhead() {
+    const uint64_t limit =
+        request_.max_bytes ? request_.max_bytes(channel_.name)
+                           : static_cast<uint64_t>(std::max<int64_t>(channel_.row.max_bytes, 0));
+    if (writer_.overhead_bytes() == 0 || rescued_.messages < 2 || limit == 0 ||
+        counted_bytes_ <= limit)
+      return;
+    rescued_.to_check.push_back("a file store counts " + std::to_string(writer_.overhead_bytes()) +
+                                " more bytes for each message, so raise max_bytes from " +
+                                std::to_string(limit) + " to at least " +
+                                std::to_string(counted_bytes_) + " to keep the oldest ones");
+  }
+
   void ReportSubscriptions() {
     std::vector<stores::Subscription> subscriptions;
     for (const stores::sql::StoredSubscription& stored : channel_.subscriptions) {
@@ -239,6 +255,7 @@ class ChannelCopy {
   std::vector<Loss> losses_;
   uint64_t unlisted_losses_ = 0;
   uint64_t placeholders_ = 0;
+  uint64_t counted_bytes_ = 0;  // As max_bytes counts them.
   uint64_t timestamps_ = 0;
   uint64_t encrypted_anew_ = 0;
   Rescued rescued_;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -25,6 +26,8 @@ struct CopyRequest {
   // only what a server with the new key could not deliver is changed.
   bool is_reseal = false;
   bool as_stored = false;  // A payload that no key decrypts is taken as plaintext.
+  // The max_bytes that a server will apply to a channel. By default it is the stored one.
+  std::function<uint64_t(const std::string&)> max_bytes = {};
   stores::Workers workers = {};
 };
 

@@ -23,6 +23,8 @@ class StoreWriter {
   virtual bool allows_gaps() const = 0;
   // Whether the store can remember the last sequence of a channel without a message that has it.
   virtual bool keeps_last_sequence() const = 0;
+  // What a server adds to the size of each record when it applies max_bytes.
+  virtual uint64_t overhead_bytes() const = 0;
 
   // RECORD is the message as it is stored.
   virtual Status AddMessage(const stores::sql::Channel& channel, uint64_t sequence,

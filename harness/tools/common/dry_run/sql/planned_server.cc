@@ -14,6 +14,8 @@ Result<SqlServer> SqlServerOf(Settings settings) {
   planned.cluster_id = options.cluster_id;
   planned.has_other_store = options.store_type != "SQL";
   planned.is_clustered = choice.is_clustered;
+  planned.cluster_log_path = choice.cluster_log_path;
+  planned.proceeds_on_restore_failure = choice.proceeds_on_restore_failure;
   // Without a key in the options, the server has one from its environment or does not start.
   const auto encryption = server::Resolve(options, "");
   planned.encrypts = !encryption.ok() || encryption.value().has_value();

@@ -15,6 +15,8 @@ struct SqlServer {
   std::string cluster_id = {};
   bool has_other_store = false;  // The options name a store type other than SQL.
   bool is_clustered = false;
+  std::string cluster_log_path = {};
+  bool proceeds_on_restore_failure = false;
   bool encrypts = false;
   std::string key = {};  // Empty unless the options themselves hold it.
   LimitsByChannel limits = {};
