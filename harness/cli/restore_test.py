@@ -19,9 +19,11 @@ LARGE_BYTES = 500_000
 
 
 class StallingProxy:
-    """Forwards connections to a port, but stalls the first client after `limit` bytes."""
+    """Forwards connections to a port, but stalls the first client after `limit` bytes. It turns
+    the first occurrence of `garbled` into capitals."""
 
-    def __init__(self, port, limit):
+    def __init__(self, port, limit, garbled=b""):
+        self.garbled = garbled
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.port = self.listener.getsockname()[1]
         self.stalled = threading.Event()
@@ -43,6 +45,9 @@ class StallingProxy:
     def forward(self, source, target, left):
         try:
             while left > 0 and (data := source.recv(65536)):
+                if self.garbled and self.garbled in data:
+                    data = data.replace(self.garbled, self.garbled.upper())
+                    self.garbled = b""
                 target.sendall(data)
                 left -= len(data)
         except OSError:
@@ -190,6 +195,15 @@ class RestoreTest(program.ProgramTest):
         self.ended(3, "backup", *stores, "--out", self.folder / "backup")
         self.assertEqual(list(self.folder.glob("backup*")), [])
         self.assertEqual(self.restore(3, *stores), {})
+
+    def test_a_request_is_repeated_if_its_answer_names_no_subject(self):
+        """A cluster answers like this if a node with an empty replica wins the election."""
+        store = self.store_with("S", [b"one"])
+        proxy = StallingProxy(self.server.port, float("inf"), b"deliver_subject")
+        self.addCleanup(proxy.cut, True)
+        done = self.ended(0, "restore", store, "--to", f"nats://127.0.0.1:{proxy.port}")
+        self.assertIn("elected a leader", done.stderr)
+        self.assertEqual(len(self.messages("S")), 1)
 
     def test_an_upload_that_breaks_off_says_how_to_go_on_and_is_repeated(self):
         store = self.store_with("S", (os.urandom(LARGE_BYTES) for _ in range(LARGE_MESSAGES)))

@@ -179,6 +179,22 @@ Status Restorer::RemoveUnfinished(Connection& connection, const Job& job, bool m
   return {};
 }
 
+// A cluster makes the empty replicas of a stream when it gets the request, which it answers only
+// after an election. A name that was taken before must never get into the journal.
+Status Restorer::BeginJournalEarly(Connection& connection, const Job& job) {
+  if (!IsReplicated(job.image)) return {};
+  if (!names_before_) {
+    ATREST_ASSIGN(const Answered names, client::ListAll(connection, "STREAM.NAMES", "streams"));
+    if (!names.ok()) return names.refusal("listing the streams");
+    std::set<std::string>& before = names_before_.emplace();
+    for (const nlohmann::json& name : PartOf(names.body, "streams")) {
+      if (name.is_string()) before.insert(name.get<std::string>());
+    }
+  }
+  if (!names_before_->contains(job.image.name)) journal_.Begin(job.image.name, clock_.NowNs());
+  return {};
+}
+
 // Returns whether ANSWER says that there is no cluster, and JOB was changed for a second attempt.
 bool Restorer::FallBackToOneReplica(const Answered& answer, Job& job) const {
   // nats-server 2.9 may give this refusal the code of any invalid configuration.
@@ -238,7 +254,9 @@ Status Restorer::Send(Connection& connection, Job& job) {
   ATREST_ASSIGN(const Answered info, AskUntilAnswered(connection, "STREAM.INFO." + name));
   if (!info.ok() && info.error != client::kStreamNotFound) return info.refusal("stream " + name);
   if (!info.ok()) {
+    ATREST_TRY(BeginJournalEarly(connection, job));
     ATREST_ASSIGN(const Answered request, RequestRestore(connection, job));
+    if (!request.ok()) journal_.End(name);
     if (request.error == kNameTakenAtRestore) {
       return {job.was_sent ? Code::kIo : Code::kInvalid,
               "the name " + name +
@@ -250,7 +268,13 @@ Status Restorer::Send(Connection& connection, Job& job) {
       const Status refusal = request.refusal(kRefusedStream);
       return {refusal.code(), refusal.message() + AdviceFor(request)};
     }
-    ATREST_TRY(SendArchive(connection, job, client::TextOf(request.body, "deliver_subject")));
+    const std::string subject = client::TextOf(request.body, "deliver_subject");
+    if (subject.empty()) {
+      // A node with an empty replica has won the election. The next attempt removes that stream.
+      journal_.Begin(name, clock_.NowNs());
+      return {Code::kIo, "the cluster elected a leader for " + name + " that cannot restore it"};
+    }
+    ATREST_TRY(SendArchive(connection, job, subject));
   }
   job.outcome->result = Outcome::kUnverified;
   return {};

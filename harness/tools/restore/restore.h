@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -94,6 +95,7 @@ class Restorer {
 
   Status Send(client::Connection& connection, Job& job);
   Status RemoveUnfinished(client::Connection& connection, const Job& job, bool may_be_running);
+  Status BeginJournalEarly(client::Connection& connection, const Job& job);
   bool FallBackToOneReplica(const client::Answered& answer, Job& job) const;
   Result<client::Answered> RequestRestore(client::Connection& connection, Job& job);
   Status SendArchive(client::Connection& connection, Job& job, const std::string& subject);
@@ -117,6 +119,7 @@ class Restorer {
   moving::Link link_;
   UploadJournal journal_;
   TargetServer server_;
+  std::optional<std::set<std::string>> names_before_;  // Of the streams that the server had.
 };
 
 }  // namespace atrest::restore
