@@ -85,11 +85,11 @@ TEST(CaseTest, CoversEveryKindOfStep) {
       }
     }
   }
-  // All but golden, inspect, interrupt, elect, await and those of JetStream.
-  EXPECT_EQ(actions.size(), std::variant_size_v<scenario::ActionVariant> - 6);
+  // All but golden, inspect, interrupt, elect, await, database and those of JetStream.
+  EXPECT_EQ(actions.size(), std::variant_size_v<scenario::ActionVariant> - 7);
   EXPECT_GE(client_steps.size(), 8u);
-  // All but those that forge, roll back, and take a Raft log's records and buckets away.
-  EXPECT_EQ(operations.size(), std::variant_size_v<scenario::TamperOperation> - 6);
+  // All but those that forge, roll back, run SQL, and take a Raft log's records and buckets away.
+  EXPECT_EQ(operations.size(), std::variant_size_v<scenario::TamperOperation> - 7);
   EXPECT_TRUE(exchanges);
 }
 
