@@ -53,7 +53,7 @@ class Elements {
     size_t used = 0;
     size_t at = at_;
     uint64_t last = last_;
-    while (input.size() - used > kStep && end - at >= kCopyMax) {
+    while (input.size() - used > kStep && end - at >= kCopyMax + kStep) {
       const uint8_t* const element = input.data() + used;
       const size_t tag = element[0];
       const size_t kind = tag & 3;
@@ -69,13 +69,11 @@ class Elements {
       if (kind == 1) offset = tag / 32 << 8 | (offset & 0xff);
       if (kind == 2) offset &= 0xffff;
       if (offset == 0 || offset > at - begin) break;
-      if (offset >= kStep) {
-        for (size_t i = at; i < at + length; i += kStep)
-          std::memcpy(out + i, out + i - offset, kStep);
-      } else if (offset == 1) {
-        std::memset(out + at, out[at - 1], kCopyMax);
-      } else {
-        for (size_t i = at; i < at + length; ++i) out[i] = out[i - offset];
+      // A pattern that is shorter than a step doubles with each round.
+      for (size_t i = at, distance = offset; i < at + length;) {
+        std::memmove(out + i, out + i - distance, kStep);
+        i += std::min(distance, kStep);
+        if (distance < kStep) distance *= 2;
       }
       used += kind == 3 ? 5 : 1 + kind;
       at += length;

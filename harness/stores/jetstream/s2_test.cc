@@ -48,7 +48,7 @@ TEST(S2BlockTest, RepeatedOffsets) {
 // Elements that are far from both ends of a block take a faster path.
 TEST(S2BlockTest, CopiesOfEveryShortLengthAndOffsetInALongBlock) {
   constexpr uint8_t kBefore = 20;
-  constexpr uint8_t kAfter = 70;
+  constexpr uint8_t kAfter = 90;
   const auto check = [](const Bytes& copy, size_t offset, size_t length) {
     // The copy is followed by a repetition of 4 bytes.
     const size_t size = kBefore + length + 4 + kAfter;
