@@ -1,5 +1,6 @@
 #include "harness/tools/backup/stream_image.h"
 
+#include <string_view>
 #include <utility>
 
 #include "harness/base/print_json.h"
@@ -52,6 +53,23 @@ std::string StreamImage::RenamedSubject(const std::string& subject) const {
   return subject.starts_with(old_prefix) ? new_prefix + subject.substr(old_prefix.size()) : subject;
 }
 
+std::optional<std::string> StreamImage::RenamedObjectInfo(
+    const stores::FoundMessage& message) const {
+  constexpr std::string_view kObjects = "$O.";
+  if (!old_prefix.starts_with(kObjects) || !message.subject.starts_with(old_prefix + "M."))
+    return std::nullopt;
+  const auto bucket_in = [&](const std::string& prefix) {
+    return prefix.substr(kObjects.size(), prefix.size() - kObjects.size() - 1);
+  };
+  nlohmann::json info = members::Parse(AsText(message.payload));
+  if (members::Text(info, "bucket") != bucket_in(old_prefix)) return std::nullopt;
+  info["bucket"] = bucket_in(new_prefix);
+  const nlohmann::json& link = members::Member(members::Member(info, "options"), "link");
+  if (members::Text(link, "bucket") == bucket_in(old_prefix))
+    info["options"]["link"]["bucket"] = bucket_in(new_prefix);
+  return JsonText(info);
+}
+
 StreamImage ImageOf(const rescue::RecoveredStream& stream) {
   StreamImage image{&stream, stream.name};
   image.config = ObjectIn(stream.contents.configuration);
@@ -69,6 +87,8 @@ bool ImageCursor::Next() {
   if (!merged_.Next()) return false;
   if (image_.old_prefix.empty()) return true;
   renamed_ = merged_.message();
+  renamed_payload_ = image_.RenamedObjectInfo(*renamed_);
+  if (renamed_payload_) renamed_->payload = AsBytes(*renamed_payload_);
   renamed_->subject = image_.RenamedSubject(renamed_->subject);
   return true;
 }

@@ -36,6 +36,9 @@ struct StreamImage {
   std::string new_prefix = {};
 
   std::string RenamedSubject(const std::string& subject) const;
+  // If MESSAGE describes an object of a renamed object store, returns its payload with the new name.
+  // Clients take the bucket from there when they delete or update the object.
+  std::optional<std::string> RenamedObjectInfo(const stores::FoundMessage& message) const;
 };
 
 StreamImage ImageOf(const rescue::RecoveredStream& stream);
@@ -56,6 +59,7 @@ class ImageCursor {
   const StreamImage& image_;
   rescue::MergedCursor merged_;
   std::optional<stores::FoundMessage> renamed_;
+  std::optional<std::string> renamed_payload_;
 };
 
 // What the description of a backup says about its messages, besides their sequences.

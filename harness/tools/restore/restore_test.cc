@@ -62,6 +62,20 @@ TEST(TargetImage, RenamesTheSubjectsOfABucketAndLetsConsumersFollowTheReplicas) 
   EXPECT_EQ(image.RenamedSubject("$KV.ab.x"), "$KV.ab.x");
 }
 
+TEST(TargetImage, NamesTheNewBucketInTheDescriptionsOfObjects) {
+  const auto stream = StreamToRestore("OBJ_a", {{"subjects", {"$O.a.C.>", "$O.a.M.>"}}});
+  std::vector<std::string> notes;
+  const auto image = ImageFor(stream, {"OBJ_b"}, {}, notes).value();
+  const std::string info = R"({"bucket":"a","name":"a","options":{"link":{"bucket":"a"}}})";
+  stores::FoundMessage message;
+  message.payload = AsBytes(info);
+  message.subject = "$O.a.M.YQ==";
+  EXPECT_EQ(image.RenamedObjectInfo(message),
+            R"({"bucket":"b","name":"a","options":{"link":{"bucket":"b"}}})");
+  message.subject = "$O.a.C.chunk";
+  EXPECT_EQ(image.RenamedObjectInfo(message), std::nullopt);
+}
+
 TEST(TargetImage, KeepsAnOlderClusterFromMovingAConsumerThatHasReceivedNothing) {
   auto stream = StreamToRestore("S", {{"num_replicas", 3}}, {{"deliver_policy", "new"}});
   stream.contents.messages.Add(1);
