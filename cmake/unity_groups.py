@@ -20,7 +20,7 @@ import sys
 GROUP_BYTES = 500_000
 # A byte of a test costs more: its assertions are macros and templates.
 TEST_WEIGHT = 2
-HAS_MAIN = re.compile(r"^int main\(", re.M)
+HAS_MAIN = re.compile(r'^int main\(|^extern "C" int LLVMFuzzerTestOneInput\(', re.M)
 NOISE = re.compile(r'R"(\w*)\(.*?\)\1"|//[^\n]*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"', re.S)
 END_OF_NAMESPACE = "}  // namespace"  # the comment tells it from the end of a function
 NAMESPACE = re.compile(r"^(?:inline )?namespace\b([^{;=]*)\{")

@@ -213,6 +213,9 @@ Result<Settings> ParseKeywords(std::string_view text) {
     if (name != "password" && value.value().find("password=") != kNowhere) {
       return BadSource("missing value before \"password\" in connection info string");
     }
+    if (name == "user" && value.value().find(':') != kNowhere) {
+      return BadSource("colon in the user name; give the password as password=VALUE");
+    }
     settings[name] = std::move(value).value();
   }
   return settings;

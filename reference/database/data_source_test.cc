@@ -49,7 +49,8 @@ TEST(DataSource, MistakesNeverRevealThePassword) {
        {"postgres://u:SECRET%zz@h/d", "postgres://u:12/SECRET@h/d", "postgres://u:SECRET?x@h/d",
         "postgres://u:1#SECRET@h/d", "u:SECRET@tcp(h)/d?a=b", "password=a SECRET", "u:SECRET@h",
         "user= password=SECRET", "host=/run password=SECRET", "u:SECRET/x@tcp(h)", "u:SECRET/d",
-        "u:x@SECRET/y@tcp(h)", "u:x@/SECRET@tcp(h)", "password='SECRET", "mysql://u:SECRET@h/d"}) {
+        "u:x@SECRET/y@tcp(h)", "u:x@/SECRET@tcp(h)", "password='SECRET", "mysql://u:SECRET@h/d",
+        "user=u:SECRET dbname=d"}) {
     for (const Driver driver : {Driver::kPostgres, Driver::kMysql}) {
       const auto source = ParseDataSource(driver, text);
       const std::string shown = source.ok() ? Redacted(source.value()) : source.status().message();

@@ -117,9 +117,10 @@ class MysqlConnection : public Connection {
     my_.mysql_options(handle_, MYSQL_SET_CHARSET_NAME, charset.c_str());
 
     const std::string tls = ParameterOf(source, "tls");
-    const my_bool verifies = tls == "true" || tls == "1" || tls == "TRUE" || tls == "True";
+    const auto verifies =
+        static_cast<my_bool>(tls == "true" || tls == "1" || tls == "TRUE" || tls == "True");
     const bool needs_tls = verifies != 0 || tls == "skip-verify";
-    const my_bool uses_tls = needs_tls || tls == "preferred";
+    const auto uses_tls = static_cast<my_bool>(needs_tls || tls == "preferred");
     if (uses_tls == 0 && !std::set<std::string>{"", "0", "false", "FALSE", "False"}.contains(tls)) {
       return Status(Code::kInvalid, "invalid value / unknown config name: " + tls);
     }

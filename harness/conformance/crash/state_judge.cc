@@ -86,9 +86,11 @@ Owed WithMessagesOf(const Owed& more, Owed all) {
 }
 
 // The gravest way in which the server fails to start or loses a part of HELD; "" if there is none.
-std::string LossOf(const Recovery& recovery, Owed held, const Owed& candidates) {
-  for (auto& [key, stream] : held) stream.open_subject = candidates.at(key).open_subject;
-  for (const Symptom& symptom : SymptomsOf(recovery, held, candidates)) {
+std::string LossOf(const Recovery& recovery, const Owed& held, const Owed& candidates) {
+  Owed owed;
+  for (const auto& [key, stream] : held)
+    owed.emplace(key, stream).first->second.open_subject = candidates.at(key).open_subject;
+  for (const Symptom& symptom : SymptomsOf(recovery, owed, candidates)) {
     if (symptom.kind != Symptom::Kind::kNewMessageRefused) return symptom.text;
   }
   return "";
