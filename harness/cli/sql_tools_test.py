@@ -114,7 +114,7 @@ class DumpTest(SqlTest):
     def test_a_new_limit_on_inactivity_is_not_safe(self) -> None:
         for code, same in ((1, []), (0, ["--same-limits"])):
             self.assertEqual(self.findings(code, golden("pg-aes-inserts"), *KEY, *same, "--",
-                                           "-encrypt", "-mi", "1h"), {"inactive-channel"})
+                                           "-encrypt", "-mi", "1s"), {"inactive-channel"})
 
     def test_a_dump_may_come_from_standard_input(self) -> None:
         with golden("pg-aes-inserts").open("rb") as dump:

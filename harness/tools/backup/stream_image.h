@@ -36,8 +36,8 @@ struct StreamImage {
   std::string new_prefix = {};
 
   std::string RenamedSubject(const std::string& subject) const;
-  // If MESSAGE describes an object of a renamed object store, returns its payload with the new name.
-  // Clients take the bucket from there when they delete or update the object.
+  // If MESSAGE describes an object of a renamed object store, returns its payload with the new
+  // name. Clients take the bucket from there when they delete or update the object.
   std::optional<std::string> RenamedObjectInfo(const stores::FoundMessage& message) const;
 };
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/stores/stan/consumers.h"
+#include "harness/tools/analysis/stan/server_findings.h"
 
 namespace atrest::analysis::sql {
 namespace {
@@ -124,7 +125,10 @@ class ChannelJudge {
         "The channel exceeds its limit on count or bytes. A server serves the oldest messages only "
         "until the next publish, and then deletes them (N36).",
         advice, command);
-    if (request_.server) CheckInactivity(request_.server->limits(channel_.row.name));
+    if (request_.server) {
+      AddInactivityFinding(channel_.name, tally_.kept, request_.server->limits(channel_.row.name),
+                           request_.has_same_limits, findings_);
+    }
     if (!tally_.is_emptied_by_age || channel_.known_sequence >= tally_.last_row) return;
     findings_.push_back(
         {.id = "sequences-restart",
@@ -176,18 +180,6 @@ class ChannelJudge {
 
  private:
   bool IsHidden() const { return tally_.rows > 0 && channel_.known_sequence > tally_.last_row; }
-
-  // The store does not record this limit, so only the caller knows whether it is new.
-  void CheckInactivity(const forecast::ServerLimits& limits) {
-    const bool is_active = std::ranges::any_of(
-        channel_.subscriptions, [](const auto& it) { return !it.subscription.state.is_closed; });
-    if (limits.inactivity_ns <= 0 || is_active) return;
-    Add("inactive-channel", request_.has_same_limits ? Effect::kExpired : Effect::kUnpredictable,
-        tally_.kept,
-        "The given options set max_inactivity. A server deletes the channel with its messages "
-        "unless a client publishes or subscribes within that time.",
-        "If the server already runs with this limit, add --same-limits.");
-  }
 
   // These two add nothing if no message is affected.
   void Add(const char* id, Effect effect, uint64_t messages, const char* cause,

@@ -156,6 +156,12 @@ Status AddFindings(env::FileSystem& files, const Request& request, const forecas
   analysis::AddArchiveFindings(stores::archive::ArchiveProblems(request.directory),
                                result.findings);
   analysis::AddStanServerFindings(diagnosis, commands, result);
+  if (const auto limits = forecast::LimitsOf(request.directory, request.server); limits.ok()) {
+    for (const analysis::StreamOutcome& stream : result.streams) {
+      analysis::AddInactivityFinding(stream.name, stream.held, limits.value()(stream.name),
+                                     request.has_same_limits, result.findings);
+    }
+  }
   const analysis::NodeRequest node = NodeRequestFor(files, request, choice, diagnosis);
   diagnosis.is_cluster_node = node.is_clustered;
   return analysis::AddStanNodeFindings(files, node, diagnosis.summary, commands, result);

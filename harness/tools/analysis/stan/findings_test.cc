@@ -151,6 +151,16 @@ TEST_F(StanFindingsTest, MessagesBeyondTheLimitsMakeTheAnswerUnknown) {
   EXPECT_THAT(Problems(), IsEmpty());
 }
 
+TEST_F(StanFindingsTest, AShortLimitOnInactivityMakesTheAnswerUnknown) {
+  UseStore("stores/aes", "correct horse battery staple");
+  request_.server.arguments = {"-encrypt", "-mi", "1h"};
+  EXPECT_THAT(Problems(), IsEmpty());
+  request_.server.arguments.back() = "1s";
+  EXPECT_THAT(Problems(), Contains("inactive-channel"));
+  request_.has_same_limits = true;
+  EXPECT_THAT(Problems(), IsEmpty());
+}
+
 TEST_F(StanFindingsTest, AWholeSliceBeyondTheLimitsShowsThatTheyAreNew) {
   UseStore("stores/slices-and-limits", "slices");
   request_.has_same_limits = true;

@@ -114,6 +114,23 @@ void CheckDelivery(const diagnosis::Diagnosis& diagnosis, const StreamOutcome& s
 
 }  // namespace
 
+void AddInactivityFinding(const std::string& channel, uint64_t messages,
+                          const forecast::ServerLimits& limits, bool has_same_limits,
+                          Findings& findings) {
+  constexpr int64_t kTimeToReturnNs = 60'000'000'000;
+  if (limits.inactivity_ns <= 0 || messages == 0) return;
+  const bool is_doubtful = !has_same_limits && limits.inactivity_ns < kTimeToReturnNs;
+  findings.push_back(
+      {.id = "inactive-channel",
+       .effect = is_doubtful ? Effect::kUnpredictable : Effect::kHarmless,
+       .stream = channel,
+       .cause = "The given options set max_inactivity. A server deletes the channel with its "
+                "messages unless a client publishes or subscribes within that time.",
+       .advice =
+           is_doubtful ? "If the server already runs with this limit, add --same-limits." : "",
+       .messages = messages});
+}
+
 void AddStanServerFindings(const diagnosis::Diagnosis& diagnosis, const Commands& commands,
                            Analysis& result) {
   const forecast::Forecast& first = diagnosis.forecast;
