@@ -19,7 +19,6 @@ import subprocess
 import sys
 import time
 
-from idle_build import idle_build
 from machine import compilers, cores
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
@@ -135,17 +134,18 @@ def sources(*suffixes, since=None):
 
 
 def job_test(run):
-    """Run the linters and the regular tests, as ./ci/test does.
-
-    The codecs are tested under asan and ubsan, and everything else in a release build.
-    """
+    """Run the linters and the regular tests, as ./ci/test does."""
     run.install("checks")
     install_node_client(run)
-    with idle_build("codec", "tests_codec"):
-        run.step(sys.executable, "ci/lint.py")
-        run.build("release", "tests_plain")
-        run.test("release", without=("long", "codec"))
-        run.step(sys.executable, "-B", "ci/instructions.py", "build/release/bin")
+    run.step(sys.executable, "ci/lint.py")
+    run.build("release", "tests_plain", "tests_codec")
+    run.test("release", without=("long",))
+    run.step(sys.executable, "-B", "ci/instructions.py", "build/release/bin")
+
+
+def job_codec(run):
+    """Run the tests of parsers and codecs under asan and most of ubsan."""
+    run.install()
     run.build("codec")
     run.test("codec", "codec")
 
@@ -153,12 +153,11 @@ def job_test(run):
 def job_long(run):
     """Run the tests that take too long for ./ci/test.
 
-    These are the fault gate, all scenarios on the adapters and the server, 100 kills under load,
-    and the codec tests in a release build.
+    These are the fault gate, all scenarios on the adapters, the server and both databases, and 100
+    kills under load.
     """
     run.install()
     run.build("release")
-    run.test("release", "codec")
     run.test("release", "long")
 
 

@@ -32,9 +32,9 @@
 #
 # Without ATREST_TESTS there are libraries and programs only.
 #
-# LABELS codec puts a test among those that ./ci/test builds and runs under asan and ubsan, and only
-# there. The target tests_LABEL builds the programs of a label; tests_plain those without one, and
-# the programs that scripts test.
+# LABELS codec puts a test among those that `ci/run.py codec` also runs under asan and ubsan. The
+# target tests_LABEL builds the programs of a label; tests_plain those without one, and the programs
+# that scripts test.
 
 function(atrest_label_target target)
   if(NOT ARGN)
