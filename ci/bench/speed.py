@@ -36,7 +36,8 @@ JETSTREAM_MESSAGES = 20_000
 JETSTREAM_COLUMNS = {"publish_per_s": 0, "replay_per_s": 0, "cpu_us_per_message": 1, "open_ms": 0}
 KEY = "bench"
 UNLIMITED = ("-mm=0", "-mb=0")
-TOOLS_HEADING = "## The store tools"  # From this heading on, the page is left alone.
+TOOLS_HEADING = "## The store tools"  # of the last section, which tools_speed.py writes
+KEPT_HEADING = "## Restore and SQL stores"  # From this heading on, the page is left alone.
 PAGE = """\
 # Speed
 
@@ -248,8 +249,8 @@ def main() -> None:
         figures |= measure(options)
         print(f"{measure.__name__} took {time.monotonic() - began:.0f} s\n", flush=True)
     page = ROOT / "docs/speed.md"
-    _, heading, tools = page.read_text().partition("\n" + TOOLS_HEADING)
-    page.write_text(PAGE.format(**figures) + heading + tools)
+    _, heading, kept = page.read_text().partition("\n" + KEPT_HEADING)
+    page.write_text(PAGE.format(**figures) + heading + kept)
 
 
 if __name__ == "__main__":

@@ -238,9 +238,7 @@ def write_section(options: argparse.Namespace, measured: list[Figures]) -> None:
         tools="\n".join(figures.tools_row() for figures in measured),
         baselines="\n".join(figures.baselines_row() for figures in measured))
     page = options.page.read_text() if options.page.exists() else ""
-    before, _, old_section = page.partition(TOOLS_HEADING)
-    _, next_heading, after = old_section.partition("\n## ")
-    options.page.write_text(before.rstrip() + "\n\n" + section + next_heading + after)
+    options.page.write_text(page.partition(TOOLS_HEADING)[0].rstrip() + "\n\n" + section)
 
 
 def main() -> int:
