@@ -92,6 +92,15 @@ class PortableTest(unittest.TestCase):
             self.assertEqual(client.ask(f"STREAM.INFO.{name}")["state"]["messages"],
                              len(stream["messages"]))
 
+    def test_known_failures_that_need_proc_are_skipped_without_failing_the_run(self):
+        for folder in ("tmp", "dev"):
+            (self.root / folder).mkdir()
+            self.addCleanup(shutil.rmtree, self.root / folder)
+        (self.root / "dev/null").touch()
+        report = self.in_empty_root("run", "--target", "reference", "store/interrupt/room_again",
+                                    "crypto/round_trip/binary_payloads")
+        self.assertIn("1 passed, 0 failed, 1 skipped", report)
+
     def test_no_library_of_the_system_is_loaded(self):
         done = run(self.top / "bin/atrest", "--version", env={"LD_DEBUG": "libs"})
         loaded = [line.split("calling init: ")[1] for line in done.stderr.splitlines()

@@ -253,7 +253,11 @@ void KnownFailures::Mark(verdict::Verdict& verdict) const {
 }
 
 bool KnownFailures::MayPass(const verdict::Verdict& verdict) const {
-  return IsUnasked(verdict) || origin_ == Origin::kOtherRelease ||
+  // A reason follows if it is not the server that lacks the capability, as in a chroot.
+  const bool cannot_trace =
+      verdict.kind == verdict::Kind::kSkipped &&
+      verdict.message.starts_with("the target lacks the capability \"interrupt\": ");
+  return IsUnasked(verdict) || cannot_trace || origin_ == Origin::kOtherRelease ||
          (origin_ == Origin::kShipped && verdict.needs_older_server);
 }
 
