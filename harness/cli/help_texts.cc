@@ -27,17 +27,15 @@ constexpr VerbText kVerbs[] = {
      "atrest includes a deterministic NATS Streaming server, atrest-server, which is called the "
      "reference server."},
     {"inspect", kOperators,
-     "The report lists the contents of the store, any damage, which data each key decrypts, what "
-     "a server would do with the store, and what to do next. The store is never modified, and no "
+     "The report lists the contents of the store, any damage, which data each key decrypts, what a "
+     "server would do with the store, and what to do next. The store is never modified, and no "
      "server is needed.\n\n"
-     "DIRECTORY can be a NATS Streaming file store, a JetStream store, a folder of `nats stream "
-     "backup` or `nats account backup`, the store and the Raft directory of clustered NATS "
-     "Streaming nodes, or a .tar or .tar.gz that contains one of these. If you name only Raft "
-     "directories, their logs are compared.\n\n"
+     "If you name only Raft directories, their logs are compared.\n\n"
      "If a key does not work as given, common mistakes are tried, such as a trailing newline, "
      "surrounding quotes or base64 encoding. The report says which form of the key works.\n\n"
-     "The answer is safe, not safe or unknown. It covers a server's first and second start, and "
-     "can depend on the release and the configuration, so name them if you know them."},
+     "The report answers safe, not safe or unknown for the server's next two starts. The answer "
+     "can depend on the server's release and configuration, so give --server-version and "
+     "SERVER-OPTIONS if you know them."},
     {"export", kOperators,
      "Reads a NATS Streaming or JetStream store, decrypts its messages, and writes one line of "
      "JSON per message or one file per payload. Messages are exported even if a server would no "
@@ -51,8 +49,8 @@ constexpr VerbText kVerbs[] = {
      "then reads the new store back to verify it.\n\n"
      "If you name several copies of the store, such as other nodes or backups, their messages are "
      "merged. Give every key that the server has ever used.\n\n"
-     "With a selection and --drop, it leaves messages out, such as a poison message or a leaked "
-     "secret. Damaged bytes are saved in a lost-and-found folder beside the new store."},
+     "To remove messages, such as one that contains a leaked secret, select them and add --drop. "
+     "Damaged bytes are saved in a lost-and-found folder beside the new store."},
     {"rehearse", kOperators,
      "Use this command before you upgrade a NATS Streaming or JetStream server or change its key "
      "or configuration. It starts the server that you plan to use on a temporary copy of the "
@@ -105,10 +103,10 @@ constexpr VerbText kVerbs[] = {
      "storage layer of the reference server, run inside atrest."},
     {"crash", kTesters,
      "Runs each workload once and records the server's file system calls. It then builds every "
-     "state in which a crash could have left the store, and starts the server on each: twice, with "
-     "a new message in between. A state is bad if the server loses what it had promised to keep. "
-     "Bad states are grouped by cause, and the simplest one of each is saved.\n\nThe target must "
-     "be a single server process. See docs/crash-testing.md."},
+     "state in which a crash could have left the store. It starts the server twice on each state, "
+     "and publishes a message in between. A state is bad if the server loses what it had promised "
+     "to keep. Bad states are grouped by cause, and the simplest one of each is saved.\n\n"
+     "The target must be a single server process. See docs/crash-testing.md."},
     {"compare", kTesters,
      "Generates random sequences of steps, called cases, and runs each case against two servers "
      "(the targets). If the targets behave differently, the case is reduced to as few steps as "
@@ -262,10 +260,10 @@ struct VerbExitCode {
 constexpr VerbExitCode kExitCodes[] = {
     {"inspect",
      {"0",
-      "The report was printed. With --check: nothing is lost, and a server would deliver every "
-      "message at its first and second start."}},
+      "The report was printed. With --check: the answer is safe."}},
     {"inspect",
-     {"1", "With --check: something is lost or would not be delivered, or that is unknown."}},
+     {"1",
+      "With --check: data is lost or would not be delivered correctly, or the answer is unknown."}},
     {"inspect", {"2", "With --check: a server would not start."}},
     {"inspect",
      {"64",
@@ -317,8 +315,8 @@ constexpr VerbExitCode kExitCodes[] = {
     {"simulate", {"0", "All checks passed."}},
     {"simulate",
      {"2",
-      "A run did not finish its workload, or an event that must be tested, such as a leader "
-      "change, occurred in too few runs."}},
+      "A run did not finish its workload, or too few runs included a required event, such as a "
+      "leader change."}},
     {"simulate", {"3", "No simulation was run."}},
     {"simulate", {"10", "A safety check failed; for example, an acknowledged message was lost."}},
     {"simulate", {"11", "The cluster did not recover after the faults ended."}},

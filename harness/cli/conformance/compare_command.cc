@@ -236,7 +236,7 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--shrink-runs", arguments->shrink_runs_max,
             "Maximum number of runs spent on reducing one case")
       .ShowDefault();
-  verb.Take("--replay", arguments->replay, "Run the case saved in FILE instead of random cases");
+  verb.Take("--replay", arguments->replay, "Run the case saved in PATH instead of random cases");
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");

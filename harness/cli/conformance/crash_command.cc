@@ -261,8 +261,8 @@ void AddWorkloadOptions(options::Verb verb, CrashArguments& arguments) {
             "Workloads: scenario files, or IDs and patterns of scenarios and of the default "
             "workloads, such as crash/jetstream/new_block (default: all default workloads)");
   verb.Take("--model", arguments.model,
-            "What a crash can do: kill the process, tear its last write, or lose unsynced data as "
-            "ext4 or XFS does. Each model includes those before it")
+            "The kind of crash: a kill, a kill with a partial last write (torn), or a power loss "
+            "on ext4 or XFS. Each model includes those before it")
       .OneOf({"kill", "torn", "ext4", "xfs"})
       .ShowDefault();
   verb.Take("--generate", arguments.generate,
@@ -284,8 +284,8 @@ void AddWorkloadOptions(options::Verb verb, CrashArguments& arguments) {
   verb.Flag("--no-tools", arguments.no_tools,
             "Do not test the store tools of atrest on the states");
   verb.Take("--rescued-starts", arguments.rescued_starts,
-            "Start the server on the output of `atrest rescue` for N states of each symptom and "
-            "workload. The other outputs are only read back")
+            "For each symptom in each workload, rescue N states and start the server on the "
+            "result. Other rescued states are only read back")
       .ShowDefault()
       .Within(0, kCrashCountMax);
 }

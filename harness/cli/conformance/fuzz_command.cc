@@ -273,7 +273,7 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault()
       .Within(1, 1000);
   verb.Take("--messages", arguments->messages,
-            "Approximate number of messages per JetStream history (default: 5 per step)")
+            "Approximate number of messages per JetStream history; by default, 5 per step")
       .Within(1, generate::kHistoryMessagesMax);
   verb.Take("--features", arguments->features,
             "Use exactly these comma-separated features in every JetStream history, as far as the "

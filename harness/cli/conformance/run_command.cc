@@ -230,8 +230,8 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
       .OneEach();
   verb.Flag(
       "--quick", arguments->quick,
-      "Run a small subset of the selected scenarios, with some from every folder. It covers all "
-      "of their requirements, except that real clusters are only sampled");
+      "Run a small subset of the selected scenarios that covers all of their folders and "
+      "requirements. On server programs, only a sample of the cluster scenarios runs");
   verb.Take("--shuffle", arguments->shuffle,
             "Run the scenarios in random order, with N as the seed");
   verb.Take("--jobs", arguments->jobs,

@@ -204,7 +204,7 @@ std::string DetailsOf(const TargetArguments& target) {
 void AddStoreOption(options::Verb verb, std::string& store) {
   verb.Take("--store", store,
             "The store of a NATS Streaming server: file (the default), or an SQL store on postgres "
-            "or mysql. atrest starts a private database for each scenario (see docs/sql.md)")
+            "or mysql. atrest starts a private database (see docs/sql.md)")
       .Called("STORE")
       .Converted([](std::string name) -> Result<std::string> {
         for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));

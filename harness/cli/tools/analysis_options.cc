@@ -13,7 +13,7 @@ void AddServerVersionOption(options::Verb verb, std::optional<analysis::Releases
   };
   verb.Each("--server-version", take,
             "The release of the server that will open the store, such as 2.10.29, 2.12 or "
-            "2.10.27..2.12. The default is every release that can have written the store")
+            "2.10.27..2.12. The default is every release that could have written the store")
       .Called("VERSION");
 }
 

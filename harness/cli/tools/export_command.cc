@@ -53,8 +53,8 @@ constexpr char kExportFooter[] =
     "  0   The whole store was read. Messages that a server would not serve, such\n"
     "      as expired ones, are marked with \"doubt\".\n"
     "  1   Some data is missing, could not be read or may be damaged. The summary\n"
-    "      names each case, and the output has a line with an \"error\" or \"doubt\"\n"
-    "      member for those that concern messages.\n"
+    "      names each problem. Affected messages have an \"error\" or \"doubt\" member\n"
+    "      in the output.\n"
     "  3   The store contains no messages, or none that is selected.\n"
     "  64  The arguments are wrong: there is no store, or the output already exists.\n"
     "  70  The output could not be written.";
@@ -348,9 +348,9 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
       program.Add("export", "Decrypt the messages of a store and write them as JSON or files");
   auto arguments = std::make_shared<ExportArguments>();
   verb.Take("directory", arguments->directory,
-            "Store directory: the -dir of NATS Streaming, the store_dir of JetStream, a "
-            ".tar or .tar.gz that contains one, or a folder of `nats stream backup` or `nats "
-            "account backup`. For an SQL store, a dump or the server's -sql_source")
+            "Store directory: the -dir of NATS Streaming, the store_dir of JetStream, a .tar or "
+            ".tar.gz that contains one, or a folder of `nats stream backup` or `nats account "
+            "backup`. For an SQL store, give a dump or the server's -sql_source")
       .Required();
   AddKeyOptions(verb, arguments->keys);
   AddSqlOptions(verb, arguments->sql);

@@ -314,8 +314,8 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("directory", arguments->words,
             "The store (the server's -dir or store_dir), a .tar or .tar.gz that contains it, or a "
             "backup folder. For a NATS Streaming cluster: the stores and Raft directories of its "
-            "nodes, or directories that contain them. For an SQL store, a dump or the server's "
-            "-sql_source")
+            "nodes, or directories that contain them. For an SQL store, give a dump or the "
+            "server's -sql_source")
       .Required();
   // The parser gives every word to the first list. It reads on behind "--" only because of the
   // second, which is never filled.
@@ -331,13 +331,13 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault();
   verb.Take(
           "--raft-log", arguments->raft_logs,
-          "For a NATS Streaming cluster node: its Raft directory (-cluster_log_path). Repeat it "
-          "for the other nodes to check that this node is up to date")
+          "For a NATS Streaming cluster node: its Raft directory (-cluster_log_path). To check "
+          "that the node is up to date, repeat the option for the other nodes")
       .Called("DIR")
       .OneEach();
   verb.Flag("--same-limits", arguments->has_same_limits,
-            "The NATS Streaming server has run with the channel limits of these options, so the "
-            "messages beyond them are no loss");
+            "Confirm that the NATS Streaming server already uses the channel limits in "
+            "SERVER-OPTIONS. Messages beyond those limits then do not count as lost");
   AddArchiveOptions(verb);
   verb.Flag("--messages", arguments->messages, "Also list each message and subscription");
   verb.Flag("--payloads", arguments->options.keep_payloads,

@@ -331,21 +331,21 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
   moving::MoveOptions& options = arguments->options;
   verb.Take("directory", arguments->words,
             "The -dir of NATS Streaming, or a .tar or .tar.gz that contains it. For an SQL store, "
-            "a dump or the server's -sql_source")
+            "give a dump or the server's -sql_source")
       .Required();
   // See inspect_command.cc.
-  verb.Take("server-options", arguments->unfilled,
-            "After --: the options of the NATS Streaming server, so that its channel limits are "
-            "applied. Without them, expired messages that are still in the store are also moved");
+  verb.Take(
+      "server-options", arguments->unfilled,
+      "After --: the options of the NATS Streaming server, so that its channel limits are applied. "
+      "Without them, messages that a limit has discarded are also moved if they are still on disk");
   AddLoginOptions(verb, arguments->login);
   AddKeyOptions(verb, arguments->keys);
   AddSqlOptions(verb, arguments->sql_options);
   const options::Option raft_log =
       verb.Take("--raft-log", arguments->raft_logs,
                 "For a cluster node: the directory that contains its raft.log, which holds the "
-                "durable "
-                "subscriptions and the newest messages. Repeat it for the other nodes to check "
-                "that this node is up to date")
+                "durable subscriptions and the newest messages. To check that the node is up to "
+                "date, repeat the option for the other nodes")
           .OneEach();
   verb.Flag("--without-raft-log", options.source.without_raft_log,
             "Move the messages in a cluster node's store without its durable subscriptions")
@@ -355,8 +355,8 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
       .Within(1, 5)
       .ShowDefault();
   verb.Flag("--expect-sequences", options.guards_sequences,
-            "Let the server enforce the sequences, which is much faster for replicated streams. "
-            "Each message then keeps the header Nats-Expected-Last-Sequence, which makes other "
+            "Copy to replicated streams much faster, by letting the server check the sequence "
+            "numbers. Each message then keeps the header Nats-Expected-Last-Sequence, so other "
             "streams refuse it if it is republished to them");
   verb.Flag("--skip-unreadable", options.skips_unreadable,
             "Skip unreadable messages. By default, a channel is copied only up to its first "

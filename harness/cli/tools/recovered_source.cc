@@ -51,14 +51,15 @@ std::string SomeNames(const std::set<std::string>& names) {
 
 void AddSourceOptions(options::Verb verb, SourceArguments& arguments) {
   verb.Take("directory", arguments.directories,
-            "A JetStream store (the server's store_dir), a .tar or .tar.gz that contains one, or "
-            "a backup. If you have several copies, such as the nodes of a cluster, name them all, "
-            "the most reliable one first")
+            "A JetStream store (the server's store_dir), a .tar or .tar.gz that contains one, or a "
+            "backup. If you have several copies, such as the nodes of a cluster, list them all, "
+            "beginning with the most reliable one")
       .Required();
   AddKeyOptions(verb, arguments.keys);
-  verb.Take("--account", arguments.account, "Take only the streams of this account of the source");
+  verb.Take("--account", arguments.account,
+            "Use only the source's streams that belong to this account");
   verb.Take("--stream", arguments.streams,
-            "Take only this stream ([ACCOUNT/]STREAM). May be repeated")
+            "Use only this stream ([ACCOUNT/]STREAM). May be repeated")
       .OneEach();
   AddSelectionOptions(verb, arguments.selection);
   verb.Take("--stream-config", arguments.configurations,

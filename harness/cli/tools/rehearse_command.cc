@@ -34,7 +34,6 @@ using verdict::ExitCode;
 
 constexpr char kRehearseFooter[] =
     "Examples:\n"
-    "  atrest rehearse /data/nats --server ./nats-server-new --config new.conf\n"
     "  atrest rehearse store --server nats-server --config new.conf --key-file key\n"
     "  atrest rehearse n1 n2 n3 --server nats-server --config new.conf\n"
     "  atrest rehearse /data/stan --server ./stan-server -- -encrypt -sc new.conf\n"
@@ -42,8 +41,9 @@ constexpr char kRehearseFooter[] =
     "\n"
     "The store is never modified. The server runs on a copy in TMPDIR and listens\n"
     "only on the loopback interface. Settings that would contact other servers, run\n"
-    "a script or write outside the copy are left out. If such a setting could\n"
-    "matter, or the planned store directory is not this store, the answer is unknown.\n"
+    "a script or write outside the copy are left out. The answer is unknown if such a\n"
+    "setting could affect the result, or if the configuration names a store directory\n"
+    "other than STORE.\n"
     "\n"
     "If you plan to change the key, pass the current key with --key-file. atrest\n"
     "needs it to count the messages that would be lost and to confirm the cause.\n"
@@ -246,8 +246,8 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<RehearseArguments>();
   verb.Take("store", arguments->words,
             "The store directory (the server's store_dir or -dir). For a cluster, list the store "
-            "of every node. For an SQL store, a dump or the server's -sql_source; its rows are "
-            "copied to a private database")
+            "of every node. For an SQL store, give a dump or the server's -sql_source; its rows "
+            "are copied to a private database")
       .Required();
   // The parser gives every word to the first list. It reads on behind "--" only because of the
   // second, which is never filled.
@@ -271,8 +271,8 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
       .Called("DIR")
       .OneEach();
   verb.Flag("--same-limits", arguments->has_same_limits,
-            "The NATS Streaming server already runs with the planned channel limits, so the "
-            "messages beyond them are no loss");
+            "Confirm that the NATS Streaming server already uses the planned channel limits. "
+            "Messages beyond those limits then do not count as lost");
   AddKeyOptions(verb, arguments->keys);
   AddSqlOptions(verb, arguments->sql);
   verb.Flag("--json", arguments->json, "Print the report as JSON");

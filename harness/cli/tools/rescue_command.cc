@@ -44,15 +44,18 @@ constexpr char kRescueFooter[] =
     "\n"
     "The input is never modified. Stop the server first.\n"
     "\n"
+    "A selection needs either --drop or --keep.\n"
+    "\n"
     "To repair a JetStream cluster, run this command once for each node. If you\n"
     "name several JetStream stores in one command, they are merged into one store\n"
-    "for a single server. Use --single-server to get that from the only node left.\n"
+    "for a single server. If only one node is left, add --single-server to get such\n"
+    "a store.\n"
     "\n"
     "To repair a NATS Streaming cluster, name the stores and Raft directories of all\n"
     "nodes in one command. The output has NODE/store and NODE/raft for each node.\n"
     "\n"
     "Exit codes:\n"
-    "  0   Everything was recovered, and a server serves all of it.\n"
+    "  0   Everything was recovered, and a server would deliver all of it.\n"
     "  1   Something was lost or needs checking; see LOST and CHECK in the report.\n"
     "  3   Nothing could be recovered, and nothing was written.\n"
     "  64  The input is not a store, or the output directory cannot be used.\n"
@@ -314,7 +317,7 @@ void AddStanClusterOptions(options::Verb verb, options::Option single,
       .Called("IDS")
       .Excludes(single);
   verb.Take("--cluster-id", cluster.cluster_id,
-            "Cluster ID of NATS Streaming, needed only if no file shows it")
+            "Cluster ID of NATS Streaming, needed only if the remaining files do not contain it")
       .Called("ID");
 }
 
@@ -324,10 +327,10 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb = program.Add("rescue", "Recover a damaged store into a new directory");
   auto arguments = std::make_shared<RescueArguments>();
   verb.Take("directory", arguments->directories,
-            "The store directory (the server's store_dir or -dir), a .tar or .tar.gz that "
-            "contains it, or a backup folder. If you have several copies, such as nodes or "
-            "backups, list the most reliable one first. For an SQL store, a dump or the "
-            "server's -sql_source")
+            "The store directory (the server's store_dir or -dir), a .tar or .tar.gz that contains "
+            "it, or a backup folder. If you have several copies, such as nodes or backups, list "
+            "the most reliable one first. For an SQL store, give a dump or the server's "
+            "-sql_source")
       .Required();
   AddKeyOptions(verb, arguments->keys);
   verb.Take(
@@ -346,7 +349,7 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
       .OneEach();
   const options::Option single =
       verb.Flag("--single-server", arguments->for_single_server,
-                "Write a store for a single server, even from one node of a cluster");
+                "Convert the stores of one or more cluster nodes into a store for a single server");
   AddStanClusterOptions(verb, single, arguments->cluster);
   verb.Take("--out", arguments->out, "Output directory or SQL dump, which must not exist yet")
       .Required();

@@ -37,7 +37,7 @@ constexpr char kResealFooter[] =
     "command once for each node.\n"
     "\n"
     "Exit codes:\n"
-    "  0   The copy is complete, and a server serves all of it.\n"
+    "  0   The copy is complete, and a server would deliver all of it.\n"
     "  1   The copy was written, but something needs checking; see CHECK.\n"
     "  64  The input is not a store, it is damaged, or a key is missing.\n"
     "  70  Writing the copy failed.\n"
@@ -169,17 +169,17 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("directory", arguments->words,
             "The store directory (the server's store_dir or -dir). For NATS Streaming, this may "
             "also be a Raft log directory, or a parent directory that contains both the store and "
-            "the Raft log. For an SQL store, a dump or the server's -sql_source")
+            "the Raft log. For an SQL store, give a dump or the server's -sql_source")
       .Required();
   // See inspect_command.cc.
   verb.Take("server-options", arguments->unfilled,
-            "After --: the options of the NATS Streaming server, to check that its max_bytes keeps "
-            "the same messages when their size changes");
+            "After --: the options of the NATS Streaming server. Encryption changes the size of "
+            "messages, so reseal checks the effect on max_bytes");
   AddKeyOptions(verb, arguments->keys);
   const auto decrypt = verb.Flag("--decrypt", arguments->decrypt, "Write the copy in plaintext");
   verb.Take("--seal-with", arguments->new_key_file,
-            "Encrypt the copy with the key in this file. A trailing newline is ignored, and of a "
-            "setting such as JS_KEY=value only the value is used")
+            "Encrypt the copy with the key in this file. A trailing newline is ignored. If the "
+            "file holds a setting such as JS_KEY=value, only the value is used")
       .Called("FILE")
       .Excludes(decrypt);
   verb.Take("--cipher", arguments->cipher,

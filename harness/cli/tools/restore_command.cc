@@ -28,13 +28,16 @@ constexpr char kRestoreFooter[] =
     "\n"
     "The source is never modified. If it is a store, stop its server first.\n"
     "\n"
-    "The streams go into the account of the login, whichever account they come from.\n"
+    "A selection needs either --drop or --keep.\n"
+    "\n"
+    "All streams are restored into the account that you log in to.\n"
     "A stream that the server already has is never changed, only compared with the\n"
     "source, so you can run an interrupted command again.\n"
     "\n"
     "Exit codes:\n"
     "  0   Every stream is on the server and was compared with the source.\n"
-    "  1   A stream was not restored or differs, or the source had lost something.\n"
+    "  1   A stream was not restored or differs from the source, or data was already\n"
+    "      missing from the source.\n"
     "  3   Nothing could be recovered from the source.\n"
     "  64  The source, an option or the login must be fixed first.\n"
     "  70  The restore was interrupted. Run the same command again.";
@@ -150,14 +153,14 @@ void AddRestoreCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<RestoreArguments>();
   AddLoginOptions(verb, arguments->login);
   verb.Take("--replicas", arguments->replicas,
-            "Number of replicas of each stream and its consumers (default: as in the source, or 1 "
-            "on a single server)")
+            "Number of replicas of each stream and its consumers. By default, a cluster gets as "
+            "many as the source has, and a single server gets one")
       .Within(1, 5);
   verb.Take("--as,--name", arguments->name, "Restore one stream under this name");
   verb.Take("--set", arguments->settings,
-            "Change a member of the configuration of each stream, such as max_age=0, "
-            "subjects='old.>' or placement=null. The value is JSON or plain text. With "
-            "consumers.NAME=VALUE, change one of each consumer. May be repeated")
+            "Change a setting of each stream, such as max_age=0, subjects='old.>' or "
+            "placement=null. VALUE is JSON or plain text. To change a setting of each consumer, "
+            "write consumers.NAME=VALUE. May be repeated")
       .Called("NAME=VALUE")
       .OneEach();
   AddSourceOptions(verb, arguments->source);

@@ -50,9 +50,11 @@ void AddSelectionOptions(options::Verb verb, SelectionArguments& arguments) {
           [&chosen](const std::string& text) { chosen.before_ns = TimeOfOption("--before", text); },
           "Select the messages stored before this time")
       .Called("TIME");
-  const options::Option drop = verb.Flag(
-      "--drop", chosen.drops, "Leave out the messages that meet all conditions of the selection");
-  verb.Flag("--keep", arguments.keeps, "Keep only the messages that meet all conditions")
+  const options::Option drop =
+      verb.Flag("--drop", chosen.drops,
+                "Leave out the selected messages. A message is selected only if it matches all of "
+                "--subject, --sequence, --since and --before that you give");
+  verb.Flag("--keep", arguments.keeps, "Keep only the selected messages (the default for export)")
       .Excludes(drop);
 }
 

@@ -285,9 +285,10 @@ ExitCode PrintRescue(const rescue::Report& report, const SqlCopyCommand& command
 }  // namespace
 
 void AddSqlOutputOptions(options::Verb verb, SqlOutputArguments& arguments) {
-  verb.Take("--format", arguments.format,
-            "For an SQL store: write a dump for postgres or mysql, or a file store (files). The "
-            "default is a dump for the same database, or files if --out ends with a slash")
+  verb.Take(
+          "--format", arguments.format,
+          "Output for an SQL store: a postgres or mysql dump, or a file store (files). By default "
+          "it is a dump for the same kind of database, or a file store if --out ends with a slash")
       .OneOf({"postgres", "mysql", "files"});
   verb.Flag("--widen", arguments.widens,
             "In a new MySQL dump, declare LONGBLOB columns, which hold messages above 64 KiB");
