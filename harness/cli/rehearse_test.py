@@ -212,6 +212,12 @@ class StanTest(RehearsalTest):
         report = self.rehearsed(0, STAN / "aes/store", STAN_SERVER, "--same-limits", *plan)
         self.assertEqual("1-7", report["streams"][0]["removed_by_its_rules"]["sequences"])
 
+    def test_a_short_limit_on_inactivity_is_unknown_unless_it_is_the_same(self):
+        plan = ("--", "-encrypt", "-encryption_key", "correct horse battery staple", "-mi", "59s")
+        report = self.rehearsed(1, STAN / "aes/store", STAN_SERVER, *plan)
+        self.assertEqual({"inactive-channel"}, {it["id"] for it in report["findings"]})
+        self.rehearsed(0, STAN / "aes/store", STAN_SERVER, "--same-limits", *plan)
+
     def test_another_key(self):
         report = self.opened(1, "mixed-ciphers", "-encrypt", "-encryption_key", "other",
                              key="mixkey")

@@ -116,6 +116,33 @@ class DumpTest(SqlTest):
             self.assertEqual(self.findings(code, golden("pg-aes-inserts"), *KEY, *same, "--",
                                            "-encrypt", "-mi", "1s"), {"inactive-channel"})
 
+    def test_rehearse_doubts_a_new_limit_on_inactivity(self) -> None:
+        for code, same in ((1, []), (0, ["--same-limits"])):
+            done = self.ended(code, "rehearse", golden("pg-aes-inserts"), "--server", SERVER, *same,
+                              "--json", "--", "-encrypt", "-encryption_key", KEY[1], "-mi", "59s")
+            self.assertEqual({finding["id"] for finding in json.loads(done.stdout)["findings"]},
+                             {"inactive-channel"})
+
+    def test_mysql_table_names_in_lower_case_are_not_safe(self) -> None:
+        self.assertEqual(self.findings(0, golden("mariadb-aes-hex"), *KEY), set())
+        for name in (b"`StoreLock`", b"`Messages`"):  # The first one has no rows.
+            store = self.edited("mariadb-aes-hex", name, name.lower())
+            self.assertEqual(self.findings(1, store, *KEY), {"table-name-case"})
+        self.ended(0, "rescue", store, *KEY, "--out", self.folder / "new.sql")
+        self.assertEqual(self.findings(0, self.folder / "new.sql", *KEY), set())
+        self.assertEqual(self.exported(0, self.folder / "new.sql", *KEY),
+                         self.exported(0, store, *KEY))
+
+    def test_every_member_of_a_gzipped_dump_is_read_and_verified(self) -> None:
+        whole = golden("mariadb-aes-hex").read_bytes()
+        members = b"".join(map(gzip.compress, (whole[:1000], b"", whole[1000:])))
+        store = self.folder / "dump.gz"
+        store.write_bytes(members)
+        self.assertEqual(self.exported(0, store, *KEY),
+                         self.exported(0, golden("mariadb-aes-hex"), *KEY))
+        store.write_bytes(members[:-8] + bytes(4) + members[-4:])
+        self.assertIn("compressed data is damaged", self.ended(64, "export", store).stderr)
+
     def test_a_dump_may_come_from_standard_input(self) -> None:
         with golden("pg-aes-inserts").open("rb") as dump:
             piped = self.exported(0, "-", *KEY, before=lambda: os.dup2(dump.fileno(), 0))

@@ -198,6 +198,7 @@ ExitCode RehearseSql(const SqlInput& sql, const RehearseArguments& arguments) {
     line.Show(done, all, what);
   };
   rehearse::StanPlan::Planned planned{setup, {options}};
+  if (arguments.has_same_limits) planned.with_same_limits = StartedHere(options);
   planned.sql = {database::NameOf(stores::sql::DriverOf(tables.dialect)), tables.message_count,
                  AnalyzeSql(sql, {arguments.keys, options, false}).findings};
   const auto plan = ValueOr(rehearse::StanPlan::Make(std::move(planned)));

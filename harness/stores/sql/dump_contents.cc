@@ -56,6 +56,11 @@ size_t DumpContents::SpaceAt(const Path& path) {
   return at->second;
 }
 
+void DumpContents::NoteSpelling(Space& space, const std::string& name, Table table) const {
+  if (dialect_ == Dialect::kMysql && name != NameOf(table))
+    space.builder.tables().miscased_tables.insert(name);
+}
+
 void DumpContents::Declare(const TableName& name, const DeclaredColumns& columns) {
   const auto found = Resolve(name);
   if (!found || found->first != PathOf(name)) return;
@@ -70,6 +75,7 @@ void DumpContents::Declare(const TableName& name, const DeclaredColumns& columns
                                             " twice, so it seems to hold several dumps"));
   }
   space.declared[index] = layout;
+  NoteSpelling(space, found->first[2], found->second);
   space.builder.Declare(*layout, columns);
 }
 
@@ -111,6 +117,7 @@ std::optional<RowTarget> DumpContents::TargetOf(const TableName& name,
       columns.empty() ? space.declared[IndexOf(table)].value_or(StandardLayout(table))
                       : LayoutOf(table, columns);
   if (!layout) return std::nullopt;
+  NoteSpelling(space, found->first[2], table);
   space.builder.NotePresent(*layout);
   space.builder.set_encoding(encoding_);
   return RowTarget{store, *layout};

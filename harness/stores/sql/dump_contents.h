@@ -85,6 +85,7 @@ class DumpContents {
   Path PathOf(const TableName& name) const;
   std::optional<std::pair<Path, Table>> Resolve(const TableName& name) const;
   size_t SpaceAt(const Path& path);
+  void NoteSpelling(Space& space, const std::string& name, Table table) const;
   void MarkDoubts(Space& space, DumpEnd end) const;
 
   const Dialect dialect_;

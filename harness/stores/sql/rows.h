@@ -110,6 +110,8 @@ struct Tables {
   // The columns that hold a NULL which the rows below show as 0 or empty: "Channels.maxseq".
   std::set<std::string> null_columns = {};
   std::set<std::string> missing_columns = {};  // Of the tables that are present.
+  // The tables that a MySQL dump spells in another case than the server does: "messages".
+  std::set<std::string> miscased_tables = {};
 
   std::vector<ServerRow> servers = {};
   std::vector<ClientRow> clients = {};

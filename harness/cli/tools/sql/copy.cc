@@ -1,7 +1,6 @@
 #include "harness/cli/tools/sql/copy.h"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <iostream>
 #include <map>
@@ -21,6 +20,7 @@
 #include "harness/stores/sql/schema.h"
 #include "harness/stores/stan/store.h"
 #include "harness/tools/analysis/report.h"
+#include "harness/tools/analysis/sql/judge_copy.h"
 #include "harness/tools/common/dry_run/sql/planned_server.h"
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/common/opener.h"
@@ -201,21 +201,6 @@ bool HasFinding(const analysis::Analysis& found, const char* id) {
   return std::ranges::find(found.findings, id, &analysis::Finding::id) != found.findings.end();
 }
 
-analysis::Judgement JudgeSqlCopy(analysis::Analysis input, analysis::Analysis output) {
-  analysis::Judgement judgement;
-  // The copy is a complete dump or store, so it no longer shows what its source may lack.
-  constexpr std::array kLacks = {"dump-may-lack-rows", "no-snapshot", "subscription-row-lost",
-                                 "messages-removed", "cluster-node"};
-  for (const analysis::Finding& finding : input.findings) {
-    if (std::find(kLacks.begin(), kLacks.end(), finding.id) != kLacks.end() &&
-        !HasFinding(output, finding.id.c_str()))
-      judgement.carried_over.push_back(finding);
-  }
-  judgement.SetInput(std::move(input));
-  judgement.output = std::move(output);
-  return judgement;
-}
-
 std::vector<std::string> SqlCopyNotes(const SqlInput& input) {
   std::vector<std::string> notes;
   if (input.is_live()) {
@@ -333,7 +318,7 @@ ExitCode RescueSql(const SqlInput& input, const SqlCopyCommand& command) {
   }
   report.notes = SqlCopyNotes(input);
   report.next = {NextStep(written, request)};
-  report.judgement = JudgeSqlCopy(std::move(source), std::move(written.analysis));
+  report.judgement = analysis::sql::JudgeCopy(std::move(source), std::move(written.analysis));
   return PrintRescue(report, command);
 }
 
@@ -371,7 +356,7 @@ ExitCode ResealSql(const SqlInput& input, const SqlCopyCommand& command) {
       "The old database's files, logs and backups still hold the messages as they were stored, so "
       "use a new database instance.");
   summary.next = NextStep(written, request);
-  summary.judgement = JudgeSqlCopy(std::move(source), std::move(written.analysis));
+  summary.judgement = analysis::sql::JudgeCopy(std::move(source), std::move(written.analysis));
   stores::MemoryTree no_files;
   reseal::Request shown{{no_files, {}}};
   shown.key = request.new_key;

@@ -25,6 +25,7 @@ class TableJudge {
   Findings Run() {
     CheckCompleteness();
     CheckSchema();
+    CheckTableNames();
     CheckServerInfo();
     CheckLeftovers();
     CheckPendingRows();
@@ -96,6 +97,18 @@ class TableJudge {
                  "There is a NULL in " + Join(tables_.null_columns) +
                      ". A server does not start if it reads one, or overlooks the row.");
     }
+  }
+
+  // A dump does not show the lower_case_table_names of the database that it will be loaded into.
+  void CheckTableNames() {
+    if (tables_.miscased_tables.empty()) return;
+    Add("table-name-case", Effect::kUnpredictable,
+        "The dump spells table names in another case than the server does: " +
+            Join(tables_.miscased_tables) +
+            ". A server does not start if MySQL's table names are case-sensitive, which is the "
+            "default on Linux (lower_case_table_names=0).",
+        "Write a dump with the standard names, which works with either setting:");
+    findings_.back().command = RescueCommand(request_);
   }
 
   void CheckServerInfo() {

@@ -11,7 +11,11 @@ Result<LimitsByChannel> LimitsOf(const std::string& directory, const Settings& s
   const Choice choice = ChooseServer(directory, settings);
   if (!choice.refusal.empty()) return Status(Code::kInvalid, choice.refusal);
   ATREST_TRY(server::Validate(choice.options));
-  ATREST_ASSIGN(auto limits, server::ResolveLimits(choice.options));
+  return LimitsOf(choice.options);
+}
+
+Result<LimitsByChannel> LimitsOf(const server::Options& options) {
+  ATREST_ASSIGN(auto limits, server::ResolveLimits(options));
   return LimitsByChannel([limits = std::move(limits)](const std::string& channel) {
     const store::ChannelLimits& of = limits.For(channel);
     return ServerLimits{of.max_messages, of.max_bytes, of.max_age_ns, of.max_inactivity_ns};

@@ -23,5 +23,7 @@ struct ServerLimits {
 using LimitsByChannel = std::function<ServerLimits(const std::string& channel)>;
 
 Result<LimitsByChannel> LimitsOf(const std::string& directory, const Settings& settings);
+// Checks only the limits in OPTIONS, not whether a server accepts the others.
+Result<LimitsByChannel> LimitsOf(const server::Options& options);
 
 }  // namespace atrest::forecast

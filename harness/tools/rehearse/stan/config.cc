@@ -168,6 +168,8 @@ Result<StanConfig> ReadStanConfig(const Words& arguments) {
   const forecast::Choice choice = forecast::ChooseServer("store", settings);
   StanConfig config;
   config.cluster_id = choice.options.cluster_id;
+  if (const auto limits = forecast::LimitsOf(choice.options); limits.ok())
+    config.limits = limits.value();
   const auto sealing = server::Resolve(choice.options, key);
   if (sealing.ok() && sealing.value())
     config.key = std::string(AsText(sealing.value()->key.view()));

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/tools/common/dry_run/server_limits.h"
 #include "reference/base/status.h"
 #include "reference/options/nats_config.h"
 
@@ -29,6 +30,8 @@ struct StanConfig {
   // Of the NATS server that carries the messages.
   int64_t max_payload = 1 << 20;
   int64_t max_pending = 64 << 20;
+  // The planned channel limits. Empty if they are invalid, in which case no server starts.
+  forecast::LimitsByChannel limits = {};
 
   std::string NatsText() const;  // The settings of the NATS server, for a configuration file.
   std::string Text() const;      // of the configuration file

@@ -8,6 +8,7 @@
 
 #include "harness/base/text.h"
 #include "harness/tools/analysis/stan/diagnosis.h"
+#include "harness/tools/analysis/stan/server_findings.h"
 #include "harness/tools/rehearse/plan_findings.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
@@ -57,6 +58,22 @@ analysis::Findings UntestedSqlSettings(StanConfig config, const StanStored& stor
         "store-type-replaced",
         "The planned store type is " + type + ", but the rehearsal used an SQL store.",
         "Start the server with `-store SQL`."));
+  }
+  return findings;
+}
+
+analysis::Findings InactivityFindings(const std::vector<StanConfig>& configs,
+                                      const Contents& contents, bool has_same_limits) {
+  analysis::Findings findings;
+  for (const auto& [channel, stream] : contents) {
+    forecast::ServerLimits shortest;
+    for (const StanConfig& config : configs) {
+      const int64_t limit_ns = config.limits ? config.limits(channel).inactivity_ns : 0;
+      if (limit_ns > 0 && (shortest.inactivity_ns == 0 || limit_ns < shortest.inactivity_ns))
+        shortest.inactivity_ns = limit_ns;
+    }
+    analysis::AddInactivityFinding(channel, stream.messages.size(), shortest, has_same_limits,
+                                   findings);
   }
   return findings;
 }

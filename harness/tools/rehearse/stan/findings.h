@@ -4,6 +4,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "harness/tools/analysis/finding.h"
 #include "harness/tools/common/dry_run/forecast.h"
@@ -22,6 +23,11 @@ analysis::Findings UntestedSettings(const StanConfig& config, const StanStored& 
                                     const std::string& original);
 // The same for an SQL store. Its own analysis covers the options that choose the store.
 analysis::Findings UntestedSqlSettings(StanConfig config, const StanStored& stored);
+
+// Returns a finding for each channel that the max_inactivity of any node can delete. A rehearsal
+// subscribes at once, so its server never reaches that limit.
+analysis::Findings InactivityFindings(const std::vector<StanConfig>& configs,
+                                      const Contents& contents, bool has_same_limits);
 
 // Returns the findings about the files of the store in ORIGINAL, which is only read.
 Result<analysis::Findings> AnalyzeStanFiles(const std::string& original, const Setup& setup);

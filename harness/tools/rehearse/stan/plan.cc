@@ -110,7 +110,10 @@ Result<Contents> StanPlan::Read(const Folders& copies) {
     std::ranges::copy(UntestedSettings(configs_[i], stored_, original),
                       std::back_inserter(findings_));
   }
-  if (const auto& server = planned_.with_same_limits)
+  const auto& server = planned_.with_same_limits;
+  std::ranges::copy(InactivityFindings(configs_, stored_.contents, server.has_value()),
+                    std::back_inserter(findings_));
+  if (server && !planned_.sql)
     ATREST_TRY(ExpireBeyondLimits(copies.front(), *server, planned_.setup, stored_.contents));
   patience_ = PatienceFor(copies);
   if (planned_.sql) {
