@@ -1,6 +1,6 @@
 atrest_library(harness_stores_archive
   SOURCES expansion.cc gzip.cc mounts.cc store_search.cc tar.cc volume.cc
-  DEPS harness_stores reference_base reference_env atrest::archive ZLIB::ZLIB
+  DEPS harness_stores reference_base reference_env atrest::archive
   LABELS codec)
 atrest_fuzzer(harness_stores_tar_fuzz
   SOURCES tar_fuzz.cc

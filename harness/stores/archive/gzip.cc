@@ -2,42 +2,26 @@
 // distances. A piece is decompressed again from the nearest saved state before it.
 #include "harness/stores/archive/gzip.h"
 
-#include <zlib.h>
-
 #include <algorithm>
 #include <deque>
 #include <iterator>
 #include <map>
 #include <mutex>
-#include <new>
+#include <span>
+#include <string>
 #include <utility>
 
+#include "harness/stores/inflater.h"
 #include "reference/base/assign.h"
 
 namespace atrest::stores::archive {
 namespace {
 
 // The state of the decompression at the beginning of a piece.
-struct Inflater {
-  Inflater() {
-    constexpr int kGzipOnly = 16;
-    if (inflateInit2(&stream, MAX_WBITS + kGzipOnly) != Z_OK) throw std::bad_alloc();
-  }
-  Inflater(const Inflater& other)
-      : piece(other.piece),
-        consumed(other.consumed),
-        is_between_members(other.is_between_members),
-        has_ended(other.has_ended) {
-    // zlib does not change its source here.
-    if (inflateCopy(&stream, const_cast<z_stream*>(&other.stream)) != Z_OK) throw std::bad_alloc();
-  }
-  Inflater& operator=(const Inflater&) = delete;
-  ~Inflater() { inflateEnd(&stream); }
-
-  z_stream stream = {};
+struct GzipState {
+  Inflater inflater{Inflater::Format::kGzip};
   size_t piece = 0;
   uint64_t consumed = 0;
-  bool is_between_members = false;
   bool has_ended = false;
   std::string damage;  // Why it has ended early.
 };
@@ -47,48 +31,44 @@ class GzipFile : public PiecewiseExpansion {
   using PiecewiseExpansion::PiecewiseExpansion;
 
  private:
-  using SavedState = std::shared_ptr<const Inflater>;
+  using SavedState = std::shared_ptr<const GzipState>;
 
   static constexpr size_t kSavedStatesMax = 1024;
   static constexpr size_t kRecentStatesMax = 32;
   static constexpr uint64_t kInputBytes = 64 << 10;
 
-  static void InflateSome(Bytes& input, Inflater& state) {
-    z_stream& stream = state.stream;
+  // Returns the number of bytes written to OUTPUT.
+  static size_t InflateSome(const Bytes& input, std::span<uint8_t> output, GzipState& state) {
     // Tape drives and some tools pad the file with zeros.
-    if (state.is_between_members && input.front() == 0) {
+    if (state.inflater.is_between_members() && input.front() == 0) {
       state.consumed += static_cast<uint64_t>(
           std::ranges::find_if(input, [](uint8_t byte) { return byte != 0; }) - input.begin());
-      return;
+      return 0;
     }
-    stream.next_in = input.data();
-    stream.avail_in = static_cast<uInt>(input.size());
-    const int result = inflate(&stream, Z_NO_FLUSH);
-    state.consumed += input.size() - stream.avail_in;
-    state.is_between_members = result == Z_STREAM_END;
-    if (result == Z_STREAM_END) inflateReset(&stream);
-    if (result == Z_STREAM_END || result == Z_OK) return;
-    if (result == Z_MEM_ERROR) throw std::bad_alloc();
-    state.has_ended = true;
-    state.damage = "its gzip data is damaged before byte " + std::to_string(state.consumed) + " (" +
-                   (stream.msg != nullptr ? stream.msg : "unknown error") + ")";
+    const Inflater::Step step = state.inflater.Inflate(input, output);
+    state.consumed += step.consumed;
+    if (step.damage != nullptr) {
+      state.has_ended = true;
+      state.damage = "its gzip data is damaged before byte " + std::to_string(state.consumed) +
+                     " (" + step.damage + ")";
+    }
+    return step.produced;
   }
 
-  Result<Bytes> Inflate(Inflater& state) const {
+  Result<Bytes> Inflate(GzipState& state) const {
     Bytes piece(kPieceBytes);
-    state.stream.next_out = piece.data();
-    state.stream.avail_out = static_cast<uInt>(piece.size());
-    while (state.stream.avail_out > 0 && !state.has_ended) {  // Each round uses input or output.
-      ATREST_ASSIGN(Bytes input, ReadFile(state.consumed, kInputBytes));
+    size_t filled = 0;
+    while (filled < piece.size() && !state.has_ended) {  // Each round uses input or output.
+      ATREST_ASSIGN(const Bytes input, ReadFile(state.consumed, kInputBytes));
       if (!input.empty()) {
-        InflateSome(input, state);
+        filled += InflateSome(input, std::span(piece).subspan(filled), state);
         continue;
       }
       state.has_ended = true;
-      if (!state.is_between_members)
+      if (!state.inflater.is_between_members())
         state.damage = "it is cut off after " + std::to_string(file_size()) + " bytes";
     }
-    piece.resize(piece.size() - state.stream.avail_out);
+    piece.resize(filled);
     if (state.has_ended) piece.shrink_to_fit();
     ++state.piece;
     return piece;
@@ -101,7 +81,7 @@ class GzipFile : public PiecewiseExpansion {
       std::erase_if(saved_, [&](const auto& saved) { return saved.first % distance_ != 0; });
     }
     if (first_pass_.piece % distance_ == 0)
-      saved_[first_pass_.piece] = std::make_shared<const Inflater>(first_pass_);
+      saved_[first_pass_.piece] = std::make_shared<const GzipState>(first_pass_);
     ATREST_ASSIGN(Bytes piece, Inflate(first_pass_));
     if (!first_pass_.damage.empty()) AddFlaw({expanded() + piece.size(), 0, first_pass_.damage});
     consumed = first_pass_.consumed;
@@ -118,7 +98,7 @@ class GzipFile : public PiecewiseExpansion {
   }
 
   Result<Bytes> ExpandAgain(size_t number) override {
-    const auto state = std::make_shared<Inflater>(*NearestState(number));
+    const auto state = std::make_shared<GzipState>(*NearestState(number));
     while (state->piece < number) {
       ATREST_ASSIGN(Bytes earlier, Inflate(*state));
       cache().Put(state->piece - 1, std::move(earlier));
@@ -131,7 +111,7 @@ class GzipFile : public PiecewiseExpansion {
     return piece;
   }
 
-  Inflater first_pass_;
+  GzipState first_pass_;
   size_t distance_ = 1;  // Between the saved states, in pieces.
   std::map<size_t, SavedState> saved_;
   std::mutex mutex_;  // Of recent_.

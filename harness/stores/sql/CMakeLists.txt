@@ -4,7 +4,7 @@ atrest_library(harness_stores_sql
           script_reader.cc store.cc table_builder.cc
   TESTS dump_rows_test.cc
   DEPS harness_base harness_stores harness_stores_stan reference_base reference_database
-       reference_env ZLIB::ZLIB
+       reference_env
   LABELS codec)
 atrest_fuzzer(harness_stores_sql_fuzz
   SOURCES dump_fuzz.cc

@@ -1,55 +1,16 @@
 #include "harness/stores/sql/dump_input.h"
 
-#include <zlib.h>
-
 #include <algorithm>
 #include <cstring>
 #include <memory>
 
+#include "harness/stores/inflater.h"
 #include "reference/base/utf8.h"
 
 namespace atrest::stores::sql {
 namespace {
 
 constexpr size_t kPullBytes = 64 << 10;
-
-class DumpInflater {
- public:
-  explicit DumpInflater(DumpInput& source) : source_(source) {
-    constexpr int kZlibOrGzip = MAX_WBITS + 32;
-    ATREST_CHECK(inflateInit2(&stream_, kZlibOrGzip) == Z_OK);
-  }
-  ~DumpInflater() { inflateEnd(&stream_); }
-  DumpInflater(const DumpInflater&) = delete;
-  DumpInflater& operator=(const DumpInflater&) = delete;
-
-  Result<size_t> Read(std::span<char> into) {
-    stream_.next_out = reinterpret_cast<Bytef*>(into.data());
-    stream_.avail_out = static_cast<uInt>(into.size());
-    while (stream_.avail_out == into.size()) {
-      const std::string_view input = source_.Peek(kGzipMagic.size());
-      ATREST_TRY(source_.status());
-      if (is_between_members_ && !input.starts_with(kGzipMagic)) break;
-      if (std::exchange(is_between_members_, false)) inflateReset(&stream_);
-      stream_.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(input.data()));
-      stream_.avail_in = static_cast<uInt>(input.size());
-      const int result = inflate(&stream_, Z_NO_FLUSH);
-      source_.Skip(input.size() - stream_.avail_in);
-      is_between_members_ = result == Z_STREAM_END;
-      if (result == Z_BUF_ERROR) return source_.Truncated("in its compressed data");
-      if (result != Z_OK && result != Z_STREAM_END) {
-        return Status(Code::kCorrupt, std::string("the compressed data is damaged: ") +
-                                          (stream_.msg != nullptr ? stream_.msg : zError(result)));
-      }
-    }
-    return into.size() - stream_.avail_out;
-  }
-
- private:
-  DumpInput& source_;
-  z_stream stream_{};
-  bool is_between_members_ = false;
-};
 
 }  // namespace
 
@@ -110,8 +71,22 @@ Status DumpInput::Truncated(const std::string& where) const {
 }
 
 DumpInput::Pull Inflated(DumpInput& source) {
-  return [inflater = std::make_shared<DumpInflater>(source)](std::span<char> into) {
-    return inflater->Read(into);
+  const auto inflater = std::make_shared<Inflater>(Inflater::Format::kGzipOrZlib);
+  return [&source, inflater](std::span<char> into) -> Result<size_t> {
+    const std::span output(reinterpret_cast<uint8_t*>(into.data()), into.size());
+    Inflater::Step step;
+    while (step.produced == 0) {
+      const std::string_view input = source.Peek(kGzipMagic.size());
+      ATREST_TRY(source.status());
+      if (inflater->is_between_members() && !input.starts_with(kGzipMagic)) break;
+      step = inflater->Inflate(AsBytes(input), output);
+      source.Skip(step.consumed);
+      if (step.needs_input) return source.Truncated("in its compressed data");
+      if (step.damage != nullptr)
+        return Status(Code::kCorrupt,
+                      std::string("the compressed data is damaged: ") + step.damage);
+    }
+    return step.produced;
   };
 }
 
