@@ -91,8 +91,11 @@ Changes Returned(const Truth& truth, const Served& served) {
   const Changes source = truth.Since(truth.source.first);
   Changes changes = ChangesBetween(truth.source.first, served);
   std::erase_if(changes, [&](const Change& change) {
+    // The old server may have counted the message, but failed to read it.
+    const Stream* const old = truth.before.Find(change.stream);
     return change.kind != Effect::kAdded || LosesIn(source, change.stream) ||
-           truth.before.Find(change.stream, change.sequence) != nullptr;
+           truth.before.Find(change.stream, change.sequence) != nullptr ||
+           (old != nullptr && old->undelivered > 0 && change.sequence <= old->last);
   });
   return changes;
 }
@@ -145,8 +148,8 @@ Changes Truth::Since(const Served& served) const {
     // At its start, the server removes what no consumer needs. It keeps the last sequence then.
     const bool is_consumed =
         stream.is_queue && !is_damaged && served.streams.at(change.stream).last >= stream.last;
-    if ((is_unwritten || is_consumed) &&
-        source.first.Find(change.stream, change.sequence) == nullptr)
+    const Message* const kept = source.first.Find(change.stream, change.sequence);
+    if (kept == nullptr ? is_unwritten || is_consumed : kept->is_unneeded)
       change.kind = Effect::kUnclear;
   }
   return changes;
@@ -223,9 +226,9 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
     } else if (message != nullptr) {
       if (!message->IsSameAs(line.message))
         judgement.Add(Kind::kWrongMessage, where + " differs from what is served");
-    } else if (exported.is_of_cluster && truth.is_damaged && exported.exit_code != 0 &&
-               WasServed(truth, line)) {
-      // A cluster serves what its leader has, and the damaged node may have been elected.
+    } else if (exported.is_of_cluster && truth.is_damaged &&
+               (exported.exit_code != 0 || !served.refusal.empty()) && WasServed(truth, line)) {
+      // A cluster serves what its leader has. The damaged node may have been elected, or crashed.
     } else if (!exported.has_outside_limits ||
                !IsBelowFirst(served.Find(line.stream), line.sequence)) {
       judgement.Add(Kind::kWrongMessage, where + " is not served, and not marked with doubt");

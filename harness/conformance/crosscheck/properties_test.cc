@@ -129,6 +129,31 @@ TEST(CrosscheckTest, ExpiredAndUnwrittenMessagesAreNoLoss) {
   EXPECT_EQ(truth.Loss(), "");
 }
 
+TEST(CrosscheckTest, AnotherReleaseMayRemoveWhatNoConsumerOfAQueueNeeds) {
+  Truth truth = HealthyStore();
+  EXPECT_THAT(KindsOf(JudgeRehearse(truth, RehearsalWith(0), {WithoutOrder(1)})),
+              ElementsAre("false_safe"));
+  truth.source.first.streams[kOrders].messages[1].is_unneeded = true;
+  EXPECT_THAT(JudgeRehearse(truth, RehearsalWith(0), {WithoutOrder(1)}), IsEmpty());
+}
+
+TEST(CrosscheckTest, ARepairMayBringBackOnlyWhatTheServerCounted) {
+  Truth truth = {WithoutOrder(2), {WithoutOrder(2)}};
+  EXPECT_THAT(KindsOf(JudgeRewrite(truth, WrittenWith(0), {ThreeOrders()})),
+              ElementsAre("wrong_message"));
+  truth.before.streams[kOrders].undelivered = 1;
+  EXPECT_THAT(JudgeRewrite(truth, WrittenWith(0), {ThreeOrders()}), IsEmpty());
+}
+
+TEST(CrosscheckTest, ANewStoreMustHaveTheSameRules) {
+  Truth truth = HealthyStore();
+  truth.source.first.streams[kOrders].rules = R"({"max_msgs":3})";
+  Starts output = {truth.source.first};
+  EXPECT_THAT(JudgeRewrite(truth, WrittenWith(0), output), IsEmpty());
+  output.first.streams[kOrders].rules = "{}";
+  EXPECT_THAT(KindsOf(JudgeRewrite(truth, WrittenWith(0), output)), ElementsAre("wrong_message"));
+}
+
 TEST(CrosscheckTest, ExportMustEqualWhatIsServed) {
   const Truth truth = HealthyStore();
   EXPECT_THAT(KindsOf(JudgeExport(truth, ExportOf(WithoutOrder(3)))), ElementsAre("false_safe"));

@@ -120,8 +120,12 @@ Changes ChangesBetween(const Served& from, const Served& to) {
                          "the last sequence is " + std::to_string(other->last) + " instead of " +
                              std::to_string(stream.last)});
     }
-    if (!stream.config.empty() && !other->config.empty() && stream.config != other->config)
+    if (!stream.rules.empty() && !other->rules.empty() && stream.rules != other->rules) {
+      changes.push_back({Change::Kind::kMoved, name, 0,
+                         "the settings are " + other->rules + " instead of " + stream.rules});
+    } else if (!stream.config.empty() && !other->config.empty() && stream.config != other->config) {
       changes.push_back({Change::Kind::kMoved, name, 0, "the configuration differs"});
+    }
   }
   return changes;
 }

@@ -21,6 +21,7 @@ struct Message {
   std::string envelope = {};  // The subject and a Digest of the headers; empty if unknown.
   int64_t time_ns = 0;        // 0 if unknown.
   int64_t expires_s = 0;      // From this time on, the stream's rules may remove it; 0 for never.
+  bool is_unneeded = false;   // The stream is a queue, and none of its consumers waits for it.
 
   // Parts that one side does not know are not compared.
   bool IsSameAs(const Message& other) const;
@@ -35,6 +36,7 @@ struct Stream {
   uint64_t last = 0;
   uint64_t undelivered = 0;  // The server counts this many messages that it does not deliver.
   std::string config = {};   // Empty if it is not to be compared.
+  std::string rules = {};    // The settings that all releases describe alike; empty as above.
   std::string subject = {};  // The first subject or wildcard that it stores; empty for none.
   bool appends = false;      // The server adds messages itself: copies, markers or schedules.
   bool is_async = false;     // Messages are acknowledged before they are written.

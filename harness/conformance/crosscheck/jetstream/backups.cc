@@ -126,7 +126,7 @@ Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, co
   ATREST_TRY(servers->driver().Stop().status());
   ATREST_TRY(servers->driver().Start(target.settings, target.keys).status());
   ATREST_ASSIGN(const Served second, servers->Read(target.settings));
-  // The replicas differ, and each release describes a configuration in its own way.
+  // The replicas differ, and so does each release's description. The rules are still compared.
   for (auto& [name, stream] : output.first.streams) stream.config.clear();
   output.at_second = ChangesBetween(output.first, second);
   return JudgeRewrite(truth, report, output);
@@ -147,8 +147,13 @@ Result<Disagreements> CheckExportOfServerBackup(const Truth& truth, const Setup&
     ATREST_TRY(SaveSnapshot(*connection, name.substr(slash + 1), out + name));
   }
   ATREST_ASSIGN(own.source.first, servers->Read(setup.settings));
-  // It is not known which state the backup of a stream has that changed meanwhile.
-  for (const Change& change : ChangesBetween(own.before, own.source.first)) {
+  // It is not known what the backup of a stream holds that changed meanwhile, or that counts
+  // messages which the server cannot read.
+  Changes unclear = ChangesBetween(own.before, own.source.first);
+  for (const auto& [name, stream] : own.before.streams) {
+    if (stream.undelivered > 0) unclear.push_back({Change::Kind::kUnclear, name});
+  }
+  for (const Change& change : unclear) {
     std::filesystem::remove_all(out + change.stream);
     own.before.streams.erase(change.stream);
     own.source.first.streams.erase(change.stream);
@@ -164,6 +169,8 @@ Result<Disagreements> CheckExportOfServerBackup(const Truth& truth, const Setup&
     for (Exported::Line& line : std::span(exported.lines).subspan(first))
       line.stream = account.path().filename().string() + line.stream.substr(line.stream.find('/'));
   }
+  // A server may fail to back up a damaged stream. The export must then say that it is incomplete.
+  if (own.is_damaged && exported.exit_code != 0) own.before.streams.clear();
   own.source.first.read_at_s = NextSecond();
   return JudgeExport(own, exported);
 }

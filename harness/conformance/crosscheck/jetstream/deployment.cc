@@ -142,8 +142,42 @@ bool IsForConsumer(const Message& message, const json& config) {
          });
 }
 
-Status ReadConsumers(Connection& connection, const std::string& name, Stream& stream) {
-  ATREST_ASSIGN(const json consumers, List(connection, "CONSUMER.LIST." + name, "consumers"));
+// Releases differ in when they remove such messages. A work queue keeps those without a consumer.
+void MarkUnneeded(const json& consumers, bool is_work_queue, Stream& stream) {
+  for (auto& [sequence, message] : stream.messages) {
+    bool has_consumer = false;
+    bool is_awaited = false;
+    for (const json& info : consumers) {
+      if (!IsForConsumer(message, PartOf(info, "config"))) continue;
+      has_consumer = true;
+      const char* const done = NumberOf(info, "num_ack_pending") == 0 ? "delivered" : "ack_floor";
+      is_awaited = is_awaited || sequence > NumberOf(PartOf(info, done), "stream_seq");
+    }
+    message.is_unneeded = !is_awaited && (has_consumer || !is_work_queue);
+  }
+}
+
+// Returns the settings of a stream that have the same form in all releases, on any number of nodes.
+std::string RulesIn(const json& config) {
+  json rules = json::object();
+  for (const char* name :
+       {"description", "subjects", "retention", "discard", "max_consumers", "max_msgs", "max_bytes",
+        "max_age", "max_msgs_per_subject", "max_msg_size", "sealed", "deny_delete", "deny_purge",
+        "allow_direct", "allow_rollup_hdrs", "allow_msg_ttl", "compression", "subject_transform"}) {
+    const json& value = PartOf(config, name);
+    if (!value.empty() && value != false && value != 0 && value != -1 && value != "none")
+      rules[name] = value;
+  }
+  for (const json& source : PartOf(config, "sources")) rules["sources"] += TextOf(source, "name");
+  rules["mirror"] = TextOf(PartOf(config, "mirror"), "name");
+  return JsonText(rules);
+}
+
+Status ReadConsumers(Connection& connection, const json& stream_config, Stream& stream) {
+  ATREST_ASSIGN(const json consumers,
+                List(connection, "CONSUMER.LIST." + TextOf(stream_config, "name"), "consumers"));
+  if (stream.is_queue)
+    MarkUnneeded(consumers, TextOf(stream_config, "retention") == "workqueue", stream);
   for (const json& info : consumers) {
     const json& config = PartOf(info, "config");
     const uint64_t threshold = NumberOf(config, "inactive_threshold");
@@ -178,7 +212,8 @@ Result<Stream> ReadStream(Connection& connection, const json& info) {
   stream.is_queue = TextOf(config, "retention") != "limits";
   ATREST_TRY(ReadMessages(connection, info, stream));
   MarkBeyondSubjectLimit(NumberOf(config, "max_msgs_per_subject"), stream);
-  ATREST_TRY(ReadConsumers(connection, TextOf(config, "name"), stream));
+  ATREST_TRY(ReadConsumers(connection, config, stream));
+  stream.rules = RulesIn(config);
   stream.config = Digest(JsonText(config));
   return stream;
 }
@@ -201,11 +236,10 @@ Status ReadAccount(Connection& connection, const std::string& account, Served& s
     Stream& stream = served.streams[found->first];
     const client::StreamState state = client::StateIn(info);
     // A server also corrects its count when it comes upon damage, which is a loss.
-    const bool may_change = stream.appends || stream.is_queue ||
-                            NumberOf(PartOf(info, "config"), "max_age") != 0 ||
+    const bool may_shrink = stream.is_queue || NumberOf(PartOf(info, "config"), "max_age") != 0 ||
                             PartOf(PartOf(info, "config"), "allow_msg_ttl") == true;
-    stream.is_moving = may_change && (state.last != found->second.last ||
-                                      state.messages != found->second.messages);
+    stream.is_moving = ((may_shrink || stream.appends) && state.last != found->second.last) ||
+                       (may_shrink && state.messages != found->second.messages);
   }
   return {};
 }
@@ -244,6 +278,7 @@ class JetstreamServers : public JetstreamDeployment {
     for (auto& [name, stream] : served.streams) {
       for (auto& [consumer, position] : stream.consumers) position.clear();
       stream.config.clear();
+      stream.rules.clear();
     }
     const auto tail = served.streams.find(account + "/" + kTailStream);
     if (has_tail && tail != served.streams.end()) ATREST_TRY(PublishTail(account, tail->second));
