@@ -76,6 +76,7 @@ StreamImage ImageOf(const rescue::RecoveredStream& stream) {
   image.created = members::Text(image.config, "Created");
   image.config.erase("Created");
   image.config["name"] = stream.name;
+  image.last_sequence = stream.contents.last_sequence;
   image.releases = stream.releases;
   for (const auto& [name, state] : stream.contents.consumers)
     image.consumers.push_back(
@@ -120,8 +121,8 @@ Result<MessageTotals> WriteArchive(const StreamImage& image, const stores::Worke
     if (visit) visit(message);
   }
   ATREST_TRY(cursor.status());
-  const rescue::WrittenStream& contents = image.source->contents;
-  ATREST_TRY(writer.Finish({contents.last_sequence, contents.last_time_ns}, std::nullopt));
+  ATREST_TRY(
+      writer.Finish({image.last_sequence, image.source->contents.last_time_ns}, std::nullopt));
   ATREST_TRY(WriteSideFiles(image, archive));
   ATREST_TRY(archive.Finish());
   return totals;
@@ -129,7 +130,7 @@ Result<MessageTotals> WriteArchive(const StreamImage& image, const stores::Worke
 
 nlohmann::json DescriptionOf(const StreamImage& image, const MessageTotals& totals) {
   const rescue::WrittenStream& contents = image.source->contents;
-  const uint64_t last = contents.last_sequence;
+  const uint64_t last = image.last_sequence;
   uint64_t first = contents.messages.first();
   if (contents.messages.empty() && last > 0) first = last + 1;
   const nlohmann::json state = {{"messages", contents.messages.size()},

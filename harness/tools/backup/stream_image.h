@@ -30,6 +30,7 @@ struct StreamImage {
   std::string created = {};
   nlohmann::json config = {};  // As in the API.
   std::vector<ConsumerImage> consumers = {};
+  uint64_t last_sequence = 0;        // At least that of the source.
   analysis::Releases releases = {};  // Those that will restore it.
   // The subjects of a bucket begin with its name. Both are empty unless a bucket is renamed.
   std::string old_prefix = {};

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <optional>
 
 #include "harness/drivers/client/jetstream/api.h"
@@ -29,8 +30,7 @@ class CatchUpWatch {
   enum class State {
     kWaiting,
     kComplete,
-    // The account is in use, or its figures were off before the restore. By now a replica that is
-    // behind has asked again, and shows its lag.
+    // The account is in use, or its figures were off before the restore; see HasEveryReplicaBegun.
     kInconclusive,
     kStalled,
   };
@@ -40,12 +40,17 @@ class CatchUpWatch {
 
   State Take(const std::optional<StorageBalance>& balance, int64_t now_ns);
 
+  // Whether the recent balances rule out an empty replica of a stream of BYTES. A replica that has
+  // begun to catch up shows its lag in STREAM.INFO.
+  bool HasEveryReplicaBegun(uint64_t bytes) const;
+
  private:
-  const int64_t missing_before_;
+  const int64_t missing_before_;  // Negative if the account had more bytes than its streams need.
   const int64_t began_ns_;
   const int64_t patience_ns_;
   int64_t progress_ns_;
   std::optional<StorageBalance> previous_;
+  std::deque<int64_t> recently_missing_;
   bool is_in_use_ = false;
 };
 

@@ -223,14 +223,15 @@ Status Restorer::SendArchive(Connection& connection, Job& job, const std::string
   job.sent = {};
   const auto output = [&](ByteView chunks) { return upload.Add(chunks); };
   const auto visit = [&](const stores::FoundMessage& message) { job.sent.Add(message); };
-  Status sent = backup::WriteArchive(job.image, workers, output, visit).status();
-  if (sent.ok()) sent = upload.Drain();
+  const auto totals = backup::WriteArchive(job.image, workers, output, visit);
+  const Status sent = totals.ok() ? upload.Drain() : totals.status();
   if (sent.code() == Code::kInvalid && !connection.IsClosed())
     ATREST_TRY(RemoveUnfinished(connection, job, true));
   ATREST_TRY(sent);
   // From here on the server completes the stream, even if this process dies.
   journal_.End(name);
   job.was_sent = true;
+  job.bytes_sent = totals.value().bytes;
   const Result<Answered> created = upload.Finish(options_.patience, [&](uint64_t seconds) {
     watcher_.ShowWaiting("the server is unpacking " + name + ", " + std::to_string(seconds) + " s");
   });
@@ -309,10 +310,16 @@ Status Restorer::AwaitCatchUp(const std::vector<Job>& jobs,
   }
   watcher_.ShowWaiting("");
   for (const Job& job : jobs) {
-    if (state != State::kStalled || !IsReplicated(job.image)) continue;
-    job.outcome->problems.push_back(
-        "the replicas in this account lack " + missing +
-        " and have stopped catching up. Keep the source and look at the logs of the nodes");
+    if (state == State::kComplete || !IsReplicated(job.image)) continue;
+    if (state == State::kStalled) {
+      job.outcome->problems.push_back(
+          "the replicas in this account lack " + missing +
+          " and have stopped catching up. Keep the source and look at the logs of the nodes");
+    } else if (!watch.HasEveryReplicaBegun(job.bytes_sent)) {
+      job.outcome->problems.emplace_back(
+          "it is unknown whether every replica has the messages, because the account is too busy "
+          "to measure that. Keep the source until `nats server stream-check` shows them in sync");
+    }
   }
   return {};
 }

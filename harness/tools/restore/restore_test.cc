@@ -84,6 +84,16 @@ TEST(TargetImage, KeepsAnOlderClusterFromMovingAConsumerThatHasReceivedNothing) 
   EXPECT_EQ(ImageOnLevel(stream, 3).value().consumers.at(0).config.at("deliver_policy"), "new");
 }
 
+TEST(TargetImage, LetsEveryReplicaOfAnEmptyMirrorBeginAtItsStartSequence) {
+  const json mirror = {{"name", "ORDERS"}, {"opt_start_seq", 47}};
+  auto stream = StreamToRestore("S", {{"num_replicas", 3}, {"mirror", mirror}});
+  const json state = backup::DescriptionOf(ImageOnLevel(stream, 4).value()).at("state");
+  EXPECT_EQ(state.at("last_seq"), 46);
+  EXPECT_EQ(state.at("first_seq"), 47);
+  stream.contents.last_sequence = 50;
+  EXPECT_EQ(ImageOnLevel(stream, 4).value().last_sequence, 50U);
+}
+
 TEST(TargetImage, ParsesSettings) {
   const Settings expected = {{"max_age", 129'600'000'000'000},
                              {"subjects", json::array({"old.>"})},
@@ -142,9 +152,17 @@ TEST(RestoredReplicas, AreAwaitedUntilTheAccountStoresAllTheirBytes) {
   CatchUpWatch in_use(StorageBalance{0, 0}, 0, 0);
   EXPECT_EQ(in_use.Take(StorageBalance{100, 300}, 6 * kSecond), State::kWaiting);
   EXPECT_EQ(in_use.Take(StorageBalance{330, 360}, 12 * kSecond), State::kInconclusive);
+  EXPECT_FALSE(in_use.HasEveryReplicaBegun(100));
+  EXPECT_TRUE(in_use.HasEveryReplicaBegun(400));
 
   CatchUpWatch off_before(StorageBalance{10, 50}, 0, 0);
   EXPECT_EQ(off_before.Take(StorageBalance{310, 350}, 12 * kSecond), State::kInconclusive);
+  EXPECT_TRUE(off_before.HasEveryReplicaBegun(1));
+
+  CatchUpWatch unmeasured(std::nullopt, 0, 0);
+  EXPECT_EQ(unmeasured.Take(std::nullopt, 12 * kSecond), State::kInconclusive);
+  EXPECT_FALSE(unmeasured.HasEveryReplicaBegun(1));
+  EXPECT_TRUE(unmeasured.HasEveryReplicaBegun(0));
 }
 
 TEST(MessageDigest, CoversEveryPartOfEveryMessage) {

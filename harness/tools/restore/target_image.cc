@@ -151,6 +151,13 @@ void PinConsumersAtStart(StreamImage& image, std::vector<std::string>& notes) {
   }
 }
 
+// Only the leader of a new mirror skips to its start sequence. If the origin has deleted that
+// message, the other nodes of release 2.15 then stop the stream with a "critical write error".
+void SkipToStartOfMirror(StreamImage& image) {
+  const uint64_t start = client::NumberOf(client::PartOf(image.config, "mirror"), "opt_start_seq");
+  if (image.last_sequence == 0 && start > 0) image.last_sequence = start - 1;
+}
+
 // Reads a size such as 10MB. As in the configuration of a server, a kilobyte has 1024 bytes.
 std::optional<int64_t> BytesInSize(const std::string& text) {
   int64_t count = 0;
@@ -261,6 +268,7 @@ Result<StreamImage> ImageFor(const rescue::RecoveredStream& stream, const Change
   const bool is_replicated = client::PartOf(image.config, "num_replicas") > 1;
   if (is_replicated && server.api_level < 2 && !stream.contents.messages.empty())
     PinConsumersAtStart(image, notes);
+  if (is_replicated && server.api_level >= 4) SkipToStartOfMirror(image);
   ATREST_TRY(CheckStreamFeatures(image, server));
   ATREST_TRY(CheckConsumerFeatures(image, server));
   LimitRequiredLevel(server.api_level, image.config);
