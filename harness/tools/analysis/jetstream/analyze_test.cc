@@ -65,6 +65,8 @@ TEST_F(JetStreamAnalysisTest, UpgradesAndDowngrades) {
   EXPECT_THAT(Problems("2.9.10"), Contains("downgrade-compressed"));
   Load("2.10.27/plain");
   EXPECT_THAT(Problems("2.9.10"), Contains("downgrade-tombstones"));
+  Move(orders_ + "msgs/index.db", "");
+  EXPECT_THAT(Problems("2.9.10"), testing::Not(Contains("damaged-block-index")));
   Load("2.15.1/features-plain");
   EXPECT_THAT(Problems("2.11.17"), Contains("needs-newer-release"));
 }

@@ -234,6 +234,9 @@ void ReportSequences(StreamCase& stream) {
 void ReportMissingBlockIndexes(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
   if (stream.release >= kHasStreamIndex || facts.files.has_index_file) return;
+  // A later release writes none, and its index.db is missing after an early kill.
+  if (facts.settings.newest_member_since >= kHasStreamIndex && facts.folder.indexed_blocks.empty())
+    return;
   for (const js::BlockScan& block : facts.scan.blocks) {
     const std::string file = FileOfBlock(block.number, ".idx");
     const bool is_open = &block == &facts.scan.blocks.back() && facts.folder.Find(file) != nullptr;
