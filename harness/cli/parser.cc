@@ -20,6 +20,38 @@ namespace {
 
 constexpr size_t kOptionMax = 30;
 
+struct Command {
+  std::string_view name;
+  void (*add)(options::Verb program, RunVerb& chosen);
+};
+
+// In the order of the help, which lists them by the groups of help_texts.cc.
+constexpr Command kCommands[] = {
+    {"inspect", AddInspectCommand},
+    {"export", AddExportCommand},
+    {"rescue", AddRescueCommand},
+    {"rehearse", AddRehearseCommand},
+    {"reseal", AddResealCommand},
+    {"backup", AddBackupCommand},
+    {"restore", AddRestoreCommand},
+    {"move", AddMoveCommand},
+    {"run", AddRunCommand},
+    {"smoke", AddSmokeCommand},
+    {"list", AddListCommand},
+    {"fuzz", AddFuzzCommand},
+    {"crash", AddCrashCommand},
+    {"compare", AddCompareCommand},
+    {"bench", AddBenchCommand},
+    {"judge", AddJudgeCommand},
+    {"replay", AddReplayCommand},
+    {"minimise", AddMinimiseCommand},
+    {"capture", AddCaptureCommand},
+    {"record", AddRecordCommand},
+    {"measured", AddMeasuredCommand},
+    {"prove", AddProveCommand},
+    {"simulate", AddSimulateCommand},
+};
+
 // Whether WORD is written like the name of an option: what is not may be a key.
 bool LooksLikeAnOption(std::string_view word) {
   const size_t name = word.find_first_not_of('-');
@@ -59,7 +91,8 @@ std::string WhyExtra(const std::string& given, const CLI::App& verb) {
   return "too many arguments";
 }
 
-std::unique_ptr<CLI::App> MakeParser(RunVerb& chosen) {
+// FIRST is the first argument. If it names a command, the parser has only that one.
+std::unique_ptr<CLI::App> MakeParser(std::string_view first, RunVerb& chosen) {
   auto parser = std::make_unique<CLI::App>(
       "Test encryption at rest in NATS Streaming and JetStream, and recover stores", "atrest");
   CLI::App& app = *parser;
@@ -71,30 +104,11 @@ std::unique_ptr<CLI::App> MakeParser(RunVerb& chosen) {
     return HelpPage(*of, command);
   });
   const options::Verb program(&app);
-  // In the order of the help, which lists them by the groups of help_texts.cc.
-  AddInspectCommand(program, chosen);
-  AddExportCommand(program, chosen);
-  AddRescueCommand(program, chosen);
-  AddRehearseCommand(program, chosen);
-  AddResealCommand(program, chosen);
-  AddBackupCommand(program, chosen);
-  AddRestoreCommand(program, chosen);
-  AddMoveCommand(program, chosen);
-  AddRunCommand(program, chosen);
-  AddSmokeCommand(program, chosen);
-  AddListCommand(program, chosen);
-  AddFuzzCommand(program, chosen);
-  AddCrashCommand(program, chosen);
-  AddCompareCommand(program, chosen);
-  AddBenchCommand(program, chosen);
-  AddJudgeCommand(program, chosen);
-  AddReplayCommand(program, chosen);
-  AddMinimiseCommand(program, chosen);
-  AddCaptureCommand(program, chosen);
-  AddRecordCommand(program, chosen);
-  AddMeasuredCommand(program, chosen);
-  AddProveCommand(program, chosen);
-  AddSimulateCommand(program, chosen);
+  // Setting up all commands costs more than inspecting a small store.
+  const bool is_named = std::ranges::count(kCommands, first, &Command::name) > 0;
+  for (const Command& command : kCommands) {
+    if (!is_named || command.name == first) command.add(program, chosen);
+  }
   options::AddOptionsJson(app);
   TakeNumbersAsWritten(app);
   Describe(app, "");
@@ -139,13 +153,13 @@ bool StartsTargets(const CLI::App& parser) {
 }  // namespace
 
 std::optional<int> Parse(int argc, char** argv, Chosen& chosen) {
-  const auto parser = MakeParser(chosen.run);
+  const std::string first = argc > 1 ? argv[1] : "";
+  const auto parser = MakeParser(first, chosen.run);
   try {
     parser->parse(argc, argv);
   } catch (const CLI::Success& asked) {
     return parser->exit(asked);
   } catch (const CLI::ParseError& error) {
-    const std::string first = argc > 1 ? argv[1] : "";
     std::fprintf(stderr, "atrest: %s\n", WhyRefused(*parser, first, error).c_str());
     return static_cast<int>(verdict::ExitCode::kUsage);
   }
