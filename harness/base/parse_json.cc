@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "reference/base/bytes.h"
 #include "reference/base/saved_text.h"
 #include "reference/base/utf8.h"
 
@@ -17,17 +18,34 @@ struct Refused {
   std::string why;
 };
 
-// Told of each value as it is parsed.
+std::string TooDeepText() {
+  return "it is nested more than " + std::to_string(kNestingMax) + " levels deep";
+}
+
+bool IsTooDeep(std::string_view text) {
+  int depth = 0;
+  bool is_in_string = false;
+  for (size_t at = 0; at < text.size() && depth <= kNestingMax; ++at) {
+    const char c = text[at];
+    if (c == '"') is_in_string = !is_in_string;
+    if (is_in_string) {
+      if (c == '\\') ++at;
+    } else if (c == '[' || c == '{') {
+      ++depth;
+    } else if ((c == ']' || c == '}') && depth > 0) {
+      --depth;
+    }
+  }
+  return depth > kNestingMax;
+}
+
+// Told of each value as it is parsed. It refuses a member that is named twice, which the library
+// would silently overwrite.
 class Checker {
  public:
-  // IS_STRICT: a member named twice, which the library would silently overwrite, is refused.
-  explicit Checker(bool is_strict) : is_strict_(is_strict) {}
-
   bool operator()(int depth, nlohmann::json::parse_event_t event, nlohmann::json& value) {
     using Event = nlohmann::json::parse_event_t;
-    if (depth > kNestingMax)
-      throw Refused{"it is nested more than " + std::to_string(kNestingMax) + " levels deep"};
-    if (!is_strict_) return true;
+    if (depth > kNestingMax) throw Refused{TooDeepText()};
     if (event == Event::object_start) seen_.emplace_back();
     if (event == Event::object_end) seen_.pop_back();
     if (event != Event::key) return true;
@@ -37,7 +55,6 @@ class Checker {
   }
 
  private:
-  const bool is_strict_;
   std::vector<std::set<std::string>> seen_;
 };
 
@@ -99,7 +116,7 @@ Result<nlohmann::json> ParseJsonFile(const std::string& file, std::string_view b
   if (const size_t bad = BadUtf8In(text); bad != std::string_view::npos)
     return refuse(bad, "a byte that is no UTF-8; save the file as UTF-8");
   try {
-    return nlohmann::json::parse(text, Checker(true));
+    return nlohmann::json::parse(text, Checker());
   } catch (const Refused& refused) {
     return Status(Code::kInvalid, file + ": " + refused.why);
   } catch (const nlohmann::json::parse_error& error) {
@@ -111,13 +128,13 @@ Result<nlohmann::json> ParseJsonFile(const std::string& file, std::string_view b
 }
 
 Result<nlohmann::json> ParseJsonMessage(std::string_view text) {
-  try {
-    return nlohmann::json::parse(text, Checker(false));
-  } catch (const Refused& refused) {
-    return Status(Code::kInvalid, refused.why);
-  } catch (const nlohmann::json::exception&) {
-    return Status(Code::kInvalid, "it is not JSON");
-  }
+  if (IsTooDeep(text)) return Status(Code::kInvalid, TooDeepText());
+  // A callback would halve the speed. So would `const char*`: the linker might then take the
+  // parser from a file that is compiled with less optimisation.
+  const ByteView bytes = AsBytes(text);
+  auto parsed = nlohmann::json::parse(bytes.data(), bytes.data() + bytes.size(), nullptr, false);
+  if (parsed.is_discarded()) return Status(Code::kInvalid, "it is not JSON");
+  return parsed;
 }
 
 nlohmann::ordered_json ParseOrderedJson(std::string_view text) {

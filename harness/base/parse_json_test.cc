@@ -43,6 +43,8 @@ TEST(ParseJsonTest, NestingHasABound) {
     return std::string(levels, '[') + std::string(levels, ']');
   };
   EXPECT_TRUE(ParseJsonMessage(nested(kNestingMax)).ok());
+  EXPECT_TRUE(ParseJsonMessage(R"(["\")" + std::string(1000, '[') + R"("])").ok());
+  EXPECT_FALSE(ParseJsonMessage(R"(["\\",)" + nested(1000) + "]").ok());
   for (const size_t levels : {size_t{kNestingMax} + 2, size_t{1'000'000}}) {
     EXPECT_EQ(ParseJsonMessage(nested(levels)).status().message(),
               "it is nested more than 100 levels deep");
