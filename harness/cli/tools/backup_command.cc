@@ -63,7 +63,7 @@ void AddBackupAdvice(const std::vector<rescue::RecoveredStream>& streams, const 
 
 ExitCode BackUpStores(const BackupArguments& arguments) {
   for (const std::string& directory : arguments.source.directories)
-    RefuseOutWithin(arguments.out, directory);
+    RefuseOutWithin(arguments.out, StoreAccess(directory));
   RecoveredSource source(arguments.source);
   env::PosixFileSystem files;
   PrivateOutput guard;

@@ -314,10 +314,10 @@ ExitCode ExportStore(ExportArguments arguments) {
   if (analyzed) MarkUnserved(*analyzed, arguments.options);
   std::string output = arguments.out + arguments.folder;
   while (output.size() > 1 && output.ends_with('/')) output.pop_back();
-  if (!output.empty()) RefuseOutWithin(output, arguments.directory);
+  if (!output.empty()) RefuseOutWithin(output, StoreAccess(arguments.directory));
   const std::vector<std::string> links = format == &stores::kJetStreamFormat
                                              ? std::vector<std::string>()
-                                             : SkippedLinks(arguments.directory, false);
+                                             : StoreAccess(arguments.directory).SkippedLinks(false);
   const std::vector<std::string> channels = ValueOr(exporting::ChannelNames(*store));
   if (arguments.bucket.is_given())
     arguments.options.channels = {StreamOfBucket(arguments.bucket, channels)};

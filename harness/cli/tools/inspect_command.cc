@@ -162,7 +162,7 @@ diagnosis::Diagnosis Diagnose(env::FileSystem& files, const InspectArguments& ar
   request.raft_logs = arguments.raft_logs;
   request.has_same_limits = arguments.has_same_limits;
   diagnosis::Diagnosis diagnosed = ValueOr(diagnosis::Diagnose(files, request));
-  for (const std::string& link : SkippedLinks(request.directory, false))
+  for (const std::string& link : StoreAccess(request.directory).SkippedLinks(false))
     diagnosed.analysis.findings.push_back({.id = "link-not-followed", .cause = link + "."});
   // The analysis assumes the form of a key that works, but a server takes it exactly as given.
   if (diagnosed.no_key_fits() && diagnosed.analysis.answer() == analysis::Answer::kSafe) {
@@ -218,7 +218,7 @@ ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments)
   if (arguments.json && kind != FolderKind::kFile && kind != FolderKind::kOtherStore) {
     const ExitCode code = PrintStoreJson(files, arguments);
     if (!is_store) return Complain(diagnosis::WhatIs(directory, folder));
-    return WithUnchecked(code, SkippedLinks(directory, false), arguments);
+    return WithUnchecked(code, StoreAccess(directory).SkippedLinks(false), arguments);
   }
   if (!is_store) {
     throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
@@ -233,7 +233,7 @@ ExitCode InspectStore(env::FileSystem& files, const InspectArguments& arguments)
   }
   if (diagnosed.no_key_fits()) return Complain(NoKeyFits(diagnosed.summary.sealed()));
   return WithUnchecked(arguments.check ? CheckedCode(diagnosed) : ExitCode::kAsExpected,
-                       SkippedLinks(directory, false), arguments);
+                       StoreAccess(directory).SkippedLinks(false), arguments);
 }
 
 // Reports on each node of a NATS Streaming cluster in turn. The worst result is the exit code.

@@ -63,7 +63,7 @@ verdict::ExitCode CodeOfCheck(const analysis::Analysis& found) {
 
 verdict::ExitCode InspectJetStream(const JetStreamInspection& inspection) {
   const std::string& directory = inspection.directory;
-  RefuseUnreadableFiles(directory);
+  StoreAccess(directory).RefuseUnreadableFiles();
   analysis::jetstream::Request request{
       QuestionAbout(directory, inspection.keys, inspection.releases)};
   if (!inspection.server_options.empty()) {

@@ -242,7 +242,7 @@ void CheckLocation(env::FileSystem& files, stores::Location& location) {
                                              "; only NATS Streaming stores can be moved"};
   }
   location.format = folder.format;
-  const std::vector<std::string> links = SkippedLinks(location.address, false);
+  const std::vector<std::string> links = StoreAccess(location.address).SkippedLinks(false);
   if (!links.empty()) throw CommandError{ExitCode::kUsage, links.front()};
   if (location.raft_log.empty()) return;
   const auto log = diagnosis::Recognise(files, location.raft_log);

@@ -38,9 +38,9 @@ void RefuseOutIn(const std::string& out, const std::string& store) {
 
 }  // namespace
 
-void RefuseOutWithin(const std::string& out, const std::string& store) {
-  RefuseOutIn(out, store);
-  for (const std::string& linked : LinkedDirectories(store)) RefuseOutIn(out, linked);
+void RefuseOutWithin(const std::string& out, const StoreAccess& store) {
+  RefuseOutIn(out, store.directory());
+  for (const std::string& linked : store.LinkedDirectories()) RefuseOutIn(out, linked);
 }
 
 std::string WithoutLink(std::string out) {

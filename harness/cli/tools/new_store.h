@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "harness/cli/tools/store_access.h"
 #include "harness/stores/keys/given_key.h"
 #include "harness/stores/sealing.h"
 #include "reference/base/status.h"
@@ -12,7 +13,7 @@
 namespace atrest::cli {
 
 // A server would take a folder in a store for a part of it.
-void RefuseOutWithin(const std::string& out, const std::string& store);
+void RefuseOutWithin(const std::string& out, const StoreAccess& store);
 // KEY: what the new store would be sealed with.
 void RefuseBlankKey(const keys::GivenKey& key);
 // What OUT is a link to: a folder cannot get the name of a link.

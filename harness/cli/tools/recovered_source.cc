@@ -23,8 +23,9 @@ void RequireJetstreamSource(const std::string& directory) {
   stores::archive::SourceFileSystem files;
   const auto folder = ValueOr(diagnosis::Recognise(files, directory));
   if (folder.format != nullptr || stores::IsJetStreamStoreDir(directory)) {
-    RefuseLinks(directory);
-    RefuseUnreadableFiles(directory);
+    const StoreAccess access(directory);
+    access.RefuseLinks();
+    access.RefuseUnreadableFiles();
   }
   if (folder.kind == diagnosis::FolderKind::kJetStreamStore) return;
   if (folder.format == nullptr)
@@ -114,7 +115,7 @@ void RecoveredSource::Recover() {
   const bool is_usage = report.status().code() == Code::kUnsupported;
   report_ = ValueOr(std::move(report), is_usage ? ExitCode::kUsage : ExitCode::kHarnessFailed);
   for (const std::string& directory : directories_) {
-    for (const std::string& link : SkippedLinks(directory, false))
+    for (const std::string& link : StoreAccess(directory).SkippedLinks(false))
       report_.to_check.push_back(link + ".");
   }
   RefuseUnknownChoice();

@@ -104,8 +104,9 @@ void FindStanNodes(env::FileSystem& files, RescueArguments& arguments) {
   cluster.now_ns = env::SystemClock().NowNs();
   for (const std::string& directory : found.raft_logs) {
     if (!files.Exists(directory)) continue;
-    RefuseOutWithin(arguments.out, directory);
-    RefuseUnreadableFiles(directory);
+    const StoreAccess access(directory);
+    RefuseOutWithin(arguments.out, access);
+    access.RefuseUnreadableFiles();
   }
 }
 
@@ -113,12 +114,13 @@ void FindStanNodes(env::FileSystem& files, RescueArguments& arguments) {
 bool AreOfJetstream(env::FileSystem& files, const RescueArguments& arguments) {
   size_t others = 0;
   for (const std::string& directory : arguments.directories) {
-    RefuseOutWithin(arguments.out, directory);
+    const StoreAccess access(directory);
+    RefuseOutWithin(arguments.out, access);
     const auto folder = ValueOr(diagnosis::Recognise(files, directory));
     const bool is_other = folder.kind == diagnosis::FolderKind::kJetStreamStore;
     if (folder.format != nullptr || stores::IsJetStreamStoreDir(directory)) {
-      RefuseLinks(directory);
-      RefuseUnreadableFiles(directory);
+      access.RefuseLinks();
+      access.RefuseUnreadableFiles();
     }
     if (!is_other && folder.kind != diagnosis::FolderKind::kStore)
       throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
@@ -159,7 +161,8 @@ std::string LostAndFoundPath(env::FileSystem& files, const RescueArguments& argu
       path = out + ".lost+found-" + std::to_string(i);
     return path;
   }
-  for (const std::string& directory : arguments.directories) RefuseOutWithin(path, directory);
+  for (const std::string& directory : arguments.directories)
+    RefuseOutWithin(path, StoreAccess(directory));
   const auto full = [](const std::string& it) {
     return std::filesystem::weakly_canonical(std::filesystem::absolute(it)).string() + "/";
   };
@@ -294,7 +297,7 @@ ExitCode RescueStores(RescueArguments& arguments) {
   if (const auto doubt = DoubtAboutNewKey(arguments.standing))
     report.value().to_check.push_back(*doubt);
   for (const std::string& directory : arguments.directories) {
-    for (const std::string& link : SkippedLinks(directory, false))
+    for (const std::string& link : StoreAccess(directory).SkippedLinks(false))
       report.value().to_check.push_back(link + ".");
   }
   return Finish(arguments, report.value(), *out);

@@ -134,9 +134,10 @@ ExitCode ResealStore(ResealArguments& arguments) {
   if (!has_store && folder.kind == diagnosis::FolderKind::kStore)
     Must(reseal::Damaged(directory, "server.dat is missing"));
   if (!has_store) throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(directory, folder)};
-  RefuseOutWithin(arguments.out, directory);
-  RefuseLinks(directory);
-  RefuseUnreadableFiles(directory);
+  const StoreAccess access(directory);
+  RefuseOutWithin(arguments.out, access);
+  access.RefuseLinks();
+  access.RefuseUnreadableFiles();
   PrivateOutput guard;
   const auto out =
       ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out), rescue::SyncFileSystemOf));
@@ -149,7 +150,7 @@ ExitCode ResealStore(ResealArguments& arguments) {
   if (!request.is_jetstream) summary.value().judgement = JudgeStanCopy(files, arguments, request);
   if (const auto doubt = DoubtAboutNewKey(arguments.new_key_file))
     summary.value().to_check.push_back(*doubt);
-  for (const std::string& link : SkippedLinks(directory, false))
+  for (const std::string& link : access.SkippedLinks(false))
     summary.value().to_check.push_back(link + ".");
   if (arguments.json) {
     std::cout << reseal::SummaryJson(request, summary.value(), arguments.out);

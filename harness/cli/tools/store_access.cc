@@ -1,43 +1,33 @@
 #include "harness/cli/tools/store_access.h"
 
+#include <fcntl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
+#include <utility>
 
 #include "harness/cli/command.h"
-#include "harness/stores/file_tree.h"
 
 namespace atrest::cli {
 namespace {
 
 namespace fs = std::filesystem;
+using stores::TreeEntry;
 
-// The paths of one kind in a store. In a store_dir, only those in "jetstream" belong to the store.
-std::vector<fs::path> StorePaths(const std::string& directory, stores::TreeEntry::Kind kind,
-                                 bool follow_links) {
+// In a store_dir, only the entries in "jetstream" belong to the store.
+std::vector<TreeEntry> StoreEntries(const std::string& directory, bool follow_links) {
   std::error_code error;
-  std::vector<fs::path> paths;
-  if (!fs::is_directory(directory, error)) return paths;
-  const bool is_store_dir = stores::IsJetStreamStoreDir(directory);
-  stores::PosixTree tree(directory, {.follow_links = follow_links});
-  for (const stores::TreeEntry& entry : ValueOr(tree.List())) {
-    if (entry.kind != kind || (is_store_dir && *fs::path(entry.path).begin() != "jetstream"))
-      continue;
-    paths.push_back(fs::path(directory) / entry.path);
+  if (!fs::is_directory(directory, error)) return {};
+  std::vector<TreeEntry> entries =
+      ValueOr(stores::PosixTree(directory, {.follow_links = follow_links}).List());
+  if (stores::IsJetStreamStoreDir(directory)) {
+    std::erase_if(entries, [](const TreeEntry& entry) {
+      return entry.path != "jetstream" && !entry.path.starts_with("jetstream/");
+    });
   }
-  return paths;
-}
-
-// Links to devices, pipes and sockets are left out, because they hold no data.
-std::vector<fs::path> UnfollowedLinks(const std::string& directory, bool follow_links) {
-  std::vector<fs::path> links =
-      StorePaths(directory, stores::TreeEntry::Kind::kOther, follow_links);
-  std::erase_if(links, [](const fs::path& path) {
-    std::error_code error;
-    return !fs::is_symlink(path, error) || fs::is_other(path, error);
-  });
-  return links;
+  return entries;
 }
 
 std::string LinkProblem(const fs::path& link, bool follow_links) {
@@ -53,35 +43,60 @@ std::string LinkProblem(const fs::path& link, bool follow_links) {
 
 }  // namespace
 
-void RefuseLinks(const std::string& directory) {
-  for (const fs::path& link : UnfollowedLinks(directory, false)) {
+StoreAccess::StoreAccess(std::string directory)
+    : directory_(std::move(directory)), entries_(StoreEntries(directory_, false)) {}
+
+std::vector<std::string> StoreAccess::Paths(TreeEntry::Kind kind, bool follow_links) const {
+  const bool must_list =
+      follow_links && std::ranges::count(entries_, TreeEntry::Kind::kOther, &TreeEntry::kind) > 0;
+  const auto followed = must_list ? StoreEntries(directory_, true) : std::vector<TreeEntry>();
+  const std::string prefix = directory_.ends_with('/') ? directory_ : directory_ + "/";
+  std::vector<std::string> paths;
+  for (const TreeEntry& entry : must_list ? followed : entries_) {
+    if (entry.kind == kind) paths.push_back(prefix + entry.path);
+  }
+  return paths;
+}
+
+// Links to devices, pipes and sockets are left out, because they hold no data.
+std::vector<std::string> StoreAccess::UnfollowedLinks(bool follow_links) const {
+  std::vector<std::string> links = Paths(TreeEntry::Kind::kOther, follow_links);
+  std::erase_if(links, [](const std::string& path) {
+    std::error_code error;
+    return !fs::is_symlink(path, error) || fs::is_other(path, error);
+  });
+  return links;
+}
+
+void StoreAccess::RefuseLinks() const {
+  for (const std::string& link : UnfollowedLinks(false)) {
     std::error_code error;
     if (fs::exists(link, error))
       throw CommandError{verdict::ExitCode::kUsage, LinkProblem(link, false)};
   }
 }
 
-void RefuseUnreadableFiles(const std::string& directory) {
-  for (const fs::path& file : StorePaths(directory, stores::TreeEntry::Kind::kStored, true)) {
-    if (::eaccess(file.c_str(), R_OK) == 0 || errno != EACCES) continue;
-    throw CommandError{verdict::ExitCode::kUsage,
-                       "you have no permission to read " + file.string() +
-                           "; run atrest as the user who owns the store"};
+void StoreAccess::RefuseUnreadableFiles() const {
+  for (const std::string& file : Paths(TreeEntry::Kind::kStored, true)) {
+    if (::faccessat(AT_FDCWD, file.c_str(), R_OK, AT_EACCESS) == 0 || errno != EACCES) continue;
+    throw CommandError{
+        verdict::ExitCode::kUsage,
+        "you have no permission to read " + file + "; run atrest as the user who owns the store"};
   }
 }
 
-std::vector<std::string> SkippedLinks(const std::string& directory, bool is_jetstream) {
+std::vector<std::string> StoreAccess::SkippedLinks(bool is_jetstream) const {
   std::vector<std::string> problems;
-  for (const fs::path& link : UnfollowedLinks(directory, is_jetstream))
+  for (const std::string& link : UnfollowedLinks(is_jetstream))
     problems.push_back(LinkProblem(link, is_jetstream));
   return problems;
 }
 
-std::vector<std::string> LinkedDirectories(const std::string& directory) {
+std::vector<std::string> StoreAccess::LinkedDirectories() const {
   std::vector<std::string> targets;
-  for (const fs::path& link : UnfollowedLinks(directory, false)) {
+  for (const std::string& link : UnfollowedLinks(false)) {
     std::error_code error;
-    if (fs::is_directory(link, error)) targets.push_back(link.string());
+    if (fs::is_directory(link, error)) targets.push_back(link);
   }
   return targets;
 }

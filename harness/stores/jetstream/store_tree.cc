@@ -5,6 +5,7 @@
 #include <set>
 
 #include "harness/stores/archive/mounts.h"
+#include "harness/stores/caching_tree.h"
 #include "harness/stores/jetstream/stream_folders.h"
 #include "reference/base/assign.h"
 
@@ -48,7 +49,7 @@ bool IsBackup(const std::vector<TreeEntry>& files) {
 
 StoreTree::StoreTree(std::string directory, PosixTree::Options options)
     : directory_(std::move(directory)),
-      source_(archive::OpenTree(directory_, std::move(options))) {}
+      source_(std::make_unique<CachingTree>(archive::OpenTree(directory_, std::move(options)))) {}
 
 Status StoreTree::AddBackup(Backup opened, const std::string& account,
                             const std::string& parent_name) {

@@ -70,10 +70,11 @@ OutFolder::~OutFolder() {
 Result<std::unique_ptr<env::File>> OutFolder::Create(const std::string& path) {
   const std::string full = path_ + "/" + path;
   std::string folder = FolderOf(full);
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
   if (!folders_.contains(folder)) ATREST_TRY(files_.MakeDirectories(folder));
   for (; folder.size() > path_.size(); folder = FolderOf(folder)) folders_.insert(folder);
   folders_.insert(path_);
+  lock.unlock();
   // Messages may be in clear.
   return files_.Open(full, env::FileSystem::Mode::kCreatePrivate);
 }

@@ -181,7 +181,7 @@ WrittenCopy WriteFileStore(const SqlInput& input, const SqlCopyCommand& command,
 
 WrittenCopy WriteSqlCopy(const SqlInput& input, const SqlCopyCommand& command,
                          const CopyRequest& request) {
-  if (!input.is_live()) RefuseOutWithin(command.out, input.name);
+  if (!input.is_live()) RefuseOutWithin(command.out, StoreAccess(input.name));
   const std::optional<Dialect> dialect = DialectToWrite(input, command);
   WrittenCopy written = dialect ? WriteDump(input, command, request, *dialect)
                                 : WriteFileStore(input, command, request);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/stores/caching_tree.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
 #include "reference/base/assign.h"
@@ -161,7 +162,7 @@ Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::
 Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey* key,
                                     const stores::Workers& workers,
                                     const analysis::Question& question) {
-  stores::PosixTree tree(out.path());
+  stores::CachingTree tree(std::make_unique<stores::PosixTree>(out.path()));
   stores::StoreToRead store{tree, {}, out.path()};
   ATREST_ASSIGN(store.files, tree.List());
   if (key != nullptr) store.keys = {*key};

@@ -24,7 +24,7 @@ using client::NumberOf;
 using client::PartOf;
 
 constexpr std::chrono::milliseconds kAnswerMax(10'000);
-constexpr uint64_t kConsumerWorthFrom = 10;  // Fewer messages are requested one by one.
+constexpr uint64_t kConsumerWorthFrom = 30;  // Fewer messages are requested one by one.
 constexpr size_t kAskedMax = 500;            // Requests at once.
 constexpr size_t kBytesAtOnce = 16u << 20;   // The approximate size of their answers.
 constexpr uint64_t kOthersMax = 200'000;     // Requests for sequences that the files do not have.
