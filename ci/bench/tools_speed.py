@@ -24,7 +24,7 @@ from speed import ROOT, TOOLS_HEADING, UNLIMITED, row, run
 KEY = "bench"
 VERBS = ("inspect", "export", "rescue", "reseal", "rehearse", "move")
 MEMORY_MAX_MB = 300
-REHEARSAL_STARTS = 3
+REHEARSAL_STARTS = 5
 TIMEOUT_S = 3600
 SECTION = """\
 {heading}
@@ -43,7 +43,7 @@ with `--check`, `export` writes to `/dev/null`, and `reseal` changes the key and
 
 The next table has elapsed seconds from the same run. The consumer's time includes the start of the
 server, and it acknowledges nothing. The cipher change is a start of the server with the other
-cipher. `rehearse` starts the server {starts} times.
+cipher. `rehearse` starts the server {starts} times, and reads all messages at the first three.
 
 | Store | `cp -r` | Consumer | `rehearse` per start | Server's cipher change | `reseal` |
 |---|---:|---:|---:|---:|---:|

@@ -294,6 +294,13 @@ Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const St
   check_restart(output.at_second, {}, "at the second start on the output, ");
   // Some releases lose what is published to any store of this kind.
   check_restart(output.at_third, truth.source.at_third, "at the third start on the output, ");
+  // A mirror that catches up displaces messages, which a report may name.
+  for (const std::string& name : report.named_streams) {
+    const Stream* const before = truth.before.Find(name);
+    const Stream* const now = output.first.Find(name);
+    if (before == nullptr || now == nullptr || before->messages.empty()) continue;
+    has_difference |= now->appends && IsBelowFirst(now, before->messages.begin()->first);
+  }
   if (!has_difference) judgement.CheckExitCode();
   return judgement.Take();
 }

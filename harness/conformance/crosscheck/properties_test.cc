@@ -145,6 +145,19 @@ TEST(CrosscheckTest, ARepairMayBringBackOnlyWhatTheServerCounted) {
   EXPECT_THAT(JudgeRewrite(truth, WrittenWith(0), {ThreeOrders()}), IsEmpty());
 }
 
+TEST(CrosscheckTest, AReportMayNameWhatAGrowingMirrorDisplaces) {
+  Truth truth = HealthyStore();
+  truth.before.streams[kOrders].appends = truth.source.first.streams[kOrders].appends = true;
+  Rewritten report = WrittenWith(1);
+  report.named_streams = {kOrders};
+  Starts output = {truth.before};
+  Stream& mirror = output.first.streams[kOrders];
+  mirror.last = 4;
+  EXPECT_THAT(KindsOf(JudgeRewrite(truth, report, output)), ElementsAre("false_alarm"));
+  mirror.messages.erase(1);
+  EXPECT_THAT(JudgeRewrite(truth, report, output), IsEmpty());
+}
+
 TEST(CrosscheckTest, ANewStoreMustHaveTheSameRules) {
   Truth truth = HealthyStore();
   truth.source.first.streams[kOrders].rules = R"({"max_msgs":3})";
