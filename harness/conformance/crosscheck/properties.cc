@@ -211,9 +211,14 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
   std::set<std::pair<std::string, uint64_t>> given;
   // A follower may not know that a message was committed, so one node without doubt is enough.
   std::set<std::pair<std::string, uint64_t>> certain;
+  // One node may keep a message that another one deletes at its start, as that one's export says.
+  std::set<std::pair<std::string, uint64_t>> doubted;
   for (const Exported::Line& line : exported.lines) {
-    if (exported.is_of_cluster && !line.has_doubt) certain.emplace(line.stream, line.sequence);
+    if (exported.is_of_cluster)
+      (line.has_doubt ? doubted : certain).emplace(line.stream, line.sequence);
   }
+  const bool may_lead_damaged = exported.is_of_cluster && truth.is_damaged &&
+                                (exported.exit_code != 0 || !served.refusal.empty());
   for (const Exported::Line& line : exported.lines) {
     given.emplace(line.stream, line.sequence);
     if (HasGrown(truth, line.stream)) continue;
@@ -226,8 +231,8 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
     } else if (message != nullptr) {
       if (!message->IsSameAs(line.message))
         judgement.Add(Kind::kWrongMessage, where + " differs from what is served");
-    } else if (exported.is_of_cluster && truth.is_damaged &&
-               (exported.exit_code != 0 || !served.refusal.empty()) && WasServed(truth, line)) {
+    } else if ((may_lead_damaged || doubted.contains({line.stream, line.sequence})) &&
+               WasServed(truth, line)) {
       // A cluster serves what its leader has. The damaged node may have been elected, or crashed.
     } else if (!exported.has_outside_limits ||
                !IsBelowFirst(served.Find(line.stream), line.sequence)) {

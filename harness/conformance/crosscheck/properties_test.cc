@@ -189,6 +189,16 @@ TEST(CrosscheckTest, ExportMustNotCallACutStoreComplete) {
   EXPECT_THAT(JudgeExport(truth, ExportOf(WithoutOrder(3), 1)), IsEmpty());
 }
 
+TEST(CrosscheckTest, ANodeMayExportWhatAnotherNodeDoubts) {
+  const Truth truth = {ThreeOrders(), {WithoutOrder(3)}};
+  Exported exported = ExportOf(ThreeOrders());
+  exported.is_of_cluster = true;
+  EXPECT_THAT(KindsOf(JudgeExport(truth, exported)), ElementsAre("wrong_message"));
+  exported.lines.push_back(exported.lines.back());
+  exported.lines.back().has_doubt = true;
+  EXPECT_THAT(JudgeExport(truth, exported), IsEmpty());
+}
+
 TEST(CrosscheckTest, AnIntactNodeMayExportWhatADamagedLeaderLacks) {
   const Truth truth = StoreWithoutOrder(3);
   Exported exported = ExportOf(ThreeOrders(), 1);
