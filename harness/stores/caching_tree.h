@@ -4,10 +4,10 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <string>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -30,7 +30,7 @@ class CachingTree : public Tree {
   const std::unique_ptr<Tree> source_;
   const uint64_t capacity_;
   std::mutex mutex_;
-  std::unordered_map<std::string, Bytes> beginnings_;  // By path.
+  std::map<std::string, Bytes> beginnings_;  // By path.
   uint64_t used_ = 0;
 };
 
