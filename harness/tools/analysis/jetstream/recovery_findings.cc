@@ -273,8 +273,10 @@ void ReportReturns(StreamCase& stream) {
   if (stream.recovery.returned.empty()) return;
   // Without damage or a change, this is what the server that wrote the store would do by itself.
   const bool is_converted = IsConverted(facts.files, stream.server);
-  const bool is_avoidable = is_converted || !facts.scan.damage.empty() ||
-                            stream.recovery.index == js::IndexUse::kRejected;
+  // A server that has encrypted the blocks but not the index has been serving these messages since.
+  const bool is_index_damaged =
+      stream.recovery.index == js::IndexUse::kRejected && !facts.files.is_index_clear;
+  const bool is_avoidable = is_converted || !facts.scan.damage.empty() || is_index_damaged;
   stream
       .Add("removed-messages-return", is_avoidable ? Effect::kServedWrongly : Effect::kHarmless, "",
            "A server does not use the index, and so delivers messages again that were removed.",

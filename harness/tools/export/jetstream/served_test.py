@@ -68,6 +68,16 @@ class ServedTest(unittest.TestCase):
                 self.assertEqual([line["payload"][:11] for line in lines],
                                  [f"CANARY-{sequence:04}" for sequence in range(1, 7)])
 
+    def test_a_purged_message_that_the_server_has_served_again_is_kept(self):
+        # The server was killed after it had enabled encryption, and then served message 2 again.
+        store = self.unpack("2.15.1-plaintext-index")
+        options = ("--key", "secret_of_key1_in_a_generated_history", "--server-version", "2.15.1")
+        self.run_atrest("inspect", store, "--check", *options)
+        self.run_atrest("rescue", store, "--out", self.scratch / "rescued", *options)
+        for source in (store, self.scratch / "rescued"):
+            sequences = [line["sequence"] for line in self.export(source, *options)]
+            self.assertEqual((sequences[:3], len(sequences)), ([2, 4, 5], 19))
+
     def test_what_a_server_does_not_serve_is_marked(self):
         lines = self.export(FIXTURES / "2.10.27/upgraded-aes/store", "--key", "golden-key-1")
         self.assertEqual({"does not serve" in line["doubt"] for line in lines}, {True})
