@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/base/shell_word.h"
+#include "harness/stores/jetstream/json_members.h"
 #include "harness/tools/rescue/jetstream/configuration.h"
 #include "harness/tools/rescue/jetstream/losses.h"
 
@@ -44,7 +45,7 @@ std::map<std::string, ConsumerCopies> ConsumersIn(const std::vector<const Stream
       ConsumerCopies& found = consumers[files.name];
       found.any = &files;
       if (files.meta.json.empty()) continue;
-      if (found.best == nullptr || IsFurther(files.state, found.best->state)) found.best = &files;
+      if (found.best == nullptr || IsBetterCopy(files, *found.best)) found.best = &files;
     }
     for (const analysis::Finding& finding : copy->findings) {
       const auto found = consumers.find(finding.consumer);
@@ -93,6 +94,17 @@ std::string RewindAdvice(const std::string& stream, const std::string& consumer)
 }
 
 }  // namespace
+
+bool IsBetterCopy(const ConsumerFiles& a, const ConsumerFiles& b) {
+  namespace members = stores::jetstream::json_members;
+  const bool has_delivered_nothing =
+      a.state && b.state && a.state->delivered.consumer == 0 && b.state->delivered.consumer == 0;
+  // A node of release 2.9 can move such a consumer past messages that nobody has received.
+  if (has_delivered_nothing &&
+      members::Text(members::Parse(a.meta.json), "deliver_policy") == "all")
+    return IsFurther(b.state, a.state);
+  return IsFurther(a.state, b.state);
+}
 
 Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
                                  bool is_single_server, StreamOutput& output, Rescued& outcome) {
