@@ -153,7 +153,12 @@ Status BoltPager::ReloadMetas() {
 }
 
 Status BoltPager::ReloadFreePages() {
-  auto reachable = ReachablePages(meta_, [this](PageId id) { return Load(id); });
+  // The cache is bounded by its number of pages, which says little if the values are large.
+  constexpr uint64_t kCachedFileBytesMax = 64 << 20;
+  auto reachable = ReachablePages(meta_, [this](PageId id) {
+    if (file_size_ > kCachedFileBytesMax) cache_.clear();
+    return Load(id);
+  });
   if (!reachable.ok()) return reachable.status();
   if (meta_.freelist != kNoFreelist) ATREST_TRY(ClaimStoredFreelist(reachable.value()));
   PageId next = kMetaPages;
