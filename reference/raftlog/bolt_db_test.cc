@@ -391,6 +391,29 @@ INSTANTIATE_TEST_SUITE_P(All, KillLadder, ::testing::Bool(), [](const auto& info
   return info.param ? "SyncAndStoredFreelist" : "Plain";
 });
 
+TEST_F(BoltDbTest, TheCacheIsBoundedByBytes) {
+  constexpr size_t kValueBytes = BoltPager::kCachedBytesMax / 8;
+  constexpr uint64_t kValues = 10;
+  auto transaction = db->Begin().value();
+  ASSERT_TRUE(transaction.CreateBucketIfNotExists("logs").ok());
+  for (uint64_t i = 0; i < kValues; ++i)
+    ASSERT_TRUE(transaction.Put("logs", Key(i), Bytes(kValueBytes, 1)).ok());
+  ASSERT_TRUE(transaction.Commit().ok());
+
+  const auto pager = BoltPager::Open(files, kFile, {.read_only = true}).value();
+  std::vector<std::weak_ptr<const Node>> loaded;
+  const auto load = [&](PageId id) {
+    auto page = pager->Load(id);
+    loaded.push_back(page.value().node);
+    return page;
+  };
+  ASSERT_TRUE(ReachablePages(pager->meta(), load).ok());
+  uint64_t kept = 0;
+  for (const auto& node : loaded) kept += node.expired() ? 0 : EncodedSize(*node.lock());
+  EXPECT_GT(kept, 0U);
+  EXPECT_LE(kept, BoltPager::kCachedBytesMax);
+}
+
 // With sync, a crash of the machine keeps every transaction whose Commit returned.
 TEST_F(BoltDbTest, ASyncedCommitSurvivesTheMachine) {
   BoltOptions options;

@@ -17,8 +17,6 @@
 namespace atrest::raftlog {
 namespace {
 
-// Loaded nodes that are kept; all are dropped when there are more.
-constexpr size_t kCachedPagesMax = size_t{1} << 14;
 // What is read to find a meta, whatever the page size.
 constexpr size_t kMetaProbeSize = 4096;
 // Of a new file: two metas, an empty freelist, an empty leaf.
@@ -153,12 +151,7 @@ Status BoltPager::ReloadMetas() {
 }
 
 Status BoltPager::ReloadFreePages() {
-  // The cache is bounded by its number of pages, which says little if the values are large.
-  constexpr uint64_t kCachedFileBytesMax = 64 << 20;
-  auto reachable = ReachablePages(meta_, [this](PageId id) {
-    if (file_size_ > kCachedFileBytesMax) cache_.clear();
-    return Load(id);
-  });
+  auto reachable = ReachablePages(meta_, [this](PageId id) { return Load(id); });
   if (!reachable.ok()) return reachable.status();
   if (meta_.freelist != kNoFreelist) ATREST_TRY(ClaimStoredFreelist(reachable.value()));
   PageId next = kMetaPages;
@@ -232,9 +225,18 @@ Result<Page> BoltPager::Load(PageId id) {
   }
   ATREST_ASSIGN(auto node, DecodeNode(bytes.value()));
   const Page page{std::make_shared<const Node>(std::move(node)), header.overflow};
-  if (cache_.size() >= kCachedPagesMax) cache_.clear();
-  cache_.emplace(id, page);
+  Cache(id, page);
   return page;
+}
+
+void BoltPager::Cache(PageId id, Page page) {
+  const uint64_t bytes = (uint64_t{page.overflow} + 1) * meta_.page_size;
+  cached_bytes_ += bytes;
+  if (cached_bytes_ > kCachedBytesMax) {
+    cache_.clear();
+    cached_bytes_ = bytes;
+  }
+  cache_[id] = std::move(page);
 }
 
 Status BoltPager::Begin() {
@@ -347,9 +349,8 @@ Status BoltPager::Commit(PageId root) {
   meta_ = next_;
   metas_[meta_.transaction % kMetaPages] = meta_;
   for (const Run& run : freed_) cache_.erase(run.first);
-  if (cache_.size() + staged_.size() > kCachedPagesMax) cache_.clear();
   for (auto& [id, staged] : staged_) {
-    if (staged.page.node != nullptr) cache_[id] = std::move(staged.page);
+    if (staged.page.node != nullptr) Cache(id, std::move(staged.page));
   }
   return Status();
 }

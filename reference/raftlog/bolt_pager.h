@@ -34,6 +34,9 @@ struct BoltOptions {
 
 class BoltPager {
  public:
+  // The cache is emptied whenever pages of this total size have been added to it.
+  static constexpr uint64_t kCachedBytesMax = 64 << 20;
+
   static Result<std::unique_ptr<BoltPager>> Open(env::FileSystem& files, const std::string& path,
                                                  const BoltOptions& options);
 
@@ -83,6 +86,7 @@ class BoltPager {
   Status ClaimStoredFreelist(std::set<PageId>& used) const;
 
   Result<Bytes> ReadRun(PageId id, uint64_t count) const;
+  void Cache(PageId id, Page page);
   void StageFreelist();
   Status Grow();
   Status WriteStaged();
@@ -99,6 +103,7 @@ class BoltPager {
   uint64_t grown_to_ = 0;  // by this object; 0: not yet
   uint64_t mapping_ = 0;   // how large the real server's mapping would be
   std::map<PageId, Page> cache_;
+  uint64_t cached_bytes_ = 0;
   FreePages free_;
   std::vector<Run> freed_;  // by the open transaction, or else the last one; not allocated yet
   Status broken_;           // why the file could not be read again
