@@ -57,11 +57,11 @@ CatchUpWatch::State CatchUpWatch::Take(const std::optional<StorageBalance>& bala
   return now_ns - progress_ns_ < patience_ns_ ? State::kWaiting : State::kStalled;
 }
 
-bool CatchUpWatch::HasEveryReplicaBegun(uint64_t bytes) const {
+bool CatchUpWatch::HasEveryReplicaBegun(uint64_t bytes, bool is_new) const {
   if (bytes == 0) return true;
   // An empty replica lacks all of the bytes. The other half allows for what clients have changed.
   const auto is_small = [&](int64_t missing) {
-    return static_cast<uint64_t>(std::abs(missing - missing_before_)) <= bytes / 2;
+    return static_cast<uint64_t>(std::abs(missing - (is_new ? missing_before_ : 0))) <= bytes / 2;
   };
   return !recently_missing_.empty() && std::ranges::all_of(recently_missing_, is_small);
 }

@@ -41,8 +41,9 @@ class CatchUpWatch {
   State Take(const std::optional<StorageBalance>& balance, int64_t now_ns);
 
   // Whether the recent balances rule out an empty replica of a stream of BYTES. A replica that has
-  // begun to catch up shows its lag in STREAM.INFO.
-  bool HasEveryReplicaBegun(uint64_t bytes) const;
+  // begun to catch up shows its lag in STREAM.INFO. Unless the stream IS_NEW, its own replicas may
+  // be what the account lacked before the restore.
+  bool HasEveryReplicaBegun(uint64_t bytes, bool is_new) const;
 
  private:
   const int64_t missing_before_;  // Negative if the account had more bytes than its streams need.

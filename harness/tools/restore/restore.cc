@@ -231,7 +231,7 @@ Status Restorer::SendArchive(Connection& connection, Job& job, const std::string
   // From here on the server completes the stream, even if this process dies.
   journal_.End(name);
   job.was_sent = true;
-  job.bytes_sent = totals.value().bytes;
+  job.bytes = totals.value().bytes;
   const Result<Answered> created = upload.Finish(options_.patience, [&](uint64_t seconds) {
     watcher_.ShowWaiting("the server is unpacking " + name + ", " + std::to_string(seconds) + " s");
   });
@@ -254,7 +254,9 @@ Status Restorer::Send(Connection& connection, Job& job) {
   ATREST_TRY(RemoveUnfinished(connection, job, true));
   ATREST_ASSIGN(const Answered info, AskUntilAnswered(connection, "STREAM.INFO." + name));
   if (!info.ok() && info.error != client::kStreamNotFound) return info.refusal("stream " + name);
-  if (!info.ok()) {
+  if (info.ok()) {
+    job.bytes = std::max(job.bytes, NumberOf(PartOf(info.body, "state"), "bytes"));
+  } else {
     ATREST_TRY(BeginJournalEarly(connection, job));
     ATREST_ASSIGN(const Answered request, RequestRestore(connection, job));
     if (!request.ok()) journal_.End(name);
@@ -315,7 +317,7 @@ Status Restorer::AwaitCatchUp(const std::vector<Job>& jobs,
       job.outcome->problems.push_back(
           "the replicas in this account lack " + missing +
           " and have stopped catching up. Keep the source and look at the logs of the nodes");
-    } else if (!watch.HasEveryReplicaBegun(job.bytes_sent)) {
+    } else if (!watch.HasEveryReplicaBegun(job.bytes, job.was_sent)) {
       job.outcome->problems.emplace_back(
           "it is unknown whether every replica has the messages, because the account is too busy "
           "to measure that. Keep the source until `nats server stream-check` shows them in sync");

@@ -87,7 +87,7 @@ class Restorer {
     bool was_sent = false;  // Completely, by this run.
     bool is_clustered = false;
     MessageDigest sent = {};
-    uint64_t bytes_sent = 0;  // As the server counts them.
+    uint64_t bytes = 0;  // Of the messages that were sent or were there, as the server counts them.
   };
   using Step = Status (Restorer::*)(client::Connection&, Job&);
 

@@ -152,17 +152,20 @@ TEST(RestoredReplicas, AreAwaitedUntilTheAccountStoresAllTheirBytes) {
   CatchUpWatch in_use(StorageBalance{0, 0}, 0, 0);
   EXPECT_EQ(in_use.Take(StorageBalance{100, 300}, 6 * kSecond), State::kWaiting);
   EXPECT_EQ(in_use.Take(StorageBalance{330, 360}, 12 * kSecond), State::kInconclusive);
-  EXPECT_FALSE(in_use.HasEveryReplicaBegun(100));
-  EXPECT_TRUE(in_use.HasEveryReplicaBegun(400));
+  EXPECT_FALSE(in_use.HasEveryReplicaBegun(100, true));
+  EXPECT_TRUE(in_use.HasEveryReplicaBegun(400, true));
 
   CatchUpWatch off_before(StorageBalance{10, 50}, 0, 0);
   EXPECT_EQ(off_before.Take(StorageBalance{310, 350}, 12 * kSecond), State::kInconclusive);
-  EXPECT_TRUE(off_before.HasEveryReplicaBegun(1));
+  EXPECT_TRUE(off_before.HasEveryReplicaBegun(1, true));
+  // A second run must not excuse the empty replica that the first one has left.
+  EXPECT_FALSE(off_before.HasEveryReplicaBegun(40, false));
+  EXPECT_TRUE(off_before.HasEveryReplicaBegun(100, false));
 
   CatchUpWatch unmeasured(std::nullopt, 0, 0);
   EXPECT_EQ(unmeasured.Take(std::nullopt, 12 * kSecond), State::kInconclusive);
-  EXPECT_FALSE(unmeasured.HasEveryReplicaBegun(1));
-  EXPECT_TRUE(unmeasured.HasEveryReplicaBegun(0));
+  EXPECT_FALSE(unmeasured.HasEveryReplicaBegun(1, true));
+  EXPECT_TRUE(unmeasured.HasEveryReplicaBegun(0, true));
 }
 
 TEST(MessageDigest, CoversEveryPartOfEveryMessage) {
