@@ -8,6 +8,7 @@
 #include <cstring>
 #include <filesystem>
 #include <memory>
+#include <string_view>
 
 #include "harness/stores/file_tree.h"
 #include "reference/base/assign.h"
@@ -41,18 +42,28 @@ struct CloseDirectory {
   void operator()(DIR* directory) const { closedir(directory); }
 };
 
+using OpenDirectory = std::unique_ptr<DIR, CloseDirectory>;
+
+// Returns the next entry other than "." and "..", or null at the end.
+const dirent* NextEntry(DIR* directory) {
+  for (;;) {
+    errno = 0;
+    const dirent* entry = readdir(directory);
+    if (entry == nullptr) return nullptr;
+    const std::string_view name = entry->d_name;
+    if (name != "." && name != "..") return entry;
+  }
+}
+
 // Names in DIRECTORY; none if it does not exist.
 Result<std::vector<std::string>> NamesIn(const std::string& directory) {
-  const std::unique_ptr<DIR, CloseDirectory> open(opendir(directory.c_str()));
+  const OpenDirectory open(opendir(directory.c_str()));
   std::vector<std::string> names;
   if (!open) {
     if (errno == ENOENT) return names;
     return Failure("list", directory);
   }
-  while (const dirent* entry = readdir(open.get())) {
-    const std::string name = entry->d_name;
-    if (name != "." && name != "..") names.push_back(name);
-  }
+  while (const dirent* entry = NextEntry(open.get())) names.emplace_back(entry->d_name);
   return names;
 }
 
@@ -64,11 +75,15 @@ class TreeWalk {
   // FOLDER is empty or ends with a slash.
   Status ListBelow(const std::string& folder, size_t depth) {
     if (depth > kDepthMax) return {Code::kUnsupported, directory_ + folder + " is too deep"};
-    ATREST_ASSIGN(const auto names, NamesIn(directory_ + "/" + folder));
-    for (const std::string& name : names) {
-      const std::string path = folder + name;
-      struct stat file;
-      if (lstat((directory_ + "/" + path).c_str(), &file) != 0) {
+    const std::string full = directory_ + "/" + folder;
+    const OpenDirectory open(opendir(full.c_str()));
+    if (!open) return errno == ENOENT ? Status() : Failure("list", full);
+    while (const dirent* entry = NextEntry(open.get())) {
+      const std::string path = folder + entry->d_name;
+      struct stat file = {};
+      if (entry->d_type == DT_DIR) {
+        file.st_mode = S_IFDIR;
+      } else if (fstatat(dirfd(open.get()), entry->d_name, &file, AT_SYMLINK_NOFOLLOW) != 0) {
         if (errno == ENOENT) continue;  // removed since it was listed
         return Failure("stat", path);
       }
@@ -83,7 +98,7 @@ class TreeWalk {
       entries_.push_back({path, regular ? TreeEntry::Kind::kStored : TreeEntry::Kind::kOther,
                           static_cast<uint64_t>(file.st_size), StampOf(file)});
     }
-    return {};
+    return errno == 0 || errno == ENOENT ? Status() : Failure("list", full);
   }
 
  private:

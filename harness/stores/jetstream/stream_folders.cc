@@ -196,10 +196,10 @@ StoreLayout LayoutOf(const StoreToRead& store) {
   FindOwners(found, layout.leftovers);
   FindOwners(found, layout.unknown);
   for (auto& [path, folder] : found) {
-    NameIt(store, folder);
     folder.has_interrupted_purge = finder.IsPurging(path);
     layout.folders.push_back(std::move(folder));
   }
+  store.workers.ForEach(layout.folders.size(), [&](size_t i) { NameIt(store, layout.folders[i]); });
   TellApart(layout.folders);
   return layout;
 }

@@ -172,12 +172,16 @@ void ApplyFailedStart(Analysis& analysis) {
 
 }  // namespace
 
-Result<Analysis> Analyze(const stores::StoreToRead& given, const Request& request) {
+Result<Analysis> Analyze(const stores::StoreToRead& store, const Request& request) {
+  return Analyze(store, js::LayoutOf(store), request);
+}
+
+Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout& layout,
+                         const Request& request) {
   const ServerConfig* config = request.config ? &*request.config : nullptr;
   if (config != nullptr && !config->refusal.empty()) config = nullptr;
   const stores::StoreToRead store{given.tree, given.files, given.place,
                                   WithConfiguredKeys(given.keys, config), given.workers};
-  const js::StoreLayout layout = js::LayoutOf(store);
   const Overview overview = ReadOverview(store, layout.folders);
   const Releases writers = WritersOf(overview, js::NotesOf(store.tree));
 

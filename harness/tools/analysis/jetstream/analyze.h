@@ -31,5 +31,8 @@ struct Request {
 
 // STORE.files must have been listed with PosixTree::Options::follow_links.
 Result<Analysis> Analyze(const stores::StoreToRead& store, const Request& request);
+// The same for a caller that has the LAYOUT of STORE.
+Result<Analysis> Analyze(const stores::StoreToRead& store,
+                         const stores::jetstream::StoreLayout& layout, const Request& request);
 
 }  // namespace atrest::analysis::jetstream
