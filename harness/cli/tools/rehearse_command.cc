@@ -233,7 +233,7 @@ ExitCode RehearseStart(RehearseArguments& arguments) {
   }
   CheckCounts(arguments, is_jetstream);
   for (const std::string& log : arguments.raft_logs) stores.push_back(RaftLogIn(log));
-  rehearse::StoreCopies copies(std::move(stores), setup.progress);
+  rehearse::StoreCopies copies(std::move(stores), setup.workers, setup.progress);
   const auto plan = is_jetstream ? JetstreamPlanOf(arguments, setup) : StanPlanOf(arguments, setup);
   const auto done = rehearse::Rehearse([&] { return copies.Make(); }, *plan);
   return PrintRehearsal(done, setup.questions.front().commands, arguments.json);

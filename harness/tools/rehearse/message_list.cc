@@ -37,6 +37,7 @@ Spool::~Spool() {
 }
 
 void Spool::Fail() {
+  const std::lock_guard lock(failure_mutex_);
   if (!status_.ok()) return;
   status_ =
       Status(Code::kIo, "cannot keep the digests of the messages in " + driver::TemporaryParent() +

@@ -2,11 +2,12 @@
 // temporary file, so that memory does not grow with the size of a store.
 // Ownership: lists are values that share their Spool. Its file has no name, and ends with it.
 // Errors: a failure of the file is kept in the Spool; check status() after using a list.
-// Threads: one.
+// Threads: one, but several may read finished lists.
 #pragma once
 
 #include <cstdint>
 #include <memory>
+#include <mutex>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -51,6 +52,7 @@ class Spool {
 
   int file_ = -1;
   uint64_t size_ = 0;
+  std::mutex failure_mutex_;
   Status status_;
 };
 

@@ -257,11 +257,11 @@ nlohmann::ordered_json DifferenceJson(const Difference& difference, size_t since
 
 std::string PrintReport(const Rehearsal& rehearsal, const analysis::Commands& commands) {
   Paragraphs text;
-  text.Add("Rehearsed",
-           rehearsal.was_started
-               ? rehearsal.server + " was tested on a copy of the store, with up to " +
-                     to_string(kStarts) + " starts. The original was not modified."
-               : rehearsal.server + " was not started, because the plan cannot be reproduced.");
+  text.Add(
+      "Rehearsed",
+      rehearsal.was_started
+          ? rehearsal.server + " was tested on a copy of the store. The original was not modified."
+          : rehearsal.server + " was not started, because the plan cannot be reproduced.");
   text.Add("Result", ResultOf(rehearsal));
   AddDifferences(rehearsal.outcome, text);
   for (const std::string& stream : rehearsal.use.destroyed) {

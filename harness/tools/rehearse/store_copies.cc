@@ -150,7 +150,7 @@ bool CanShare(const std::string& store, const Listing& listing, const std::strin
 
 // The targets of links are placed in TARGETS, so that a server meets the links as they were.
 Status CopyAll(const std::string& store, const Listing& listing, const std::string& copy,
-               const std::string& targets, bool shares_blocks, const Progress& progress) {
+               const std::string& targets, bool shares_blocks, const stores::Workers& workers) {
   std::error_code error;
   fs::create_directories(copy, error);
   if (!error && !listing.links.empty()) fs::create_directories(targets, error);
@@ -165,19 +165,28 @@ Status CopyAll(const std::string& store, const Listing& listing, const std::stri
     const std::string to = error ? "" : place_of(folder);
     if (!error) fs::create_directories(to, error);
   }
-  uint64_t copied = 0;
+  std::vector<std::pair<std::string, std::string>> paths;
+  std::vector<uint64_t> sizes;
   for (const auto& [file, state] : listing.files) {
-    progress(copied++, listing.files.size(), "files copied");
-    const std::string from = store + "/" + file;
-    const std::string to = error ? "" : place_of(file);
-    if (error) break;
-    if (!shares_blocks || !ShareBlocks(from, to)) ATREST_TRY(CopyBytes(from, to));
+    paths.emplace_back(store + "/" + file, error ? "" : place_of(file));
+    sizes.push_back(state.size);
   }
-  progress(copied, copied, "files copied");
-  return error ? Trouble("write", copy, error) : Status();
+  if (error) return Trouble("write", copy, error);
+  return workers.ForEachFile(sizes, [&](size_t i) {
+    const auto& [from, to] = paths[i];
+    return shares_blocks && ShareBlocks(from, to) ? Status() : CopyBytes(from, to);
+  });
 }
 
 }  // namespace
+
+StoreCopies::StoreCopies(std::vector<Wanted> stores, stores::Workers workers,
+                         const Progress& progress)
+    : stores_(std::move(stores)), workers_(std::move(workers)) {
+  workers_.on_progress = [progress](size_t done, size_t all, uint64_t) {
+    progress(done, all, "files copied");
+  };
+}
 
 Result<std::vector<std::string>> StoreCopies::Make() {
   for (int i = 0; i < kTries; ++i) {
@@ -226,7 +235,7 @@ Result<std::vector<std::string>> StoreCopies::CopyOnce(bool& has_changed) {
     copies.push_back(folder_.path() + "/store" + std::to_string(i + 1));
     const std::string within = store.within.empty() ? "" : "/" + store.within;
     ATREST_TRY(CopyAll(store.from, listings[i], copies.back() + within, copies.back() + "-links",
-                       shares[i], progress_));
+                       shares[i], workers_));
     ATREST_ASSIGN(const Listing now, ListAll(store));
     has_changed = has_changed || !(now == listings[i]);
   }

@@ -3,7 +3,7 @@
 // refused before it begins.
 // Errors: kInvalid for what cannot be copied as it is, kIo from the disk.
 // Ownership: the copies are removed with this object, and when the next ones are made.
-// Threads: one.
+// Threads: one, and the workers that it is given.
 #pragma once
 
 #include <cstdint>
@@ -25,8 +25,7 @@ class StoreCopies {
     // Whether a symbolic link is copied as a link to a copy of its target. Otherwise it is refused.
     bool follows_links = false;
   };
-  StoreCopies(std::vector<Wanted> stores, Progress progress)
-      : stores_(std::move(stores)), progress_(std::move(progress)) {}
+  StoreCopies(std::vector<Wanted> stores, stores::Workers workers, const Progress& progress);
 
   // New ones, in place of the last: a folder for each store. They lie in the folder for temporary
   // files.
@@ -40,7 +39,7 @@ class StoreCopies {
   Status CheckRoom(uint64_t needed) const;
 
   const std::vector<Wanted> stores_;
-  const Progress progress_;
+  stores::Workers workers_;
   driver::TemporaryFolder folder_;
   uint64_t bytes_ = 0;
 };

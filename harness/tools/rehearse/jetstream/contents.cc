@@ -56,14 +56,17 @@ int64_t IdleLimitOf(const ConsumerFiles& consumer) {
 class StoreTaker {
  public:
   StoreTaker(const stores::StoreToRead& store, PlaintextCounts plaintext, JetstreamStored& stored)
-      : store_(store), plaintext_(std::move(plaintext)), stored_(stored), keys_(store.keys) {}
+      : store_(store), plaintext_(std::move(plaintext)), stored_(stored) {}
 
   void Take() {
     stores::jetstream::SurveyedStore all;
-    for (StreamFolder& folder : stores::jetstream::FoldersOf(store_)) {
-      auto& surveyed = all.emplace_back();
-      surveyed.files = ReadStreamFiles(store_.tree, folder, keys_);
-      surveyed.folder = std::move(folder);
+    for (StreamFolder& folder : stores::jetstream::FoldersOf(store_))
+      all.emplace_back().folder = std::move(folder);
+    store_.workers.ForEach(all.size(), [&](size_t i) {
+      stores::jetstream::Keyring keys(store_.keys);
+      all[i].files = ReadStreamFiles(store_.tree, all[i].folder, keys);
+    });
+    for (const auto& surveyed : all) {
       CountKeys(surveyed.files, surveyed.folder.is_raft);
       if (surveyed.folder.is_raft && surveyed.folder.name == "_meta_") TakePeers(surveyed.folder);
       if (!surveyed.folder.is_raft) TakeStream(surveyed.folder, surveyed.files);
@@ -131,7 +134,6 @@ class StoreTaker {
   const stores::StoreToRead& store_;
   PlaintextCounts plaintext_;
   JetstreamStored& stored_;
-  stores::jetstream::Keyring keys_;
 };
 
 }  // namespace
@@ -150,7 +152,7 @@ Result<JetstreamStored> ReadJetstream(const std::vector<std::string>& stores,
     ATREST_ASSIGN(auto plaintext, AddJetstreamContents(directory, keys, workers, stored));
     stores::PosixTree tree(directory, {.follow_links = true});
     ATREST_ASSIGN(auto files, tree.List());
-    const stores::StoreToRead store{tree, std::move(files), directory, keys};
+    const stores::StoreToRead store{tree, std::move(files), directory, keys, workers};
     StoreTaker(store, std::move(plaintext), stored).Take();
   }
   return stored;

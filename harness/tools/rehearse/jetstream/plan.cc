@@ -303,8 +303,8 @@ std::set<std::string> JetstreamPlan::Settle(NodeGroup& nodes) const {
 Result<Contents> JetstreamPlan::ReadNodes(NodeGroup& nodes,
                                           const std::set<std::string>& leaderless) const {
   const auto read = [&] {
-    return ReadServer({nodes.port(), logins_, patience_}, stored_.contents, leaderless,
-                      planned_.setup.progress);
+    return ReadServer({nodes.port(), logins_, patience_, planned_.setup.workers}, stored_.contents,
+                      leaderless, planned_.setup.progress);
   };
   auto contents = read();
   const auto is_listed = [&] {

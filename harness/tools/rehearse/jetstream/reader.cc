@@ -1,9 +1,11 @@
 #include "harness/tools/rehearse/jetstream/reader.h"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <utility>
@@ -31,6 +33,8 @@ constexpr uint64_t kOthersMax = 200'000;     // Requests for sequences that the 
 // No server adds this many messages by itself. Sequences further ahead are misread marks.
 constexpr uint64_t kAddedMax = uint64_t{1} << 32;
 constexpr uint64_t kProgressStep = 4096;
+constexpr size_t kStreamsPerReader = 100;
+constexpr size_t kReadersMax = 4;
 constexpr char kReadUnit[] = "messages read from the server";
 
 Status CheckIsJson(const Answered& answer) {
@@ -59,21 +63,26 @@ struct ServerReading {
   const JetstreamServer& server;
   const Progress& progress;
   uint64_t all = 0;
-  uint64_t done = 0;
-  bool is_silent = false;  // A request has timed out, so no further one is made.
-  std::shared_ptr<Spool> spool = std::make_shared<Spool>();
+  std::atomic<uint64_t> done = 0;
+  std::atomic<bool> is_silent = false;  // A request has timed out, so no further one is made.
+  std::mutex progress_mutex = {};
+
+  void ShowProgress() {
+    const std::lock_guard lock(progress_mutex);
+    progress(std::min(done.load(), all), all, kReadUnit);
+  }
 };
 
 class StreamReader {
  public:
   StreamReader(ServerReading& reading, Connection& api, std::string name, const Stream& stored,
-               Stream& seen)
+               Stream& seen, const std::shared_ptr<Spool>& spool)
       : reading_(reading),
         api_(api),
         name_(std::move(name)),
         stored_(stored),
         seen_(seen),
-        messages_(reading.spool) {}
+        messages_(spool) {}
 
   // DELIVERIES is opened with LOGIN when it is first needed.
   Status Read(std::optional<BulkClient>& deliveries, const client::Login& login) {
@@ -117,7 +126,7 @@ class StreamReader {
     ++count_;
     if (stored_.last_used && served.sequence > *stored_.last_used) NoteAddition(served);
     if (++reading_.done % kProgressStep == 0 || served.payload.size() > kBytesAtOnce / kAskedMax)
-      reading_.progress(std::min(reading_.done, reading_.all), reading_.all, kReadUnit);
+      reading_.ShowProgress();
   }
 
   void NoteAddition(const ServedMessage& served) {
@@ -242,12 +251,40 @@ class StreamReader {
   size_t largest_answer_ = 1;
 };
 
+struct StreamToRead {
+  std::string name;  // Within its account.
+  const Stream& stored;
+  Stream& seen;
+};
+
+// Reads those STREAMS of LOGIN's account that no other reader takes. NEXT counts the taken ones.
+Status ReadStreams(ServerReading& reading, const client::Login& login,
+                   const std::vector<StreamToRead>& streams, std::atomic<size_t>& next) {
+  if (next >= streams.size()) return Status();
+  ATREST_ASSIGN(const auto api, Connection::OpenLocal(reading.server.port,
+                                                      kAnswerMax * reading.server.patience, login));
+  const auto spool = std::make_shared<Spool>();
+  std::optional<BulkClient> deliveries;
+  for (size_t i = next++; i < streams.size(); i = next++) {
+    const auto& [name, stored, seen] = streams[i];
+    const Status read =
+        reading.is_silent
+            ? client::NoAnswerInTime()
+            : StreamReader(reading, *api, name, stored, seen, spool).Read(deliveries, login);
+    seen.is_unanswered = IsTimeout(read);
+    if (seen.is_unanswered) reading.is_silent = true;
+    if (!seen.is_unanswered) ATREST_TRY(read);
+    reading.ShowProgress();
+  }
+  return spool->status();
+}
+
 // STREAMS holds the stored streams of the account, by their names within it.
 Status ReadAccount(ServerReading& reading, const std::string& account,
                    const std::map<std::string, const Stream*>& streams, Contents& seen) {
   const client::Login& login = reading.server.logins.at(account);
-  ATREST_ASSIGN(const auto api, Connection::OpenLocal(reading.server.port,
-                                                      kAnswerMax * reading.server.patience, login));
+  ATREST_ASSIGN(auto api, Connection::OpenLocal(reading.server.port,
+                                                kAnswerMax * reading.server.patience, login));
   const auto names = reading.is_silent ? Result<Json>(client::NoAnswerInTime())
                                        : List(*api, "STREAM.NAMES", "streams");
   if (IsTimeout(names.status())) {
@@ -259,19 +296,23 @@ Status ReadAccount(ServerReading& reading, const std::string& account,
   if (names.status().code() == Code::kInvalid || names.status().code() == Code::kNotFound)
     return Status();
   ATREST_TRY(names.status());
-  std::optional<BulkClient> deliveries;
+  api.reset();
+  std::vector<StreamToRead> listed;
   for (const Json& name : names.value()) {
     const auto stored = streams.find(name.is_string() ? name.get<std::string>() : "");
     if (stored == streams.end()) continue;  // A server makes some streams for itself.
-    Stream& stream = seen[StreamName(account, stored->first)];
-    const Status read = reading.is_silent
-                            ? client::NoAnswerInTime()
-                            : StreamReader(reading, *api, stored->first, *stored->second, stream)
-                                  .Read(deliveries, login);
-    reading.is_silent = stream.is_unanswered = IsTimeout(read);
-    if (!reading.is_silent) ATREST_TRY(read);
-    reading.progress(std::min(reading.done, reading.all), reading.all, kReadUnit);
+    const auto [stream, is_new] = seen.try_emplace(StreamName(account, stored->first));
+    if (is_new) listed.push_back({stored->first, *stored->second, stream->second});
   }
+  stores::Workers readers = reading.server.workers;
+  // A reader mostly waits for the server, so there are more readers than processors.
+  if (readers.threads > 1)
+    readers.threads = std::min(1 + listed.size() / kStreamsPerReader, kReadersMax);
+  std::vector<Status> results(readers.threads);
+  std::atomic<size_t> next = 0;
+  readers.ForEach(results.size(),
+                  [&](size_t i) { results[i] = ReadStreams(reading, login, listed, next); });
+  for (const Status& result : results) ATREST_TRY(result);
   return Status();
 }
 
@@ -291,7 +332,6 @@ Result<Contents> ReadServer(const JetstreamServer& server, const Contents& store
   for (const auto& [account, streams] : accounts)
     ATREST_TRY(ReadAccount(reading, account, streams, seen));
   progress(reading.all, reading.all, kReadUnit);
-  ATREST_TRY(reading.spool->status());
   return seen;
 }
 

@@ -2,7 +2,7 @@
 // should be there and those that should not, and the positions of its consumers. No message is
 // acknowledged, so work queues and interest streams keep what they have.
 // Errors: kIo if the connection ends. What the server refuses or leaves unanswered is data.
-// Threads: one.
+// Threads: an account with many streams is read by several workers, each with its own connections.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +19,7 @@ struct JetstreamServer {
   uint16_t port = 0;  // On the loopback interface.
   const Logins& logins;
   int patience = 1;  // A factor on how long its answers are waited for.
+  stores::Workers workers = {};
 };
 
 // STORED is what should be there. LEADERLESS names streams about which no answer would come.
