@@ -123,8 +123,8 @@ LogTail ClusterNodes::TailOf(const StreamFolder& stream, const StreamFiles& file
   const ClusterNode* node = NodeOf(stream);
   const std::string name = QualifiedName(stream.account, stream.stream);
   // A group that is left beside an unreplicated stream says nothing about that stream.
-  const bool may_be_replicated = files.meta.json.empty() || IsReplicated(files.meta.json);
-  if (node == nullptr || !node->groups.contains(name) || !may_be_replicated)
+  if (node == nullptr || !node->groups.contains(name) ||
+      (!files.meta.json.empty() && !IsReplicated(files.meta.json)))
     return ReadLogTail(nullptr, {}, stored);
   std::string configuration = files.meta.json;
   std::optional<std::vector<std::string>> consumers;
@@ -135,7 +135,32 @@ LogTail ClusterNodes::TailOf(const StreamFolder& stream, const StreamFiles& file
       consumers->push_back(consumer.configuration);
     if (!node->metadata.front().group.is_complete()) consumers.reset();
   }
-  return ReadLogTail(node->groups.at(name), ProposalRules(configuration, consumers), stored);
+  const ClusterNode::Group& group = node->groups.at(name);
+  LogTail tail = ReadLogTail(group, ProposalRules(configuration, consumers), stored);
+  if (tail.uncommitted == 0 && tail.uncommitted_removals.empty()) return tail;
+  const uint64_t replicas =
+      json_members::Number(json_members::Parse(configuration), "num_replicas");
+  const uint64_t commit = CommitOfMajority(tail.log, LogsOf(name, group->folder.name, replicas));
+  if (commit <= tail.log.commit) return tail;
+  return ReadLogTail(group, ProposalRules(configuration, consumers), stored, commit);
+}
+
+std::vector<RaftLogState> ClusterNodes::LogsOf(const std::string& stream, const std::string& group,
+                                               uint64_t replicas) const {
+  std::vector<ClusterNode::Group> members;
+  for (const auto& [directory, node] : nodes_) {
+    const auto found = node.groups.find(stream);
+    if (found != node.groups.end() && found->second->folder.name == group)
+      members.push_back(found->second);
+  }
+  std::vector<RaftLogState> logs;
+  if (members.size() != replicas) return logs;
+  for (const ClusterNode::Group& member : members) {
+    RaftLog log(*member);
+    while (log.Next()) continue;
+    logs.push_back(log.state());
+  }
+  return logs;
 }
 
 std::map<std::string, RaftLogState> ClusterNodes::ReplayConsumers(const StreamFolder& stream,

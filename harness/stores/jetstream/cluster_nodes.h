@@ -66,6 +66,10 @@ class ClusterNodes {
                                                       StreamFiles& files) const;
 
  private:
+  // Returns the logs of STREAM's Raft GROUP if all its REPLICAS are in the store, and else none.
+  std::vector<RaftLogState> LogsOf(const std::string& stream, const std::string& group,
+                                   uint64_t replicas) const;
+
   std::map<std::string, ClusterNode> nodes_;
 };
 

@@ -307,8 +307,19 @@ std::optional<uint64_t> LogTail::FindRemoval(uint64_t sequence, std::string_view
   return removals.Find(sequence, subject);
 }
 
+// Every future leader has an entry that a majority has, unless some node has one of a later term.
+uint64_t CommitOfMajority(const RaftLogState& own, const std::vector<RaftLogState>& all) {
+  std::vector<uint64_t> ends;
+  for (const RaftLogState& log : all) {
+    if (log.last_term > own.last_term || !log.loss.empty() || !log.unknown.empty()) return 0;
+    ends.push_back(log.last_term == own.last_term ? log.last_index : 0);
+  }
+  std::ranges::sort(ends);
+  return ends.empty() ? 0 : std::min(own.last_index, ends[(ends.size() - 1) / 2]);
+}
+
 LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules,
-                    const StoredStream& stored) {
+                    const StoredStream& stored, uint64_t commit) {
   // Each such purge costs a pass over the stream.
   constexpr size_t kKeepingPurgesMax = 100;
   LogTail tail;
@@ -319,6 +330,7 @@ LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules
   tail.stored_bytes = stored.bytes;
   if (tail.group == nullptr) return tail;
   FindAnchor(tail);
+  tail.log.commit = std::max(tail.log.commit, commit);
   tail.last_change = SnapshotIndexOf(tail.log.snapshot).value_or(0);
   std::vector<KeepingPurge> keeping;
   for (LogReplay replay(tail); replay.Next(); tail.last.sequence = replay.last_sequence()) {

@@ -103,9 +103,13 @@ struct LogTail {
   LoggedRemovals removals = {};
 };
 
-// Reads the log of GROUP twice.
+// Reads the log of GROUP twice. Other nodes show that its entries up to COMMIT are committed.
 LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules,
-                    const StoredStream& stored);
+                    const StoredStream& stored, uint64_t commit = 0);
+
+// Returns the index up to which the entries of OWN are bound to be committed, or 0. ALL are the
+// logs of every member of the group, including OWN.
+uint64_t CommitOfMajority(const RaftLogState& own, const std::vector<RaftLogState>& all);
 
 class LogReplay;
 

@@ -90,6 +90,20 @@ TEST_F(RaftLogTest, GivesTheMessagesAfterTheBlocksAndDoubtsTheLastEntry) {
   EXPECT_THAT(Replay({4, 1003}), IsEmpty());
 }
 
+TEST_F(RaftLogTest, TrustsAnEntryThatAMajorityHasInTheLatestTerm) {
+  const auto log = [](uint64_t term, uint64_t index) { return RaftLogState{"", index, term}; };
+  EXPECT_EQ(CommitOfMajority(log(2, 9), {log(2, 9), log(2, 8), log(2, 5)}), 8U);
+  EXPECT_EQ(CommitOfMajority(log(2, 5), {log(2, 9), log(2, 8), log(2, 5)}), 5U);
+  EXPECT_EQ(CommitOfMajority(log(2, 9), {log(2, 9), log(2, 9), log(2, 4), log(2, 3)}), 4U);
+  EXPECT_EQ(CommitOfMajority(log(2, 9), {log(2, 9), log(1, 9), log(1, 9)}), 0U);
+  EXPECT_EQ(CommitOfMajority(log(2, 9), {log(2, 9), log(2, 9), log(3, 7)}), 0U);
+  EXPECT_EQ(CommitOfMajority(log(2, 9), {}), 0U);
+  for (uint64_t i = 0; i < 4; ++i) Add(Message(i, "a"));
+  const auto group = std::make_shared<const RaftFolder>(Group());
+  EXPECT_EQ(ReadLogTail(group, {}, {}, 3).uncommitted, 1U);
+  EXPECT_EQ(ReadLogTail(group, {}, {}, 4).uncommitted, 0U);
+}
+
 TEST_F(RaftLogTest, NotesAPurgeOfTheEmptyStream) {
   Add(Le(5, 1) + R"({"last_seq":0,"request":{"filter":"a"}})");
   Add(Message(0, "a"));
