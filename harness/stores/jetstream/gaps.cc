@@ -136,6 +136,7 @@ class GapFinder {
     const uint64_t unrecorded =
         index_ != nullptr && HasSuspectKey(gap) ? 0 : std::min(gap.absent_blocks, recorded);
     if (listed + unlisted <= unrecorded || range.last <= unrecorded_up_to_) return true;
+    if (IsWithinRemovals(gap, removed.size())) return true;
     if (rules_.retention != Retention::kLimits && IsConsumed(gap)) return true;
     if (!overwrites_) return false;
     // Each message that is published displaces at most one of its subject.
@@ -145,6 +146,17 @@ class GapFinder {
     if (overwrites_->ShrunkenSubjects(blocks) > removed.size() + unrecorded) return false;
     const bool is_checked = unlisted == 0 && index_->subject_count <= index_->subjects.size();
     return is_checked || LooksOverwritten(gap);
+  }
+
+  // A server drops the tombstones that it wrote into a block together with that block, and a purge
+  // by subject writes none for a block that it empties. Such removals seldom end exactly at the
+  // boundaries of the block. RECORDED is the number of tombstones for the gap.
+  bool IsWithinRemovals(const Gap& gap, uint64_t recorded) const {
+    if (gap.before == nullptr || gap.absent_blocks == 0 || HasSuspectKey(gap)) return false;
+    const bool begins_before = scan_.tombstones.Contains(gap.range.first - 1);
+    const bool ends_after = scan_.tombstones.Contains(gap.range.last + 1);
+    if (recorded == 0) return begins_before || ends_after;
+    return begins_before && ends_after && 2 * recorded > gap.range.size();
   }
 
   // The overwrites that empty a block hardly ever end exactly at its boundaries, so they also

@@ -118,6 +118,21 @@ TEST(StreamScanTest, TombstonesGoWithTheLastBlock) {
   EXPECT_FALSE(IsGapNoticed(stream, 2));
 }
 
+TEST(StreamScanTest, RemovalsAcrossItsBoundariesExplainABlock) {
+  const auto is_noticed_after = [](std::initializer_list<uint64_t> deleted) {
+    MadeStream stream;
+    for (uint64_t block = 1; block <= 3; ++block) stream.Publish(block, 5 * block - 4, 5 * block);
+    for (const uint64_t sequence : deleted) stream.Delete(3, sequence);
+    return IsGapNoticed(stream, 2);
+  };
+  EXPECT_FALSE(is_noticed_after({5}));
+  EXPECT_FALSE(is_noticed_after({11}));
+  EXPECT_FALSE(is_noticed_after({5, 6, 8, 9, 11}));
+  EXPECT_TRUE(is_noticed_after({4, 12}));
+  EXPECT_TRUE(is_noticed_after({5, 8, 11}));
+  EXPECT_TRUE(is_noticed_after({5, 6, 8, 9}));
+}
+
 TEST(StreamScanTest, ABlockOfOneMessageIsNotTakenForDeleted) {
   MadeStream stream;
   for (uint64_t block = 1; block <= 3; ++block) stream.Publish(block, block, block);
