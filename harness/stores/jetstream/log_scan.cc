@@ -25,6 +25,7 @@ class RemovalCollector {
   // REQUIRES: the sequences ascend.
   void See(uint64_t sequence, std::string_view subject) {
     auto position = tail_.FindRemoval(sequence, subject);
+    if (position == uint64_t{0}) log_.removed_by_snapshot.Add(sequence);
     if (!position) {
       position = tail_.uncommitted_removals.Find(sequence, subject);
       if (!position) return;

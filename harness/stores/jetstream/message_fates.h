@@ -61,6 +61,14 @@ class MessageFates {
   void RemoveIf(Removal removal, Test test) {
     Update([&](const HeldMessage& it) { return test(it) ? std::optional(removal) : std::nullopt; });
   }
+  template <typename Test>
+  void RelabelIf(Removal from, Removal to, Test test) {
+    uint8_t* fate = fates_.data();
+    ForEach([&](const HeldMessage& message, std::optional<Removal> removal) {
+      if (removal == from && test(message)) *fate = static_cast<uint8_t>(to);
+      ++fate;
+    });
+  }
   // Serves the messages of the Raft log up to SEQUENCE that no earlier call has served.
   void AdmitLogged(uint64_t sequence);
   // Changes the removal FROM to TO for the messages that OTHER still serves.

@@ -9,6 +9,8 @@ namespace atrest::stores::jetstream {
 namespace {
 
 // The first releases with each behaviour.
+constexpr ServerRelease kPurgesUpToAckFloor = {9, 7};  // Of an interest stream.
+constexpr ServerRelease kChecksEachInterest = {9, 16};
 constexpr ServerRelease kPurgesUpToSequence = {9, 18};  // When it replays a Raft log.
 constexpr ServerRelease kStreamIndex = {10, 0};         // Also tombstones and first_seq.
 constexpr ServerRelease kKeepsFirstSequence10 = {10, 28};
@@ -153,24 +155,35 @@ class Recoverer {
            files_.IsRemoved(it.block.number, it.sequence);
   }
 
-  // A server applies the limits of the whole stream before the limit per subject. While it ran, it
-  // kept both at all times, so the other order shows what it served then.
+  // Returns what the limits left while the server ran, if that can be more than they leave at its
+  // start. Removed messages did not count then, and the limit per subject applied first.
+  std::optional<MessageFates> FatesBeforeStart(bool has_totals, bool has_per_subject) const {
+    if (index_ == IndexUse::kAccepted || (!has_totals && !has_per_subject)) return std::nullopt;
+    MessageFates before = fates_;
+    before.RemoveIf(Removal::kDeleted, [&](const HeldMessage& it) { return IsMarkedRemoved(it); });
+    if (before.served() == fates_.served() && has_totals != has_per_subject) return std::nullopt;
+    if (has_per_subject) ApplyLimitPerSubject(before, Removal::kOverLimit);
+    if (has_totals) ApplyTotalLimits(before, Removal::kOverLimit);
+    return before;
+  }
+
   void ApplyLimitsAndAge() {
     const Removal removal =
         index_ == IndexUse::kAccepted ? Removal::kLoweredLimit : Removal::kOverLimit;
     const bool has_totals = (rules_.max_messages > 0 || rules_.max_bytes > 0) &&
                             (!rules_.discards_new || release_ < kStreamIndex);
     const bool has_per_subject = rules_.max_messages_per_subject > 0;
-    std::optional<MessageFates> before;
-    if (has_totals && has_per_subject && index_ != IndexUse::kAccepted) {
-      before = fates_;
-      ApplyLimitPerSubject(*before, removal);
-      ApplyTotalLimits(*before, removal);
-    }
+    const auto before = FatesBeforeStart(has_totals, has_per_subject);
     if (has_totals) ApplyTotalLimits(fates_, removal);
-    if (before) fates_.Relabel(removal, Removal::kDisplaced, *before);
     // Both of these remove the oldest messages, so their order changes only the reason.
-    if (has_per_subject) ApplyLimitPerSubject(fates_, removal);
+    if (has_per_subject && rules_.discards_new_per_subject) {
+      ApplyLimitPerSubject(fates_, Removal::kOverFullSubject);
+      fates_.RelabelIf(Removal::kOverFullSubject, removal,
+                       [&](const HeldMessage& it) { return IsMarkedRemoved(it); });
+    } else if (has_per_subject) {
+      ApplyLimitPerSubject(fates_, removal);
+    }
+    if (before) fates_.Relabel(removal, Removal::kDisplaced, *before);
     if (scan_.log.tail.group != nullptr && start_.log != LogUse::kNone) ReplayLog();
     if (rules_.max_age_ns > 0) RemoveTooOld();
   }
@@ -196,6 +209,8 @@ class Recoverer {
       // Where the order within a stage is not known, a limit must not remove too much.
       if (log.stage_width == 1) apply_limits();
       fates_.RemoveIf(Removal::kDeleted, [&](const HeldMessage& it) {
+        // Before 2.10, a node that starts takes nothing from its own snapshot.
+        if (release_ < kStreamIndex && log.removed_by_snapshot.Contains(it.sequence)) return false;
         return stage.second.Contains(it.sequence) &&
                (start_.log == LogUse::kAll || !log.removed_if_committed.Contains(it.sequence));
       });
@@ -233,21 +248,33 @@ class Recoverer {
   }
 
   void RemoveAcknowledged() {
-    if (release_ < kStreamIndex) return PurgeUpToLowestAckFloor();
-    const bool counts_single_acks =
-        release_ >= kSingleAcks12 || (release_ >= kSingleAcks11 && release_ < kIndexVersion3);
+    if (release_ >= kPurgesUpToAckFloor && release_ < kChecksEachInterest) PurgeUpToAckFloor();
+    // A cluster repeats the acknowledgements in the Raft logs of the consumers.
+    const bool replays_acks = scan_.log.tail.group != nullptr && start_.log != LogUse::kNone;
+    if (release_ < kChecksEachInterest && !replays_acks) return;
+    const bool counts_single_acks = replays_acks || release_ >= kSingleAcks12 ||
+                                    (release_ >= kSingleAcks11 && release_ < kIndexVersion3);
     fates_.RemoveIf(Removal::kAcknowledged, [&](const HeldMessage& it) {
       return counts_single_acks ? it.marks().is_acknowledged : it.marks().is_below_ack_floor;
     });
   }
 
-  void PurgeUpToLowestAckFloor() {
-    uint64_t floor = files_.consumers.empty() ? 0 : UINT64_MAX;
+  // The server looks for the lowest ack floor, but visits the consumers in a random order, and
+  // begins anew after one whose floor is zero. It can then arrive at the floor of any other one.
+  void PurgeUpToAckFloor() {
+    std::vector<uint64_t> floors;
+    floors.reserve(files_.consumers.size());
     for (const ConsumerFiles& consumer : files_.consumers)
-      floor = std::min(floor, consumer.state ? consumer.state->acknowledged.stream : 0);
+      floors.push_back(consumer.state ? consumer.state->acknowledged.stream : 0);
+    if (floors.empty()) return;
+    const auto [lowest, highest] = std::ranges::minmax(floors);
+    const uint64_t floor = lowest == 0 ? highest : lowest;
     if (floor <= fates_.FirstServed()) return;
-    fates_.RemoveIf(Removal::kAcknowledged,
-                    [&](const HeldMessage& it) { return it.sequence <= floor; });
+    fates_.Update([&](const HeldMessage& it) -> std::optional<Removal> {
+      if (it.sequence > floor) return std::nullopt;
+      const bool is_needed = it.sequence > lowest && !it.marks().is_acknowledged;
+      return is_needed ? Removal::kIgnoredConsumer : Removal::kAcknowledged;
+    });
   }
 
   uint64_t LastSequence() const {
@@ -297,9 +324,10 @@ class Recoverer {
 std::vector<ServerRelease> ReleasesToTry(const ServerRelease& first, const ServerRelease& last) {
   std::vector<ServerRelease> releases = {first};
   for (const ServerRelease& change :
-       {kPurgesUpToSequence, kStreamIndex, kKeepsFirstSequence10, kMessageTtl,
-        kKeepsFirstSequence11, kKeepsLastOfIndex, kChecksAllBlocks, kSingleAcks11, kIndexVersion3,
-        kSingleAcks12, kBoundsInitialPurge12, kIndexVersion4, kBoundsInitialPurge14}) {
+       {kPurgesUpToAckFloor, kChecksEachInterest, kPurgesUpToSequence, kStreamIndex,
+        kKeepsFirstSequence10, kMessageTtl, kKeepsFirstSequence11, kKeepsLastOfIndex,
+        kChecksAllBlocks, kSingleAcks11, kIndexVersion3, kSingleAcks12, kBoundsInitialPurge12,
+        kIndexVersion4, kBoundsInitialPurge14}) {
     if (first < change && change <= last) releases.push_back(change);
   }
   return releases;
@@ -322,8 +350,11 @@ const char* Explain(Removal removal) {
     case Removal::kAcknowledged:
       return "a server removes it at its start, because all consumers have acknowledged it";
     case Removal::kDisplaced:
-      return "a server loses it at its start, because it counts overwritten messages against "
-             "max_msgs or max_bytes";
+      return "a server loses it at its start, because it counts overwritten or deleted messages "
+             "against a limit such as max_msgs or max_bytes";
+    case Removal::kOverFullSubject:
+      return "a server deletes it at its start, because its subject is over max_msgs_per_subject, "
+             "although the stream should discard only new messages";
     case Removal::kTooOldForever:
       return "a server removes it at its start by max_age, although its Nats-TTL is never";
     case Removal::kBehindDamage:
@@ -333,6 +364,9 @@ const char* Explain(Removal removal) {
     case Removal::kReplayedPurge:
       return "a server deletes it at its start, because it repeats a purge from the Raft log that "
              "was made while the stream was still empty";
+    case Removal::kIgnoredConsumer:
+      return "a server can delete it at any start, because it may overlook a consumer that has "
+             "acknowledged nothing";
   }
   return "";
 }

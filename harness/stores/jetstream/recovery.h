@@ -35,11 +35,13 @@ enum class Removal : uint8_t {
   kPastTtl,
   kAcknowledged,
   // These are losses.
-  kDisplaced,      // Messages that the limit per subject had removed count against another limit.
-  kTooOldForever,  // max_age removes it at the start although it has "Nats-TTL: never".
-  kBehindDamage,   // The server reads a block only up to its first bad record.
-  kFirstSequence,  // The server purges a stream that still begins at its configured first_seq.
+  kDisplaced,        // Messages that had been removed return, and count against a limit.
+  kOverFullSubject,  // Its subject is over a limit that never removes messages while a server runs.
+  kTooOldForever,    // max_age removes it at the start although it has "Nats-TTL: never".
+  kBehindDamage,     // The server reads a block only up to its first bad record.
+  kFirstSequence,    // The server purges a stream that still begins at its configured first_seq.
   kReplayedPurge,  // The Raft log has a purge of the empty stream, which the server does not bound.
+  kIgnoredConsumer,  // A consumer needs it, but the server can overlook one that has no ack floor.
 };
 
 bool WasGoneBefore(Removal removal);

@@ -65,6 +65,15 @@ TEST(RecoveryTest, AStreamThatDiscardsNewMessagesKeepsItsOldOnes) {
   EXPECT_EQ(Shown(stream.Start(k2910).served), "2-3");
 }
 
+TEST(RecoveryTest, ALimitThatRejectsNewMessagesHasNotRemovedOldOnes) {
+  MadeStream stream(R"("max_msgs_per_subject":2,"discard":"new","discard_new_per_subject":true,)");
+  stream.Publish(1, 1, 3);
+  stream.Index({{1, 2, 3}});
+  stream.Publish(1, 4, 4);
+  EXPECT_EQ(RemovedBy(Removal::kOverFullSubject, stream.Start(k21029)), "2");
+  EXPECT_EQ(Shown(stream.Start(k21029).Held()), "2-4");
+}
+
 TEST(RecoveryTest, OverwrittenValuesDisplaceOtherSubjects) {
   MadeStream stream(R"("max_msgs":3,"max_msgs_per_subject":1,)");
   stream.Publish(1, 1, 1, "b");
@@ -101,6 +110,18 @@ TEST(RecoveryTest, InterestEndsWithTheLastMatchingConsumer) {
   EXPECT_EQ(Shown(stream.Start(k2910).served), "1-6");
 }
 
+TEST(RecoveryTest, SomeReleasesOverlookAConsumerThatHasAcknowledgedNothing) {
+  MadeStream stream(R"("retention":"interest",)");
+  stream.Publish(1, 1, 2, "b");
+  stream.Publish(1, 3, 6);
+  stream.Consume("all", "*", 4, 4);
+  stream.Consume("idle", "b", 0, 0);
+  EXPECT_EQ(RemovedBy(Removal::kIgnoredConsumer, stream.Start(k2910)), "1-2");
+  EXPECT_EQ(Shown(stream.Start(k2910).served), "5-6");
+  EXPECT_EQ(Shown(stream.Start({9, 6}).served), "1-6");
+  EXPECT_EQ(Shown(stream.Start({9, 16}).served), "1-2,5-6");
+}
+
 TEST(RecoveryTest, SomeReleasesPurgeAStreamAtItsFirstSequence) {
   MadeStream stream(R"("first_seq":7,)");
   stream.Publish(1, 7, 9);
@@ -129,6 +150,34 @@ TEST(RecoveryTest, OfAnInconsistentBlockIndexOnlyTheFirstSequenceCounts) {
     EXPECT_EQ(Shown(stream.Start(k2910).served), counted == 1 ? "3-4,6" : "3-6");
     EXPECT_TRUE(stream.read.damage.empty());
   }
+}
+
+// The stream has sequences 1 and 3. Its index miscounts, so a server forgets that 2 was deleted.
+TEST(RecoveryTest, DeletedMessagesThatReturnDisplaceOthers) {
+  for (const char* limit : {R"("max_msgs":2,)", R"("max_msgs_per_subject":2,)"}) {
+    MadeStream stream(limit);
+    stream.Publish(1, 1, 3);
+    Bytes& index = stream.files["msgs/1.idx"] = {22, 1};
+    MadeStream::PutNumbers(index, {1, MadeStream::kRecordBytes, 1, 0, 3, 0, 1});
+    Append(index, ByteView(stream.Block(1)).last(8));
+    index.push_back(1);
+    EXPECT_EQ(Shown(stream.Start(k2910).returned), "2") << limit;
+    EXPECT_EQ(RemovedBy(Removal::kDisplaced, stream.Start(k2910)), "1") << limit;
+  }
+}
+
+TEST(RecoveryTest, WhatANodeTakesFromItsRaftGroup) {
+  MadeStream stream(R"("retention":"interest",)");
+  stream.Publish(1, 1, 4);
+  stream.Consume("all", "*", 1, 1);
+  StreamScan scan = stream.Scan();
+  EXPECT_EQ(Shown(Recover(stream.read, scan, {k2910}).served), "1-4");
+  MemoryTree tree;
+  scan.log.tail.group = std::make_shared<const RaftFolder>(RaftFolder{&tree, {}, {}});
+  scan.log.removed_by_snapshot.Add(3);
+  scan.log.stages[4].Add(3);
+  EXPECT_EQ(Shown(Recover(stream.read, scan, {k2910}).served), "2-4");
+  EXPECT_EQ(Shown(Recover(stream.read, scan, {k21029}).served), "2,4");
 }
 
 TEST(StreamRulesTest, TimesToLive) {

@@ -112,7 +112,7 @@ class ServerView {
       const int minor = kMinorOfIndex[files.index->version];
       return ReleasesToTry({minor, 0}, {minor, kAny});
     }
-    if (!files.block_indexes.empty()) return {{9, 0}};
+    if (!files.block_indexes.empty()) return ReleasesToTry({9, 0}, {9, kAny});
     return ReleasesToTry({scan.rules.allows_ttl ? 11 : 10, 0}, {kAny, kAny});
   }
 

@@ -104,6 +104,7 @@ StreamRules RulesOf(const std::string& configuration) {
   if (stream.At("retention") == "interest") rules.retention = Retention::kInterest;
   if (stream.At("retention") == "workqueue") rules.retention = Retention::kWorkQueue;
   rules.discards_new = stream.At("discard") == "new";
+  rules.discards_new_per_subject = stream.At("discard_new_per_subject") == true;
   rules.allows_ttl = stream.At("allow_msg_ttl") == true;
   rules.allows_rollup = stream.At("allow_rollup_hdrs") == true;
   rules.has_delete_markers = stream.Limit("subject_delete_marker_ttl") > 0;

@@ -24,6 +24,7 @@ struct StreamRules {
   uint64_t first_sequence = 0;
   Retention retention = Retention::kLimits;
   bool discards_new = false;
+  bool discards_new_per_subject = false;
   bool allows_ttl = false;
   bool allows_rollup = false;
   bool has_delete_markers = false;

@@ -88,6 +88,7 @@ struct LogScan {
   std::map<uint64_t, Sequences> stages = {};
   uint64_t stage_width = 1;
   Sequences removed_if_committed = {};  // Those whose removal is not known to be committed.
+  Sequences removed_by_snapshot = {};
   Sequences initially_purged = {};  // The messages in blocks that match LogTail::initial_purges.
 };
 

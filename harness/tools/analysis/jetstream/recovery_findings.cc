@@ -235,26 +235,46 @@ void WarnOfChanges(StreamCase& stream) {
   }
 }
 
+const char* IdOf(js::Removal removal) {
+  using enum js::Removal;
+  switch (removal) {
+    case kLoweredLimit:
+      return "over-limit";
+    case kDisplaced:
+    case kOverFullSubject:
+      return "displaced-messages";
+    case kTooOldForever:
+      return "ttl-ignored";
+    case kBehindDamage:
+      return "behind-damage";
+    case kReplayedPurge:
+      return "replay-purges-messages";
+    case kFirstSequence:
+      return "purged-at-first-sequence";
+    case kIgnoredConsumer:
+      return "consumer-overlooked";
+    default:
+      return "expired";
+  }
+}
+
 void ReportRemovals(StreamCase& stream) {
   using js::Removal;
   for (const auto& [removal, sequences] : stream.recovery.removed) {
     if (js::WasGoneBefore(removal) || removal == Removal::kAcknowledged) continue;
-    const char* id = removal == Removal::kLoweredLimit    ? "over-limit"
-                     : removal == Removal::kDisplaced     ? "displaced-messages"
-                     : removal == Removal::kTooOldForever ? "ttl-ignored"
-                     : removal == Removal::kBehindDamage  ? "behind-damage"
-                     : removal == Removal::kReplayedPurge ? "replay-purges-messages"
-                     : removal == Removal::kFirstSequence ? "purged-at-first-sequence"
-                                                          : "expired";
     const Step step = removal == Removal::kBehindDamage || removal == Removal::kDisplaced
                           ? Step::kRescue
                           : Step::kExport;
     const std::string cause =
         "The files hold a message, but " + std::string(js::Explain(removal)) + ".";
-    stream.Add(id, js::IsLoss(removal) ? Effect::kDeleted : Effect::kExpired, "", cause, step)
+    stream
+        .Add(IdOf(removal), js::IsLoss(removal) ? Effect::kDeleted : Effect::kExpired, "", cause,
+             step)
         .messages = sequences.size();
     if (removal == Removal::kReplayedPurge)
       RecommendSingleServer(stream.commands, stream.findings.back());
+    if (removal == Removal::kIgnoredConsumer)
+      stream.findings.back().advice = "Use nats-server 2.9.16 or later, or export the messages.";
   }
 }
 
@@ -276,7 +296,8 @@ void ReportReturns(StreamCase& stream) {
   // A server that has encrypted the blocks but not the index has been serving these messages since.
   const bool is_index_damaged =
       stream.recovery.index == js::IndexUse::kRejected && !facts.files.is_index_clear;
-  const bool is_avoidable = is_converted || !facts.scan.damage.empty() || is_index_damaged;
+  const bool is_avoidable = is_converted || !facts.scan.damage.empty() || is_index_damaged ||
+                            stream.recovery.Count(js::Removal::kDisplaced) > 0;
   stream
       .Add("removed-messages-return", is_avoidable ? Effect::kServedWrongly : Effect::kHarmless, "",
            "A server does not use the index, and so delivers messages again that were removed.",
