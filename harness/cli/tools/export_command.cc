@@ -253,6 +253,7 @@ void MarkUnserved(const analysis::Analysis& analyzed, exporting::ExportOptions& 
     const bool is_lost = finding.effect == analysis::Effect::kDeleted ||
                          finding.effect == analysis::Effect::kNotServed;
     if (is_lost && finding.start == 1) options.unserved_files.insert(finding.file);
+    if (finding.id == "interest-without-consumer") options.unserved_streams.insert(finding.stream);
   }
 }
 

@@ -129,6 +129,21 @@ TEST_F(JetStreamAnalysisTest, ABlockThatIsLostWithItsKeyAndTheIndexLeavesAGap) {
   EXPECT_EQ(Problems("2.15.1"), FindingIds{"unexplained-gap"});
 }
 
+TEST_F(JetStreamAnalysisTest, AnInterestStreamIsAtRiskWithoutOneOfItsConsumers) {
+  Load("2.15.1/plain");
+  Change("obs/IDLE/meta.inf", [](Bytes& bytes) { bytes.clear(); });
+  EXPECT_EQ(Problems("2.15.1"), FindingIds{"lost-consumer"});
+  Configure({{"retention", "interest"}});
+  Move(std::string(kOrdersFolder) + "obs/DONE/", "");
+  EXPECT_EQ(Problems("2.15.1"), (FindingIds{"lost-consumer", "interest-without-consumer"}));
+}
+
+TEST_F(JetStreamAnalysisTest, AShortFileCrashesAServerThatHasThePreviousKey) {
+  Load("2.15.1/rotated");
+  Change("obs/IDLE/meta.inf", [](Bytes& bytes) { bytes.clear(); });
+  EXPECT_TRUE(Problems("2.15.1").contains("consumer-crashes-server"));
+}
+
 TEST_F(JetStreamAnalysisTest, KeysThatAreMissingOrWrongLeaveTheAnswerOpen) {
   Load("2.15.1/aes");
   keys_.clear();

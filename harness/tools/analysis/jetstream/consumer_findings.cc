@@ -41,7 +41,10 @@ class ConsumerCheck {
   // The server cuts the nonce off an encrypted file without checking its length.
   void CheckForCrash(const char* file) {
     const auto& key = consumer_.meta.key;
-    if (!stream_.is_loaded || !key || stream_.server.FitOf(*key) < KeyFit::kPreviousKey ||
+    // Without a configuration, any given key may be the server's prev_key.
+    const KeyFit needed =
+        stream_.server.config == nullptr ? KeyFit::kOtherKey : KeyFit::kPreviousKey;
+    if (!stream_.is_loaded || !key || stream_.server.FitOf(*key) < needed ||
         facts_.SizeOf(Path(file)) >= js::NonceSize(*key->cipher)) {
       return;
     }
@@ -290,6 +293,22 @@ class ConsumerCheck {
   const std::string& directory_;
 };
 
+void CheckInterest(StreamCase& stream) {
+  const auto may_drop_consumer = [](const Finding& finding) {
+    return !finding.consumer.empty() && finding.messages == 0 && !IsSafe(finding.effect) &&
+           finding.effect != Effect::kServedWrongly && finding.effect != Effect::kNoStart;
+  };
+  if (stream.facts.scan.rules.retention != js::Retention::kInterest || !stream.is_loaded ||
+      stream.recovery.served.empty() || std::ranges::none_of(stream.findings, may_drop_consumer)) {
+    return;
+  }
+  stream.Add("interest-without-consumer", Effect::kUnpredictable, "",
+             "If a server starts without a consumer of an interest stream, it can DELETE the "
+             "messages that only this consumer needed.",
+             Step::kExport);
+  stream.served_first = stream.served_second = std::nullopt;
+}
+
 }  // namespace
 
 void AddConsumerFindings(StreamCase& stream) {
@@ -297,6 +316,7 @@ void AddConsumerFindings(StreamCase& stream) {
   for (const std::string& directory : stream.facts.folder.consumers) {
     ConsumerCheck(stream, position++, directory).Run();
   }
+  CheckInterest(stream);
 }
 
 }  // namespace atrest::analysis::jetstream
