@@ -24,6 +24,9 @@ struct WriterTuning {
   // Whether each sequence that is missing within a block gets an erased record. nats-server 2.9
   // needs that to find the messages behind it, but it makes a sparse stream large.
   bool fills_gaps = true;
+  // Whether an encrypted stream that has never had a message gets an erased record. Releases before
+  // 2.11.6 append plaintext to an empty block that their index lists, and then lose it.
+  bool avoids_empty_block = false;
   // Above this size, the index gets no table of subjects and is marked as outdated, so that the
   // server builds its own from the blocks.
   uint64_t subject_bytes_max = 96 << 20;

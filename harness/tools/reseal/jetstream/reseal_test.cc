@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
 #include <memory>
 #include <string>
 
@@ -88,6 +89,17 @@ TEST_F(JetstreamResealTest, RewritesAnIndexThatTheNamedReleaseCannotRead) {
   const Summary summary = Complete();
   EXPECT_THAT(summary.notes, SaysRewritten());
   EXPECT_EQ(summary.messages.at("$G/ORDERS"), 10);
+}
+
+TEST_F(JetstreamResealTest, LeavesNoEmptyBlockForAReleaseThatWouldAppendPlaintext) {
+  Load("2.10.27/aes");
+  tree_.Put(orders_ + "msgs/1.blk", {});
+  for (const stores::TreeEntry& entry : tree_.List().value()) {
+    if (entry.path.starts_with(orders_ + "obs/") || entry.path == orders_ + "msgs/index.db")
+      tree_.Remove(entry.path);
+  }
+  EXPECT_EQ(Complete().messages.at("$G/ORDERS"), 0);
+  EXPECT_GT(std::filesystem::file_size(out_->path() + "/" + orders_ + "msgs/1.blk"), 0U);
 }
 
 TEST_F(JetstreamResealTest, RepairsWhatOnlyAServerWouldDestroy) {
