@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <mutex>
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "harness/base/text.h"
@@ -132,9 +133,10 @@ Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::
     copies[folder.path] = std::move(copy);
   };
   ExaminedStore examined;
-  ATREST_ASSIGN(examined.analysis, analysis::jetstream::Analyze(store, request));
+  const stores::jetstream::StoreLayout layout = stores::jetstream::LayoutOf(store);
+  ATREST_ASSIGN(examined.analysis, analysis::jetstream::Analyze(store, layout, request));
   stores::jetstream::Keyring keys(store.keys);
-  const std::vector<StreamFolder> folders = stores::jetstream::FoldersOf(store);
+  const std::vector<StreamFolder>& folders = layout.folders;
   const stores::jetstream::ClusterNodes nodes(store, folders, keys);
   for (const auto& [directory, node] : nodes.nodes()) {
     if (!node.metadata.empty()) examined.metadata.push_back(node.metadata.front().group);
@@ -170,6 +172,19 @@ Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey
   ATREST_ASSIGN(ExaminedStore examined, ExamineStore(store, out.path(), question));
   for (StreamCopy& copy : examined.copies) copy.store = nullptr;
   return examined;
+}
+
+// A meta.inf has the members of the configuration, after the time of creation and, for a consumer,
+// its NAME.
+std::string MetafileOf(const stores::jetstream::Assignment& assigned, const std::string& name) {
+  if (!assigned.configuration.starts_with("{\"")) return "";
+  nlohmann::json head = nlohmann::json::object();
+  if (!assigned.created.empty()) head["Created"] = assigned.created;
+  if (!name.empty()) head["Name"] = name;
+  if (head.empty()) return assigned.configuration;
+  std::string text = head.dump();
+  text.back() = ',';
+  return text + assigned.configuration.substr(1);
 }
 
 std::vector<std::string> MetadataProblems(const analysis::Findings& findings) {

@@ -65,6 +65,10 @@ Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey
                                     const stores::Workers& workers,
                                     const analysis::Question& question);
 
+// Returns the meta.inf for an assignment of the cluster's metadata, or "" if it has no
+// configuration. NAME is that of a consumer, and empty for a stream.
+std::string MetafileOf(const stores::jetstream::Assignment& assigned, const std::string& name);
+
 // Returns one sentence, without its full stop, for each reason in FINDINGS why a cluster could
 // delete data of the node.
 std::vector<std::string> MetadataProblems(const analysis::Findings& findings);

@@ -20,19 +20,6 @@ using stores::jetstream::ConsumerFiles;
 using stores::jetstream::LogTail;
 using stores::jetstream::Place;
 
-// A meta.inf has the members of the configuration, after the time of creation and, for a consumer,
-// its NAME.
-std::string MetafileOf(const Assignment& assigned, const std::string& name) {
-  if (!assigned.configuration.starts_with("{\"")) return "";
-  jm::Json head = jm::Json::object();
-  if (!assigned.created.empty()) head["Created"] = assigned.created;
-  if (!name.empty()) head["Name"] = name;
-  if (head.empty()) return assigned.configuration;
-  std::string text = head.dump();
-  text.back() = ',';
-  return text + assigned.configuration.substr(1);
-}
-
 void RestoreConfigurations(const std::vector<StreamCopy*>& copies, Rescued& remarks) {
   const bool is_lost = std::ranges::all_of(
       copies, [](const StreamCopy* copy) { return copy->files.meta.json.empty(); });

@@ -225,6 +225,11 @@ class JetstreamReseal {
 Status ResealJetstream(Work& work) {
   ATREST_ASSIGN(rescue::ExaminedStore store,
                 rescue::ExamineStore(work.request.store, "", work.request.question));
+  // A cluster does the same for a stream whose key a server has overwritten.
+  for (StreamCopy& copy : store.copies) {
+    if (copy.files.meta.is_of_other_key && copy.assignment)
+      copy.files.meta.json = rescue::MetafileOf(copy.assignment->stream, "");
+  }
   ATREST_TRY(WhyRefused(store));
   return JetstreamReseal(work, std::move(store)).Run();
 }
