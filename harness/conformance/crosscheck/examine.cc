@@ -12,6 +12,8 @@
 #include "harness/drivers/jetstream/driver.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/fill_in.h"
+#include "harness/drivers/tamper/tamper.h"
+#include "harness/scenario/kinds.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
 #include "reference/env/posix_env.h"
@@ -69,6 +71,7 @@ class Examiner {
     truth_ = {before, {}, {}, trial_.IsKilled(), trial_.IsDamaged()};
     ATREST_ASSIGN(truth_.source, StartOnCopy(setup_, "source"));
     if (setup_.nodes != 0) ATREST_TRY(CompareReplicas());
+    if (!is_stan_ && setup_.nodes == 0) ATREST_TRY(ReadWithoutFlippedBit());
     if (!is_stan_)
       truth_.unserved = UnservedFolders(setup_, folder_ + "/store", truth_.source.first);
     result_.is_served_in_full = truth_.IsServedInFull();
@@ -138,6 +141,21 @@ class Examiner {
     return StartThreeTimes(setup, copy);
   }
 
+  // A tool may correct a bit in the files of a consumer, where the server takes a wrong position.
+  Status ReadWithoutFlippedBit() {
+    if (!trial_.IsDamaged()) return {};
+    const auto& damage =
+        scenario::As<scenario::Tamper>(trial_.scenario.steps.back().action)->operations;
+    const auto* flip = damage.size() == 1 ? std::get_if<scenario::FlipByte>(&damage[0]) : nullptr;
+    if (flip == nullptr || flip->file.find("/obs/") == std::string::npos) return {};
+    const std::string copy = scratch_.path() + "/undamaged";
+    ATREST_TRY(env::CopyFolder(files_, folder_ + "/store", files_, copy));
+    ATREST_TRY(tamper::Apply(damage, copy, files_));
+    ATREST_ASSIGN(Starts starts, StartThreeTimes(setup_, copy));
+    truth_.undamaged = std::move(starts.first);
+    return {};
+  }
+
   Status CompareReplicas() {
     const std::string copy = scratch_.path() + "/replicas";
     ATREST_TRY(env::CopyFolder(files_, folder_ + "/store", files_, copy));
@@ -190,6 +208,19 @@ class Examiner {
     return Joined(JudgeInspect(truth_, answer), JudgeDivided(truth_, answer));
   }
 
+  // Only the logs of all nodes together can show that their last entry is committed.
+  Status ExportAllNodes(Exported& exported) {
+    Exported all;
+    ATREST_TRY(Call(Command("export", {folder_ + "/store"}), {},
+                    [&](const Printed& printed) { return AddExport(printed, all); }));
+    // Copies of a stream that cannot be merged are named after their directories.
+    for (Exported::Line& line : all.lines) {
+      if (line.stream.find("/streams/") == std::string::npos)
+        exported.lines.push_back(std::move(line));
+    }
+    return {};
+  }
+
   Result<Disagreements> Export() {
     Exported exported;
     exported.is_of_cluster = setup_.nodes != 0;
@@ -199,6 +230,7 @@ class Examiner {
       ATREST_TRY(Call(Command("export", {store}), {},
                       [&](const Printed& printed) { return AddExport(printed, exported); }));
     }
+    if (setup_.nodes != 0) ATREST_TRY(ExportAllNodes(exported));
     // More may have expired since the server was read.
     Truth later = truth_;
     later.source.first.read_at_s = NextSecond();

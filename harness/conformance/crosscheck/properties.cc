@@ -281,7 +281,10 @@ Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const St
     if (change.kind == Effect::kAltered) require_named(change, Kind::kWrongMessage, at_first);
   }
   const Changes source = truth.Since(truth.source.first);
+  const Changes since_undamaged = ChangesBetween(truth.undamaged, output.first);
   for (const Change& change : ChangesBetween(truth.source.first, output.first)) {
+    if (truth.undamaged.Find(change.stream) != nullptr && !Concerns(since_undamaged, change.stream))
+      continue;
     // Messages that a repair brings back change what the consumers have left to deliver.
     if (change.kind == Effect::kMoved && !Concerns(source, change.stream))
       require_named(change, Kind::kWrongMessage, at_first);

@@ -41,6 +41,8 @@ struct Truth {
   // The streams of a cluster whose messages depend on which node leads. The value tells whether
   // some node lacks a message that was served before.
   std::map<std::string, bool> divided = {};
+  // What the server serves once a flipped bit in a consumer's files is corrected; otherwise empty.
+  Served undamaged = {};
 
   // Sets `divided` from what the cluster serves under different leaders.
   void CompareReplicas(const std::vector<Served>& replicas);

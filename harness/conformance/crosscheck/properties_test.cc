@@ -228,6 +228,16 @@ TEST(CrosscheckTest, ANewStoreMustServeTheSameThroughThreeStarts) {
   EXPECT_THAT(KindsOf(JudgeRewrite(truth, refusal, {})), ElementsAre("false_alarm"));
 }
 
+TEST(CrosscheckTest, RescueMayCorrectAPositionThatTheServerMisreads) {
+  Truth truth = HealthyStore();
+  truth.undamaged = ThreeOrders();
+  truth.source.first.streams[kOrders].consumers["C"] = "3-3";
+  EXPECT_TRUE(JudgeRewrite(truth, WrittenWith(0), {ThreeOrders()}).empty());
+  Served wrong = ThreeOrders();
+  wrong.streams[kOrders].consumers["C"] = "1-3";
+  EXPECT_THAT(KindsOf(JudgeRewrite(truth, WrittenWith(0), {wrong})), ElementsAre("wrong_message"));
+}
+
 TEST(CrosscheckTest, RescueMustNameWhatItLoses) {
   const Truth truth = StoreWithoutOrder(2);
   Rewritten report = WrittenWith(1);
