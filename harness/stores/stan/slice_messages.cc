@@ -27,13 +27,19 @@ class IndexByOffset {
   }
 
   // REQUIRES: RECORD lies behind the one before.
-  IndexState Compare(const Frame& record, const Message& message) {
+  const IndexEntry* EntryOf(const Frame& record) {
     while (passed_ < entries_.size() && entries_[passed_].offset <= record.offset) ++passed_;
-    if (passed_ == 0 || entries_[passed_ - 1].offset != record.offset) return IndexState::kMissing;
-    const IndexEntry& entry = entries_[passed_ - 1];
-    const bool agrees = entry.sequence == message.sequence &&
-                        entry.timestamp == message.timestamp_ns &&
-                        entry.size == record.payload.size();
+    if (passed_ == 0 || entries_[passed_ - 1].offset != record.offset) return nullptr;
+    return &entries_[passed_ - 1];
+  }
+
+  // REQUIRES: the same.
+  IndexState Compare(const Frame& record, const Message& message) {
+    const IndexEntry* entry = EntryOf(record);
+    if (entry == nullptr) return IndexState::kMissing;
+    const bool agrees = entry->sequence == message.sequence &&
+                        entry->timestamp == message.timestamp_ns &&
+                        entry->size == record.payload.size();
     return agrees ? IndexState::kAgrees : IndexState::kDiffers;
   }
 
@@ -141,6 +147,11 @@ void ReadSlice(const SliceFiles& files, const Checksum& checksum, ChannelKeys& k
     read.push_back(record->offset);
     Result<Message> decoded = DecodeMessage(record->payload);
     if (!decoded.ok()) {
+      if (const IndexEntry* entry = by_offset.EntryOf(*record)) {
+        slice.garbled.push_back(entry->sequence);
+      } else {
+        ++slice.garbled_without_index;
+      }
       if (!record->is_right()) continue;
       findings.data_damage.push_back(
           DamageOf(*record, DamageKind::kUndecodable, decoded.status().message()));
@@ -152,6 +163,8 @@ void ReadSlice(const SliceFiles& files, const Checksum& checksum, ChannelKeys& k
     stored.timestamp_ns = message.timestamp_ns;
     stored.crc_ok = record->is_right();
     stored.index = by_offset.Compare(*record, message);
+    if (!stored.crc_ok && stored.index == IndexState::kDiffers)
+      slice.garbled.push_back(by_offset.EntryOf(*record)->sequence);
     stored.data_size = message.data ? std::optional<uint64_t>(message.data->size()) : std::nullopt;
     keys.Look(message.data, keep_payloads, stored);
     stored.subject = std::move(message.subject);

@@ -25,6 +25,9 @@ struct Slice {
   uint64_t data_padding = 0;  // bytes
   uint64_t index_padding = 0;
   std::vector<uint64_t> lost;  // sequences by the index at whose offsets no record was read
+  // The records that cannot be decoded, or have a wrong checksum and contradict their index entry.
+  std::vector<uint64_t> garbled;  // The sequences that the index gives them.
+  uint64_t garbled_without_index = 0;
 };
 
 enum class IndexState { kAgrees, kMissing, kDiffers };

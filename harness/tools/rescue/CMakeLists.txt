@@ -7,7 +7,7 @@ atrest_library(harness_tools_rescue
           jetstream/stream_rescue.cc stan/journals.cc
           stan/message_runs.cc stan/one_key.cc stan/record_reader.cc stan/rescue.cc
           stan/right_versions.cc raftlog/raft_directory.cc stan/durables.cc
-          stan/logged_messages.cc stan/rescue_cluster.cc
+          stan/logged_messages.cc stan/rescue_cluster.cc stan/rescue_losses.cc
           sql/dump_writer.cc sql/file_store_writer.cc sql/store_copy.cc
   TESTS jetstream/configuration_guess_test.cc jetstream/join_test.cc
         jetstream/configuration_test.cc jetstream/raft_rescue_test.cc jetstream/rescue_test.cc

@@ -20,13 +20,15 @@ bool IsDropped(const stores::StoredMessage& message, const selection::MessageSel
   return !selection.Keeps(found);
 }
 
-// Authenticated decryption is stronger evidence than the checksum.
+// If the checksum is wrong, decryption can still authenticate the payload, and the index the rest.
 RecordState StateOfRecord(const stores::StoredMessage& message, const RunCollector& collector) {
   if (message.subject != collector.channel || message.place.sequence == 0 ||
       (message.opened_by.empty() && !message.crc_ok))
     return RecordState::kDamaged;
   if (collector.selection != nullptr && IsDropped(message, *collector.selection))
     return RecordState::kDropped;
+  if (!message.crc_ok && message.index != stores::IndexState::kAgrees)
+    return RecordState::kUnverified;
   if (collector.marks_empty && message.data_size.value_or(0) == 0) return RecordState::kEmpty;
   return message.cipher && message.opened_by.empty() ? RecordState::kLocked : RecordState::kIntact;
 }
@@ -56,6 +58,8 @@ void FillFrom(size_t copy, const MessageRun& run, std::map<uint64_t, ChosenRun>&
 }  // namespace
 
 void RunCollector::Add(const stores::StoredMessage& message) {
+  // Not even its sequence can be believed. Slice::garbled has that of the index.
+  if (!message.crc_ok && message.index == stores::IndexState::kDiffers) return;
   if (runs.empty()) first_subject = message.subject;
   has_one_subject = has_one_subject && message.subject == first_subject;
   const std::pair rank(message.crc_ok, message.timestamp_ns);
@@ -117,18 +121,23 @@ void Selection::DiscardBefore(uint64_t first) {
 Selection SelectMessages(const std::vector<const RunCollector*>& copies) {
   Selection selection;
   std::map<uint64_t, ChosenRun> chosen;
-  for (const RecordState state : {RecordState::kDropped, RecordState::kIntact, RecordState::kLocked,
-                                  RecordState::kEmpty, RecordState::kDamaged}) {
+  for (const RecordState state :
+       {RecordState::kDropped, RecordState::kIntact, RecordState::kLocked, RecordState::kEmpty,
+        RecordState::kUnverified, RecordState::kDamaged}) {
     for (size_t copy = 0; copy < copies.size(); ++copy) {
       if (copies[copy] == nullptr) continue;
       for (auto run = copies[copy]->runs.rbegin(); run != copies[copy]->runs.rend(); ++run) {
         if (run->state != state) continue;
         selection.seen.push_back({0, run->first, run->last});
+        const size_t parts = chosen.size();
         if (state == RecordState::kLocked && copies[copy]->newest_key != 0) {
           selection.left_locked.push_back({0, run->first, run->last});
         } else if (state != RecordState::kDamaged) {
           FillFrom(copy, *run, chosen);
         }
+        // In a single copy, a sequence that is taken already is itself the damage.
+        if (state == RecordState::kUnverified && (copies.size() == 1 || chosen.size() > parts))
+          selection.unverified += run->last - run->first + 1;
       }
     }
   }

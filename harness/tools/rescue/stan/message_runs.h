@@ -16,6 +16,7 @@ namespace atrest::rescue {
 
 enum class RecordState {
   kDamaged,
+  kUnverified,  // Its payload is authentic, but nothing confirms its sequence and its time.
   // A cluster node stores an empty message in place of one that it has skipped (cluster.md 3g).
   kEmpty,
   kLocked,  // Intact, but none of the keys decrypts it.
@@ -77,6 +78,7 @@ struct Selection {
   // Intact, but left out: the keys decrypt other messages, so a server would stop at these.
   inspect::NumberRuns left_locked;
   inspect::NumberRuns dropped;
+  uint64_t unverified = 0;  // The records in that state which no other copy replaces.
 
   // Leaves out the messages that a gap separates from FIRST and all later sequences.
   void DiscardBefore(uint64_t first);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <deque>
 #include <set>
-#include <span>
 
 #include "harness/base/text.h"
 #include "harness/stores/stan/frames.h"
@@ -20,55 +19,9 @@ namespace atrest::rescue {
 namespace {
 
 using inspect::Channel;
-using inspect::NumberRuns;
 using stores::Subscription;
 
-constexpr size_t kRangesMax = 10;  // that are named
-
 constexpr uint64_t kNewSliceBytes = 64 << 20;  // The server's default.
-// A longer gap more likely comes from a damaged sequence number than from lost messages.
-constexpr uint64_t kCountedGapMax = 1 << 20;
-
-// REQUIRES: the channels are sorted by name.
-const Channel* Find(const inspect::Inspection& found, const std::string& name) {
-  const auto channel = std::ranges::lower_bound(found.channels, name, {}, &Channel::name);
-  return channel == found.channels.end() || channel->name != name ? nullptr : &*channel;
-}
-
-// The damage of the files whose paths begin with PREFIX.
-std::span<const inspect::Damage> DamageUnder(const inspect::Inspection& found,
-                                             const std::string& prefix) {
-  const auto begin = std::ranges::lower_bound(found.damage, prefix, {}, &inspect::Damage::file);
-  return {begin,
-          std::partition_point(begin, found.damage.end(), [&](const inspect::Damage& damage) {
-            return damage.file.starts_with(prefix);
-          })};
-}
-
-// The files of FOLDER that are named like slices but were not read.
-std::span<const std::string> UnreadSliceFiles(const inspect::Inspection& found,
-                                              const std::string& folder) {
-  const std::string prefix = folder + "/" + stores::kSlicePrefix;
-  const auto begin = std::ranges::lower_bound(found.other_files, prefix);
-  return {begin, std::partition_point(begin, found.other_files.end(), [&](const std::string& file) {
-            return file.starts_with(prefix);
-          })};
-}
-
-bool IsIndexPath(const std::string& path) {
-  const auto file = stores::SliceFileOf(path.substr(path.rfind('/') + 1));
-  return file && file->is_index;
-}
-
-std::string Ranges(const NumberRuns& runs) {
-  std::string text;
-  for (size_t i = 0; i < runs.size(); ++i) {
-    if (i == kRangesMax) return text + " and more";
-    text += (i == 0 ? "" : ", ") + std::to_string(runs[i].first);
-    if (runs[i].last > runs[i].first) text += " to " + std::to_string(runs[i].last);
-  }
-  return text;
-}
 
 std::string NameOf(const Subscription& subscription) {
   const stores::SubscriptionState& state = subscription.state;
@@ -175,172 +128,11 @@ Status StanRescue::WriteJournals(const Target& target) {
   return out_.Put(target.prefix + stores::kServerFile, ServerFile(server, checksum_));
 }
 
-// The sequences that the Raft logs count, without those that limits may have discarded since.
-NumberRuns StanRescue::LoggedSequences(const std::string& name, const Selection& selection) const {
-  const auto logged = history_.channels.find(name);
-  if (logged == history_.channels.end()) return {};
-  uint64_t first = std::max<uint64_t>(logged->second.first, 1);
-  const bool has_stored_start = std::ranges::any_of(copies_, [&](const Copy& copy) {
-    const auto runs = copy.runs.find(name);
-    return !copy.is_of_logs && runs != copy.runs.end() && runs->second.last_sequence >= first;
-  });
-  if (has_stored_start && !selection.kept.empty())
-    first = std::max(first, selection.kept.front().first);
-  if (first > logged->second.last) return {};
-  return {{0, first, logged->second.last}};
-}
-
-// The sequences that an index names although their records could not be read.
-NumberRuns StanRescue::IndexedSequences(const std::string& name) const {
-  NumberRuns runs;
-  for (const Copy& copy : copies_) {
-    const Channel* channel = Find(copy.found, name);
-    if (channel == nullptr) continue;
-    for (const stores::Slice& slice : channel->slices) {
-      for (const uint64_t sequence : slice.lost) inspect::AppendRun(runs, {0, sequence, sequence});
-    }
-    for (const std::string& file : UnreadSliceFiles(copy.found, copy.FolderOf(name))) {
-      if (!IsIndexPath(file)) continue;
-      inspect::FileSource source(given_, copy.directory + "/" + file);
-      stores::IndexFile index;
-      stores::ReadIndex(source, checksum_, index);
-      for (const stores::IndexEntry& entry : index.entries)
-        inspect::AppendRun(runs, {0, entry.sequence, entry.sequence});
-    }
-  }
-  return runs;
-}
-
-void StanRescue::ReportMessages(const std::string& name, const Selection& selection,
-                                Rescued& outcome) {
-  const NumberRuns& kept = selection.kept;
-  outcome.messages = inspect::CountOf(kept);
-  NumberRuns known = IndexedSequences(name);
-  known.insert(known.end(), selection.seen.begin(), selection.seen.end());
-  for (const inspect::NumberRun& run : LoggedSequences(name, selection)) known.push_back(run);
-  outcome.dropped = inspect::CountOf(selection.dropped);
-  // Servers leave no gap, so the sequences between two messages did exist.
-  for (size_t i = 1; i < kept.size(); ++i) {
-    const uint64_t before = kept[i - 1].last;
-    known.push_back({0, before, before + std::min(kept[i].first - before, kCountedGapMax)});
-  }
-  NumberRuns missing = inspect::UnionOf(std::move(known));
-  for (const NumberRuns& present : {kept, selection.dropped, NumberRuns{{0, 0, 0}}})
-    missing = inspect::DifferenceOf(missing, present);
-  if (const uint64_t count = inspect::CountOf(missing); count > 0) {
-    outcome.lost.push_back(std::to_string(count) + (count == 1 ? " message" : " messages") +
-                           ", sequence " + Ranges(missing));
-  }
-  uint64_t locked = 0;
-  uint64_t logged = 0;
-  for (const ChosenRun& part : selection.chosen) {
-    const uint64_t count = part.last - part.first + 1;
-    if (part.run->state == RecordState::kLocked) locked += count;
-    if (copies_[part.copy].is_of_logs) logged += count;
-    for (const auto by : part.run->opened_by) opened_[request_.keys[by - 1].name] += count;
-  }
-  if (logged > 0) {
-    outcome.mended.push_back("took " + Counted(logged, "message") + " from the Raft logs");
-    if (doubtful_.contains(name))
-      outcome.to_check.emplace_back("some come from a damaged log, which has no checksums");
-  }
-  if (!selection.left_locked.empty()) {
-    outcome.lost.push_back(
-        std::to_string(inspect::CountOf(selection.left_locked)) +
-        " of these are intact but were left out, because none of the given keys decrypts them and "
-        "a server would stop delivering there. Run the command again with their key as well, or "
-        "read them with `atrest export --as-stored`");
-  }
-  if (locked > 0) {
-    outcome.to_check.push_back("none of the given keys decrypts " + std::to_string(locked) +
-                               " of the messages; they were copied unchanged");
-  }
-}
-
-void StanRescue::SayDamage(const std::string& name, Rescued& outcome) const {
-  constexpr size_t kPlacesMax = 50;
-  for (const Copy& copy : copies_) {
-    const std::string folder = copy.FolderOf(name) + "/";
-    if (folder != name + "/" && Find(copy.found, name) != nullptr)
-      outcome.mended.push_back("restored the name of the channel directory, which was " +
-                               copy.FolderOf(name));
-    for (const std::string& file : given_.wrong()) {
-      if (file.starts_with(copy.directory + "/" + folder))
-        outcome.mended.push_back("corrected the invalid format version in " + file);
-    }
-    for (const auto& [taken_for, file] : given_.renamed()) {
-      if (file.starts_with(copy.directory + "/" + folder))
-        outcome.mended.push_back("read " + file + " as " + taken_for);
-    }
-    for (const std::string& other : UnreadSliceFiles(copy.found, copy.FolderOf(name))) {
-      if (IsIndexPath(other)) {
-        outcome.mended.push_back("left out " + other + ", whose data file is missing");
-      } else {
-        outcome.lost.push_back(other +
-                               " was skipped because a server never uses such a file name. If it "
-                               "holds messages, rename it to msgs.NUMBER.dat and try again");
-      }
-    }
-    for (const inspect::Damage& damage : DamageUnder(copy.found, folder)) {
-      if (outcome.mended.size() >= kPlacesMax) break;
-      outcome.mended.push_back((copies_.size() > 1 ? copy.directory + "/" : "") + damage.file +
-                               " at byte " + std::to_string(damage.offset) + ": " + damage.why);
-    }
-  }
-}
-
-// Only the index knows whether what was cut off had been acked, and a start that fails removes it.
-void StanRescue::SayOfCutEnd(const std::string& name, uint64_t last, Rescued& outcome) const {
-  for (const Copy& copy : copies_) {
-    const Channel* channel = Find(copy.found, name);
-    if (channel == nullptr || channel->slices.empty()) continue;
-    const stores::Slice& slice = channel->slices.back();
-    const std::vector<MessageRun>& runs = copy.runs.at(name).runs;
-    const uint64_t own = runs.empty() ? 0 : runs.back().last;
-    const std::string file =
-        stores::SliceName(copy.FolderOf(name), slice.number, stores::kDataSuffix);
-    const bool is_cut =
-        std::ranges::any_of(DamageUnder(copy.found, file), [](const inspect::Damage& damage) {
-          return damage.kind == stores::DamageKind::kTruncated;
-        });
-    if (!is_cut || slice.index_records > 0 || own < last) continue;
-    outcome.to_check.push_back("the file is truncated after message " + std::to_string(last) +
-                               ", and there is no index to show how many messages are missing");
-    return;
-  }
-}
-
-// Where no copy has a whole journal, a position may be older than the last one.
-void StanRescue::SayOfSubscriptions(const std::string& name, Rescued& outcome) const {
-  std::string why;
-  for (const Copy& copy : copies_) {
-    const std::string file = copy.FolderOf(name) + "/" + stores::kSubscriptionsFile;
-    const Channel* channel = Find(copy.found, name);
-    if (channel == nullptr) continue;
-    const auto damage = DamageUnder(copy.found, file);
-    const bool is_void =  // as after a loss of power: zeros alone
-        channel->subscriptions.empty() && given_.wrong().contains(copy.directory + "/" + file);
-    if (!damage.empty()) {
-      why = file + " is damaged (" + damage.front().why + ")";
-    } else if (is_void) {
-      why = file + " is damaged (nothing in it can be read)";
-    } else if (given_.Exists(copy.directory + "/" + file)) {
-      return;
-    } else if (why.empty()) {
-      why = file + " is missing";
-    }
-  }
-  if (!why.empty()) {
-    outcome.lost.push_back("subscriptions may be missing or have outdated positions, because " +
-                           why);
-  }
-}
-
 std::vector<Subscription> StanRescue::MergeSubscriptions(const std::string& name,
                                                          Rescued& outcome) const {
   std::vector<const std::vector<Subscription>*> copies;
   for (const Copy& copy : copies_) {
-    if (const Channel* channel = Find(copy.found, name)) copies.push_back(&channel->subscriptions);
+    if (const Channel* channel = copy.ChannelNamed(name)) copies.push_back(&channel->subscriptions);
   }
   if (!request_.cluster || std::ranges::any_of(copies_, &Copy::is_of_single_server))
     SayOfSubscriptions(name, outcome);
@@ -499,7 +291,7 @@ void StanRescue::PlanChannel(const std::string& name) {
   outcome.is_written = true;
   SayDamage(name, outcome);
   if (!history_.channels.contains(name))
-    SayOfCutEnd(name, selection.kept.empty() ? 0 : selection.kept.back().last, outcome);
+    ReportUnindexedDamage(name, selection.kept.empty() ? 0 : selection.kept.back().last, outcome);
 }
 
 Status StanRescue::VerifySlice(const std::string& file, const stores::Digest32& expected) const {

@@ -9,6 +9,7 @@
 // Ownership: all is borrowed. Threads: none shared.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -70,6 +71,9 @@ class StanRescue {
   Status SaveUnplaced(LostAndFound& lost) const;
 
  private:
+  // A longer gap more likely comes from a damaged sequence number than from lost messages.
+  static constexpr uint64_t kCountedGapMax = 1 << 20;
+
   struct Copy {
     std::string directory;
     inspect::Inspection found;
@@ -82,6 +86,12 @@ class StanRescue {
     std::string FolderOf(const std::string& channel) const {
       const auto renamed = folders.find(channel);
       return renamed == folders.end() ? channel : renamed->second;
+    }
+    // Returns null if there is none. REQUIRES: the channels are sorted by name.
+    const inspect::Channel* ChannelNamed(const std::string& name) const {
+      const auto& all = found.channels;
+      const auto channel = std::ranges::lower_bound(all, name, {}, &inspect::Channel::name);
+      return channel == all.end() || channel->name != name ? nullptr : &*channel;
     }
   };
   struct NewSlice {
@@ -118,7 +128,7 @@ class StanRescue {
   Status WriteSlice(const Target& target, NewSlice& slice) const;
   void AddAdvice();
   void SayDamage(const std::string& name, Rescued& outcome) const;
-  void SayOfCutEnd(const std::string& name, uint64_t last, Rescued& outcome) const;
+  void ReportUnindexedDamage(const std::string& name, uint64_t last, Rescued& outcome) const;
   void SayOfSubscriptions(const std::string& name, Rescued& outcome) const;
   std::vector<stores::Subscription> MergeSubscriptions(const std::string& name,
  Rescued& outcome) const;

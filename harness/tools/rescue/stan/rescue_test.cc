@@ -124,6 +124,40 @@ TEST(StanRescue, JoinsThreeCopiesThatAreDamagedInDifferentPlaces) {
   EXPECT_EQ(PayloadsIn(all.found), PayloadsIn(Inspected(files, "whole", keys)));
 }
 
+TEST(StanRescue, IsCompleteAfterAFlippedBitOnlyIfNoMessageHasChanged) {
+  const stores::NamedKeys keys = {{"key 1", stores::Secret(AsBytes("crash")), true}};
+  const auto times_in = [](const inspect::Inspection& found) {
+    std::vector<int64_t> times;
+    for (const auto& channel : found.channels) {
+      for (const auto& message : channel.messages) times.push_back(message.timestamp_ns);
+    }
+    return times;
+  };
+  const std::string path = "store/k/msgs.1.dat";
+  for (const bool has_index : {true, false}) {
+    env::MemFileSystem files;
+    tamper::CopyFromDisk("fixtures/stores/killed/store", files, "store");
+    if (!has_index) {
+      ASSERT_TRUE(files.Remove("store/k/msgs.1.idx").ok());
+    }
+    const inspect::Inspection whole = Inspected(files, "store", keys);
+    const Bytes original = env::ReadWhole(files, path, 1 << 20).value();
+    size_t complete = 0;
+    // This covers the first record, for whose loss no gap in the sequences is evidence.
+    for (size_t bit = 0; bit < 2 * original.size() / 9; ++bit) {
+      Bytes bytes = original;
+      bytes.at(stores::kFirstOffset + bit / 2) ^= bit % 2 == 0 ? 0x02 : 0x80;
+      ASSERT_TRUE(env::WriteWhole(files, path, bytes).ok());
+      const RescuedStore rescued = Rescue(files, {"store"}, keys);
+      if (!rescued.report.is_all()) continue;
+      ++complete;
+      EXPECT_EQ(PayloadsIn(rescued.found), PayloadsIn(whole)) << has_index << " " << bit;
+      EXPECT_EQ(times_in(rescued.found), times_in(whole)) << has_index << " " << bit;
+    }
+    EXPECT_TRUE(!has_index || complete > 0);
+  }
+}
+
 TEST(StanRescue, KeepsSubscriptionsWithTheirPositions) {
   env::MemFileSystem files;
   tamper::CopyFromDisk("fixtures/stores/subscriptions/store", files, "store");
