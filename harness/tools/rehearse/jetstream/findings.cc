@@ -53,6 +53,15 @@ analysis::Findings UntestedSettings(const JetstreamConfig& config, const Jetstre
   return findings;
 }
 
+analysis::Finding UnansweredFinding() {
+  analysis::Finding finding{"unanswered-request", analysis::Effect::kUnpredictable};
+  finding.cause =
+      "The server did not answer a request to create a stream or to store a message, so the "
+      "rehearsal could not check how it treats new messages.";
+  finding.advice = "If the machine is busy, run this command again when it is not.";
+  return finding;
+}
+
 analysis::Finding RenamedNodesFinding(const std::vector<std::string>& names) {
   analysis::Finding finding{"renamed-nodes", analysis::Effect::kDeleted};
   finding.cause = "The cluster has no node with the planned server_name " + Join(names, " or ") +

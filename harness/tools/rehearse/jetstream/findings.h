@@ -20,6 +20,9 @@ analysis::Findings UntestedSettings(const JetstreamConfig& config, const Jetstre
 
 analysis::Finding RenamedNodesFinding(const std::vector<std::string>& names);
 
+// For a server that was read in full, but then did not answer a client that used it.
+analysis::Finding UnansweredFinding();
+
 // Returns the findings of all NODES. That a node is behind is harmless if another node has the
 // stream intact, because the rehearsal checks that every replica catches up.
 analysis::Findings FindingsOfCluster(const std::vector<analysis::Analysis>& nodes);

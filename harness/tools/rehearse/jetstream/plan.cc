@@ -372,8 +372,12 @@ Result<Use> JetstreamPlan::TryUse(const Folders& copies, const std::vector<std::
   });
   if (used.ok() && !is_cluster()) used = clients.PublishToStreams(stored_.contents);
   if (used.ok()) used = clients.Create(absent);
-  // A cluster that has lost streams may leave requests unanswered.
-  if (absent.empty() || !is_cluster()) ATREST_TRY(used);
+  if (IsTimeout(used)) {
+    use.findings.push_back(UnansweredFinding());
+  } else if (absent.empty() || !is_cluster()) {
+    // A cluster that has lost streams may fail requests in any way.
+    ATREST_TRY(used);
+  }
   ATREST_TRY(nodes.Stop().status());
   if (!clients.has_published())
     use.notes.emplace_back(

@@ -41,10 +41,6 @@ Status CheckIsJson(const Answered& answer) {
   return answer.is_malformed() ? Status(Code::kIo, "the server's answer is no JSON") : Status();
 }
 
-bool IsTimeout(const Status& status) {
-  return !status.ok() && status.message() == client::NoAnswerInTime().message();
-}
-
 // Returns all entries of a listing. An error of the server is returned as kInvalid.
 Result<Json> List(Connection& connection, const std::string& endpoint, const char* member) {
   ATREST_ASSIGN(Answered listed, client::ListAll(connection, endpoint, member));
@@ -317,6 +313,10 @@ Status ReadAccount(ServerReading& reading, const std::string& account,
 }
 
 }  // namespace
+
+bool IsTimeout(const Status& status) {
+  return !status.ok() && status.message() == client::NoAnswerInTime().message();
+}
 
 Result<Contents> ReadServer(const JetstreamServer& server, const Contents& stored,
                             const std::set<std::string>& leaderless, const Progress& progress) {
