@@ -58,7 +58,7 @@ Place EndOfBlocks(const StreamScan& scan) {
 void ScanLog(const StoreToRead& store, const StreamFolder& folder, const StreamFiles& files,
              const ClusterNodes& nodes,
              const std::function<void(const FoundMessage&, BlockScan&)>& add, StreamScan& scan) {
-  const auto visit_stored = [&](const StoredStream::Visitor& visit) {
+  const auto visit_records = [&](bool with_unindexed, const StoredStream::Visitor& visit) {
     for (const BlockScan& block : scan.blocks) {
       if (block.messages.empty()) continue;
       const KeyFile* key = files.KeyOfBlock(block.number);
@@ -71,10 +71,13 @@ void ScanLog(const StoreToRead& store, const StreamFolder& folder, const StreamF
         if (!message || !message->is_right || message->kind != FoundKind::kMessage) continue;
         if (message->sequence <= last || !block.messages.Contains(message->sequence)) continue;
         last = message->sequence;
-        if (!scan.tombstones.Contains(last) && !files.IsRemoved(block.number, last))
-          visit(last, message->subject);
+        if (scan.tombstones.Contains(last)) continue;
+        if (with_unindexed || !files.IsRemoved(block.number, last)) visit(last, message->subject);
       }
     }
+  };
+  const auto visit_stored = [&](const StoredStream::Visitor& visit) {
+    visit_records(false, visit);
   };
   StoredStream stored{EndOfBlocks(scan), 0, visit_stored};
   for (const BlockScan& block : scan.blocks) stored.bytes += block.file_bytes;
@@ -84,8 +87,10 @@ void ScanLog(const StoreToRead& store, const StreamFolder& folder, const StreamF
   RemovalCollector removals(scan);
   if (log.tail.removals.depends_on_subjects() ||
       log.tail.uncommitted_removals.depends_on_subjects()) {
-    visit_stored(
-        [&](uint64_t sequence, std::string_view subject) { removals.See(sequence, subject); });
+    // A server that rebuilds the index brings back what only the index had removed.
+    visit_records(true, [&](uint64_t sequence, std::string_view subject) {
+      removals.See(sequence, subject);
+    });
   } else {
     for (const BlockScan& block : scan.blocks)
       block.messages.ForEach([&](uint64_t sequence) { removals.See(sequence, ""); });
