@@ -253,7 +253,9 @@ void MarkUnserved(const analysis::Analysis& analyzed, exporting::ExportOptions& 
     const bool is_lost = finding.effect == analysis::Effect::kDeleted ||
                          finding.effect == analysis::Effect::kNotServed;
     if (is_lost && finding.start == 1) options.unserved_files.insert(finding.file);
-    if (finding.id == "interest-without-consumer") options.unserved_streams.insert(finding.stream);
+    // A server may drop any message of such a stream.
+    if (finding.id == "interest-without-consumer" || finding.id == "stale-subject-table")
+      options.unserved_streams.insert(finding.stream);
   }
 }
 

@@ -1,6 +1,7 @@
 #include "harness/stores/jetstream/recovery.h"
 
 #include <algorithm>
+#include <string>
 #include <utility>
 
 #include "harness/stores/jetstream/message_fates.h"
@@ -120,6 +121,23 @@ class Recoverer {
     return block.damage->sequence_before_garbage.value_or(UINT64_MAX);
   }
 
+  // Release 2.9 opens the blocks in the order of their names, so 10 comes before 9. At a damaged
+  // block, it takes the end of the previous one for the highest sequence so far.
+  uint64_t EndAfterDamage() const {
+    if (release_ >= kStreamIndex || scan_.damage.empty()) return UINT64_MAX;
+    std::map<std::string, const BlockScan*> by_name;
+    for (const BlockScan& block : scan_.blocks)
+      by_name[std::to_string(block.number) + ".blk"] = &block;
+    uint64_t end = 0;
+    uint64_t previous = 0;
+    for (const auto& [name, block] : by_name) {
+      if (block->damage && IsRebuilt(*block)) end = previous;
+      previous = std::min(block->last.sequence, ReadUpTo(*block));
+      end = std::max(end, previous);
+    }
+    return end;
+  }
+
   Sequences TombstonesRead() const {
     if (release_ < kStreamIndex || index_ == IndexUse::kAccepted) return {};
     std::vector<Sequences> cut;
@@ -142,7 +160,10 @@ class Recoverer {
       // Of an index whose counts do not add up, a server keeps only the first sequence.
       return own->is_consistent ? own->IsRemoved(it.sequence) : it.sequence < own->first.sequence;
     });
-    const auto is_cut = [&](const HeldMessage& it) { return it.sequence > ReadUpTo(it.block); };
+    const uint64_t end = EndAfterDamage();
+    const auto is_cut = [&](const HeldMessage& it) {
+      return it.sequence > std::min(end, ReadUpTo(it.block));
+    };
     fates_.RemoveIf(Removal::kDeleted,
                     [&](const HeldMessage& it) { return is_cut(it) && IsMarkedRemoved(it); });
     fates_.RemoveIf(Removal::kBehindDamage, is_cut);
@@ -168,8 +189,11 @@ class Recoverer {
   }
 
   void ApplyLimitsAndAge() {
-    const Removal removal =
-        index_ == IndexUse::kAccepted ? Removal::kLoweredLimit : Removal::kOverLimit;
+    const bool is_indexed = index_ == IndexUse::kAccepted ||
+                            std::ranges::none_of(scan_.blocks, [&](const BlockScan& block) {
+                              return IsRebuilt(block);
+                            });
+    const Removal removal = is_indexed ? Removal::kLoweredLimit : Removal::kOverLimit;
     const bool has_totals = (rules_.max_messages > 0 || rules_.max_bytes > 0) &&
                             (!rules_.discards_new || release_ < kStreamIndex);
     const bool has_per_subject = rules_.max_messages_per_subject > 0;
@@ -358,7 +382,7 @@ const char* Explain(Removal removal) {
     case Removal::kTooOldForever:
       return "a server removes it at its start by max_age, although its Nats-TTL is never";
     case Removal::kBehindDamage:
-      return "a server does not read it, because it follows damage in its block";
+      return "a server does not read it, because it follows damage in the stream";
     case Removal::kFirstSequence:
       return "a server purges the stream at its start, because it does not begin above first_seq";
     case Removal::kReplayedPurge:

@@ -139,6 +139,14 @@ TEST(RecoveryTest, ARebuildStopsAtTheFirstBadRecord) {
   EXPECT_EQ(Shown(stream.Start(k2145).served), "1,3-4");
 }
 
+TEST(RecoveryTest, DamageHidesTheBlocksWhoseNamesSortBeforeItFrom29) {
+  MadeStream stream;
+  for (uint64_t block = 8; block <= 10; ++block) stream.Publish(block, 2 * block, 2 * block + 1);
+  stream.Block(9).pop_back();
+  EXPECT_EQ(Shown(stream.Start(k2910).served), "16-18");
+  EXPECT_EQ(Shown(stream.Start(k21029).served), "16-18,20-21");
+}
+
 TEST(RecoveryTest, OfAnInconsistentBlockIndexOnlyTheFirstSequenceCounts) {
   for (const uint64_t counted : {1U, 3U}) {
     MadeStream stream;

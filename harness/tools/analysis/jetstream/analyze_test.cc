@@ -138,6 +138,16 @@ TEST_F(JetStreamAnalysisTest, AnInterestStreamIsAtRiskWithoutOneOfItsConsumers) 
   EXPECT_EQ(Problems("2.15.1"), (FindingIds{"lost-consumer", "interest-without-consumer"}));
 }
 
+TEST_F(JetStreamAnalysisTest, AStaleTableOfSubjectsMakesALimitUnpredictable) {
+  Load("2.9.10/plain");
+  Configure({{"max_msgs_per_subject", 1}});
+  EXPECT_THAT(Problems("2.9.10"), IsEmpty());
+  // One subject with one message, whose sequence is said to be 2. The index also lists message 1.
+  tree_.Put(std::string(kOrdersFolder) + "msgs/1.fss",
+            ToBytes("\x16\x01\x01\x0Aorders.new\x01\x02\x02"));
+  EXPECT_EQ(Problems("2.9.10"), FindingIds{"stale-subject-table"});
+}
+
 TEST_F(JetStreamAnalysisTest, AShortFileCrashesAServerThatHasThePreviousKey) {
   Load("2.15.1/rotated");
   Change("obs/IDLE/meta.inf", [](Bytes& bytes) { bytes.clear(); });

@@ -1,5 +1,6 @@
 // What a server that loads a stream does to its messages, at its first and its second start.
 #include <algorithm>
+#include <map>
 #include <string>
 
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
@@ -171,6 +172,41 @@ void CheckSubjectTotals(StreamCase& stream) {
   }
 }
 
+// Whether the table of subjects of BLOCK begins a subject after a message that its index lists.
+bool HasStaleSubjectTable(const js::StreamFiles& files, const js::BlockScan& block) {
+  const auto table = files.side_files.find("msgs/" + std::to_string(block.number) + ".fss");
+  if (table == files.side_files.end()) return false;
+  std::map<uint64_t, uint64_t> first_of_subject;
+  for (const js::SideEntry& entry : table->second)
+    first_of_subject[js::HashOfSubject(entry.text)] = entry.sequence;
+  bool is_stale = false;
+  size_t position = 0;
+  block.messages.ForEach([&](uint64_t sequence) {
+    const auto first = first_of_subject.find(block.subject_hashes[position++]);
+    is_stale = is_stale || (first != first_of_subject.end() && sequence < first->second &&
+                            !files.IsRemoved(block.number, sequence));
+  });
+  return is_stale;
+}
+
+// A server that cannot find the oldest message of a subject stops enforcing the limit per subject.
+// At its next start it removes a newer message in place of that one.
+void CheckSubjectTables(StreamCase& stream) {
+  const StreamFacts& facts = stream.facts;
+  if (stream.release >= kHasStreamIndex || facts.scan.rules.max_messages_per_subject == 0 ||
+      stream.recovery.Count(js::Removal::kLoweredLimit) == 0) {
+    return;
+  }
+  for (const js::BlockScan& block : facts.scan.blocks) {
+    if (!HasStaleSubjectTable(facts.files, block)) continue;
+    stream.Add("stale-subject-table", Effect::kUnpredictable, BlockFileName(block),
+               "The stream is over max_msgs_per_subject, and the table of subjects of a block is "
+               "out of date. A server can DELETE newer messages in place of the oldest ones.",
+               Step::kExport);
+    stream.served_first = stream.served_second = std::nullopt;
+  }
+}
+
 void CheckStreamKey(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
   if (!facts.files.meta.key || IsConverted(facts.files, stream.server)) return;
@@ -312,8 +348,8 @@ void AddRecoveryFindings(StreamCase& stream) {
   for (const js::BlockScan& block : stream.facts.scan.blocks) {
     if (stream.is_loaded) CheckBlock(stream, block);
   }
-  for (const auto check : {CheckLastBlock, CheckSubjectTotals, CheckStreamKey, CheckTemporaryBlocks,
-                           ReportReturns, WarnOfChanges}) {
+  for (const auto check : {CheckLastBlock, CheckSubjectTotals, CheckSubjectTables, CheckStreamKey,
+                           CheckTemporaryBlocks, ReportReturns, WarnOfChanges}) {
     if (stream.is_loaded) check(stream);
   }
 }
