@@ -1,5 +1,7 @@
 #include "harness/stores/jetstream/meta_group.h"
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
 #include "harness/stores/jetstream/json_members.h"
@@ -50,6 +52,13 @@ Assignment ReadAssignment(const jm::Json& json, const char* kind) {
   return assignment;
 }
 
+bool Locks(const jm::Json& configuration, const Assignment& before) {
+  const jm::Json old = jm::Parse(before.configuration);
+  return std::ranges::any_of(
+      std::array{"sealed", "deny_delete", "deny_purge"},
+      [&](const char* flag) { return jm::Flag(configuration, flag) && !jm::Flag(old, flag); });
+}
+
 bool ApplyMetaSnapshot(ByteView data, Assignments& assignments) {
   assignments.clear();
   if (data.empty()) return true;
@@ -89,9 +98,14 @@ bool ApplyMetaOperation(ByteView operation, MetaGroup& meta) {
   switch (code) {
     case kAssignStream:
       meta.assignments[stream].stream = ReadAssignment(json, "stream");
+      meta.created.insert(stream);
+      meta.updated.erase(stream);
       return true;
     case kUpdateStream:
-      if (is_assigned) assigned->second.stream = ReadAssignment(json, "stream");
+      if (!is_assigned) return true;
+      if (Locks(jm::Member(json, "stream"), assigned->second.stream)) meta.locked.insert(stream);
+      assigned->second.stream = ReadAssignment(json, "stream");
+      meta.updated.insert(stream);
       return true;
     case kRemoveStream:
       meta.assignments.erase(stream);

@@ -44,6 +44,11 @@ struct MetaGroup {
   // The streams ("ACCOUNT/STREAM") and consumers ("ACCOUNT/STREAM/CONSUMER") that an entry of the
   // log deletes. A node that was killed may still have their files.
   std::set<std::string> deleted = {};
+  // The streams that an entry of the log creates, and those that an entry updates afterwards.
+  std::set<std::string> created = {};
+  std::set<std::string> updated = {};
+  // Those whose update cannot be undone, because it seals them or denies deletes or purges.
+  std::set<std::string> locked = {};
 
   // Whether `assignments` has every change that this node had stored.
   bool is_complete() const { return log.loss.empty() && log.unknown.empty(); }

@@ -46,9 +46,9 @@ class ClusterNodeAnalysis : public testing::Test {
   }
 
   // The IDs of the findings that are not safe.
-  std::vector<std::string> Problems() {
+  std::vector<std::string> Problems(const Release& release = {2, 14, 5}) {
     const stores::NamedKeys keys = {{"key", stores::Secret(AsBytes("case key")), true}};
-    request_.question.releases = Releases{{2, 14, 5}, {2, 14, 5}};
+    request_.question.releases = Releases{release, release};
     analysis_ = Analyze({tree_, tree_.List().value(), "", keys}, request_).value();
     std::vector<std::string> ids;
     for (const Finding& finding : analysis_.findings) {
@@ -69,6 +69,15 @@ TEST_F(ClusterNodeAnalysis, CountsAndNamesTheMessagesThatOnlyTheRaftLogHas) {
   EXPECT_THAT(analysis_.findings,
               Contains(testing::AllOf(testing::Field(&Finding::id, "only-in-raft-log"),
                                       testing::Field(&Finding::messages, 40U))));
+}
+
+TEST_F(ClusterNodeAnalysis, SomeReleasesForgetAStreamThatWasUpdated) {
+  tree_ = {};
+  Load("fixtures/jetstream-cluster/updated-2.11.17/n0", "");
+  EXPECT_THAT(Problems({2, 11, 17}), ElementsAre("replay-forgets-stream"));
+  EXPECT_EQ(analysis_.streams.at(0).served_at_first_start, 0U);
+  EXPECT_EQ(analysis_.streams.at(1).served_at_first_start, 1U);
+  EXPECT_THAT(Problems({2, 12, 15}), IsEmpty());
 }
 
 TEST_F(ClusterNodeAnalysis, ReportsALogThatIsCut) {

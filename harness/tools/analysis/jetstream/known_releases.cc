@@ -10,6 +10,10 @@ namespace {
 constexpr Release kKeepsStreamKey11 = {2, 11, 12};
 constexpr Release kSeries12 = {2, 12, 0};
 constexpr Release kKeepsStreamKey12 = {2, 12, 4};
+constexpr Release kDefersCreations = {2, 10, 23};  // Until the whole metadata log is replayed.
+constexpr Release kDefersSnapshot11 = {2, 11, 11};
+constexpr Release kDefersSnapshot12 = {2, 12, 2};
+constexpr Release kKeepsUpdatedStreams = {2, 12, 3};
 constexpr Release kSeries15 = {2, 15, 0};
 
 // The first release of each API level, and of each version of index.db from 1 on.
@@ -35,6 +39,12 @@ Release ReleaseBefore(const Release& release) {
 bool ReplacesStreamKey(const Release& release) {
   return (release >= kHasStreamIndex && release < kKeepsStreamKey11) ||
          (release >= kSeries12 && release < kKeepsStreamKey12);
+}
+
+bool ForgetsUpdatedStream(const Release& release, bool is_created_in_log) {
+  if (release < kDefersCreations || release >= kKeepsUpdatedStreams) return false;
+  return is_created_in_log || release >= kDefersSnapshot12 ||
+         (release >= kDefersSnapshot11 && release < kSeries12);
 }
 
 std::string WhyOffline(const StoredSettings& settings, const Release& release) {
@@ -67,6 +77,8 @@ std::vector<Releases> AlikeRanges(const Releases& releases) {
       kHasStreamIndex,     kKeepsIndexedEnd,         kLoadsKeyBeforeWriting,
       kConvertsCompressed, kChecksApiLevel,          kKeepsStreamKey11,
       kKeepsStreamKey12,   kLoadsConsumersOverLimit, kIgnoresTemporaryBlocks};
+  starts.insert({kDefersCreations, kDefersSnapshot11, kDefersSnapshot12, kKeepsUpdatedStreams});
+  starts.insert({kCrashOnLockedStream.first, {2, 9, kCrashOnLockedStream.last.patch + 1}});
   starts.insert(kApiLevels.begin(), kApiLevels.end());
   for (const auto& [minor, patch] : stores::jetstream::ReleasesToTry(
            AsServerRelease(releases.first), AsServerRelease(releases.last))) {

@@ -27,8 +27,14 @@ inline constexpr Release kStrictRecovery = {2, 14, 0};
 // These remove the directory of a consumer that they fail to load.
 inline constexpr Releases kDeleteFailedConsumers = {{2, 11, 0}, {2, 14, kAnyNumber}};
 
+// These crash if the cluster metadata has a configuration to which a stream cannot return.
+inline constexpr Releases kCrashOnLockedStream = {{2, 9, 9}, {2, 9, 14}};
+
 // Whether RELEASE replaces the meta.key of a stream that has no intact index.db.
 bool ReplacesStreamKey(const Release& release);
+// Whether RELEASE drops a stream from the cluster metadata when it replays an update of the stream.
+// IS_CREATED_IN_LOG tells that no snapshot has the stream yet.
+bool ForgetsUpdatedStream(const Release& release, bool is_created_in_log);
 // Why RELEASE keeps a stream or consumer with SETTINGS offline; empty if it does not.
 std::string WhyOffline(const StoredSettings& settings, const Release& release);
 

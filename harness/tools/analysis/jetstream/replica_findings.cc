@@ -87,11 +87,35 @@ class ReplicaCheck {
       ReportOrphan(metadata, "");
       return stream_.Lose(UINT64_MAX, 1);
     }
+    CheckLoggedUpdates(metadata);
     for (const js::ConsumerFiles& consumer : facts_.files.consumers) {
       const auto json = js::json_members::Parse(consumer.meta.json);
       const bool is_durable = !js::json_members::Text(json, "durable_name").empty();
       if (is_durable && !assigned->consumers.contains(consumer.name))
         ReportOrphan(metadata, consumer.name);
+    }
+  }
+
+  void CheckLoggedUpdates(const js::MetaGroup& metadata) {
+    if (metadata.updated.contains(name_) &&
+        ForgetsUpdatedStream(stream_.release, metadata.created.contains(name_))) {
+      Add("replay-forgets-stream", Effect::kDeleted,
+          "The stream was updated after the last snapshot of the cluster metadata. Releases "
+          "2.10.23 to 2.12.2 can forget such a stream at their start, and DELETE it about 30 "
+          "seconds later (\"Detected orphaned stream\").")
+          .advice =
+          "Start the nodes with 2.12.3 or later, or write a store for a single server "
+          "from the directories of all nodes.";
+      stream_.Lose(UINT64_MAX, 1);
+    }
+    if (metadata.locked.contains(name_) && kCrashOnLockedStream.Contains(stream_.release)) {
+      Add("replay-crashes-server", Effect::kNoStart,
+          "The stream was sealed, or has begun to deny deletes or purges, after the last snapshot "
+          "of the cluster metadata. Releases 2.9.9 to 2.9.14 fail to undo that at their start, and "
+          "panic with \"nil pointer dereference\".")
+          .advice =
+          "Start the nodes with a later release, or write a store for a single server "
+          "from the directories of all nodes.";
     }
   }
 

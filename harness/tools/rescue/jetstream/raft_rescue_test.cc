@@ -189,6 +189,9 @@ TEST(MetaOperations, AddAndRemoveStreamsAndConsumers) {
   const std::string consumer = R"({"client":{"acc":"B"},"stream":"S","name":"C"})";
   EXPECT_TRUE(apply(0, stream) && apply(1, consumer) && apply(11, stream));
   EXPECT_TRUE(assignments.at("B/S").consumers.contains("C"));
+  EXPECT_THAT(meta.locked, IsEmpty());
+  EXPECT_TRUE(apply(11, R"({"client":{"acc":"B"},"stream":{"name":"S","sealed":true}})"));
+  EXPECT_THAT(meta.locked, testing::ElementsAre("B/S"));
   EXPECT_TRUE(apply(3, consumer));
   EXPECT_THAT(assignments.at("B/S").consumers, IsEmpty());
   EXPECT_TRUE(apply(2, stream));
