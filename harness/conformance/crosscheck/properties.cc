@@ -122,7 +122,7 @@ void Truth::CompareReplicas(const std::vector<Served>& replicas) {
       for (const Change& change : ChangesBetween(one, other)) {
         if (change.kind != Effect::kLost || change.sequence == 0) continue;
         // The nodes remove what no consumer needs at their own pace.
-        if (one.Find(change.stream)->is_queue) continue;
+        if (one.Find(change.stream, change.sequence)->is_unneeded) continue;
         divided[change.stream] |= before.Find(change.stream, change.sequence) != nullptr;
       }
     }
@@ -217,6 +217,7 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
     if (exported.is_of_cluster)
       (line.has_doubt ? doubted : certain).emplace(line.stream, line.sequence);
   }
+  // A damaged node has fewer messages, so its limits also leave it older ones.
   const bool may_lead_damaged = exported.is_of_cluster && truth.is_damaged &&
                                 (exported.exit_code != 0 || !served.refusal.empty());
   for (const Exported::Line& line : exported.lines) {
@@ -234,7 +235,7 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
     } else if ((may_lead_damaged || doubted.contains({line.stream, line.sequence})) &&
                WasServed(truth, line)) {
       // A cluster serves what its leader has. The damaged node may have been elected, or crashed.
-    } else if (!exported.has_outside_limits ||
+    } else if (!(exported.has_outside_limits || may_lead_damaged) ||
                !IsBelowFirst(served.Find(line.stream), line.sequence)) {
       judgement.Add(Kind::kWrongMessage, where + " is not served, and not marked with doubt");
     }
