@@ -62,6 +62,12 @@ analysis::Finding UnansweredFinding() {
   return finding;
 }
 
+analysis::Finding CrashInUseFinding(const std::string& words) {
+  analysis::Finding finding{"crash-in-use", analysis::Effect::kNoStart};
+  finding.cause = "The server crashed when a client published or created a stream: " + words;
+  return finding;
+}
+
 analysis::Finding RenamedNodesFinding(const std::vector<std::string>& names) {
   analysis::Finding finding{"renamed-nodes", analysis::Effect::kDeleted};
   finding.cause = "The cluster has no node with the planned server_name " + Join(names, " or ") +

@@ -22,6 +22,8 @@ analysis::Finding RenamedNodesFinding(const std::vector<std::string>& names);
 
 // For a server that was read in full, but then did not answer a client that used it.
 analysis::Finding UnansweredFinding();
+// The same for one that crashed with these last WORDS.
+analysis::Finding CrashInUseFinding(const std::string& words);
 
 // Returns the findings of all NODES. That a node is behind is harmless if another node has the
 // stream intact, because the rehearsal checks that every replica catches up.

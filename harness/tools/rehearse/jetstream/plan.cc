@@ -372,6 +372,10 @@ Result<Use> JetstreamPlan::TryUse(const Folders& copies, const std::vector<std::
   });
   if (used.ok() && !is_cluster()) used = clients.PublishToStreams(stored_.contents);
   if (used.ok()) used = clients.Create(absent);
+  if (!used.ok() && !IsTimeout(used) && !nodes.Refusal(kEndMax).empty()) {
+    use.findings.push_back(CrashInUseFinding(nodes.Refusal()));
+    return use;
+  }
   if (IsTimeout(used)) {
     use.findings.push_back(UnansweredFinding());
   } else if (absent.empty() || !is_cluster()) {
