@@ -48,14 +48,16 @@ class GapFinder {
     std::vector<SequenceRange> gaps;
     const BlockScan* before = nullptr;
     bool is_beside_damage = false;  // The damage explains the gap.
+    bool is_leading = true;         // The blocks so far hold only removed messages.
     for (const BlockScan& block : scan_.blocks) {
       is_beside_damage = is_beside_damage || block.damage;
       if (block.damage || block.messages.empty()) continue;
       const Gap gap = before != nullptr ? Between(*before, block) : Before(block);
       const bool is_explained =
-          is_beside_damage || IsExplained(gap) || (before == nullptr && HasFirstMoved(gap));
+          is_beside_damage || IsExplained(gap) || (is_leading && HasFirstMoved(gap));
       if (!is_explained) gaps.push_back(gap.range);
       before = &block;
+      is_leading = is_leading && HoldsOnlyRemoved(block);
       is_beside_damage = false;
     }
     if (IsLastBlockFull()) gaps.push_back({scan_.last.sequence + 1, scan_.last.sequence + 1});
@@ -81,6 +83,17 @@ class GapFinder {
     const uint64_t indexed = index_ == nullptr ? 0 : index_->first.sequence;
     const uint64_t from = std::max({uint64_t{1}, rules_.first_sequence, indexed});
     return {{from, first.messages.first() - 1}, std::max<uint64_t>(first.number, 1) - 1, first};
+  }
+
+  // A server keeps such a block for as long as it needs the tombstones in it.
+  bool HoldsOnlyRemoved(const BlockScan& block) const {
+    if (block.tombstones.empty()) return false;
+    bool is_removed = true;
+    block.messages.ForEach([&](uint64_t sequence) {
+      is_removed = is_removed && (scan_.tombstones.Contains(sequence) ||
+                                  files_.IsRemoved(block.number, sequence));
+    });
+    return is_removed;
   }
 
   // Whether the stream has used a feature that can empty any block without leaving a tombstone.
@@ -156,6 +169,9 @@ class GapFinder {
     const bool begins_before = scan_.tombstones.Contains(gap.range.first - 1);
     const bool ends_after = scan_.tombstones.Contains(gap.range.last + 1);
     if (recorded == 0) return begins_before || ends_after;
+    // Once the block before is compacted, its removed end is part of the gap.
+    const SequenceRange front{gap.range.first, gap.range.first + recorded - 1};
+    if (IsCompacted(*gap.before) && scan_.tombstones.Within(front).size() == recorded) return true;
     return begins_before && ends_after && 2 * recorded > gap.range.size();
   }
 

@@ -128,9 +128,20 @@ TEST(StreamScanTest, RemovalsAcrossItsBoundariesExplainABlock) {
   EXPECT_FALSE(is_noticed_after({5}));
   EXPECT_FALSE(is_noticed_after({11}));
   EXPECT_FALSE(is_noticed_after({5, 6, 8, 9, 11}));
+  EXPECT_FALSE(is_noticed_after({6, 7}));
   EXPECT_TRUE(is_noticed_after({4, 12}));
   EXPECT_TRUE(is_noticed_after({5, 8, 11}));
   EXPECT_TRUE(is_noticed_after({5, 6, 8, 9}));
+}
+
+TEST(StreamScanTest, ALimitExplainsAGapAfterABlockThatIsKeptForItsTombstones) {
+  MadeStream stream = ThreeBlocks(R"("max_msgs":3,)");
+  stream.Delete(1, 1);
+  EXPECT_TRUE(IsGapNoticed(stream, 2));
+  stream.Delete(1, 2);
+  stream.Delete(1, 3);
+  stream.Delete(3, 5);
+  EXPECT_FALSE(IsGapNoticed(stream, 2));
 }
 
 TEST(StreamScanTest, ABlockOfOneMessageIsNotTakenForDeleted) {
