@@ -59,6 +59,15 @@ bool Locks(const jm::Json& configuration, const Assignment& before) {
       [&](const char* flag) { return jm::Flag(configuration, flag) && !jm::Flag(old, flag); });
 }
 
+void UpdateStream(const std::string& name, const jm::Json& json, MetaGroup& meta) {
+  Assignment& assigned = meta.assignments.at(name).stream;
+  Assignment updated = ReadAssignment(json, "stream");
+  meta.updated.insert(name);
+  if (Locks(jm::Member(json, "stream"), assigned)) meta.locked.insert(name);
+  if (!std::ranges::includes(assigned.peers, updated.peers)) meta.spread.insert(name);
+  assigned = std::move(updated);
+}
+
 bool ApplyMetaSnapshot(ByteView data, Assignments& assignments) {
   assignments.clear();
   if (data.empty()) return true;
@@ -102,10 +111,7 @@ bool ApplyMetaOperation(ByteView operation, MetaGroup& meta) {
       meta.updated.erase(stream);
       return true;
     case kUpdateStream:
-      if (!is_assigned) return true;
-      if (Locks(jm::Member(json, "stream"), assigned->second.stream)) meta.locked.insert(stream);
-      assigned->second.stream = ReadAssignment(json, "stream");
-      meta.updated.insert(stream);
+      if (is_assigned) UpdateStream(stream, json, meta);
       return true;
     case kRemoveStream:
       meta.assignments.erase(stream);

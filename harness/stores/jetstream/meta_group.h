@@ -49,6 +49,7 @@ struct MetaGroup {
   std::set<std::string> updated = {};
   // Those whose update cannot be undone, because it seals them or denies deletes or purges.
   std::set<std::string> locked = {};
+  std::set<std::string> spread = {};  // Those that an update places on a further node.
 
   // Whether `assignments` has every change that this node had stored.
   bool is_complete() const { return log.loss.empty() && log.unknown.empty(); }

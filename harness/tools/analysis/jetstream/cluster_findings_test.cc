@@ -80,6 +80,12 @@ TEST_F(ClusterNodeAnalysis, SomeReleasesForgetAStreamThatWasUpdated) {
   EXPECT_THAT(Problems({2, 12, 15}), IsEmpty());
 }
 
+TEST_F(ClusterNodeAnalysis, Release29EmptiesAReplicaThatWasAdded) {
+  tree_ = {};
+  Load("fixtures/jetstream-cluster/scaled-2.9.10/n1", "");
+  EXPECT_THAT(Problems({2, 9, 10}), ElementsAre("replay-empties-replica"));
+}
+
 TEST_F(ClusterNodeAnalysis, ReportsALogThatIsCut) {
   Bytes log = tree_.At(group_ + "msgs/1.blk");
   log.resize(log.size() - 5);

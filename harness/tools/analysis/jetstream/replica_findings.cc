@@ -108,6 +108,14 @@ class ReplicaCheck {
           "from the directories of all nodes.";
       stream_.Lose(UINT64_MAX, 1);
     }
+    if (metadata.spread.contains(name_) && stream_.release < kHasStreamIndex) {
+      Add("replay-empties-replica", Effect::kUnpredictable,
+          "The stream got a further replica after the last snapshot of the cluster metadata. At "
+          "its start, release 2.9 DELETES that replica, and restores only the messages in its Raft "
+          "log. What clients get then depends on which node leads.")
+          .advice = "Write a store for a single server from the directories of all nodes.";
+      stream_.served_first = stream_.served_second = std::nullopt;
+    }
     if (metadata.locked.contains(name_) && kCrashOnLockedStream.Contains(stream_.release)) {
       Add("replay-crashes-server", Effect::kNoStart,
           "The stream was sealed, or has begun to deny deletes or purges, after the last snapshot "
