@@ -148,6 +148,14 @@ TEST_F(JetStreamAnalysisTest, AStaleTableOfSubjectsMakesALimitUnpredictable) {
   EXPECT_EQ(Problems("2.9.10"), FindingIds{"stale-subject-table"});
 }
 
+TEST_F(JetStreamAnalysisTest, AConsumerOfTheLastMessageMayHaveNoPositionYet) {
+  Load("2.10.27/plain");
+  Move(std::string(kOrdersFolder) + "obs/IDLE/o.dat", "");
+  EXPECT_EQ(Problems("2.10.27"), FindingIds{"lost-position"});
+  Configure({{"deliver_policy", "last"}, {"filter_subject", nullptr}}, "IDLE");
+  EXPECT_THAT(Problems("2.10.27"), IsEmpty());
+}
+
 TEST_F(JetStreamAnalysisTest, AShortFileCrashesAServerThatHasThePreviousKey) {
   Load("2.15.1/rotated");
   Change("obs/IDLE/meta.inf", [](Bytes& bytes) { bytes.clear(); });

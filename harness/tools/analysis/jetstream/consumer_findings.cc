@@ -178,6 +178,12 @@ class ConsumerCheck {
     // A node of a cluster writes the file only when the consumer's leader tells it a position.
     const bool is_needed = !stream_.recovery.served.empty() && !facts_.surroundings.is_in_cluster;
     if (is_empty && !is_needed) return false;
+    if (!Has("o.dat") && settings_.delivers_last && !settings_.is_filtered) {
+      return Report("no-position-yet", Effect::kHarmless, nullptr,
+                    "The consumer has no position, as is usual before its first delivery. A server "
+                    "starts it at the stream's last message.",
+                    Step::kNone);
+    }
     return Report("lost-position", Effect::kMissing, "o.dat",
                   is_empty
                       ? "The file with the consumer's position is empty or missing. A server "

@@ -128,6 +128,7 @@ StoredSettings ConsumerSettingsOf(const std::string& text) {
   settings.is_prioritized = StringOf(json, "priority_policy") == "prioritized";
   const std::string policy = StringOf(json, "deliver_policy");
   settings.delivers_all = policy.empty() || policy == "all";
+  settings.delivers_last = policy == "last";
   settings.start_sequence = IntegerOf(json, "opt_start_seq");
   settings.max_batch = IntegerOf(json, "max_batch");
   return settings;

@@ -41,6 +41,7 @@ struct StoredSettings {
   bool acknowledges_by_flow_control = false;
   bool is_prioritized = false;
   bool delivers_all = false;
+  bool delivers_last = false;
   int64_t start_sequence = 0;
   int64_t max_batch = 0;
 };
