@@ -23,8 +23,19 @@ Findings RemainingFindings(const Judgement& judgement) {
 void Judgement::SetInput(Analysis analysis) {
   for (const Finding& finding : analysis.findings) {
     if (finding.effect == Effect::kNotUnderstood) carried_over.push_back(finding);
+    NoteKeptMessages(finding);
   }
   input = std::move(analysis);
+}
+
+void Judgement::NoteKeptMessages(const Finding& finding) {
+  if (finding.id != "displaced-messages") return;
+  Finding& doubt = carried_over.emplace_back(
+      Finding{"kept-displaced-messages", Effect::kUnpredictable, finding.stream});
+  doubt.cause =
+      "The new store keeps messages that a server would have deleted from the old one. If the "
+      "stream has had other limits, those may have removed them before.";
+  doubt.messages = finding.messages;
 }
 
 bool Judgement::is_safe() const { return AnswerOf(RemainingFindings(*this)) == Answer::kSafe; }

@@ -20,6 +20,8 @@ struct Judgement {
 
   // Sets `input`, and carries over what was not understood there.
   void SetInput(Analysis analysis);
+  // Adds a doubt if the new store keeps the messages of FINDING although they may have been gone.
+  void NoteKeptMessages(const Finding& finding);
   bool is_safe() const;
   // Paragraphs on what is not safe, and on the messages that expire at the first start.
   std::string Text() const;

@@ -56,7 +56,9 @@ uint64_t Report::messages() const {
   return sum;
 }
 
-bool Report::has_any() const { return std::ranges::any_of(streams, &Rescued::is_written); }
+bool Report::has_any() const {
+  return is_node_without_streams || std::ranges::any_of(streams, &Rescued::is_written);
+}
 
 bool Report::is_all() const {
   if (!to_check.empty() || !cluster.to_check.empty() || !judgement.is_safe()) return false;

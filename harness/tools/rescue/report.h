@@ -53,6 +53,7 @@ struct Report {
   std::vector<std::string> causes = {};  // What was wrong with the input, each kind once.
   std::vector<std::string> notes = {};
   analysis::Judgement judgement = {};
+  bool is_node_without_streams = false;  // The new store has only the node's cluster metadata.
   std::string lost_and_found = {};  // The folder, if one was written.
 
   uint64_t messages() const;

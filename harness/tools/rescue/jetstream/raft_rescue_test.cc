@@ -101,6 +101,12 @@ TEST_P(RescuedNode, NeedsNoRepairIfItIsIntact) {
   EXPECT_EQ(WrittenAssignments(), intact_.assignments);
 }
 
+TEST_P(RescuedNode, KeepsItsMetadataIfItHasNoStream) {
+  RemoveAll("/streams/");
+  EXPECT_TRUE(Rescue().has_any());
+  EXPECT_EQ(WrittenAssignments(), intact_.assignments);
+}
+
 TEST_P(RescuedNode, KeepsItsMetadataWithoutMetaKey) {
   for (const std::string& path : MetaFiles("meta.key")) tree_.Put(path, {});
   ExpectComplete();

@@ -366,6 +366,7 @@ void JetstreamRescue::ReportFindingsOfInput() {
           (finding.effect == analysis::Effect::kNotUnderstood && !is_accounted_for) ||
           (finding.effect == analysis::Effect::kMissing && finding.folder.empty() &&
            finding.stream.empty());
+      report_.judgement.NoteKeptMessages(finding);
       if (is_open) {
         report_.judgement.carried_over.push_back(finding);
       } else if (causes.size() < kCausesShownMax && causes.insert(finding.id).second) {
@@ -474,6 +475,9 @@ Result<Report> JetstreamRescue::Plan(std::vector<RecoveredStream>& streams) {
 
 Result<Report> JetstreamRescue::Run() {
   ATREST_TRY(Recover());
+  // Nodes that start without their metadata can outvote those that have the streams.
+  report_.is_node_without_streams =
+      !is_single_server_ && report_.streams.empty() && report_.locked == 0 && !raft_groups_.empty();
   if (!is_merged_ && report_.has_any()) CheckCluster();
   if (!is_single_server_) ATREST_TRY(WriteRaftGroups());
   if (report_.has_any()) {
