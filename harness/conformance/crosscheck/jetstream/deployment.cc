@@ -189,12 +189,19 @@ Status ReadConsumers(Connection& connection, const json& stream_config, Stream& 
     if (position > stream.last && position >= NumberOf(config, "opt_start_seq"))
       stream.has_consumer_ahead = true;
     // The server's own count, num_pending, is only an estimate in some releases.
-    const auto ahead =
-        std::count_if(stream.messages.upper_bound(position), stream.messages.end(),
-                      [&](const auto& numbered) { return IsForConsumer(numbered.second, config); });
+    const auto is_own = [&](const auto& numbered) {
+      return IsForConsumer(numbered.second, config);
+    };
+    const auto next = stream.messages.upper_bound(position);
+    const auto ahead = std::count_if(next, stream.messages.end(), is_own);
+    // The nodes of a cluster differ in whether they still count a message that was removed.
+    const uint64_t floor = std::min(position, NumberOf(PartOf(info, "ack_floor"), "stream_seq"));
+    const auto open = std::count_if(stream.messages.upper_bound(floor), next, is_own);
+    const uint64_t pending =
+        std::min(NumberOf(info, "num_ack_pending"), static_cast<uint64_t>(open));
     stream.consumers[TextOf(info, "name")] =
         std::to_string(NumberOf(delivered, "consumer_seq")) + " deliveries, " +
-        std::to_string(NumberOf(info, "num_ack_pending")) + " unacknowledged, " +
+        std::to_string(pending) + " unacknowledged, " +
         Counted(static_cast<uint64_t>(ahead), "message") + " ahead";
   }
   return {};
