@@ -291,8 +291,8 @@ class Recoverer {
     for (const ConsumerFiles& consumer : files_.consumers)
       floors.push_back(consumer.state ? consumer.state->acknowledged.stream : 0);
     if (floors.empty()) return;
-    const auto [lowest, highest] = std::ranges::minmax(floors);
-    const uint64_t floor = lowest == 0 ? highest : lowest;
+    const uint64_t lowest = std::ranges::min(floors);
+    const uint64_t floor = lowest == 0 ? std::ranges::max(floors) : lowest;
     if (floor <= fates_.FirstServed()) return;
     fates_.Update([&](const HeldMessage& it) -> std::optional<Removal> {
       if (it.sequence > floor) return std::nullopt;
