@@ -231,6 +231,7 @@ TEST(CrosscheckTest, ANewStoreMustServeTheSameThroughThreeStarts) {
 TEST(CrosscheckTest, RescueMayCorrectAPositionThatTheServerMisreads) {
   Truth truth = HealthyStore();
   truth.undamaged = ThreeOrders();
+  truth.before.streams[kOrders].consumers["C"].clear();
   truth.source.first.streams[kOrders].consumers["C"] = "3-3";
   EXPECT_TRUE(JudgeRewrite(truth, WrittenWith(0), {ThreeOrders()}).empty());
   Served wrong = ThreeOrders();

@@ -166,12 +166,19 @@ class GapFinder {
   // boundaries of the block. RECORDED is the number of tombstones for the gap.
   bool IsWithinRemovals(const Gap& gap, uint64_t recorded) const {
     if (gap.before == nullptr || gap.absent_blocks == 0 || HasSuspectKey(gap)) return false;
-    const bool begins_before = scan_.tombstones.Contains(gap.range.first - 1);
-    const bool ends_after = scan_.tombstones.Contains(gap.range.last + 1);
+    // A single tombstone beside a lost block is too likely a coincidence.
+    const auto has_two_from = [&](uint64_t sequence) {
+      return scan_.tombstones.Contains(sequence) && scan_.tombstones.Contains(sequence + 1);
+    };
+    const bool begins_before = has_two_from(gap.range.first - 2);
+    const bool ends_after = has_two_from(gap.range.last + 1);
     if (recorded == 0) return begins_before || ends_after;
     // Once the block before is compacted, its removed end is part of the gap.
     const SequenceRange front{gap.range.first, gap.range.first + recorded - 1};
-    if (IsCompacted(*gap.before) && scan_.tombstones.Within(front).size() == recorded) return true;
+    if (recorded > 1 && scan_.tombstones.Within(front).size() == recorded &&
+        IsCompacted(*gap.before)) {
+      return true;
+    }
     return begins_before && ends_after && 2 * recorded > gap.range.size();
   }
 

@@ -100,8 +100,9 @@ TEST_F(RaftLogTest, TrustsAnEntryThatAMajorityHasInTheLatestTerm) {
   EXPECT_EQ(CommitOfMajority(log(2, 9), {}), 0U);
   for (uint64_t i = 0; i < 4; ++i) Add(Message(i, "a"));
   const auto group = std::make_shared<const RaftFolder>(Group());
-  EXPECT_EQ(ReadLogTail(group, {}, {}, 3).uncommitted, 1U);
-  EXPECT_EQ(ReadLogTail(group, {}, {}, 4).uncommitted, 0U);
+  const ProposalRules rules("{}", consumers_);
+  EXPECT_EQ(ReadLogTail(group, rules, {}, 3).uncommitted, 1U);
+  EXPECT_EQ(ReadLogTail(group, rules, {}, 4).uncommitted, 0U);
 }
 
 TEST_F(RaftLogTest, NotesAPurgeOfTheEmptyStream) {

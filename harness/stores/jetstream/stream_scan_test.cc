@@ -125,13 +125,14 @@ TEST(StreamScanTest, RemovalsAcrossItsBoundariesExplainABlock) {
     for (const uint64_t sequence : deleted) stream.Delete(3, sequence);
     return IsGapNoticed(stream, 2);
   };
-  EXPECT_FALSE(is_noticed_after({5}));
-  EXPECT_FALSE(is_noticed_after({11}));
-  EXPECT_FALSE(is_noticed_after({5, 6, 8, 9, 11}));
+  EXPECT_FALSE(is_noticed_after({4, 5}));
+  EXPECT_FALSE(is_noticed_after({11, 12}));
+  EXPECT_FALSE(is_noticed_after({4, 5, 6, 8, 9, 11, 12}));
   EXPECT_FALSE(is_noticed_after({6, 7}));
-  EXPECT_TRUE(is_noticed_after({4, 12}));
-  EXPECT_TRUE(is_noticed_after({5, 8, 11}));
-  EXPECT_TRUE(is_noticed_after({5, 6, 8, 9}));
+  EXPECT_TRUE(is_noticed_after({6}));
+  EXPECT_TRUE(is_noticed_after({5, 11}));
+  EXPECT_TRUE(is_noticed_after({4, 5, 8, 11, 12}));
+  EXPECT_TRUE(is_noticed_after({4, 5, 6, 8, 9}));
 }
 
 TEST(StreamScanTest, ALimitExplainsAGapAfterABlockThatIsKeptForItsTombstones) {

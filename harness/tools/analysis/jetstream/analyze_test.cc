@@ -158,6 +158,7 @@ TEST_F(JetStreamAnalysisTest, AConsumerOfTheLastMessageMayHaveNoPositionYet) {
 
 TEST_F(JetStreamAnalysisTest, AShortFileCrashesAServerThatHasThePreviousKey) {
   Load("2.15.1/rotated");
+  keys_.insert(keys_.begin(), KeyOf(kFirstKey));
   Change("obs/IDLE/meta.inf", [](Bytes& bytes) { bytes.clear(); });
   EXPECT_TRUE(Problems("2.15.1").contains("consumer-crashes-server"));
 }

@@ -491,7 +491,7 @@ TEST_F(JetstreamRescueTest, CopiesTheAccountResolverAndSkipsLeftovers) {
 TEST_F(JetstreamRescueTest, LeavesAnIndexWithTooManySubjectsToTheServer) {
   out_ = OutFolder::Make(files_, folder_.path() + "/new").value();
   StreamWriter writer(*out_, {kOrders, "$G", "ORDERS"}, nullptr, stores::Cipher::kAes, 1,
-                      {{}, false, 200});
+                      {.fills_gaps = false, .subject_bytes_max = 200});
   const std::vector<uint64_t> wanted = {1, 4, 9000};
   for (const uint64_t sequence : wanted) {
     FoundMessage message;
