@@ -1,11 +1,17 @@
 cmake_minimum_required(VERSION 3.25)
-project(atrest VERSION 0.2.0 LANGUAGES NONE)
+project(atrest VERSION 0.3.0 LANGUAGES NONE)
 
 # A project that has this one as a part gets atrest_add_conformance_test and nothing else: no
-# target, option or test of ours. What the call needs is built apart.
+# target, option or test of ours. The programs are prebuilt, or are built apart.
 if(NOT PROJECT_IS_TOP_LEVEL)
-  include(packaging/conformance_test.cmake)
-  include(packaging/programs.cmake)
+  include(packaging/prebuilt.cmake)
+  _atrest_find_prebuilt(package)
+  if(package)
+    include(${package})
+  else()
+    include(packaging/conformance_test.cmake)
+    include(packaging/programs.cmake)
+  endif()
   return()
 endif()
 enable_language(CXX)
@@ -19,6 +25,7 @@ option(ATREST_TESTS "Build the tests, which need more packages than the programs
 set(ATREST_TEST_TIMEOUT_S 600 CACHE STRING "Seconds after which CTest ends one test")
 option(ATREST_LIBFUZZER "Link fuzz targets with libFuzzer; else with a main that replays seeds" OFF)
 option(ATREST_UNITY "Compile the files of a folder in groups: twice as fast, all at once" OFF)
+option(ATREST_WERROR "Treat compiler warnings as errors" OFF)
 option(ATREST_FAULTS "Build in the faults that can be switched on, reference/base/fault.h" ON)
 
 find_program(CCACHE ccache)
@@ -31,9 +38,12 @@ add_compile_definitions(_GLIBCXX_ASSERTIONS)
 if(ATREST_FAULTS)
   add_compile_definitions(ATREST_FAULTS)
 endif()
-# Who builds the programs alone may have a compiler that warns of more than ours.
 if(ATREST_TESTS)
-  add_compile_options(-Wall -Wextra -Wconversion -Werror)
+  add_compile_options(-Wall -Wextra -Wconversion)
+endif()
+# A user's compiler may warn of more than ours, so only developers and CI switch this on.
+if(ATREST_WERROR)
+  add_compile_options(-Werror)
 endif()
 # g++ 12 sees overlapping copies in operator+ of std::string where there are none (GCC bug 105651).
 add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Installs a minimal Debian in a new folder, and runs ./ci/demo and ./ci/test of HEAD in it."""
+"""Installs a minimal Debian in a new folder, and runs ./ci/demo and ./ci/test of HEAD in it.
+
+The source is unpacked from an archive, and the new system has neither git nor Python at first.
+"""
 import argparse
 import pathlib
 import subprocess
@@ -20,14 +23,16 @@ def main() -> None:
     proxy = subprocess.run(["apt-config", "dump", "Acquire::http::Proxy"], check=True,
                            capture_output=True, text=True).stdout
     (root / "etc/apt/apt.conf.d/99proxy").write_text(proxy)
+    execute(["git", "archive", "--prefix=atrest/", "--output", str(root / "atrest.tar"), "HEAD"])
+    # `times` prints the CPU time that the commands have used so far, in its second line.
     in_root(root, """\
-apt-get -q update
-apt-get -q install -y --no-install-recommends git
-apt-get clean
 rm -rf /var/lib/apt/lists/*
+tar -xf /atrest.tar
+/atrest/ci/demo
+times
+/atrest/ci/test
+times
 """)
-    execute(["git", "clone", "--no-local", "--quiet", str(ROOT), str(root / "atrest")])
-    in_root(root, "/atrest/ci/demo\n/atrest/ci/test")
     print(f"The root is left in {root}.")
 
 

@@ -5,8 +5,10 @@
 #                                tests), checks, clang, tidy, root, arm64, flake
 #
 #   ci/install.sh --list GROUP...     names the packages, one a line, and installs nothing
+#   ci/install.sh --or-name GROUP...  exits with 0 also on a system where it can only name them
 #
 # Debian 12 and 13, as root or with sudo. Nothing missing: it says nothing and touches nothing.
+# On any other system, and without apt, it names the programs and libraries to install, and fails.
 # It never removes a package. Debian 12's default Boost (1.74, libboost-dev) excludes the 1.81 that
 # is needed here, so where the former is installed this stops and says so; ATREST_REPLACE=1 lets apt
 # replace what is in the way.
@@ -17,26 +19,49 @@ fail() {
   exit 1
 }
 
+# What a Debian package provides, in words that hold on any system.
+describe() {
+  case "$1" in
+    g++) echo "g++ 12 or later, or clang 14 or later" ;;
+    cmake) echo "CMake 3.25 or later" ;;
+    ninja-build) echo "Ninja" ;;
+    ccache | mold) echo "$1 (optional)" ;;
+    python3) echo "Python 3.11 or later" ;;
+    libboost*) echo "Boost 1.81 or later" ;;
+    libbotan*) echo "Botan 2.19 or 3" ;;
+    nlohmann-json3-dev) echo "nlohmann-json 3" ;;
+    libcli11-dev) echo "CLI11" ;;
+    libnats-dev) echo "libnats (nats.c) 3.4 or later, with its NATS Streaming client" ;;
+    libisal-dev) echo "ISA-L" ;;
+    libssl-dev) echo "OpenSSL 3" ;;
+    zlib1g-dev) echo "zlib" ;;
+    libgtest-dev) echo "GoogleTest" ;;
+    libgmock-dev) echo "GoogleMock" ;;
+    librapidcheck-dev) echo "RapidCheck" ;;
+    *) echo "${1%-dev}" ;;
+  esac
+}
+
 distribution=none
 if [ -r /etc/os-release ]; then
   distribution=$(. /etc/os-release && echo "${ID:-}-${VERSION_ID:-}")
 fi
-case "$distribution" in
-  debian-12) boost=(libboost1.81-dev) botan=libbotan-2-dev clang=14 ;;
-  debian-13) boost=(libboost-dev) botan=libbotan-3-dev clang=19 ;;
-  *) fail "this is $distribution; only Debian 12 and 13 are supported. Elsewhere install what" \
-          "CONTRIBUTING.md lists under Libraries and give ci/run.py the option --no-install." ;;
-esac
+if [ "$distribution" = debian-12 ]; then
+  boost=(libboost1.81-dev) botan=libbotan-2-dev clang=14
+else
+  boost=(libboost-dev) botan=libbotan-3-dev clang=19
+fi
 
 programs=(g++ cmake ninja-build pkg-config ccache mold python3 "${boost[@]}" "$botan"
           nlohmann-json3-dev libcli11-dev libhighwayhash-dev libnats-dev libsnappy-dev
           libarchive-dev libdeflate-dev libisal-dev libpugixml-dev libssl-dev zlib1g-dev libpq-dev
           libmariadb-dev)
 list=
-if [ "${1:-}" = --list ]; then
-  list=1
-  shift
-fi
+exit_after_naming=1
+case "${1:-}" in
+  --list) list=1 && shift ;;
+  --or-name) exit_after_naming=0 && shift ;;
+esac
 packages=()
 for group in "${@:-build}"; do
   case "$group" in
@@ -61,6 +86,15 @@ done
 if [ -n "$list" ]; then
   printf '%s\n' "${packages[@]}"
   exit 0
+fi
+
+if [[ "$distribution" != debian-1[23] ]] || ! command -v apt-get >/dev/null; then
+  {
+    echo "ci/install.sh: packages are installed automatically only on Debian 12 and 13 with apt."
+    echo "Make sure that this system has the following, each library with its headers:"
+    for package in "${packages[@]}"; do echo "  $(describe "$package")"; done
+  } >&2
+  exit "$exit_after_naming"
 fi
 
 # One dpkg-query for all of them; that it has never heard of one is no error here.

@@ -88,7 +88,7 @@ class Run:
 
     def install(self, *groups):
         if not self.options.no_install:
-            self.step(ROOT / "ci/install.sh", "build", *groups)
+            self.step(ROOT / "ci/install.sh", "--or-name", "build", *groups)
 
     def build(self, preset, *targets):
         self.step("cmake", "--preset", preset)
@@ -134,12 +134,18 @@ def sources(*suffixes, since=None):
 
 
 def job_test(run):
-    """Run the linters and the regular tests, as ./ci/test does."""
-    run.install("checks")
+    """Run the regular tests, as ./ci/test does."""
+    run.install()
     install_node_client(run)
-    run.step(sys.executable, "ci/lint.py")
     run.build("release", "tests_plain", "tests_codec")
     run.test("release", without=("long",))
+
+
+def job_lint(run):
+    """Run the linters, and check the instruction counts of fixed workloads."""
+    run.install("checks")
+    run.step(sys.executable, "ci/lint.py")
+    run.build("release", "atrest", "atrest-workloads")
     run.step(sys.executable, "-B", "ci/instructions.py", "build/release/bin")
 
 

@@ -8,6 +8,7 @@ small bad one.
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 
@@ -321,11 +322,13 @@ def errors_in(tree):
 
 def file_names(root):
     """Names of the project's files: as git sees them, tracked or new; without git, all of them."""
-    listed = subprocess.run(
-        ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
-        cwd=root, check=False, capture_output=True, text=True)
-    if listed.returncode == 0:
-        return sorted(set(filter(None, listed.stdout.split("\0"))))
+    # A source archive may be unpacked inside another repository, which knows nothing of its files.
+    if os.path.exists(os.path.join(root, ".git")) and shutil.which("git"):
+        listed = subprocess.run(
+            ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
+            cwd=root, check=False, capture_output=True, text=True)
+        if listed.returncode == 0:
+            return sorted(set(filter(None, listed.stdout.split("\0"))))
     names = []
     for folder, folders, files in os.walk(root):
         folders[:] = [name for name in folders if name not in ("build", ".git", "__pycache__")]

@@ -48,15 +48,26 @@ function(atrest_label_target target)
   endforeach()
 endfunction()
 
-# Compiles the sources of a target in groups, see unity_groups.py, which deals anew when CMake runs
-# again: after a file came or went, and where a new name clashes (then the compiler says so).
+# Files that differ from the commit ATREST_UNITY_BASE are compiled outside their groups. Configuring
+# with a preset resets it to HEAD. A build that runs CMake again keeps it, so that a commit alone
+# recompiles nothing. It stays empty without git.
+if(ATREST_UNITY AND NOT ATREST_UNITY_BASE AND EXISTS ${PROJECT_SOURCE_DIR}/.git)
+  execute_process(COMMAND git rev-parse --quiet --verify HEAD
+    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+    OUTPUT_VARIABLE head OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
+  set(ATREST_UNITY_BASE "${head}" CACHE STRING "The commit that edited files differ from" FORCE)
+endif()
+
+# Compiles the sources of a target in groups (unity_groups.py). The first edit of a grouped file
+# runs CMake again, which takes the file out of its group.
 function(atrest_unity target)
   if(NOT ATREST_UNITY)
     return()
   endif()
   list(FILTER ARGN INCLUDE REGEX "\\.cc$")
   execute_process(
-    COMMAND ${ATREST_PYTHON} ${PROJECT_SOURCE_DIR}/cmake/unity_groups.py ${ARGN}
+    COMMAND ${ATREST_PYTHON} ${PROJECT_SOURCE_DIR}/cmake/unity_groups.py
+            --base=${ATREST_UNITY_BASE} ${ARGN}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
     OUTPUT_VARIABLE lines OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
   string(REPLACE "\n" ";" lines "${lines}")
@@ -64,6 +75,9 @@ function(atrest_unity target)
     string(REGEX MATCH "^([0-9]+) (.+)$" grouped "${line}")
     if(grouped)
       set_source_files_properties(${CMAKE_MATCH_2} PROPERTIES UNITY_GROUP ${CMAKE_MATCH_1})
+      if(ATREST_UNITY_BASE)
+        set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_MATCH_2})
+      endif()
     endif()
   endforeach()
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)

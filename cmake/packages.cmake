@@ -1,7 +1,7 @@
 # The packages that the programs need, and with ATREST_TESTS those of the tests. Finding one costs
 # nothing; only the folders that name its target in DEPS link it. CONTRIBUTING.md says what each is
 # for, ci/install.sh installs them.
-message(STATUS "Packages that are missing on Debian are installed by ci/install.sh programs")
+message(STATUS "If a package is missing, run ci/install.sh, which installs or names it")
 find_package(PkgConfig REQUIRED)
 pkg_search_module(BOTAN REQUIRED IMPORTED_TARGET GLOBAL botan-3 botan-2)
 # Tests start atrest-server by the thousand. Loading the shared Botan, and the seven libraries that

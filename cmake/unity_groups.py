@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Deals sources into groups that can be compiled as one: unity_groups.py FILE...
+"""Deals sources into groups that can be compiled as one: unity_groups.py [--base=COMMIT] FILE...
 
 Much of a compiler's time goes into headers and templates that files share, so twenty of them
 compiled as one take about as long as six. What stands in the way are names that two files of a
@@ -8,18 +8,26 @@ with such a name in common come into different groups. Called by atrest.cmake; p
 line, where GROUP is a number, or - for a file that stays alone; the same for the same files. Those
 given side by side come into one group where they can, so give files that share headers so.
 
+With --base, the files that differ from COMMIT stay alone, so that editing one again recompiles only
+that file. The groups are dealt from the files as they are in COMMIT, so no other group changes.
+
 Only what clang-format guarantees is read: namespaces do not indent, so what a namespace declares
 begins in column 0. A name that this misses ends in a compiler's error, never in a wrong program.
 """
+import argparse
 import itertools
+import os
 import pathlib
 import re
+import subprocess
 import sys
 
 # A compiler takes two gigabytes for a group of this size, and 70 seconds; 20 for a small one.
 GROUP_BYTES = 500_000
 # A byte of a test costs more: its assertions are macros and templates.
 TEST_WEIGHT = 2
+# With more edited files than this, as after a change of branch, groups are faster.
+EDITED_MAX = 40
 HAS_MAIN = re.compile(r'^int main\(|^extern "C" int LLVMFuzzerTestOneInput\(', re.M)
 NOISE = re.compile(r'R"(\w*)\(.*?\)\1"|//[^\n]*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"', re.S)
 END_OF_NAMESPACE = "}  // namespace"  # the comment tells it from the end of a function
@@ -122,9 +130,41 @@ def group_for(sizes, closed, share):
                 min(free, key=lambda number: sizes[number]))
 
 
+def texts_in(commit: str, names: list[str]) -> dict[str, str] | None:
+    """The text that each of the files has in COMMIT, if it is there; None if git cannot tell."""
+    requests = "".join(f"{commit}:./{os.path.relpath(name)}\n" for name in [".", *names])
+    try:
+        answers = subprocess.run(["git", "cat-file", "--batch"], input=requests.encode(),
+                                 check=True, capture_output=True).stdout
+    except (OSError, subprocess.CalledProcessError):
+        return None
+    texts, at = {}, 0
+    for name in [".", *names]:
+        end = answers.index(b"\n", at)
+        size, at = answers[at:end].split()[-1], end + 1
+        if size.isdigit():
+            texts[name] = answers[at:at + int(size)].decode(errors="replace")
+            at += int(size) + 1
+    return texts if texts.pop(".", None) is not None else None
+
+
+def deal_unedited(texts: dict[str, str], base: dict[str, str] | None) -> dict[str, int | None]:
+    """Like deal, but the files of TEXTS that are new or differ from BASE get no group."""
+    edited = {name for name in texts if base is None or base.get(name) != texts[name]}
+    if base is None or len(edited) > EDITED_MAX:
+        return deal(texts)
+    groups = deal(base)
+    return {name: None if name in edited else groups[name] for name in texts}
+
+
 def main():
-    files = {name: pathlib.Path(name).read_text(encoding="utf-8") for name in sys.argv[1:]}
-    for name, group in deal(files).items():
+    parser = argparse.ArgumentParser(description=__doc__.split("\n", maxsplit=1)[0])
+    parser.add_argument("--base", metavar="COMMIT")
+    parser.add_argument("files", nargs="*", metavar="FILE")
+    options = parser.parse_args()
+    files = {name: pathlib.Path(name).read_bytes().decode() for name in options.files}
+    base = texts_in(options.base, options.files) if options.base else None
+    for name, group in deal_unedited(files, base).items():
         print("-" if group is None else group, name)
     return 0
 

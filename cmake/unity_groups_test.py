@@ -1,5 +1,10 @@
 #!/usr/bin/env python3
 """unity_groups.py deals files with a name in common into different groups, and only those."""
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
 import unittest
 
 import unity_groups
@@ -78,6 +83,46 @@ class UnityGroupsTest(unittest.TestCase):
         names = {"a.cc": "X", "b.cc": "Z", "c.cc": "XY", "d.cc": "YZ"}
         files = {name: unnamed(*(f"int {each}();" for each in own)) for name, own in names.items()}
         self.assertEqual(set(unity_groups.deal(files).values()), {0, 1})
+
+
+class EditedFilesTest(unittest.TestCase):
+    def setUp(self):
+        rest = "// " + "x" * (unity_groups.GROUP_BYTES // 30)
+        self.base = {f"{number}.cc": unnamed(f"int F{number}();", rest) for number in range(80)}
+
+    def test_edited_and_new_files_stand_alone_and_no_other_file_moves(self):
+        grown = {"3.cc": self.base["3.cc"] * 20, "new.cc": self.base["4.cc"]}
+        self.assertEqual(unity_groups.deal_unedited(self.base | grown, self.base),
+                         unity_groups.deal(self.base) | dict.fromkeys(grown))
+
+    def test_many_edited_files_stay_in_groups(self):
+        edited = {name: text + "\n" for name, text in self.base.items()}
+        self.assertEqual(unity_groups.deal_unedited(edited, self.base), unity_groups.deal(edited))
+
+    @unittest.skipUnless(shutil.which("git"), "git is not installed")
+    def test_git_says_which_files_are_edited_and_without_it_none_is(self):
+        with tempfile.TemporaryDirectory() as top:
+            folder = pathlib.Path(top, "library")
+            folder.mkdir()
+
+            def run(*command):
+                return subprocess.run(command, cwd=folder, check=True, capture_output=True,
+                                      text=True).stdout
+
+            def groups(base):
+                return run(sys.executable, unity_groups.__file__, f"--base={base}", "a.cc",
+                           str(folder / "b.cc"), "c.cc").split()[::2]
+            for name in "ab":
+                (folder / f"{name}.cc").write_text(unnamed(f"int {name}();"))
+            run("git", "init", "--quiet", top)
+            run("git", "add", ".")
+            tree = run("git", "write-tree").strip()
+            for name in "ac":
+                (folder / f"{name}.cc").write_text(unnamed(f"int Other{name}();"))
+            self.assertEqual(groups(tree), ["-", "0", "-"])
+            self.assertEqual(groups("1" * 40), ["0", "0", "0"])
+            shutil.rmtree(pathlib.Path(top, ".git"))
+            self.assertEqual(groups(tree), ["0", "0", "0"])
 
 
 if __name__ == "__main__":

@@ -20,7 +20,8 @@
 # It comes with find_package(atrest), or with the source as a part of the project (FetchContent,
 # add_subdirectory). Then atrest's programs are built as a project of their own, so that neither
 # project's options, targets and tests meet the other's; ATREST_CMAKE_ARGS has more arguments for
-# its configuration.
+# its configuration. Nothing is built if ATREST_PREBUILT names an installed atrest or a portable
+# archive of the same version.
 
 function(atrest_add_conformance_test)
   cmake_parse_arguments(PARSE_ARGV 0 ARG "QUICK"

@@ -9,6 +9,7 @@ import re
 import shutil
 import subprocess
 import sys
+import tarfile
 import tempfile
 import unittest
 
@@ -139,6 +140,39 @@ class Installed(unittest.TestCase):
             targets, = re.findall(r" --build .* --target ([\w -]+)", commands)
             self.assertEqual(set(targets.split()), installed, arguments)
 
+    def configure_with_prebuilt(self, name, prebuilt, ok=0):
+        """The project's folder, what CMake said, and whether the project would compile atrest."""
+        folder = self.project(name, FETCHED, "TARGET reference SCENARIOS crypto/options/no_key")
+        said = run(CMAKE, "-S", folder, "-B", folder / "build", f"-DATREST_PREBUILT={prebuilt}",
+                   cwd=folder, ok=ok)
+        commands = run("ninja", "-C", folder / "build", "-t", "commands", "all", cwd=folder,
+                       ok=None)
+        return folder, " ".join(said.split()), "--build" in commands
+
+    def test_a_project_with_the_source_uses_a_prebuilt_atrest_of_its_version(self):
+        archive = self.folder / "atrest.tar.gz"
+        with tarfile.open(archive, "w:gz", compresslevel=0) as packed:
+            packed.add(self.prefix, "atrest-portable")
+        for number, prebuilt in enumerate((self.prefix, self.atrest, archive)):
+            folder, _, compiles = self.configure_with_prebuilt(f"prebuilt{number}", prebuilt)
+            self.assertFalse(compiles, prebuilt)
+            self.assertEqual(tests_of(folder), ["own", "conformance"])
+            run(CTEST, "--test-dir", folder / "build", "--output-on-failure", cwd=folder)
+
+    def test_a_prebuilt_atrest_that_does_not_fit_is_not_used(self):
+        other = self.folder / "other"
+        shutil.copytree(self.prefix / "share/cmake", other / "share/cmake")
+        (other / "bin").mkdir()
+        for number, (script, text) in enumerate((("echo atrest 0.1.0", "is atrest 0.1.0, so"),
+                                                 ("exit 127", "does not run here"))):
+            (other / "bin/atrest").write_text(f"#!/bin/sh\n{script}\n")
+            (other / "bin/atrest").chmod(0o755)
+            _, said, compiles = self.configure_with_prebuilt(f"unfit{number}", other)
+            self.assertIn(text, said)
+            self.assertTrue(compiles)
+        _, said, _ = self.configure_with_prebuilt("mistyped", other / "nowhere", ok=1)
+        self.assertIn("is neither an installed atrest nor a portable archive", said)
+
     def test_wrong_calls_are_refused(self):
         wrong = {"": "one of SERVER and TARGET are needed",
                  "TARGET reference JOB 2": "unknown or without a value: JOB",
@@ -156,4 +190,5 @@ def tests_of(folder):
 
 if __name__ == "__main__":
     os.environ.pop("CMAKE_PREFIX_PATH", None)
+    os.environ.pop("ATREST_PREBUILT", None)
     unittest.main(argv=sys.argv[:1])

@@ -1,14 +1,17 @@
 #!/usr/bin/env python3
 """The example jobs, as far as a machine without their systems can: examples_test.py ATREST SERVER.
 
-The shell does what each job says, but for installing packages, in the checkout of a project whose
-server is SERVER. Then all that the job hands on has to be there, and the JUnit report readable.
+The shell does what each job says in the checkout of a project whose server is SERVER, with
+stand-ins for apt-get, git and the build of the portable archive. Then all that the job hands on has
+to be there, and the JUnit report readable. A second run, given only the cache, must build nothing.
 """
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
+import tarfile
 import tempfile
 import unittest
 import xml.etree.ElementTree as ElementTree
@@ -19,59 +22,76 @@ FOLDER = pathlib.Path(__file__).resolve().parent
 ROOT = FOLDER.parent.parent
 ATREST, SERVER = sys.argv[1:3] if len(sys.argv) > 2 else ("", "")
 TIMEOUT_S = 500
-INSTALLS = ("apt-get", "curl")
 
 
 def github():
-    """The commands of the job, and the files that it hands on."""
-    steps = yaml.safe_load((FOLDER / "github.yml").read_text())["jobs"]["atrest"]["steps"]
-    upload = next(step for step in steps if "upload-artifact" in step.get("uses", ""))
-    return [step["run"] for step in steps if "run" in step], upload["with"]["path"].split()
+    """The commands of the job, its variables, the files that it hands on, and what it caches."""
+    job = yaml.safe_load((FOLDER / "github.yml").read_text())["jobs"]["atrest"]
+    paths = {step["uses"].partition("@")[0]: step["with"]["path"].split()
+             for step in job["steps"] if "with" in step}
+    return ([step["run"] for step in job["steps"] if "run" in step], job["env"],
+            paths["actions/upload-artifact"],
+            set(paths["actions/cache/save"]) & set(paths["actions/cache/restore"]))
 
 
 def gitlab():
     job = yaml.safe_load((FOLDER / "gitlab.yml").read_text())["atrest"]
     artifacts = job["artifacts"]
-    return (job["before_script"] + job["script"],
-            artifacts["paths"] + [artifacts["reports"]["junit"]])
+    return (job["before_script"] + job["script"], job["variables"],
+            artifacts["paths"] + [artifacts["reports"]["junit"]], job["cache"]["paths"])
 
 
 def jenkins():
     text = (FOLDER / "Jenkinsfile").read_text()
     commands = re.findall(r"sh '''(.*?)'''|sh '(.+?)'", text, re.S)
-    return (["".join(command) for command in commands],
-            re.findall(r"(?:junit|archiveArtifacts) '(.+?)'", text))
+    return (["".join(command) for command in commands], dict(re.findall(r"(\w+) = '(.+?)'", text)),
+            re.findall(r"(?:junit|archiveArtifacts) '(.+?)'", text), [])
 
 
 class ExamplesTest(unittest.TestCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
-        self.project = pathlib.Path(folder.name, "project")
-        self.project.mkdir()
-        self.write(self.project / "build.sh", f"cp '{SERVER}' nats-streaming-server")
+        self.home = pathlib.Path(folder.name)
         # Installed, it finds the scenarios by itself; a few will do.
-        self.write(pathlib.Path(folder.name, "atrest"),
+        self.write(self.home / "atrest",
                    f"exec '{ATREST}' \"$@\" --root '{ROOT}' crypto/round_trip")
-        self.path = folder.name
+        with tarfile.open(self.home / "archive", "w:gz") as archive:
+            archive.add(self.home / "atrest", "atrest-1.0.0-amd64/bin/atrest")
+        self.write(self.home / "apt-get", "")
+        self.write(self.home / "git",
+                   '[ "$1" != clone ] || install -D "$HOME/run.py" "$4/ci/run.py"')
+        self.write(self.home / "run.py", 'echo "$1" >> "$HOME/builds"\n'
+                   'install -D "$HOME/archive" "${0%/ci/*}/build/portable/atrest-1.0.0.tar.gz"')
 
     @staticmethod
     def write(path, command):
         path.write_text(f"#!/bin/sh\n{command}\n")
         path.chmod(0o755)
 
-    def check(self, commands, files):
-        judged = [command for command in commands if not command.strip().startswith(INSTALLS)]
-        self.assertEqual(len(judged), 2, "one command builds the server, one judges it")
-        for command in judged:
-            done = subprocess.run(["/bin/sh", "-e", "-c", command], cwd=self.project, check=False,
+    def check(self, commands, variables, files, cached):
+        first, second = self.home / "first", self.home / "second"
+        first.mkdir()
+        self.run_job(first, commands, variables, files)
+        second.mkdir()
+        for path in cached:
+            shutil.copytree(first / path, second / path)
+        self.run_job(second, commands, variables, files)
+        self.assertEqual((self.home / "builds").read_text(), "portable\n")
+
+    def run_job(self, project, commands, variables, files):
+        self.write(project / "build.sh", f"cp '{SERVER}' nats-streaming-server")
+        environment = {**os.environ, **variables, "HOME": str(self.home), "TMPDIR": str(self.home),
+                       "PATH": f"{self.home}:{os.environ['PATH']}"}
+        for command in commands:
+            done = subprocess.run(["/bin/sh", "-e", "-c", command], cwd=project, check=False,
                                   capture_output=True, text=True, timeout=TIMEOUT_S,
-                                  env={**os.environ, "PATH": f"{self.path}:{os.environ['PATH']}"})
+                                  env=environment)
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertEqual(sorted(files), ["atrest.html", "atrest.xml"])
         for name in files:
-            self.assertGreater((self.project / name).stat().st_size, 0, name)
-        cases = ElementTree.parse(self.project / "atrest.xml").findall("testsuite/testcase")
+            self.assertGreater((project / name).stat().st_size, 0, name)
+        cases = ElementTree.parse(project / "atrest.xml").findall("testsuite/testcase")
         self.assertGreater(len(cases), 3)
 
     def test_github(self):

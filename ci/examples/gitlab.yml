@@ -1,21 +1,34 @@
 # Judges a server's encryption at rest in every pipeline. Copy the job to .gitlab-ci.yml and change
 # what is marked. What fails is in the pipeline's tab "Tests" and in the merge request, which also
-# links the report.
+# links the report. atrest is built once for each revision. Later jobs take its portable archive
+# from the cache.
 atrest:
   stage: test
   image: debian:13
   variables:
-    # The address of atrest's package for the image's release.
-    ATREST_PACKAGE: https://example.org/atrest.deb # yours
+    ATREST_REPOSITORY: https://example.org/atrest.git # yours
+    ATREST_REVISION: d8a27dd6 # yours: a commit or a tag, but not a branch
+  cache:
+    key: atrest-$ATREST_REVISION
+    when: always
+    paths:
+      - .atrest
   before_script:
-    - apt-get update
-    - apt-get install -y --no-install-recommends ca-certificates curl
-    - curl -fsSL -o /tmp/atrest.deb "$ATREST_PACKAGE"
-    - apt-get install -y --no-install-recommends /tmp/atrest.deb
+    - |
+      if [ ! -x .atrest/bin/atrest ]; then
+        apt-get update
+        apt-get install -y --no-install-recommends ca-certificates git python3
+        source=$(mktemp -d)
+        git clone --no-checkout "$ATREST_REPOSITORY" "$source"
+        git -C "$source" checkout "$ATREST_REVISION"
+        "$source/ci/run.py" portable
+        mkdir -p .atrest
+        tar -xzf "$source"/build/portable/atrest-*.tar.gz -C .atrest --strip-components=1
+      fi
     - ./build.sh # yours: it leaves ./nats-streaming-server
   script:
     - >-
-      atrest run --target nats-streaming-server --server ./nats-streaming-server
+      .atrest/bin/atrest run --target nats-streaming-server --server ./nats-streaming-server
       --jobs 2 --junit atrest.xml --html atrest.html
   artifacts:
     when: always
