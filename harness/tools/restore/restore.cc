@@ -348,7 +348,7 @@ Result<Answered> Restorer::AwaitReplicas(Connection& connection, const Job& job)
 }
 
 // Compares digests, which saves reading the source once more.
-Result<bool> Restorer::HasWhatWasSent(Connection& connection, const Job& job) {
+Result<bool> Restorer::HasWhatWasSent(Connection& connection, Job& job) {
   const std::string what = "messages of " + job.image.name + " compared";
   const uint64_t all = job.sent.messages();
   MessageDigest received;
@@ -369,10 +369,11 @@ Result<bool> Restorer::HasWhatWasSent(Connection& connection, const Job& job) {
       }));
   watcher_.ShowBlocks(all, all, what, bytes);
   ATREST_TRY(reader.Finish());
+  job.block_starts = reader.block_starts();
   return stated == all && received == job.sent;
 }
 
-Result<MessageDifferences> Restorer::CompareMessages(Connection& connection, const Job& job,
+Result<MessageDifferences> Restorer::CompareMessages(Connection& connection, Job& job,
                                                      const nlohmann::json& info) {
   const std::string& name = job.image.name;
   const uint64_t messages = client::StateIn(info).messages;
@@ -393,6 +394,7 @@ Result<MessageDifferences> Restorer::CompareMessages(Connection& connection, con
       connection, name, [&](const client::StreamState& state) { comparison.Begin(state); },
       [&](ByteView piece) { return reader.Add(piece); }));
   ATREST_TRY(reader.Finish());
+  job.block_starts = reader.block_starts();
   if (!comparison.has_deleted_records()) return comparison.Finish({});
   ATREST_ASSIGN(client::StreamState state, client::StateOf(connection, name, true));
   const Sequences gaps = Sequences::Of(std::move(state.deleted));
@@ -431,6 +433,21 @@ Status Restorer::CheckConsumers(Connection& connection, const Job& job, const Se
   return {};
 }
 
+// Releases 2.10 to 2.14 unpack a stream in plaintext, and encrypt a block only when they load it. A
+// snapshot does not load blocks. The API does not tell whether a server has a key, so this is done
+// for every server. If a message is gone, the server has loaded its block to remove it.
+Status Restorer::TouchBlocks(Connection& connection, const Job& job) {
+  const std::string what = "blocks of " + job.image.name + " read";
+  const size_t all = job.block_starts.size();
+  for (size_t i = 0; i < all; ++i) {
+    watcher_.ShowBlocks(i, all, what, 0);
+    const auto read = client::MessageOf(connection, job.image.name, {{"seq", job.block_starts[i]}});
+    ATREST_TRY(read.status().WithPrefix("blocks may be in plaintext until the server restarts: "));
+  }
+  if (all > 0) watcher_.ShowBlocks(all, all, what, 0);
+  return {};
+}
+
 Status Restorer::Verify(Connection& connection, Job& job) {
   const std::string& name = job.image.name;
   StreamOutcome outcome = *job.outcome;  // An attempt that fails must leave no remarks.
@@ -448,6 +465,7 @@ Status Restorer::Verify(Connection& connection, Job& job) {
   ATREST_ASSIGN(const MessageDifferences found, CompareMessages(connection, job, info.body));
   if (!job.was_sent && found.identical.empty() && !(found.missing.empty() && found.foreign.empty()))
     return OtherStreamExists(name, "has none of the source's messages");
+  ATREST_TRY(TouchBlocks(connection, job));
   Describe(found, outcome);
   const nlohmann::json& config = PartOf(info.body, "config");
   if (const auto settings = SettingsNotKept(job.image.config, config); !settings.empty())

@@ -4,6 +4,7 @@
 //  2. In a cluster, the replicas get time to catch up.
 //  3. Each stream is read back from the server and compared with its source, whether this run or an
 //     earlier one has sent it. So are its settings, its consumers and the state of its replicas.
+//  4. A message of each block is read, which makes a server with a key encrypt that block.
 // Errors: kIo or kNotFound if the server stays away; kInvalid if it cannot be used at all; kCorrupt
 // if the source has changed meanwhile. What concerns one stream is in its outcome.
 // Ownership: all is borrowed. Threads: one caller; the workers decrypt and compress.
@@ -88,6 +89,7 @@ class Restorer {
     bool is_clustered = false;
     MessageDigest sent = {};
     uint64_t bytes = 0;  // Of the messages that were sent or were there, as the server counts them.
+    std::vector<uint64_t> block_starts = {};  // As SnapshotReader has seen them on the server.
   };
   using Step = Status (Restorer::*)(client::Connection&, Job&);
 
@@ -107,11 +109,12 @@ class Restorer {
 
   Status Verify(client::Connection& connection, Job& job);
   Result<client::Answered> AwaitReplicas(client::Connection& connection, const Job& job);
-  Result<bool> HasWhatWasSent(client::Connection& connection, const Job& job);
-  Result<MessageDifferences> CompareMessages(client::Connection& connection, const Job& job,
+  Result<bool> HasWhatWasSent(client::Connection& connection, Job& job);
+  Result<MessageDifferences> CompareMessages(client::Connection& connection, Job& job,
                                              const nlohmann::json& info);
   Status CheckConsumers(client::Connection& connection, const Job& job, const Sequences& messages,
                         StreamOutcome& outcome);
+  Status TouchBlocks(client::Connection& connection, const Job& job);
 
   const RestoreOptions& options_;
   env::Clock& clock_;

@@ -100,9 +100,10 @@ Status SnapshotReader::VisitBlock(ByteView records, uint64_t number) {
   stores::jetstream::BlockWalk walk(source, stream_, number);
   std::optional<stores::FoundMessage> message;
   std::optional<stores::Unread> unread;
-  while (walk.Next(message, unread)) {
-    if (message && message->is_right && message->kind == stores::FoundKind::kMessage)
-      ATREST_TRY(visit_(*message));
+  for (bool is_first = true; walk.Next(message, unread);) {
+    if (!message || !message->is_right || message->kind != stores::FoundKind::kMessage) continue;
+    if (std::exchange(is_first, false)) block_starts_.push_back(message->sequence);
+    ATREST_TRY(visit_(*message));
   }
   return {};
 }

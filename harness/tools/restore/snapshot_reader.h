@@ -8,6 +8,7 @@
 #include <functional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "harness/stores/store.h"
 
@@ -25,6 +26,8 @@ class SnapshotReader {
   Status Add(ByteView bytes);
   // Fails unless the snapshot was complete.
   Status Finish() const;
+  // The sequence of the first message record in each block. The newer format has no blocks.
+  const std::vector<uint64_t>& block_starts() const { return block_starts_; }
 
  private:
   enum class Format { kUnknown, kFiles, kMessages };
@@ -43,6 +46,7 @@ class SnapshotReader {
   Format format_ = Format::kUnknown;
   bool has_ended_ = false;
   stores::FoundMessage message_;
+  std::vector<uint64_t> block_starts_;
 };
 
 }  // namespace atrest::restore
