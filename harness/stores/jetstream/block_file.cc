@@ -79,6 +79,23 @@ bool IsPlaintextBlock(Tree& tree, const TreeEntry& entry, const std::string& str
   return walk.Next(message, unread) && message && message->is_right;
 }
 
+bool BeginsLikePlaintextBlock(Tree& tree, const TreeEntry& entry) {
+  constexpr size_t kTimeAt = 12;
+  constexpr uint64_t kYear2020Ns = 1'577'836'800'000'000'000;
+  constexpr uint64_t kYear2100Ns = 4'102'444'800'000'000'000;
+  constexpr uint64_t kSequenceMax = uint64_t{1} << 48;
+  if (entry.kind != TreeEntry::Kind::kStored || entry.size < kHeadMax) return false;
+  TreeEntry head = entry;
+  head.size = kHeadMax;
+  BlockSource beginning(tree, head, nullptr);
+  const ByteView bytes = HeadOf(beginning);
+  if (!beginning.status().ok() || bytes.size() < kHeadMax) return false;
+  const uint64_t time_ns = LoadLe64(bytes.data() + kTimeAt);
+  return ReadHead(bytes) || ((LoadLe32(bytes.data()) << 1 >> 1) <= kCompressedMax &&
+                             LoadLe64(bytes.data() + 4) < kSequenceMax && time_ns > kYear2020Ns &&
+                             time_ns < kYear2100Ns);
+}
+
 BlockFile::BlockFile(Tree& tree, const TreeEntry& entry, const Seed* seed)
     : file_(std::make_unique<BlockSource>(tree, entry, seed)) {
   Decompress();

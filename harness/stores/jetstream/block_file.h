@@ -24,6 +24,10 @@ bool IsCompressed(Tree& tree, const TreeEntry& entry, const Seed* seed);
 bool IsPlaintextBlock(Tree& tree, const TreeEntry& entry, const std::string& stream,
                       uint64_t number);
 
+// Whether a file of any name begins like a plaintext block. Without the name of its stream no
+// checksum can be verified, so this goes by the size and the time in the first record's header.
+bool BeginsLikePlaintextBlock(Tree& tree, const TreeEntry& entry);
+
 class BlockFile {
  public:
   // TREE is borrowed. SEED: null where the block is in clear.

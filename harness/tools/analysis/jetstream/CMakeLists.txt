@@ -1,7 +1,7 @@
 atrest_library(harness_tools_analysis_jetstream
   SOURCES analyze.cc block_findings.cc consumer_findings.cc key_use.cc known_releases.cc
-          metafile_findings.cc recovery_findings.cc release_findings.cc store_findings.cc
-          stored_settings.cc stream_case.cc stream_outcome.cc
+          metafile_findings.cc plaintext_findings.cc recovery_findings.cc release_findings.cc
+          store_findings.cc stored_settings.cc stream_case.cc stream_outcome.cc
           cluster_findings.cc replica_comparison.cc replica_findings.cc
   TESTS analyze_test.cc cluster_findings_test.cc recorded_servers_test.cc
   DEPS harness_base harness_stores harness_stores_jetstream harness_tools_analysis

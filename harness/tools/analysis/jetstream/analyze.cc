@@ -10,6 +10,7 @@
 
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/jetstream/key_use.h"
+#include "harness/tools/analysis/jetstream/plaintext_findings.h"
 #include "harness/tools/analysis/jetstream/release_findings.h"
 #include "harness/tools/analysis/jetstream/replica_comparison.h"
 #include "harness/tools/analysis/jetstream/store_findings.h"
@@ -27,18 +28,22 @@ constexpr size_t kBlocksToShare = 8;
 struct Overview {
   WriterEvidence writer = {};
   KeyUse keys = {};
-  std::vector<StoredSettings> settings = {};  // For each folder.
+  // These have an element for each folder.
+  std::vector<StoredSettings> settings = {};
+  std::vector<std::vector<uint64_t>> plaintext_blocks = {};
 };
 
 Overview ReadOverview(const stores::StoreToRead& store,
                       const std::vector<js::StreamFolder>& folders) {
   Overview overview;
   overview.settings.resize(folders.size());
+  overview.plaintext_blocks.resize(folders.size());
   std::mutex mutex;
   store.workers.ForEach(folders.size(), [&](size_t i) {
     js::Keyring keys(store.keys);
     const js::StreamFiles files = js::ReadStreamFiles(store.tree, folders[i], keys);
     overview.settings[i] = StreamSettingsOf(files.meta.json);
+    overview.plaintext_blocks[i] = PlaintextBlocksOf(folders[i], files);
     const std::lock_guard lock(mutex);
     overview.writer.Add(folders[i], files, overview.settings[i]);
     overview.keys.Add(folders[i], files);
@@ -187,7 +192,11 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
 
   Analysis analysis{"nats-server", request.question.releases.value_or(writers)};
   analysis.remarks.push_back({"Store", "It was written by nats-server " + ToText(writers) + "."});
-  DescribeKeys(overview.keys, store.keys, writers, analysis);
+  if (overview.keys.files > 0) {
+    analysis.findings =
+        PlaintextFindings(store.tree, layout, overview.plaintext_blocks, request.question.commands);
+  }
+  DescribeKeys(overview.keys, analysis.findings.size(), store.keys, writers, analysis);
   const std::vector<Releases> ranges =
       AlikeRanges(ReleasesToJudge(analysis.releases, analysis.findings));
   if (request.config) AddConfigurationFindings(*request.config, ranges, analysis);

@@ -136,11 +136,16 @@ AssumedServer AssumeServer(const KeyUse& use, const stores::NamedKeys& keys,
   return server;
 }
 
-void DescribeKeys(const KeyUse& use, const stores::NamedKeys& keys, const Releases& writers,
-                  Analysis& analysis) {
+void DescribeKeys(const KeyUse& use, uint64_t plaintext_files, const stores::NamedKeys& keys,
+                  const Releases& writers, Analysis& analysis) {
   const auto say = [&](std::string text) { analysis.remarks.push_back({"Keys", std::move(text)}); };
   if (use.files == 0) return say("The store is not encrypted.");
-  say("The store is encrypted" + CiphersText(use) + ". It has " + Counted(use.files, "key file") +
+  const std::string state = plaintext_files == 0
+                                ? "encrypted" + CiphersText(use)
+                                : "only PARTLY encrypted" + CiphersText(use) + ": " +
+                                      Counted(plaintext_files, "file holds", "files hold") +
+                                      " messages in PLAINTEXT";
+  say("The store is " + state + ". It has " + Counted(use.files, "key file") +
       ", which a server decrypts with the `key` in its configuration.");
   if (use.ciphers.size() > 1)
     say("A server uses one cipher, so a change of the cipher was interrupted or is incomplete.");

@@ -1,0 +1,56 @@
+#include "harness/tools/analysis/jetstream/plaintext_findings.h"
+
+#include "harness/stores/jetstream/block_file.h"
+
+namespace atrest::analysis::jetstream {
+
+namespace js = stores::jetstream;
+
+std::vector<uint64_t> PlaintextBlocksOf(const js::StreamFolder& folder,
+                                        const js::StreamFiles& files) {
+  std::vector<uint64_t> blocks;
+  for (const uint64_t number : folder.blocks) {
+    if (files.KeyOfBlock(number) == nullptr && folder.BlockEntry(number).size > 0)
+      blocks.push_back(number);
+  }
+  return blocks;
+}
+
+Findings PlaintextFindings(stores::Tree& tree, const js::StoreLayout& layout,
+                           const std::vector<std::vector<uint64_t>>& blocks,
+                           const Commands& commands) {
+  Findings findings;
+  const auto add = [&](const char* id, const std::string& file, const char* cause) -> Finding& {
+    Finding& finding = findings.emplace_back(Finding{id, Effect::kHarmless});
+    finding.file = file;
+    finding.cause = cause;
+    finding.advice =
+        "Write a copy in which everything is encrypted, start the server on it, and delete this "
+        "store. You may keep the same key.";
+    finding.command = commands.Of("reseal", "--seal-with KEY_FILE --out NEW_DIR");
+    return finding;
+  };
+  for (size_t i = 0; i < layout.folders.size(); ++i) {
+    const js::StreamFolder& folder = layout.folders[i];
+    for (const uint64_t number : blocks[i]) {
+      Finding& finding =
+          add("plaintext-block", folder.BlockEntry(number).path,
+              "Message blocks are in PLAINTEXT, so anyone can read their payloads without a key. "
+              "After encryption is enabled or a backup is restored, some releases encrypt an old "
+              "block only when they load it.");
+      finding.folder = folder.path;
+      if (!folder.is_raft) finding.stream = folder.shown;
+    }
+  }
+  for (const auto* files : {&layout.leftovers, &layout.unknown}) {
+    for (const js::OtherFile& file : *files) {
+      if (!js::BeginsLikePlaintextBlock(tree, file.entry)) continue;
+      add("plaintext-leftover", file.entry.path,
+          "Files that no stream uses hold messages in PLAINTEXT. No server encrypts them.")
+          .folder = file.folder.value_or("");
+    }
+  }
+  return findings;
+}
+
+}  // namespace atrest::analysis::jetstream
