@@ -4,6 +4,7 @@
 #include <optional>
 #include <sstream>
 
+#include "harness/base/printable.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/conformance/fuzz/compare/compare.h"
@@ -38,8 +39,11 @@ struct CompareArguments {
   size_t shrink_runs_max = 150;
 };
 
-// By CaseReport::Kind.
-using Counts = std::array<uint64_t, 4>;
+struct Counts {
+  std::array<uint64_t, 4> by_kind = {};  // By CaseReport::Kind.
+  uint64_t idle = 0;                     // The equal cases in which nothing was stored.
+  std::string why_idle;                  // Of one of them.
+};
 
 compare::Target TargetNamed(const std::string& name, const std::string& program, uint64_t seed,
                             const CompareArguments& arguments) {
@@ -126,7 +130,8 @@ std::string Show(const Case& one, const CaseReport& report, const CompareArgumen
   return out.str();
 }
 
-// Each case is a piece of work: its answer is the kind of its report, a digit, and what is printed.
+// Each case is a piece of work: its answer is the kind of its report, a digit, a line with
+// CaseReport::idle, and what is printed.
 Counts CompareInJobs(const CompareArguments& arguments, const compare::Pair& pair) {
   const generate::GenerateOptions options{
       arguments.steps, ValueOr(compare::CommonCapabilities(pair.left, pair.right))};
@@ -138,12 +143,19 @@ Counts CompareInJobs(const CompareArguments& arguments, const compare::Pair& pai
   jobs.work = [&](size_t number) {
     const Case one = compare::MakeCase(arguments.seed + number, options);
     const CaseReport report = compare::CompareCase(one, pair, arguments.shrink_runs_max);
-    return std::to_string(static_cast<int>(report.kind)) + Show(one, report, arguments);
+    const bool is_equal = report.kind == CaseReport::Kind::kEqual;
+    return std::to_string(static_cast<int>(report.kind)) +
+           (is_equal ? report::Printable(report.idle) : "") + "\n" + Show(one, report, arguments);
   };
   jobs.done = [&](size_t number, const std::optional<std::string>& answer, const std::string& how) {
     if (answer) {
-      ++counts.at(static_cast<size_t>(answer->front() - '0'));
-      std::cout << answer->substr(1) << std::flush;
+      ++counts.by_kind.at(static_cast<size_t>(answer->front() - '0'));
+      const size_t line_end = answer->find('\n');
+      if (line_end > 1) {
+        ++counts.idle;
+        counts.why_idle = answer->substr(1, line_end - 1);
+      }
+      std::cout << answer->substr(line_end + 1) << std::flush;
     } else if (failed.empty()) {
       failed = "the job of seed " + std::to_string(arguments.seed + number) + " failed: " + how;
     }
@@ -156,7 +168,9 @@ Counts CompareInJobs(const CompareArguments& arguments, const compare::Pair& pai
 }
 
 ExitCode Conclude(const Counts& counts) {
-  const auto of = [&](CaseReport::Kind kind) { return counts.at(static_cast<size_t>(kind)); };
+  const auto of = [&](CaseReport::Kind kind) {
+    return counts.by_kind.at(static_cast<size_t>(kind));
+  };
   const uint64_t different = of(CaseReport::Kind::kDifferent);
   const uint64_t unsteady = of(CaseReport::Kind::kUnsteady);
   const uint64_t inconclusive = of(CaseReport::Kind::kInconclusive);
@@ -165,6 +179,10 @@ ExitCode Conclude(const Counts& counts) {
             << inconclusive << " inconclusive\n";
   if (different + unsteady > 0) return ExitCode::kConformanceFailed;
   if (inconclusive > 0) return ExitCode::kUndecided;
+  if (equal > 0 && counts.idle == equal) {
+    std::cout << "inconclusive: " << counts.why_idle << '\n';
+    return ExitCode::kUndecided;
+  }
   return equal > 0 ? ExitCode::kAsExpected : ExitCode::kNothingRun;
 }
 
@@ -190,9 +208,9 @@ ExitCode Replay(const CompareArguments& arguments, bool keep) {
     ShowDifference(std::cout, report);
     return ExitCode::kConformanceFailed;
   }
-  std::cout << (outcome.inconclusive.empty() ? "equal" : "inconclusive: " + outcome.inconclusive)
-            << '\n';
-  return outcome.inconclusive.empty() ? ExitCode::kAsExpected : ExitCode::kUndecided;
+  const std::string& doubt = outcome.inconclusive.empty() ? outcome.idle : outcome.inconclusive;
+  std::cout << (doubt.empty() ? "equal" : "inconclusive: " + report::Printable(doubt)) << '\n';
+  return doubt.empty() ? ExitCode::kAsExpected : ExitCode::kUndecided;
 }
 
 ExitCode RunCompare(const CompareArguments& arguments, bool keep) {

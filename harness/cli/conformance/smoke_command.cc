@@ -65,6 +65,8 @@ std::optional<scenario::SettingValue> ValueToTry(const scenario::Setting& settin
     case Form::kKey:
       return kRight;
     case Form::kTextWithKeys:
+      // The harness gives every start on an SQL store a source, and no other would connect.
+      if (setting.name == std::string_view("sql_source")) return std::nullopt;
       return "streaming: {}\n";
     case Form::kStore:
     case Form::kServer:
@@ -277,6 +279,7 @@ class Smoke {
 
   void Disk(const std::string& what, const std::string& channel, size_t count) {
     if (!Can("format:stan-file-1")) return checks_.Left(what, "no format:stan-file-1");
+    if (Can("sql")) return checks_.Left(what, "the store is in a database");
     checks_.That(what, [&] {
       const auto disk = Look({});
       const auto found = std::ranges::count(disk.messages, channel, &verdict::DiskMessage::channel);
@@ -352,7 +355,7 @@ class Smoke {
           throw Wrong{"no file with the payload", hit.contents[0], "seal it before it is written"};
       }
     });
-    if (!Can("format:stan-file-1")) return;
+    if (!Can("format:stan-file-1") || Can("sql")) return;
     checks_.That("seals with the key that was given", [&] {
       for (const verdict::DiskMessage& message : Look({}).messages) {
         const bool opens = message.opened_by == std::vector<std::string>{kRight};

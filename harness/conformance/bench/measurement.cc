@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/conformance/bench/load/jetstream/client.h"
+#include "harness/conformance/bench/load/payload.h"
 #include "harness/conformance/bench/load/throughput.h"
 #include "harness/conformance/bench/sql/tables.h"
 #include "harness/drivers/client/jetstream/api.h"
@@ -101,6 +102,29 @@ Result<uint64_t> BytesOfFiles(const std::string& directory) {
   return bytes;
 }
 
+// A server that ignores its store or its key would seem to get encryption for free. A store has the
+// first message of a channel near the beginning of a file.
+Status CheckFiles(const std::string& directory, const Workload& workload) {
+  constexpr uint64_t kHeadBytes = 64 << 10;
+  load::PayloadMaker maker(workload.size);
+  const std::string_view first = AsText(maker.Make({0, 1, 0}).first(load::PayloadMaker::kSizeMin));
+  stores::PosixTree tree(directory);
+  ATREST_ASSIGN(auto files, tree.List());
+  uint64_t bytes = 0;
+  for (stores::TreeEntry& file : files) {
+    bytes += file.size;
+    if (file.kind != stores::TreeEntry::Kind::kStored || workload.cipher == kNoCipher) continue;
+    file.size = std::min(file.size, kHeadBytes);
+    ATREST_ASSIGN(const Bytes head, tree.Read(file, 0));
+    if (AsText(head).find(first) != std::string_view::npos) {
+      return {Code::kCorrupt,
+              "encryption was not measured, because " + file.path + " has a message in plaintext"};
+    }
+  }
+  if (bytes >= workload.messages) return {};
+  return {Code::kCorrupt, "no store was measured, because the messages are not in its directory"};
+}
+
 }  // namespace
 
 Result<Sample> RunTrial(const driver::TargetFile& target, const Workload& workload,
@@ -115,6 +139,7 @@ Result<Sample> RunTrial(const driver::TargetFile& target, const Workload& worklo
   ATREST_ASSIGN(auto server, StartTimed(target, place, workload, sample[kStart]));
   ATREST_TRY(PutUnderLoad(target, *server, workload, sample));
   server->Stop();
+  if (database == nullptr) ATREST_TRY(CheckFiles(place.store, workload));
   ATREST_ASSIGN(const uint64_t bytes,
                 database ? BytesOfTables(*database) : BytesOfFiles(place.store));
   sample[kDisk] =

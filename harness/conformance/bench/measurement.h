@@ -1,6 +1,7 @@
 // One measurement of a server program on a new store: it is started, takes and gives messages
 // (harness/conformance/bench/load/throughput.h), is stopped, and opens the store again.
-// Errors: kInvalid where it refuses to start; kIo where it loses or changes a message.
+// Errors: kInvalid where it refuses to start; kIo where it loses or changes a message; kCorrupt
+// where its files show that the trial has not measured what it was meant to.
 // Threads: one.
 #pragma once
 

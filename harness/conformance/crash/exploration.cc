@@ -381,7 +381,14 @@ Exploration Explore(const scenario::Scenario& workload, const ExplorationOptions
     recorded.verdict.kind = verdict::Kind::kHarnessError;
     recorded.verdict.message = driver.status().message();
   }
-  return Explorer(workload, options, std::move(recorded)).Run();
+  const std::string refusal = recorded.refusal;
+  Exploration explored = Explorer(workload, options, std::move(recorded)).Run();
+  // What the remaining states show still counts, but their silence does not.
+  if (explored.verdict.kind == verdict::Kind::kPass && !refusal.empty()) {
+    explored.verdict.kind = verdict::Kind::kUndecided;
+    explored.verdict.message = refusal;
+  }
+  return explored;
 }
 
 }  // namespace atrest::crash

@@ -1,5 +1,6 @@
 #include "harness/conformance/crash/ledger.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -15,6 +16,12 @@
 
 namespace atrest::crash {
 namespace {
+
+bool HasNoViolation(const std::vector<oracle::Finding>& findings) {
+  return std::ranges::none_of(findings, [](const oracle::Finding& finding) {
+    return finding.level == verdict::Level::kMust && finding.oracle != oracle::kUnchecked;
+  });
+}
 
 // The model of NATS Streaming does not follow durable subscriptions. The server writes their
 // acknowledgements down lazily, so only those before a clean stop are owed.
@@ -68,12 +75,12 @@ class StanLedger : public Ledger {
     model_.Adopt(messages);
   }
 
-  void Follow(const scenario::Action& action, const verdict::Observation& seen) override {
+  bool Follow(const scenario::Action& action, const verdict::Observation& seen) override {
     if (const auto* start = std::get_if<scenario::Start>(&action)) settings_ = start->settings;
     // The model does not know what raw bytes publish.
     has_raw_steps_ = has_raw_steps_ || scenario::IsRaw(action);
     durables_.Follow(action, seen.outcome);
-    (void)model_.Observe(action, seen);
+    return HasNoViolation(model_.Observe(action, seen));
   }
 
   Owed OwedNow() const override {
@@ -148,11 +155,11 @@ class JetstreamLedger : public Ledger {
  public:
   explicit JetstreamLedger(const scenario::Scenario& workload) : model_(workload.keys) {}
 
-  void Follow(const scenario::Action& action, const verdict::Observation& seen) override {
+  bool Follow(const scenario::Action& action, const verdict::Observation& seen) override {
     if (const auto* start = std::get_if<scenario::Start>(&action)) start_ = *start;
     if (const auto* started = std::get_if<verdict::Started>(&seen.outcome)) runs_ = started->ok;
     if (scenario::Is<scenario::Stop, scenario::Kill>(action)) runs_ = false;
-    (void)model_.Observe(action, seen);
+    return HasNoViolation(model_.Observe(action, seen));
   }
 
   // The restart lets the time pass in which messages may expire.

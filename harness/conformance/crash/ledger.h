@@ -21,7 +21,8 @@ class Ledger {
   // The workload begins with a golden store that holds MESSAGES.
   virtual void Adopt(const std::vector<scenario::KnownMessage>& /*messages*/) {}
   // REQUIRES: SEEN has the outcome of a step like ACTION.
-  virtual void Follow(const scenario::Action& action, const verdict::Observation& seen) = 0;
+  // Returns whether the model accepts that outcome.
+  virtual bool Follow(const scenario::Action& action, const verdict::Observation& seen) = 0;
   virtual Owed OwedNow() const = 0;
   // Whether the model has given up, as it does for settings that it does not understand.
   virtual bool is_silent() const { return false; }

@@ -9,6 +9,7 @@
 #include "harness/base/text.h"
 #include "harness/conformance/crash/ledger.h"
 #include "harness/conformance/crash/workloads.h"
+#include "harness/conformance/judge/publish_tally.h"
 #include "harness/conformance/runner/execute.h"
 #include "harness/scenario/kinds.h"
 #include "reference/base/assign.h"
@@ -17,6 +18,15 @@ namespace atrest::crash {
 namespace {
 
 using verdict::FileCall;
+
+// The reason that the server gave for not doing a step, or "". A failed read is no refusal, but a
+// loss, which the judges of the states deal with.
+std::string RefusalIn(const verdict::Outcome& outcome) {
+  if (const auto* started = std::get_if<verdict::Started>(&outcome)) return started->refusal;
+  if (const auto* published = std::get_if<verdict::Published>(&outcome)) return published->error;
+  const auto* answered = std::get_if<verdict::Answered>(&outcome);
+  return answered == nullptr ? "" : answered->error;
+}
 
 class RunRecorder : public runner::StepObserver {
  public:
@@ -52,7 +62,14 @@ class RunRecorder : public runner::StepObserver {
       ledger_->Adopt(known);
     }
     is_tampered_ = is_tampered_ || scenario::Is<scenario::Tamper>(step.action);
-    ledger_->Follow(step.action, seen);
+    const bool is_accepted = ledger_->Follow(step.action, seen);
+    const std::string refusal = RefusalIn(seen.outcome);
+    if (!is_accepted && !refusal.empty() && refusal_.empty() && !is_tampered_) {
+      refusal_ =
+          "the server refused a step even without a crash: " + scenario::Describe(step.action) +
+          ": " + refusal;
+    }
+    if (is_tested_) tested_publishes_.Add(seen.outcome);
     if (const auto* started = std::get_if<verdict::Started>(&seen.outcome)) runs_now_ = started->ok;
     if (!runs_now_) return Status();
     AddStep(index, seen, driver.barrier_channel());
@@ -67,10 +84,15 @@ class RunRecorder : public runner::StepObserver {
     verdict.unchecked.insert(verdict.unchecked.end(), unchecked_.begin(), unchecked_.end());
     if (verdict.kind == verdict::Kind::kRejectedAsExpected) verdict.kind = verdict::Kind::kPass;
     if (is_undecided_) verdict.kind = verdict::Kind::kUndecided;
+    if (refusal_.empty() && tested_publishes_.is_all_refused())
+      refusal_ = tested_publishes_.WhyNothingWasTested();
+    if (verdict.kind == verdict::Kind::kUndecided && !is_undecided_ && !refusal_.empty())
+      verdict.message = refusal_;
     if (verdict.kind != verdict::Kind::kPass) return;
+    recorded.refusal = refusal_;
     recorded.runs = std::move(runs_);
     verdict.message.clear();
-    if (!recorded.runs.empty()) return;
+    if (!recorded.runs.empty() || !refusal_.empty()) return;
     verdict.kind = verdict::Kind::kSkipped;
     verdict.message = "the scenario has no run of a server with an intact file store";
   }
@@ -132,6 +154,8 @@ class RunRecorder : public runner::StepObserver {
   bool runs_now_ = false;
   bool is_tampered_ = false;
   bool is_undecided_ = false;
+  std::string refusal_;
+  judge::PublishTally tested_publishes_;
   RecordedRun run_;
   std::vector<RecordedRun> runs_;
   std::set<std::string> unchecked_;

@@ -46,6 +46,9 @@ struct RecordedRun {
 struct RecordedWorkload {
   verdict::Verdict verdict = {};  // If it is not a pass, there are no runs.
   std::vector<RecordedRun> runs = {};
+  // Says what the server has refused although the workload needs it, or is empty. The runs then
+  // lack a part of what was to be tested.
+  std::string refusal = {};
 };
 
 // REQUIRES: WORKLOAD is Prepared (workloads.h), and DRIVER is fresh.

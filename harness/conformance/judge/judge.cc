@@ -115,6 +115,7 @@ Result<bool> Judge::Observe(const scenario::Step& step, const std::vector<Observ
   for (const Observation& one : seen) {
     if (!Fits(step.action, one.outcome))
       return Status(Code::kInvalid, "the driver gave an outcome of another kind of step");
+    publishes_.Add(one.outcome);
   }
   NoteReports(step.action, seen);
   is_damaged_ = is_damaged_ || scenario::Is<scenario::Tamper, scenario::Interrupt>(step.action);
@@ -323,6 +324,21 @@ bool Judge::IsAwaitedBehind() const {
   });
 }
 
+// Whether the target has refused every message, although the scenario is not about that. A scenario
+// that expects something of a publish, or that injects a fault, may be.
+bool Judge::HasTestedNothing() const {
+  const auto is_judged_publish = [&](const scenario::Step& step) {
+    return scenario::Is<scenario::Publish, scenario::MqttPublish>(step.action) &&
+           !step.label.empty() &&
+           std::ranges::count(scenario_.expectations, step.label, &scenario::Expectation::step) > 0;
+  };
+  const auto injects_fault = [](const scenario::Step& step) {
+    return scenario::Is<scenario::Interrupt, scenario::Database>(step.action);
+  };
+  return publishes_.is_all_refused() && std::ranges::none_of(scenario_.steps, is_judged_publish) &&
+         std::ranges::none_of(scenario_.steps, injects_fault);
+}
+
 Judged Judge::Conclude() {
   const bool is_unseen = verdict_.kind == Kind::kUndecided && is_unseen_;
   if (verdict_.kind == Kind::kPass || verdict_.kind == Kind::kRejectedAsExpected || is_unseen)
@@ -330,7 +346,7 @@ Judged Judge::Conclude() {
   std::erase_if(verdict_.findings, [&](const verdict::Finding& finding) {
     return IsSameDefect(finding, verdict_.requirement, verdict_.message);
   });
-  return {std::move(verdict_), std::move(found_), now_};
+  return {std::move(verdict_), std::move(found_), now_, publishes_};
 }
 
 // The scenario's own question is answered first: what else is wrong on disk fails only what would
@@ -347,6 +363,8 @@ void Judge::ConcludeWhatPassed() {
     End(Kind::kUndecided,
         "what clients saw behind steps that name a node was judged by nobody: a list in \"expect\" "
         "has to say what is right");
+  } else if (HasTestedNothing()) {
+    End(Kind::kUndecided, publishes_.WhyNothingWasTested());
   } else if (was_refused_) {
     EndUnseen(refusal_);
   }

@@ -14,6 +14,7 @@
 
 #include "harness/conformance/judge/found.h"
 #include "harness/conformance/judge/oracles.h"
+#include "harness/conformance/judge/publish_tally.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
@@ -42,6 +43,7 @@ struct Judged {
   // about, if there is one.
   std::vector<Found> findings;
   size_t last = 0;  // the step that the scenario ended with, an index
+  PublishTally publishes = {};
 };
 
 // No expectation of SCENARIO says what is right: oracles alone do.
@@ -92,6 +94,7 @@ class Judge {
                         bool is_expected);
   bool EndUnseen(const std::string& refusal);
   bool IsAwaitedBehind() const;
+  bool HasTestedNothing() const;
   void ConcludeWhatPassed();
   bool Fail(Found found);
   bool FailExpected(const std::string& message);
@@ -113,6 +116,7 @@ class Judge {
   bool was_refused_ = false;       // the last start, where oracles alone judge
   bool is_damaged_ = false;        // the scenario has tampered with the files
   std::string refusal_;
+  PublishTally publishes_;
   bool is_unseen_ = false;  // steps behind a start that was refused for its settings alone
   verdict::Verdict verdict_;
 };

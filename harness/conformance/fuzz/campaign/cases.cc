@@ -83,8 +83,14 @@ Status Cases::Run(uint64_t seed, scenario::Scenario scenario, Tally& tally) cons
   // All oracles speak anyway; a comparison alone would need somebody to compare with.
   if (!HasReference(scenario) && scenario.suite == verdict::Suite::kCompatibility)
     scenario.suite = verdict::Suite::kHardening;
-  ATREST_ASSIGN(const auto executed, Execute(scenario));
-  const verdict::Verdict& verdict = executed.verdict;
+  ATREST_ASSIGN(auto executed, Execute(scenario));
+  verdict::Verdict& verdict = executed.verdict;
+  // Only an oracle can tell that it was right to refuse a start.
+  if (!options_.oracles && verdict.kind == Kind::kRejectedAsExpected &&
+      !executed.publishes.has_stored()) {
+    verdict.kind = Kind::kUndecided;
+    verdict.message = executed.publishes.WhyNothingWasTested();
+  }
   ++tally.cases;
   tally.steps += scenario.steps.size();
   tally.coverage.Note(scenario);

@@ -49,6 +49,7 @@ CaseReport CompareCase(const Case& one, const Pair& pair, size_t shrink_runs_max
   report.shrunk = one;
   PairOutcome outcome = RunPair(one, pair);
   report.trace = std::move(outcome.trace);
+  report.idle = std::move(outcome.idle);
   if (!outcome.inconclusive.empty()) {
     report.kind = CaseReport::Kind::kInconclusive;
     report.why = std::move(outcome.inconclusive);

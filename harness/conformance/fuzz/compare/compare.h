@@ -22,7 +22,8 @@ struct CaseReport {
   // performed again: the one that was seen once.
   Difference difference;
   std::vector<std::string> trace;
-  std::string why;  // of an inconclusive case
+  std::string why;   // of an inconclusive case
+  std::string idle;  // As PairOutcome::idle.
 };
 
 // Performs ONE and reports on it. To shrink a difference, SHRINK_RUNS_MAX cases are performed.

@@ -1,10 +1,12 @@
 #include "harness/conformance/fuzz/compare/pair_run.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
 #include "harness/conformance/fuzz/compare/settling.h"
 #include "harness/conformance/fuzz/compare/side.h"
+#include "harness/conformance/judge/publish_tally.h"
 #include "harness/scenario/kinds.h"
 #include "reference/base/assign.h"
 
@@ -25,6 +27,15 @@ bool MayDeliver(const scenario::Action& action) {
 bool HasStarted(const Side::Seen& seen) {
   const auto* started = std::get_if<verdict::Started>(&seen.front().outcome);
   return started != nullptr && started->ok;
+}
+
+// Why OUTCOME shows nothing of the target's behaviour, or "".
+std::string WhyUnobserved(const verdict::Outcome& outcome) {
+  if (const auto* undecided = std::get_if<verdict::Undecided>(&outcome)) return undecided->why;
+  if (const auto* late = std::get_if<verdict::TimedOut>(&outcome)) return late->why;
+  if (const auto* violated = std::get_if<verdict::Violated>(&outcome)) return violated->why;
+  const auto* lacking = std::get_if<verdict::Unimplemented>(&outcome);
+  return lacking == nullptr ? "" : "unimplemented: " + lacking->why;
 }
 
 std::string Joined(const Facts& facts) {
@@ -51,6 +62,10 @@ class PairRun {
       const Status performed = Perform(i);
       if (!performed.ok()) outcome_.inconclusive = performed.message();
     }
+    const bool has_messages = std::ranges::any_of(case_.scenario.steps, [](const Step& step) {
+      return scenario::Is<scenario::Publish>(step.action);
+    });
+    if (has_messages && !publishes_.has_stored()) outcome_.idle = publishes_.WhyNothingWasTested();
     return std::move(outcome_);
   }
 
@@ -142,9 +157,9 @@ class PairRun {
     const auto mismatch = FirstMismatch(facts, right_.FactsOf(right, channel));
     outcome_.trace.push_back(std::to_string(index) + ". " + scenario::Describe(step.action) +
                              " -> " + Joined(facts));
-    const auto* undecided = std::get_if<verdict::Undecided>(&left.front().outcome);
-    if (undecided != nullptr && std::holds_alternative<verdict::Undecided>(right.front().outcome)) {
-      outcome_.inconclusive = undecided->why;
+    const std::string unobserved = WhyUnobserved(left.front().outcome);
+    if (!unobserved.empty() && left.front().outcome.index() == right.front().outcome.index()) {
+      outcome_.inconclusive = unobserved;
     } else if (mismatch) {
       outcome_.difference = {index, *mismatch};
     }
@@ -152,6 +167,7 @@ class PairRun {
 
   // Both targets did the same, or the case has ended.
   void Follow(const Step& step, const Observation& seen) {
+    publishes_.Add(seen.outcome);
     if (const auto* started = std::get_if<verdict::Started>(&seen.outcome))
       is_running_ = started->ok;
     if (std::holds_alternative<scenario::Start>(step.action)) acks_by_itself_ = false;
@@ -176,6 +192,7 @@ class PairRun {
   Side right_;
   const bool waits_together_;
   Settling settling_;
+  judge::PublishTally publishes_;
   bool is_running_ = false;
   bool is_subscribed_ = false;   // ever
   bool acks_by_itself_ = false;  // some subscription, since the start

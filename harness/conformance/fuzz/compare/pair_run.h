@@ -1,6 +1,7 @@
 // Performs one case on two fresh targets, step by step, and compares them after each: what was
 // seen, and, whenever both are stopped, every byte on disk. The first difference ends the case. A
-// case is inconclusive where both targets leave their driver in doubt, or the harness fails.
+// case is inconclusive where both targets leave their driver in doubt, do not answer or cannot do a
+// step, or the harness fails.
 // Ownership: makes the drivers, which end with the run; the rest is borrowed.
 // Threads: one.
 #pragma once
@@ -38,6 +39,9 @@ struct PairOutcome {
   std::optional<Difference> difference;
   std::string inconclusive;        // why nothing can be said; "" where something can
   std::vector<std::string> trace;  // one line for each step performed, with what both did
+  // Set if the case has messages to publish and the targets accepted none. This may be the right
+  // answer to its settings, but a comparison of nothing else proves nothing.
+  std::string idle = {};
 };
 
 PairOutcome RunPair(const Case& one, const Pair& pair);
