@@ -57,9 +57,11 @@ class JsonPrinter : public stores::MessageVisitor {
     return Status();
   }
   Status See(const Unread& unread) override {
+    // Release 0.2 has the explanation in "why", and 0.3 in "problem".
     damage_.push_back({{"file", TextJson(unread.file)},
                        {"offset", unread.offset},
                        {"bytes", unread.bytes},
+                       {"why", unread.why},
                        {"problem", unread.why}});
     return Status();
   }
