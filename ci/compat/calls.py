@@ -22,6 +22,8 @@ but `serve` is promised.
   positions                     the positions of its consumers
   deliveries                    what each of its consumers delivers
   read PATH                     the contents of a file or folder
+  uploads DIR [STREAM...]       the number of entries in the journal of `restore` in DIR, after
+                                adding these streams as release 0.3 does for an unfinished upload
   options PROGRAM               the verbs and options that a program accepts
 """
 import contextlib
@@ -45,8 +47,8 @@ from promises import ROOT, TIMEOUT_S
 FILES = ("calls.txt", "long_calls.txt")
 UNRECORDED = "?"
 PLACEHOLDER = re.compile(r"{([\w.-]+)}")
-COMMANDS = ("serve", "streams", "positions", "deliveries", "read", "options")
-STORE_VERBS = ("inspect", "export", "rescue", "reseal", "rehearse")
+COMMANDS = ("serve", "streams", "positions", "deliveries", "read", "uploads", "options")
+STORE_VERBS = ("inspect", "export", "rescue", "reseal", "rehearse", "backup", "restore")
 
 
 class Programs(NamedTuple):
@@ -154,6 +156,8 @@ class Session:
     def command(self, name: str, *arguments: str) -> Any:
         if name == "read":
             return contents(pathlib.Path(*arguments))
+        if name == "uploads":
+            return self.uploads(pathlib.Path(arguments[0]), arguments[1:])
         if name == "options":
             return options_of(self.programs.path(*arguments))
         if name == "serve":
@@ -164,6 +168,13 @@ class Session:
             self.places["url"] = f"nats://127.0.0.1:{self.server.port}"
             return None
         return getattr(self.server, name)()
+
+    def uploads(self, journal: pathlib.Path, streams: tuple[str, ...]) -> dict[str, int]:
+        journal.mkdir(parents=True, exist_ok=True)
+        login = "\n\n\n\n@" + str(self.places["url"]).removeprefix("nats://") + "\n"
+        for stream in streams:
+            (journal / f"restore-{hashlib.sha256((login + stream).encode()).hexdigest()}").touch()
+        return {"unfinished": len(list(journal.iterdir()))}
 
 
 def unpacked(archive: pathlib.Path, to: pathlib.Path) -> pathlib.Path:

@@ -28,10 +28,16 @@ KINDS = {str: "text", int: "number", float: "number", bool: "truth", list: "list
 KEPT_VALUES = {"format", "exit", "id", "suite", "verdict", "oracle", "requirement", "message"}
 # Members of documents about stores that hold text for people, which may be reworded.
 PROSE = {"why", "error", "doubt", "remark", "rescued_from", "out", "key", "opened_by",
-         "sealed_with", "written_by", "server", "refusal", "setting", "instead", "evidence"}
+         "sealed_with", "written_by", "server", "refusal", "setting", "instead", "evidence",
+         "problem", "cause", "advice", "command", "to"}
 # Lists of such texts. Whether they are empty is promised of PROBLEMS, but not of REMARKS.
 PROBLEMS = {"lost", "to_check", "in_clear", "wrong_consumers"}
 REMARKS = {"mended", "next", "notes", "log", "opened_by"}
+
+
+def is_temporary(text: str) -> bool:
+    """Whether TEXT names a folder that a call has made, whose name is different in every run."""
+    return f"{tempfile.gettempdir()}/atrest." in text
 
 
 def shape(document: Any, name: str = "") -> Any:
@@ -50,18 +56,24 @@ def values(document: Any, name: str = "") -> Any:
     if isinstance(document, dict):
         return {name: values(value, name) for name, value in document.items()}
     if isinstance(document, list) and all(isinstance(one, str) for one in document):
-        if name in REMARKS:
+        # A later release may have a remark about a store about which there was none.
+        if name in REMARKS or name == "findings":
             return ANY + "list"
         return {EACH: ANY + "text"} if name in PROBLEMS and document else document
     if isinstance(document, list):
         return [values(one) for one in document]
-    return ANY + "text" if name in PROSE and isinstance(document, str) and document else document
+    is_prose = isinstance(document, str) and document and (name in PROSE or is_temporary(document))
+    if name in ("advice", "command") and not is_prose:
+        return ANY + "value"
+    return ANY + "text" if is_prose else document
 
 
 def without_why(document: Any) -> Any:
-    """What is promised of `inspect --json`: everything but the wording of the members `why`."""
+    """What is promised of `inspect --json`: everything but the wording of the members `why` and of
+    the analysis."""
     if isinstance(document, dict):
-        return {name: ANY + "text" if name == "why" else without_why(value)
+        return {name: ANY + "text" if name == "why" else
+                values(value) if name == "analysis" else without_why(value)
                 for name, value in document.items()}
     return [without_why(one) for one in document] if isinstance(document, list) else document
 
@@ -98,8 +110,12 @@ def loss(promised: Any, found: Any, path: str = "$") -> str | None:
         return f"{path}.{gone} is gone" if gone is not None else first_loss(
             path, ((name, value, found[name]) for name, value in promised.items()))
     if isinstance(promised, list) and have_ids(promised) and have_ids(found):
-        by_id = {one["id"]: one for one in found}
-        return first_loss(path, ((one["id"], one, by_id.get(one["id"])) for one in promised))
+        by_id: dict[Any, list] = {}
+        for one in found:
+            by_id.setdefault(one["id"], []).append(one)
+        # Findings of one kind share their id, and keep their order.
+        return first_loss(path, ((one["id"], one, (by_id.get(one["id"]) or [None]).pop(0))
+                                 for one in promised))
     if isinstance(promised, list):
         if len(promised) != len(found):
             return f"{path}: {len(found)} items, there were {len(promised)}"

@@ -151,6 +151,9 @@ class LossTest(unittest.TestCase):
         self.assertIsNotNone(promises.loss([1], [1, 2]))
         self.assertIsNone(promises.loss([{"id": "b"}], [{"id": "a"}, {"id": "b", "new": 1}]))
         self.assertIsNotNone(promises.loss([{"id": "b"}], [{"id": "a"}]))
+        twice = [{"id": "a", "file": 1}, {"id": "a", "file": 2}]
+        self.assertIsNone(promises.loss(twice, [{"id": "b"}, *twice]))
+        self.assertIsNotNone(promises.loss(twice, twice[1:]))
 
     def test_a_report_keeps_its_members_and_verdicts(self):
         promised = promises.shape({

@@ -36,10 +36,15 @@ from promises import ROOT
 KEY_VARIABLE = "NATS_STREAMING_ENCRYPTION_KEY"
 SESSION_KEY = "the key of a session"
 USAGE = "64"
-PART_OF_ROUND = 18  # a kind of event
 # A successful call with these options needs a server with TLS or an operator. That they are still
 # accepted is checked by the command `options` alone.
-WITHOUT_CALL = {"move --creds", "move --tls-ca", "move --tls-cert", "move --tls-key"}
+WITHOUT_CALL = {f"{verb} --{option}" for verb in ("move", "restore") for option in
+                ("creds", "nkey", "tls-ca", "tls-cert", "tls-key", "tls-first")}
+# `crash` shares these options with `run`, but refuses them or the targets that they are for.
+WITHOUT_CALL |= {f"crash --{option}" for option in
+                 ("store", "no-recording", "dir", "start-hook", "stop-hook", "kill-hook")}
+# Release 0.3 wrongly fails every server on an SQL store.
+WITHOUT_CALL |= {"smoke --store"}
 
 
 class Recorder:
@@ -99,6 +104,50 @@ class Recorder:
                   "jetstream/disk/encrypted", "jetstream/cluster/restart",
                   "jetstream/ciphers/aes_to_chacha_keeps_deletes",
                   "--target", "jetstream")
+
+    def make_kept_sql(self) -> None:
+        """atrest run --keep of atrest-server on PostgreSQL, with the steps for SQL stores"""
+        self.kept("kept_sql", "crypto/round_trip/aes_restart", "sql/outage/database_kill",
+                  "--target", "reference", "--store", "postgres")
+
+    def make_crashed(self) -> None:
+        """atrest crash --keep: the first saved state of a workload on atrest-server (stan), and of
+        one on Debian's nats-server 2.9.10 (jetstream)"""
+        jetstream = ["jetstream", "--server", debian_server()]
+        for name, workload, target in (("stan", "crash/stan/new_store", ["reference"]),
+                                       ("jetstream", "crash/jetstream/update", jetstream)):
+            self.atrest("crash", workload, "--target", *target, "--model", "kill", "--keep",
+                        self.folder / "states", "--known-failures", "none", ok=(1,))
+            shutil.copytree(self.folder / "states" / workload / "state-1",
+                            self.folder / "crashed" / name)
+        self.pack("crashed", self.folder / "crashed")
+
+    def make_backup(self) -> None:
+        """atrest backup of fixtures/jetstream/2.9.10/aes"""
+        self.atrest("backup", "fixtures/jetstream/2.9.10/aes/store", "--key", "golden-key-1",
+                    "--out", self.folder / "backup")
+        self.pack("backup", self.folder / "backup")
+
+    def make_volume(self) -> None:
+        """a tar archive of fixtures/jetstream/2.9.10/aes/store, as of a volume"""
+        with tarfile.open(self.here / "volume.tar.gz", "w:gz") as packed:
+            packed.add(ROOT / "fixtures/jetstream/2.9.10/aes/store", "data", filter=anonymous)
+
+    def make_objects(self) -> None:
+        """the object store A/files of fixtures/jetstream/used/2.12.15-applications.tar.xz"""
+        stream = "store/jetstream/A/streams/OBJ_files"
+        with tarfile.open(ROOT / "fixtures/jetstream/used/2.12.15-applications.tar.xz") as packed:
+            packed.extractall(self.folder / "objects",
+                              [entry for entry in packed if stream in entry.name])
+        self.pack("objects", self.folder / "objects" / "store")
+
+    def make_dumps(self) -> None:
+        """atrest rescue of fixtures/sql/pg-subscriptions-inserts, as a dump for each database"""
+        (self.folder / "dumps").mkdir()
+        for kind in ("postgres", "mysql"):
+            self.atrest("rescue", "fixtures/sql/pg-subscriptions-inserts/dump.sql", "--key",
+                        "mykey", "--format", kind, "--out", self.folder / "dumps" / f"{kind}.sql")
+        self.pack("dumps", self.folder / "dumps")
 
     def make_interrupted(self) -> None:
         """atrest move into nats-server 2.9.10, killed in each phase (interrupted_move.py): the
@@ -163,21 +212,6 @@ class Recorder:
             client.receive(sid)
             client.ack(inbox, "foo", 1)
 
-    def make_burst(self) -> None:
-        """atrest-server --record-events with a client that sends 600 messages at once, which the
-        server answers in parts (events of kind 18); the store is as it was at the start"""
-        with self.recorded_client("burst") as client:
-            acks = client.nats.subscribe("_INBOX.acks")
-            head = f"PUB {client.subjects[1]}.foo _INBOX.acks".encode()
-            messages = [raw_stan.encode({1: "a", 2: str(n), 3: "foo", 5: str(n)})
-                        for n in range(600)]
-            client.nats.send(b"".join(b"%s %d\r\n%s\r\n" % (head, len(it), it) for it in messages))
-            for _ in messages:
-                client.nats.next(acks)
-        if PART_OF_ROUND not in event_kinds((self.folder / "burst" / "events").read_bytes()):
-            (self.here / "burst.tar.xz").unlink()
-            raise RuntimeError("the server has not answered the burst in parts")
-
     def make_compare_plain(self) -> None:
         """atrest compare inproc canary:plain: a case that differs, without an exchange of stores"""
         self.compared("compare_plain.json", lambda case: not case["compare"]["exchange"])
@@ -198,8 +232,9 @@ class Recorder:
 
     def make_known_lists(self) -> None:
         """copies of scenarios/known_failures"""
-        for path in sorted((ROOT / "scenarios" / "known_failures").glob("*.txt")):
-            shutil.copy(path, self.here / f"known_{path.name}")
+        lists = ROOT / "scenarios" / "known_failures"
+        for path in sorted(lists.rglob("*.txt")):
+            shutil.copy(path, self.here / "_".join(["known", *path.relative_to(lists).parts]))
 
     def make_inspect(self) -> None:
         """atrest inspect --json --payloads of each store and Raft directory in fixtures/, with its
@@ -232,14 +267,6 @@ def anonymous(entry: tarfile.TarInfo) -> tarfile.TarInfo:
     entry.uid = entry.gid = 0
     entry.uname = entry.gname = ""
     return entry
-
-
-def event_kinds(events: bytes) -> Iterator[int]:
-    """The kinds of the records in a file of --record-events."""
-    at = events.index(b"\n") + 1
-    while at < len(events):
-        yield events[at]
-        at += 29 + int.from_bytes(events[at + 25:at + 29], "little")
 
 
 def record_calls(path: pathlib.Path, programs: Programs) -> None:
