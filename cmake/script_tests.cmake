@@ -8,6 +8,8 @@ atrest_python_test(unity_groups_test SCRIPT cmake/unity_groups_test.py)
 atrest_python_test(suite_tests_test SCRIPT cmake/suite_tests_test.py ARGS ${CMAKE_CTEST_COMMAND})
 atrest_python_test(machine_test SCRIPT ci/machine_test.py)
 atrest_python_test(demo_test SCRIPT ci/demo_test.py)
+atrest_python_test(install_test SCRIPT ci/install_test.py)
+atrest_python_test(lint_cpp_test SCRIPT ci/lint_cpp_test.py)
 atrest_python_test(jetstream_page_test SCRIPT ci/jetstream_page_test.py)
 atrest_python_test(citations SCRIPT ci/citations.py)
 atrest_python_test(citations_test SCRIPT ci/citations_test.py)
@@ -38,6 +40,8 @@ atrest_python_test(compare_program SCRIPT harness/cli/compare_test.py
 atrest_python_test(fuzz_program SCRIPT harness/cli/fuzz_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(atrest_program SCRIPT harness/cli/atrest_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(inspect_program SCRIPT harness/cli/inspect_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(json_members SCRIPT harness/cli/json_members_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(rescue_program SCRIPT harness/cli/rescue_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(rescue_nodes SCRIPT harness/cli/rescue_nodes_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
@@ -73,6 +77,9 @@ atrest_python_test(file_calls SCRIPT harness/cli/file_calls_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(crash_program SCRIPT harness/cli/crash_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(false_successes SCRIPT harness/cli/false_successes_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
+atrest_python_test(older_lists SCRIPT harness/cli/older_lists_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(findings_program SCRIPT harness/cli/findings_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(ci_examples SCRIPT ci/examples/examples_test.py

@@ -231,8 +231,8 @@ class CrashCommand {
   ExitCode Report(const Workloads& workloads, runner::RunOptions options) {
     const bool has_list = arguments_.replay.empty() || !arguments_.known.empty();
     RunLists lists(
-        suite_, options.target, [&] { return target_.version; },
-        has_list ? arguments_.known : "none", arguments_.update, RunLists::Of::kCrashes);
+        suite_, options.target, [&] { return target_; }, has_list ? arguments_.known : "none",
+        arguments_.update, RunLists::Of::kCrashes);
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
     const runner::Interruption interruption;
     RunReporters reporters(arguments_.reports);

@@ -50,7 +50,7 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
   summary.planned = head.scenarios.size();
   events.starting(summary);
   const RunLists lists(
-      suite, ListNameOf(head.target, store), [&] { return head.info.version; }, arguments.known);
+      suite, ListNameOf(head.target, store), [&] { return head.info; }, arguments.known);
   for (const std::string& id : head.scenarios) {
     const auto kept = ValueOr(runner::KeptScenario::Read(files, arguments.directory, id, suite),
                               ExitCode::kUsage);

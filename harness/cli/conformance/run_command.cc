@@ -193,10 +193,10 @@ ExitCode RunScenarios(const RunArguments& given) {
   };
   const auto run = [&](const std::string& target, const runner::RunEvents& events) {
     runner::RunOptions options = OptionsFor(arguments, target, root);
-    const auto version = [&] {
-      return ValueOr(options.make_driver({}), ExitCode::kUsage)->Info().version;
+    const auto describe = [&] {
+      return ValueOr(options.make_driver({}), ExitCode::kUsage)->Info();
     };
-    RunLists lists(suite, ListNameOf(target, arguments.target.store), version, arguments.known,
+    RunLists lists(suite, ListNameOf(target, arguments.target.store), describe, arguments.known,
                    arguments.update);
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
     if (arguments.profile) options.profile = profile.get();

@@ -9,6 +9,8 @@
 #include "harness/base/printable.h"
 #include "harness/conformance/suite/release.h"
 #include "harness/conformance/targets/registry.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/sql.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -44,7 +46,7 @@ struct ReleaseLists {
 
 // FILE is the name that the target's list would have without a release.
 ReleaseLists ListsByRelease(const std::string& file, const std::string& root,
-                            const RunLists::Version& version) {
+                            const RunLists::Describe& describe) {
   if (file.empty()) return {};
   const std::string stem = file.substr(0, file.size() - std::string(kEnding).size()) + "-";
   env::PosixFileSystem files;
@@ -59,13 +61,22 @@ ReleaseLists ListsByRelease(const std::string& file, const std::string& root,
     if (release && stem + release->name + kEnding == path) releases.push_back(*release);
   }
   if (releases.empty()) return {};
-  const auto own = suite::ReleaseIn(version());
+  const auto own = suite::ReleaseIn(describe().version);
   if (!own) return {"", stem + kEnding, {}};
   suite::SortByDistance(*own, releases);
   ReleaseLists lists{own->name, stem + own->name + kEnding, {}};
   for (const suite::Release& release : releases)
     lists.files.push_back(stem + release.name + kEnding);
   return lists;
+}
+
+// The target whose shipped lists describe the server of TARGET. A target file has a name of
+// its user's choice, so its kind of server decides. An adapter is no release of any server.
+std::string ShippedTargetOf(const std::string& target, const driver::TargetInfo& info) {
+  if (std::ranges::count(info.capabilities, scenario::kNeedsJetstream) > 0) return "jetstream";
+  if (!driver::IsTargetFile(target) && !target.starts_with("attach:")) return target;
+  return ListNameOf(info.is_reference ? "reference" : "nats-streaming-server",
+                    scenario::DatabaseAmong(info.capabilities));
 }
 
 suite::KnownFailures ReadList(const suite::Suite& suite, const std::string& file,
@@ -89,13 +100,13 @@ std::string ListNameOf(const std::string& target, const std::string& store) {
   return target.substr(0, end) + "-" + store + target.substr(end);
 }
 
-RunLists::RunLists(const suite::Suite& suite, const std::string& target, const Version& version,
+RunLists::RunLists(const suite::Suite& suite, const std::string& target, const Describe& describe,
                    const std::string& known, bool needed, Of of)
     : of_(of), disputes_(ValueOr(suite.LoadDisputes(), ExitCode::kHarnessFailed)) {
   env::PosixFileSystem files;
   if (known == kNone) return;
   const ReleaseLists lists = known.empty() || needed
-                                 ? ListsByRelease(FileOf(target, of), suite.root(), version)
+                                 ? ListsByRelease(FileOf(target, of), suite.root(), describe)
                                  : ReleaseLists();
   shown_ = !known.empty() ? known : lists.own.empty() ? FileOf(target, of) : lists.own;
   file_ = known.empty() && !shown_.empty() ? suite.root() + "/" + shown_ : shown_;
@@ -118,6 +129,28 @@ RunLists::RunLists(const suite::Suite& suite, const std::string& target, const V
       related_.push_back(ReadList(suite, suite.root() + "/" + other, other, Origin::kOtherRelease));
   }
   for (const std::string& id : ValueOr(suite.Ids(), ExitCode::kHarnessFailed)) all_.insert(id);
+  // Workloads belong to no suite.
+  if (of == Of::kCrashes) return;
+  const std::vector<std::string> versions = suite.VersionNames();
+  if (!versions.empty()) latest_suite_ = versions.back();
+  if (!known.empty() && !needed) Supplement(suite, target, describe);
+}
+
+void RunLists::Supplement(const suite::Suite& suite, const std::string& target,
+                          const Describe& describe) {
+  const auto version = ValueOr(suite::SuiteOfList(*known_, suite), ExitCode::kHarnessFailed);
+  if (!version) return;
+  const driver::TargetInfo info = describe();
+  const std::string plain = FileOf(ShippedTargetOf(target, info), of_);
+  const ReleaseLists lists = ListsByRelease(plain, suite.root(), [&] { return info; });
+  const std::string file = lists.files.empty() ? plain : lists.files.front();
+  if (file.empty() || !env::PosixFileSystem().Exists(suite.root() + "/" + file)) return;
+  const Origin origin =
+      lists.files.empty() || file == lists.own ? Origin::kShipped : Origin::kOtherRelease;
+  supplement_.emplace(*known_, *version, ReadList(suite, suite.root() + "/" + file, file, origin));
+  supplement_notice_ = shown_ + " was written for suite version " + version->version +
+                       ", so newer scenarios and checks were compared with the shipped list " +
+                       file + ". To add them to your list, run all scenarios with `--update`.";
 }
 
 void RunLists::BorrowNearest(const suite::Suite& suite, const std::string& release,
@@ -137,11 +170,15 @@ void RunLists::BorrowNearest(const suite::Suite& suite, const std::string& relea
 void RunLists::Settle(verdict::Verdict& verdict) const {
   disputes_.Settle(verdict);
   if (known_) known_->Mark(verdict);
+  if (supplement_) supplement_->Mark(verdict);
 }
 
 void RunLists::Conclude(verdict::RunSummary& summary) const {
   if (!notice_.empty()) summary.notices.push_back(notice_);
   if (!known_) return;
+  const auto is_newer = [&](const verdict::Verdict& it) { return supplement_->Concerns(it); };
+  if (supplement_ && std::ranges::any_of(summary.verdicts, is_newer))
+    summary.notices.push_back(supplement_notice_);
   summary.known_failures = shown_;
   summary.departures = known_->Departures(summary.verdicts, all_);
   // Any scenario or file can be a workload, so no list of crash tests names an unknown one.
@@ -160,7 +197,8 @@ Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary) 
                                   "of this run: " +
                                   may.message());
   env::PosixFileSystem files;
-  const suite::KnownFailures updated = known_->Updated(summary.verdicts, related_);
+  suite::KnownFailures updated = known_->Updated(summary.verdicts, related_);
+  updated.set_suite_version(latest_suite_);
   const size_t slash = file_.rfind('/');
   if (slash != std::string::npos) ATREST_TRY(files.MakeDirectories(file_.substr(0, slash)));
   // A link stays one.

@@ -13,23 +13,26 @@
 #include "harness/cli/command.h"
 #include "harness/conformance/suite/disputes.h"
 #include "harness/conformance/suite/known_failures.h"
+#include "harness/conformance/suite/list_supplement.h"
 #include "harness/conformance/suite/suite.h"
+#include "harness/drivers/server/driver.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::cli {
 
 class RunLists {
  public:
-  // What the target says of its version, asked only where it matters.
-  using Version = std::function<std::string()>;
+  // What the target says of itself, asked only where it matters.
+  using Describe = std::function<driver::TargetInfo()>;
 
   // Crash tests have lists of their own, in a subfolder.
   enum class Of { kScenarios, kCrashes };
 
   // KNOWN: the file of known failures; "none", or "" for that of TARGET where there is one. Where
   // each version has one, such as TARGET-2.9.10.txt, a version without one is compared with the
-  // nearest. NEEDED: the target's own file is taken even if it has to be made.
-  RunLists(const suite::Suite& suite, const std::string& target, const Version& version,
+  // nearest. NEEDED: the target's own file is taken even if it has to be made. A list of KNOWN that
+  // was written for an earlier suite is supplemented (suite/list_supplement.h).
+  RunLists(const suite::Suite& suite, const std::string& target, const Describe& describe,
            const std::string& known, bool needed = false, Of of = Of::kScenarios);
 
   // For runner::RunOptions::settle.
@@ -43,6 +46,7 @@ class RunLists {
  private:
   void BorrowNearest(const suite::Suite& suite, const std::string& release,
                      const std::vector<std::string>& lists);
+  void Supplement(const suite::Suite& suite, const std::string& target, const Describe& describe);
 
   const Of of_;
   std::string file_;   // "" for none
@@ -52,6 +56,9 @@ class RunLists {
   std::vector<suite::KnownFailures> related_;  // of all releases, the nearest first; for Update
   std::string notice_;                         // says why the list is not the release's own
   std::set<std::string> all_;                  // ids of all scenarios
+  std::string latest_suite_;                   // The version that Update records.
+  std::optional<suite::ListSupplement> supplement_;
+  std::string supplement_notice_;
 };
 
 // Prints CHANGES, the result of RunLists::Update. Throws CommandError if the update has failed.

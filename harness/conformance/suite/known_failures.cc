@@ -10,11 +10,13 @@
 #include "harness/conformance/suite/glob.h"
 #include "harness/scenario/verdict/message_pattern.h"
 #include "reference/base/saved_text.h"
+#include "reference/base/utf8.h"
 
 namespace atrest::suite {
 namespace {
 
 constexpr char kBetween[] = " # ";
+constexpr std::string_view kSuiteMark = "Suite version:";
 
 std::vector<std::string> LinesOf(std::string_view text) {
   std::vector<std::string> lines;
@@ -43,6 +45,17 @@ std::string WithoutBlankEnd(std::string text) {
 // A line of comment without its sign.
 std::string Uncommented(const std::string& line) {
   return line.substr(line.starts_with("# ") ? 2 : 1);
+}
+
+// The version in a comment LINE that is the mark of a suite version. Other comments may begin with
+// the same words, so the rest must be a number.
+std::optional<std::string> SuiteVersionIn(const std::string& line) {
+  const std::string text = line.substr(std::min(line.find_first_not_of("# \t"), line.size()));
+  if (!ToLower(text).starts_with(ToLower(std::string(kSuiteMark)))) return std::nullopt;
+  const size_t begin = text.find_first_not_of(" \t", kSuiteMark.size());
+  if (begin == std::string::npos || text.find_first_not_of("0123456789.", begin) != text.npos)
+    return std::nullopt;
+  return text.substr(begin);
 }
 
 std::string Commented(const std::string& text) {
@@ -146,6 +159,11 @@ Result<KnownFailures> KnownFailures::Parse(const std::string& file, std::string_
     const std::string line = WithoutBlankEnd(saved_line);
     ++number;
     if (line.starts_with('#')) {
+      if (const auto version = SuiteVersionIn(line)) {
+        if (!known.suite_version_.empty()) return fail("the suite version is given twice");
+        known.suite_version_ = *version;
+        continue;
+      }
       if (!is_open) comment.clear();
       AddLine(comment, Uncommented(line));
       is_open = true;
@@ -261,6 +279,15 @@ bool KnownFailures::MayPass(const verdict::Verdict& verdict) const {
          (origin_ == Origin::kShipped && verdict.needs_older_server);
 }
 
+std::set<std::string> KnownFailures::NamedScenarios() const {
+  std::set<std::string> named;
+  for (const auto& [id, entry] : entries_) named.insert(id);
+  for (const auto& [line, entry] : findings_) {
+    if (entry.scenarios.find_first_of("*?") == std::string::npos) named.insert(entry.scenarios);
+  }
+  return named;
+}
+
 std::vector<std::string> KnownFailures::Departures(const std::vector<verdict::Verdict>& verdicts,
                                                    const std::set<std::string>& all) const {
   std::vector<std::string> lines;
@@ -280,12 +307,7 @@ std::vector<std::string> KnownFailures::Departures(const std::vector<verdict::Ve
       lines.push_back(verdict.scenario + ": listed, but its verdict is " + kind);
     }
   }
-  std::set<std::string> named;
-  for (const auto& [id, entry] : entries_) named.insert(id);
-  for (const auto& [line, entry] : findings_) {
-    if (entry.scenarios.find_first_of("*?") == std::string::npos) named.insert(entry.scenarios);
-  }
-  for (const std::string& id : named) {
+  for (const std::string& id : NamedScenarios()) {
     if (!all.contains(id) && origin_ != Origin::kOtherRelease)
       lines.push_back(id + kNoSuchScenario);
   }
@@ -343,6 +365,7 @@ std::string KnownFailures::Print() const {
     return std::pair(block.second == kUnreviewed, block.first);
   });
   std::string text = Commented(head_);
+  if (!suite_version_.empty()) text += Commented(std::string(kSuiteMark) + " " + suite_version_);
   for (const auto& [lines, reason] : ordered)
     text += (text.empty() ? "" : "\n") + Commented(reason) + lines;
   return text;

@@ -4,6 +4,7 @@
 //   ID # MESSAGE                       The scenario must fail with exactly this message.
 //   SCENARIOS REQUIREMENT # PATTERN    These scenarios may show this finding, but need not.
 //
+// A comment "Suite version: X.Y" above the entries says which suite the list was written for.
 // What it lists fails no run. An unlisted failure does, and so does an entry of the first kind
 // whose scenario passes, is skipped or fails differently.
 // Errors: kInvalid "FILE:LINE: why".
@@ -41,6 +42,11 @@ class KnownFailures {
 
   void set_origin(Origin origin) { origin_ = origin; }
   void set_head(const std::string& head) { head_ = head; }
+  // Empty if the list does not say.
+  const std::string& suite_version() const { return suite_version_; }
+  void set_suite_version(const std::string& version) { suite_version_ = version; }
+  // The scenarios that entries name by their id, and not by a pattern.
+  std::set<std::string> NamedScenarios() const;
 
   // Gives VERDICT, and each of its further findings, the reason of the entry that it matches.
   void Mark(verdict::Verdict& verdict) const;
@@ -102,6 +108,7 @@ class KnownFailures {
   bool MayPass(const verdict::Verdict& verdict) const;
 
   Origin origin_ = Origin::kUser;
+  std::string suite_version_;
   std::string head_;                              // what stands above everything, as a comment
   std::map<std::string, Entry> entries_;          // by id
   std::map<std::string, FindingEntry> findings_;  // by line

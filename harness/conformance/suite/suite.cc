@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "harness/conformance/suite/glob.h"
+#include "harness/conformance/suite/release.h"
 #include "harness/scenario/loader.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
@@ -101,6 +102,18 @@ Result<SuiteVersion> Suite::Version(const std::string& name) const {
   if (!json.ok())
     return Status(Code::kNotFound, "no suite version " + name + ": " + json.status().message());
   return ParseSuiteVersion("scenarios/" + file, AsText(json.value()));
+}
+
+std::vector<std::string> Suite::VersionNames() const {
+  std::vector<std::string> names;
+  const auto files = files_->List(root_ + "/scenarios/" + kVersions);
+  if (!files.ok()) return names;
+  for (const auto& file : files.value()) {
+    if (file.name.ends_with(kSuffix) && ReleaseIn(file.name))
+      names.push_back(file.name.substr(0, file.name.rfind('.')));
+  }
+  std::ranges::sort(names, {}, [](const std::string& name) { return ReleaseIn(name)->numbers; });
+  return names;
 }
 
 Result<Disputes> Suite::LoadDisputes() const {

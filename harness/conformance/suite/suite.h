@@ -42,6 +42,9 @@ class Suite {
   // The frozen suite of this name. kNotFound if there is none.
   Result<SuiteVersion> Version(const std::string& name) const;
 
+  // The names of all frozen suites, the oldest first.
+  std::vector<std::string> VersionNames() const;
+
   // scenarios/disputes.json; none where there is no such file.
   Result<Disputes> LoadDisputes() const;
 
