@@ -30,6 +30,8 @@ atrest_python_test(own_stores_of_server ${own_stores_test} reference
 atrest_python_test(all_stores_of_server ${own_stores_test} reference LABELS long)
 atrest_python_test(jetstream_readers_agree SCRIPT harness/stores/jetstream/readers_agree_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(finding_samples SCRIPT harness/tools/analysis/samples_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(export_served SCRIPT harness/tools/export/jetstream/served_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(archives SCRIPT harness/tools/export/jetstream/archives_test.py

@@ -1,0 +1,71 @@
+#!/usr/bin/env python3
+"""Every sample of testing/*_samples.py gives the findings that it names.
+
+Usage: samples_test.py ATREST SERVER [PATTERN]. With PATTERN, only the samples whose MODULE.FUNCTION
+matches it are run.
+"""
+import concurrent.futures
+import contextlib
+import fnmatch
+import importlib
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+HERE = pathlib.Path(__file__).resolve().parent
+sys.path += [str(HERE / "testing"), str(HERE.parents[1] / "cli"),
+             str(HERE.parents[1] / "stores/jetstream")]
+ATREST, REFERENCE = map(os.path.abspath, sys.argv[1:3])
+PATTERN = sys.argv[3] if len(sys.argv) > 3 else "*"
+TIMEOUT_S = 300
+
+samples = importlib.import_module("samples")
+for module in sorted((HERE / "testing").glob("*_samples.py")):
+    importlib.import_module(module.stem)
+
+
+def name_of(prepare):
+    return f"{prepare.__module__}.{prepare.__name__}"
+
+
+def findings_in(document):
+    """ID:EFFECT of the findings anywhere in a report."""
+    if isinstance(document, list):
+        return set().union(*map(findings_in, document))
+    if not isinstance(document, dict):
+        return set()
+    if document.keys() >= {"id", "effect"}:
+        return {f"{document['id']}:{document['effect']}"}
+    return findings_in(list(document.values()))
+
+
+def findings_of(prepare):
+    with tempfile.TemporaryDirectory(prefix="atrest.") as folder, contextlib.ExitStack() as stack:
+        bench = samples.Bench(pathlib.Path(folder), ATREST, REFERENCE, stack)
+        arguments = prepare(bench)
+        done = subprocess.run([ATREST, *map(str, arguments)], cwd=folder, check=False, text=True,
+                              env=os.environ | {"XDG_STATE_HOME": folder} | bench.environment,
+                              capture_output=True, timeout=TIMEOUT_S)
+    if not done.stdout.startswith("{"):
+        raise AssertionError(f"exit {done.returncode} without JSON: {done.stdout}{done.stderr}")
+    return findings_in(json.loads(done.stdout))
+
+
+class SamplesTest(unittest.TestCase):
+    def test_each_sample_gives_its_findings(self):
+        chosen = [one for one in samples.SAMPLES if fnmatch.fnmatch(name_of(one[0]), PATTERN)]
+        self.assertTrue(chosen)
+        with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+            futures = [pool.submit(findings_of, prepare) for prepare, _ in chosen]
+            for (prepare, expected), future in zip(chosen, futures):
+                with self.subTest(name_of(prepare)):
+                    found = future.result()
+                    self.assertLessEqual(set(expected), found, sorted(found))
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])
