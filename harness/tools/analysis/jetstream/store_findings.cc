@@ -11,6 +11,7 @@
 #include "harness/base/shell_word.h"
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/config_check.h"
+#include "harness/tools/analysis/jetstream/account_findings.h"
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
 
 namespace atrest::analysis::jetstream {
@@ -79,8 +80,10 @@ class PlaceCheck {
       return AboutStream(folder, "jetstream-off", "The configuration does not enable JetStream.",
                          "Add a `jetstream` section, or the option -js.");
     }
-    const std::optional<AccountConfig> account = config.AccountNamed(folder.account);
-    if (!account || account->has_jetstream) return std::nullopt;
+    // OperatorAccountCheck judges the accounts that can have a JWT.
+    if (config.operators && folder.account != kGlobalAccount) return std::nullopt;
+    if (config.AccountNamed(folder.account).value_or(AccountConfig()).has_jetstream)
+      return std::nullopt;
     return AboutStream(folder, "account-gone",
                        "The configuration has no account " + folder.account +
                            " with JetStream. A server loads only the streams of its accounts.",
@@ -98,6 +101,12 @@ class PlaceCheck {
 // What the streams that one server has loaded so far take up.
 class LoadedStreams {
  public:
+  std::optional<Finding> CheckAccount(const js::StreamFolder& folder,
+                                      const StoredSettings& settings, const ServerConfig* config) {
+    if (config == nullptr || !config->operators || !config->refusal.empty()) return std::nullopt;
+    return operator_accounts_.Check(*config, folder, settings, reserved_);
+  }
+
   void Load(const js::StreamFolder& folder, const StoredSettings& settings,
             const ServerConfig* config, Surroundings& surroundings) {
     Account& account = accounts_[folder.account];
@@ -112,24 +121,27 @@ class LoadedStreams {
     }
     if (config == nullptr || settings.is_in_memory) return;
     const int64_t needed = std::max<int64_t>(settings.max_bytes, 1);
-    const int64_t of_account =
-        config->AccountNamed(folder.account).value_or(AccountConfig()).max_store;
+    const AccountConfig limits =
+        config->AccountNamed(folder.account, settings.replicas).value_or(AccountConfig());
+    int64_t& of_tier = account.reserved[limits.tier];
     if (config->max_file_store.value_or(-1) >= 0 && needed > *config->max_file_store - reserved_) {
       surroundings.exceeded_limit = "max_file_store";
-    } else if (of_account >= 0 && needed > of_account - account.reserved) {
-      surroundings.exceeded_limit = "the account's max_file";
+    } else if (limits.max_store >= 0 && needed > limits.max_store - of_tier) {
+      surroundings.exceeded_limit =
+          config->operators ? "the account's disk_storage" : "the account's max_file";
     } else if (settings.max_bytes > 0) {
       reserved_ += std::min(needed, INT64_MAX - reserved_);
-      account.reserved += std::min(needed, INT64_MAX - account.reserved);
+      of_tier += std::min(needed, INT64_MAX - of_tier);
     }
   }
 
  private:
   struct Account {
     js::SubjectClaims subjects;
-    int64_t reserved = 0;
+    std::map<std::string, int64_t> reserved;  // By tier.
   };
   std::map<std::string, Account> accounts_;
+  OperatorAccountCheck operator_accounts_;
   int64_t reserved_ = 0;
 };
 
@@ -152,11 +164,37 @@ void CheckStoreDir(const std::set<std::string>& store_dirs, const Request& reque
   findings.push_back(std::move(finding));
 }
 
+std::string UnsetVariablesText(const std::vector<std::string>& names) {
+  return names.size() == 1 ? "The configuration uses the environment variable " + names.front() +
+                                 ", which is not set here."
+                           : "The configuration uses the environment variables " + Join(names) +
+                                 ", which are not set here.";
+}
+
 // Files that desktops and file systems leave in any directory.
 bool IsLitter(const stores::TreeEntry& entry) {
   const std::string name = std::filesystem::path(entry.path).filename();
   return entry.size == 0 || name == ".DS_Store" || name.starts_with("._") || name == "Thumbs.db" ||
          name == "desktop.ini";
+}
+
+void AddVariableFindings(const ServerConfig& config, Findings& findings) {
+  std::vector<std::string> needed;
+  std::vector<std::string> others;
+  for (const UnsetVariable& variable : config.unset_variables)
+    (variable.reach == UnsetVariable::Reach::kNothing ? others : needed).push_back(variable.name);
+  if (!needed.empty()) {
+    Finding& finding = findings.emplace_back(Finding{"unset-variable", Effect::kUnpredictable});
+    finding.cause =
+        UnsetVariablesText(needed) + " atrest therefore cannot check the whole configuration.";
+    finding.advice =
+        "Set " + Join(needed) + " as in the server's environment, and run this command again.";
+  }
+  if (others.empty()) return;
+  findings.emplace_back(Finding{"unneeded-variable", Effect::kHarmless}).cause =
+      UnsetVariablesText(others) +
+      " No setting that affects the store depends on that, but a server starts only if its own "
+      "environment has every variable of the configuration.";
 }
 
 }  // namespace
@@ -191,10 +229,16 @@ std::vector<Surroundings> SurveySurroundings(const stores::StoreToRead& store,
       store_dirs.insert(*store_dir);
       // A renamed copy of a stream is not loaded, and so is no rival of its original.
       if (folders[i].stream != folders[i].name) continue;
-      servers[*store_dir].Load(folders[i], settings[i], config, all[i]);
+      LoadedStreams& server = servers[*store_dir];
+      if (auto of_account = server.CheckAccount(folders[i], settings[i], config)) {
+        all[i].is_misplaced = of_account->effect == Effect::kNotServed;
+        findings.push_back(std::move(*of_account));
+      }
+      if (!all[i].is_misplaced) server.Load(folders[i], settings[i], config, all[i]);
     }
   }
   CheckStoreDir(store_dirs, request, findings);
+  AddAccountNames(store, folders, config, findings);
   return all;
 }
 
@@ -250,13 +294,20 @@ void AddOtherFileFindings(const js::StoreLayout& layout, Findings& findings) {
 Findings StartFindings(const ServerConfig& config, const Release& release) {
   std::string refusal = config.RefusalBy(release.minor);
   int64_t room = config.max_file_store.value_or(-1);
-  const bool is_limited = room >= 0 && config.ClusteredBy().empty();
+  const bool is_limited = room >= 0 && config.IsComplete() && config.ClusteredBy().empty();
   for (const auto& [name, account] : config.accounts) {
     if (!is_limited || !account.has_jetstream || account.max_store <= 0 || room < 0) continue;
     room -= account.max_store;
   }
   if (refusal.empty() && is_limited && room < 0) {
     refusal = "the storage limits of the accounts add up to more than max_file_store";
+  }
+  if (refusal.empty() && config.operators) {
+    const auto& oldest = config.operators->oldest_release;
+    const Release demanded{oldest[0], oldest[1], oldest[2]};
+    if (release < demanded)
+      refusal =
+          "the operator's JWT demands nats-server " + ToText({demanded, demanded}) + " or later";
   }
   if (refusal.empty()) return {};
   Finding finding{"configuration-refused", Effect::kNoStart};
@@ -267,12 +318,20 @@ Findings StartFindings(const ServerConfig& config, const Release& release) {
 
 void AddConfigurationDoubts(const ServerConfig& config, Findings& findings) {
   if (!config.refusal.empty()) return;
-  if (config.is_operator_mode) {
-    Finding& finding = findings.emplace_back(Finding{"operator-mode", Effect::kUnpredictable});
+  AddVariableFindings(config, findings);
+  if (config.has_tpm_key) {
+    Finding& finding = findings.emplace_back(Finding{"key-from-tpm", Effect::kUnpredictable});
     finding.cause =
-        "In operator mode, a stream is served only if the resolver has its account, and the "
-        "account's JWT enables JetStream with sufficient limits. atrest does not read these JWTs.";
-    finding.advice = "Check the accounts yourself, and inspect the store without a configuration.";
+        "The server gets its key from a TPM, which only nats-server for Windows supports. atrest "
+        "cannot tell whether that key decrypts the store.";
+    finding.advice =
+        "Start the server on a copy of the store, on the machine that has the TPM and with the "
+        "same keys_file.";
+  }
+  if (config.operators && !config.operators->doubt.empty()) {
+    Finding& finding = findings.emplace_back(Finding{"operator-mode", Effect::kUnpredictable});
+    finding.cause = config.operators->doubt;
+    finding.advice = config.operators->advice;
   }
   if (!config.not_understood.empty()) {
     Finding& finding = findings.emplace_back(Finding{"unknown-setting", Effect::kUnpredictable});

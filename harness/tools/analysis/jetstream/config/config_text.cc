@@ -1,5 +1,6 @@
 #include "harness/tools/analysis/jetstream/config/config_text.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
 #include <cstdlib>
@@ -57,6 +58,17 @@ Result<std::string> TextOfFile(const std::string& path) {
   return std::string(AsText(bytes));
 }
 
+// Other text after a dollar sign, such as the subject $JS.API.>, lacks its quotes by mistake.
+bool IsVariableName(const std::string& name) {
+  const auto is_letter = [](char c) {
+    return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || c == '_';
+  };
+  const auto is_allowed = [&](char c) {
+    return is_letter(c) || (c >= '0' && c <= '9') || c == '-';
+  };
+  return !name.empty() && is_letter(name.front()) && std::ranges::all_of(name, is_allowed);
+}
+
 }  // namespace
 
 server::ConfigSource OutsideOf(const std::string& file) {
@@ -68,8 +80,26 @@ server::ConfigSource OutsideOf(const std::string& file) {
 }
 
 Result<ConfigMap> ReadConfigFile(const std::string& file) {
+  std::vector<UnsetVariable> unset;
+  auto members = ReadConfigFile(file, unset);
+  if (unset.empty()) return members;
+  return Status(Code::kInvalid, file + " uses the environment variable " + unset.front().name +
+                                    ", which is not set here; set it as for the server");
+}
+
+Result<ConfigMap> ReadConfigFile(const std::string& file, std::vector<UnsetVariable>& unset) {
+  constexpr size_t kUnsetMax = 10'000;
   ATREST_ASSIGN(const std::string text, TextOfFile(file));
-  return server::ParseConfig(text, OutsideOf(file));
+  server::ConfigSource source = OutsideOf(file);
+  source.environment = [&unset, real = source.environment](const std::string& name) {
+    std::optional<std::string> value = real(name);
+    if (value || !IsVariableName(name) || unset.size() == kUnsetMax) return value;
+    const std::string placeholder = "atrest-unset-" + name;
+    if (std::ranges::find(unset, name, &UnsetVariable::name) == unset.end())
+      unset.push_back({name, placeholder});
+    return std::optional(placeholder);
+  };
+  return server::ParseConfig(text, source);
 }
 
 std::string MembersText(const ConfigMap& members) { return TextOfMembers(members); }

@@ -5,7 +5,9 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
+#include "harness/tools/analysis/jetstream/config/server_config.h"
 #include "reference/base/status.h"
 #include "reference/options/nats_config.h"
 
@@ -15,6 +17,10 @@ inline constexpr uint64_t kConfigFileMax = 16u << 20;
 
 // Of FILE, with what it includes and the variables that it names.
 Result<server::ConfigMap> ReadConfigFile(const std::string& file);
+// The same, but an environment variable that is not set is added to UNSET and is no error. Its
+// placeholder takes the place of its value.
+Result<server::ConfigMap> ReadConfigFile(const std::string& file,
+                                         std::vector<UnsetVariable>& unset);
 
 // Of the system, as a server that is started here sees them.
 server::ConfigSource OutsideOf(const std::string& file);

@@ -1,10 +1,13 @@
 #include "harness/tools/analysis/jetstream/config/file_settings.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
 #include <limits>
 #include <optional>
+#include <utility>
 #include <variant>
+#include <vector>
 
 #include "reference/base/utf8.h"
 #include "reference/options/go_values.h"
@@ -27,13 +30,12 @@ struct NeutralSettings {
 constexpr NeutralSettings kNeutralSettings[] = {
     {0,
      "listen client_advertise port host net debug trace trace_verbose logtime mappings maps "
-     "disable_sublist_cache no_sublist_cache authorization http https http_port monitor_port "
+     "disable_sublist_cache no_sublist_cache http https http_port monitor_port "
      "https_port http_base_path logfile log_file logfile_size_limit log_size_limit syslog "
      "remote_syslog pidfile pid_file ports_file_dir prof_port max_control_line max_connections "
      "max_conn max_traced_msg_len max_subscriptions max_subs max_sub_tokens "
      "max_subscription_tokens ping_interval ping_max tls ocsp allow_non_tls write_deadline "
-     "lame_duck_duration lame_duck_grace_period resolver account_resolver accounts_resolver "
-     "resolver_tls resolver_preload resolver_pinned_accounts no_auth_user no_system_account "
+     "lame_duck_duration lame_duck_grace_period resolver_tls no_system_account "
      "no_system no_sys_acc no_header_support connect_error_reports reconnect_error_reports "
      "websocket ws mqtt server_tags default_js_domain",
      "unique_tag max_outstanding_catchup"},
@@ -75,7 +77,7 @@ class SettingsReader {
     } else if (IsSetting(member, "system_account system")) {
       config_.system_account = Text(member);
     } else if (IsSetting(member, "server_name")) {
-      config_.server_name = Text(member);
+      config_.server_name = TextOrPlaceholder(member);
     } else if (IsSetting(member, "max_payload")) {
       config_.max_payload = Number(member);
       if (*config_.max_payload > std::numeric_limits<int32_t>::max()) Refuse(member, "is too big");
@@ -93,23 +95,30 @@ class SettingsReader {
       }
     } else if (IsSetting(member, "leaf leafnodes")) {
       ReadLeafRemotes(member);
-    } else if (IsSetting(member,
-                         "operator operators root roots root_operator root_operators trusted "
-                         "trusted_keys")) {
-      config_.is_operator_mode = true;
-    } else {
+    } else if (!ReadOperatorSetting(member)) {
       ReadOther(member, &NeutralSettings::top_level, "");
     }
   }
 
   // A cluster without a name takes that of its gateway.
-  void Finish() {
+  OperatorSettings Finish() {
     if (config_.cluster_name.empty()) config_.cluster_name = gateway_name_;
+    return std::move(operator_);
   }
 
  private:
+  // Returns whether VALUE stands for an unset variable, and notes that its value was needed.
+  bool IsUnavailable(const ConfigValue& value) {
+    const auto* text = std::get_if<std::string>(&value.data);
+    if (text == nullptr) return false;
+    auto& unset = config_.unset_variables;
+    const auto variable = std::ranges::find(unset, *text, &UnsetVariable::placeholder);
+    if (variable != unset.end()) variable->reach = UnsetVariable::Reach::kSettings;
+    return variable != unset.end();
+  }
+
   void Refuse(const ConfigMember& member, const std::string& why) {
-    if (!config_.refusal.empty()) return;
+    if (IsUnavailable(member.value) || !config_.refusal.empty()) return;
     config_.refusal =
         "the setting \"" + member.key + "\" on line " + std::to_string(member.at.line) + " " + why;
   }
@@ -120,7 +129,21 @@ class SettingsReader {
     Refuse(member, std::string("must be ") + expected);
     return T();
   }
-  std::string Text(const ConfigMember& member) { return ValueOf<std::string>(member, "a string"); }
+  std::string TextOrPlaceholder(const ConfigMember& member) {
+    return ValueOf<std::string>(member, "a string");
+  }
+  std::string Text(const ConfigMember& member) {
+    return IsUnavailable(member.value) ? "" : TextOrPlaceholder(member);
+  }
+  // Reads one string, or an array of them.
+  std::vector<std::string> Texts(const ConfigMember& member) {
+    const auto* values = std::get_if<ConfigArray>(&member.value.data);
+    if (values == nullptr) return {Text(member)};
+    std::vector<std::string> texts;
+    texts.reserve(values->size());
+    for (const ConfigValue& value : *values) texts.push_back(Text({member.key, value, member.at}));
+    return texts;
+  }
   int64_t Number(const ConfigMember& member) { return ValueOf<int64_t>(member, "an integer"); }
   bool Flag(const ConfigMember& member) { return ValueOf<bool>(member, "true or false"); }
 
@@ -165,7 +188,7 @@ class SettingsReader {
   bool HasPort(const ConfigMember& section) {
     bool has_port = false;
     for (const ConfigMember& member : Section(section)) {
-      if (!IsSetting(member, "listen port")) continue;
+      if (!IsSetting(member, "listen port") || IsUnavailable(member.value)) continue;
       const auto* address = std::get_if<std::string>(&member.value.data);
       has_port = has_port || (address != nullptr ? NamesPort(*address) : Number(member) != 0);
     }
@@ -190,7 +213,7 @@ class SettingsReader {
 
   void ReadStoreDir(const ConfigMember& member) {
     if (!config_.store_dir.empty()) Refuse(member, "sets the store directory a second time");
-    config_.store_dir = Text(member);
+    config_.store_dir = TextOrPlaceholder(member);
   }
 
   void ReadJetstream(const ConfigMember& member) {
@@ -213,9 +236,12 @@ class SettingsReader {
       const int64_t size = Size(member);
       if (size >= 0) config_.max_file_store = size;
     } else if (IsSetting(member, "max_memory_store max_mem_store max_mem")) {
-      Size(member);
+      const int64_t size = Size(member);
+      if (size >= 0) config_.max_memory_store = size;
+    } else if (IsSetting(member, "tpm")) {
+      ReadTpm(member);
     } else if (IsSetting(member, "domain")) {
-      if (Text(member).find_first_of(" \t\r\n\f.*>") != std::string::npos)
+      if (TextOrPlaceholder(member).find_first_of(" \t\r\n\f.*>") != std::string::npos)
         Refuse(member, "is not a valid domain name");
     } else if (IsSetting(member, "extension_hint")) {
       config_.extends_domain = ToLower(Text(member)) == "will_extend";
@@ -234,6 +260,67 @@ class SettingsReader {
     key = text;
   }
 
+  void ReadTpm(const ConfigMember& section) {
+    constexpr int kTpmSince = 11;
+    config_.recent_settings.push_back({section.key, kTpmSince});
+    for (const ConfigMember& member : Section(section)) {
+      if (IsSetting(member, "keys_file")) config_.has_tpm_key = !TextOrPlaceholder(member).empty();
+    }
+    // Without a file for the keys, the section can still choose the cipher.
+    if (!config_.has_tpm_key) NoteUnknown(section, "jetstream.");
+  }
+
+  // Returns false if MEMBER has nothing to do with operator mode.
+  bool ReadOperatorSetting(const ConfigMember& member) {
+    if (IsSetting(member, "operator operators root roots root_operator root_operators")) {
+      config_.is_operator_mode = true;
+      operator_.operators = Texts(member);
+    } else if (IsSetting(member, "trusted trusted_keys")) {
+      config_.is_operator_mode = true;
+      operator_.trusted_keys = Texts(member);
+    } else if (IsSetting(member, "resolver account_resolver accounts_resolver")) {
+      ReadResolver(member);
+    } else if (IsSetting(member, "resolver_preload")) {
+      for (const ConfigMember& jwt : Section(member)) operator_.preloads[jwt.key] = Text(jwt);
+    } else if (IsSetting(member, "resolver_pinned_accounts")) {
+      for (std::string& account : Texts(member))
+        operator_.pinned_accounts.insert(std::move(account));
+    } else if (IsSetting(member, "no_auth_user")) {
+      operator_.has_users = true;
+    } else if (IsSetting(member, "authorization")) {
+      for (const ConfigMember& setting : MembersIfMap(member.value)) {
+        const auto* users = std::get_if<ConfigArray>(&setting.value.data);
+        if (IsSetting(setting, "users") && users != nullptr && !users->empty())
+          operator_.has_users = true;
+      }
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  void ReadResolver(const ConfigMember& member) {
+    Resolver& resolver = operator_.resolver;
+    if (std::holds_alternative<std::string>(member.value.data)) {
+      // A server finds these words anywhere in the value, even in the host name of a URL.
+      const std::string text = ToLower(Text(member));
+      if (text.find("url") != std::string::npos) resolver = Resolver::kUrl;
+      if (text.find("mem") != std::string::npos) resolver = Resolver::kMemory;
+    }
+    // Unlike those of other sections, these keys must be in lower case.
+    for (const ConfigMember& setting : MembersIfMap(member.value)) {
+      if (setting.key == "dir") operator_.directory = Text(setting);
+      if (setting.key != "type") continue;
+      const std::string type = ToLower(Text(setting));
+      if (IsUnavailable(setting.value)) return;
+      if (type == "full") resolver = Resolver::kFull;
+      if (type == "cache") resolver = Resolver::kCache;
+      if (type == "mem" || type == "memory") resolver = Resolver::kMemory;
+    }
+    if (resolver == Resolver::kNone)
+      Refuse(member, "must be MEMORY, a URL, or a section with the type full or cache");
+  }
+
   void ReadServerLimit(const ConfigMember& member) {
     if (IsSetting(member, "max_ack_pending")) {
       config_.max_ack_pending = Number(member);
@@ -247,9 +334,8 @@ class SettingsReader {
   }
 
   void ReadAccounts(const ConfigMember& section) {
-    if (const auto* names = std::get_if<ConfigArray>(&section.value.data)) {
-      for (const ConfigValue& name : *names)
-        config_.accounts[Text({section.key, name, section.at})];
+    if (std::holds_alternative<ConfigArray>(section.value.data)) {
+      for (const std::string& name : Texts(section)) config_.accounts[name];
     } else {
       for (const ConfigMember& account : Section(section)) {
         if (!account.is_variable) ReadAccount(account);
@@ -300,8 +386,10 @@ class SettingsReader {
   void ReadLeafRemotes(const ConfigMember& section) {
     for (const ConfigMember& member : Section(section)) {
       const auto* remotes = std::get_if<ConfigArray>(&member.value.data);
-      if (remotes == nullptr || !IsSetting(member, "remotes")) continue;
+      if (!IsSetting(member, "remotes") || IsUnavailable(member.value) || remotes == nullptr)
+        continue;
       for (const ConfigValue& remote : *remotes) {
+        if (IsUnavailable(remote)) continue;
         for (const ConfigMember& setting : MembersIfMap(remote)) {
           if (IsSetting(setting, "account local")) config_.leaf_accounts.push_back(Text(setting));
         }
@@ -310,6 +398,7 @@ class SettingsReader {
   }
 
   ServerConfig& config_;
+  OperatorSettings operator_;
   std::string gateway_name_;
 };
 
@@ -323,10 +412,10 @@ bool NamesPort(const std::string& address) {
   return address.find_first_not_of("0/", address.rfind(':') + 1) != std::string::npos;
 }
 
-void ApplyFileSettings(const ConfigMap& members, ServerConfig& config) {
+OperatorSettings ApplyFileSettings(const ConfigMap& members, ServerConfig& config) {
   SettingsReader reader(config);
   for (const ConfigMember& member : members) reader.ReadTopLevel(member);
-  reader.Finish();
+  return reader.Finish();
 }
 
 }  // namespace atrest::analysis

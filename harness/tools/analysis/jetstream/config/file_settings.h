@@ -6,12 +6,16 @@
 #include <string>
 #include <string_view>
 
+#include "harness/tools/analysis/jetstream/config/operator_config.h"
 #include "harness/tools/analysis/jetstream/config/server_config.h"
 #include "reference/options/nats_config.h"
 
 namespace atrest::analysis {
 
-void ApplyFileSettings(const server::ConfigMap& members, ServerConfig& config);
+// Returns the settings of operator mode, which name further files. The placeholders of
+// CONFIG.unset_variables are left in store_dir and server_name, which options can still override.
+// Any other setting that is read sets the reach of its variable.
+OperatorSettings ApplyFileSettings(const server::ConfigMap& members, ServerConfig& config);
 
 // Whether the key of MEMBER, in any case, is one of NAMES, which are separated by spaces.
 bool IsSetting(const server::ConfigMember& member, std::string_view names);

@@ -74,12 +74,39 @@ std::string RefusalAtStart(const ServerConfig& config) {
       !config.is_operator_mode)
     return "the system_account is not among the accounts";
   if (!config.has_jetstream) return "";
+  if (config.has_tpm_key && config.encryption.has_key())
+    return "a JetStream key cannot be combined with a TPM";
   if (system != config.accounts.end() && system->second.has_jetstream)
     return "JetStream cannot be enabled on the system account";
   return "";
 }
 
+// If SETTING holds the placeholder of a variable, it is cleared and the variable gets this REACH.
+void ClearPlaceholder(std::string& setting, UnsetVariable::Reach reach, ServerConfig& config) {
+  const auto variable =
+      std::ranges::find(config.unset_variables, setting, &UnsetVariable::placeholder);
+  if (variable == config.unset_variables.end()) return;
+  variable->reach = std::max(variable->reach, reach);
+  setting.clear();
+}
+
+bool LacksVariable(const ServerConfig& config) {
+  return std::ranges::count(config.unset_variables, UnsetVariable::Reach::kSettings,
+                            &UnsetVariable::reach) > 0;
+}
+
 }  // namespace
+
+bool ServerConfig::IsComplete() const {
+  return !LacksVariable(*this) && !has_tpm_key && (!operators || operators->knows_operators);
+}
+
+std::string ServerConfig::Locate(const std::string& path) const {
+  namespace fs = std::filesystem;
+  const fs::path beside = fs::path(file).parent_path() / path;
+  std::error_code error;
+  return !fs::exists(path, error) && fs::exists(beside, error) ? beside.string() : path;
+}
 
 std::string ServerConfig::ClusteredBy() const {
   if (has_cluster_port) return "the cluster";
@@ -89,14 +116,21 @@ std::string ServerConfig::ClusteredBy() const {
   return extends_domain && shares_system ? "the leaf node connection of the system account" : "";
 }
 
-std::optional<AccountConfig> ServerConfig::AccountNamed(const std::string& account) const {
+std::optional<AccountConfig> ServerConfig::AccountNamed(const std::string& account,
+                                                        int64_t replicas) const {
   if (!has_jetstream) return AccountConfig();
-  if (is_operator_mode && account != kGlobalAccount) return std::nullopt;
+  if (operators) {
+    const AccountState state = operators->StateOf(account);
+    if (state == AccountState::kUnknown || state == AccountState::kElsewhere) return std::nullopt;
+    if (state != AccountState::kAccepted) return AccountConfig();
+    const AccountConfig* tier = operators->accounts.at(account).TierFor(replicas);
+    return tier == nullptr ? AccountConfig() : *tier;
+  }
   if (const auto found = accounts.find(account); found != accounts.end()) return found->second;
   // The global account has JetStream only if there is no other account but the system account.
   AccountConfig implicit;
-  implicit.has_jetstream = account == kGlobalAccount && !is_operator_mode &&
-                           accounts.size() == accounts.count(SystemAccountOf(*this));
+  implicit.has_jetstream =
+      account == kGlobalAccount && accounts.size() == accounts.count(SystemAccountOf(*this));
   return implicit;
 }
 
@@ -119,15 +153,22 @@ Result<ServerConfig> ReadServerConfig(const std::vector<std::string>& options,
   const std::string path = file.empty() ? named.file : file;
   ServerConfig config;
   config.refusal = parsed.message();
+  OperatorSettings operator_settings;
   if (!path.empty()) {
     ATREST_TRY(input::ReadFile(path, kConfigFileMax).status());
-    const auto members = ReadConfigFile(path);
-    if (members.ok()) ApplyFileSettings(members.value(), config);
+    const auto members = ReadConfigFile(path, config.unset_variables);
+    if (members.ok()) operator_settings = ApplyFileSettings(members.value(), config);
     if (config.refusal.empty()) config.refusal = members.status().message();
   }
   if (parsed.ok()) ATREST_TRY(ApplyServerFlags(options, config));
   config.file = path;
-  if (config.refusal.empty()) config.refusal = RefusalAtStart(config);
+  using enum UnsetVariable::Reach;
+  ClearPlaceholder(config.store_dir, kSettings, config);
+  ClearPlaceholder(config.server_name, config.ClusteredBy().empty() ? kNothing : kNodeName, config);
+  std::string refusal;
+  if (config.is_operator_mode) refusal = ApplyOperatorSettings(operator_settings, config);
+  if (refusal.empty()) refusal = RefusalAtStart(config);
+  if (config.refusal.empty() && !LacksVariable(config)) config.refusal = refusal;
   return config;
 }
 
@@ -135,14 +176,11 @@ StoreDirMatch MatchStoreDir(const ServerConfig& config, const std::string& store
   namespace fs = std::filesystem;
   if (config.store_dir.empty()) return StoreDirMatch::kUnset;
   std::error_code error;
-  for (const fs::path& base : {fs::path(), fs::path(config.file).parent_path()}) {
-    const fs::path directory = base / config.store_dir;
-    if (!fs::is_directory(directory, error)) continue;
-    const bool is_same =
-        fs::equivalent(directory / "jetstream", fs::path(store) / "jetstream", error);
-    return is_same ? StoreDirMatch::kSame : StoreDirMatch::kOther;
-  }
-  return StoreDirMatch::kMissing;
+  const fs::path directory = config.Locate(config.store_dir);
+  if (!fs::is_directory(directory, error)) return StoreDirMatch::kMissing;
+  const bool is_same =
+      fs::equivalent(directory / "jetstream", fs::path(store) / "jetstream", error);
+  return is_same ? StoreDirMatch::kSame : StoreDirMatch::kOther;
 }
 
 }  // namespace atrest::analysis

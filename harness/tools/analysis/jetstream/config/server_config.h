@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -36,7 +37,24 @@ struct AccountConfig {
   int64_t max_stream_bytes = -1;  // the largest max_bytes of a stream in files
   int64_t max_ack_pending = -1;
   bool requires_max_bytes = false;
+  std::string tier = {};  // In operator mode, "R3" if the limits apply only to three replicas.
 };
+
+// An environment variable that the file refers to, and that is not set where atrest runs. The
+// server's own environment may well have it.
+struct UnsetVariable {
+  // What depends on its value, in ascending order.
+  enum class Reach {
+    kNothing,   // No setting that affects a store.
+    kNodeName,  // The server_name of a cluster's node, which is then empty.
+    kSettings,  // Other members of ServerConfig, which are then unreliable.
+  };
+  std::string name;
+  std::string placeholder;  // The string that was parsed in place of its value.
+  Reach reach = Reach::kNothing;
+};
+
+struct OperatorConfig;  // See operator_config.h.
 
 // A setting that old releases reject as an unknown field.
 struct RecentSetting {
@@ -52,10 +70,13 @@ struct ServerConfig {
   // The names of unknown settings, and of known ones whose effect on the store atrest cannot tell.
   std::vector<std::string> not_understood = {};
   std::vector<RecentSetting> recent_settings = {};
+  std::vector<UnsetVariable> unset_variables = {};
 
   bool has_jetstream = false;
   std::string store_dir = {};  // as written; "" makes the server use a temporary directory
   EncryptionConfig encryption = {};
+  bool has_tpm_key = false;  // The server gets its key from a TPM, and not from `encryption`.
+  std::optional<int64_t> max_memory_store = {};
   std::optional<int64_t> max_file_store = {};  // The default is 3/4 of the disk's free space.
   std::optional<int64_t> max_payload = {};
   std::optional<int64_t> max_pending = {};
@@ -68,6 +89,7 @@ struct ServerConfig {
   std::string system_account = {};  // "" for the default, $SYS
   // In operator mode, JWTs that a resolver supplies define the accounts and their limits.
   bool is_operator_mode = false;
+  std::shared_ptr<const OperatorConfig> operators = {};  // Null outside operator mode.
 
   std::string server_name = {};
   std::string cluster_name = {};
@@ -76,11 +98,19 @@ struct ServerConfig {
   bool extends_domain = false;                  // `extension_hint: will_extend`
   std::vector<std::string> leaf_accounts = {};  // the local accounts of the leaf node remotes
 
+  // False if a value that decides what becomes of a store is not available here: that of a
+  // variable, the key in a TPM, or the JWT of an operator. No loss may then be inferred from the
+  // other members.
+  bool IsComplete() const;
+  // Returns PATH, which the configuration names, as a path on this machine. A relative one is taken
+  // from the working directory, or else from the directory of the file.
+  std::string Locate(const std::string& path) const;
   // The setting that puts JetStream into clustered mode, such as "the gateway"; "" if none does.
   std::string ClusteredBy() const;
   // The limits under which the server loads the streams of ACCOUNT. If has_jetstream is false, it
-  // does not load them. Empty in operator mode, where the configuration does not tell.
-  std::optional<AccountConfig> AccountNamed(const std::string& account) const;
+  // does not load them. In operator mode the limits can depend on a stream's number of REPLICAS,
+  // and the result is empty if the account's JWT is not available here.
+  std::optional<AccountConfig> AccountNamed(const std::string& account, int64_t replicas = 1) const;
   // Why nats-server 2.MINOR does not start with this configuration; "" if it does.
   std::string RefusalBy(int minor) const;
 };
@@ -97,8 +127,7 @@ enum class StoreDirMatch {
   kMissing,  // It does not exist here; the store may be a copy, or mounted elsewhere.
 };
 
-// Compares the configured store_dir with STORE, the directory that contains "jetstream". A relative
-// path is taken from the working directory, or else from the directory of the file.
+// Compares the configured store_dir with STORE, the directory that contains "jetstream".
 StoreDirMatch MatchStoreDir(const ServerConfig& config, const std::string& store);
 
 }  // namespace atrest::analysis

@@ -55,7 +55,7 @@ TEST_F(ServerConfigTest, RefusesWhatTheServerRefuses) {
   for (const char* text :
        {"jetstream { key: 1234 }", "jetstream { cipher: des }", "jetstream: maybe",
         "store_dir: a\njetstream { store_dir: b }", "jetstream { max_file: \"1GB\" }",
-        "jetstream { key: $ATREST_TEST_UNSET }", "max_payload: 8MB\nmax_pending: 2MB",
+        "jetstream { key: $JS.API }", "max_payload: 8MB\nmax_pending: 2MB",
         "accounts { \"$G\": {} }", "system_account: SYS", "jetstream {",
         "jetstream {}\nsystem_account: S\naccounts { S { jetstream: true } }"}) {
     const std::string refusal = Read(text).refusal;
@@ -79,7 +79,7 @@ TEST_F(ServerConfigTest, KnowsWhichAccountsAreLoaded) {
   EXPECT_TRUE(Loads("jetstream {}\naccounts { A { jetstream { max_streams: 1 } } }", "A"));
   EXPECT_FALSE(Loads("jetstream {}\naccounts { A {} }", "A"));
   EXPECT_FALSE(Loads("accounts { A { jetstream: enabled } }", "A"));
-  EXPECT_FALSE(Read("jetstream {}\noperator: op.jwt").AccountNamed("A").has_value());
+  EXPECT_FALSE(Loads("jetstream {}\noperator: op.jwt", "$G"));
 }
 
 TEST_F(ServerConfigTest, ComparesTheStoreDirectory) {
