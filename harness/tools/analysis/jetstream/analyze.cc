@@ -182,11 +182,15 @@ Result<Analysis> Analyze(const stores::StoreToRead& store, const Request& reques
 }
 
 Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout& layout,
-                         const Request& request) {
+                         const Request& asked) {
+  // An incomplete configuration yields its keys and its own findings, but none about the streams.
+  Request request = asked;
+  if (request.config && !request.config->IsComplete()) request.config.reset();
   const ServerConfig* config = request.config ? &*request.config : nullptr;
   if (config != nullptr && !config->refusal.empty()) config = nullptr;
-  const stores::StoreToRead store{given.tree, given.files, given.place,
-                                  WithConfiguredKeys(given.keys, config), given.workers};
+  const stores::StoreToRead store{
+      given.tree, given.files, given.place,
+      WithConfiguredKeys(given.keys, asked.config ? &*asked.config : nullptr), given.workers};
   const Overview overview = ReadOverview(store, layout.folders);
   const Releases writers = WritersOf(overview, js::NotesOf(store.tree));
 
@@ -199,7 +203,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   DescribeKeys(overview.keys, analysis.findings.size(), store.keys, writers, analysis);
   const std::vector<Releases> ranges =
       AlikeRanges(ReleasesToJudge(analysis.releases, analysis.findings));
-  if (request.config) AddConfigurationFindings(*request.config, ranges, analysis);
+  if (asked.config) AddConfigurationFindings(*asked.config, ranges, analysis);
   std::vector<Surroundings> surroundings =
       SurveySurroundings(store, layout.folders, overview.settings, request, analysis.findings);
   NoteTemporaryBlocks(layout, surroundings);

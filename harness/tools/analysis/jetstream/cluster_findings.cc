@@ -136,7 +136,7 @@ class NodeCheck {
     const js::StreamFolder& folder = metadata.files->folder;
     const std::string account = config.system_account.empty() ? "$SYS" : config.system_account;
     const auto& peers = metadata.group.peers;
-    if (!config.is_operator_mode && folder.account != account) {
+    if (folder.account != account) {
       Finding& finding = Add("cluster-system-account-changed", Effect::kDeleted, folder,
                              "The Raft groups are stored under the account " + folder.account +
                                  ", but the configured system account is " + account +

@@ -236,7 +236,8 @@ class ConsumerCheck {
     const ServerConfig* config = stream_.server.config;
     const AccountConfig account =
         config == nullptr ? AccountConfig()
-                          : config->AccountNamed(facts_.folder.account).value_or(AccountConfig());
+                          : config->AccountNamed(facts_.folder.account, facts_.settings.replicas)
+                                .value_or(AccountConfig());
     const int64_t pending = settings_.max_ack_pending;
     if (exceeds(pending, account.max_ack_pending) ||
         (config != nullptr && exceeds(pending, config->max_ack_pending))) {

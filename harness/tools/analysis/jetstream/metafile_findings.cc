@@ -253,13 +253,16 @@ void CheckLimits(StreamCase& stream) {
   const ServerConfig* config = stream.server.config;
   if (config == nullptr || stream.facts.files.meta.json.empty()) return;
   const std::string limit = ViolatedLimit(
-      stream, config->AccountNamed(stream.facts.folder.account).value_or(AccountConfig()));
+      stream, config->AccountNamed(stream.facts.folder.account, stream.facts.settings.replicas)
+                  .value_or(AccountConfig()));
   if (limit.empty()) return;
   stream
       .Refuse("over-configured-limit", Effect::kNotServed, "",
               "A server with this configuration starts without the stream, because " + limit + ".",
               Step::kNone)
-      .advice = "Raise the limit in the server's configuration.";
+      .advice = config->operators
+                    ? "Raise the limit in the account's JWT or in the server's configuration."
+                    : "Raise the limit in the server's configuration.";
 }
 
 }  // namespace

@@ -50,6 +50,23 @@ std::vector<keys::GivenKey> KeysOf(const Request& request) {
   return {{stores::Secret(AsBytes(key)), "from the server's options"}};
 }
 
+// A variable that is not set here may well be set for the server, so its lack proves nothing.
+Status RequireVariables(const Request& request) {
+  if (!request.server.environment) return Status();
+  std::string unset;
+  forecast::Settings settings = request.server;
+  settings.environment = [&](const std::string& name) {
+    auto value = request.server.environment(name);
+    if (!value) unset = name;
+    return value;
+  };
+  forecast::ChooseServer(request.directory, settings);
+  // A name with a dot is a subject that lacks its quotes, which a server refuses too.
+  if (unset.empty() || unset.find('.') != std::string::npos) return Status();
+  return Status(Code::kInvalid, "the configuration uses the environment variable " + unset +
+                                    ", which is not set here; set it as for the server");
+}
+
 // A server counts its nonces upwards, which binary plaintext is unlikely to imitate.
 bool HasConsecutiveNonces(const StoreSummary& summary) {
   for (const inspect::Channel& channel : summary.found.channels) {
@@ -198,6 +215,7 @@ bool Diagnosis::gives_all() const {
 }
 
 Result<Diagnosis> Diagnose(env::FileSystem& files, const Request& request) {
+  ATREST_TRY(RequireVariables(request));
   Diagnosis diagnosis;
   diagnosis.directory = request.directory;
   std::vector<stores::Secret> keys;
