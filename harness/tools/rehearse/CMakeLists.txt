@@ -3,7 +3,7 @@ atrest_library(harness_tools_rehearse
           jetstream/findings.cc stan/findings.cc stan/session.cc
           last_words.cc node_group.cc rehearsal.cc rehearsal_report.cc
           server_options.cc store_contents.cc store_copies.cc stream_difference.cc
-          jetstream/cluster.cc
+          login.cc jetstream/cluster.cc jetstream/substitute_operator.cc
           jetstream/config.cc jetstream/contents.cc jetstream/plan.cc jetstream/reader.cc
           jetstream/use.cc stan/cluster.cc stan/config.cc stan/contents.cc stan/durables.cc
           sql/database_copy.cc stan/plan.cc stan/reader.cc

@@ -38,12 +38,13 @@ uint64_t LeadingNumber(std::string_view text) {
   return number;
 }
 
-Result<BulkClient> BulkClient::Open(uint16_t port, const client::Login& login) {
+Result<BulkClient> BulkClient::Open(uint16_t port, const Login& login) {
   auto socket = driver::RawNats::Open(port);
   if (!socket.ok()) return Status(Code::kIo, socket.status().message());
   BulkClient client(std::move(socket).value());
   nlohmann::json options = {{"verbose", false}, {"protocol", 1}, {"headers", true}};
   if (!login.user.empty()) options.update({{"user", login.user}, {"pass", login.password}});
+  if (!login.credentials.jwt.empty()) options["jwt"] = login.credentials.jwt;
   client.output_ = "CONNECT " + JsonText(options) + "\r\n";
   return client;
 }

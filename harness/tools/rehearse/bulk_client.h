@@ -11,8 +11,8 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/drivers/client/connection.h"
 #include "harness/drivers/client/raw_nats.h"
+#include "harness/tools/rehearse/login.h"
 #include "reference/base/status.h"
 
 namespace atrest::rehearse {
@@ -31,7 +31,7 @@ class BulkClient {
   using Duration = std::chrono::milliseconds;
 
   // PORT is on the loopback interface.
-  static Result<BulkClient> Open(uint16_t port, const client::Login& login = {});
+  static Result<BulkClient> Open(uint16_t port, const Login& login = {});
 
   // These three only queue their request. Next sends it before it waits.
   uint64_t Subscribe(std::string_view subject);

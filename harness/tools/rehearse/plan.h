@@ -42,6 +42,7 @@ struct Seen {
   std::vector<Contents> views;
   std::vector<std::string> log;  // warnings and errors, each once, the first ones
   ReadTime time;
+  analysis::Findings findings;  // What is amiss although clients may get everything.
 };
 
 // A setting that is as the store has it, in place of the planned one.

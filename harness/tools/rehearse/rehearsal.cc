@@ -26,6 +26,18 @@ void Add(std::vector<Difference> differences, size_t start, Outcome& outcome) {
   }
 }
 
+void AddNewFindings(analysis::Findings findings, size_t start, Outcome& outcome) {
+  for (analysis::Finding& finding : findings) {
+    const auto is_same = [&](const analysis::Finding& known) {
+      return known.id == finding.id && known.stream == finding.stream &&
+             known.consumer == finding.consumer;
+    };
+    finding.start = start == 1 ? 1 : 2;
+    if (std::ranges::none_of(outcome.findings, is_same))
+      outcome.findings.push_back(std::move(finding));
+  }
+}
+
 Result<Outcome> Open(Plan& plan, const Folders& copies, const Contents& stored,
                      std::optional<size_t> trial) {
   Outcome outcome;
@@ -41,6 +53,7 @@ Result<Outcome> Open(Plan& plan, const Folders& copies, const Contents& stored,
       outcome.refused_at = start;
       break;
     }
+    AddNewFindings(std::move(seen.findings), start, outcome);
     time = {seen.time.now_ns, std::max(time.uptime_ns, seen.time.uptime_ns)};
     for (const Contents& view : seen.views) {
       ATREST_ASSIGN(auto differences, Compare(stored, view, time));
@@ -113,6 +126,8 @@ Result<Rehearsal> Rehearse(const Copier& copy, Plan& plan) {
   rehearsal.was_started = plan.CanBeStarted();
   if (!rehearsal.was_started) return rehearsal;
   ATREST_ASSIGN(rehearsal.outcome, Open(plan, folders, rehearsal.stored, std::nullopt));
+  for (const analysis::Finding& finding : rehearsal.outcome.findings)
+    rehearsal.findings.push_back(finding);
   if (rehearsal.outcome.refusal.empty() && !rehearsal.outcome.HasUnanswered()) {
     std::vector<std::string> absent;
     for (const Difference& difference : rehearsal.outcome.differences) {

@@ -23,6 +23,7 @@ struct Outcome {
   std::vector<Difference> differences;  // of each stream, the worst of all starts
   std::vector<size_t> since;            // beside it: the first start with a difference; 0: none
   std::vector<std::string> log;
+  analysis::Findings findings;  // Those of all starts, each once.
 
   bool IsBad() const;
   bool HasUnanswered() const;

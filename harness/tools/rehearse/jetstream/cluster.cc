@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "harness/base/text.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/configuration.h"
 #include "harness/stores/sealing.h"
@@ -14,6 +15,8 @@ namespace {
 
 // Each times the patience. Restarted nodes elect within ten seconds.
 constexpr std::chrono::milliseconds kLeadersMax(10'000);
+// A replica can begin to catch up only when its group has a leader.
+constexpr std::chrono::milliseconds kCatchUpMax(15'000);
 // Where nobody leads, no answer comes.
 constexpr std::chrono::milliseconds kInfoMax(1'000);
 
@@ -35,9 +38,12 @@ std::string PeerId(const std::string& name) {
 struct Group {
   enum class State { kLeaderless, kCatchingUp, kSettled };
   std::string account;
-  std::string stream;   // as people call it; "" for a consumer's group
-  std::string subject;  // the API endpoint that describes it
+  std::string stream;    // as people call it
+  std::string consumer;  // "" for a stream's group
+  std::string subject;   // the API endpoint that describes it
   State state = State::kLeaderless;
+  std::vector<std::string> behind =
+      {};  // The nodes whose replicas were last seen not to be current.
 };
 
 std::vector<Group> GroupsOf(const Contents& stored, const Logins& logins) {
@@ -46,10 +52,10 @@ std::vector<Group> GroupsOf(const Contents& stored, const Logins& logins) {
     const std::string account = called.substr(0, called.find('/'));
     const std::string name = called.substr(account.size() + 1);
     if (!logins.contains(account)) continue;
-    groups.push_back({account, called, "STREAM.INFO." + name});
+    groups.push_back({account, called, "", "STREAM.INFO." + name});
     for (const auto& [consumer, position] : stream.consumers) {
       if (position.idle_limit_ns > kLastingNs)
-        groups.push_back({account, "", "CONSUMER.INFO." + name + "." + consumer});
+        groups.push_back({account, called, consumer, "CONSUMER.INFO." + name + "." + consumer});
     }
   }
   return groups;
@@ -59,13 +65,14 @@ std::vector<Group> GroupsOf(const Contents& stored, const Logins& logins) {
 class GroupProbe {
  public:
   GroupProbe(uint16_t port, const Logins& logins) : port_(port), logins_(logins) {}
-  Group::State StateOf(const Group& asked);
+  // Also updates ASKED.behind, if the group has a leader.
+  Group::State StateOf(Group& asked);
 
  private:
   bool Connect(const std::string& account) {
     if (connection_ && account == account_ && !connection_->IsClosed()) return true;
     connection_.reset();
-    auto connection = client::Connection::OpenLocal(port_, kInfoMax, logins_.at(account));
+    auto connection = LogIn(port_, kInfoMax, logins_.at(account));
     if (!connection.ok()) return false;
     // The leader of a stream may be elected before that of the cluster, who lists the streams.
     const auto names = client::AskApi(*connection.value(), "STREAM.NAMES");
@@ -81,7 +88,7 @@ class GroupProbe {
   std::unique_ptr<client::Connection> connection_;
 };
 
-Group::State GroupProbe::StateOf(const Group& asked) {
+Group::State GroupProbe::StateOf(Group& asked) {
   using enum Group::State;
   if (!Connect(asked.account)) return kLeaderless;
   const auto info = client::AskApi(*connection_, asked.subject);
@@ -90,11 +97,24 @@ Group::State GroupProbe::StateOf(const Group& asked) {
   if (info.value().why.find("is offline: ") != std::string::npos) return kSettled;
   const nlohmann::json group = info.value().body.value("cluster", nlohmann::json::object());
   if (group.value("leader", "").empty()) return kLeaderless;
+  asked.behind.clear();
   for (const auto& replica : group.value("replicas", nlohmann::json::array())) {
     if (!replica.value("current", false) || replica.value("lag", uint64_t{0}) != 0)
-      return kCatchingUp;
+      asked.behind.push_back(client::TextOf(replica, "name"));
   }
-  return kSettled;
+  return asked.behind.empty() ? kSettled : kCatchingUp;
+}
+
+analysis::Finding LaggingReplicaFinding(const Group& group) {
+  analysis::Finding finding{"replica-not-current", analysis::Effect::kUnpredictable, group.stream,
+                            group.consumer};
+  finding.cause = "The replica on " + Join(group.behind, " and ") +
+                  " did not come online or catch up with its leader while the rehearsal waited. "
+                  "Until it does, the cluster has fewer working copies than it should.";
+  finding.advice =
+      "Run `atrest inspect` on the store of that node, and keep the other nodes running until it "
+      "is current. If this machine is busy, run the rehearsal again when it is not.";
+  return finding;
 }
 
 }  // namespace
@@ -151,8 +171,8 @@ std::string RoutesText(const Routes& routes, size_t node, const std::string& nam
   return text + "]\n}\n";
 }
 
-std::set<std::string> AwaitLeaders(NodeGroup& nodes, const Logins& logins, const Contents& stored,
-                                   int patience) {
+Unsettled AwaitLeaders(NodeGroup& nodes, const Logins& logins, const Contents& stored,
+                       int patience) {
   std::vector<Group> groups = GroupsOf(stored, logins);
   GroupProbe probe(nodes.port(), logins);
   const auto is_settled = [&](Group& group) {
@@ -161,18 +181,31 @@ std::set<std::string> AwaitLeaders(NodeGroup& nodes, const Logins& logins, const
   };
   nodes.Await(kLeadersMax * patience,
               [&] { return std::all_of(groups.begin(), groups.end(), is_settled); });
-  std::set<std::string> leaderless;
+  // That wait stops at the first group that does not settle, so the later ones are asked now.
   for (Group& group : groups) {
-    if (group.stream.empty() || !nodes.Refusal().empty() || is_settled(group)) continue;
-    if (group.state == Group::State::kLeaderless) leaderless.insert(group.stream);
+    if (nodes.Refusal().empty()) is_settled(group);
   }
-  return leaderless;
+  nodes.Await(kCatchUpMax * patience, [&] {
+    return std::ranges::count_if(groups, [&](Group& group) {
+             return !group.behind.empty() && !is_settled(group);
+           }) == 0;
+  });
+  Unsettled unsettled;
+  if (!nodes.Refusal().empty()) return unsettled;
+  for (const Group& group : groups) {
+    if (group.state == Group::State::kSettled) continue;
+    if (!group.behind.empty()) unsettled.lagging.push_back(LaggingReplicaFinding(group));
+    if (group.state == Group::State::kLeaderless && group.consumer.empty())
+      unsettled.leaderless.insert(group.stream);
+  }
+  return unsettled;
 }
 
 bool HasAllLed(const Contents& seen, const Logins& logins, const Contents& stored,
                const std::set<std::string>& leaderless) {
   return std::ranges::all_of(GroupsOf(stored, logins), [&](const Group& group) {
-    return group.stream.empty() || leaderless.contains(group.stream) || seen.contains(group.stream);
+    return !group.consumer.empty() || leaderless.contains(group.stream) ||
+           seen.contains(group.stream);
   });
 }
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/tools/analysis/finding.h"
 #include "harness/tools/rehearse/jetstream/config.h"
 #include "harness/tools/rehearse/node_group.h"
 #include "harness/tools/rehearse/store_contents.h"
@@ -31,10 +32,16 @@ std::vector<uint16_t> FreePorts(size_t count);
 // For the configuration of node number NODE.
 std::string RoutesText(const Routes& routes, size_t node, const std::string& name);
 
+// The Raft groups that have not settled.
+struct Unsettled {
+  std::set<std::string> leaderless;  // Clients get no answer about these streams.
+  analysis::Findings lagging;        // The streams and consumers of which a replica is not current.
+};
+
 // Waits, within a bound, until the streams and consumers of STORED have leaders and their replicas
-// have caught up. Returns the streams that got no leader: clients get no answer about them.
-std::set<std::string> AwaitLeaders(NodeGroup& nodes, const Logins& logins, const Contents& stored,
-                                   int patience);
+// have caught up.
+Unsettled AwaitLeaders(NodeGroup& nodes, const Logins& logins, const Contents& stored,
+                       int patience);
 
 // Whether SEEN has each stream of STORED that AwaitLeaders found a leader of.
 bool HasAllLed(const Contents& seen, const Logins& logins, const Contents& stored,

@@ -58,7 +58,8 @@ void TakeJetstream(const ConfigMember& section, JetstreamConfig& config) {
   for (const ConfigMember& member : MembersOf(WithoutVariables(section))) {
     if (IsSetting(member,
                   "key ek encryption_key prev_key prev_ek prev_encryption_key cipher store_dir "
-                  "storedir store unique_tag enable enabled max_file_store max_file"))
+                  "storedir store unique_tag enable enabled max_file_store max_file") ||
+        (config.planned.has_tpm_key && IsSetting(member, "tpm")))
       continue;
     if (IsSetting(member, kJetstreamSettings)) {
       config.jetstream.push_back(member);
@@ -87,6 +88,9 @@ void Take(const ConfigMember& member, JetstreamConfig& config) {
     config.top_level.push_back(member);
   } else if (IsSetting(member, "cluster")) {
     config.left_out.emplace_back("the cluster's addresses and routes");
+  } else if (config.planned.is_operator_mode &&
+             IsSetting(member, "operator operators resolver resolver_preload")) {
+    return;  // The plan has a note of its own on these.
   } else if (!member.is_variable &&
              !IsSetting(member,
                         "port host listen net debug trace log_file logfile logtime pid_file "
@@ -97,7 +101,7 @@ void Take(const ConfigMember& member, JetstreamConfig& config) {
   }
 }
 
-std::string UsersText(const client::Login& login) {
+std::string UsersText(const Login& login) {
   return "users: [ { user: " + QuotedForNats(login.user) +
          ", password: " + QuotedForNats(login.password) + " } ]\n";
 }
@@ -147,14 +151,16 @@ Result<JetstreamConfig> ReadJetstreamConfig(const std::string& file,
   ATREST_ASSIGN(config.planned, analysis::ReadServerConfig(options, file));
   if (config.planned.file.empty()) config.planned.has_jetstream = true;
   if (config.planned.file.empty() || !config.planned.refusal.empty()) return config;
-  ATREST_ASSIGN(const ConfigMap members, analysis::ReadConfigFile(config.planned.file));
+  ATREST_ASSIGN(const ConfigMap members,
+                analysis::ReadConfigFile(config.planned.file, config.planned.unset_variables));
   for (const ConfigMember& member : members) Take(member, config);
   return config;
 }
 
 Result<std::string> FileToCheck(const std::string& file, const std::string& scratch) {
   namespace fs = std::filesystem;
-  auto members = analysis::ReadConfigFile(file);
+  std::vector<analysis::UnsetVariable> unset;
+  auto members = analysis::ReadConfigFile(file, unset);
   ATREST_ASSIGN(const std::string path, input::RereadablePath(file, analysis::kConfigFileMax));
   if (!members.ok()) return path;  // the server reports the syntax error and creates nothing
   ConfigMap resolvers;
@@ -189,7 +195,7 @@ Logins LoginsOf(const JetstreamConfig& config, const std::set<std::string>& stor
   accounts.insert(kGlobalAccount);
   Logins logins;
   for (const std::string& account : accounts)
-    logins.emplace(account, client::Login{"rehearsal-" + std::to_string(logins.size()), password});
+    logins.emplace(account, Login{"rehearsal-" + std::to_string(logins.size()), password});
   return logins;
 }
 
@@ -202,6 +208,7 @@ std::string TextOf(const JetstreamConfig& config, const NodeSetup& setup, const 
       "max_pending: " + std::to_string(std::max(planned.max_pending.value_or(0), kMaxPendingMin)) +
       "\n";
   if (planned.has_jetstream) text += JetstreamText(config, setup);
+  if (!config.substitute_operator.empty()) return text + config.substitute_operator;
   text += "authorization {\n" + UsersText(logins.at(kGlobalAccount)) + "}\n";
   return text + AccountsText(config, logins);
 }

@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/drivers/client/connection.h"
 #include "harness/tools/analysis/jetstream/config/server_config.h"
+#include "harness/tools/rehearse/login.h"
 #include "reference/base/status.h"
 #include "reference/options/nats_config.h"
 
@@ -29,6 +29,8 @@ struct JetstreamConfig {
   std::vector<std::string> left_out;  // By their names.
   // These of left_out, or of the section "jetstream", are not known to be without effect.
   std::vector<std::string> untested;
+  // The settings of a SubstituteOperator. If there are none, the accounts get users with passwords.
+  std::string substitute_operator;
 };
 
 // Reads FILE, or the one that the server's command-line OPTIONS name. Without either, JetStream is
@@ -38,11 +40,11 @@ Result<JetstreamConfig> ReadJetstreamConfig(const std::string& file,
 
 // A server creates the directory of its account resolver even if it only checks its configuration.
 // Returns a file for that check: FILE itself, or a new one in SCRATCH that includes FILE and moves
-// the directory into SCRATCH.
+// the directory into SCRATCH. The check needs a value for each unset environment variable.
 Result<std::string> FileToCheck(const std::string& file, const std::string& scratch);
 
 // By account.
-using Logins = std::map<std::string, client::Login>;
+using Logins = std::map<std::string, Login>;
 // Returns a login for each account that can have streams. STORED names the accounts in the store.
 Logins LoginsOf(const JetstreamConfig& config, const std::set<std::string>& stored,
                 const std::string& password);

@@ -14,7 +14,7 @@
 namespace atrest::rehearse {
 
 // Returns a finding for each setting of CONFIG that a rehearsal leaves out or replaces, and that
-// could matter for the store in the directory ORIGINAL. The analysis reports operator mode.
+// could matter for the store in the directory ORIGINAL.
 analysis::Findings UntestedSettings(const JetstreamConfig& config, const JetstreamStored& stored,
                                     const std::string& original);
 

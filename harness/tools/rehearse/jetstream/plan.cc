@@ -6,11 +6,13 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/base/printable.h"
 #include "harness/drivers/process/child_process.h"
 #include "harness/tools/analysis/jetstream/config/config_text.h"
-#include "harness/tools/rehearse/jetstream/cluster.h"
+#include "harness/tools/analysis/jetstream/config/operator_config.h"
 #include "harness/tools/rehearse/jetstream/findings.h"
 #include "harness/tools/rehearse/jetstream/reader.h"
+#include "harness/tools/rehearse/jetstream/substitute_operator.h"
 #include "harness/tools/rehearse/last_words.h"
 #include "harness/tools/rehearse/plan_findings.h"
 #include "reference/base/assign.h"
@@ -50,11 +52,14 @@ std::string NameIn(std::string version) {
 }
 
 // Why the program refuses FILE as it stands; "" if it does not.
-Result<std::string> RefusalOf(const std::string& program, const std::string& file) {
+Result<std::string> RefusalOf(const std::string& program, const std::string& file,
+                              const std::vector<analysis::UnsetVariable>& unset) {
   driver::ChildProcess::Command command;
   command.program = program;
   command.arguments = {"-c", file, "-t"};
   command.environment = driver::EnvironmentWithout({});
+  for (const analysis::UnsetVariable& variable : unset)
+    command.environment.push_back(variable.name + "=" + variable.placeholder);
   ATREST_ASSIGN(const auto child, driver::ChildProcess::Start(command));
   const auto end = child->WaitFor(kCheckMax);
   if (!end)
@@ -68,6 +73,25 @@ Result<std::string> RefusalOf(const std::string& program, const std::string& fil
 }
 
 bool HasKey(const JetstreamConfig& config) { return config.planned.encryption.has_key(); }
+
+std::vector<std::string> OperatorNotes(const JetstreamConfig& config,
+                                       const std::set<std::string>& stored) {
+  if (!config.planned.operators) return {};
+  if (config.substitute_operator.empty()) {
+    return {
+        "The operator and the resolver were left out, and every account got JetStream without "
+        "limits."};
+  }
+  std::vector<std::string> notes = {
+      "A substitute operator signed the accounts' JWTs again, so that the rehearsal could log in. "
+      "Their JetStream limits were kept, and your own users were not tested."};
+  for (const auto& [account, jwt] : config.planned.operators->accounts) {
+    if (stored.contains(account) && jwt.subject == account && !jwt.name.empty())
+      notes.push_back("The account " + report::Printable(jwt.name) + " has the key " + account +
+                      ".");
+  }
+  return notes;
+}
 
 // A server without max_file_store uses three quarters of the free space on its disk.
 int64_t DefaultMaxFileStore(const std::string& store) {
@@ -119,17 +143,26 @@ Result<std::unique_ptr<Plan>> JetstreamPlan::Make(Planned planned) {
   return std::unique_ptr<Plan>(std::move(plan));
 }
 
+Status JetstreamPlan::CheckFile(analysis::ServerConfig& planned) {
+  auto& unset = planned.unset_variables;
+  ATREST_ASSIGN(const std::string checked, FileToCheck(planned.file, scratch_.path()));
+  ATREST_ASSIGN(const std::string refusal, RefusalOf(planned_.setup.program, checked, unset));
+  // Syntax that only the server understands cannot be rehearsed.
+  if (refusal.empty()) return analysis::ReadConfigFile(planned.file, unset).status();
+  if (unset.empty()) refused_config_ = refusal;
+  // The program may object only to a placeholder, so its check needs the real values.
+  for (analysis::UnsetVariable& variable : unset)
+    variable.reach = analysis::UnsetVariable::Reach::kSettings;
+  return {};
+}
+
 Status JetstreamPlan::Configure(const Node& node) {
   ATREST_ASSIGN(JetstreamConfig read, ReadJetstreamConfig(node.config_file, planned_.options));
   JetstreamConfig& config = configs_.emplace_back(std::move(read));
   analysis::ServerConfig& planned = config.planned;
-  if (!planned.file.empty() && refused_config_.empty()) {
-    ATREST_ASSIGN(const std::string checked, FileToCheck(planned.file, scratch_.path()));
-    ATREST_ASSIGN(refused_config_, RefusalOf(planned_.setup.program, checked));
-    // Syntax that only the server understands cannot be rehearsed.
-    if (refused_config_.empty()) ATREST_TRY(analysis::ReadConfigFile(planned.file).status());
-  }
+  if (!planned.file.empty() && refused_config_.empty()) ATREST_TRY(CheckFile(planned));
   if (refused_config_.empty()) refused_config_ = planned.refusal;
+  is_complete_ = is_complete_ && planned.IsComplete();
   if (!planned.server_name.empty()) planned_names_.push_back(planned.server_name);
   // A name in a configuration that several nodes share is that of only one of them.
   const bool has_own_name =
@@ -162,10 +195,28 @@ Status JetstreamPlan::CheckNodes() {
           "rehearsed"};
 }
 
+Status JetstreamPlan::MakeLogins() {
+  const auto can_substitute = [&](const JetstreamConfig& config) {
+    return CanSubstituteOperator(config.planned, stored_.accounts);
+  };
+  if (!std::ranges::all_of(configs_, can_substitute)) {
+    logins_ = LoginsOf(configs_.front(), stored_.accounts, planned_.password);
+    return {};
+  }
+  ATREST_ASSIGN(const SubstituteOperator substitute, SubstituteOperator::Make());
+  for (JetstreamConfig& config : configs_) {
+    ATREST_ASSIGN(config.substitute_operator,
+                  substitute.SettingsFor(config.planned, stored_.accounts));
+  }
+  ATREST_ASSIGN(logins_, substitute.LoginsFor(configs_.front().planned, stored_.accounts));
+  return {};
+}
+
 Status JetstreamPlan::Analyze(const Folders& copies) {
   std::vector<analysis::ServerConfig> planned;
   for (size_t i = 0; i < copies.size(); ++i) {
     planned.push_back(configs_[i].planned);
+    if (!is_complete_) continue;
     for (analysis::Finding& finding :
          UntestedSettings(configs_[i], stored_, planned_.setup.originals[i]))
       findings_.push_back(std::move(finding));
@@ -177,14 +228,14 @@ Status JetstreamPlan::Analyze(const Folders& copies) {
 Result<Contents> JetstreamPlan::Read(const Folders& copies) {
   ATREST_ASSIGN(stored_, ReadJetstream(copies, keys_, planned_.setup.workers));
   if (!refused_config_.empty()) return stored_.contents;
-  ATREST_TRY(CheckNodes());
+  if (is_complete_) ATREST_TRY(CheckNodes());
   ATREST_TRY(Analyze(copies));
   if (!is_cluster()) present_ = {EncryptionOf(stored_, keys_)};
   for (size_t i = present_.size(); i < copies.size(); ++i) {
     ATREST_ASSIGN(const auto own, ReadJetstream({copies[i]}, keys_, planned_.setup.workers));
     present_.push_back(EncryptionOf(own, keys_));
   }
-  logins_ = LoginsOf(configs_.front(), stored_.accounts, planned_.password);
+  ATREST_TRY(MakeLogins());
   patience_ = PatienceFor(copies);
   FindTrials();
   return stored_.contents;
@@ -227,8 +278,8 @@ std::vector<Trial> JetstreamPlan::Trials() const { return trials_; }
 Evidence JetstreamPlan::Look() const {
   if (!refused_config_.empty()) {
     return {
-        "The server rejects its configuration before it looks at the store. The files and "
-        "environment variables that the configuration names must also exist on this machine."};
+        "The server rejects its configuration before it looks at the store. The files that "
+        "the configuration names must also exist on this machine."};
   }
   return LookAtKeys();
 }
@@ -251,6 +302,8 @@ Evidence JetstreamPlan::LookAtKeys() const {
 std::vector<std::string> JetstreamPlan::Notes() const {
   if (!refused_config_.empty()) return {};
   std::vector<std::string> notes = IsolationNotes(configs_.front().left_out);
+  for (std::string& note : OperatorNotes(configs_.front(), stored_.accounts))
+    notes.push_back(std::move(note));
   if (!configs_.front().planned.file.empty() && configs_.front().planned.store_dir.empty()) {
     notes.emplace_back(
         "The plan has no store_dir. Give the server one, or it uses a temporary directory.");
@@ -295,7 +348,7 @@ Result<NodeGroup> JetstreamPlan::StartNodes(const Folders& copies, std::optional
   }
 }
 
-std::set<std::string> JetstreamPlan::Settle(NodeGroup& nodes) const {
+Unsettled JetstreamPlan::Settle(NodeGroup& nodes) const {
   if (!is_cluster() || !nodes.Refusal().empty()) return {};
   return AwaitLeaders(nodes, logins_, stored_.contents, patience_);
 }
@@ -323,10 +376,11 @@ Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> t
   if (!seen.refusal.empty()) return seen;
   const int64_t started_ns = env::SystemClock().NowNs();
   ATREST_ASSIGN(NodeGroup nodes, StartNodes(copies, trial));
-  const std::set<std::string> leaderless = Settle(nodes);
+  const Unsettled unsettled = Settle(nodes);
+  seen.findings = unsettled.lagging;
   seen.refusal = nodes.Refusal();
   if (!seen.refusal.empty()) return seen;
-  auto contents = ReadNodes(nodes, leaderless);
+  auto contents = ReadNodes(nodes, unsettled.leaderless);
   if (!nodes.Refusal(contents.ok() ? NodeGroup::Duration(0) : kEndMax).empty()) {
     seen.refusal = "it crashed while clients were reading: " + nodes.Refusal();
     return seen;

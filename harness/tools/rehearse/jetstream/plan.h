@@ -13,6 +13,7 @@
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/server_process.h"
 #include "harness/drivers/server/target_file.h"
+#include "harness/tools/rehearse/jetstream/cluster.h"
 #include "harness/tools/rehearse/jetstream/config.h"
 #include "harness/tools/rehearse/jetstream/contents.h"
 #include "harness/tools/rehearse/jetstream/use.h"
@@ -39,7 +40,9 @@ class JetstreamPlan : public Plan {
   std::string server() const override { return server_; }
   std::vector<std::string> Notes() const override;
   analysis::Findings Findings() const override { return findings_; }
-  bool CanBeStarted() const override { return renamed_.empty(); }
+  bool CanBeStarted() const override {
+    return renamed_.empty() && (is_complete_ || !refused_config_.empty());
+  }
   Result<Seen> Start(const Folders& copies, std::optional<size_t> trial) override;
   std::vector<Trial> Trials() const override;
   Evidence Look() const override;
@@ -55,15 +58,17 @@ class JetstreamPlan : public Plan {
   bool HasAnyKey() const;
   Evidence LookAtKeys() const;
   Status Configure(const Node& node);
+  // Lets the planned program check the configuration file.
+  Status CheckFile(analysis::ServerConfig& planned);
   Status CheckNodes();
+  Status MakeLogins();
   Status Analyze(const Folders& copies);
   void FindTrials();
   Result<Contents> ReadNodes(NodeGroup& nodes, const std::set<std::string>& leaderless) const;
   // Restarts a single server after CLIENTS have published to its streams.
   Result<analysis::Findings> RestartAfterUse(const Folders& copies, const JetstreamUse& clients);
   Result<NodeGroup> StartNodes(const Folders& copies, std::optional<size_t> trial);
-  // Of the streams that got no leader.
-  std::set<std::string> Settle(NodeGroup& nodes) const;
+  Unsettled Settle(NodeGroup& nodes) const;
   // What clients would get if each node led: SERVED, with the messages that its files have.
   Status AddReplicas(const Folders& copies, const Contents& served, Seen& seen) const;
   // What is in clear in COPIES that was not before, or ought not to be.
@@ -72,6 +77,7 @@ class JetstreamPlan : public Plan {
   const Planned planned_;
   std::string server_;
   std::string refused_config_;  // why the program refuses its configuration; "" if it does not
+  bool is_complete_ = true;  // False if a configuration needs a value that is not available here.
   driver::TargetFile target_;
   driver::TemporaryFolder scratch_;
   std::vector<JetstreamConfig> configs_;    // of each node

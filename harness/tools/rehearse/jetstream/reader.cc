@@ -81,7 +81,7 @@ class StreamReader {
         messages_(spool) {}
 
   // DELIVERIES is opened with LOGIN when it is first needed.
-  Status Read(std::optional<BulkClient>& deliveries, const client::Login& login) {
+  Status Read(std::optional<BulkClient>& deliveries, const Login& login) {
     ATREST_ASSIGN(const Answered info, client::AskApi(api_, "STREAM.INFO." + name_));
     ATREST_TRY(CheckIsJson(info));
     if (!info.ok()) {
@@ -105,7 +105,7 @@ class StreamReader {
   }
 
  private:
-  Status Consume(std::optional<BulkClient>& deliveries, const client::Login& login) {
+  Status Consume(std::optional<BulkClient>& deliveries, const Login& login) {
     if (!deliveries) {
       ATREST_ASSIGN(deliveries, BulkClient::Open(reading_.server.port, login));
     }
@@ -254,11 +254,11 @@ struct StreamToRead {
 };
 
 // Reads those STREAMS of LOGIN's account that no other reader takes. NEXT counts the taken ones.
-Status ReadStreams(ServerReading& reading, const client::Login& login,
+Status ReadStreams(ServerReading& reading, const Login& login,
                    const std::vector<StreamToRead>& streams, std::atomic<size_t>& next) {
   if (next >= streams.size()) return Status();
-  ATREST_ASSIGN(const auto api, Connection::OpenLocal(reading.server.port,
-                                                      kAnswerMax * reading.server.patience, login));
+  ATREST_ASSIGN(const auto api,
+                LogIn(reading.server.port, kAnswerMax * reading.server.patience, login));
   const auto spool = std::make_shared<Spool>();
   std::optional<BulkClient> deliveries;
   for (size_t i = next++; i < streams.size(); i = next++) {
@@ -278,9 +278,17 @@ Status ReadStreams(ServerReading& reading, const client::Login& login,
 // STREAMS holds the stored streams of the account, by their names within it.
 Status ReadAccount(ServerReading& reading, const std::string& account,
                    const std::map<std::string, const Stream*>& streams, Contents& seen) {
-  const client::Login& login = reading.server.logins.at(account);
-  ATREST_ASSIGN(auto api, Connection::OpenLocal(reading.server.port,
-                                                kAnswerMax * reading.server.patience, login));
+  const Login& login = reading.server.logins.at(account);
+  auto logged_in = LogIn(reading.server.port, kAnswerMax * reading.server.patience, login);
+  if (logged_in.status().code() == Code::kInvalid) {
+    for (const auto& [name, stored] : streams) {
+      Stream& stream = seen[StreamName(account, name)];
+      stream.is_offline = true;
+      stream.trouble = "the server rejects the JWT of the account, and refuses its users";
+    }
+    return Status();
+  }
+  ATREST_ASSIGN(auto api, std::move(logged_in));
   const auto names = reading.is_silent ? Result<Json>(client::NoAnswerInTime())
                                        : List(*api, "STREAM.NAMES", "streams");
   if (IsTimeout(names.status())) {

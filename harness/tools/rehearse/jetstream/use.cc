@@ -21,6 +21,14 @@ using client::Connection;
 
 constexpr std::chrono::milliseconds kUseMax(10'000);
 
+// Returns null if the server refuses the users of the account.
+Result<std::unique_ptr<Connection>> LogInIfAdmitted(uint16_t port, client::Duration answer_max,
+                                                    const Login& login) {
+  auto connection = LogIn(port, answer_max, login);
+  if (connection.status().code() == Code::kInvalid) return std::unique_ptr<Connection>();
+  return connection;
+}
+
 Result<bool> MakeStream(Connection& connection, const std::string& stream, size_t nodes) {
   constexpr size_t kReplicasMax = 5;
   const nlohmann::json config = {{"name", stream},
@@ -66,7 +74,8 @@ Status ForEachStream(
     uint16_t port, const Logins& logins, client::Duration answer_max,
     const std::function<Status(Connection&, const std::string&, const nlohmann::json&)>& visit) {
   for (const auto& [account, login] : logins) {
-    ATREST_ASSIGN(const auto connection, Connection::OpenLocal(port, answer_max, login));
+    ATREST_ASSIGN(const auto connection, LogInIfAdmitted(port, answer_max, login));
+    if (!connection) continue;
     const auto listed = client::ListAll(*connection, "STREAM.LIST", "streams");
     if (listed.status().code() == Code::kNotFound) continue;  // The account has no JetStream.
     ATREST_TRY(listed.status());
@@ -123,7 +132,8 @@ Result<analysis::Findings> JetstreamUse::CheckAfterRestart(uint16_t port) const 
 
 Status JetstreamUse::Publish() {
   for (const auto& [account, login] : logins_) {
-    ATREST_ASSIGN(const auto connection, Connection::OpenLocal(port_, kUseMax * patience_, login));
+    ATREST_ASSIGN(const auto connection, LogInIfAdmitted(port_, kUseMax * patience_, login));
+    if (!connection) continue;
     ATREST_ASSIGN(const bool is_made, MakeStream(*connection, kOwnStream, stores_.size()));
     if (!is_made) continue;
     const auto acked = connection->Ask(std::string(kOwnStream) + "." + kOwnStream, kCanary);
@@ -141,7 +151,8 @@ Status JetstreamUse::Create(const std::vector<std::string>& streams) {
     const auto login = logins_.find(stream.substr(0, slash));
     if (login == logins_.end()) continue;
     ATREST_ASSIGN(const auto connection,
-                  Connection::OpenLocal(port_, kUseMax * patience_, login->second));
+                  LogInIfAdmitted(port_, kUseMax * patience_, login->second));
+    if (!connection) continue;
     // Whether it is refused makes no difference to what may be destroyed.
     ATREST_TRY(MakeStream(*connection, stream.substr(slash + 1), stores_.size()).status());
   }
