@@ -58,7 +58,12 @@ void AddSourceOptions(options::Verb verb, SourceArguments& arguments) {
       .Required();
   AddKeyOptions(verb, arguments.keys);
   verb.Take("--account", arguments.account,
-            "Use only the source's streams that belong to this account");
+            "Use only the source's streams that belong to this account. In operator mode, give the "
+            "account's name or its public key");
+  verb.Take("--resolver", arguments.resolver,
+            "Take the names of accounts from this server configuration or resolver directory. By "
+            "default, their JWTs are looked for in and beside the store")
+      .Called("PATH");
   verb.Take("--stream", arguments.streams,
             "Use only this stream ([ACCOUNT/]STREAM). May be repeated")
       .OneEach();
@@ -89,10 +94,6 @@ std::vector<rescue::GivenConfiguration> ReadStreamConfigurations(
 RecoveredSource::RecoveredSource(const SourceArguments& arguments)
     : arguments_(arguments), directories_(arguments.directories) {
   request_.selection = SelectionToWrite(arguments.selection);
-  for (const std::string& stream : arguments.streams) {
-    const bool needs_account = !arguments.account.empty() && stream.find('/') == std::string::npos;
-    request_.selection.streams.push_back(needs_account ? arguments.account + "/" + stream : stream);
-  }
   for (std::string& directory : directories_) {
     ResolveSource(directory);
     RequireJetstreamSource(directory);
@@ -111,6 +112,7 @@ void RecoveredSource::Recover() {
     request_.stores.push_back(
         {tree, ValueOr(tree.List()), PlaceOf(directory), keys, AllProcessors(progress_)});
   }
+  ChooseStreams();
   auto report = rescue_.emplace(request_).Plan(streams_);
   const bool is_usage = report.status().code() == Code::kUnsupported;
   report_ = ValueOr(std::move(report), is_usage ? ExitCode::kUsage : ExitCode::kHarnessFailed);
@@ -122,12 +124,28 @@ void RecoveredSource::Recover() {
   KeepChosenStreams();
 }
 
+void RecoveredSource::ChooseStreams() {
+  if (arguments_.account.empty() && arguments_.streams.empty() && arguments_.resolver.empty())
+    return;
+  account_names_ = ValueOr(analysis::NamesOfAccounts(request_.stores, arguments_.resolver));
+  account_ = ValueOr(analysis::KeyOfAccount(account_names_, arguments_.account));
+  for (const std::string& stream : arguments_.streams) {
+    const size_t slash = stream.rfind('/');
+    const std::string account =
+        slash == std::string::npos
+            ? account_
+            : ValueOr(analysis::KeyOfAccount(account_names_, stream.substr(0, slash)));
+    request_.selection.streams.push_back(
+        account.empty() ? stream : account + "/" + stream.substr(slash + 1));
+  }
+}
+
 // STREAM is ACCOUNT/STREAM.
 bool RecoveredSource::IsChosen(const std::string& stream) const {
   const std::vector<std::string>& wanted = request_.selection.streams;
   const auto names_it = [&](const std::string& name) { return IsCalled(stream, name); };
   return (wanted.empty() || std::ranges::any_of(wanted, names_it)) &&
-         (arguments_.account.empty() || stream.starts_with(arguments_.account + "/"));
+         (account_.empty() || stream.starts_with(account_ + "/"));
 }
 
 void RecoveredSource::RefuseUnknownChoice() const {
@@ -135,9 +153,10 @@ void RecoveredSource::RefuseUnknownChoice() const {
   std::set<std::string> accounts;
   for (const rescue::Rescued& stream : report_.streams) {
     streams.insert(stream.name);
-    accounts.insert(stream.name.substr(0, stream.name.rfind('/')));
+    accounts.insert(
+        analysis::AccountText(account_names_, stream.name.substr(0, stream.name.rfind('/'))));
   }
-  if (!arguments_.account.empty() && !accounts.contains(arguments_.account)) {
+  if (!account_.empty() && !accounts.contains(analysis::AccountText(account_names_, account_))) {
     throw CommandError{ExitCode::kUsage, "the source has no account " + arguments_.account +
                                              "; it has " + SomeNames(accounts) +
                                              ". On a server, the login decides the account"};

@@ -12,6 +12,7 @@
 #include "harness/cli/tools/selection_options.h"
 #include "harness/stores/jetstream/store_tree.h"
 #include "harness/stores/keys/given_key.h"
+#include "harness/tools/analysis/jetstream/config/account_names.h"
 #include "harness/tools/rescue/jetstream/rescue.h"
 
 namespace atrest::cli {
@@ -20,6 +21,7 @@ struct SourceArguments {
   std::vector<std::string> directories = {};
   std::vector<keys::GivenKey> keys = {};
   std::string account = {};
+  std::string resolver = {};
   std::vector<std::string> streams = {};
   std::vector<std::string> configurations = {};
   std::optional<analysis::Releases> releases = {};
@@ -47,12 +49,15 @@ class RecoveredSource {
   const analysis::Question& question() const { return request_.question; }
 
  private:
+  void ChooseStreams();
   bool IsChosen(const std::string& stream) const;
   void RefuseUnknownChoice() const;
   void KeepChosenStreams();
 
   const SourceArguments& arguments_;
   std::vector<std::string> directories_;
+  analysis::AccountNames account_names_;
+  std::string account_;  // The chosen account as the stores call it; "" for all.
   ProgressLine progress_;
   std::deque<stores::jetstream::StoreTree> trees_;
   rescue::JetstreamRequest request_;
