@@ -254,7 +254,7 @@ class KnownFailuresTest(RunTest):
         self.assertIn("\nadded: ", done.stdout)
         self.assertEqual(self.report(*arguments, "--strict")[0], 0)
         text = known.read_text()
-        self.assertTrue(text.startswith(
+        self.assertTrue(text.partition("\n\n")[2].startswith(
             f"# mine: https://example.org/7\n{self.SWAP} # {self.MESSAGE}\n\n"), text)
         self.assertIn("# unreviewed\n", text)
 

@@ -20,7 +20,7 @@ class ListSupplementTest : public testing::Test {
     return KnownFailures::Parse("list.txt", text, [](const std::string&) { return true; }).value();
   }
 
-  static std::string Naming(const std::string& id) { return "# Why: x.md\n" + id + " # lost\n"; }
+  static std::string Naming(const std::string& id) { return "# README.md\n" + id + " # lost\n"; }
 
   static verdict::Verdict FailureOf(const std::string& id, const std::string& message = "lost") {
     verdict::Verdict verdict;
@@ -58,7 +58,7 @@ TEST_F(ListSupplementTest, AListBelongsToTheOldestSuiteThatHasItsScenarios) {
 }
 
 TEST_F(ListSupplementTest, AListThatNamesNoScenarioBelongsToNoSuite) {
-  for (const char* text : {"", "# Nothing fails.\n", "# Why: x.md\n* H-names # subjects\n"})
+  for (const char* text : {"", "# Nothing fails.\n", "# Why: README.md\n* H-names # subjects\n"})
     EXPECT_EQ(VersionOf(text), "") << text;
 }
 

@@ -33,9 +33,8 @@ bool HasStarted(const Side::Seen& seen) {
 std::string WhyUnobserved(const verdict::Outcome& outcome) {
   if (const auto* undecided = std::get_if<verdict::Undecided>(&outcome)) return undecided->why;
   if (const auto* late = std::get_if<verdict::TimedOut>(&outcome)) return late->why;
-  if (const auto* violated = std::get_if<verdict::Violated>(&outcome)) return violated->why;
-  const auto* lacking = std::get_if<verdict::Unimplemented>(&outcome);
-  return lacking == nullptr ? "" : "unimplemented: " + lacking->why;
+  const auto* violated = std::get_if<verdict::Violated>(&outcome);
+  return violated == nullptr ? "" : violated->why;
 }
 
 std::string Joined(const Facts& facts) {

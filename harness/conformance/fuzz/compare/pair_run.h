@@ -1,7 +1,7 @@
 // Performs one case on two fresh targets, step by step, and compares them after each: what was
 // seen, and, whenever both are stopped, every byte on disk. The first difference ends the case. A
-// case is inconclusive where both targets leave their driver in doubt, do not answer or cannot do a
-// step, or the harness fails.
+// case is inconclusive where both targets leave their driver in doubt or do not answer, or where
+// the harness fails.
 // Ownership: makes the drivers, which end with the run; the rest is borrowed.
 // Threads: one.
 #pragma once
