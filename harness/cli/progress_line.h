@@ -10,8 +10,6 @@
 #include <string>
 #include <utility>
 
-#include "harness/base/threads.h"
-#include "harness/stores/workers.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -45,16 +43,5 @@ class ProgressLine {
   int64_t began_ns_ = 0;
   bool is_shown_ = false;
 };
-
-// A thread for each processor. IS_STREAMED: results go to stdout as they come; on a terminal they
-// then take the place of LINE, which is borrowed.
-inline stores::Workers AllProcessors(ProgressLine& line, bool is_streamed = false) {
-  stores::Workers workers{Processors(), ParallelFor};
-  if (is_streamed && ::isatty(STDOUT_FILENO) == 1) return workers;
-  workers.on_progress = [&line](size_t done, size_t all, uint64_t bytes) {
-    line.Show(done, all, "files", bytes);
-  };
-  return workers;
-}
 
 }  // namespace atrest::cli

@@ -1,19 +1,11 @@
-#include <filesystem>
-#include <iostream>
 #include <memory>
 
-#include "harness/base/printable.h"
-#include "harness/base/shell_word.h"
-#include "harness/cli/command.h"
-#include "harness/cli/tools/new_store.h"
-#include "harness/cli/tools/private_output.h"
-#include "harness/cli/tools/recovered_source.h"
-#include "harness/tools/backup/backup.h"
+#include "harness/cli/tools/run_task.h"
+#include "harness/cli/tools/source_options.h"
+#include "harness/tools/tasks/backup.h"
 
 namespace atrest::cli {
 namespace {
-
-using verdict::ExitCode;
 
 constexpr char kBackupFooter[] =
     "Examples:\n"
@@ -38,59 +30,14 @@ constexpr char kBackupFooter[] =
 
 struct BackupArguments {
   SourceArguments source;
-  std::string out;
-  bool json = false;
+  tasks::NewStore output;
 };
 
-void AddBackupAdvice(const std::vector<rescue::RecoveredStream>& streams, const std::string& out,
-                     rescue::Report& report) {
-  report.notes.emplace_back("The backup is not encrypted. Protect it like the key of the store.");
-  std::error_code ignored;
-  const std::string leftover = WithoutLink(out) + ".unfinished";
-  if (std::filesystem::exists(leftover, ignored)) {
-    report.notes.push_back(
-        "Another run has left " + leftover +
-        ", which may contain decrypted messages. Remove it if that run has ended.");
-  }
-  const std::string folder = backup::FoldersFor(streams).front();
-  const bool has_accounts = folder != streams.front().name + "/";
-  report.next.push_back(
-      "Restore it with `atrest restore " + report::ShellWord(out) +
-      (has_accounts ? " --account " + report::ShellWord(streams.front().account) : "") +
-      " --to URL`" + (has_accounts ? ", once for each account" : "") +
-      ", or one stream with `nats stream restore " + report::ShellWord(out + "/" + folder) + "`.");
-}
-
-ExitCode BackUpStores(const BackupArguments& arguments) {
-  for (const std::string& directory : arguments.source.directories)
-    RefuseOutWithin(arguments.out, StoreAccess(directory));
-  RecoveredSource source(arguments.source);
-  env::PosixFileSystem files;
-  PrivateOutput guard;
-  const auto out = ValueOr(rescue::OutFolder::Make(files, WithoutLink(arguments.out)));
-  guard.NameOnInterrupt(out->path());
-  source.Recover();
-  rescue::Report& report = source.report();
-  if (report.has_any()) {
-    Status written =
-        backup::WriteBackup(source.streams(), source.workers(), source.question(), *out);
-    if (written.ok()) written = out->Finish();
-    if (!written.ok()) {
-      throw CommandError{
-          ExitCode::kHarnessFailed,
-          "the backup could not be written and was removed: " + written.message() +
-              ". The input is unchanged. " +
-              (written.code() == Code::kCorrupt ? "Make sure that no server uses it"
-                                                : "Free some disk space or choose another --out") +
-              ", then try again"};
-    }
-    AddBackupAdvice(source.streams(), arguments.out, report);
-  }
-  std::cout << (arguments.json
-                    ? backup::BackupReportJson(report, source.streams(), arguments.out)
-                    : report::Printable(backup::BackupReportText(report, arguments.out), true));
-  if (!report.has_any()) return ExitCode::kNothingRun;
-  return report.is_all() ? ExitCode::kAsExpected : ExitCode::kConformanceFailed;
+verdict::ExitCode BackUpStores(const BackupArguments& arguments) {
+  tasks::StreamChoice choice = arguments.source.Read();
+  return RunWritingTask(choice.source, false, [&](const tasks::Console& console) {
+    return tasks::BackUp(choice, arguments.output, console);
+  });
 }
 
 }  // namespace
@@ -99,9 +46,10 @@ void AddBackupCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
       program.Add("backup", "Write a JetStream backup from a store, without a server");
   auto arguments = std::make_shared<BackupArguments>();
-  verb.Take("--out", arguments->out, "Output directory, which must not exist yet").Required();
+  verb.Take("--out", arguments->output.path, "Output directory, which must not exist yet")
+      .Required();
   AddSourceOptions(verb, arguments->source);
-  verb.Flag("--json", arguments->json, "Print the report as JSON");
+  verb.Flag("--json", arguments->output.has_json_report, "Print the report as JSON");
   verb.Footer(kBackupFooter);
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return BackUpStores(*arguments); }; });

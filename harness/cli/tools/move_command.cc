@@ -14,17 +14,13 @@
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
 #include "harness/cli/tools/login_options.h"
-#include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/run_task.h"
 #include "harness/cli/tools/source_options.h"
-#include "harness/cli/tools/sql/input.h"
-#include "harness/cli/tools/stan/analysis.h"
-#include "harness/cli/tools/store_access.h"
-#include "harness/stores/formats/store_formats.h"
+#include "harness/stores/archive/mounts.h"
 #include "harness/tools/analysis/report.h"
-#include "harness/tools/common/dry_run/server_limits.h"
-#include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/move/move.h"
+#include "harness/tools/tasks/move_source.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -32,8 +28,6 @@ namespace {
 
 using inspect::Align;
 using verdict::ExitCode;
-
-constexpr ExitCode kNotAllMoved = ExitCode::kConformanceFailed;
 
 constexpr char kMoveFooter[] =
     "Examples:\n"
@@ -57,15 +51,11 @@ constexpr char kMoveFooter[] =
     "  70  The move was interrupted. Run the same command again.";
 
 struct MoveArguments {
-  std::vector<std::string> words;  // the store, and the options of its server
-  std::vector<std::string> unfilled;
-  std::vector<std::string> raft_logs;  // The node's own, then those of other nodes.
-  std::vector<keys::GivenKey> keys;
+  ServerWords words;
+  source::Request source;
   moving::MoveOptions options;
   LoginArguments login;
   uint32_t patience_s = 60;
-  SqlArguments sql_options;
-  std::unique_ptr<SqlInput> sql;  // Set if the store is a dump or a database.
 };
 
 // How far it is, on stderr: in one line of a terminal, else a line now and then.
@@ -211,67 +201,19 @@ void PrintMove(const moving::MoveSummary& summary) {
   }
 }
 
-// The folder, and what its server keeps.
-void TakeWords(MoveArguments& arguments) {
-  const ServerWords words = SplitWords(arguments.words);
-  moving::SourceOptions& source = arguments.options.source;
-  arguments.sql = OpenSqlInput(words.folders, arguments.sql_options);
-  if (words.folders.size() > 1) {
-    throw CommandError{ExitCode::kUsage,
-                       "specify only one store; for a cluster, use the node that is furthest "
-                       "ahead. `atrest inspect` compares the nodes' Raft directories"};
-  }
-  source.location.address = arguments.sql ? arguments.sql->name : words.folders.front();
-  if (!arguments.raft_logs.empty()) source.location.raft_log = arguments.raft_logs.front();
-  if (words.server.empty()) return;
-  const auto limits =
-      ValueOr(forecast::LimitsOf(source.location.address, StartedHere(words.server)));
-  source.limits = [limits](const std::string& channel) {
-    const forecast::ServerLimits of = limits(channel);
-    return moving::ChannelLimits{of.messages, of.bytes, of.age_ns};
-  };
-}
-
-// Sets the format of LOCATION, or ends the command if it cannot be moved.
-void CheckLocation(env::FileSystem& files, stores::Location& location) {
-  const auto folder = ValueOr(diagnosis::Recognise(files, location.address));
-  if (folder.format == nullptr)
-    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(location.address, folder)};
-  if (folder.format->server != stores::ServerProduct::kNatsStreaming) {
-    throw CommandError{ExitCode::kUsage, location.address + " is " + folder.format->description +
-                                             "; only NATS Streaming stores can be moved"};
-  }
-  location.format = folder.format;
-  const std::vector<std::string> links = StoreAccess(location.address).SkippedLinks(false);
-  if (!links.empty()) throw CommandError{ExitCode::kUsage, links.front()};
-  if (location.raft_log.empty()) return;
-  const auto log = diagnosis::Recognise(files, location.raft_log);
-  if (log.ok() && log.value().kind == diagnosis::FolderKind::kRaftLog) return;
-  throw CommandError{
-      ExitCode::kUsage,
-      (log.ok() ? diagnosis::WhatIs(location.raft_log, log.value())
-                : log.status().message() + ".") +
-          " If the Raft log is lost, use --without-raft-log to move the messages alone."};
-}
-
 // Prints what the analysis says about the source. Returns whether the source had everything.
-bool ReportSource(env::FileSystem& files, const MoveArguments& arguments, const std::string& node) {
+bool ReportSource(const source::Source& store, const MoveArguments& arguments,
+                  const std::string& node) {
   const moving::SourceOptions& source = arguments.options.source;
-  ProgressLine progress;
-  diagnosis::Request request = StanRequestFor(source.location.address, arguments.keys,
-                                              stores::Checksum::kIeee, AllProcessors(progress));
-  request.raft_logs = arguments.raft_logs;
   const analysis::Findings losses =
-      arguments.sql ? SqlLosses(*arguments.sql, arguments.keys, arguments.options.channels,
-                                arguments.raft_logs)
-                    : LossesBeyondReading(files, request, arguments.options.channels);
+      ValueOr(tasks::UnnoticedLosses(store, arguments.source, arguments.options.channels));
   if (!losses.empty())
     std::cout << "NOT MOVED: The source is incomplete.\n" << analysis::FindingsText(losses);
   if (node.empty()) return losses.empty();
   if (source.without_raft_log)
     std::cout << "Without the Raft log, no durable subscription was moved, and no message "
                  "that\nonly the log held.\n";
-  if (arguments.raft_logs.size() < 2) {
+  if (store.raft_logs.size() < 2) {
     std::cout << "Only node " << report::Printable(node)
               << " was read. A node that was down lacks the newest messages.\n"
               << "To compare it with other nodes, add their Raft directories with --raft-log.\n";
@@ -280,26 +222,20 @@ bool ReportSource(env::FileSystem& files, const MoveArguments& arguments, const 
 }
 
 ExitCode MoveStore(MoveArguments& arguments) {
-  TakeWords(arguments);
-  stores::Location& location = arguments.options.source.location;
-  if (!arguments.sql) ResolveSource(location.address);
-  ResolveSource(location.raft_log, stores::archive::Wanted::kRaftDirectory);
-  for (std::string& log : arguments.raft_logs)
-    ResolveSource(log, stores::archive::Wanted::kRaftDirectory);
+  ProgressLine line;
+  arguments.words.SplitInto(arguments.source);
+  arguments.source.progress = ProgressOn(line);
+  const source::Source opened =
+      ValueOr(tasks::OpenMoveSource(arguments.source, arguments.options.source));
   stores::archive::SourceFileSystem files;
   env::SystemClock clock;
   env::SystemEntropy entropy;
   moving::MoveOptions& options = arguments.options;
   options.server = AddressFrom(arguments.login);
-  if (!arguments.sql) CheckLocation(files, options.source.location);
-  options.source.has_keys = !arguments.keys.empty();
   options.patience = std::chrono::seconds(arguments.patience_s);
   MoveProgress progress;
   moving::MoveSummary summary;
-  const stores::OpenOptions opening{files, exporting::AllReadings(arguments.keys)};
-  const auto store = arguments.sql
-                         ? OpenStoreOf(*arguments.sql, opening, options.source.location.raft_log)
-                         : stores::OpenStore(options.source.location, opening);
+  const auto store = OpenMessages(opened, {files, exporting::AllReadings(arguments.source.keys)});
   const Status moved =
       store.ok() ? moving::Move({files, clock, entropy}, *store.value(), options, progress, summary)
                  : store.status();
@@ -316,10 +252,10 @@ ExitCode MoveStore(MoveArguments& arguments) {
     throw CommandError{is_refused ? ExitCode::kUsage : ExitCode::kHarnessFailed,
                        moved.message() + next};
   }
-  const bool has_all = ReportSource(files, arguments, store.value()->ClusterNodeId());
-  if (!has_all || !summary.is_complete()) return kNotAllMoved;
+  const bool has_all = ReportSource(opened, arguments, store.value()->ClusterNodeId());
+  if (!has_all || !summary.is_complete()) return ExitCodeOf(tasks::Outcome::kIncomplete);
   std::cout << "Verified that JetStream has every message from the store.\n";
-  return ExitCode::kAsExpected;
+  return ExitCodeOf(tasks::Outcome::kComplete);
 }
 
 }  // namespace
@@ -328,21 +264,21 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
       program.Add("move", "Migrate a NATS Streaming store to a JetStream server");
   auto arguments = std::make_shared<MoveArguments>();
+  source::Request& source = arguments->source;
   moving::MoveOptions& options = arguments->options;
-  verb.Take("directory", arguments->words,
+  verb.Take("directory", arguments->words.all,
             "The -dir of NATS Streaming, or a .tar or .tar.gz that contains it. For an SQL store, "
             "give a dump or the server's -sql_source")
       .Required();
-  // See inspect_command.cc.
   verb.Take(
-      "server-options", arguments->unfilled,
+      "server-options", arguments->words.unfilled,
       "After --: the options of the NATS Streaming server, so that its channel limits are applied. "
       "Without them, messages that a limit has discarded are also moved if they are still on disk");
   AddLoginOptions(verb, arguments->login);
-  AddKeyOptions(verb, arguments->keys);
-  AddSqlOptions(verb, arguments->sql_options);
+  AddKeyOptions(verb, source.keys);
+  AddSqlOptions(verb, source);
   const options::Option raft_log =
-      verb.Take("--raft-log", arguments->raft_logs,
+      verb.Take("--raft-log", source.raft_logs,
                 "For a cluster node: the directory that contains its raft.log, which holds the "
                 "durable subscriptions and the newest messages. To check that the node is up to "
                 "date, repeat the option for the other nodes")

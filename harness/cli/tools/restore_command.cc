@@ -8,10 +8,12 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/base/threads.h"
 #include "harness/cli/command.h"
 #include "harness/cli/tools/login_options.h"
 #include "harness/cli/tools/private_output.h"
-#include "harness/cli/tools/recovered_source.h"
+#include "harness/cli/tools/run_task.h"
+#include "harness/cli/tools/source_options.h"
 #include "harness/tools/restore/restore_report.h"
 
 namespace atrest::cli {
@@ -121,7 +123,11 @@ void RefuseAmbiguousSource(const RestoreArguments& arguments,
 
 ExitCode RestoreStreams(const RestoreArguments& arguments) {
   const restore::RestoreOptions options = RestoreOptionsFrom(arguments);
-  RecoveredSource source(arguments.source);
+  ProgressLine line;
+  tasks::StreamChoice choice = arguments.source.Read();
+  choice.source.progress = ProgressOn(line);
+  tasks::RecoveredSource source(choice);
+  Must(source.Open());
   PrivateOutput guard;
   guard.SayOnInterrupt(std::string(kRestoreAgain) + ".");
   env::SystemClock clock;
@@ -132,7 +138,8 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
   };
   const Status connected = restorer.Connect();
   Must(connected, exit_code(connected));
-  source.Recover();
+  if (const tasks::Ending ending = source.Recover(); !ending.is_complete())
+    return ExitCodeOf(ending);
   RefuseAmbiguousSource(arguments, source.streams());
   restore::RestoreReport report{options.server.Shown(), source.report()};
   const Status restored = restorer.Run(source.streams(), report.streams);
@@ -141,8 +148,8 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
                                : report::Printable(restore::RestoreReportText(report), true))
             << std::flush;
   if (!restored.ok()) throw CommandError{exit_code(restored), report.error + ". " + kRestoreAgain};
-  if (report.streams.empty()) return ExitCode::kNothingRun;
-  return report.is_complete() ? ExitCode::kAsExpected : ExitCode::kConformanceFailed;
+  return ExitCodeOf(report.streams.empty() ? tasks::Outcome::kNothing
+                                           : tasks::CompleteIf(report.is_complete()));
 }
 
 }  // namespace

@@ -1,11 +1,11 @@
 #include "harness/cli/tools/source_options.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
-#include <string_view>
 
 #include "harness/cli/command.h"
-#include "harness/cli/progress_line.h"
+#include "harness/cli/key_options.h"
 #include "harness/stores/archive/expansion.h"
 #include "reference/base/utf8.h"
 
@@ -27,10 +27,12 @@ uint64_t ParseByteCount(const std::string& text) {
                      "--max-expanded: \"" + text + "\" is not a size such as 500M or 20G"};
 }
 
-void ShowArchiveProgress(uint64_t done, uint64_t all) {
-  constexpr uint64_t kMegabyte = 1'000'000;
-  static ProgressLine line;
-  line.Show(done / kMegabyte, all / kMegabyte, "MB of the archive", done);
+std::optional<stores::Cipher> CipherCalled(const std::string& given) {
+  const std::string name = ToLower(given);
+  if (name.empty()) return std::nullopt;
+  if (name == "aes") return stores::Cipher::kAes;
+  if (name == "chacha" || name == "chachapoly") return stores::Cipher::kChaCha;
+  throw CommandError{verdict::ExitCode::kUsage, "--cipher must be AES or CHACHA"};
 }
 
 }  // namespace
@@ -45,9 +47,78 @@ void AddArchiveOptions(options::Verb verb) {
       .Called("SIZE");
 }
 
-void ResolveSource(std::string& path, stores::archive::Wanted wanted) {
-  stores::archive::Settings().on_progress = ShowArchiveProgress;
-  path = ValueOr(stores::archive::MountSource(path, wanted));
+void AddSqlOptions(options::Verb verb, source::Request& request) {
+  verb.Take("--password-file", request.password_file,
+            "For a live SQL store: the file with the database's password. PGPASSWORD, ~/.pgpass "
+            "and MYSQL_PWD also work")
+      .Called("FILE");
+  verb.Take("--schema", request.schema,
+            "For an SQL store: the database or schema to read, if there are several")
+      .Called("NAME");
+}
+
+void AddServerVersionOption(options::Verb verb, source::Request& request) {
+  const auto take = [&request](const std::string& text) {
+    const auto parsed = analysis::ParseReleases(text);
+    Must(parsed.status().WithPrefix("--server-version: "));
+    request.releases = parsed.value();
+  };
+  verb.Each("--server-version", take,
+            "The release of the server that will open the store, such as 2.10.29, 2.12 or "
+            "2.10.27..2.12. The default is every release that could have written the store")
+      .Called("VERSION");
+}
+
+void ServerWords::SplitInto(source::Request& request) const {
+  const auto options = std::find_if(all.begin() + 1, all.end(),
+                                    [](const std::string& word) { return word.starts_with('-'); });
+  request.paths = {all.begin(), options};
+  request.server_options = {options, all.end()};
+}
+
+tasks::NewStore NewStoreArguments::Read() const {
+  tasks::NewStore read = store;
+  read.cipher = CipherCalled(cipher);
+  if (!key_file.empty())
+    read.key = tasks::NewKey{KeyToSealWith(key_file), key_file, DoubtAboutNewKey(key_file)};
+  return read;
+}
+
+void AddSqlOutputOptions(options::Verb verb, tasks::NewStore& store) {
+  verb.Take(
+          "--format", store.format,
+          "Output for an SQL store: a postgres or mysql dump, or a file store (files). By default "
+          "it is a dump for the same kind of database, or a file store if --out ends with a slash")
+      .OneOf({"postgres", "mysql", "files"});
+  verb.Flag("--widen", store.widens,
+            "In a new MySQL dump, declare LONGBLOB columns, which hold messages above 64 KiB");
+}
+
+tasks::StreamChoice SourceArguments::Read() const {
+  tasks::StreamChoice read = choice;
+  read.selection = SelectionToWrite(selection);
+  return read;
+}
+
+void AddSourceOptions(options::Verb verb, SourceArguments& arguments) {
+  tasks::StreamChoice& choice = arguments.choice;
+  verb.Take("directory", choice.source.paths,
+            "A JetStream store (the server's store_dir), a .tar or .tar.gz that contains one, or a "
+            "backup. If you have several copies, such as the nodes of a cluster, list them all, "
+            "beginning with the most reliable one")
+      .Required();
+  AddKeyOptions(verb, choice.source.keys);
+  verb.Take("--account", choice.account,
+            "Use only the source's streams that belong to this account");
+  verb.Take("--stream", choice.streams, "Use only this stream ([ACCOUNT/]STREAM). May be repeated")
+      .OneEach();
+  AddSelectionOptions(verb, arguments.selection);
+  verb.Take("--stream-config", choice.configurations,
+            "Replace a lost stream configuration with the one in this file, as `atrest rescue` "
+            "does. May be repeated")
+      .OneEach();
+  AddServerVersionOption(verb, choice.source);
+  AddArchiveOptions(verb);
 }
 
 }  // namespace atrest::cli

@@ -1,20 +1,49 @@
-// Lets a verb take archives and the files of stream backups where it takes store directories. The
-// verb must read them through stores::archive::SourceFileSystem or a StoreTree.
-// Errors: CommandError. Threads: one, before any other reads.
+// The options that say what a store command reads and writes. Their targets must live until VERB is
+// parsed.
+// Errors: CommandError. Threads: one.
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "harness/base/options/verb.h"
-#include "harness/stores/archive/mounts.h"
+#include "harness/cli/tools/selection_options.h"
+#include "harness/tools/tasks/new_store.h"
+#include "harness/tools/tasks/recovered_source.h"
 
 namespace atrest::cli {
 
-// Adds --max-expanded.
 void AddArchiveOptions(options::Verb verb);
+void AddSqlOptions(options::Verb verb, source::Request& request);
+void AddServerVersionOption(options::Verb verb, source::Request& request);
 
-// Replaces PATH, as the user gave it, with the directory to read.
-void ResolveSource(std::string& path,
-                   stores::archive::Wanted wanted = stores::archive::Wanted::kStore);
+// `atrest VERB STORE... -- SERVER-OPTIONS`. The parser puts every word into `all`. It reads on
+// behind "--" only because of the second list, which is never filled.
+struct ServerWords {
+  std::vector<std::string> all = {};
+  std::vector<std::string> unfilled = {};
+
+  // The server's options begin with the first word after a path that begins with a dash.
+  void SplitInto(source::Request& request) const;
+};
+
+struct NewStoreArguments {
+  tasks::NewStore store = {};
+  std::string key_file = {};
+  std::string cipher = {};
+
+  // Reads the key, and checks the name of the cipher.
+  tasks::NewStore Read() const;
+};
+void AddSqlOutputOptions(options::Verb verb, tasks::NewStore& store);
+
+// The input of backup and restore.
+struct SourceArguments {
+  tasks::StreamChoice choice = {};
+  SelectionArguments selection = {};
+
+  tasks::StreamChoice Read() const;
+};
+void AddSourceOptions(options::Verb verb, SourceArguments& arguments);
 
 }  // namespace atrest::cli

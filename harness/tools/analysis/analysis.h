@@ -51,12 +51,28 @@ struct Remark {
   std::string text;
 };
 
+// What an answer rests on, because the files do not show it. Each is one or more whole sentences.
+struct Assumptions {
+  std::string key = {};       // The key that the server has.
+  std::string release = {};   // The release of the server.
+  std::string nodes = {};     // The nodes that were seen.
+  std::string settings = {};  // The server's settings, and those that were left out.
+};
+
+struct NextStep {
+  std::string advice = {};   // In whole sentences.
+  std::string command = {};  // Quoted for a shell; it may be empty.
+};
+
 struct Analysis {
   std::string server = {};  // "nats-server" or "nats-streaming-server".
   Releases releases = {};   // The releases for which the findings hold.
   std::vector<StreamOutcome> streams = {};
   Findings findings = {};
   std::vector<Remark> remarks = {};
+  Assumptions assumptions = {};
+  // Set if a step is simpler than any that the findings advise; see NextStepOf.
+  std::optional<NextStep> next = {};
 
   Answer answer() const { return AnswerOf(findings); }
 };

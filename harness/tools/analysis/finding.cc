@@ -25,6 +25,14 @@ Answer AnswerOf(const Findings& findings) { return AnswerOfSome(findings, false)
 
 Answer AnswerAboutFiles(const Findings& findings) { return AnswerOfSome(findings, true); }
 
+int RankOf(Effect effect) {
+  constexpr std::array kWorstFirst = {
+      Effect::kNoStart,       Effect::kDeleted,       Effect::kMissing,
+      Effect::kNotServed,     Effect::kServedWrongly, Effect::kNotUnderstood,
+      Effect::kUnpredictable, Effect::kExpired,       Effect::kHarmless};
+  return static_cast<int>(std::ranges::find(kWorstFirst, effect) - kWorstFirst.begin());
+}
+
 bool IsSafe(Effect effect) { return effect == Effect::kHarmless || effect == Effect::kExpired; }
 
 bool IsAboutFiles(Effect effect) {

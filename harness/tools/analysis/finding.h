@@ -55,6 +55,8 @@ Answer AnswerOf(const Findings& findings);
 // the answer of a verb that reads the messages itself.
 Answer AnswerAboutFiles(const Findings& findings);
 
+// The position of EFFECT in a report, where the worst comes first.
+int RankOf(Effect effect);
 bool IsSafe(Effect effect);
 bool IsAboutFiles(Effect effect);
 // Whether a finding shows that the server does not start, with any of the releases asked about.

@@ -25,8 +25,8 @@ struct Judgement {
   bool is_safe() const;
   // Paragraphs on what is not safe, and on the messages that expire at the first start.
   std::string Text() const;
-  // Adds the members "analysis" and "output_analysis" to REPORT, and a sentence for each finding
-  // that is not safe to its array "to_check".
+  // Adds the members "analysis", "output_analysis" and "carried_over" to REPORT, and a sentence for
+  // each finding that is not safe to its array "to_check".
   void AddTo(nlohmann::ordered_json& report) const;
 };
 

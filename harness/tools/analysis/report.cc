@@ -4,7 +4,6 @@
 #include <array>
 #include <map>
 #include <nlohmann/json.hpp>
-#include <set>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -12,6 +11,7 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/tools/analysis/next_step.h"
 #include "reference/base/utf8.h"
 
 namespace atrest::analysis {
@@ -22,23 +22,9 @@ using OrderedJson = nlohmann::ordered_json;
 constexpr size_t kPlacesShownMax = 8;
 constexpr size_t kGroupsShownMax = 10;  // For each id.
 
-// The effects in the order of a report, with their labels.
-constexpr std::array<std::pair<Effect, const char*>, 9> kLabels = {{
-    {Effect::kNoStart, "NO START"},
-    {Effect::kDeleted, "AT RISK"},
-    {Effect::kMissing, "LOST"},
-    {Effect::kNotServed, "HIDDEN"},
-    {Effect::kServedWrongly, "WRONG"},
-    {Effect::kNotUnderstood, "UNKNOWN"},
-    {Effect::kUnpredictable, "UNKNOWN"},
-    {Effect::kExpired, "Expired"},
-    {Effect::kHarmless, "Note"},
-}};
-
-size_t RankOf(Effect effect) {
-  const auto found = std::ranges::find(kLabels, effect, &std::pair<Effect, const char*>::first);
-  return static_cast<size_t>(found - kLabels.begin());
-}
+// By Effect.
+constexpr std::array kLabels = {"Note",    "Expired", "LOST",     "UNKNOWN", "HIDDEN",
+                                "AT RISK", "WRONG",   "NO START", "UNKNOWN"};
 
 std::string PlaceText(const Finding& finding) {
   std::vector<std::string> parts;
@@ -70,7 +56,7 @@ std::vector<FindingGroup> GroupsOf(const Findings& findings) {
 }
 
 void AddGroup(const FindingGroup& group, diagnosis::Paragraphs& out) {
-  const char* label = kLabels.at(RankOf(group[0]->effect)).second;
+  const char* label = kLabels.at(static_cast<size_t>(group[0]->effect));
   out.Add(label, report::Printable(group[0]->cause));
   for (size_t i = 0; i < std::min(group.size(), kPlacesShownMax); ++i) {
     const std::string place = PlaceText(*group[i]);
@@ -78,25 +64,6 @@ void AddGroup(const FindingGroup& group, diagnosis::Paragraphs& out) {
   }
   if (group.size() > kPlacesShownMax) {
     out.AddLine(label, "- and " + std::to_string(group.size() - kPlacesShownMax) + " more");
-  }
-}
-
-// Each command is printed once, after all the advice that leads to it.
-void AddNextSteps(const std::vector<FindingGroup>& groups, diagnosis::Paragraphs& out) {
-  std::vector<std::pair<std::string, std::vector<std::string>>> steps;
-  std::set<std::string> advised;
-  for (const FindingGroup& group : groups) {
-    const Finding& finding = *group[0];
-    if (finding.advice.empty() && finding.command.empty()) continue;
-    auto step = std::ranges::find_if(steps, [&](auto& it) { return it.first == finding.command; });
-    if (step == steps.end()) step = steps.insert(step, {finding.command, {}});
-    if (!finding.advice.empty() && advised.insert(finding.advice).second) {
-      step->second.push_back(finding.advice);
-    }
-  }
-  for (const auto& [command, advice] : steps) {
-    for (const std::string& text : advice) out.Add("Next", report::Printable(text));
-    if (!command.empty()) out.AddLine("Next", "  " + report::Printable(command));
   }
 }
 
@@ -127,7 +94,22 @@ std::string FindingsText(const Findings& findings, bool with_next) {
     out.Add("Note", "`atrest inspect --json` also lists " + Counted(omitted, "further finding") +
                         " of these kinds.");
   }
-  if (with_next) AddNextSteps(shown, out);
+  const std::optional<NextStep> step = with_next ? NextStepOf(findings) : std::nullopt;
+  return out.text() + (step ? NextStepText(*step) : "");
+}
+
+std::string NextStepText(const NextStep& step) {
+  diagnosis::Paragraphs out;
+  if (!step.advice.empty()) out.Add("Next", report::Printable(step.advice));
+  if (!step.command.empty()) out.AddLine("Next", "  " + report::Printable(step.command));
+  return out.text();
+}
+
+std::string AssumptionsText(const Assumptions& assumed) {
+  diagnosis::Paragraphs out;
+  for (const std::string& text : {assumed.key, assumed.release, assumed.nodes, assumed.settings}) {
+    if (!text.empty()) out.Add("Assumes", report::Printable(text));
+  }
   return out.text();
 }
 
@@ -155,7 +137,7 @@ std::string AnswerText(const Analysis& analysis) {
   }
   diagnosis::Paragraphs out;
   out.Add("Answer", text);
-  return out.text();
+  return out.text() + AssumptionsText(analysis.assumptions);
 }
 
 std::string WorstFindingText(const Findings& findings) {
@@ -190,6 +172,17 @@ OrderedJson FindingsJson(const Findings& findings) {
   return list;
 }
 
+OrderedJson AssumptionsJson(const Assumptions& assumed) {
+  return {{"key", TextOrNull(assumed.key)},
+          {"release", TextOrNull(assumed.release)},
+          {"nodes", TextOrNull(assumed.nodes)},
+          {"settings", TextOrNull(assumed.settings)}};
+}
+
+OrderedJson NextStepJson(const NextStep& step) {
+  return {{"advice", TextOrNull(step.advice)}, {"command", TextOrNull(step.command)}};
+}
+
 OrderedJson AnalysisJson(const Analysis& analysis) {
   OrderedJson streams = OrderedJson::array();
   for (const StreamOutcome& stream : analysis.streams) {
@@ -205,7 +198,9 @@ OrderedJson AnalysisJson(const Analysis& analysis) {
           {"server", analysis.server},
           {"releases", ToText(analysis.releases)},
           {"streams", std::move(streams)},
-          {"findings", FindingsJson(analysis.findings)}};
+          {"findings", FindingsJson(analysis.findings)},
+          {"assumptions", AssumptionsJson(analysis.assumptions)},
+          {"next_step", NextStepJson(NextStepOf(analysis))}};
 }
 
 }  // namespace atrest::analysis

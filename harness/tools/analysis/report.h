@@ -9,19 +9,22 @@
 
 namespace atrest::analysis {
 
-// Labelled paragraphs, the worst first, followed by the steps to take unless WITH_NEXT is false.
+// Labelled paragraphs, the worst first, followed by the next step unless WITH_NEXT is false.
 // Findings that differ only in their place are printed as one. Control characters are escaped.
 std::string FindingsText(const Findings& findings, bool with_next = true);
-// The paragraph "Answer": safe, not safe or unknown, and for which releases.
+// The paragraph "Answer", which says safe, not safe or unknown, followed by its assumptions.
 std::string AnswerText(const Analysis& analysis);
+std::string AssumptionsText(const Assumptions& assumed);
+std::string NextStepText(const NextStep& step);
 // One sentence for an error message: the place and cause of the worst finding, and the number of
 // further ones. Empty if the findings are safe.
 std::string WorstFindingText(const Findings& findings);
 
 // An array with an object for each finding.
 nlohmann::ordered_json FindingsJson(const Findings& findings);
-// An object with the members "answer", "server", "releases", "streams" and "findings". Verbs
-// report it as their member "analysis".
+nlohmann::ordered_json AssumptionsJson(const Assumptions& assumed);
+nlohmann::ordered_json NextStepJson(const NextStep& step);
+// Commands report this object as their member "analysis".
 nlohmann::ordered_json AnalysisJson(const Analysis& analysis);
 
 }  // namespace atrest::analysis

@@ -11,6 +11,8 @@
 namespace atrest::exporting {
 
 using stores::NamedKey;
+// The forms of KEYS[INDEX], beginning with its exact bytes.
+std::vector<NamedKey> ReadingsOf(const std::vector<keys::GivenKey>& keys, size_t index);
 // Exact bytes come before any reading.
 std::vector<NamedKey> AllReadings(const std::vector<keys::GivenKey>& keys);
 

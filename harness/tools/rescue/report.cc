@@ -6,6 +6,7 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/print_json.h"
 #include "harness/base/text.h"
+#include "harness/stores/keys/key_readings.h"
 
 namespace atrest::rescue {
 namespace {
@@ -73,8 +74,11 @@ std::vector<KeyUse> UsesOf(const stores::NamedKeys& keys,
   for (const stores::NamedKey& key : keys) {
     const auto found = opened.find(key.name);
     const bool is_useful = found != opened.end() && found->second > 0;
-    const bool has_reading = std::ranges::any_of(opened, [&](const auto& other) {
-      return other.second > 0 && other.first.starts_with(key.name + ", ");
+    const std::vector<keys::KeyReading> readings = keys::OtherReadings(key.key);
+    const bool has_reading = std::ranges::any_of(keys, [&](const stores::NamedKey& other) {
+      const auto count = opened.find(other.name);
+      return !other.is_exact && count != opened.end() && count->second > 0 &&
+             std::ranges::count(readings, other.key, &keys::KeyReading::key) > 0;
     });
     if (is_useful) {
       uses.push_back({key.name, found->second});

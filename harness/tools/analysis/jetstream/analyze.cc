@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/tools/analysis/jetstream/assumptions.h"
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/jetstream/key_use.h"
 #include "harness/tools/analysis/jetstream/plaintext_findings.h"
@@ -223,6 +224,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   AddOtherFileFindings(layout, analysis.findings);
   AddSourceFindings(js::NotesOf(store.tree), layout.folders, request.question.commands, analysis);
   ApplyFailedStart(analysis);
+  StateAssumptions({request, overview.keys, given.keys, store.keys, server, nodes}, analysis);
   return analysis;
 }
 

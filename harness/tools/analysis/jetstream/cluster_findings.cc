@@ -187,11 +187,11 @@ std::string PeerIdOf(const std::string& server_name) {
 
 void RecommendSingleServer(const Commands& commands, Finding& finding) {
   finding.advice =
-      "Check the other nodes before you start the cluster. If they have lost the metadata too, "
-      "move all stores aside, start the cluster on empty directories, and run `" +
+      "Do not start the cluster unless some node has intact metadata. If none has, move all stores "
+      "aside, start the cluster on empty directories, and run `" +
       commands.Of("restore", "--to URL") +
-      "`. Or write a store for a single server with the command below. Add the directories of all "
-      "other nodes to either command.";
+      "`. Or write a store for a single server with the command below. Either command needs the "
+      "directories of all nodes.";
   finding.command = commands.Rescue("--single-server");
 }
 

@@ -67,9 +67,10 @@ void WarnOfDeletedConsumers(const KeyUse& use, const stores::NamedKeys& keys,
   if (!writers.Overlaps(kDeleteFailedConsumers)) return;
   Finding& finding = analysis.findings.emplace_back(Finding{"unused-key", Effect::kHarmless});
   finding.cause =
-      "Only one of the keys is in use. If a server has changed from one to the other with prev_key "
-      "and logged error 10104, check the consumers: releases 2.11 to 2.14 DELETE them then, and "
-      "only an older copy of the store has them.";
+      "Only " + best->name +
+      " is in use, so a server with another key serves nothing. If a server has changed to this "
+      "key with prev_key and logged error 10104, check the consumers: releases 2.11 to 2.14 delete "
+      "them then, and only an older copy of the store has them.";
 }
 
 // The worst of the key files that a server needs for the log of a Raft group.

@@ -8,8 +8,10 @@
 
 #include "harness/base/text.h"
 #include "harness/stores/sql/schema.h"
+#include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/sql/channel_findings.h"
 #include "harness/tools/analysis/sql/table_findings.h"
+#include "harness/tools/analysis/stan/assumptions.h"
 #include "harness/tools/analysis/stan/node_findings.h"
 #include "reference/base/assign.h"
 
@@ -69,7 +71,9 @@ void AddKeyResults(const stores::NamedKeys& keys, KeyTotals& totals, const Serve
   } else if (decrypted == 0) {
     result.findings.push_back({.id = "no-key-fits",
                                .effect = Effect::kUnpredictable,
-                               .cause = "No given key decrypts any message."});
+                               .cause = "No given key decrypts any message.",
+                               .advice = "Find the key that the server used when it wrote this "
+                                         "store, and run this command again with it."});
   } else if (server.encrypts && !server.key->is_exact) {
     result.findings.push_back(
         {.id = "only-key-form",
@@ -79,7 +83,7 @@ void AddKeyResults(const stores::NamedKeys& keys, KeyTotals& totals, const Serve
   }
 }
 
-void AddStoreRemarks(const stores::sql::Tables& tables, const Request& request, Analysis& result) {
+void AddStoreRemarks(const stores::sql::Tables& tables, Analysis& result) {
   const auto server = stores::sql::ServerInfoOf(tables);
   std::string text = server ? "Its cluster ID is " + server->cluster_id + ". " : "";
   const uint64_t capacity = stores::sql::BlobCapacity(tables, stores::sql::Table::kMessages);
@@ -87,7 +91,6 @@ void AddStoreRemarks(const stores::sql::Tables& tables, const Request& request, 
     text += "Its column Messages.data holds " + std::to_string(capacity) +
             " bytes, and a larger message ends the server or is cut. ";
   }
-  if (!request.server) text += "The server is taken to keep the limits of its latest start. ";
   if (std::ranges::any_of(tables.locks, [](const auto& lock) { return !lock.owner.empty(); }))
     text += "A server of a fault-tolerance group holds the lock, or was killed with it. ";
   if (!text.empty()) result.remarks.push_back({"Store", text.substr(0, text.size() - 1)});
@@ -103,6 +106,13 @@ Status AddNodeFindings(const stores::sql::Tables& tables, env::FileSystem& files
     node.raft_logs = {server->cluster_log_path + "/" + server->cluster_id};
   diagnosis::StoreSummary summary;
   summary.found.server = stores::sql::ServerInfoOf(tables);
+  result.assumptions =
+      StanAssumptions({.encrypts = server_key.encrypts,
+                       .key = server_key.key != nullptr ? server_key.key->name : "",
+                       .node_id = summary.found.server ? summary.found.server->node_id : "",
+                       .raft_logs = node.raft_logs.size(),
+                       .has_options = server.has_value(),
+                       .default_limits = "the limits of its latest start"});
   if (node.raft_logs.empty()) {
     if (!summary.found.server || summary.found.server->node_id.empty()) return Status();
     result.findings.push_back(
@@ -150,7 +160,7 @@ Result<Analysis> Analyze(stores::sql::Rows& rows, env::FileSystem& files, const 
 
   Analysis result{"nats-streaming-server"};
   result.findings = TableFindings(tables, channels, request);
-  AddStoreRemarks(tables, request, result);
+  AddStoreRemarks(tables, result);
   const ServerKey server_key = ServerKeyOf(keys, totals, request);
   for (size_t i = 0; i < channels.size(); ++i)
     AddChannel(channels[i], tallies[i], server_key, request, result);
@@ -163,6 +173,9 @@ Result<Analysis> Analyze(stores::sql::Rows& rows, env::FileSystem& files, const 
   ATREST_TRY(AddNodeFindings(tables, files, server_key, request, result));
   if (!request.predicts_delivery) return result;
   AddKeyResults(keys, totals, server_key, result);
+  if (totals.encrypted > 0 && server_key.key != nullptr && !request.server &&
+      result.answer() == Answer::kSafe)
+    result.next = ConfirmKey(server_key.key->name, request.question.commands, "-sc CONFIG_FILE");
   if (!PreventsStart(result.findings)) return result;
   for (StreamOutcome& stream : result.streams)
     stream.served_at_first_start = stream.served_at_second_start = 0;

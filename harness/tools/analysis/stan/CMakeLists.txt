@@ -1,5 +1,6 @@
 atrest_library(harness_tools_analysis_stan
-  SOURCES cluster_findings.cc diagnosis.cc file_findings.cc node_findings.cc remedies.cc
+  SOURCES assumptions.cc
+          cluster_findings.cc diagnosis.cc file_findings.cc node_findings.cc remedies.cc
           server_findings.cc
   TESTS findings_test.cc
   DEPS harness_base harness_stores harness_stores_keys harness_stores_raftlog harness_stores_stan

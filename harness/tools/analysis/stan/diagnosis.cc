@@ -5,6 +5,7 @@
 #include "harness/stores/keys/key_readings.h"
 #include "harness/stores/archive/mounts.h"
 #include "harness/tools/analysis/source_findings.h"
+#include "harness/tools/analysis/stan/assumptions.h"
 #include "harness/tools/analysis/stan/file_findings.h"
 #include "harness/tools/analysis/stan/server_findings.h"
 #include "harness/tools/common/dry_run/server_choice.h"
@@ -144,6 +145,20 @@ analysis::NodeRequest NodeRequestFor(env::FileSystem& files, const Request& requ
   return node;
 }
 
+analysis::Assumptions AssumptionsOf(const Request& request, const forecast::Choice& choice,
+                                    const analysis::NodeRequest& node, const Diagnosis& diagnosis) {
+  analysis::StanPremises premises{choice.options.encrypt, diagnosis.NameOfUsedKey()};
+  if (diagnosis.summary.found.server) premises.node_id = diagnosis.summary.found.server->node_id;
+  premises.raft_logs = node.raft_logs.size();
+  premises.has_options = diagnosis.has_arguments;
+  for (const std::string& name : diagnosis.forecast.left_out) {
+    if (!node.is_clustered || name.find("cluster") == std::string::npos)
+      premises.left_out.push_back(name);
+  }
+  premises.default_limits = request.is_store_alone ? "no limits" : "the default limits";
+  return analysis::StanAssumptions(premises);
+}
+
 Status AddFindings(env::FileSystem& files, const Request& request, const forecast::Choice& choice,
                    Diagnosis& diagnosis) {
   diagnosis.commands = analysis::Commands(request.directory, request.keys);
@@ -164,10 +179,18 @@ Status AddFindings(env::FileSystem& files, const Request& request, const forecas
   }
   const analysis::NodeRequest node = NodeRequestFor(files, request, choice, diagnosis);
   diagnosis.is_cluster_node = node.is_clustered;
+  result.assumptions = AssumptionsOf(request, choice, node, diagnosis);
   return analysis::AddStanNodeFindings(files, node, diagnosis.summary, commands, result);
 }
 
 }  // namespace
+
+std::string Diagnosis::NameOfUsedKey() const {
+  if (!used_key) return "";
+  const KeyFinding& key = keys[*used_key];
+  return (keys.size() > 1 ? "key " + std::to_string(*used_key + 1) : "the key") + " (" +
+         key.source + ")" + (key.reading.empty() || has_key_in_arguments ? "" : " " + key.reading);
+}
 
 bool Diagnosis::no_key_fits() const {
   return !keys.empty() && summary.sealed() > 0 && summary.opened() == 0;

@@ -62,6 +62,8 @@ struct Diagnosis {
   analysis::Commands commands;
   analysis::Analysis analysis;
 
+  // The key that the server was taken to have, for a sentence; empty if there is none.
+  std::string NameOfUsedKey() const;
   // Whether keys were given and open nothing of what is sealed.
   bool no_key_fits() const;
   // Whether what looks sealed may be in clear: no key opens it, and it is as rare as it is by

@@ -178,10 +178,4 @@ Result<Findings> StanFileFindings(env::FileSystem& files, const std::string& dir
   return check.Take();
 }
 
-bool IsReportedByReading(const Finding& finding) {
-  static const std::set<std::string> kIds = {"lost-messages", "missing-data-file",
-                                             "damaged-records", "messages-not-on-node"};
-  return kIds.contains(finding.id);
-}
-
 }  // namespace atrest::analysis

@@ -13,7 +13,4 @@ Result<Findings> StanFileFindings(env::FileSystem& files, const std::string& dir
                                   const diagnosis::StoreSummary& summary,
                                   const inspect::InspectOptions& options, const Commands& commands);
 
-// Whether FINDING is about messages or bytes that the Store interface reports as Unread, too.
-bool IsReportedByReading(const Finding& finding);
-
 }  // namespace atrest::analysis

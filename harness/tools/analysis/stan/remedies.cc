@@ -96,9 +96,11 @@ std::vector<Attempt> AttemptsFor(const Suspects& suspects, const Names& cluster_
 }
 
 // The id that the store has, if the server was refused for another.
-Names ClusterIdFor(const forecast::Forecast& forecast, const StoreSummary& summary) {
-  const bool differs = forecast.refusal.starts_with("cluster ID ");
-  if (!differs || !summary.found.server) return {};
+Names ClusterIdFor(const forecast::Question& question, const forecast::Forecast& forecast,
+                   const StoreSummary& summary) {
+  if (forecast.starts || !summary.found.server) return {};
+  const forecast::Choice choice = forecast::ChooseServer(question.directory, question.settings);
+  if (choice.options.cluster_id == summary.found.server->cluster_id) return {};
   return {"-cid", summary.found.server->cluster_id};
 }
 
@@ -117,7 +119,7 @@ Result<std::optional<Remedy>> FindRemedy(env::FileSystem& files, const forecast:
   if (forecast.starts && forecast.given() >= summary.stored()) return best;
   const Suspects suspects = SuspectsOf(summary);
   std::vector<Attempt> tried = {{{}, {}}};
-  for (const Attempt& attempt : AttemptsFor(suspects, ClusterIdFor(forecast, summary))) {
+  for (const Attempt& attempt : AttemptsFor(suspects, ClusterIdFor(question, forecast, summary))) {
     if (attempt.is_last_resort && (forecast.starts || best)) break;
     const auto is_same = [&](const Attempt& other) {
       return other.options == attempt.options && other.removed == attempt.removed;

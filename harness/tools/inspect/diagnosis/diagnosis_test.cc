@@ -4,6 +4,8 @@
 
 #include "harness/tools/common/dry_run/testing/measured_stores.h"
 #include "harness/tools/inspect/diagnosis/diagnosis_text.h"
+#include "harness/tools/analysis/report.h"
+#include "harness/tools/inspect/diagnosis/next_steps.h"
 #include "reference/env/mem_file_system.h"
 
 namespace atrest::diagnosis {
@@ -33,7 +35,7 @@ class DiagnosisTest : public testing::Test {
   }
   std::string InOneLine() {
     std::string line;
-    for (const char c : PrintDiagnosis(diagnosis_)) {
+    for (const char c : PrintDiagnosis(diagnosis_) + NextStepText(NextStepFor(diagnosis_))) {
       const bool is_blank = c == ' ' || c == '\n';
       if (!is_blank || (!line.empty() && line.back() != ' ')) line += is_blank ? ' ' : c;
     }
@@ -57,7 +59,8 @@ TEST_F(DiagnosisTest, AWholeStoreWithItsKey) {
   ExpectIn(report, {"s is a NATS Streaming file store, cluster \"test-cluster\".",
                     "Damage None found.", "The key (--key-file k) decrypts all",
                     "A server with -encrypt and the key would start and deliver all",
-                    "Next Nothing has to be done."});
+                    "Assumes The server runs with -encrypt and has the key (--key-file k).",
+                    "Next Configure the server with the key (--key-file k)"});
   EXPECT_EQ(report.find("horse"), std::string::npos);
   EXPECT_TRUE(diagnosis_.gives_all());
 }
@@ -102,7 +105,7 @@ TEST_F(DiagnosisTest, AHalfCopiedStore) {
                     "with -file_truncate_bad_eof. It will deliver " +
                         std::to_string(diagnosis_.remedy->given) + " of " + std::to_string(stored) +
                         " messages",
-                    "atrest export"});
+                    "atrest rescue"});
 }
 
 TEST_F(DiagnosisTest, WhatIsMissingIsSaid) {
@@ -175,12 +178,12 @@ TEST_F(DiagnosisTest, OneMessageThatCannotBeDecoded) {
     ATREST_CHECK(env::WriteWhole(files_, "s/foo/msgs.1.dat", bytes).ok());
   };
   damage(4);
-  ExpectIn(Report(), {"would start, but would deliver 6 of 7 messages", "atrest export"});
+  ExpectIn(Report(), {"would start, but would deliver 6 of 7 messages", "atrest rescue"});
   // Of the last one a server reads the record when it starts.
   damage(LoadLe64(&index.at(index.size() - 32 + 8)));
   ExpectIn(Report(), {"would fail to start", "Remove these files from the copy: foo/msgs.1.dat",
                       "foo/msgs.1.idx", "with its usual options. It will deliver 4 of 6 messages",
-                      "atrest export"});
+                      "atrest rescue"});
 }
 
 TEST_F(DiagnosisTest, TwoKeys) {

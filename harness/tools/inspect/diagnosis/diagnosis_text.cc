@@ -7,6 +7,7 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/table.h"
 #include "harness/base/text_parts.h"
+#include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/report.h"
 #include "harness/tools/inspect/diagnosis/damage_text.h"
 #include "harness/tools/inspect/diagnosis/next_steps.h"
@@ -190,25 +191,12 @@ void PrintServer(const Diagnosis& diagnosis, Paragraphs& out) {
                          Counted(stored - known, "stored message", "stored messages") +
                          " without logging an error.");
   }
-  if (forecast.left_out.empty()) return;
-  std::string names;
-  for (const std::string& name : forecast.left_out) {
-    if (!diagnosis.is_cluster_node || name.find("cluster") == std::string::npos)
-      names += (names.empty() ? "" : ", ") + name;
-  }
-  if (names.empty()) return;
-  out.Add(kServer, "This prediction ignores the following settings: " + names + ".");
 }
 
 // The findings that the other paragraphs do not describe.
 analysis::Findings FurtherFindings(const Diagnosis& diagnosis) {
-  static const std::set<std::string> kDescribed = {
-      "damaged-index",         "damaged-journal",         "damaged-records",
-      "damaged-subscriptions", "delivered-as-ciphertext", "empty-channel",
-      "lost-messages",         "missing-data-file",       "overlooked-messages",
-      "start-refused",         "undeliverable-messages"};
   analysis::Findings findings = diagnosis.analysis.findings;
-  std::erase_if(findings, [](const analysis::Finding& it) { return kDescribed.contains(it.id); });
+  std::erase_if(findings, [](const analysis::Finding& it) { return Has(it, analysis::kInStanReport); });
   return findings;
 }
 
@@ -248,9 +236,9 @@ std::string PrintDiagnosis(const Diagnosis& diagnosis) {
   for (const std::string& line : DamageLines(diagnosis.summary)) out.Add("Damage", line);
   PrintKeys(diagnosis, out);
   if (!FailsAsNode(diagnosis)) PrintServer(diagnosis, out);
-  Paragraphs next;
-  PrintNext(diagnosis, next);
-  return out.text() + analysis::FindingsText(FurtherFindings(diagnosis)) + next.text() +
+  const std::string remedy = LesserRemedyText(diagnosis);
+  if (!remedy.empty()) out.Add("Remedy", remedy);
+  return out.text() + analysis::FindingsText(FurtherFindings(diagnosis), false) +
          analysis::AnswerText(diagnosis.analysis) + ChannelsText(diagnosis);
 }
 

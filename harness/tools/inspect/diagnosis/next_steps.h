@@ -1,13 +1,17 @@
-// What to do next, for somebody whose store does not open: which key to look for, how a server
-// would go on (remedies.h), how to get the messages without one. Part of PrintDiagnosis.
-// Threads: a pure function.
+// What to do next about a NATS Streaming file store: which key to look for, how a server would go
+// on (remedies.h), or how to get the messages without one.
+// Threads: pure functions.
 #pragma once
 
-#include "harness/base/paragraphs.h"
+#include <string>
+
 #include "harness/tools/analysis/stan/diagnosis.h"
 
 namespace atrest::diagnosis {
 
-void PrintNext(const Diagnosis& diagnosis, Paragraphs& out);
+analysis::NextStep NextStepFor(const Diagnosis& diagnosis);
+
+// The remedy that a server alone offers, if it loses messages and is therefore not the next step.
+std::string LesserRemedyText(const Diagnosis& diagnosis);
 
 }  // namespace atrest::diagnosis

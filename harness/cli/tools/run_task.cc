@@ -1,0 +1,59 @@
+#include "harness/cli/tools/run_task.h"
+
+#include <unistd.h>
+
+#include <array>
+#include <iostream>
+#include <utility>
+
+#include "harness/cli/tools/private_output.h"
+
+namespace atrest::cli {
+namespace {
+
+using verdict::ExitCode;
+
+// Scripts rely on these, for every store command and every format.
+constexpr std::array<std::pair<tasks::Outcome, ExitCode>, 6> kExitCodes = {{
+    {tasks::Outcome::kComplete, ExitCode::kAsExpected},
+    {tasks::Outcome::kIncomplete, ExitCode::kConformanceFailed},
+    {tasks::Outcome::kNoStart, ExitCode::kUndecided},
+    {tasks::Outcome::kNothing, ExitCode::kNothingRun},
+    {tasks::Outcome::kBadInput, ExitCode::kUsage},
+    {tasks::Outcome::kFailed, ExitCode::kHarnessFailed},
+}};
+
+}  // namespace
+
+ExitCode ExitCodeOf(const tasks::Ending& ending) {
+  ExitCode code = ExitCode::kHarnessFailed;
+  for (const auto& [outcome, its_code] : kExitCodes) {
+    if (outcome == ending.outcome) code = its_code;
+  }
+  std::cout.flush();
+  if (!ending.error.empty()) throw CommandError{code, ending.error};
+  return code;
+}
+
+source::Progress ProgressOn(ProgressLine& line, bool is_streamed) {
+  if (is_streamed && ::isatty(STDOUT_FILENO) == 1) return {};
+  return [&line](size_t done, size_t all, const char* what, uint64_t bytes) {
+    line.Show(done, all, what, bytes);
+  };
+}
+
+ExitCode RunTask(source::Request& request, bool is_streamed, const Task& task) {
+  ProgressLine line;
+  request.progress = ProgressOn(line, is_streamed);
+  return ExitCodeOf(task({std::cout, std::cerr}));
+}
+
+ExitCode RunWritingTask(source::Request& request, bool is_streamed, const Task& task) {
+  PrivateOutput guard;
+  return RunTask(request, is_streamed, [&](tasks::Console console) {
+    console.on_output = [&guard](const std::string& path) { guard.NameOnInterrupt(path); };
+    return task(console);
+  });
+}
+
+}  // namespace atrest::cli

@@ -1,0 +1,105 @@
+#include "harness/tools/source/analysis.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/stores/archive/mounts.h"
+#include "harness/tools/analysis/jetstream/analyze.h"
+#include "harness/tools/analysis/sql/analyze.h"
+#include "harness/tools/common/opener.h"
+#include "harness/tools/source/stan/analysis.h"
+#include "harness/tools/source/store_access.h"
+#include "reference/base/assign.h"
+
+namespace atrest::source {
+namespace {
+
+using analysis::Analysis;
+using analysis::Effect;
+using analysis::Finding;
+
+Result<Analysis> AnalyzeJetStream(const Source& source, const Request& request, Purpose purpose) {
+  analysis::jetstream::Request asked{QuestionAbout(source, request)};
+  if (purpose == Purpose::kServer) {
+    ATREST_ASSIGN(const StoreAccess access, StoreAccess::Of(source.name));
+    ATREST_TRY(access.CheckIsReadable());
+    if (!request.server_options.empty()) {
+      ATREST_ASSIGN(asked.config, analysis::ReadServerConfig(request.server_options));
+    }
+  }
+  ListedStore listed(source, request, true);
+  ATREST_TRY(listed.List());
+  ATREST_ASSIGN(Analysis found, analysis::jetstream::Analyze(listed.store(), asked));
+  // The server that made a backup served its messages, whatever older releases would do to them.
+  if (purpose == Purpose::kMessages && listed.is_backup() && !request.releases)
+    found.releases.first = found.releases.last;
+  for (Finding& finding : found.findings) {
+    // The tools use the form of a key that works, but a server does not.
+    if (purpose == Purpose::kServer && finding.id == "only-key-form")
+      finding.effect = Effect::kUnpredictable;
+  }
+  return found;
+}
+
+Result<Analysis> AnalyzeSql(const Source& source, const Request& request, Purpose purpose) {
+  analysis::sql::Request asked;
+  asked.question = QuestionAbout(source, request);
+  asked.question.releases.reset();
+  asked.keys = exporting::AllReadings(request.keys);
+  const bool has_server = purpose == Purpose::kServer || purpose == Purpose::kMessages;
+  if (has_server && !request.server_options.empty()) {
+    ATREST_ASSIGN(asked.server, forecast::SqlServerOf(StartedHere(request.server_options)));
+  }
+  asked.has_same_limits = purpose == Purpose::kServer && request.has_same_limits;
+  asked.predicts_delivery = purpose == Purpose::kServer || purpose == Purpose::kStoreAlone;
+  if (purpose == Purpose::kServer || purpose == Purpose::kUnnoticedLosses)
+    asked.raft_logs = source.raft_logs;
+  asked.limits = request.limits;
+  asked.workers = RowWorkers(request);
+  stores::archive::SourceFileSystem files;
+  auto found = analysis::sql::Analyze(*source.rows, files, asked);
+  if (!found.ok()) return found.status().WithPrefix(source.name + ": ");
+  if (purpose != Purpose::kUnnoticedLosses) return found;
+  std::erase_if(found.value().findings, [](const Finding& finding) {
+    // Such a dump may also lack some of the subscriptions.
+    return !analysis::IsAboutFiles(finding.effect) && finding.id != "dump-may-lack-rows";
+  });
+  return found;
+}
+
+Result<Analysis> AnalyzeRaftLogs(const Source& source, const Request& request) {
+  stores::archive::SourceFileSystem files;
+  ATREST_ASSIGN(auto findings,
+                analysis::RaftDirectoryFindings(files, source.raft_logs, ExactKeys(request.keys)));
+  return Analysis{.server = analysis::kStanServer, .findings = std::move(findings)};
+}
+
+Result<Analyzed> WithoutDiagnosis(Result<Analysis> found) {
+  if (!found.ok()) return found.status();
+  return Analyzed{std::move(found).value()};
+}
+
+}  // namespace
+
+analysis::Question QuestionAbout(const Source& source, const Request& request) {
+  return {request.releases, env::SystemClock().NowNs(),
+          analysis::Commands(source.is_live() ? "DATA_SOURCE" : source.name, request.keys)};
+}
+
+Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose) {
+  switch (source.kind) {
+    case Kind::kJetStream:
+      return WithoutDiagnosis(AnalyzeJetStream(source, request, purpose));
+    case Kind::kStanSql:
+      return WithoutDiagnosis(AnalyzeSql(source, request, purpose));
+    case Kind::kRaftLog:
+      return WithoutDiagnosis(AnalyzeRaftLogs(source, request));
+    case Kind::kOtherStore:
+      return Analyzed();
+    default:
+      // NATS Streaming starts on any directory, and takes it for its store.
+      return AnalyzeStanFiles(source, request, purpose);
+  }
+}
+
+}  // namespace atrest::source

@@ -1,0 +1,200 @@
+#include "harness/tools/tasks/inspect.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "harness/base/paragraphs.h"
+#include "harness/base/print_json.h"
+#include "harness/stores/archive/mounts.h"
+#include "harness/tools/analysis/finding_kinds.h"
+#include "harness/tools/analysis/jetstream/config/server_config.h"
+#include "harness/tools/analysis/jetstream/key_use.h"
+#include "harness/tools/analysis/next_step.h"
+#include "harness/tools/analysis/report.h"
+#include "harness/tools/analysis/tables.h"
+#include "harness/tools/inspect/diagnosis/diagnosis_text.h"
+#include "harness/tools/inspect/found_messages.h"
+#include "harness/tools/inspect/stan/json.h"
+#include "harness/tools/inspect/stan/text.h"
+#include "harness/tools/source/analysis.h"
+#include "harness/tools/source/store_access.h"
+#include "harness/tools/tasks/raft_inspection.h"
+#include "harness/tools/tasks/sql/inspection.h"
+#include "reference/base/assign.h"
+
+namespace atrest::tasks {
+namespace {
+
+using source::Kind;
+using source::Source;
+
+Outcome CheckedOutcome(const Inspection& inspection, const analysis::Findings& findings) {
+  return inspection.check ? OutcomeOfCheck(findings) : Outcome::kComplete;
+}
+
+// The report stands, but the caller cannot have meant to give keys that decrypt nothing. A
+// configured key that does not fit is a finding about the server, not a mistake of the caller.
+Ending EndingOfInspection(const Inspection& inspection, const analysis::Analysis& found) {
+  if (inspection.source.keys.empty() || !AnyHas(found.findings, analysis::kUselessKey))
+    return CheckedOutcome(inspection, found.findings);
+  const bool has_other_form =
+      std::ranges::count(found.findings, "no-key-fits", &analysis::Finding::id) == 0;
+  return {Outcome::kBadInput, has_other_form
+                                  ? "the keys, exactly as given, decrypt nothing in the store"
+                                  : "no given key decrypts anything in the store"};
+}
+
+// Only the verdict on an intact JetStream store has a line of its own.
+void PrintAnalysis(const std::string& what, const analysis::Analysis& found, bool says_intact,
+                   const Console& console) {
+  diagnosis::Paragraphs head;
+  head.AddLine("Store", report::Printable(what));
+  for (const analysis::Remark& remark : found.remarks)
+    head.Add(remark.label, report::Printable(remark.text));
+  console.out << head.text() << analysis::AnswerText(found)
+              << analysis::FindingsText(found.findings, false) << "\n"
+              << analysis::StreamsTable(found);
+  if (says_intact && found.answer() == analysis::Answer::kSafe &&
+      !AnyHas(found.findings, analysis::kDamage))
+    console.out << "No damage found.\n";
+  console.out << analysis::ConsumersTable(found);
+}
+
+Status PrintJetStream(const Source& store, const analysis::Analysis& found,
+                      const Inspection& inspection, const Console& console) {
+  if (!inspection.json) PrintAnalysis(store.name + " is a JetStream store.", found, true, console);
+  if (!inspection.json && !inspection.messages) return Status();
+  source::ListedStore listed(store, inspection.source, true);
+  ATREST_TRY(listed.List());
+  if (!inspection.source.server_options.empty()) {
+    ATREST_ASSIGN(const auto config, analysis::ReadServerConfig(inspection.source.server_options));
+    listed.store().keys = analysis::jetstream::WithConfiguredKeys(listed.store().keys, &config);
+  }
+  if (!inspection.json)
+    return inspect::ListRecords(listed.store(), inspection.payloads, console.out);
+  const std::string member = "\"analysis\": " + JsonText(analysis::AnalysisJson(found));
+  return inspect::PrintStoreAsJson(listed.store(), inspection.payloads, member, console.out);
+}
+
+Status PrintSql(const Source& store, const analysis::Analysis& found, const Inspection& inspection,
+                const Console& console) {
+  if (inspection.json) return PrintSqlJson(store, inspection, found, console.out);
+  PrintAnalysis(
+      store.name + " is " + store.rows->tables().description + " with a NATS Streaming store.",
+      found, false, console);
+  return inspection.messages ? PrintSqlMessages(store, inspection, console.out) : Status();
+}
+
+Status PrintStanFiles(const Source& store, const source::Analyzed& found,
+                      const Inspection& inspection, const Console& console) {
+  if (!inspection.json) console.Print(diagnosis::PrintDiagnosis(*found.diagnosis));
+  if (!inspection.json && !inspection.messages) return Status();
+  stores::archive::SourceFileSystem files;
+  inspect::InspectOptions options{inspection.source.crc_polynomial, inspection.payloads};
+  options.workers = source::FileWorkers(inspection.source);
+  const inspect::MessageLister lister =
+      inspect::ListerOf(files, store.name, source::ExactKeys(inspection.source.keys), options);
+  inspect::Inspection& contents = found.diagnosis->summary.found;
+  contents.payloads_kept = inspection.payloads;
+  if (inspection.json) {
+    const nlohmann::ordered_json analysis = analysis::AnalysisJson(found.analysis);
+    return inspect::PrintJson(contents, lister, console.out, &analysis);
+  }
+  console.out << "\n";
+  return inspect::PrintText(contents, lister, console.out);
+}
+
+// Prints an error that does not end the task, because further nodes may follow.
+Outcome Complain(const std::string& message, const Console& console) {
+  console.out.flush();
+  console.err << "atrest: " << report::Printable(message) << "\n";
+  return Outcome::kBadInput;
+}
+
+Ending EndingOfStanFiles(const Source& store, const diagnosis::Diagnosis& found,
+                         const Inspection& inspection, const Console& console) {
+  const uint64_t sealed = found.summary.sealed();
+  const bool has_useless_keys =
+      inspection.json ? !inspection.source.keys.empty() && sealed > 0 && found.summary.opened() == 0
+                      : found.no_key_fits();
+  if (has_useless_keys) {
+    return Complain("the keys, exactly as given, decrypt 0 of " + std::to_string(sealed) +
+                        " encrypted messages",
+                    console);
+  }
+  ATREST_ASSIGN(const auto access, source::StoreAccess::Of(store.name));
+  for (const std::string& link : access.SkippedLinks()) Complain("not checked: " + link, console);
+  return CheckedOutcome(inspection, found.analysis.findings);
+}
+
+Ending InspectStore(const Source& store, const Inspection& inspection, const Console& console) {
+  // What a server would do with an empty directory is a question that can be meant.
+  const bool is_store = store.kind == Kind::kEmpty
+                            ? !inspection.source.server_options.empty()
+                            : store.kind != Kind::kNoStore && store.kind != Kind::kRaftLog &&
+                                  store.kind != Kind::kOtherStore;
+  // A script gets a JSON document about any directory.
+  const bool is_listed = inspection.json && store.trouble.ok() && !store.is_file() &&
+                         store.kind != Kind::kOtherStore && store.kind != Kind::kRaftLog;
+  if (!is_store && !is_listed) return store.Refusal();
+  ATREST_ASSIGN(const auto found, Analyze(store, inspection.source, source::Purpose::kServer));
+  if (found.diagnosis) {
+    ATREST_TRY(PrintStanFiles(store, found, inspection, console));
+  } else {
+    const auto print = store.kind == Kind::kStanSql ? PrintSql : PrintJetStream;
+    ATREST_TRY(print(store, found.analysis, inspection, console));
+  }
+  if (!inspection.json) console.out << "\n" << NextStepText(NextStepOf(found.analysis));
+  console.out.flush();
+  if (!is_store) return store.Refusal();
+  return found.diagnosis ? EndingOfStanFiles(store, *found.diagnosis, inspection, console)
+                         : EndingOfInspection(inspection, found.analysis);
+}
+
+// Reports on each node of a NATS Streaming cluster in turn. The worst outcome prevails.
+Ending InspectNodes(const std::vector<Source>& nodes, const Inspection& inspection,
+                    const Console& console) {
+  if (nodes.size() > 1 && inspection.json)
+    return Status(Code::kInvalid, "--json reports on one node; name only one store");
+  Outcome worst = Outcome::kComplete;
+  for (const Source& node : nodes) {
+    if (&node != &nodes.front()) console.out << "\n";
+    Ending ending = InspectStore(node, inspection, console);
+    if (!ending.error.empty()) return ending;
+    worst = std::max(worst, ending.outcome);
+  }
+  return worst;
+}
+
+}  // namespace
+
+Outcome OutcomeOfCheck(const analysis::Findings& findings) {
+  const bool fails_to_start = std::ranges::any_of(findings, [](const analysis::Finding& it) {
+    return it.effect == analysis::Effect::kNoStart && it.start == 1 && !it.depends_on_release;
+  });
+  if (fails_to_start) return Outcome::kNoStart;
+  return CompleteIf(analysis::AnswerOf(findings) == analysis::Answer::kSafe);
+}
+
+Ending Inspect(const Inspection& inspection, const Console& console) {
+  ATREST_ASSIGN(const auto sources, Open(inspection.source, source::Reach::kNodesWithLostLog));
+  if (sources.is_of_cluster && sources.others.empty()) {
+    return sources.nodes.empty() ? InspectRaftLogs(sources.raft_logs, inspection, console)
+                                 : InspectNodes(sources.nodes, inspection, console);
+  }
+  if (sources.named.front().kind == Kind::kRaftLog) {
+    std::vector<std::string> directories;
+    directories.reserve(sources.named.size());
+    for (const Source& named : sources.named) directories.push_back(named.name);
+    return InspectRaftLogs(directories, inspection, console);
+  }
+  if (sources.named.size() > 1) {
+    return Status(Code::kInvalid,
+                  "only one store can be inspected at a time, although several Raft directories "
+                  "can be compared. Name a lost Raft directory with --raft-log. To supply a key, "
+                  "use --key-file");
+  }
+  return InspectStore(sources.named.front(), inspection, console);
+}
+
+}  // namespace atrest::tasks

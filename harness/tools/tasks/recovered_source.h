@@ -1,0 +1,58 @@
+// The input of backup and restore: one or several JetStream stores or backups, their keys, and the
+// choice of streams and messages. It yields whatever rescue would recover from them.
+// Errors: a Status or an Ending. Threads: one caller.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/tools/rescue/jetstream/rescue.h"
+#include "harness/tools/source/source.h"
+#include "harness/tools/tasks/task.h"
+
+namespace atrest::tasks {
+
+struct StreamChoice {
+  source::Request source = {};
+  std::string account = {};
+  std::vector<std::string> streams = {};
+  std::vector<std::string> configurations = {};  // The files of --stream-config.
+  selection::MessageSelection selection = {};
+};
+
+// Reads the files of the option --stream-config.
+Result<std::vector<rescue::GivenConfiguration>> ReadStreamConfigurations(
+    const std::vector<std::string>& paths, const std::optional<analysis::Releases>& releases);
+
+class RecoveredSource {
+ public:
+  explicit RecoveredSource(StreamChoice choice) : choice_(std::move(choice)) {}
+
+  // Checks the choice without reading the stores. Call this first.
+  Status Open();
+  // Examines the stores. Call this once, before the functions below.
+  Ending Recover();
+  // The chosen streams that can be recovered, and the report on all chosen streams.
+  const std::vector<rescue::RecoveredStream>& streams() const { return streams_; }
+  rescue::Report& report() { return report_; }
+  const stores::Workers& workers() const { return request_.stores.front().workers; }
+  const analysis::Question& question() const { return request_.question; }
+
+ private:
+  bool IsChosen(const std::string& stream) const;
+  Status CheckChoice() const;
+  void KeepChosenStreams();
+
+  const StreamChoice choice_;
+  std::vector<source::Source> stores_;
+  std::deque<source::ListedStore> listed_;
+  rescue::JetstreamRequest request_;
+  std::optional<rescue::JetstreamRescue> rescue_;
+  std::vector<rescue::RecoveredStream> streams_;
+  rescue::Report report_;
+};
+
+}  // namespace atrest::tasks

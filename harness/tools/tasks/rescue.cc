@@ -1,0 +1,225 @@
+#include "harness/tools/tasks/rescue.h"
+
+#include <algorithm>
+#include <deque>
+#include <filesystem>
+#include <utility>
+
+#include "harness/stores/archive/mounts.h"
+#include "harness/tools/common/opener.h"
+#include "harness/tools/rescue/jetstream/rescue.h"
+#include "harness/tools/rescue/lost_and_found.h"
+#include "harness/tools/rescue/stan/rescue.h"
+#include "harness/tools/source/analysis.h"
+#include "harness/tools/source/sql/input.h"
+#include "harness/tools/source/store_access.h"
+#include "harness/tools/tasks/recovered_source.h"
+#include "harness/tools/tasks/sql/copy.h"
+#include "reference/base/assign.h"
+
+namespace atrest::tasks {
+namespace {
+
+using source::Kind;
+
+Ending RescueSqlStore(const source::Source& sql, const RescueTask& task, const Console& console) {
+  if (!task.configurations.empty() || !task.rewinds.empty())
+    return Status(Code::kInvalid, "--stream-config and --rewind apply only to JetStream");
+  if (task.selection.has_condition() || !task.selection.streams.empty() || task.for_single_server ||
+      !task.source.raft_logs.empty() || !task.nodes.empty() || !task.cluster_id.empty()) {
+    return Status(Code::kInvalid,
+                  "selections and the options for clusters need a file store. Write one with "
+                  "`atrest rescue --format files`, and then run this command on it");
+  }
+  return RescueSql(sql, task.source, task.output, console);
+}
+
+class FileRescue {
+ public:
+  FileRescue(const RescueTask& task, const Console& console) : task_(task), console_(console) {}
+
+  Ending Run(const source::Sources& sources) {
+    ATREST_TRY(ChooseStores(sources));
+    ATREST_TRY(CheckStores());
+    ATREST_ASSIGN(const std::string path, WithoutLink(task_.output.path));
+    ATREST_ASSIGN(const std::string lost_path, LostAndFoundPath(path));
+    rescue::LostAndFound lost(files_, lost_path, task_.selection);
+    ATREST_ASSIGN(const auto out, rescue::OutFolder::Make(files_, path, rescue::SyncFileSystemOf));
+    console_.on_output(out->path());
+    Ending written = is_jetstream() ? RescueJetStream(*out, lost) : RescueStan(*out, lost);
+    if (!written.is_complete()) return written;
+    if (task_.output.key && task_.output.key->doubt)
+      report_.to_check.push_back(*task_.output.key->doubt);
+    for (const source::Source& store : stores_)
+      ATREST_TRY(AddSkippedLinks(store.name, report_.to_check));
+    const Status finished = report_.has_any() ? out->Finish() : Status();
+    if (!finished.ok()) return {Outcome::kFailed, finished.message()};
+    return PrintRescue(report_, task_.output, console_);
+  }
+
+ private:
+  bool is_jetstream() const { return !stores_.empty() && stores_[0].kind == Kind::kJetStream; }
+
+  // Separates the Raft directories of NATS Streaming from the stores.
+  Status ChooseStores(const source::Sources& sources) {
+    const bool is_asked = !task_.nodes.empty() || !task_.cluster_id.empty() ||
+                          (task_.for_single_server && sources.others.empty());
+    stores_ = sources.named;
+    if (!sources.is_of_cluster && !is_asked) return Status();
+    if (!sources.others.empty()) {
+      const source::Source& other = sources.others.front();
+      ATREST_TRY(other.trouble);
+      return other.Refusal().WithPrefix(
+          "expected the stores and Raft directories of NATS Streaming, but ");
+    }
+    stores_ = sources.nodes;
+    rescue::StanClusterRequest& cluster = cluster_.emplace();
+    cluster.raft_logs = sources.raft_logs;
+    cluster.nodes = task_.nodes;
+    cluster.cluster_id = task_.cluster_id;
+    cluster.for_single_server = task_.for_single_server;
+    cluster.now_ns = env::SystemClock().NowNs();
+    for (const std::string& directory : sources.raft_logs) {
+      ATREST_TRY(CheckIsOutside(task_.output.path, directory));
+      ATREST_ASSIGN(const auto access, source::StoreAccess::Of(directory));
+      ATREST_TRY(access.CheckIsReadable());
+    }
+    return Status();
+  }
+
+  Status CheckStores() const {
+    for (const source::Source& store : stores_) {
+      ATREST_TRY(CheckIsOutside(task_.output.path, store.name));
+      ATREST_TRY(CheckIsReadableIfStore(store));
+      if (store.kind != Kind::kJetStream && store.kind != Kind::kStanFiles) return store.Refusal();
+    }
+    const auto is_alike = [&](const source::Source& it) { return it.kind == stores_[0].kind; };
+    if (std::ranges::all_of(stores_, is_alike)) return Status();
+    return {Code::kInvalid,
+            "JetStream and NATS Streaming stores cannot be merged; rescue each kind separately"};
+  }
+
+  // By default it lies beside the new store OUT, under a name that no earlier run has used.
+  Result<std::string> LostAndFoundPath(const std::string& out) {
+    constexpr int kNamesMax = 1000;
+    std::string path = task_.lost_and_found;
+    if (path.empty()) {
+      path = out + ".lost+found";
+      for (int i = 2; i <= kNamesMax && files_.Exists(path); ++i)
+        path = out + ".lost+found-" + std::to_string(i);
+      return path;
+    }
+    for (const source::Source& store : stores_) ATREST_TRY(CheckIsOutside(path, store.name));
+    const auto full = [](const std::string& it) {
+      return std::filesystem::weakly_canonical(std::filesystem::absolute(it)).string() + "/";
+    };
+    if (!full(path).starts_with(full(out)) && !files_.Exists(path)) return path;
+    return Status(Code::kInvalid,
+                  "--lost-and-found must name a new directory outside the new store");
+  }
+
+  Ending TakeReport(Result<rescue::Report> report) {
+    if (report.status().code() == Code::kUnsupported) return report.status();
+    if (!report.ok()) return NotWritten(report.status());
+    report_ = std::move(report).value();
+    return Outcome::kComplete;
+  }
+
+  Ending RescueJetStream(rescue::OutFolder& out, rescue::LostAndFound& lost) {
+    source::Request given = task_.source;
+    rescue::JetstreamRequest request;
+    request.question = QuestionAbout(stores_.front(), given);
+    request.cipher = task_.output.cipher;
+    request.for_single_server = task_.for_single_server;
+    request.selection = task_.selection;
+    for (const std::string& text : task_.rewinds) {
+      ATREST_ASSIGN(auto rewind, rescue::ParseRewind(text));
+      request.rewinds.push_back(std::move(rewind));
+    }
+    request.has_earlier_key = given.keys.size() > 1;
+    if (task_.output.key) given.keys.push_back(task_.output.key->given);
+    if (!given.keys.empty()) ATREST_TRY(CheckIsNotBlank(given.keys.back()));
+    std::deque<source::ListedStore> listed;
+    for (const source::Source& store : stores_) {
+      ATREST_TRY(listed.emplace_back(store, given, false).List());
+      request.names.push_back(store.name);
+      request.stores.push_back(std::move(listed.back().store()));
+    }
+    ATREST_ASSIGN(request.configurations,
+                  ReadStreamConfigurations(task_.configurations, given.releases));
+    if (!given.keys.empty())
+      request.standing = exporting::ReadingsOf(given.keys, given.keys.size() - 1);
+    env::SystemEntropy entropy;
+    rescue::JetstreamRescue work(request, out, entropy);
+    Ending ending = TakeReport(work.Run());
+    if (ending.is_complete() && report_.has_any()) lost.Finish(work.SaveUnplaced(lost), report_);
+    return ending;
+  }
+
+  Ending RescueStan(rescue::OutFolder& out, rescue::LostAndFound& lost) {
+    if (task_.output.key || !task_.configurations.empty() || task_.output.cipher) {
+      return Status(Code::kInvalid,
+                    "--seal-with, --cipher and --stream-config apply only to JetStream; use "
+                    "`atrest reseal` to change the key of a NATS Streaming store");
+    }
+    if (!task_.rewinds.empty()) return Status(Code::kInvalid, "--rewind applies only to JetStream");
+    const source::Request& given = task_.source;
+    rescue::StanRequest request{
+        {}, exporting::AllReadings(given.keys), given.crc_polynomial, source::FileWorkers(given)};
+    for (const source::Source& store : stores_) request.directories.push_back(store.name);
+    request.cluster = cluster_;
+    request.selection = task_.selection;
+    rescue::StanRescue work(request, files_, out);
+    Ending ending = TakeReport(work.Run());
+    if (!ending.is_complete() || !report_.has_any()) return ending;
+    lost.Finish(work.SaveUnplaced(lost), report_);
+    for (const source::Source& store : stores_) {
+      for (const std::string& problem : stores::archive::ArchiveProblems(store.name))
+        report_.to_check.push_back(store.name + ": " + problem + ".");
+    }
+    return AnalyzeStanOutput(out.path(), work.nodes());
+  }
+
+  // Of the NODES of a cluster, the report has the first that is not safe.
+  Status AnalyzeStanOutput(const std::string& out, const std::vector<std::string>& nodes) {
+    std::vector<source::Source> written;
+    if (nodes.empty()) written.push_back({out, Kind::kStanFiles});
+    for (const std::string& node : nodes) {
+      written.push_back({out + "/" + rescue::StoreOfNode(node),
+                         Kind::kStanFiles,
+                         {out + "/" + rescue::RaftOfNode(node)}});
+    }
+    for (const source::Source& store : written) {
+      ATREST_ASSIGN(auto found, Analyze(store, task_.source, source::Purpose::kStoreAlone));
+      const analysis::Analysis& output =
+          report_.judgement.output.emplace(std::move(found.analysis));
+      if (output.answer() != analysis::Answer::kSafe) break;
+    }
+    return Status();
+  }
+
+  const RescueTask& task_;
+  const Console& console_;
+  stores::archive::SourceFileSystem files_;
+  std::vector<source::Source> stores_;
+  std::optional<rescue::StanClusterRequest> cluster_;
+  rescue::Report report_;
+};
+
+}  // namespace
+
+Ending Rescue(const RescueTask& task, const Console& console) {
+  ATREST_TRY(source::CheckIsNoDataSource(task.output.path));
+  ATREST_ASSIGN(const auto sources, source::Open(task.source, source::Reach::kNodes));
+  if (sources.named.front().kind == Kind::kStanSql)
+    return RescueSqlStore(sources.named.front(), task, console);
+  ATREST_TRY(CheckHasNoSqlSettings(task.output));
+  if (!task.selection.is_active() && !task.selection.streams.empty()) {
+    return Status(Code::kInvalid,
+                  "--stream only limits a selection, such as --sequence 17 --drop. Every stream is "
+                  "rescued");
+  }
+  return FileRescue(task, console).Run(sources);
+}
+
+}  // namespace atrest::tasks
