@@ -24,6 +24,7 @@ IEEE = 0xEDB88320  # the CRC polynomial that is taken unless another is given
 ANY = "any "  # "any text" stands for whatever text is there
 EACH = "each"  # {"each": X} stands for a list of one item or more, each of which has what X has
 KINDS = {str: "text", int: "number", float: "number", bool: "truth", list: "list", dict: "object"}
+WILDCARDS = [ANY + kind for kind in (*KINDS.values(), "value")]
 # What scripts decide by, and what lists of known failures hold word for word.
 KEPT_VALUES = {"format", "exit", "id", "suite", "verdict", "oracle", "requirement", "message"}
 # Members of documents about stores that hold text for people, which may be reworded.
@@ -88,7 +89,7 @@ def what_both_have(one: Any, other: Any) -> Any:
                 if name in other}
     if one == other:
         return one
-    kinds = {each if str(each).startswith(ANY) else ANY + KINDS[type(each)]
+    kinds = {each if each in WILDCARDS else ANY + KINDS[type(each)]
              for each in (one, other)}
     return kinds.pop() if len(kinds) == 1 else ANY + "value"
 
@@ -96,7 +97,7 @@ def what_both_have(one: Any, other: Any) -> Any:
 def loss(promised: Any, found: Any, path: str = "$") -> str | None:
     """The first thing in PROMISED that FOUND lacks or has otherwise; None if there is none. Objects
     in a list that have an `id` are looked up by it: others may come between."""
-    if isinstance(promised, str) and promised.startswith(ANY):
+    if promised in WILDCARDS:
         kind = ANY + KINDS.get(type(found), "value")
         return None if promised in (kind, ANY + "value") else f"{path}: {kind}, it was {promised}"
     if isinstance(promised, dict) and promised.keys() == {EACH}:
