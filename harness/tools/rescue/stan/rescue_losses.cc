@@ -78,7 +78,8 @@ NumberRuns StanRescue::IndexedSequences(const std::string& name) const {
       for (const uint64_t sequence : slice.lost) inspect::AppendRun(runs, {0, sequence, sequence});
       for (const uint64_t sequence : slice.garbled) runs.push_back({0, sequence, sequence});
     }
-    for (const std::string& file : UnreadSliceFiles(copy.found, copy.FolderOf(name))) {
+    const std::string folder = copy.FolderOf(name);
+    for (const std::string& file : UnreadSliceFiles(copy.found, folder)) {
       if (!IsIndexPath(file)) continue;
       inspect::FileSource source(given_, copy.directory + "/" + file);
       stores::IndexFile index;
@@ -157,7 +158,8 @@ void StanRescue::SayDamage(const std::string& name, Rescued& outcome) const {
       if (file.starts_with(copy.directory + "/" + folder))
         outcome.mended.push_back("read " + file + " as " + taken_for);
     }
-    for (const std::string& other : UnreadSliceFiles(copy.found, copy.FolderOf(name))) {
+    const std::string directory = copy.FolderOf(name);
+    for (const std::string& other : UnreadSliceFiles(copy.found, directory)) {
       if (IsIndexPath(other)) {
         outcome.mended.push_back("left out " + other + ", whose data file is missing");
       } else {
