@@ -86,8 +86,9 @@ def no_connection_is_allowed(bench: Bench) -> Arguments:
 
 
 @sample("operator-mode:unpredictable")
-def operator_file_is_absent(bench: Bench) -> Arguments:
-    return inspect_with(bench, "operator: absent.jwt\nresolver: MEMORY")
+def resolver_is_only_a_cache(bench: Bench) -> Arguments:
+    settings = OPERATOR.full_resolver(bench.folder / "jwt", OPERATOR.account())
+    return inspect_with(bench, settings.replace("type: full", "type: cache"))
 
 
 @sample("unset-variable:unpredictable", "unneeded-variable:harmless")
