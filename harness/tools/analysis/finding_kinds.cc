@@ -52,6 +52,7 @@ constexpr FindingKind kFindingKinds[] = {
     {"start-refused", kInStanReport},
     {"subscription-row-lost", kInherited},
     {"undeliverable-messages", kInStanReport},
+    {"unset-variable", kAsksForInput},
 };
 static_assert(std::ranges::is_sorted(kFindingKinds, {}, &FindingKind::id));
 

@@ -16,6 +16,7 @@
 #include "harness/tools/analysis/jetstream/replica_comparison.h"
 #include "harness/tools/analysis/jetstream/store_findings.h"
 #include "harness/tools/analysis/jetstream/stream_outcome.h"
+#include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/source_findings.h"
 
 namespace atrest::analysis::jetstream {
@@ -164,6 +165,13 @@ void AddSourceFindings(const js::SourceNotes& notes, const std::vector<js::Strea
   if (!notes.backups.empty()) analysis.remarks.push_back(BackupRemark(notes.backups.size()));
 }
 
+// What an incomplete CONFIG lacks may settle every other doubt, such as that about the key.
+void AskForMissingValues(const ServerConfig& config, Analysis& analysis) {
+  Findings doubts;
+  AddConfigurationDoubts(config, doubts);
+  if (analysis.answer() == Answer::kUnknown) analysis.next = NextStepOf(doubts);
+}
+
 // A server that does not start serves nothing.
 void ApplyFailedStart(Analysis& analysis) {
   if (!PreventsStart(analysis.findings)) return;
@@ -229,6 +237,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   AddSourceFindings(js::NotesOf(store.tree), layout.folders, request.question.commands, analysis);
   ApplyFailedStart(analysis);
   StateAssumptions({request, overview.keys, given.keys, store.keys, server, nodes}, analysis);
+  if (asked.config && !request.config) AskForMissingValues(*asked.config, analysis);
   return analysis;
 }
 
