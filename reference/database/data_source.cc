@@ -292,6 +292,26 @@ bool TakeMysqlScheme(std::string_view& text) {
   return TakePrefix(text, "mysql://") || TakePrefix(text, "mariadb://");
 }
 
+// The settings may come in any order, and lib/pq passes unknown ones on to the database. A known
+// one must be among them, because a path such as "day=1/dump.sql" has the same form.
+bool HasPostgresKeywords(std::string_view text) {
+  constexpr std::string_view kKnown =
+      " host hostaddr port user password passfile dbname service options connect_timeout "
+      "application_name fallback_application_name search_path client_encoding datestyle timezone "
+      "sslmode sslcert sslkey sslrootcert sslinline sslsni sslpassword krbsrvname krbspn "
+      "binary_parameters disable_prepared_binary_result target_session_attrs readTimeout "
+      "writeTimeout ";
+  for (TakeWhile(text, kSpaces); !text.empty(); TakeWhile(text, kSpaces)) {
+    const std::string name(TakeUntil(text, "= \t\n\v\f\r"));
+    TakeWhile(text, kSpaces);
+    if (!IsSettingName(name) || !TakePrefix(text, "=")) return false;
+    if (kKnown.find(" " + name + " ") != kNowhere) return true;
+    TakeWhile(text, kSpaces);
+    if (!TakeKeywordValue(text).ok()) return false;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::optional<Driver> DriverNamed(std::string_view name) {
@@ -318,14 +338,7 @@ Result<DataSource> ParseMysqlUrl(std::string_view text) {
 std::optional<Driver> GuessDriver(std::string_view text) {
   if (TakePostgresScheme(text)) return Driver::kPostgres;
   if (TakeMysqlScheme(text)) return Driver::kMysql;
-  std::string_view rest = text;
-  TakeWhile(rest, kSpaces);
-  const std::string_view first = TakeUntil(rest, "= ");
-  for (const char* keyword :
-       {"host", "port", "user", "password", "dbname", "sslmode", "options", "connect_timeout",
-        "application_name", "search_path", "readTimeout", "writeTimeout"}) {
-    if (first == keyword && rest.find('=') != kNowhere) return Driver::kPostgres;
-  }
+  if (HasPostgresKeywords(text)) return Driver::kPostgres;
   for (const char* mark : {"@tcp(", "@unix(", "@(", "@tcp/", "@/"}) {
     if (text.find(mark) != kNowhere) return Driver::kMysql;
   }

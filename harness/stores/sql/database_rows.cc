@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/stores/address.h"
 #include "harness/stores/sql/schema.h"
 #include "harness/stores/sql/table_builder.h"
 #include "reference/base/assign.h"
@@ -201,13 +202,7 @@ class DatabaseRows : public Rows {
 
 }  // namespace
 
-bool LooksLikeDataSource(const std::string& address) {
-  const size_t at = address.rfind('@');
-  const std::string lower = ToLower(address);
-  return database::GuessDriver(address).has_value() ||
-         (at != std::string::npos && address.find(':') < at) ||
-         lower.find("password=") != std::string::npos || lower.find("pwd=") != std::string::npos;
-}
+bool LooksLikeDataSource(const std::string& address) { return ResemblesDataSource(address); }
 
 Result<database::DataSource> ParseAnyDataSource(const std::string& address) {
   if (address.starts_with("mysql://") || address.starts_with("mariadb://"))

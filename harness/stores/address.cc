@@ -1,0 +1,18 @@
+#include "harness/stores/address.h"
+
+#include <string>
+
+#include "reference/base/utf8.h"
+#include "reference/database/data_source.h"
+
+namespace atrest::stores {
+
+bool ResemblesDataSource(std::string_view text) {
+  const size_t at = text.rfind('@');
+  const std::string lower = ToLower(text);
+  return database::GuessDriver(text).has_value() ||
+         (at != std::string_view::npos && text.find(':') < at) ||
+         lower.find("password=") != std::string::npos || lower.find("pwd=") != std::string::npos;
+}
+
+}  // namespace atrest::stores
