@@ -55,7 +55,7 @@ fi
 programs=(g++ cmake ninja-build pkg-config ccache mold python3 "${boost[@]}" "$botan"
           nlohmann-json3-dev libcli11-dev libhighwayhash-dev libnats-dev libsnappy-dev
           libarchive-dev libdeflate-dev libisal-dev libpugixml-dev libssl-dev zlib1g-dev libpq-dev
-          libmariadb-dev)
+          libmariadb-dev libzstd-dev)
 list=
 exit_after_naming=1
 case "${1:-}" in
@@ -68,7 +68,7 @@ for group in "${@:-build}"; do
     build)
       packages+=("${programs[@]}" python3-cryptography python3-yaml libgtest-dev libgmock-dev
                  librapidcheck-dev libprotobuf-dev protobuf-compiler nats-server postgresql
-                 postgresql-client mariadb-server-core mariadb-client) ;;
+                 postgresql-client mariadb-server-core mariadb-client zstd) ;;
     programs) packages+=("${programs[@]}") ;;
     clang) packages+=(clang "libclang-rt-$clang-dev") ;;
     checks)

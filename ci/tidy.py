@@ -35,6 +35,7 @@ LIBRARIES = [
     (r"isa-l", r"harness/stores/checksum\.cc", "ISA-L is the checksum of harness/stores"),
     (r"zlib", r"harness/conformance/judge/disk/.*|harness/stores/inflater\.cc",
      "zlib stays in the disk oracle and the inflater of the store readers"),
+    (r"zstd(_errors)?\.h", r"harness/stores/zstd_decoder\.cc", "libzstd serves the store readers"),
     (r"archive(_entry)?\.h", r"harness/stores/archive/tar\.cc", "libarchive reads tar headers"),
     (r"libpq|mysql\.h|errmsg\.h|dlfcn", r"reference/database/.*",
      "libpq and libmariadb stay in reference/database, which loads them on first use"),

@@ -15,6 +15,7 @@ add_library(atrest::botan ALIAS PkgConfig::BOTAN)
 pkg_check_modules(DEFLATE REQUIRED IMPORTED_TARGET GLOBAL libdeflate)
 pkg_check_modules(ISAL REQUIRED IMPORTED_TARGET GLOBAL libisal)
 pkg_check_modules(SNAPPY REQUIRED IMPORTED_TARGET GLOBAL snappy)
+pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET GLOBAL libzstd>=1.4)
 pkg_check_modules(NATS REQUIRED IMPORTED_TARGET GLOBAL libnats>=3.4)
 # Its header declares the streaming client only where this is defined.
 target_compile_definitions(PkgConfig::NATS INTERFACE NATS_HAS_STREAMING)

@@ -7,9 +7,12 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/stores/address.h"
 #include "harness/stores/archive/gzip.h"
+#include "harness/stores/archive/packing.h"
 #include "harness/stores/archive/store_search.h"
 #include "harness/stores/archive/volume.h"
+#include "harness/stores/archive/zstd_file.h"
 #include "reference/base/assign.h"
 
 namespace atrest::stores::archive {
@@ -111,31 +114,26 @@ std::string DirectoryOfFile(const std::string& file) {
   return parent.empty() ? "." : parent;
 }
 
-Status RefuseOtherCompression(std::string_view head) {
-  constexpr std::pair<std::string_view, const char*> kOthers[] = {
-      {"\xFD\x37zXZ", "xz"}, {"\x28\xB5\x2F\xFD", "zstd"}, {"BZh", "bzip2"}, {"PK\x03\x04", "zip"}};
-  for (const auto& [magic, name] : kOthers) {
-    if (!head.starts_with(magic)) continue;
-    return {Code::kInvalid, std::string("it is compressed with ") + name +
-                                ", but only .tar and .tar.gz are read in place; unpack it first"};
-  }
-  return {};
+bool IsNamedLikeTar(std::string_view name) {
+  constexpr std::string_view kEndings[] = {".tar", ".tar.gz", ".tgz", ".tar.zst", ".tzst"};
+  return std::ranges::any_of(kEndings, [&](std::string_view it) { return name.ends_with(it); });
 }
 
 // Returns nothing if FILE is no archive.
 Result<std::optional<Volume>> OpenVolume(Tree& disk, const TreeEntry& file) {
   std::unique_ptr<Expansion> contents = OpenUncompressed(disk, file);
-  ATREST_ASSIGN(const Bytes head, contents->Read(0, 16));
-  if (AsText(head).starts_with(std::string_view("\xFF\x06\0\0S2sTwO", 10))) {
+  ATREST_ASSIGN(const Bytes head, contents->Read(0, kPackingHeadBytes));
+  const Packing packing = PackingOf(AsText(head));
+  if (packing == Packing::kS2) {
     ATREST_ASSIGN(Volume volume, Volume::OfOneFile(std::move(contents), kBackupArchive));
     return std::optional(std::move(volume));
   }
-  if (AsText(head).starts_with("\x1F\x8B")) contents = OpenGzip(disk, file);
+  if (packing == Packing::kGzip) contents = OpenGzip(disk, file);
+  if (packing == Packing::kZstd) contents = OpenZstd(disk, file);
+  ATREST_ASSIGN(const Bytes inner_head, contents->Read(0, kPackingHeadBytes));
   if (!BeginsWithTarHeader(*contents)) {
-    ATREST_TRY(RefuseOtherCompression(AsText(head)));
-    const bool has_name = file.path.ends_with(".tar") || file.path.ends_with(".tar.gz") ||
-                          file.path.ends_with(".tgz");
-    if (!has_name) return std::optional<Volume>();
+    ATREST_TRY(RefuseOtherPacking(AsText(inner_head)));
+    if (!IsNamedLikeTar(file.path)) return std::optional<Volume>();
   }
   ATREST_ASSIGN(Volume volume, Volume::Open(std::move(contents), file.size));
   return std::optional(std::move(volume));
@@ -152,11 +150,38 @@ Status MountFile(const std::string& file) {
   return {};
 }
 
+Status NoStoreIn(const std::string& file, const Volume& volume) {
+  constexpr size_t kProblemsShownMax = 3;
+  std::string text = file + " contains no store";
+  if (const std::string dump = FindDump(volume); !dump.empty()) {
+    text += " directory. Its entry " + dump +
+            " seems to be an SQL dump, which atrest does not read inside a tar archive; unpack the "
+            "archive and name the dump";
+  }
+  const std::vector<std::string> problems = volume.Problems("");
+  for (size_t i = 0; i < std::min(problems.size(), kProblemsShownMax); ++i)
+    text += ". " + problems[i];
+  return {Code::kInvalid, text};
+}
+
+// A later error would quote PATH, and a password with it.
+Status RefuseDataSource(const std::string& path) {
+  std::error_code error;
+  if (!ResemblesDataSource(path) || fs::exists(path, error)) return {};
+  return {Code::kInvalid,
+          "a source is not an existing path, and looks like the address of a server or database, "
+          "which cannot be used in this place. It is not repeated here, because it may contain a "
+          "password"};
+}
+
 }  // namespace
 
 Result<std::string> MountSource(const std::string& path, Wanted wanted) {
   const std::string file = FileAlong(path);
-  if (file.empty()) return path;
+  if (file.empty()) {
+    ATREST_TRY(RefuseDataSource(path));
+    return path;
+  }
   const std::string name = fs::path(file).filename().string();
   if (IsBackupArchiveName(name) || name == kBackupDescription) return DirectoryOfFile(file);
   if (!Mounts().contains(file))
@@ -168,13 +193,10 @@ Result<std::string> MountSource(const std::string& path, Wanted wanted) {
   std::vector<std::string> found = FindStores(*mounted->volume, wanted);
   for (std::string& store : found) store = store.empty() ? file : file + "/" + store;
   if (found.size() == 1) return found.front();
-  std::string text =
-      file + (found.empty() ? " contains no store" : " contains several stores; name one of them:");
+  if (found.empty()) return NoStoreIn(file, *mounted->volume);
+  std::string text = file + " contains several stores; name one of them:";
   constexpr size_t kShownMax = 20;
   for (size_t i = 0; i < std::min(found.size(), kShownMax); ++i) text += "\n  " + found[i];
-  if (found.empty()) {
-    for (const std::string& problem : mounted->volume->Problems("")) text += ". " + problem;
-  }
   return Status(Code::kInvalid, text);
 }
 

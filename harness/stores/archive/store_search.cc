@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <optional>
 #include <set>
+#include <string_view>
 
 namespace atrest::stores::archive {
 namespace {
@@ -67,6 +68,23 @@ std::vector<std::string> FindStores(const Volume& volume, Wanted wanted) {
   }
   const ArchivePaths& found = wanted == Wanted::kRaftDirectory || stores.empty() ? raft : stores;
   return {found.begin(), found.end()};
+}
+
+std::string FindDump(const Volume& volume) {
+  constexpr std::string_view kEndings[] = {".sql", ".sql.gz", ".sql.zst", ".dump"};
+  constexpr std::string_view kSigns[] = {"PGDMP", "-- PostgreSQL database", "-- MySQL dump",
+                                         "-- MariaDB dump", "/*M!"};
+  for (const auto& [path, entry] : volume.entries()) {
+    if (entry.kind != TarEntry::Kind::kFile) continue;
+    if (path.ends_with("/toc.dat")) return ArchivePath(path).parent_path().string();
+    for (const std::string_view ending : kEndings) {
+      if (path.ends_with(ending)) return path;
+    }
+    for (const std::string_view sign : kSigns) {
+      if (AsText(entry.head).find(sign) != std::string_view::npos) return path;
+    }
+  }
+  return "";
 }
 
 }  // namespace atrest::stores::archive

@@ -14,4 +14,7 @@ namespace atrest::stores::archive {
 // and so do several stream backups, because the tools read a directory that holds them.
 std::vector<std::string> FindStores(const Volume& volume, Wanted wanted);
 
+// Returns the path of a file or directory that seems to be a dump of a database, or "".
+std::string FindDump(const Volume& volume);
+
 }  // namespace atrest::stores::archive

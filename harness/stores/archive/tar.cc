@@ -4,6 +4,7 @@
 #include <archive_entry.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <memory>
 #include <new>
 #include <utility>
@@ -42,6 +43,16 @@ struct FreeTarReader {
   void operator()(struct archive* reader) const { archive_read_free(reader); }
 };
 
+// Returns PATH as OutsidePaths::kMovedInside describes it.
+std::string PathInside(const std::string& path) {
+  std::string inside;
+  for (const auto& name : std::filesystem::path(path).lexically_normal().relative_path()) {
+    if (name.empty() || name == ".") continue;
+    inside.append(inside.empty() ? "" : "/").append(name == ".." ? "_up_" : name.string());
+  }
+  return inside;
+}
+
 std::optional<TarEntry> EntryOf(archive_entry* header) {
   const char* const path = archive_entry_pathname(header);
   TarEntry entry{path != nullptr ? path : ""};
@@ -49,11 +60,11 @@ std::optional<TarEntry> EntryOf(archive_entry* header) {
   if (path == nullptr || entry.size > kTarSizeMax) return std::nullopt;
   if (const char* hard = archive_entry_hardlink(header)) {
     entry.kind = TarEntry::Kind::kLink;
-    entry.target = hard;
+    entry.target = PathInside(hard);
   } else if (const char* symbolic = archive_entry_symlink(header)) {
     entry.kind = TarEntry::Kind::kLink;
-    entry.target = *symbolic == '/' ? "" : entry.path.substr(0, entry.path.rfind('/') + 1);
-    entry.target += symbolic;
+    const std::string directory = entry.path.substr(0, entry.path.rfind('/') + 1);
+    entry.target = *symbolic == '/' ? symbolic : PathInside(directory + symbolic);
   } else if (archive_entry_filetype(header) != AE_IFREG) {
     entry.kind = archive_entry_filetype(header) == AE_IFDIR ? TarEntry::Kind::kDirectory
                                                             : TarEntry::Kind::kOther;
@@ -68,7 +79,7 @@ std::optional<TarEntry> EntryOf(archive_entry* header) {
   return entry;
 }
 
-// Returns nothing if no valid header begins at OFFSET. The paths are as the archive has them.
+// Returns nothing if no valid header begins at OFFSET. The path is as the archive has it.
 Result<std::optional<TarEntry>> ReadTarHeader(Expansion& contents, uint64_t offset) {
   HeaderInput input{contents, offset};
   const std::unique_ptr<struct archive, FreeTarReader> reader(archive_read_new());
@@ -87,25 +98,23 @@ Result<std::optional<TarEntry>> ReadTarHeader(Expansion& contents, uint64_t offs
   return entry;
 }
 
-Status NormalizePaths(TarEntry& entry) {
+Status NormalizePath(TarEntry& entry, OutsidePaths outside) {
   const bool has_dots = ("/" + entry.path + "/").find("/../") != std::string::npos;
-  const auto path = has_dots ? std::nullopt : NormalPath(entry.path);
-  const auto target = NormalPath(entry.target);
-  if (!path || !target) {
-    return {Code::kInvalid, "its entry " + entry.path + (path ? ", a link," : "") +
-                                " points outside the archive, so the archive is refused. If you "
-                                "trust it, unpack it and name the directory"};
-  }
-  entry.path = *path;
-  entry.target = *target;
+  auto path = has_dots ? std::nullopt : NormalPath(entry.path);
+  if (!path && outside == OutsidePaths::kRefused)
+    return {Code::kInvalid, "its entry " + entry.path + " points outside the archive"};
+  entry.path = path ? std::move(*path) : PathInside(entry.path);
   return {};
 }
 
 class TarWalk {
  public:
   TarWalk(Expansion& contents, uint64_t file_size,
-          const std::function<bool(const TarEntry&)>& is_plausible)
-      : contents_(contents), file_size_(file_size), is_plausible_(is_plausible) {}
+          const std::function<bool(const TarEntry&)>& is_plausible, OutsidePaths outside)
+      : contents_(contents),
+        file_size_(file_size),
+        is_plausible_(is_plausible),
+        outside_(outside) {}
 
   Result<TarListing> Run() {
     for (uint64_t at = 0;;) {  // Each round takes at least one header.
@@ -164,7 +173,7 @@ class TarWalk {
   Result<uint64_t> Add(TarEntry entry) {
     constexpr uint64_t kSmallFileMax = 4096;
     constexpr uint64_t kHeadBytes = 64;
-    ATREST_TRY(NormalizePaths(entry));
+    ATREST_TRY(NormalizePath(entry, outside_));
     expanded_ += entry.size;
     ATREST_TRY(CheckExpandedSize(file_size_, expanded_));
     listing_bytes_ += 4 * sizeof(TarEntry) + 2 * entry.path.size() + entry.target.size() +
@@ -190,6 +199,7 @@ class TarWalk {
   Expansion& contents_;
   const uint64_t file_size_;
   const std::function<bool(const TarEntry&)>& is_plausible_;
+  const OutsidePaths outside_;
   TarListing listing_;
   uint64_t expanded_ = 0;
   uint64_t listing_bytes_ = 0;
@@ -204,8 +214,9 @@ bool BeginsWithTarHeader(Expansion& contents) {
 }
 
 Result<TarListing> ListTar(Expansion& contents, uint64_t file_size,
-                           const std::function<bool(const TarEntry&)>& is_plausible) {
-  return TarWalk(contents, file_size, is_plausible).Run();
+                           const std::function<bool(const TarEntry&)>& is_plausible,
+                           OutsidePaths outside) {
+  return TarWalk(contents, file_size, is_plausible, outside).Run();
 }
 
 Result<Bytes> ReadTarFile(Expansion& contents, const TarEntry& entry, uint64_t offset,

@@ -1,7 +1,7 @@
 // Lists a tar archive (ustar, GNU or pax), and goes on at the next header after damage. libarchive
 // reads the headers. The contents of the entries stay where they are.
-// Errors: those of the expansion; kInvalid for an entry that points outside the archive, for too
-// many entries, and for entries that exceed the limit of expansion.h. Damage is data.
+// Errors: those of the expansion; kInvalid for an outside path that is refused, for too many
+// entries, and for entries that exceed the limit of expansion.h. Damage is data.
 // Threads: one.
 #pragma once
 
@@ -25,7 +25,9 @@ struct TarEntry {
 
   std::string path;  // Without "." and empty components, so "" is the top directory.
   Kind kind = Kind::kFile;
-  std::string target = {};  // Of a hard or symbolic link, from the top directory.
+  // Of a hard or symbolic link, from the top directory. That of a symbolic link may be absolute,
+  // and then names no entry.
+  std::string target = {};
   uint64_t header_at = 0;
   uint64_t at = 0;      // Of the contents.
   uint64_t stored = 0;  // How many bytes lie there.
@@ -43,12 +45,21 @@ struct TarListing {
   bool has_end = false;               // The zeros that end an archive are there.
 };
 
+// What happens to a path that is absolute or leaves the top directory, as `tar -P` writes them.
+enum class OutsidePaths {
+  kRefused,
+  // The leading slash is dropped. Each leading ".." becomes a directory named "_up_", so that such
+  // an entry replaces no other.
+  kMovedInside,
+};
+
 bool BeginsWithTarHeader(Expansion& contents);
 
 // FILE_SIZE is that of the compressed archive. After damage, a header that is found by searching
 // counts only if IS_PLAUSIBLE accepts it, because a file may contain another archive.
 Result<TarListing> ListTar(Expansion& contents, uint64_t file_size,
-                           const std::function<bool(const TarEntry&)>& is_plausible);
+                           const std::function<bool(const TarEntry&)>& is_plausible,
+                           OutsidePaths outside = OutsidePaths::kRefused);
 
 // Returns SIZE bytes of the file from OFFSET on, or fewer at its end.
 Result<Bytes> ReadTarFile(Expansion& contents, const TarEntry& entry, uint64_t offset,

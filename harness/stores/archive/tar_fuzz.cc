@@ -1,11 +1,12 @@
-// Any bytes as a .tar or .tar.gz: they are refused, or give files that lie inside the archive and
-// can be read.
+// Any bytes as a .tar, .tar.gz or .tar.zst: they are refused, or give files that lie inside the
+// archive and can be read.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
 #include "harness/stores/archive/gzip.h"
 #include "harness/stores/archive/store_search.h"
+#include "harness/stores/archive/zstd_file.h"
 #include "reference/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -15,8 +16,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   tree.Put("volume", atrest::Bytes(data, data + size));
   const atrest::stores::TreeEntry file = tree.List().value().front();
   const bool is_gzip = size > 0 && data[0] == 0x1F;
-  const auto volume = archive::Volume::Open(
-      is_gzip ? archive::OpenGzip(tree, file) : archive::OpenUncompressed(tree, file), size);
+  const bool is_zstd = size > 0 && data[0] == 0x28;
+  const auto open = is_gzip   ? archive::OpenGzip
+                    : is_zstd ? archive::OpenZstd
+                              : archive::OpenUncompressed;
+  const auto volume = archive::Volume::Open(open(tree, file), size);
   if (!volume.ok()) return 0;
   for (const auto& [path, entry] : volume.value().entries()) {
     ATREST_CHECK(archive::NormalPath(path) == path);

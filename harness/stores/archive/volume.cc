@@ -25,6 +25,10 @@ void NameTopDirectory(std::vector<TarEntry>& entries) {
   }
 }
 
+bool LeadsThroughJetStream(const std::string& path) {
+  return ("/" + path + "/").find("/jetstream/") != std::string::npos;
+}
+
 }  // namespace
 
 Volume::Volume(std::unique_ptr<Expansion> contents) : contents_(std::move(contents)) {
@@ -33,7 +37,8 @@ Volume::Volume(std::unique_ptr<Expansion> contents) : contents_(std::move(conten
 
 Result<Volume> Volume::Open(std::unique_ptr<Expansion> contents, uint64_t file_size) {
   const auto is_aligned = [](const TarEntry& entry) { return entry.header_at % 512 == 0; };
-  ATREST_ASSIGN(TarListing listing, ListTar(*contents, file_size, is_aligned));
+  ATREST_ASSIGN(TarListing listing,
+                ListTar(*contents, file_size, is_aligned, OutsidePaths::kMovedInside));
   Volume volume(std::move(contents));
   for (const Flaw& flaw : volume.contents_->flaws()) volume.damage_.push_back(flaw.why);
   if (!listing.bad_headers.empty()) {
@@ -122,16 +127,32 @@ Result<Bytes> Volume::Read(const TarEntry& file, uint64_t offset, uint64_t size)
   return ReadTarFile(*contents_, file, offset, size);
 }
 
+// Whether DIRECTORY is or contains the store_dir of a nats-server, and no NATS Streaming store,
+// which may have a channel named "jetstream".
+bool Volume::HasStoreDir(const std::string& directory) const {
+  bool has_one = false;
+  for (const auto& [path, entry] : Below(directory, true)) {
+    if (("/" + path).ends_with("/server.dat")) return false;
+    // A stream or consumer may have that name too.
+    const std::string full = "/" + directory + "/" + path;
+    has_one |= full.ends_with("/jetstream") && full.find("/streams/") == std::string::npos;
+  }
+  return has_one;
+}
+
 std::vector<std::string> Volume::Problems(const std::string& directory) const {
   std::vector<std::string> problems;
   std::string damage;
   for (const std::string& clause : damage_) damage += (damage.empty() ? "" : ", and ") + clause;
   if (!damage.empty())
     problems.push_back("The archive is damaged: " + damage + ". Files may be missing or wrong");
+  const bool has_store_dir = HasStoreDir(directory);
   for (const auto& [path, entry] : Below(directory, true)) {
-    if (entry->kind != TarEntry::Kind::kLink) continue;
+    if (entry->kind != TarEntry::Kind::kLink || (has_store_dir && !LeadsThroughJetStream(path)))
+      continue;
     problems.push_back(path +
-                       " is a link in the archive that atrest cannot follow; unpack the archive");
+                       " is a link that atrest cannot follow in an archive. Create the archive "
+                       "with `tar -h`, which stores what a link leads to");
   }
   return problems;
 }

@@ -1,4 +1,4 @@
-// The files in a .tar or .tar.gz of a volume, read in place. Paths begin at the top of the archive
+// The files in a tar archive of a volume, read in place. Paths begin at the top of the archive
 // and are normal (tar.h); the top directory is "".
 // Errors: as tar.h. Threads: once it is opened, a Volume may be shared.
 #pragma once
@@ -29,13 +29,15 @@ class Volume {
   std::map<std::string, const TarEntry*> Below(const std::string& directory, bool is_deep) const;
   Result<Bytes> Read(const TarEntry& file, uint64_t offset, uint64_t size) const;
 
-  // Returns a sentence for each reason why DIRECTORY may not be what was archived.
+  // Returns a sentence for each reason why DIRECTORY may not be what was archived. A link that
+  // cannot be followed is such a reason, unless it lies beside a JetStream store.
   std::vector<std::string> Problems(const std::string& directory) const;
 
  private:
   explicit Volume(std::unique_ptr<Expansion> contents);
   Status Add(TarEntry entry);
   Status ResolveLinks(uint64_t file_size);
+  bool HasStoreDir(const std::string& directory) const;
 
   std::unique_ptr<Expansion> contents_;
   Entries entries_;

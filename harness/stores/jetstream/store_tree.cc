@@ -6,6 +6,7 @@
 
 #include "harness/stores/archive/mounts.h"
 #include "harness/stores/caching_tree.h"
+#include "harness/stores/jetstream/named_hash.h"
 #include "harness/stores/jetstream/stream_folders.h"
 #include "reference/base/assign.h"
 
@@ -38,6 +39,33 @@ std::filesystem::path FullPathOf(const std::filesystem::path& folder) {
   std::error_code error;
   const std::filesystem::path path = std::filesystem::absolute(folder, error).lexically_normal();
   return path.has_filename() ? path : path.parent_path();
+}
+
+// The keys of a stream are derived from its name. An archive does not record the name of its top
+// directory, so if that is the folder of an encrypted stream, the archive's own name has to fit.
+Status RequireStreamName(const std::string& directory, Tree& tree,
+                         const std::vector<TreeEntry>& files) {
+  constexpr uint64_t kMetafileBytesMax = 16 << 20;
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(directory, error)) return {};
+  StreamFolder top;
+  for (const TreeEntry& file : files) {
+    if (file.path.starts_with("meta.") && file.size <= kMetafileBytesMax)
+      top.files[file.path] = file;
+  }
+  if (top.Find("meta.key") == nullptr) return {};
+  if (top.Find("meta.inf") != nullptr && top.Find("meta.sum") != nullptr) {
+    ATREST_ASSIGN(const Bytes metafile, tree.Read(*top.Find("meta.inf"), 0));
+    ATREST_ASSIGN(const Bytes sum, tree.Read(*top.Find("meta.sum"), 0));
+    const std::string name = std::filesystem::canonical(directory, error).filename().string();
+    if (IsSumOf(metafile, sum, OriginalName(tree, top, "", "", name))) return {};
+  }
+  return {Code::kInvalid,
+          directory +
+              " holds the inside of an encrypted stream's folder, without the names of the stream "
+              "and its account, which are needed to decrypt it. Unpack it into "
+              "DIRECTORY/jetstream/ACCOUNT/streams/STREAM, where the default account is $G, and "
+              "name DIRECTORY"};
 }
 
 }  // namespace
@@ -73,6 +101,7 @@ Result<std::vector<TreeEntry>> StoreTree::List() {
   backups_.clear();
   notes_ = {{}, archive::ArchiveProblems(directory_)};
   ATREST_ASSIGN(std::vector<TreeEntry> files, source_->List());
+  ATREST_TRY(RequireStreamName(directory_, *source_, files));
   if (!IsBackup(files)) return files;
   const auto found = FindBackups(files);
   std::set<std::filesystem::path> parents;

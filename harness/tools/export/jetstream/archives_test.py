@@ -6,7 +6,9 @@ import hashlib
 import io
 import json
 import lzma
+import os
 import pathlib
+import random
 import shutil
 import subprocess
 import sys
@@ -56,6 +58,10 @@ def object_messages(number, name, data, digest_of=None):
     info = {"name": name, "nuid": f"N{number}", "size": len(data), "digest": "SHA-256=" + digest}
     return [(f"$O.b.C.N{number}", data[:2]), (f"$O.b.C.N{number}", data[2:]),
             (f"$O.b.M.{number}", json.dumps(info).encode())]
+
+
+def zstd(data):
+    return subprocess.run(["zstd", "-1"], input=data, capture_output=True, check=True).stdout
 
 
 def files_in(folder):
@@ -139,15 +145,124 @@ class ArchiveTest(Case):
                           self.atrest("inspect", archive, *key, "--check", code=1).stdout)
             self.assertFalse(self.rescue(archive, *key, code=1)["complete"])
 
-    def test_entries_that_point_outside_are_refused(self):
-        for name, link in (("../x", ""), ("/x", ""), ("a/../../x", ""), ("a/link", "../../x"),
-                           ("link", "/x")):
-            archive = self.pack("bad.tar", {"data": JETSTREAM[0]})
-            with tarfile.open(archive, "a") as more:
-                entry = tarfile.TarInfo(name)
-                entry.type, entry.linkname = (tarfile.SYMTYPE if link else tarfile.REGTYPE), link
-                more.addfile(entry, io.BytesIO())
-            self.assertIn("points outside", self.atrest("inspect", archive, code=64).stderr)
+    def with_link(self, archive, name, target):
+        with tarfile.open(archive, "a") as more:
+            entry = tarfile.TarInfo(name)
+            entry.type, entry.linkname = tarfile.SYMTYPE, target
+            more.addfile(entry)
+        return archive
+
+    def test_a_link_beside_the_store_is_skipped(self):
+        for (store, *key), name in ((JETSTREAM, "data/nats.conf"), (JETSTREAM, "var/log/nats.log"),
+                                    (STAN, "stan.conf")):
+            for target in ("/etc/nats.conf", "../../../../x"):
+                with self.subTest(name=name, target=target):
+                    archive = self.with_link(self.pack("a.tar", {"data": store}), name, target)
+                    self.atrest("inspect", archive, *key, "--check")
+                    self.assertEqual(self.export(archive, *key), self.export(store, *key))
+                    self.rescue(archive, *key)
+
+    def test_a_link_inside_the_store_is_not_followed_and_not_safe(self):
+        block = "data/jetstream/$G/streams/ORDERS/msgs/1.blk"
+        for (store, *key), name, target in (
+                (JETSTREAM, "data/jetstream/B", JETSTREAM[0] / "jetstream/$G"),
+                (JETSTREAM, "data/jetstream/$G/streams/MORE", "../../../../../x"),
+                (JETSTREAM, block.replace("1.blk", "9.blk"), "/" + block),
+                (STAN, "data/channel", "/mnt/channel")):
+            with self.subTest(name=name):
+                archive = self.with_link(self.pack("a.tar", {"data": store}), name, str(target))
+                self.assertIn("damaged-archive",
+                              self.atrest("inspect", archive, *key, "--check", "--json",
+                                          code=1).stdout)
+                self.assertEqual(self.sequences(archive, *key, code=1), self.sequences(store, *key))
+                self.rescue(archive, *key, code=1)
+
+    def test_absolute_and_rising_paths_are_read(self):
+        archive = self.scratch / "a.tar"
+        for store, *key in (JETSTREAM, STAN):
+            for path in (store, f"../{store.parent.name}/store"):
+                subprocess.run(["tar", "-cPf", archive, "-C", store.parent, path], check=True)
+                self.assertEqual(self.export(archive, *key), self.export(store, *key))
+
+    def test_a_rising_path_replaces_no_file_of_the_store(self):
+        archive = self.pack("a.tar", {"data": STAN[0]})
+        with tarfile.open(archive, "a") as more:
+            more.addfile(tarfile.TarInfo("../data/server.dat"), io.BytesIO())
+        self.atrest("inspect", archive / "data", *STAN[1:], "--check")
+
+    def test_zstd_is_read_and_verified(self):
+        archive = self.scratch / "volume"
+        for store, *key in (JETSTREAM, STAN):
+            tar = self.pack("a.tar", {"data": store}).read_bytes()
+            whole = zstd(tar)
+            skippable = b"\x50\x2a\x4d\x18\x01\0\0\0x"
+            for data in (whole, skippable + zstd(tar[:700]) + zstd(tar[700:]) + bytes(99)):
+                archive.write_bytes(data)
+                self.assertEqual(self.export(archive, *key), self.export(store, *key))
+            for data in (whole[:-2], whole[:-4] + bytes(4)):
+                archive.write_bytes(data)
+                self.assertNotEqual(subprocess.run([ATREST, "inspect", archive, *key, "--check"],
+                                                   capture_output=True).returncode, 0)
+            archive.write_bytes(whole)
+            self.assertIn("--max-expanded",
+                          self.atrest("inspect", archive, "--max-expanded", "1k", code=64).stderr)
+
+    def test_a_zstd_archive_may_be_larger_than_the_cache(self):
+        noise = self.scratch / "noise"
+        noise.write_bytes(random.Random(1).randbytes(50 << 20))
+        tar = self.pack("a.tar", {"a": noise, "data": JETSTREAM[0], "z": noise})
+        archive = self.scratch / "a.tar.zst"
+        archive.write_bytes(zstd(tar.read_bytes()))
+        self.assertEqual(self.export(archive, *JETSTREAM[1:]), self.export(*JETSTREAM))
+
+    def test_the_inside_of_an_encrypted_stream_needs_its_name(self):
+        stream = {".": JETSTREAM[0] / "jetstream/$G/streams/ORDERS"}
+        self.assertIn("without the names of the stream",
+                      self.atrest("export", self.pack("s.tgz", stream), *JETSTREAM[1:],
+                                  code=64).stderr)
+        self.assertEqual(self.sequences(self.pack("ORDERS.tgz", stream), *JETSTREAM[1:]),
+                         self.sequences(*JETSTREAM, "--stream", "ORDERS"))
+
+    def test_an_archive_that_cannot_be_read_gets_the_true_reason(self):
+        tar = self.pack("a.tar", {"data": JETSTREAM[0]}).read_bytes()
+        warning = b"tar: Removing leading `/' from member names\n"
+        for data in (tar, gzip.compress(tar), zstd(tar)):
+            piped = subprocess.run([ATREST, "inspect", "-"], input=data, capture_output=True)
+            self.assertEqual(piped.returncode, 64)
+            self.assertIn(b"cannot be read from a pipe", piped.stderr)
+        for data in (warning + tar, warning + gzip.compress(tar), gzip.compress(warning + tar)):
+            (self.scratch / "w.tar").write_bytes(data)
+            self.assertIn(f"tail -c +{len(warning) + 1}",
+                          self.atrest("inspect", self.scratch / "w.tar", code=64).stderr)
+        dump = self.pack("d.tgz", {"nightly": FIXTURES / "sql/pg-clear-copy/dump.sql"})
+        self.assertIn("nightly seems to be an SQL dump",
+                      self.atrest("inspect", dump, code=64).stderr)
+
+    def test_a_huge_file_of_zeros_is_not_held_in_memory(self):
+        archive = self.scratch / "a.tar"
+        for number, name in enumerate(("o.dat", "1.blk", "index.db")):
+            store = shutil.copytree(JETSTREAM[0], self.scratch / str(number))
+            with next((store / "jetstream/$G/streams/ORDERS").rglob(name)).open("wb") as file:
+                file.truncate(900 << 20)
+            subprocess.run(["tar", "-cSf", archive, "-C", store, "."], check=True)
+            process = subprocess.Popen([ATREST, "inspect", archive, *JETSTREAM[1:], "--check"],
+                                       stdout=subprocess.DEVNULL)
+            _, status, usage = os.wait4(process.pid, 0)
+            process.returncode = os.waitstatus_to_exitcode(status)
+            self.assertIn(process.returncode, (0, 1) if name == "index.db" else (1,))
+            self.assertLess(usage.ru_maxrss, 600 << 10, name)
+
+    def test_a_key_file_may_have_a_comment(self):
+        file = self.scratch / "nats.env"
+        for line in ("JS_KEY={}  # rotated in May", "export JS_KEY='{}'\t# it's new\r",
+                     'key: "{}" // jetstream'):
+            file.write_text("# NATS\n" + line.format(JETSTREAM[2]) + "\n")
+            self.assertEqual(self.export(JETSTREAM[0], "--key-file", file), self.export(*JETSTREAM))
+
+    def test_a_key_in_place_of_its_file_is_not_printed(self):
+        for key in ("S3cret", "S3cret/base64+x="):
+            self.assertNotIn("S3cret",
+                             self.atrest("export", JETSTREAM[0], "--key-file", key, code=64).stderr)
 
     def test_the_expansion_is_limited(self):
         entry = tarfile.TarInfo("jetstream/A/streams/S/msgs/1.blk")

@@ -1,0 +1,139 @@
+// A frame can only be read from its beginning, and libzstd cannot save its state as zlib can. The
+// first pass therefore compresses each piece again, as a frame of its own, and keeps that.
+#include "harness/stores/archive/zstd_file.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/stores/zstd_decoder.h"
+#include "reference/base/assign.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::stores::archive {
+namespace {
+
+// Keeps the first frames in memory, and the others in a temporary file.
+class FrameShelf {
+ public:
+  Status Add(Bytes frame) {
+    constexpr uint64_t kHeldBytesMax = 32 << 20;
+    if (file_ == nullptr && held_bytes_ + frame.size() <= kHeldBytesMax) {
+      held_bytes_ += frame.size();
+      held_.push_back(std::move(frame));
+      return {};
+    }
+    return AddToFile(frame).WithPrefix(
+        "a large zstd archive needs a temporary file of about its own size in TMPDIR: ");
+  }
+
+  Result<Bytes> At(size_t number) const {
+    if (number < held_.size()) return held_[number];
+    const uint64_t begin = bounds_[number - held_.size()];
+    Bytes frame(bounds_[number - held_.size() + 1] - begin);
+    ATREST_ASSIGN(const size_t size, file_->ReadAt(begin, frame));
+    frame.resize(size);
+    return frame;
+  }
+
+ private:
+  Status AddToFile(const Bytes& frame) {
+    if (file_ == nullptr) {
+      const char* given = std::getenv("TMPDIR");
+      const std::string directory = given != nullptr && *given != '\0' ? given : "/tmp";
+      std::string path;
+      ATREST_ASSIGN(file_, disk_.CreateTemporary(directory, "atrest-archive-", &path));
+      ATREST_TRY(disk_.Remove(path));
+    }
+    ATREST_TRY(file_->WriteAt(bounds_.back(), frame));
+    bounds_.push_back(bounds_.back() + frame.size());
+    return {};
+  }
+
+  std::vector<Bytes> held_;
+  uint64_t held_bytes_ = 0;
+  env::PosixFileSystem disk_;
+  std::unique_ptr<env::File> file_;
+  std::vector<uint64_t> bounds_ = {0};  // Of the frames in the file.
+};
+
+class ZstdFile : public PiecewiseExpansion {
+ public:
+  using PiecewiseExpansion::PiecewiseExpansion;
+
+ private:
+  // Returns the number of bytes written to OUTPUT, which are the contents from offset AT on.
+  Result<size_t> DecodeSome(std::span<uint8_t> output, uint64_t at) {
+    constexpr uint64_t kInputBytes = 128 << 10;
+    if (unused_.empty()) {
+      ATREST_ASSIGN(input_, ReadFile(consumed_, kInputBytes));
+      unused_ = input_;
+    }
+    Inflater::Step step;
+    if (decoder_.is_between_members() && (unused_.empty() || unused_.front() == 0)) {
+      // Tape drives and some tools pad the file with zeros.
+      has_ended_ = unused_.empty();
+      step.consumed = static_cast<size_t>(
+          std::ranges::find_if(unused_, [](uint8_t byte) { return byte != 0; }) - unused_.begin());
+    } else {
+      step = decoder_.Inflate(unused_, output);
+    }
+    unused_ = unused_.subspan(step.consumed);
+    consumed_ += step.consumed;
+    if (step.damage != nullptr) {
+      End(at + step.produced, "its zstd data cannot be decoded after byte " +
+                                  std::to_string(consumed_) + " (" + step.damage + ")");
+    } else if (step.needs_input) {
+      End(at, "it is cut off after " + std::to_string(file_size()) + " bytes");
+    }
+    return step.produced;
+  }
+
+  void End(uint64_t at, std::string why) {
+    has_ended_ = true;
+    AddFlaw({at, 0, std::move(why)});
+  }
+
+  Result<Bytes> ExpandNext(uint64_t& consumed) override {
+    // libzstd does not report the output of a step that fails, so steps are small.
+    constexpr size_t kStepBytes = 16 << 10;
+    Bytes piece(has_ended_ ? 0 : kPieceBytes);
+    size_t filled = 0;
+    while (filled < piece.size() && !has_ended_) {  // Each round uses input or output.
+      const auto room =
+          std::span(piece).subspan(filled, std::min(kStepBytes, piece.size() - filled));
+      ATREST_ASSIGN(const size_t produced, DecodeSome(room, expanded() + filled));
+      filled += produced;
+    }
+    piece.resize(filled);
+    if (has_ended_) piece.shrink_to_fit();
+    if (!piece.empty()) ATREST_TRY(frames_.Add(ZstdFrameOf(piece)));
+    consumed = consumed_;
+    return piece;
+  }
+
+  Result<Bytes> ExpandAgain(size_t number) override {
+    ATREST_ASSIGN(const Bytes frame, frames_.At(number));
+    Bytes piece(kPieceBytes);
+    piece.resize(ZstdDecoder().Inflate(frame, piece).produced);
+    return piece;
+  }
+
+  ZstdDecoder decoder_;
+  Bytes input_;
+  ByteView unused_;  // The end of input_.
+  uint64_t consumed_ = 0;
+  bool has_ended_ = false;
+  FrameShelf frames_;
+};
+
+}  // namespace
+
+std::unique_ptr<Expansion> OpenZstd(Tree& tree, const TreeEntry& file) {
+  return std::make_unique<ZstdFile>(tree, file);
+}
+
+}  // namespace atrest::stores::archive
