@@ -21,11 +21,59 @@ SERVER, DATABASE = (os.path.abspath(sys.argv.pop(1)) for _ in range(2))
 GOLDEN = program.ROOT / "fixtures/sql"
 KEY = ("--key", "mykey")
 PASSWORD = "S3cr/t@pw"
+POSTGRES_NEIGHBOURS = """
+CREATE ROLE reader; ALTER ROLE reader SET search_path = chat; GRANT reader TO stan;
+GRANT SELECT ON messages TO reader; ALTER DEFAULT PRIVILEGES REVOKE ALL ON FUNCTIONS FROM PUBLIC;
+COMMENT ON TABLE messages IS 'it''s;
+INSERT INTO public.messages VALUES (1);';
+CREATE SCHEMA chat;
+CREATE TABLE chat.messages (id serial, body text, copy int[]);
+INSERT INTO chat.messages (body, copy) VALUES (E'a;\\nCOPY public.messages \\\\', '{1}');
+CREATE TABLE notes (id int GENERATED ALWAYS AS IDENTITY, weight float, bits bit(2));
+INSERT INTO notes (weight, bits) VALUES ('NaN', B'10');
+CREATE TABLE nothing (); INSERT INTO nothing DEFAULT VALUES;
+CREATE TABLE parts (n int) PARTITION BY HASH (n);
+CREATE TABLE part PARTITION OF parts FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+INSERT INTO parts VALUES (1);
+CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+DELETE FROM public.messages; RETURN NEW;
+END $$;
+CREATE TRIGGER audit AFTER UPDATE ON messages EXECUTE FUNCTION audit();
+CREATE PROCEDURE purge() BEGIN ATOMIC
+  SELECT CASE WHEN true THEN 1 END; INSERT INTO messages (id, seq) VALUES (1, 99);
+  DELETE FROM messages;
+END;
+CREATE RULE twice AS ON UPDATE TO notes DO (INSERT INTO messages (id, seq) VALUES (1, 99);
+                                            DELETE FROM messages);
+CREATE MATERIALIZED VIEW sizes AS SELECT sum(size) FROM messages;
+CREATE POLICY own ON notes USING (true); CREATE TYPE mood AS ENUM ('a;');
+CREATE PUBLICATION everything; CREATE EXTENSION hstore; SELECT lo_from_bytea(0, 'large');
+"""
+MYSQL_NEIGHBOURS = """
+CREATE TABLE notes (id int, body text, bits bit(2)) PARTITION BY HASH (id) PARTITIONS 2;
+INSERT INTO notes VALUES (1, 'it''s;\\nINSERT INTO `Messages` VALUES (1);', b'10');
+CREATE SEQUENCE numbers;
+CREATE VIEW schedules AS SELECT '*/5 * * * *' AS `it's`, seq FROM Messages;
+CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY DISABLE DO DELETE FROM Messages;
+DELIMITER //
+CREATE TRIGGER audit AFTER UPDATE ON notes FOR EACH ROW BEGIN
+INSERT INTO Messages (id, seq) VALUES (1, 99); DELETE FROM Messages;
+END//
+CREATE PROCEDURE clean() BEGIN
+DELETE FROM Messages;
+END//
+DELIMITER ;
+"""
 Messages = dict[tuple[str, int], bytes]
 
 
 def golden(name: str) -> pathlib.Path:
     return next((GOLDEN / name).glob("dump.*"))
+
+
+def zstd(data: bytes) -> bytes:
+    return subprocess.run(["zstd", "-1"], input=data, capture_output=True, check=True).stdout
 
 
 class SqlTest(program.ProgramTest):
@@ -98,6 +146,61 @@ class DumpTest(SqlTest):
             self.assertIn(found, self.findings(code, self.edited(name, old, new), *KEY))
         self.ended(1, "rescue", self.folder / "edited.sql", *KEY, "--out", self.folder / "new.sql")
 
+    def test_a_statement_that_is_not_understood_is_not_safe(self) -> None:
+        first = b"INSERT INTO public.messages VALUES (1, 1,"
+        end = b"-- PostgreSQL database dump complete"
+        rows = b"INSERT INTO `Messages`"
+        edits = [("pg-aes-inserts", first, first.replace(old, new)) for old, new in (
+            (b"INSERT", b"INSEXT"), (b"INSERT", b"\\NSERT"), (b"INSERT", b"\0\0'ERT"),
+            (b"INTO", b"IXTO"), (b"messages", b"messagez"), (b"INSERT", b"--INSERT"),
+            (b"INSERT", b"SET a = 1:\nINSERT"), (b"VALUES", b"(id, sex, data) VALUES"))]
+        edits += [("pg-aes-inserts", end, statement + b"\n" + end) for statement in (
+            b"DROP TABLE IF EXISTS x, public.messages;", b"DROP SCHEMA public CASCADE;",
+            b"ALTER TABLE public.messages RENAME TO old;", b"SELECT purge();", b"ROLLBACK;",
+            b"WITH gone AS (DELETE FROM public.messages) SELECT 1;", b"\\i more.sql")]
+        edits += [("pg-aes-inserts", b"-- Data for Name: messages", b"\0\0\0@ata"),
+                  ("mariadb-aes-hex", b"*/;\n" + rows, b"xxxx" + rows),
+                  ("mariadb-aes-hex", rows, b"#" + rows[1:]),
+                  ("mariadb-aes-hex", rows, b"INSERT INTO `Messagez`")]
+        for name, old, new in edits:
+            with self.subTest(new=new):
+                store = self.edited(name, old, new)
+                self.assertIn("unknown-statement", self.findings(1, store, *KEY))
+                self.ended(1, "export", store, *KEY)
+        self.ended(1, "rescue", self.edited(*edits[0]), *KEY, "--out", self.folder / "new.sql")
+
+    def test_messages_of_another_program_before_a_dump_are_harmless(self) -> None:
+        store = self.folder / "dump.sql"
+        for name in ("pg-aes-inserts", "mariadb-aes-hex"):
+            store.write_bytes(b'Defaulted container "db" out of: db, init\n'
+                              + golden(name).read_bytes())
+            self.assertEqual(self.findings(0, store, *KEY), set())
+
+    def test_a_row_that_contradicts_itself_is_doubted(self) -> None:
+        for number, (old, new, finding) in enumerate((
+                (b"08031203666f6f", b"08031203664f6f", "subject-differs-from-channel"),
+                (b"messages VALUES (1, 3, 17", b"messages VALUES (1, 3, 16",
+                 "columns-differ-from-blob"))):
+            store = self.edited("pg-aes-inserts", old, new)
+            self.assertEqual(self.findings(1, store, *KEY), {finding})
+            lines = map(json.loads, self.ended(1, "export", store, *KEY).stdout.split("\n")[:-1])
+            self.assertEqual([line["sequence"] for line in lines if "doubt" in line], [3])
+            self.ended(1, "rescue", store, *KEY, "--out", self.folder / f"{number}.sql")
+        store = self.edited("pg-aes-inserts", b"08031203666f6f22", b"08031203666f6f62")
+        self.assertEqual(self.findings(1, store, *KEY), {"damaged-rows"})
+
+    def test_the_expansion_of_a_dump_is_limited(self) -> None:
+        store = self.folder / "dump"
+        whole = golden("pg-aes-inserts").read_bytes() + b"\n" * (2 << 20)
+        for compress in (gzip.compress, zstd):
+            store.write_bytes(compress(whole))
+            self.ended(0, "inspect", store, *KEY, "--check", "--max-expanded", "3M")
+            for words in (["inspect"], ["reseal", "--decrypt", "--out", self.folder / "new.sql"]):
+                self.assertIn("limit of 1048576 bytes",
+                              self.ended(64, *words, store, *KEY, "--max-expanded", "1M").stderr)
+        self.assertIn("limit of 100 bytes", self.ended(64, "inspect", golden("pg-chacha-custom"),
+                                                       "--max-expanded", "100").stderr)
+
     def test_inspect_applies_the_options_of_the_server(self) -> None:
         store = golden("mariadb-subscriptions-hex")
         source = f"u:{PASSWORD}@tcp(127.0.0.1:1)/d?autocommit=0"
@@ -133,15 +236,18 @@ class DumpTest(SqlTest):
         self.assertEqual(self.exported(0, self.folder / "new.sql", *KEY),
                          self.exported(0, store, *KEY))
 
-    def test_every_member_of_a_gzipped_dump_is_read_and_verified(self) -> None:
+    def test_every_member_of_a_compressed_dump_is_read_and_verified(self) -> None:
         whole = golden("mariadb-aes-hex").read_bytes()
-        members = b"".join(map(gzip.compress, (whole[:1000], b"", whole[1000:])))
-        store = self.folder / "dump.gz"
-        store.write_bytes(members)
-        self.assertEqual(self.exported(0, store, *KEY),
-                         self.exported(0, golden("mariadb-aes-hex"), *KEY))
-        store.write_bytes(members[:-8] + bytes(4) + members[-4:])
-        self.assertIn("compressed data is damaged", self.ended(64, "export", store).stderr)
+        store = self.folder / "dump"
+        for compress in (gzip.compress, zstd):
+            members = b"".join(map(compress, (whole[:1000], b"", whole[1000:])))
+            store.write_bytes(members)
+            self.assertEqual(self.exported(0, store, *KEY),
+                             self.exported(0, golden("mariadb-aes-hex"), *KEY))
+            store.write_bytes(members[:-4] + bytes(4))
+            self.assertIn("compressed data is damaged", self.ended(64, "export", store).stderr)
+            store.write_bytes(members[:-2])
+            self.assertIn("cut short", self.ended(64, "export", store).stderr)
 
     def test_a_dump_may_come_from_standard_input(self) -> None:
         with golden("pg-aes-inserts").open("rb") as dump:
@@ -171,8 +277,17 @@ class DumpTest(SqlTest):
         for words in ([source], ["export", store, "--out", source],
                       ["rescue", store, "--out", source],
                       ["reseal", store, "--decrypt", "--out", source],
+                      ["backup", source, "--out", self.folder / "backup"],
+                      ["backup", store, "--out", source],
+                      ["export", store, "--raft-log", source],
+                      ["export", store, "--key-file", source],
                       ["export", source, "--password-file", PASSWORD]):
             self.assertNotIn(PASSWORD[:4], self.ended(64, *words).stderr)
+
+    def test_the_keywords_of_a_data_source_may_come_in_any_order(self) -> None:
+        for first in ("binary_parameters=yes", "statement_timeout = '5 s'"):
+            done = self.ended(64, "export", f"{first} host={self.folder} dbname=stan")
+            self.assertIn("postgres://", done.stderr)
 
     def test_a_cut_dump_and_an_unknown_version_are_refused(self) -> None:
         whole = golden("mariadb-aes-hex").read_bytes()
@@ -232,7 +347,8 @@ class DumpTest(SqlTest):
         store = self.edited("pg-aes-inserts", b"SET row_sec", commands.encode())
         config = self.write("conf", "streaming { store: SQL, encrypt: true, encryption_key: mykey\n"
                             f'sql {{ driver: postgres, source: "host={self.folder}" }} }}')
-        self.ended(0, "rehearse", store, "--server", SERVER, "--config", config)
+        done = self.ended(1, "rehearse", store, "--server", SERVER, "--config", config, "--json")
+        self.assertIn("unknown-statement", done.stdout)
         self.assertFalse(mark.exists())
 
     def test_rehearse_finds_a_wrong_key(self) -> None:
@@ -281,6 +397,49 @@ class LiveTest(SqlTest):
                                 (0, ["rescue", source, *key, "--out", self.folder / "saved.sql"])):
                 done = self.ended(code, *words)
                 self.assertNotIn(PASSWORD[:4], done.stdout + done.stderr)
+
+    def check_neighbours(self, driver: str, client: list[str], script: str,
+                         commands: list[str]) -> None:
+        """No dump of a database with the objects of SCRIPT beside the store raises an alarm."""
+        expected = self.exported(0, golden("pg-aes-inserts"), *KEY)
+        out = self.folder / "new.sql"
+        self.ended(0, "rescue", golden("pg-aes-inserts"), *KEY, "--format", driver, "--out", out)
+        with PrivateDatabase(DATABASE, driver, PASSWORD) as database:
+            database.create("copy", tables=False)
+            subprocess.run([client[0], *database.client_options(), *client[1:], "copy"],
+                           input=out.read_bytes() + script.encode(), stdout=subprocess.DEVNULL,
+                           check=True)
+            for command in commands:
+                with self.subTest(command=command), (self.folder / "dump").open("wb") as dump:
+                    name, *options = command.split()
+                    subprocess.run([name, *database.client_options(), *options], stdout=dump,
+                                   stderr=subprocess.STDOUT, check=True)
+                    words = (self.folder / "dump", *KEY, "--schema", "copy")
+                    self.assertEqual(self.findings(0, *words), set())
+                    self.assertEqual(self.exported(0, *words), expected)
+            if driver == "postgres":
+                folder = self.folder / "directory"
+                subprocess.run(["pg_dump", *database.client_options(), "-Fd", "-f", folder, "copy"],
+                               check=True)
+                self.assertEqual(self.findings(0, folder, *KEY), set())
+                self.assertIn("--max-expanded",
+                              self.ended(64, "export", folder, "--max-expanded", "100").stderr)
+
+    def test_other_objects_in_postgres(self) -> None:
+        self.check_neighbours(
+            "postgres", ["psql", "-qX", "-v", "ON_ERROR_STOP=1"], POSTGRES_NEIGHBOURS,
+            ["pg_dump copy", "pg_dump -C -c --if-exists --inserts copy", "pg_dump -Fc copy",
+             "pg_dump -a --disable-triggers --column-inserts --on-conflict-do-nothing copy",
+             "pg_dump --quote-all-identifiers --use-set-session-authorization --rows-per-insert=2 "
+             "--load-via-partition-root --disable-dollar-quoting copy", "pg_dumpall -c"])
+
+    def test_other_objects_in_mysql(self) -> None:
+        self.check_neighbours(
+            "mysql", ["mariadb"], MYSQL_NEIGHBOURS,
+            ["mariadb-dump -R -E copy", "mariadb-dump -A --add-drop-database --flush-privileges",
+             "mariadb-dump --system=all --replace -B copy",
+             "mariadb-dump --skip-opt --no-autocommit --insert-ignore --skip-comments -c copy",
+             "mariadb-dump --compatible=ansi --add-drop-trigger --hex-blob copy"])
 
     def test_postgres(self) -> None:
         self.check("postgres", ["psql", "-qX"], "pg_dump",

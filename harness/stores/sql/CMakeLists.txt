@@ -3,8 +3,8 @@ atrest_library(harness_stores_sql
           message_record.cc message_spool.cc pg_archive.cc schema.cc script_lexer.cc
           script_reader.cc store.cc table_builder.cc
   TESTS dump_rows_test.cc
-  DEPS harness_base harness_stores harness_stores_stan reference_base reference_database
-       reference_env
+  DEPS harness_base harness_stores harness_stores_archive harness_stores_stan reference_base
+       reference_database reference_env
   LABELS codec)
 atrest_fuzzer(harness_stores_sql_fuzz
   SOURCES dump_fuzz.cc

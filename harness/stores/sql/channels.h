@@ -40,6 +40,10 @@ struct Channel {
   uint64_t known_sequence = 0;
 
   bool has_altered_name() const { return has_row && true_name != row.name; }
+  // Whether a server can have stored a message with this subject in the channel.
+  bool has_subject(const std::string& subject) const {
+    return subject == true_name || subject == row.name;
+  }
   bool is_recovered() const { return has_row && !is_shadowed; }
 };
 

@@ -56,9 +56,46 @@ size_t DumpContents::SpaceAt(const Path& path) {
   return at->second;
 }
 
+const DumpContents::Space* DumpContents::FindSpace(const Path& path) const {
+  const auto found = space_numbers_.find({path[0], path[1]});
+  return found == space_numbers_.end() ? nullptr : &spaces_[found->second];
+}
+
+bool DumpContents::IsMiscased(const std::string& name, Table table) const {
+  return dialect_ == Dialect::kMysql && name != NameOf(table);
+}
+
 void DumpContents::NoteSpelling(Space& space, const std::string& name, Table table) const {
-  if (dialect_ == Dialect::kMysql && name != NameOf(table))
-    space.builder.tables().miscased_tables.insert(name);
+  if (IsMiscased(name, table)) space.builder.tables().miscased_tables.insert(name);
+}
+
+bool DumpContents::AreOfOneStore(const TableName& one, const TableName& other) const {
+  const auto first = Resolve(one);
+  const auto second = Resolve(other);
+  return first && second && first->first[0] == second->first[0] &&
+         first->first[1] == second->first[1];
+}
+
+bool DumpContents::HasRows(const TableName& name) const {
+  const auto found = Resolve(name);
+  if (!found || IsMiscased(found->first[2], found->second)) return false;
+  const Space* space = FindSpace(found->first);
+  return space != nullptr && space->has_rows[IndexOf(found->second)];
+}
+
+bool DumpContents::HasRowsIn(const std::string& database_or_schema) const {
+  return std::ranges::any_of(spaces_, [&](const Space& space) {
+    return space.has_rows[IndexOf(Table::kChannels)] &&
+           (space.database == database_or_schema ||
+            (space.database == database_ && space.schema == database_or_schema));
+  });
+}
+
+bool DumpContents::ExpectsStoreColumns(const TableName& name) const {
+  const auto found = Resolve(name);
+  if (!found || IsMiscased(found->first[2], found->second)) return false;
+  const Space* space = FindSpace(found->first);
+  return space == nullptr || !space->is_foreign[IndexOf(found->second)];
 }
 
 void DumpContents::Declare(const TableName& name, const DeclaredColumns& columns) {
@@ -98,6 +135,17 @@ void DumpContents::NoteFilter() {
   (is_messages ? tables.may_lack_messages : tables.may_lack_other_rows) = true;
 }
 
+void DumpContents::NoteUnknownStatement(const std::string& place) {
+  if (unknown_statement_place_.empty()) unknown_statement_place_ = place;
+}
+
+void DumpContents::NoteUnknownStatement(const TableName& name, const std::string& place) {
+  const auto found = Resolve(name);
+  if (!found) return;
+  std::string& first = spaces_[SpaceAt(found->first)].builder.tables().unknown_statement_place;
+  if (first.empty()) first = place;
+}
+
 void DumpContents::Refuse(const TableName& name, const Status& why) {
   const auto found = Resolve(name);
   if (!found) return;
@@ -118,6 +166,7 @@ std::optional<RowTarget> DumpContents::TargetOf(const TableName& name,
                       : LayoutOf(table, columns);
   if (!layout) return std::nullopt;
   NoteSpelling(space, found->first[2], table);
+  space.has_rows[IndexOf(table)] = true;
   space.builder.NotePresent(*layout);
   space.builder.set_encoding(encoding_);
   return RowTarget{store, *layout};
@@ -166,6 +215,7 @@ void DumpContents::MarkDoubts(Space& space, DumpEnd end) const {
     const size_t index = IndexOf(table);
     if (space.has_data[index] && !space.is_foreign[index]) tables.shape(table).is_present = true;
   }
+  if (!unknown_statement_place_.empty()) tables.unknown_statement_place = unknown_statement_place_;
   tables.schema = space.schema;
 }
 

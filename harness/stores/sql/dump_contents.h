@@ -44,12 +44,25 @@ class DumpContents {
 
   // Whether NAME is called like a table of the store, or is a partition of one.
   bool IsStoreTable(const TableName& name) const { return Resolve(name).has_value(); }
+  // Whether both are tables of one store.
+  bool AreOfOneStore(const TableName& one, const TableName& other) const;
+  // Whether rows were read for this table of a store, or for a store in this database or schema.
+  bool HasRows(const TableName& name) const;
+  bool HasRowsIn(const std::string& database_or_schema) const;
+  // Whether NAME, in the store's own spelling, is a table of the store and was not declared with
+  // the columns of another application.
+  bool ExpectsStoreColumns(const TableName& name) const;
+
   void Declare(const TableName& name, const DeclaredColumns& columns);
   void AddPartition(const TableName& parent, const TableName& partition);
   // Records that the dump has a section for the rows of the table, which may be empty.
   void NoteData(const TableName& name);
   // Records that only some rows of the last such section were dumped.
   void NoteFilter();
+  // Records a statement that was not understood. It may have held rows of any store, or only of the
+  // store that has the table NAME.
+  void NoteUnknownStatement(const std::string& place);
+  void NoteUnknownStatement(const TableName& name, const std::string& place);
   // Makes the store of the table unreadable.
   void Refuse(const TableName& name, const Status& why);
 
@@ -74,6 +87,7 @@ class DumpContents {
     std::array<std::optional<RowLayout>, kTableCount> declared = {};
     std::array<bool, kTableCount> is_foreign = {};
     std::array<bool, kTableCount> has_data = {};
+    std::array<bool, kTableCount> has_rows = {};
     bool is_server_after_messages = false;
     Status status = {};
 
@@ -85,6 +99,8 @@ class DumpContents {
   Path PathOf(const TableName& name) const;
   std::optional<std::pair<Path, Table>> Resolve(const TableName& name) const;
   size_t SpaceAt(const Path& path);
+  const Space* FindSpace(const Path& path) const;
+  bool IsMiscased(const std::string& name, Table table) const;
   void NoteSpelling(Space& space, const std::string& name, Table table) const;
   void MarkDoubts(Space& space, DumpEnd end) const;
 
@@ -97,6 +113,7 @@ class DumpContents {
   std::map<std::pair<std::string, std::string>, size_t> space_numbers_;
   std::vector<Space> spaces_;
   std::optional<std::pair<size_t, Table>> last_section_;
+  std::string unknown_statement_place_;
 };
 
 }  // namespace atrest::stores::sql

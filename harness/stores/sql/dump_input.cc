@@ -4,13 +4,39 @@
 #include <cstring>
 #include <memory>
 
+#include "harness/stores/archive/expansion.h"
+#include "harness/stores/archive/packing.h"
 #include "harness/stores/inflater.h"
+#include "harness/stores/zstd_decoder.h"
 #include "reference/base/utf8.h"
 
 namespace atrest::stores::sql {
 namespace {
 
 constexpr size_t kPullBytes = 64 << 10;
+constexpr size_t kMagicBytesMax = 4;
+
+template <typename Decoder>
+DumpInput::Pull DecodedBy(const std::shared_ptr<Decoder>& decoder, DumpInput& source,
+                          Compression compression, ExpansionBudget& budget) {
+  return [decoder, &source, compression, &budget](std::span<char> into) -> Result<size_t> {
+    const std::span output(reinterpret_cast<uint8_t*>(into.data()), into.size());
+    Inflater::Step step;
+    while (step.produced == 0) {
+      const std::string_view input = source.Peek(kMagicBytesMax);
+      ATREST_TRY(source.status());
+      if (decoder->is_between_members() && CompressionOf(source) != compression) break;
+      step = decoder->Inflate(AsBytes(input), output);
+      source.Skip(step.consumed);
+      if (step.needs_input) return source.Truncated("in its compressed data");
+      if (step.damage != nullptr)
+        return Status(Code::kCorrupt,
+                      std::string("the compressed data is damaged: ") + step.damage);
+    }
+    ATREST_TRY(budget.AddExpanded(step.produced));
+    return step.produced;
+  };
+}
 
 }  // namespace
 
@@ -70,24 +96,24 @@ Status DumpInput::Truncated(const std::string& where) const {
   return Status(Code::kCorrupt, "the dump is cut short: it ends " + where);
 }
 
-DumpInput::Pull Inflated(DumpInput& source) {
-  const auto inflater = std::make_shared<Inflater>(Inflater::Format::kGzipOrZlib);
-  return [&source, inflater](std::span<char> into) -> Result<size_t> {
-    const std::span output(reinterpret_cast<uint8_t*>(into.data()), into.size());
-    Inflater::Step step;
-    while (step.produced == 0) {
-      const std::string_view input = source.Peek(kGzipMagic.size());
-      ATREST_TRY(source.status());
-      if (inflater->is_between_members() && !input.starts_with(kGzipMagic)) break;
-      step = inflater->Inflate(AsBytes(input), output);
-      source.Skip(step.consumed);
-      if (step.needs_input) return source.Truncated("in its compressed data");
-      if (step.damage != nullptr)
-        return Status(Code::kCorrupt,
-                      std::string("the compressed data is damaged: ") + step.damage);
-    }
-    return step.produced;
-  };
+Status ExpansionBudget::AddExpanded(uint64_t bytes) {
+  expanded_ += bytes;
+  return archive::CheckExpandedSize(stored_, expanded_ - std::min(expanded_, free_bytes_));
+}
+
+Compression CompressionOf(DumpInput& input) {
+  const archive::Packing packing = archive::PackingOf(input.Peek(kMagicBytesMax));
+  if (packing == archive::Packing::kGzip) return Compression::kDeflate;
+  return packing == archive::Packing::kZstd ? Compression::kZstd : Compression::kNone;
+}
+
+DumpInput::Pull Decompressed(DumpInput& source, Compression compression, ExpansionBudget& budget) {
+  if (compression == Compression::kNone)
+    return [&source](std::span<char> into) { return source.Read(into); };
+  if (compression == Compression::kZstd)
+    return DecodedBy(std::make_shared<ZstdDecoder>(), source, compression, budget);
+  return DecodedBy(std::make_shared<Inflater>(Inflater::Format::kGzipOrZlib), source, compression,
+                   budget);
 }
 
 DumpInput::Pull FromUtf16(DumpInput& source, bool is_big_endian) {

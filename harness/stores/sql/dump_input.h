@@ -63,10 +63,34 @@ class DumpInput {
   Status status_;
 };
 
-inline constexpr std::string_view kGzipMagic = "\x1f\x8b";
+// Applies the limit of archive/expansion.h to all that is decompressed for one dump.
+class ExpansionBudget {
+ public:
+  // The first FREE_BYTES are not counted.
+  explicit ExpansionBudget(uint64_t free_bytes = 0) : free_bytes_(free_bytes) {}
 
-// Decompresses a zlib stream, or the members of a gzip file, and verifies their checksums.
-DumpInput::Pull Inflated(DumpInput& source);
+  // Counts bytes of the dump as it is stored. The default limit grows with them.
+  void AddStored(uint64_t bytes) { stored_ += bytes; }
+  // Fails with kInvalid if the limit is exceeded.
+  Status AddExpanded(uint64_t bytes);
+
+ private:
+  const uint64_t free_bytes_;
+  uint64_t stored_ = 0;
+  uint64_t expanded_ = 0;
+};
+
+enum class Compression {
+  kNone,
+  kDeflate,  // A zlib stream, or the members of a gzip file.
+  kZstd,
+};
+
+// Returns how the file that begins with the next bytes of INPUT is compressed.
+Compression CompressionOf(DumpInput& input);
+
+// Decompresses SOURCE and verifies its checksums. BUDGET is borrowed too.
+DumpInput::Pull Decompressed(DumpInput& source, Compression compression, ExpansionBudget& budget);
 // Converts UTF-16 to UTF-8.
 DumpInput::Pull FromUtf16(DumpInput& source, bool is_big_endian);
 // The next COUNT bytes of SOURCE.

@@ -4,6 +4,7 @@
 #include <list>
 #include <utility>
 
+#include "harness/stores/archive/packing.h"
 #include "harness/stores/sql/dump_contents.h"
 #include "harness/stores/sql/pg_archive.h"
 #include "harness/stores/sql/schema.h"
@@ -15,15 +16,16 @@ namespace {
 
 constexpr size_t kDumpHeadBytes = 16 << 10;
 // A compressed archive is sometimes compressed once more.
-constexpr int kGzipLayersMax = 2;
+constexpr int kCompressedLayersMax = 2;
 
 // A file without its compression, its byte order mark and any password prompt before the dump.
 class PlainDump {
  public:
-  explicit PlainDump(DumpInput::Pull bytes) {
+  // BUDGET is borrowed.
+  PlainDump(DumpInput::Pull bytes, ExpansionBudget& budget) {
     layers_.emplace_back(std::move(bytes));
-    for (int i = 0; i < kGzipLayersMax && input().Peek(2).starts_with(kGzipMagic); ++i)
-      layers_.emplace_back(Inflated(input()));
+    for (int i = 0; i < kCompressedLayersMax && CompressionOf(input()) != Compression::kNone; ++i)
+      layers_.emplace_back(Decompressed(input(), CompressionOf(input()), budget));
     if (input().SkipIf("\xFF\xFE")) {
       layers_.emplace_back(FromUtf16(input(), false));
     } else if (input().SkipIf("\xFE\xFF")) {
@@ -84,10 +86,11 @@ class DumpRows : public Rows {
 };
 
 Result<DumpInput::Pull> BytesOfFile(env::FileSystem& files, const std::string& path,
-                                    const DumpOptions& options) {
+                                    const DumpOptions& options, ExpansionBudget& budget) {
   ATREST_ASSIGN(const std::shared_ptr<env::File> file,
                 files.Open(path, env::FileSystem::Mode::kRead));
   ATREST_ASSIGN(const uint64_t size, file->Size());
+  budget.AddStored(size);
   options.on_progress(0, size);
   return DumpInput::Pull([file, size, offset = uint64_t{0},
                           on_progress = options.on_progress](std::span<char> into) mutable {
@@ -102,32 +105,37 @@ Result<std::unique_ptr<Rows>> ReadDumpDirectory(env::FileSystem& files, const st
                                                 const DumpOptions& options) {
   auto rows = std::make_unique<DumpRows>(files, options);
   DumpContents contents(Dialect::kPostgres, rows->spool());
+  ExpansionBudget budget;
   const auto open = [&](const std::string& name) {
-    return BytesOfFile(files, path + "/" + name, options);
+    return BytesOfFile(files, path + "/" + name, options, budget);
   };
-  ATREST_TRY(ReadDirectoryArchive(open, contents));
+  ATREST_TRY(ReadDirectoryArchive(open, contents, budget));
   ATREST_TRY(rows->Finish(contents, options.schema, DumpEnd::kVerified, "a pg_dump archive"));
   return std::unique_ptr<Rows>(std::move(rows));
 }
 
-}  // namespace
-
-bool IsDump(env::FileSystem& files, const std::string& path) {
-  const std::string toc = path + "/" + kTocFile;
-  auto bytes = BytesOfFile(files, files.Exists(toc) ? toc : path, {});
-  if (!bytes.ok()) return false;
-  PlainDump dump(std::move(bytes).value());
-  return dump.IsArchive() || DialectOfScript(dump.head()).has_value();
+// Only a pipe reaches this point, because a file is recognised before it is opened.
+Status NotADump(std::string_view head) {
+  const archive::Packing packing = archive::PackingOf(head);
+  if (packing == archive::Packing::kTar || packing == archive::Packing::kS2) {
+    return Status(Code::kInvalid,
+                  "this is an archive, which cannot be read from a pipe; save it as a file, and "
+                  "name that file. Only an SQL dump can come from a pipe");
+  }
+  ATREST_TRY(archive::RefuseOtherPacking(head));
+  return Status(Code::kInvalid,
+                "this is not a dump of PostgreSQL or MySQL. A store or its archive cannot come "
+                "from a pipe");
 }
 
-Result<std::unique_ptr<Rows>> ReadDump(env::FileSystem& files, DumpInput::Pull bytes,
-                                       const DumpOptions& options) {
-  PlainDump dump(std::move(bytes));
+Result<std::unique_ptr<Rows>> ReadDumpFile(env::FileSystem& files, DumpInput::Pull bytes,
+                                           const DumpOptions& options, ExpansionBudget& budget) {
+  PlainDump dump(std::move(bytes), budget);
   const bool is_archive = dump.IsArchive();
   const auto dialect = is_archive ? Dialect::kPostgres : DialectOfScript(dump.head());
   if (!dialect) {
     ATREST_TRY(dump.input().status());
-    return Status(Code::kInvalid, "this is not a dump of PostgreSQL or MySQL");
+    return NotADump(dump.head());
   }
   auto rows = std::make_unique<DumpRows>(files, options);
   DumpContents contents(*dialect, rows->spool());
@@ -137,7 +145,7 @@ Result<std::unique_ptr<Rows>> ReadDump(env::FileSystem& files, DumpInput::Pull b
   } else if (IsTarArchive(dump.head())) {
     ATREST_TRY(ReadTarArchive(dump.input(), contents));
   } else {
-    ATREST_TRY(ReadCustomArchive(dump.input(), contents));
+    ATREST_TRY(ReadCustomArchive(dump.input(), contents, budget));
   }
   ATREST_TRY(rows->Finish(
       contents, options.schema, end,
@@ -145,12 +153,38 @@ Result<std::unique_ptr<Rows>> ReadDump(env::FileSystem& files, DumpInput::Pull b
   return std::unique_ptr<Rows>(std::move(rows));
 }
 
+}  // namespace
+
+bool IsDump(env::FileSystem& files, const std::string& path) {
+  // A dump is recognised however low the limit is.
+  constexpr uint64_t kRecognitionBytes = 1 << 20;
+  ExpansionBudget budget(kRecognitionBytes);
+  const std::string toc = path + "/" + kTocFile;
+  auto bytes = BytesOfFile(files, files.Exists(toc) ? toc : path, {}, budget);
+  if (!bytes.ok()) return false;
+  PlainDump dump(std::move(bytes).value(), budget);
+  return dump.IsArchive() || DialectOfScript(dump.head()).has_value();
+}
+
+Result<std::unique_ptr<Rows>> ReadDump(env::FileSystem& files, DumpInput::Pull bytes,
+                                       const DumpOptions& options) {
+  ExpansionBudget budget;
+  // The size is not known in advance, so the bytes that have arrived stand for it.
+  auto counted = [&budget, pull = std::move(bytes)](std::span<char> into) {
+    auto read = pull(into);
+    if (read.ok()) budget.AddStored(read.value());
+    return read;
+  };
+  return ReadDumpFile(files, std::move(counted), options, budget);
+}
+
 Result<std::unique_ptr<Rows>> OpenDump(env::FileSystem& files, const std::string& path,
                                        const DumpOptions& options) {
   const auto read = [&]() -> Result<std::unique_ptr<Rows>> {
     if (files.Exists(path + "/" + kTocFile)) return ReadDumpDirectory(files, path, options);
-    ATREST_ASSIGN(auto bytes, BytesOfFile(files, path, options));
-    return ReadDump(files, std::move(bytes), options);
+    ExpansionBudget budget;
+    ATREST_ASSIGN(auto bytes, BytesOfFile(files, path, options, budget));
+    return ReadDumpFile(files, std::move(bytes), options, budget);
   };
   auto rows = read();
   options.on_progress(1, 1);

@@ -1,8 +1,8 @@
 // Opens a dump of a NATS Streaming database: a script of pg_dump, pg_dumpall, mysqldump or
-// mariadb-dump, or an archive of pg_dump. A file may be compressed with gzip, and a script may have
-// a byte order mark and CRLF line ends. The whole dump is read when it is opened.
-// Errors: a Status that begins with the path if the dump is cut short, malformed, or of an unknown
-// version. Threads: as rows.h.
+// mariadb-dump, or an archive of pg_dump. A file may be compressed with gzip or zstd, and a script
+// may have a byte order mark and CRLF line ends. The whole dump is read when it is opened.
+// Errors: a Status that begins with the path if the dump is cut short, malformed, of an unknown
+// version, or expands beyond the limit of archive/expansion.h. Threads: as rows.h.
 #pragma once
 
 #include <cstddef>
@@ -33,7 +33,7 @@ bool IsDump(env::FileSystem& files, const std::string& path);
 // FILES must outlive the result.
 Result<std::unique_ptr<Rows>> OpenDump(env::FileSystem& files, const std::string& path,
                                        const DumpOptions& options = {});
-// The same for the bytes of a single file.
+// The same for the bytes of a single file, such as a pipe.
 Result<std::unique_ptr<Rows>> ReadDump(env::FileSystem& files, DumpInput::Pull bytes,
                                        const DumpOptions& options = {});
 

@@ -31,6 +31,16 @@ bool LacksOnlyTimestamp(ByteView blob, size_t valid_bytes, uint64_t size, int64_
          std::equal(rest.begin(), rest.end(), field.begin());
 }
 
+// A decoder skips a field that it does not know, so damage to the payload's tag hides the payload.
+bool HasUnknownField(ByteView blob) {
+  constexpr uint64_t kTimestampField = 5;
+  FieldWalk walk(blob);
+  while (const auto field = walk.Next()) {
+    if (field->number > kTimestampField && !field->is_varint()) return true;
+  }
+  return false;
+}
+
 // The last eight bytes of a server's nonce count messages, so their first five are zero or nearly
 // so. Damage to one or two bytes does not make a real envelope fail this test.
 bool HasPlausibleNonce(ByteView stored) {
@@ -52,6 +62,7 @@ MessageRecord DecodeRecord(const MessageRow& row) {
   if (!decoded.ok()) return record;
   Message& message = decoded.value();
   if (message.sequence == 0 || message.subject.empty()) return record;
+  if (!message.data && HasUnknownField(valid)) return record;
   record.subject = std::move(message.subject);
   record.reply = std::move(message.reply);
   // The timestamp is the last field that a server writes.
@@ -69,6 +80,13 @@ MessageRecord DecodeRecord(const MessageRow& row) {
   record.stored = message.data.value_or(ByteView());
   if (message.sequence != row.sequence) record.state = RecordState::kOtherSequence;
   return record;
+}
+
+bool ContradictsColumns(const MessageRow& row, const MessageRecord& record) {
+  if (record.state != RecordState::kIntact) return false;
+  const auto size = static_cast<int64_t>(row.data.value_or(ByteView()).size());
+  return row.timestamp_ns.value_or(record.timestamp_ns) != record.timestamp_ns ||
+         row.size.value_or(size) != size;
 }
 
 Bytes EncodeRecord(uint64_t sequence, const MessageRecord& record) {

@@ -36,6 +36,8 @@ struct MessageRecord {
 };
 
 MessageRecord DecodeRecord(const MessageRow& row);
+// Whether the row has another timestamp or size than the intact message in it.
+bool ContradictsColumns(const MessageRow& row, const MessageRecord& record);
 Bytes EncodeRecord(uint64_t sequence, const MessageRecord& record);
 // Why the message of a record that is not whole cannot be read.
 const char* DamageOf(RecordState state);

@@ -21,12 +21,13 @@ constexpr size_t kPgTarBlockBytes = 512;
 
 enum ArchiveFormat { kCustomArchive = 1, kTarArchive = 3, kDirectoryArchive = 5 };
 enum ArchiveBlock { kTableBlock = 1, kLargeObjectsBlock = 3 };
+enum ArchiveMethod { kUncompressedMethod = 0, kGzipMethod = 1, kZstdMethod = 3 };
 constexpr int kEntryWithoutData = 3;
 
 // An entry of the table of contents that has data.
 struct DataEntry {
   bool is_wanted = false;  // The data is the rows of one of the store's tables.
-  std::string table = {};
+  TableName table = {};
   std::string copy_statement = {};  // Empty if the data is INSERT statements.
   std::string file = {};            // In the tar and directory formats.
 };
@@ -102,7 +103,7 @@ Status ReadEntryData(const DataEntry& entry, DumpInput& data, DumpContents& cont
   DumpInput script([&](std::span<char> into) {
     return statement.Peek().empty() ? data.Read(into) : statement.Read(into);
   });
-  return ReadScript(script, contents).status();
+  return ReadScript(script, contents, entry.table).status();
 }
 
 class TableOfContents {
@@ -130,7 +131,7 @@ class TableOfContents {
     return input_.Truncated("in its second table of contents");
   }
 
-  bool is_compressed() const { return is_compressed_; }
+  Compression compression() const { return compression_; }
   // By the ID of the entry.
   std::map<int64_t, DataEntry>& entries() { return entries_; }
 
@@ -153,13 +154,17 @@ class TableOfContents {
     if (is_custom_ && (format == kTarArchive || format == kDirectoryArchive))
       return Status(Code::kInvalid, "this is only the table of contents; name its directory");
     if (int_bytes != 4 || (format == kCustomArchive) != is_custom_) fields_.Fail();
-    const int64_t compression = minor_ >= 15 ? fields_.Byte() : fields_.Int();
-    if (minor_ >= 15 && compression > 1) {
+    // Before version 1.15 there is only a level of gzip.
+    const int method = minor_ >= 15 ? fields_.Byte() : static_cast<int>(fields_.Int() != 0);
+    if (method == kGzipMethod) {
+      compression_ = Compression::kDeflate;
+    } else if (method == kZstdMethod) {
+      compression_ = Compression::kZstd;
+    } else if (method != kUncompressedMethod) {
       return Status(Code::kUnsupported,
-                    "the archive is compressed with a method other than gzip, such as lz4 or zstd; "
-                    "convert it with `pg_restore -f dump.sql`");
+                    "the archive is compressed with a method other than gzip and zstd, such as "
+                    "lz4; convert it with `pg_restore -f dump.sql`");
     }
-    is_compressed_ = compression != 0;
     fields_.SkipInts(7);  // The time of the dump.
     contents_.set_database(fields_.Text());
     fields_.SkipStrings(2);  // The versions of the server and of pg_dump.
@@ -171,13 +176,14 @@ class TableOfContents {
     bool has_data = fields_.Int() != 0;
     fields_.SkipStrings(2);  // Object IDs.
     DataEntry entry;
-    entry.table = fields_.Text();
+    entry.table.name = fields_.Text();
     const std::string kind = fields_.Text();
     fields_.SkipInts(1);  // The section.
     const std::string definition = fields_.Text();
     fields_.SkipStrings(1);  // The DROP statement.
     entry.copy_statement = fields_.Text();
-    const TableName table{fields_.Text(), entry.table};
+    entry.table.qualifier = fields_.Text();
+    const TableName& table = entry.table;
     fields_.SkipStrings(minor_ >= 14 ? 2 : 1);  // The tablespace and the access method.
     fields_.SkipInts(minor_ >= 16 ? 1 : 0);     // The kind of relation.
     fields_.SkipStrings(2);                     // The owner, and whether rows have object IDs.
@@ -205,7 +211,7 @@ class TableOfContents {
   bool is_custom_ = true;
   int minor_ = 0;
   int offset_bytes_ = 0;
-  bool is_compressed_ = false;
+  Compression compression_ = Compression::kNone;
   std::string list_head_;  // The first bytes of the list of entries, and its length.
   uint64_t list_bytes_ = 0;
   std::map<int64_t, DataEntry> entries_;
@@ -226,13 +232,31 @@ DumpInput::Pull ChunksOf(DumpInput& input) {
   };
 }
 
-Status ReadTableBlock(DumpInput& input, const DataEntry& entry, bool is_compressed,
-                      DumpContents& contents) {
+Status ReadTableBlock(DumpInput& input, const DataEntry& entry, Compression compression,
+                      DumpContents& contents, ExpansionBudget& budget) {
   DumpInput chunks(ChunksOf(input));
-  if (!entry.is_wanted || !is_compressed) return ReadEntryData(entry, chunks, contents);
-  DumpInput inflated(Inflated(chunks));
-  ATREST_TRY(ReadEntryData(entry, inflated, contents));
+  if (entry.is_wanted) {
+    DumpInput data(Decompressed(chunks, compression, budget));
+    ATREST_TRY(ReadEntryData(entry, data, contents));
+  }
   return ReadToEnd(chunks);
+}
+
+// The name of the file shows its compression, because users compress or unpack such files later.
+Status ReadEntryFile(const FileOpener& open, const DataEntry& entry, DumpContents& contents,
+                     ExpansionBudget& budget) {
+  constexpr std::pair<const char*, Compression> kEndings[] = {
+      {"", Compression::kNone}, {".gz", Compression::kDeflate}, {".zst", Compression::kZstd}};
+  for (const auto& [ending, compression] : kEndings) {
+    auto file = open(entry.file + ending);
+    if (file.status().code() == Code::kNotFound) continue;
+    ATREST_TRY(file.status());
+    DumpInput stored(std::move(file).value());
+    DumpInput data(Decompressed(stored, compression, budget));
+    return ReadEntryData(entry, data, contents);
+  }
+  return Status(Code::kNotFound,
+                "the file " + entry.file + " with the rows of " + entry.table.name + " is missing");
 }
 
 struct TarMember {
@@ -265,7 +289,7 @@ bool IsTarArchive(std::string_view head) {
          head.substr(kPgTarBlockBytes).starts_with(kArchiveMagic);
 }
 
-Status ReadCustomArchive(DumpInput& input, DumpContents& contents) {
+Status ReadCustomArchive(DumpInput& input, DumpContents& contents, ExpansionBudget& budget) {
   TableOfContents toc(input, contents);
   ATREST_TRY(toc.Read(true));
   // The offsets of the blocks are unset if pg_dump wrote to a pipe, so they are read in order.
@@ -276,11 +300,12 @@ Status ReadCustomArchive(DumpInput& input, DumpContents& contents) {
     if (entry.empty() || (type != kTableBlock && type != kLargeObjectsBlock)) fields.Fail();
     ATREST_TRY(fields.status());
     if (type == kTableBlock) {
-      ATREST_TRY(ReadTableBlock(input, entry.mapped(), toc.is_compressed(), contents));
+      ATREST_TRY(ReadTableBlock(input, entry.mapped(), toc.compression(), contents, budget));
       continue;
     }
     if (entry.mapped().is_wanted) fields.Fail();
-    while (fields.Int() != 0) ATREST_TRY(ReadTableBlock(input, DataEntry(), false, contents));
+    while (fields.Int() != 0)
+      ATREST_TRY(ReadTableBlock(input, DataEntry(), Compression::kNone, contents, budget));
   }
   ATREST_TRY(fields.status());
   ATREST_TRY(toc.SkipRepeatedEntries());
@@ -307,7 +332,8 @@ Status ReadTarArchive(DumpInput& input, DumpContents& contents) {
   return wanted.empty() ? ReadToEnd(input) : input.Truncated("before all of its tables were read");
 }
 
-Status ReadDirectoryArchive(const FileOpener& open, DumpContents& contents) {
+Status ReadDirectoryArchive(const FileOpener& open, DumpContents& contents,
+                            ExpansionBudget& budget) {
   ATREST_ASSIGN(auto pull, open(kTocFile));
   DumpInput toc_file(std::move(pull));
   TableOfContents toc(toc_file, contents);
@@ -316,13 +342,7 @@ Status ReadDirectoryArchive(const FileOpener& open, DumpContents& contents) {
     if (!entry.is_wanted) continue;
     if (entry.file.empty() || entry.file.find_first_not_of("0123456789.dat") != std::string::npos)
       return Status(Code::kCorrupt, "the table of contents names a file outside the archive");
-    auto file = open(entry.file);
-    const bool is_compressed = file.status().code() == Code::kNotFound;
-    if (is_compressed) file = open(entry.file + ".gz");
-    ATREST_TRY(file.status());
-    DumpInput stored(std::move(file).value());
-    DumpInput inflated(Inflated(stored));
-    ATREST_TRY(ReadEntryData(entry, is_compressed ? inflated : stored, contents));
+    ATREST_TRY(ReadEntryFile(open, entry, contents, budget));
   }
   return Status();
 }

@@ -18,11 +18,12 @@ inline constexpr char kTocFile[] = "toc.dat";
 
 bool IsTarArchive(std::string_view head);
 
-Status ReadCustomArchive(DumpInput& input, DumpContents& contents);
+Status ReadCustomArchive(DumpInput& input, DumpContents& contents, ExpansionBudget& budget);
 Status ReadTarArchive(DumpInput& input, DumpContents& contents);
 
 // Opens a file of the directory. It fails with kNotFound if there is none of that name.
 using FileOpener = std::function<Result<DumpInput::Pull>(const std::string& name)>;
-Status ReadDirectoryArchive(const FileOpener& open, DumpContents& contents);
+Status ReadDirectoryArchive(const FileOpener& open, DumpContents& contents,
+                            ExpansionBudget& budget);
 
 }  // namespace atrest::stores::sql

@@ -106,6 +106,8 @@ struct Tables {
   // A dump without comments has no last line by which a cut between two statements would show.
   bool may_lack_messages = false;
   bool may_lack_other_rows = false;
+  // Where a dump first has a statement that was not understood, as "near byte 7"; or empty.
+  std::string unknown_statement_place = {};
   std::array<TableShape, kTableCount> shapes = {};
   // The columns that hold a NULL which the rows below show as 0 or empty: "Channels.maxseq".
   std::set<std::string> null_columns = {};

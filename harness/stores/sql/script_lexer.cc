@@ -55,7 +55,7 @@ void ScriptLexer::SkipSpace() {
   for (std::string_view next = input_.Peek(3); !next.empty(); next = input_.Peek(3)) {
     const char first = next[0];
     if (IsSpaceByte(first)) {
-      input_.Skip(1);
+      input_.Skip(static_cast<size_t>(std::ranges::find_if_not(next, IsSpaceByte) - next.begin()));
     } else if (first == '/' && next.starts_with("/*")) {
       SkipBlockComment();
     } else if ((first == '-' && next.starts_with("--")) ||
@@ -72,18 +72,26 @@ void ScriptLexer::SkipSpace() {
 void ScriptLexer::SkipBlockComment() {
   std::string comment = "/*";
   input_.Skip(2);
+  // MySQL runs what is in such a comment, so a string in it may contain the closing characters.
+  const bool has_code = dialect_ == Dialect::kMysql &&
+                        (input_.Peek(2).starts_with('!') || input_.Peek(2).starts_with("M!"));
+  char quote = '\0';
   for (size_t depth = 1; depth > 0;) {
     const std::string_view next = input_.Peek(2);
     if (next.empty()) {
       status_ = input_.Truncated("in a comment");
       return;
     }
-    if (input_.SkipIf("*/")) {
+    const char byte = next[0];
+    if (quote == '\0' && input_.SkipIf("*/")) {
       --depth;
     } else if (dialect_ == Dialect::kPostgres && input_.SkipIf("/*")) {
       ++depth;
     } else {
-      input_.Take(1, comment.size() < kCommentBytesMax ? &comment : nullptr);
+      const bool is_escape = quote == '\'' && byte == '\\';
+      if (has_code && (quote == '\0' ? byte == '\'' || byte == '`' : byte == quote))
+        quote = quote == '\0' ? byte : '\0';
+      input_.Take(is_escape ? 2 : 1, comment.size() < kCommentBytesMax ? &comment : nullptr);
     }
   }
   on_comment_(comment);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <string>
 #include <utility>
 
@@ -29,6 +30,15 @@ constexpr std::array<EndMarker, 5> kEndMarkers = {{
     {"SET @OLD_SQL_MODE=@@SQL_MODE", "SET SQL_MODE=@OLD_SQL_MODE"},
 }};
 
+// The first words of statements that the dump programs write, and that leave the rows as they are.
+constexpr std::array kSkippedStatements = {"analyze", "begin", "commit", "flush", "grant",
+                                           "reset",   "start", "revoke", "unlock"};
+constexpr std::array kSkippedPostgresStatements = {"comment", "refresh", "security"};
+constexpr std::array kSkippedMysqlStatements = {"change", "install", "select", "stop", "uninstall"};
+// The commands of psql that leave the rows as they are.
+constexpr std::array<std::string_view, 7> kPsqlCommands = {
+    "\\.", "\\c", "\\connect", "\\encoding", "\\restrict", "\\set", "\\unrestrict"};
+
 bool HasText(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
 }
@@ -39,6 +49,14 @@ std::string TextBetween(std::string_view text, std::string_view before, std::str
   if (first == std::string_view::npos) return "";
   text.remove_prefix(first + before.size());
   return std::string(text.substr(0, text.find_first_of(after)));
+}
+
+// Splits a name that a comment quotes, such as public."messages".
+TableName TableNameIn(std::string text) {
+  std::erase_if(text, [](char character) { return character == '`' || character == '"'; });
+  const size_t dot = text.rfind('.');
+  if (dot == std::string::npos) return {"", text};
+  return {text.substr(0, dot), text.substr(dot + 1)};
 }
 
 TextEncoding EncodingNamed(const std::string& name) {
@@ -70,18 +88,22 @@ void SplitCopyLine(std::string_view line, Cells& cells) {
 
 class ScriptReader {
  public:
-  ScriptReader(DumpInput& input, DumpContents& contents)
+  ScriptReader(DumpInput& input, DumpContents& contents, const TableName& data_of)
       : input_(input),
         contents_(contents),
         lexer_(input, contents.dialect(), [this](std::string_view text) { OnComment(text); }),
-        token_(lexer_.token()) {}
+        token_(lexer_.token()),
+        entry_(data_of.name),
+        section_(data_of) {}
 
   Result<DumpEnd> Run() {
     for (lexer_.SkipSpace(); !input_.Peek().empty(); lexer_.SkipSpace()) {
+      statement_offset_ = input_.offset();
       ATREST_ASSIGN(const bool is_line, ReadClientLine());
       if (!is_line) ATREST_TRY(ReadStatement());
     }
     ATREST_TRY(lexer_.status());
+    if (unknown_offset_) contents_.NoteUnknownStatement(PlaceOf(*unknown_offset_));
     for (size_t i = 0; i < kEndMarkers.size(); ++i) {
       if (is_open_[i])
         return input_.Truncated("without \"" + std::string(kEndMarkers[i].closing) + "\"");
@@ -92,20 +114,44 @@ class ScriptReader {
  private:
   bool is_mysql() const { return contents_.dialect() == Dialect::kMysql; }
 
+  std::string PlaceOf(uint64_t offset) const {
+    return "near byte " + std::to_string(offset) +
+           (entry_.empty() ? "" : " of the table " + entry_);
+  }
+
+  void NoteUnknown(uint64_t offset) {
+    if (!unknown_offset_) unknown_offset_ = offset;
+  }
+
+  template <typename Words>
+  bool IsAnyOf(const Words& words) const {
+    return std::ranges::any_of(words, [&](std::string_view word) { return token_.Is(word); });
+  }
+
+  void BeginSection(const TableName& table) {
+    section_ = table;
+    contents_.NoteData(table);
+  }
+
   void OnComment(std::string_view text) {
+    // A comment whose end is damaged takes in the statement after it.
+    if (contents_.IsStoreTable(TableNameIn(TextBetween(text, "INTO ", " "))))
+      NoteUnknown(input_.offset());
     for (size_t i = 0; i < kEndMarkers.size(); ++i) {
       if (HasText(text, kEndMarkers[i].closing)) {
         is_open_[i] = false;
       } else if (HasText(text, kEndMarkers[i].opening)) {
+        // What precedes the dump is the output of another program, such as kubectl.
+        if (!has_marker_ && !has_rows_) unknown_offset_.reset();
         is_open_[i] = has_marker_ = true;
       }
     }
     if (text.starts_with("-- Data for Name: ")) {
-      contents_.NoteData({TextBetween(text, "Schema: ", ";"), TextBetween(text, "Name: ", ";")});
+      BeginSection({TextBetween(text, "Schema: ", ";"), TextBetween(text, "Name: ", ";")});
     } else if (text.starts_with("-- Dumping data for table ")) {
       std::string name = TextBetween(text, "table ", "");
       std::erase_if(name, [](char character) { return character == '`' || character == '"'; });
-      contents_.NoteData({"", name});
+      BeginSection({"", name});
     } else if (text.starts_with("-- WHERE: ")) {
       contents_.NoteFilter();
     } else if (text.starts_with("/*!") && HasText(text, " SET NAMES ")) {
@@ -120,13 +166,18 @@ class ScriptReader {
     const std::string_view next = input_.Peek(32);
     const auto begins = [&](std::string_view text) { return next.starts_with(text); };
     const bool is_message = begins("mysqldump: ") || begins("mariadb-dump: ") ||
-                            begins("pg_dump: ") || begins("Warning: ") || begins("WARNING: ");
+                            begins("pg_dump: ") || begins("pg_dumpall: ") || begins("Warning: ") ||
+                            begins("WARNING: ");
     if (!is_message && !begins("\\") && !(is_mysql() && begins("DELIMITER "))) return false;
     std::string line;
     input_.TakeLine(line, kCommandBytesMax);
     if (is_message && (HasText(line, "rror") || HasText(line, "Couldn't")))
       return Status(Code::kCorrupt, "the file has an error message of the program that wrote it");
+    if (line.starts_with('\\') &&
+        std::ranges::count(kPsqlCommands, line.substr(0, line.find(' '))) == 0)
+      NoteUnknown(statement_offset_);
     if (line.starts_with("\\connect ")) {
+      section_ = {};
       const std::string name = TextBetween(line, "dbname='", "'");
       contents_.set_database(name.empty() ? line.substr(line.find(' ') + 1) : name);
     }
@@ -139,6 +190,9 @@ class ScriptReader {
   }
 
   Status ReadStatement() {
+    if (input_.SkipIf(";")) return Status();
+    // A stray quote would take in the following statements.
+    if (std::isalpha(static_cast<unsigned char>(input_.Peek()[0])) == 0) return SkipUnknownLine();
     lexer_.Next();
     if (token_.Is("insert") || token_.Is("replace")) return ReadInsert();
     if (token_.Is("copy")) return ReadCopy();
@@ -147,8 +201,31 @@ class ScriptReader {
     if (token_.Is("set")) return ReadSet();
     if (token_.Is("update") || token_.Is("delete") || token_.Is("truncate") || token_.Is("load"))
       return RefuseChange();
-    if (token_.Is("use") && lexer_.Next().is_name()) contents_.set_database(token_.text);
-    return SkipStatement();
+    if (token_.Is("drop")) return ReadDrop();
+    if (token_.Is("lock")) return ReadLock();
+    if (token_.Is("use") || token_.Is("unlock")) section_ = {};
+    if (token_.Is("use")) {
+      if (lexer_.Next().is_name()) contents_.set_database(token_.text);
+      return SkipStatement();
+    }
+    return IsHarmlessStatement() ? SkipStatement() : SkipUnknownLine();
+  }
+
+  // Begins at the first token of the statement, and may consume the second.
+  bool IsHarmlessStatement() {
+    if (IsAnyOf(kSkippedStatements)) return true;
+    if (is_mysql())
+      return IsAnyOf(kSkippedMysqlStatements) || (token_.Is("do") && lexer_.Next().Is("setval"));
+    // A function of the user could do anything, and pg_dump calls only those of the system.
+    return IsAnyOf(kSkippedPostgresStatements) ||
+           (token_.Is("select") && (lexer_.Next().Is("pg_catalog") || token_.Is('*')));
+  }
+
+  // The end of such a statement is not known, so reading goes on at the next line.
+  Status SkipUnknownLine() {
+    NoteUnknown(statement_offset_);
+    std::string ignored;
+    return input_.TakeLine(ignored, 0) ? Status() : EndedEarly();
   }
 
   Status EndedEarly() const {
@@ -156,16 +233,38 @@ class ScriptReader {
   }
 
   Status SkipStatement() {
-    for (; !token_.Is(';'); lexer_.Next()) {
+    while (!token_.Is(';')) {
       if (token_.kind == Token::Kind::kEnd) return EndedEarly();
+      if (!token_.Is("into") && !token_.Is("copy")) {
+        lexer_.Next();
+      } else if (lexer_.Next().is_name() && contents_.IsStoreTable(ReadName())) {
+        // The statement has lost its semicolon, and has taken in the next one.
+        NoteUnknown(statement_offset_);
+      }
+    }
+    return Status();
+  }
+
+  // Skips a rule or routine of PostgreSQL. Its body may have statements of its own, in parentheses
+  // or between BEGIN ATOMIC and END.
+  Status SkipRoutine(bool is_rule) {
+    size_t parentheses = 0;
+    size_t blocks = 0;
+    bool follows_begin = false;
+    for (; !token_.Is(';') || blocks > 0 || (is_rule && parentheses > 0); lexer_.Next()) {
+      if (token_.kind == Token::Kind::kEnd) return EndedEarly();
+      if (token_.Is('(')) ++parentheses;
+      if (token_.Is(')') && parentheses > 0) --parentheses;
+      if ((follows_begin && token_.Is("atomic")) || (blocks > 0 && token_.Is("case"))) ++blocks;
+      if (token_.Is("end") && blocks > 0) --blocks;
+      follows_begin = token_.Is("begin");
     }
     return Status();
   }
 
   // Skips the statement, and makes the store unreadable if TABLE is one of its tables.
   Status RefuseStatement(const TableName& table, const std::string& why) {
-    const std::string place = "near byte " + std::to_string(input_.offset()) + ": ";
-    contents_.Refuse(table, Status(Code::kCorrupt, place + why));
+    contents_.Refuse(table, Status(Code::kCorrupt, PlaceOf(input_.offset()) + ": " + why));
     return SkipStatement();
   }
 
@@ -177,6 +276,42 @@ class ScriptReader {
         return RefuseStatement(table, "a statement changes the rows of " + table.name);
     }
     return SkipStatement();
+  }
+
+  // A dump drops tables only before it fills them.
+  Status ReadDrop() {
+    section_ = {};
+    const bool is_table = lexer_.Next().Is("table");
+    if (!is_table && !token_.Is("schema") && !token_.Is("database")) return SkipStatement();
+    do {
+      lexer_.Next();
+      SkipWords({"if", "exists"});
+      const TableName name = ReadName();
+      if (is_table && contents_.HasRows(name))
+        contents_.NoteUnknownStatement(name, PlaceOf(statement_offset_));
+      if (!is_table && contents_.HasRowsIn(name.name)) NoteUnknown(statement_offset_);
+    } while (token_.Is(','));
+    return SkipStatement();
+  }
+
+  // In a dump without comments, only this statement announces the rows of a table.
+  Status ReadLock() {
+    SkipWords({"lock", "table", "tables"});
+    const TableName table = ReadName();
+    section_ = token_.Is("write") && lexer_.Next().Is(';') ? table : TableName();
+    return SkipStatement();
+  }
+
+  // Returns nothing for rows of another application. Damage to the name of the table or of a column
+  // would make rows of the store look like those.
+  std::optional<RowTarget> TargetOf(const TableName& table, const DeclaredColumns& columns) {
+    has_rows_ = true;
+    std::optional<RowTarget> target = contents_.TargetOf(table, columns);
+    if (!target && contents_.ExpectsStoreColumns(table))
+      contents_.NoteUnknownStatement(table, PlaceOf(statement_offset_));
+    if (!section_.name.empty() && !contents_.AreOfOneStore(section_, table))
+      contents_.NoteUnknownStatement(section_, PlaceOf(statement_offset_));
+    return target;
   }
 
   // These three begin at the current token, and end at the one after what they read.
@@ -191,8 +326,7 @@ class ScriptReader {
   }
 
   void SkipWords(std::initializer_list<std::string_view> words) {
-    while (std::ranges::any_of(words, [&](std::string_view word) { return token_.Is(word); }))
-      lexer_.Next();
+    while (IsAnyOf(words)) lexer_.Next();
   }
 
   // Reads a column list, or the definitions of CREATE TABLE.
@@ -202,8 +336,7 @@ class ScriptReader {
     while ((token_.Is('(') || token_.Is(',')) && lexer_.Next().is_name()) {
       constexpr std::array kConstraints = {"primary", "key",      "unique",  "constraint", "index",
                                            "foreign", "fulltext", "spatial", "check"};
-      const bool is_column =
-          std::ranges::none_of(kConstraints, [&](const char* word) { return token_.Is(word); });
+      const bool is_column = !IsAnyOf(kConstraints);
       DeclaredColumn column{token_.text.substr(0, kTypeBytesMax)};
       size_t depth = 0;
       while (lexer_.Next().kind != Token::Kind::kEnd && !token_.Is(';')) {
@@ -221,8 +354,11 @@ class ScriptReader {
   }
 
   Status ReadCreate() {
+    section_ = {};
     lexer_.Next();
     SkipWords({"or", "replace", "unlogged"});
+    if (!is_mysql() && (token_.Is("rule") || token_.Is("function") || token_.Is("procedure")))
+      return SkipRoutine(token_.Is("rule"));
     if (!token_.Is("table")) return SkipStatement();
     SkipWords({"table", "if", "not", "exists"});
     const TableName table = ReadName();
@@ -234,8 +370,11 @@ class ScriptReader {
   }
 
   Status ReadAlter() {
-    SkipWords({"alter", "table", "only"});
+    SkipWords({"alter", "table", "if", "exists", "only"});
     const TableName parent = ReadName();
+    if ((token_.Is("rename") || token_.Is("drop") || token_.Is("detach")) &&
+        contents_.HasRows(parent))
+      contents_.NoteUnknownStatement(parent, PlaceOf(statement_offset_));
     if (token_.Is("attach") && lexer_.Next().Is("partition") && lexer_.Next().is_name())
       contents_.AddPartition(parent, ReadName());
     return SkipStatement();
@@ -257,12 +396,15 @@ class ScriptReader {
     lexer_.Next();
     const TableName table = ReadName();
     const DeclaredColumns columns = ReadColumns();
-    if (!token_.Is("from") || !lexer_.Next().Is("stdin") || !lexer_.Next().Is(';'))
+    if (!token_.Is("from") || !lexer_.Next().Is("stdin") || !lexer_.Next().Is(';')) {
+      NoteUnknown(statement_offset_);
       return RefuseStatement(table, "a COPY statement has a form that pg_dump does not write");
+    }
     contents_.NoteData(table);
-    const std::optional<RowTarget> target = contents_.TargetOf(table, columns);
+    const std::optional<RowTarget> target = TargetOf(table, columns);
     std::string line;
     input_.TakeLine(line, kCommandBytesMax);
+    if (line.find_first_not_of(' ') != std::string::npos) NoteUnknown(statement_offset_);
     const size_t limit = target ? 2 * kValueBytesMax : kCommandBytesMax;
     while (input_.TakeLine(line, limit) && line != "\\.") {
       if (!target) continue;
@@ -275,7 +417,9 @@ class ScriptReader {
   Status ReadInsert() {
     SkipWords({"insert", "replace", "low_priority", "delayed", "ignore", "into"});
     const TableName table = ReadName();
-    const std::optional<RowTarget> target = contents_.TargetOf(table, ReadColumns());
+    const std::optional<RowTarget> target = TargetOf(table, ReadColumns());
+    if (!token_.Is("values") && !token_.Is("overriding") && !token_.Is("default"))
+      NoteUnknown(statement_offset_);
     if (!target) return SkipStatement();
     SkipWords({"overriding", "system", "value", "values"});
     do {
@@ -331,6 +475,11 @@ class ScriptReader {
   Cells cells_;
   std::array<bool, kEndMarkers.size()> is_open_ = {};
   bool has_marker_ = false;
+  bool has_rows_ = false;
+  const std::string entry_;  // The table whose entry in an archive is being read, or empty.
+  TableName section_;        // The table whose rows the dump has announced, or empty.
+  uint64_t statement_offset_ = 0;
+  std::optional<uint64_t> unknown_offset_;  // Of the first statement that was not understood.
 };
 
 }  // namespace
@@ -364,8 +513,8 @@ std::optional<Dialect> DialectOfScript(std::string_view head) {
   return std::nullopt;
 }
 
-Result<DumpEnd> ReadScript(DumpInput& input, DumpContents& contents) {
-  return ScriptReader(input, contents).Run();
+Result<DumpEnd> ReadScript(DumpInput& input, DumpContents& contents, const TableName& data_of) {
+  return ScriptReader(input, contents, data_of).Run();
 }
 
 }  // namespace atrest::stores::sql

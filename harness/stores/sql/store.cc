@@ -49,8 +49,7 @@ class SqlChannelReader {
     found_.payload = opened.plaintext;
     found_.ciphertext = opened.is_encrypted ? record.stored : ByteView();
     found_.opened_by = opened.key;
-    if (is_salvage_)
-      found_.why_not_served = is_misplaced ? sql::DamageOf(record.state) : WhyNotServed(opened);
+    if (is_salvage_) found_.why_not_served = DoubtAbout(row, record, opened);
     found_.subject = std::move(record.subject);
     found_.reply = std::move(record.reply);
     return visitor_.See(found_);
@@ -61,6 +60,16 @@ class SqlChannelReader {
     const int64_t age_ns = channel_.row.max_age_ns;
     const int64_t stored_ns = row.timestamp_ns.value_or(0);
     return age_ns <= 0 || stored_ns > kNeverExpires - age_ns ? kNeverExpires : stored_ns + age_ns;
+  }
+
+  const char* DoubtAbout(const sql::MessageRow& row, const sql::MessageRecord& record,
+                         const sql::OpenedPayload& opened) const {
+    if (!record.is_whole()) return sql::DamageOf(record.state);
+    if (sql::ContradictsColumns(row, record))
+      return "its timestamp or size differs from the columns of its row";
+    if (!channel_.has_subject(record.subject) && !opened.needs_subject)
+      return "its subject is not the name of its channel";
+    return WhyNotServed(opened);
   }
 
   const char* WhyNotServed(const sql::OpenedPayload& opened) const {

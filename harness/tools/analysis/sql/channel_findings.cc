@@ -39,9 +39,14 @@ class ChannelJudge {
     Repairable("null-message-columns", Effect::kUnpredictable, tally_.without_columns,
                "Rows of Messages have NULL as their timestamp or size, so a server fails to "
                "deliver or to remove them.");
-    Repairable("columns-differ-from-blob", Effect::kUnpredictable, tally_.with_other_columns,
-               "The timestamp or size of some rows differs from the message in them. A server "
-               "applies its limits by the columns, so it can delete the wrong messages.");
+    Repairable("columns-differ-from-blob", Effect::kNotUnderstood, tally_.with_other_columns,
+               "The timestamp or size of some rows differs from the message in them, so one of the "
+               "two is damaged. A server applies its limits by the columns, so it can delete the "
+               "wrong messages.");
+    Repairable(
+        "subject-differs-from-channel", Effect::kNotUnderstood, tally_.with_other_subject,
+        "The subject of some messages is not the name of their channel. Either their rows "
+        "are damaged, or the channel was renamed. A server delivers them with that subject.");
     // A limit on count or bytes leaves one message, and expiry saves the last sequence.
     if (tally_.rows == 0 && channel_.row.max_age_ns == 0 &&
         channel_.known_sequence > channel_.row.max_sequence) {

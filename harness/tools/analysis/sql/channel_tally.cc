@@ -76,9 +76,9 @@ class RowCounter {
     if (record.state == RecordState::kUndecodable) ++tally_.undecodable;
     if (record.state == RecordState::kOtherSequence) ++tally_.misplaced;
     if (!record.is_whole()) return;
-    if (record.state == RecordState::kIntact &&
-        (row.timestamp_ns != record.timestamp_ns || row.size != std::ssize(*row.data)))
-      ++tally_.with_other_columns;
+    if (stores::sql::ContradictsColumns(row, record)) ++tally_.with_other_columns;
+    if (!channel_.has_subject(record.subject) && !opener_.Open(record).needs_subject)
+      ++tally_.with_other_subject;
     AddHeld(row, record);
     if (is_old) {
       ++(IsOlder(row, channel_.row.max_age_ns) ? tally_.outcome.expired : tally_.deleted_at_start);

@@ -24,6 +24,7 @@ struct ChannelTally {
   uint64_t misplaced = 0;
   uint64_t without_columns = 0;  // The timestamp or the size is NULL.
   uint64_t with_other_columns = 0;
+  uint64_t with_other_subject = 0;  // Without those whose key confirms the subject.
 
   // Whole messages that the limits remove. `outcome.expired` counts those that the age limit stored
   // with the channel removes too.

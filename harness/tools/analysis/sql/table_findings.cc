@@ -23,6 +23,7 @@ class TableJudge {
       : tables_(tables), channels_(channels), request_(request) {}
 
   Findings Run() {
+    CheckStatements();
     CheckCompleteness();
     CheckSchema();
     CheckTableNames();
@@ -41,6 +42,16 @@ class TableJudge {
   void Repairable(const char* id, Effect effect, std::string cause) {
     Add(id, effect, std::move(cause), "Write a repaired dump:");
     findings_.back().command = RescueCommand(request_);
+  }
+
+  // The statement is not quoted, because it may contain a password or a message.
+  void CheckStatements() {
+    if (tables_.unknown_statement_place.empty()) return;
+    Add("unknown-statement", Effect::kNotUnderstood,
+        "The dump has a statement that atrest does not understand, " +
+            tables_.unknown_statement_place +
+            ". It is damaged or was edited, so rows may be missing or wrong.",
+        "Dump the database again, and keep the dump program's standard error out of the file.");
   }
 
   void CheckCompleteness() {
