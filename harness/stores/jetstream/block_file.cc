@@ -26,7 +26,10 @@ class BlockSource : public PieceSource {
     TreeEntry part = entry_;
     part.size = offset + size;
     ATREST_ASSIGN(piece, tree_.Read(part, offset));
-    if (seed_ != nullptr) Decrypt(*seed_, offset, piece);
+    // Decrypted zeros are noise, and searching a huge file of noise for records takes minutes.
+    const bool is_hole = entry_.size > kCompressedMax &&
+                         std::ranges::all_of(piece, [](uint8_t byte) { return byte == 0; });
+    if (seed_ != nullptr && !is_hole) Decrypt(*seed_, offset, piece);
     return {};
   }
 

@@ -14,6 +14,10 @@ namespace {
 
 constexpr uint64_t kMetaMax = 16 << 20;
 constexpr uint64_t kIndexMax = INT32_MAX;
+// These two are read at once. The first has a few bytes for each deleted message of one block, and
+// the second has room for ten million pending messages.
+constexpr uint64_t kBlockIndexMax = 32 << 20;
+constexpr uint64_t kConsumerStateMax = 128 << 20;
 constexpr size_t kSideEntriesMax = 10'000;  // Of one stream.
 constexpr size_t kIndexHashBytes = 8;
 
@@ -65,7 +69,8 @@ class FilesReader {
     const TreeEntry* entry = folder_.Find(path);
     if (entry == nullptr) return std::nullopt;
     if (entry->size > max) {
-      Complain(path, "the file is too large to have been written by a server");
+      Complain(path, "the file is too large: atrest reads at most " + std::to_string(max >> 20) +
+                         " MiB of such a file");
       return std::nullopt;
     }
     auto bytes = tree_.Read(*entry, 0);
@@ -160,7 +165,7 @@ class FilesReader {
     ReadStreamsIndex();
     for (const uint64_t number : folder_.indexed_blocks) {
       const std::string path = "msgs/" + std::to_string(number) + ".idx";
-      auto bytes = Whole(path, kIndexMax);
+      auto bytes = Whole(path, kBlockIndexMax);
       const bool has_block = folder_.blocks.contains(number);
       // 2.9 creates the index of a new block some time before it first writes it.
       if (!bytes || (bytes->empty() && has_block && number == *folder_.blocks.rbegin())) continue;
@@ -234,7 +239,7 @@ class FilesReader {
   }
 
   void ReadState(const std::string& path, ConsumerFiles& consumer) {
-    auto bytes = Whole(path, kIndexMax);
+    auto bytes = Whole(path, kConsumerStateMax);
     if (!bytes) return;
     const std::optional<KeyFile>& key = consumer.meta.key;
     auto opened = key && key->opened ? OpenWithNonce(key->opened->seed, *bytes) : std::nullopt;

@@ -5,6 +5,7 @@
 
 #include "harness/stores/jetstream/config_check.h"
 #include "harness/stores/jetstream/named_hash.h"
+#include "harness/stores/tree_source.h"
 
 namespace atrest::analysis::jetstream {
 namespace {
@@ -24,10 +25,13 @@ bool HasIndexChecksum(const StreamFacts& facts) {
   constexpr uint64_t kIndexBytesMax = 1 << 30;
   constexpr size_t kChecksumBytes = 8;
   if (facts.files.is_index_intact) return true;
-  const Bytes index = ContentsOf(facts, "msgs/index.db", kIndexBytesMax);
-  if (index.size() < kIndexBytesMin) return false;
-  const ByteView body = ByteView(index).first(index.size() - kChecksumBytes);
-  return js::NamedHash(facts.folder.stream)(body) == LoadLe64(index.data() + body.size());
+  const stores::TreeEntry* entry = facts.folder.Find("msgs/index.db");
+  if (entry == nullptr || entry->size < kIndexBytesMin || entry->size > kIndexBytesMax)
+    return false;
+  stores::TreeSource index(facts.tree, *entry);
+  const uint64_t size = entry->size - kChecksumBytes;
+  const uint64_t hash = js::NamedHash(facts.folder.stream)(index, size);
+  return hash == LoadLe64(index.At(size, kChecksumBytes).data()) && index.status().ok();
 }
 
 }  // namespace
