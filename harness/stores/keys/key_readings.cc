@@ -76,7 +76,19 @@ void AddDecoded(const std::string& how, const std::string& text, Readings& readi
   }
 }
 
-void AddValue(const std::string& value, Readings& readings) {
+// Returns VALUE without the comment that ends its line, or nothing if it has none. A comment begins
+// after white space, and not within quotes.
+std::optional<std::string> WithoutComment(const std::string& value) {
+  const bool is_quoted = value.starts_with('"') || value.starts_with('\'');
+  const size_t from = is_quoted ? value.find(value.front(), 1) : 0;
+  size_t end = std::string::npos;
+  for (const char* sign : {" #", "\t#", " //", "\t//"}) end = std::min(end, value.find(sign, from));
+  if (end == std::string::npos) return std::nullopt;
+  const std::string before = value.substr(0, end);
+  return WithoutBlanks(before).value_or(before);
+}
+
+void AddBareValue(const std::string& value, Readings& readings) {
   constexpr char kHow[] = "extracted from its NAME=value line";
   if (const auto bare = WithoutQuotes(value)) readings.Add(kHow, *bare);
   readings.Add(kHow, value);
@@ -88,6 +100,12 @@ void AddValue(const std::string& value, Readings& readings) {
     const std::string cut = value.substr(0, value.size() - 1);
     readings.Add(kHow, WithoutQuotes(cut).value_or(cut));
   }
+}
+
+// Some readers of such lines, such as `docker --env-file`, take a comment as part of the value.
+void AddValue(const std::string& value, Readings& readings) {
+  if (const auto bare = WithoutComment(value)) AddBareValue(*bare, readings);
+  AddBareValue(value, readings);
 }
 
 void AddSettings(std::string_view text, Readings& readings) {
