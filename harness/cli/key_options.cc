@@ -1,6 +1,7 @@
 #include "harness/cli/key_options.h"
 
 #include <cstdlib>
+#include <filesystem>
 
 #include "harness/base/input_file.h"
 #include "harness/cli/command.h"
@@ -23,6 +24,14 @@ stores::Secret KeyFromEnvironment(const std::string& name) {
 }
 
 stores::Secret KeyFromFile(const std::string& path) {
+  // Somebody may have given the key itself, so the path is repeated only if its directory exists.
+  const std::filesystem::path directory = std::filesystem::path(path).parent_path();
+  std::error_code error;
+  if (!std::filesystem::exists(path, error) &&
+      !(directory.has_relative_path() && std::filesystem::is_directory(directory, error))) {
+    throw CommandError{ExitCode::kUsage,
+                       "the key file named by --key-file or --seal-with does not exist"};
+  }
   return stores::Secret(ValueOr(input::ReadFile(path, kKeyFileMax)));
 }
 
