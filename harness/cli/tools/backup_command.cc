@@ -8,6 +8,7 @@
 #include "harness/cli/tools/new_store.h"
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/recovered_source.h"
+#include "harness/cli/tools/sql/input.h"
 #include "harness/tools/backup/backup.h"
 
 namespace atrest::cli {
@@ -62,6 +63,7 @@ void AddBackupAdvice(const std::vector<rescue::RecoveredStream>& streams, const 
 }
 
 ExitCode BackUpStores(const BackupArguments& arguments) {
+  RefuseDataSourceAsOutput(arguments.out);
   for (const std::string& directory : arguments.source.directories)
     RefuseOutWithin(arguments.out, StoreAccess(directory));
   RecoveredSource source(arguments.source);

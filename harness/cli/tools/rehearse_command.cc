@@ -13,6 +13,7 @@
 #include "harness/cli/tools/analysis_options.h"
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/source_options.h"
 #include "harness/cli/tools/sql/input.h"
 #include "harness/stores/jetstream/store_tree.h"
 #include "harness/stores/sql/channels.h"
@@ -276,6 +277,7 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
             "Messages beyond those limits then do not count as lost");
   AddKeyOptions(verb, arguments->keys);
   AddSqlOptions(verb, arguments->sql);
+  AddArchiveOptions(verb);
   verb.Flag("--json", arguments->json, "Print the report as JSON");
   verb.Footer(kRehearseFooter);
   verb.WhenChosen(

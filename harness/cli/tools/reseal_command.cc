@@ -10,6 +10,7 @@
 #include "harness/cli/tools/place.h"
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/source_options.h"
 #include "harness/cli/tools/sql/copy.h"
 #include "harness/cli/tools/stan/analysis.h"
 #include "harness/cli/tools/store_access.h"
@@ -198,6 +199,7 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
             "CRC polynomial of a NATS Streaming store, in reversed notation")
       .ShowDefault();
   AddSqlOptions(verb, arguments->sql);
+  AddArchiveOptions(verb);
   AddSqlOutputOptions(verb, arguments->sql_output);
   AddServerVersionOption(verb, arguments->releases);
   verb.Flag("--json", arguments->json, "Print the report as JSON");
