@@ -82,6 +82,7 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
             "Messages beyond those limits then do not count as lost");
   AddKeyOptions(verb, source.keys);
   AddSqlOptions(verb, source);
+  AddArchiveOptions(verb);
   verb.Flag("--json", arguments->task.json, "Print the report as JSON");
   verb.Footer(kRehearseFooter);
   verb.WhenChosen(

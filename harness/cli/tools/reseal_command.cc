@@ -84,6 +84,7 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
             "CRC polynomial of a NATS Streaming store, in reversed notation")
       .ShowDefault();
   AddSqlOptions(verb, source);
+  AddArchiveOptions(verb);
   AddSqlOutputOptions(verb, arguments->output.store);
   AddServerVersionOption(verb, source);
   verb.Flag("--json", arguments->output.store.has_json_report, "Print the report as JSON");

@@ -4,6 +4,7 @@
 
 #include "harness/base/shell_word.h"
 #include "harness/tools/backup/backup.h"
+#include "harness/tools/source/sql/input.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -42,6 +43,7 @@ Ending BackupNotWritten(const Status& failure) {
 }  // namespace
 
 Ending BackUp(const StreamChoice& choice, const NewStore& output, const Console& console) {
+  ATREST_TRY(source::CheckIsNoDataSource(output.path));
   for (const std::string& path : choice.source.paths) ATREST_TRY(CheckIsOutside(output.path, path));
   RecoveredSource source(choice);
   ATREST_TRY(source.Open());
