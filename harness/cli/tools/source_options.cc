@@ -109,9 +109,12 @@ void AddSourceOptions(options::Verb verb, SourceArguments& arguments) {
       .Required();
   AddKeyOptions(verb, choice.source.keys);
   verb.Take("--account", choice.account,
-            "Use only the source's streams that belong to this account. In operator mode, give the account's name or its public key");
+            "Use only the source's streams that belong to this account. In operator mode, give the "
+            "account's name or its public key");
   verb.Take("--resolver", choice.resolver,
-            "Take the names of accounts from this server configuration or resolver directory. By default, their JWTs are looked for in and beside the store").Called("PATH");
+            "Take the names of accounts from this server configuration or resolver directory. By "
+            "default, their JWTs are looked for in and beside the store")
+      .Called("PATH");
   verb.Take("--stream", choice.streams, "Use only this stream ([ACCOUNT/]STREAM). May be repeated")
       .OneEach();
   AddSelectionOptions(verb, arguments.selection);

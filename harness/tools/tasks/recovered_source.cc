@@ -86,14 +86,16 @@ Ending RecoveredSource::Recover() {
 }
 
 Status RecoveredSource::ChooseStreams() {
-  if (choice_.account.empty() && choice_.streams.empty() && choice_.resolver.empty()) return Status();
+  if (choice_.account.empty() && choice_.streams.empty() && choice_.resolver.empty())
+    return Status();
   ATREST_ASSIGN(account_names_, analysis::NamesOfAccounts(request_.stores, choice_.resolver));
   ATREST_ASSIGN(account_, analysis::KeyOfAccount(account_names_, choice_.account));
   for (const std::string& stream : choice_.streams) {
     const size_t slash = stream.rfind('/');
     const std::string given = slash == std::string::npos ? account_ : stream.substr(0, slash);
     ATREST_ASSIGN(const std::string account, analysis::KeyOfAccount(account_names_, given));
-    request_.selection.streams.push_back(account.empty() ? stream : account + "/" + stream.substr(slash + 1));
+    request_.selection.streams.push_back(
+        account.empty() ? stream : account + "/" + stream.substr(slash + 1));
   }
   return Status();
 }
