@@ -9,6 +9,7 @@ atrest_library(harness_stores_jetstream
           stream_folders.cc streams.cc surveyed.cc writer.cc
           cluster_nodes.cc consumer_log.cc proposal_rules.cc raft_log.cc stream_log.cc
           stream_operations.cc log_scan.cc divergence.cc
+          origins.cc
   TESTS block_test.cc recovery_test.cc stream_scan_test.cc config_check_test.cc s2_test.cc
         stream_log_test.cc
         backup_test.cc

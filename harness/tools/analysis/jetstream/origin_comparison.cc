@@ -1,0 +1,322 @@
+#include "harness/tools/analysis/jetstream/origin_comparison.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "harness/stores/jetstream/json_members.h"
+#include "harness/stores/jetstream/recovery.h"
+#include "harness/stores/jetstream/source_notes.h"
+
+namespace atrest::analysis::jetstream {
+namespace {
+
+namespace js = stores::jetstream;
+
+// One stream of one server or cluster.
+struct LinkedStream {
+  const LinkedCopy* furthest = nullptr;
+  uint64_t copies = 0;
+  bool is_readable = true;
+  // Some of its first and last messages, by sequence. They are read on demand.
+  struct Sample {
+    int64_t timestamp_ns = 0;
+    uint64_t payload_hash = 0;
+  };
+  std::map<uint64_t, Sample> samples = {};
+  bool is_sampled = false;
+
+  bool is_mirror() const { return !furthest->origins.empty() && furthest->origins[0].is_mirrored; }
+};
+
+// A stream that an external origin may be. A store does not record its domain or its exports, so
+// only the messages can tell.
+struct OriginCandidate {
+  enum class Likeness { kUnknown, kSame, kReplaced, kOther };
+
+  const js::Origin* origin = nullptr;
+  LinkedStream* stream = nullptr;
+  Likeness likeness = Likeness::kUnknown;
+};
+
+class OriginJudge {
+ public:
+  OriginJudge(const stores::StoreToRead& store, const js::ClusterNodes& nodes,
+              const Commands& commands, Findings& findings)
+      : store_(store), nodes_(nodes), commands_(commands), findings_(findings) {}
+
+  void Add(const LinkedCopy& copy) {
+    LinkedStream& stream = streams_[copy.folder->stream][HomeOf(copy, copy.folder->stream)];
+    if (stream.furthest == nullptr || stream.furthest->last < copy.last) stream.furthest = &copy;
+    stream.is_readable = stream.is_readable && copy.is_readable;
+    ++stream.copies;
+  }
+
+  void JudgeAll() {
+    for (const auto& [name, homes] : streams_) {
+      for (const auto& [home, stream] : homes) Judge(*stream.furthest);
+    }
+  }
+
+ private:
+  using Likeness = OriginCandidate::Likeness;
+
+  // Identifies the server or cluster, and the account, where the server of COPY finds the stream
+  // NAME. The nodes of a cluster agree on its creation time.
+  std::string HomeOf(const LinkedCopy& copy, const std::string& name) const {
+    const std::string qualified = js::QualifiedName(copy.folder->account, name);
+    const js::ClusterNode* node = nodes_.NodeOf(*copy.folder);
+    const js::StreamAssignment* assigned =
+        node != nullptr ? node->FindAssignment(qualified) : nullptr;
+    if (assigned != nullptr) return qualified + " " + assigned->stream.created;
+    return qualified + " " + js::NodeDirectoryOf(*copy.folder).value_or("");
+  }
+
+  // Returns null if the store lacks the stream.
+  const LinkedStream* FindBeside(const LinkedCopy& copy, const std::string& name) const {
+    const auto homes = streams_.find(name);
+    if (homes == streams_.end()) return nullptr;
+    const auto found = homes->second.find(HomeOf(copy, name));
+    return found == homes->second.end() ? nullptr : &found->second;
+  }
+
+  // A mirror that lags gets the missing sequences from its own origin, so that one counts. Returns
+  // null if the store lacks it.
+  const LinkedStream* BehindMirrors(const LinkedStream* stream) const {
+    constexpr int kChainMax = 100;
+    for (int i = 0; i < kChainMax && stream != nullptr; ++i) {
+      if (!stream->is_mirror()) return stream;
+      const js::Origin& origin = stream->furthest->origins.front();
+      stream = origin.api.empty() ? FindBeside(*stream->furthest, origin.stream) : nullptr;
+    }
+    return nullptr;
+  }
+
+  // Whether STREAM, if it is the ORIGIN, will use sequences that were copied already.
+  bool IsBehind(const LinkedStream& stream, const js::Origin& origin) const {
+    const LinkedStream* first = BehindMirrors(&stream);
+    if (first == nullptr || origin.IsReplacedBy(stream.furthest->created)) return false;
+    // A single replica may lag, but half of them include one with every committed message.
+    const bool is_end_known =
+        first->is_readable && (2 * first->copies >= first->furthest->replicas ||
+                               !js::NotesOf(store_.tree).backups.empty());
+    return is_end_known && !first->furthest->is_sealed && first->furthest->last < origin.position;
+  }
+
+  void Judge(const LinkedCopy& copy) {
+    // The cluster has deleted a stream that its metadata does not list.
+    if (nodes_.NodeOf(*copy.folder) != nullptr && nodes_.AssignmentOf(*copy.folder) == nullptr)
+      return;
+    std::vector<OriginCandidate> candidates;
+    for (const js::Origin& origin : copy.origins) {
+      if (origin.position == 0) continue;
+      const LinkedStream* own = FindBeside(copy, origin.stream);
+      if (!origin.api.empty()) {
+        AddCandidates(origin, own, candidates);
+      } else if (own != nullptr && IsBehind(*own, origin)) {
+        ReportAhead(copy, origin, *own, true);
+      }
+    }
+    if (candidates.empty()) return;
+    CompareMessages(copy, candidates);
+    for (const js::Origin& origin : copy.origins) JudgeExternal(copy, origin, candidates);
+  }
+
+  // Adds the streams that the external ORIGIN may be, unless none of them is behind. OWN is the
+  // stream of that name beside the copy.
+  void AddCandidates(const js::Origin& origin, const LinkedStream* own,
+                     std::vector<OriginCandidate>& candidates) {
+    const auto homes = streams_.find(origin.stream);
+    if (homes == streams_.end()) return;
+    std::vector<OriginCandidate> found;
+    bool is_any_behind = false;
+    for (auto& [home, stream] : homes->second) {
+      // Leaf nodes often copy a stream of their hub under its name.
+      const bool is_sibling =
+          std::ranges::any_of(stream.furthest->origins, [&](const js::Origin& its) {
+            return its.stream == origin.stream && (its.is_mirrored || its.api == origin.api);
+          });
+      if (&stream == own || is_sibling) continue;
+      found.push_back({&origin, &stream});
+      is_any_behind = is_any_behind || IsBehind(stream, origin);
+    }
+    if (is_any_behind) std::ranges::copy(found, std::back_inserter(candidates));
+  }
+
+  void ReadSamples(LinkedStream& stream) const {
+    constexpr size_t kSamplesAtEachEnd = 256;
+    if (std::exchange(stream.is_sampled, true)) return;
+    const js::StreamFolder& folder = *stream.furthest->folder;
+    js::Keyring keys(store_.keys);
+    const js::StreamFiles files = js::ReadStreamFiles(store_.tree, folder, keys);
+    uint64_t last_of_beginning = 0;
+    const auto keep = [&](const stores::FoundMessage& message) {
+      stream.samples[message.sequence] = {message.timestamp_ns,
+                                          js::HashOfSubject(AsText(message.payload))};
+      if (stream.samples.size() == kSamplesAtEachEnd) last_of_beginning = message.sequence;
+      if (stream.samples.size() <= 2 * kSamplesAtEachEnd) return;
+      const auto middle = stream.samples.upper_bound(last_of_beginning);
+      stream.samples.erase(middle == stream.samples.end() ? stream.samples.begin() : middle);
+    };
+    // The last block may be empty, so the one before it is read too.
+    size_t left = folder.blocks.size();
+    for (const uint64_t number : folder.blocks) {
+      if (--left < 2 || stream.samples.empty())
+        js::StreamBlocks{store_.tree, folder, files}.Read(number, keep);
+    }
+  }
+
+  // The first message that COPY and a candidate have under the same sequence decides.
+  void CompareMessages(const LinkedCopy& copy, std::vector<OriginCandidate>& candidates) const {
+    std::map<const js::Origin*, std::vector<OriginCandidate*>> open;
+    for (OriginCandidate& candidate : candidates) {
+      ReadSamples(*candidate.stream);
+      if (!candidate.stream->samples.empty()) open[candidate.origin].push_back(&candidate);
+    }
+    const auto compare = [&](const stores::FoundMessage& message) {
+      for (auto& [origin, waiting] : open) {
+        const uint64_t sequence = origin->SequenceOf(message);
+        if (sequence == 0) continue;
+        std::erase_if(waiting, [&](OriginCandidate* it) { return Decide(sequence, message, *it); });
+      }
+      std::erase_if(open, [](const auto& entry) { return entry.second.empty(); });
+    };
+    js::Keyring keys(store_.keys);
+    const js::StreamFiles files = js::ReadStreamFiles(store_.tree, *copy.folder, keys);
+    for (const uint64_t number : copy.folder->blocks) {
+      if (!open.empty()) js::StreamBlocks{store_.tree, *copy.folder, files}.Read(number, compare);
+    }
+  }
+
+  // COPIED had SEQUENCE in its origin. Returns false if CANDIDATE has no sample to compare it with.
+  static bool Decide(uint64_t sequence, const stores::FoundMessage& copied,
+                     OriginCandidate& candidate) {
+    const auto& samples = candidate.stream->samples;
+    const auto sample = samples.find(sequence);
+    if (sample == samples.end()) return false;
+    const js::Origin& origin = *candidate.origin;
+    // A mirror also keeps the time of a message.
+    const bool is_same =
+        sample->second.payload_hash == js::HashOfSubject(AsText(copied.payload)) &&
+        (!origin.is_mirrored || sample->second.timestamp_ns == copied.timestamp_ns);
+    // An origin that was created again has only messages from after the last copied one.
+    const bool is_younger = samples.begin()->second.timestamp_ns > origin.copied_ns;
+    candidate.likeness = is_younger ? Likeness::kReplaced : Likeness::kOther;
+    if (is_same) candidate.likeness = Likeness::kSame;
+    return true;
+  }
+
+  void JudgeExternal(const LinkedCopy& copy, const js::Origin& origin,
+                     const std::vector<OriginCandidate>& candidates) {
+    const bool is_domain = origin.api.starts_with("$JS.") && origin.api.ends_with(".API");
+    const OriginCandidate* behind = nullptr;
+    bool may_be_other = false;
+    for (const OriginCandidate& candidate : candidates) {
+      if (candidate.origin != &origin || candidate.likeness == Likeness::kOther) continue;
+      const bool is_same = candidate.likeness == Likeness::kSame;
+      const bool is_on_same_server = js::NodeDirectoryOf(*candidate.stream->furthest->folder) ==
+                                         js::NodeDirectoryOf(*copy.folder) &&
+                                     js::NotesOf(store_.tree).backups.empty();
+      if (is_domain && is_on_same_server && !is_same) continue;
+      if (!IsBehind(*candidate.stream, origin)) {
+        if (is_same) return;
+        may_be_other = may_be_other || candidate.likeness == Likeness::kUnknown;
+      } else if (behind == nullptr || is_same) {
+        behind = &candidate;
+      }
+    }
+    const bool is_certain = behind != nullptr && behind->likeness == Likeness::kSame;
+    if (is_certain || (behind != nullptr && !may_be_other))
+      ReportAhead(copy, origin, *behind->stream, is_certain);
+  }
+
+  void ReportAhead(const LinkedCopy& copy, const js::Origin& origin, const LinkedStream& stream,
+                   bool is_certain) {
+    const LinkedCopy& behind = *BehindMirrors(&stream)->furthest;
+    Finding finding = is_certain ? Finding{"copy-ahead-of-origin", Effect::kServedWrongly}
+                                 : Finding{"copy-may-be-ahead-of-origin", Effect::kUnpredictable};
+    finding.stream = behind.folder->shown;
+    finding.folder = behind.folder->path;
+    finding.messages = origin.position - behind.last;
+    const std::string position = std::to_string(origin.position);
+    const std::string last = std::to_string(behind.last);
+    finding.cause = (origin.is_mirrored ? "The mirror " : "The sourcing stream ") +
+                    copy.folder->shown + " has copied its origin up to sequence " + position;
+    if (is_certain) {
+      finding.cause += ", but the origin ends at " + last +
+                       ". It is ahead of its origin, so it can skip the origin's new messages up "
+                       "to that sequence.";
+      finding.advice =
+          "`atrest restore` raises the origin's last sequence, so that nothing is skipped. To keep "
+          "this store instead, delete the mirror or sourcing stream and create it again, after "
+          "saving the messages that only it has.";
+      finding.command = commands_.Of("restore", "--to URL");
+    } else {
+      finding.cause += ". That origin is external, and a stream of its name ends at " + last +
+                       ". If that stream is the origin, the copy is ahead of it and can skip its "
+                       "new messages.";
+      finding.advice =
+          "Check whether the origin was created again or restored. If so, delete the mirror or "
+          "sourcing stream and create it again, after saving the messages that only it has.";
+    }
+    findings_.push_back(std::move(finding));
+  }
+
+  const stores::StoreToRead& store_;
+  const js::ClusterNodes& nodes_;
+  const Commands& commands_;
+  Findings& findings_;
+  std::map<std::string, std::map<std::string, LinkedStream>> streams_;  // By name and by HomeOf.
+};
+
+}  // namespace
+
+OriginComparison::OriginComparison(const stores::StoreToRead& store,
+                                   const std::vector<js::StreamFolder>& folders,
+                                   const js::ClusterNodes& nodes)
+    : store_(store), nodes_(nodes) {
+  for (const js::StreamFolder& folder : folders) {
+    if (!folder.is_raft) names_.insert(folder.stream);
+  }
+}
+
+void OriginComparison::Add(const js::StreamFolder& folder, const js::StreamFiles& files,
+                           const js::StreamScan& scan) {
+  namespace members = js::json_members;
+  const nlohmann::json config = members::Parse(files.meta.json);
+  const js::StreamAssignment* assigned = nodes_.AssignmentOf(folder);
+  const js::LogTail& tail = scan.log.tail;
+  const js::Place end = tail.last.sequence > scan.last.sequence ? tail.last : scan.last;
+  LinkedCopy copy{&folder};
+  copy.created = assigned != nullptr ? assigned->stream.created : members::Text(config, "Created");
+  copy.last = std::max({end.sequence, tail.missing ? tail.missing->second : 0,
+                        std::max<uint64_t>(scan.rules.first_sequence, 1) - 1});
+  copy.replicas = members::Number(config, "num_replicas");
+  copy.is_sealed = members::Flag(config, "sealed");
+  copy.is_readable =
+      config.is_object() && std::ranges::none_of(scan.blocks, &js::BlockScan::is_locked);
+  if (config.contains("mirror") || config.contains("sources"))
+    copy.origins = js::OriginsOf(files.meta.json);
+  std::erase_if(copy.origins, [&](const js::Origin& origin) {
+    return !origin.is_mirrored && !names_.contains(origin.stream);
+  });
+  if (!copy.origins.empty()) {
+    const js::Recovery recovery = js::Recover(files, scan, {{kAnyNumber, kAnyNumber}});
+    js::FindPositions({store_.tree, folder, files}, &tail, recovery.served, end, copy.origins);
+  }
+  const std::lock_guard lock(mutex_);
+  copies_[folder.shown] = std::move(copy);
+}
+
+void OriginComparison::Report(const Commands& commands, Analysis& analysis) {
+  OriginJudge judge(store_, nodes_, commands, analysis.findings);
+  for (const StreamOutcome& stream : analysis.streams) {
+    const auto copy = copies_.find(stream.name);
+    if (copy == copies_.end()) continue;
+    copy->second.last = std::max(copy->second.last, stream.last_sequence);
+    judge.Add(copy->second);
+  }
+  judge.JudgeAll();
+}
+
+}  // namespace atrest::analysis::jetstream

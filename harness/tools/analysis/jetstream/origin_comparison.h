@@ -1,0 +1,50 @@
+// Compares each mirror and source with its origin, if the store has both. One that has copied more
+// than its origin has now skips the origin's next messages. The finding is placed at the origin.
+// Ownership: everything is borrowed. Threads: several may call Add at once.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/stores/jetstream/origins.h"
+#include "harness/tools/analysis/analysis.h"
+
+namespace atrest::analysis::jetstream {
+
+// What the comparison keeps of one stream's folder.
+struct LinkedCopy {
+  const stores::jetstream::StreamFolder* folder = nullptr;
+  std::string created = {};
+  uint64_t last = 0;
+  uint64_t replicas = 1;
+  bool is_sealed = false;
+  bool is_readable = false;  // Its configuration and all its blocks were decrypted.
+  std::vector<stores::jetstream::Origin> origins = {};
+};
+
+class OriginComparison {
+ public:
+  OriginComparison(const stores::StoreToRead& store,
+                   const std::vector<stores::jetstream::StreamFolder>& folders,
+                   const stores::jetstream::ClusterNodes& nodes);
+
+  // FOLDER is one of the constructor's folders.
+  void Add(const stores::jetstream::StreamFolder& folder,
+           const stores::jetstream::StreamFiles& files, const stores::jetstream::StreamScan& scan);
+  // Adds the findings to ANALYSIS, which must have the outcomes of the streams.
+  void Report(const Commands& commands, Analysis& analysis);
+
+ private:
+  const stores::StoreToRead& store_;
+  const stores::jetstream::ClusterNodes& nodes_;
+  std::set<std::string> names_;  // Of all streams, without their accounts.
+  std::mutex mutex_;
+  std::map<std::string, LinkedCopy> copies_;  // By StreamFolder::shown.
+};
+
+}  // namespace atrest::analysis::jetstream

@@ -1,0 +1,32 @@
+"""Samples of mirrors and sources that are ahead of their origins, and of empty backup folders."""
+import unittest
+
+import linked_streams
+from jetstream_client import SERVER
+from samples import Arguments, Bench, sample
+
+
+def require_server() -> None:
+    if not SERVER:
+        raise unittest.SkipTest("there is no nats-server")
+
+
+@sample("copy-ahead-of-origin:served_wrongly")
+def mirror_with_an_older_origin(bench: Bench) -> Arguments:
+    require_server()
+    _, ahead = linked_streams.on_one_server(bench.folder, M={"mirror": {"name": "EV"}})
+    return ["inspect", ahead, "--json"]
+
+
+@sample("copy-may-be-ahead-of-origin:unpredictable")
+def external_origin_that_was_created_again(bench: Bench) -> Arguments:
+    require_server()
+    return ["inspect", linked_streams.on_hub_and_leaf(bench.folder)["again"], "--json"]
+
+
+@sample("empty-backup:not_understood")
+def folder_of_a_skipped_memory_stream(bench: Bench) -> Arguments:
+    (bench.folder / "KV_cache").mkdir()
+    for name in ("backup.json", "stream.tar.s2"):
+        bench.write(f"KV_cache/{name}", "")
+    return ["inspect", bench.folder / "KV_cache", "--json"]
