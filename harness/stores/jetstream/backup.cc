@@ -92,6 +92,54 @@ ConsumerState ConsumerStateOf(const Json& json) {
   return state;
 }
 
+// Whether a server reads VALUE as it reads an absent setting.
+bool IsAbsentSetting(const Json& value) {
+  return value.empty() || value == false || value == 0 ||
+         (value.is_string() && value.get_ref<const std::string&>().empty());
+}
+
+// The metadata that a server adds to its answers is not stored.
+Json WithoutServerMetadata(const std::string& name, Json value) {
+  if (name != "metadata" || !value.is_object()) return value;
+  for (auto item = value.begin(); item != value.end();)
+    item = item.key().starts_with("_nats.") ? value.erase(item) : std::next(item);
+  return value;
+}
+
+// Returns the ARCHIVED configuration with the settings that differ in the DESCRIBED one.
+Json WithDescribedSettings(const Json& archived, const Json& described) {
+  // An older `nats` command omits the settings that it does not know, so their absence is no edit.
+  constexpr std::array<std::string_view, 7> kRecentSettings = {
+      "allow_msg_ttl",     "subject_delete_marker_ttl", "allow_atomic",
+      "allow_msg_counter", "allow_msg_schedules",       "persist_mode",
+      "allow_batched"};
+  Json merged = archived;
+  Json all = archived;
+  all.update(described);
+  for (const auto& item : all.items()) {
+    const std::string& name = item.key();
+    const Json before = WithoutServerMetadata(name, json_members::Member(archived, name.c_str()));
+    const Json after = WithoutServerMetadata(name, json_members::Member(described, name.c_str()));
+    if (name == "name" || name == "Created" || before == after ||
+        (IsAbsentSetting(before) && IsAbsentSetting(after))) {
+      continue;
+    }
+    if (described.contains(name)) {
+      merged[name] = item.value();
+    } else if (std::ranges::count(kRecentSettings, name) == 0) {
+      merged.erase(name);
+    }
+  }
+  return merged;
+}
+
+// Whether anything in FILE can have come from a stream.
+bool IsFromStream(const std::pair<const std::string, Backup::File>& file) {
+  return file.first.starts_with("obs/") || file.second.kind == FileKind::kArchived ||
+         (file.second.kind == FileKind::kMessages &&
+          file.second.run.kind != MessageRun::Kind::kUnreadable);
+}
+
 // Where the intact records of a block lie among other bytes.
 struct RecordExtent {
   uint64_t begin = 0;
@@ -130,8 +178,14 @@ Result<Backup> Backup::Open(Tree& tree, const TreeEntry* description, const Tree
     backup.note_.is_incomplete = true;
     backup.AddBlock(1, {FileKind::kLost, kRecordBytesMin});
   }
-  if (!backup.files_.contains("meta.inf") && !backup.configuration_.empty())
-    backup.AddMetafile("", backup.stream_, backup.configuration_);
+  if (!backup.configuration_.empty()) {
+    if (!backup.files_.contains("meta.inf"))
+      backup.AddMetafile("", backup.stream_, backup.configuration_);
+  } else if (std::ranges::none_of(backup.files_, IsFromStream)) {
+    // Nothing but the name of the folder suggests a stream, so the backup has no files.
+    backup.files_.clear();
+    backup.note_.is_incomplete = archive != nullptr && archive->size > 0;
+  }
   return backup;
 }
 
@@ -141,12 +195,15 @@ Status Backup::ReadDescription(Tree& tree, const TreeEntry* description) {
   if (description != nullptr && description->size <= kBackupJsonMax) {
     ATREST_ASSIGN(text, tree.Read(*description, 0));
   }
-  const Json json = json_members::Parse(AsText(text));
+  // People edit this file.
+  const Result<Json> saved = ParseJsonFile("backup.json", AsText(text));
+  const Json json = saved.ok() ? saved.value() : json_members::Parse(AsText(text));
   Json config = json_members::Member(json, "config");
   const std::string name = json_members::Text(config, "name");
   if (name.empty()) {
-    note_.damage.emplace_back(description == nullptr ? "backup.json is missing"
-                                                     : "backup.json does not describe a stream");
+    const std::string why = saved.ok() || text.empty() ? "" : " (" + saved.status().message() + ")";
+    note_.damage.push_back(description == nullptr ? "backup.json is missing"
+                                                  : "backup.json does not describe a stream" + why);
     return {};
   }
   if (!IsPlainName(name))
@@ -237,7 +294,8 @@ Status Backup::AddArchivedFiles(const TarListing& listing) {
   return MarkRemoved();
 }
 
-// The archive's configuration also has the time of the stream's creation, so it is preferred.
+// A server restores a stream with the settings of the description, which may have been edited. The
+// archive adds the time of the stream's creation, and the name on which its checksums depend.
 Status Backup::ChooseConfiguration() {
   const auto read = [&](const char* path) {
     const auto found = files_.find(path);
@@ -245,12 +303,23 @@ Status Backup::ChooseConfiguration() {
   };
   ATREST_ASSIGN(const Bytes text, read("meta.inf"));
   ATREST_ASSIGN(const Bytes sum, read("meta.sum"));
-  const std::string name = json_members::Text(json_members::Parse(AsText(text)), "name");
-  if (IsPlainName(name) && (configuration_.empty() || IsSumOf(text, sum, name))) {
-    stream_ = name;
-  } else if (!configuration_.empty()) {
-    AddMetafile("", stream_, configuration_);
+  const Json archived = json_members::Parse(AsText(text));
+  const std::string name = json_members::Text(archived, "name");
+  if (configuration_.empty()) {
+    if (IsPlainName(name)) stream_ = name;
+    return {};
   }
+  if (!IsPlainName(name) || !IsSumOf(text, sum, name)) {
+    AddMetafile("", stream_, configuration_);
+    return {};
+  }
+  if (name != stream_) {
+    note_.damage.push_back("backup.json calls the stream " + stream_ +
+                           ", but the archive's name counts (`atrest restore --as` renames it)");
+  }
+  stream_ = name;
+  const Json merged = WithDescribedSettings(archived, json_members::Parse(configuration_));
+  if (merged != archived) AddMetafile("", stream_, JsonText(merged));
   return {};
 }
 

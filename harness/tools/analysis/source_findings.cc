@@ -1,8 +1,10 @@
 #include "harness/tools/analysis/source_findings.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "harness/base/text.h"
+#include "harness/stores/jetstream/stream_folders.h"
 
 namespace atrest::analysis {
 namespace {
@@ -116,6 +118,26 @@ void AddBackupFindings(const stores::jetstream::BackupNote& backup, const Stream
       "`atrest backup` writes an intact backup of what is left, and `atrest rescue` a store. Name "
       "any other copies of the stream too, to fill the gaps.";
   finding.command = commands.Of("backup", "--out REPAIRED");
+}
+
+void AddEmptyBackupFinding(const stores::jetstream::BackupNote& backup, Findings& findings) {
+  // The folder is jetstream/ACCOUNT/streams/STREAM/.
+  const std::filesystem::path stream = std::filesystem::path(backup.folder).parent_path();
+  Finding& finding = findings.emplace_back(Finding{"empty-backup", Effect::kNotUnderstood});
+  finding.stream = stores::jetstream::QualifiedName(
+      stream.parent_path().parent_path().filename().string(), stream.filename().string());
+  finding.folder = backup.folder;
+  finding.cause =
+      backup.is_incomplete
+          ? "The stream's folder in the backup has neither a configuration nor a message that can "
+            "be read, so no stream is made from it: " +
+                Join(backup.damage, "; ") + "."
+          : "The stream's folder in the backup holds nothing, so no stream is made from it. `nats "
+            "account backup` leaves such a folder for each stream in memory storage, which it "
+            "skips. A backup that fails at its beginning does the same.";
+  finding.advice =
+      "If the stream was kept in memory, remove its folder from the backup and let its application "
+      "create it again. Otherwise back it up again.";
 }
 
 Remark BackupRemark(size_t backups) {

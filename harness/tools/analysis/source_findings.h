@@ -17,6 +17,9 @@ void AddArchiveFindings(const std::vector<std::string>& problems, Findings& find
 void AddBackupFindings(const stores::jetstream::BackupNote& backup, const StreamOutcome& stream,
                        const Commands& commands, Findings& findings);
 
+// BACKUP holds neither a configuration nor messages, so the store has no folder for it.
+void AddEmptyBackupFinding(const stores::jetstream::BackupNote& backup, Findings& findings);
+
 // Says what a backup is, and that it is plaintext.
 Remark BackupRemark(size_t backups);
 
