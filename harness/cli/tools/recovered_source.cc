@@ -155,11 +155,11 @@ void RecoveredSource::KeepChosenStreams() {
   std::erase_if(streams_, [&](const rescue::RecoveredStream& it) { return !IsChosen(it.shown()); });
   const uint64_t others =
       std::erase_if(report_.streams, [&](const rescue::Rescued& it) { return !IsChosen(it.name); });
-  if (others == 0) return;
   std::erase_if(report_.judgement.carried_over, [&](const analysis::Finding& finding) {
     return !finding.stream.empty() && !finding.folder.empty() &&
            finding.folder.find("_js_/") == std::string::npos && !IsChosen(finding.stream);
   });
+  if (others == 0) return;
   report_.notes.push_back("The source has " + Counted(others, "other stream") +
                           ", which --account or --stream left out.");
 }

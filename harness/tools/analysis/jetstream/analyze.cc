@@ -10,6 +10,7 @@
 
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/jetstream/key_use.h"
+#include "harness/tools/analysis/jetstream/origin_comparison.h"
 #include "harness/tools/analysis/jetstream/plaintext_findings.h"
 #include "harness/tools/analysis/jetstream/release_findings.h"
 #include "harness/tools/analysis/jetstream/replica_comparison.h"
@@ -155,7 +156,10 @@ void AddSourceFindings(const js::SourceNotes& notes, const std::vector<js::Strea
   AddArchiveFindings(notes.archive_problems, analysis.findings);
   for (const js::BackupNote& backup : notes.backups) {
     const auto folder = std::ranges::find(folders, backup.folder, &js::StreamFolder::path);
-    if (folder == folders.end()) continue;
+    if (folder == folders.end()) {
+      AddEmptyBackupFinding(backup, analysis.findings);
+      continue;
+    }
     const auto stream = std::ranges::find(analysis.streams, folder->shown, &StreamOutcome::name);
     if (stream != analysis.streams.end())
       AddBackupFindings(backup, *stream, commands, analysis.findings);
@@ -207,8 +211,10 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   js::Keyring keys(store.keys);
   const js::ClusterNodes nodes(store, layout.folders, keys);
   ReplicaComparison replicas;
+  OriginComparison origins(store, layout.folders, nodes);
   const StreamObserver observe = [&](const auto& folder, const auto& files, const auto& scan) {
     if (nodes.nodes().size() > 1) replicas.Add(folder, files, scan);
+    origins.Add(folder, files, scan);
     if (request.observe) request.observe(folder, files, scan);
   };
   const StoreContext context{request.question, server, ranges, observe, nodes};
@@ -219,6 +225,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
     Append(std::move(results[i].findings), analysis.findings);
   }
   replicas.Report(analysis.findings);
+  origins.Report(request.question.commands, analysis);
   AddNodeFindings(nodes, layout.folders, request, analysis.findings);
   AddOtherFileFindings(layout, analysis.findings);
   AddSourceFindings(js::NotesOf(store.tree), layout.folders, request.question.commands, analysis);
