@@ -196,6 +196,71 @@ class RestoreTest(program.ProgramTest):
         self.assertEqual(list(self.folder.glob("backup*")), [])
         self.assertEqual(self.restore(3, *stores), {})
 
+    def backup_of(self, store):
+        self.ended(0, "backup", store, "--out", self.folder / "backup")
+        return self.folder / "backup"
+
+    def test_an_edited_description_is_applied(self):
+        store = self.store_with("S", [b"one"], max_age=3600 * 10**9, description="old")
+        path = self.backup_of(store) / "S/backup.json"
+        described = json.loads(path.read_text())
+        described["config"].update(max_age=0, subjects=["S", "t"])
+        del described["config"]["description"]
+        edited = json.dumps(described, indent=1).replace("\n", "\r\n")
+        for encoding in ("utf-8", "utf-8-sig", "utf-16"):
+            path.write_bytes(edited.encode(encoding))
+            self.assertEqual(self.restore(0, path.parent)["S"]["notes"], [])
+            config = self.client.ask("STREAM.INFO.S")["config"]
+            self.assertEqual([config.get(name) for name in ("max_age", "subjects", "description")],
+                             [0, ["S", "t"], None])
+            self.client.ask("STREAM.DELETE.S")
+        for text, remark in ((edited + ",", "line"), (edited.replace('"S",', '"T",'), "--as")):
+            path.write_text(text)
+            self.assertRegex(self.restore(0, path.parent)["S"]["notes"][0],
+                             "backup.json.*" + remark)
+            self.client.ask("STREAM.DELETE.S")
+
+    def test_no_stream_is_made_from_an_empty_folder(self):
+        backup = self.backup_of(self.store_with("S", [b"one"]))
+        (backup / "KV_cache").mkdir()
+        for name in ("backup.json", "stream.tar.s2"):
+            (backup / "KV_cache" / name).touch()
+        for command in (("restore", "--to", self.url), ("inspect", "--check"),
+                        ("backup", "--out", self.folder / "again")):
+            said = " ".join(self.ended(1, command[0], backup, *command[1:]).stdout.split())
+            self.assertRegex(said, "memory storage.*KV_cache")
+        self.assertEqual([path.name for path in (self.folder / "again").iterdir()], ["S"])
+        self.restore(0, backup, "--stream", "S")
+        self.restore(3, backup / "KV_cache")
+        self.assertEqual(self.client.ask("STREAM.NAMES")["streams"], ["S"])
+
+    def test_the_text_says_that_a_backup_lacks_consumers(self):
+        path = self.backup_of(self.store_with("S", [b"one"])) / "S/backup.json"
+        path.write_text(path.read_text().replace('"consumer_count": 0', '"consumer_count": 2'))
+        self.assertIn("only 0 of the 2 consumers",
+                      self.ended(0, "restore", path.parent, "--to", self.url).stdout)
+
+    def test_a_stream_without_messages_is_sent_without_a_block(self):
+        """Releases from 2.14 on delete a stream whose empty block they have to encrypt."""
+        self.client.ask("STREAM.CREATE.S", name="S")
+        self.client.ask("CONSUMER.DURABLE.CREATE.S.C", stream_name="S",
+                        config={"durable_name": "C", "ack_policy": "explicit"})
+        store = self.store_with("S", [])
+        (self.folder / "encrypted").mkdir()
+        target = Server(self.folder / "encrypted", jetstream='key: "target key"')
+        self.addCleanup(target.stop)
+        self.ended(0, "restore", store, "--to", f"nats://127.0.0.1:{target.port}")
+        self.assertTrue(list((self.folder / "encrypted").rglob("S/msgs/1.key")))
+        self.assertTrue(list((self.folder / "encrypted").rglob("S/obs/C/meta.inf")))
+
+    def test_a_name_may_have_the_control_characters_that_a_server_accepts(self):
+        store = self.store_with("S\x1b[2K", [b"one"])
+        done = self.ended(0, "restore", store, "--to", self.url)
+        self.assertNotIn("\x1b", done.stdout + done.stderr)
+        self.assertEqual(len(self.messages("S\x1b[2K")), 1)
+        self.assertIn("whitespace",
+                      self.ended(64, "restore", store, "--to", self.url, "--as", "a\tb").stderr)
+
     def test_a_request_is_repeated_if_its_answer_names_no_subject(self):
         """A cluster answers like this if a node with an empty replica wins the election."""
         store = self.store_with("S", [b"one"])

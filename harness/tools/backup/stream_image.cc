@@ -121,8 +121,10 @@ Result<MessageTotals> WriteArchive(const StreamImage& image, const stores::Worke
     if (visit) visit(message);
   }
   ATREST_TRY(cursor.status());
-  ATREST_TRY(
-      writer.Finish({image.last_sequence, image.source->contents.last_time_ns}, std::nullopt));
+  if (image.last_sequence > 0 || !image.omits_empty_block) {
+    ATREST_TRY(
+        writer.Finish({image.last_sequence, image.source->contents.last_time_ns}, std::nullopt));
+  }
   ATREST_TRY(WriteSideFiles(image, archive));
   ATREST_TRY(archive.Finish());
   return totals;

@@ -35,6 +35,8 @@ struct StreamImage {
   // The subjects of a bucket begin with its name. Both are empty unless a bucket is renamed.
   std::string old_prefix = {};
   std::string new_prefix = {};
+  // Whether a stream that has never had a message gets no block, so that the server creates one.
+  bool omits_empty_block = false;
 
   std::string RenamedSubject(const std::string& subject) const;
   // If MESSAGE describes an object of a renamed object store, returns its payload with the new

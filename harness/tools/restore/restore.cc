@@ -249,6 +249,27 @@ Status Restorer::SendArchive(Connection& connection, Job& job, const std::string
           std::string(kRefusedStream) + ": " + created.value().why + AdviceFor(created.value())};
 }
 
+Status Restorer::RaiseOriginsOf(std::vector<Job>& jobs) {
+  if (jobs.empty()) return {};
+  ImagesByName images;
+  for (Job& job : jobs) images[job.image.name] = &job.image;
+  std::vector<Follower> followers;
+  const Status asked = link_.Do([&](Connection& connection) -> Status {
+    ATREST_ASSIGN(followers, FollowersOnServer(connection, images));
+    return {};
+  });
+  if (moving::IsPassing(asked)) return asked.WithPrefix(options_.server.Shown() + ": ");
+  if (!asked.ok())
+    watcher_.Say("The server's mirrors and sources were not examined (" + asked.message() + ")");
+  for (Job& job : jobs) {
+    job.follows = FollowerOf(job.image);
+    followers.insert(followers.end(), job.follows.begin(), job.follows.end());
+  }
+  auto notes = RaiseOrigins(followers, images);
+  for (Job& job : jobs) job.raised = notes[job.image.name];
+  return {};
+}
+
 Status Restorer::Send(Connection& connection, Job& job) {
   const std::string& name = job.image.name;
   ATREST_TRY(RemoveUnfinished(connection, job, true));
@@ -448,12 +469,26 @@ Status Restorer::TouchBlocks(Connection& connection, const Job& job) {
   return {};
 }
 
+Status Restorer::CheckOrigins(Connection& connection, const Job& job,
+                              StreamOutcome& outcome) const {
+  constexpr uint64_t kNoticesReplacedOrigins = 5;  // The API level of nats-server 2.15.
+  for (const Follower& follower : job.follows) {
+    ATREST_ASSIGN(std::string problem,
+                  CheckOrigin(connection, follower, server_.api_level >= kNoticesReplacedOrigins));
+    if (!problem.empty()) outcome.problems.push_back(std::move(problem));
+  }
+  return {};
+}
+
 Status Restorer::Verify(Connection& connection, Job& job) {
   const std::string& name = job.image.name;
   StreamOutcome outcome = *job.outcome;  // An attempt that fails must leave no remarks.
   ATREST_ASSIGN(const Answered info, AwaitReplicas(connection, job));
   const uint64_t last = client::StateIn(info.body).last;
-  const uint64_t source_last = job.image.source->contents.last_sequence;
+  const bool is_raised = job.was_sent && !job.raised.empty();
+  const uint64_t source_last =
+      is_raised ? job.image.last_sequence : job.image.source->contents.last_sequence;
+  if (is_raised) outcome.notes.push_back(job.raised);
   if (last < source_last) {
     const std::string how =
         last == 0 ? "is empty, as if a client or an interrupted restore had created it"
@@ -480,6 +515,7 @@ Status Restorer::Verify(Connection& connection, Job& job) {
   if (const std::string behind = ReplicasBehind(info.body); !behind.empty())
     outcome.problems.push_back("the stream " + behind + ". Run the command again to check later");
   ATREST_TRY(CheckConsumers(connection, job, found.identical, outcome));
+  ATREST_TRY(CheckOrigins(connection, job, outcome));
   if (outcome.problems.empty())
     outcome.result = job.was_sent ? Outcome::kRestored : Outcome::kAlreadyThere;
   *job.outcome = std::move(outcome);
@@ -530,6 +566,7 @@ Status Restorer::Run(const std::vector<rescue::RecoveredStream>& streams,
   }
   // A mirror or a stream with sources finds its origins at once if they come first.
   std::ranges::stable_sort(jobs, {}, [](const Job& job) { return HasOrigin(job.image); });
+  ATREST_TRY(RaiseOriginsOf(jobs));
   ATREST_ASSIGN(const auto before, BalanceFor(jobs));
   // Replicas catch up and consumers elect leaders while the other streams are sent.
   ATREST_TRY(ForEachJob(jobs, &Restorer::Send, "streams sent"));

@@ -1,6 +1,6 @@
 // Puts recovered streams into a running server or cluster through its restore API:
 //  1. Each stream that the server does not have is sent as an archive. An existing stream is never
-//     changed.
+//     changed. An origin gets a higher last sequence if a mirror or source is ahead of it.
 //  2. In a cluster, the replicas get time to catch up.
 //  3. Each stream is read back from the server and compared with its source, whether this run or an
 //     earlier one has sent it. So are its settings, its consumers and the state of its replicas.
@@ -19,6 +19,7 @@
 
 #include "harness/tools/move/server_link.h"
 #include "harness/tools/restore/comparison.h"
+#include "harness/tools/restore/followers.h"
 #include "harness/tools/restore/replica_storage.h"
 #include "harness/tools/restore/target_image.h"
 #include "harness/tools/restore/upload_journal.h"
@@ -90,12 +91,15 @@ class Restorer {
     MessageDigest sent = {};
     uint64_t bytes = 0;  // Of the messages that were sent or were there, as the server counts them.
     std::vector<uint64_t> block_starts = {};  // As SnapshotReader has seen them on the server.
+    std::vector<Follower> follows = {};
+    std::string raised = {};  // The note if the last sequence of the image was raised.
   };
   using Step = Status (Restorer::*)(client::Connection&, Job&);
 
   Status ForEachJob(std::vector<Job>& jobs, Step step, const std::string& what);
   stores::Workers WorkersFor(const std::string& what, std::function<void()> on_block = {});
 
+  Status RaiseOriginsOf(std::vector<Job>& jobs);
   Status Send(client::Connection& connection, Job& job);
   Status RemoveUnfinished(client::Connection& connection, const Job& job, bool may_be_running);
   Status BeginJournalEarly(client::Connection& connection, const Job& job);
@@ -114,6 +118,7 @@ class Restorer {
                                              const nlohmann::json& info);
   Status CheckConsumers(client::Connection& connection, const Job& job, const Sequences& messages,
                         StreamOutcome& outcome);
+  Status CheckOrigins(client::Connection& connection, const Job& job, StreamOutcome& outcome) const;
   Status TouchBlocks(client::Connection& connection, const Job& job);
 
   const RestoreOptions& options_;

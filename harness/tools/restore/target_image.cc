@@ -158,6 +158,24 @@ void SkipToStartOfMirror(StreamImage& image) {
   if (image.last_sequence == 0 && start > 0) image.last_sequence = start - 1;
 }
 
+// Adds what the user should know about the backups that STREAM comes from. The report on the source
+// covers the damage that has cost something.
+void DescribeBackups(const rescue::RecoveredStream& stream, std::vector<std::string>& notes) {
+  uint64_t consumers = 0;
+  for (const rescue::StreamCopy* copy : stream.copies) {
+    if (copy->backup == nullptr || copy->backup->is_incomplete) continue;
+    if (copy->backup->state) consumers = std::max(consumers, copy->backup->state->consumers);
+    if (copy->backup->damage.empty()) continue;
+    notes.push_back(
+        "its backup has a flaw: " + Join(copy->backup->damage, "; ") +
+        (copy->backup->state ? "" : ". Edits of backup.json may not have been applied"));
+  }
+  if (consumers <= stream.contents.consumers.size()) return;
+  notes.push_back("the backup has only " + std::to_string(stream.contents.consumers.size()) +
+                  " of the " + Counted(consumers, "consumer") +
+                  " that the stream had. The others were not saved, so they are not restored");
+}
+
 // Reads a size such as 10MB. As in the configuration of a server, a kilobyte has 1024 bytes.
 std::optional<int64_t> BytesInSize(const std::string& text) {
   int64_t count = 0;
@@ -223,14 +241,15 @@ Result<Settings> ParseSettings(const std::vector<std::string>& words) {
 
 Status CheckStreamName(const std::string& name) {
   constexpr size_t kNameBytesMax = 255;
-  const auto is_forbidden = [](unsigned char c) {
-    return c <= ' ' || c == 0x7f ||
-           std::string_view(".*>/\\").find(static_cast<char>(c)) != std::string_view::npos;
+  // Servers accept other control characters.
+  const auto is_forbidden = [](char c) {
+    return c == 0 || std::string_view(" \t\r\n\f.*>/\\").find(c) != std::string_view::npos;
   };
   if (!name.empty() && name.size() <= kNameBytesMax && std::ranges::none_of(name, is_forbidden))
     return {};
   return {Code::kInvalid,
-          "the name of a stream has 1 to 255 bytes, and no spaces, dots, wildcards or slashes"};
+          "the name of a stream has 1 to 255 bytes, and no whitespace, null bytes, dots, wildcards "
+          "or slashes"};
 }
 
 TargetServer TargetServerOf(const nlohmann::json& account_info) {
@@ -252,6 +271,9 @@ Result<StreamImage> ImageFor(const rescue::RecoveredStream& stream, const Change
                              const TargetServer& server, std::vector<std::string>& notes) {
   StreamImage image = backup::ImageOf(stream);
   image.releases = {{2, server.may_be_2_9 ? 9 : 10, 0}};
+  // From 2.14 on, a server fails to encrypt an empty block at its start, and deletes the stream.
+  image.omits_empty_block = true;
+  DescribeBackups(stream, notes);
   if (!changes.name.empty() && changes.name != stream.name) Rename(changes.name, image, notes);
   ATREST_TRY(CheckStreamName(image.name));
   if (changes.replicas > 0) SetReplicas(changes.replicas, image);
