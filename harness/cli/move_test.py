@@ -179,9 +179,35 @@ class MoveTest(program.ProgramTest):
         said = self.move(0, node / "store", "--key-file", key, "--raft-log", node / "raft/gold")
         consumer = self.client.ask("CONSUMER.NAMES.foo")["consumers"][0]
         self.assertIn(consumer, said)
+        self.assertRegex(said, "Verified .* node b; the other nodes were not checked")
         pulled = self.client.pull("foo", consumer, 100)
         self.assertTrue([it for it in pulled if it[1] > 1])
         self.assertEqual(self.last("foo"), pulled[-1][0])
+
+    def test_the_last_line_counts_the_nodes_that_were_compared(self):
+        nodes = CLUSTERS / "three-nodes-aes"
+        logs = [word for node in "abc" for word in ("--raft-log", nodes / node / "raft/gold")]
+        self.serve()
+        self.assertIn("node a, which was compared with 2 other nodes.",
+                      self.move(0, nodes / "a/store", "--key", "cluster key", *logs))
+
+    def test_control_characters_in_names_are_escaped(self):
+        channel = "a\x1b[2K\x9b"
+        store = Store(self.folder / "store")
+        store.append(channel, range(1, 4))
+        store.subscribe(channel, 1, 2, [2], client="c\x1b", durable="d\x07\x9b")
+        self.serve()
+        said = self.move(0, store.folder)
+        stream = self.client.ask("STREAM.NAMES")["streams"][0]
+        self.client.publish(channel, b"from an application", "answer")
+        self.client.next()
+        self.client.ask(f"STREAM.MSG.DELETE.{stream}", seq=1)
+        said += self.move(1, store.folder)
+        store.append(channel, [4])
+        said += self.move(64, store.folder)
+        for text in ("a\\x1b[2K", "d\\x07", "is in use", "were deleted from", "did not come from"):
+            self.assertIn(text, said)
+        self.assertNotRegex(said, "[\x1b\x07\x9b]")
 
     def test_messages_are_taken_from_the_raft_log(self):
         node = self.folder / "node"

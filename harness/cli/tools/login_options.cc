@@ -1,48 +1,51 @@
 #include "harness/cli/tools/login_options.h"
 
-#include <utility>
+#include <cstdio>
 
-#include "harness/base/input_file.h"
+#include "harness/base/printable.h"
 #include "harness/cli/command.h"
+#include "harness/drivers/client/server_choice.h"
 
 namespace atrest::cli {
 namespace {
 
-using verdict::ExitCode;
-
-client::Credentials ReadCredentials(const std::string& file) {
-  constexpr uint64_t kFileBytesMax = uint64_t{1} << 20;
-  if (file.empty()) return {};
-  const auto text = input::ReadFile(file, kFileBytesMax);
-  if (!text.ok()) throw CommandError{ExitCode::kUsage, text.status().message()};
-  auto credentials = client::ParseCredentials(AsText(text.value()));
-  if (credentials.ok()) return std::move(credentials).value();
-  throw CommandError{ExitCode::kUsage, file + ": " + credentials.status().message()};
+// A script whose variable is unset must not write to the server of the selected context instead.
+Result<std::string> NotEmpty(const std::string& value) {
+  if (value.empty()) return Status(Code::kInvalid, "the value is empty");
+  return value;
 }
 
 }  // namespace
 
 void AddLoginOptions(options::Verb verb, LoginArguments& arguments) {
-  client::ServerAddress& server = arguments.server;
-  verb.Take("--to", server.url,
-            "URL of the JetStream server: nats://HOST:PORT, nats://USER:PASSWORD@HOST:PORT or "
-            "tls://HOST:PORT. The password may be percent-encoded")
-      .Required();
-  verb.Take("--creds,--nkey", arguments.credentials_file,
+  client::LoginSettings& settings = arguments.settings;
+  verb.Take(
+          "--to", settings.url,
+          "URL of the JetStream server: nats://HOST:PORT or tls://HOST:PORT. By default, NATS_URL "
+          "or the URL of the context. It may contain USER:PASSWORD@, which other local users "
+          "can see; NATS_USER and NATS_PASSWORD avoid that")
+      .Converted(NotEmpty);
+  verb.Take("--context", arguments.context,
+            "Context of the `nats` command, by its name or as a .json file. By default, "
+            "NATS_CONTEXT or the selected context, unless --to names another server")
+      .Converted(NotEmpty);
+  verb.Take("--creds,--nkey", settings.credentials,
             "Credentials file, or file with an NKey seed, for the JetStream server");
-  verb.Take("--domain", server.domain, "JetStream domain, if JetStream is behind a leaf node");
-  verb.Take("--tls-ca", server.trusted, "File with the CA certificates to trust");
-  verb.Take("--tls-cert", server.certificate, "File with the client certificate");
-  verb.Take("--tls-key", server.private_key, "File with the private key of the client certificate");
-  verb.Flag("--tls-first", server.is_tls_first,
+  verb.Take("--domain", settings.domain, "JetStream domain, if JetStream is behind a leaf node");
+  verb.Take("--tls-ca", settings.trusted, "File with the CA certificates to trust");
+  verb.Take("--tls-cert", settings.certificate, "File with the client certificate");
+  verb.Take("--tls-key", settings.private_key,
+            "File with the private key of the client certificate");
+  verb.Flag("--tls-first", settings.is_tls_first,
             "Begin with the TLS handshake. Without this option, a server that has handshake_first "
             "set is detected after a short delay");
 }
 
 client::ServerAddress AddressFrom(const LoginArguments& arguments) {
-  client::ServerAddress server = arguments.server;
-  server.credentials = ReadCredentials(arguments.credentials_file);
-  return server;
+  const client::ChosenServer server =
+      ValueOr(client::ChooseServer(arguments.settings, arguments.context));
+  std::fprintf(stderr, "The target is %s.\n", report::Printable(server.description).c_str());
+  return server.address;
 }
 
 }  // namespace atrest::cli

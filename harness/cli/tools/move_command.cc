@@ -35,11 +35,12 @@ using verdict::ExitCode;
 
 constexpr ExitCode kNotAllMoved = ExitCode::kConformanceFailed;
 
-constexpr char kMoveFooter[] =
+constexpr char kMoveUsage[] =
     "Examples:\n"
     "  atrest move /var/lib/stan --to nats://localhost:4222 --key-file stan.key\n"
     "  atrest move /var/lib/stan --to nats://localhost -- -sc /etc/stan.conf\n"
-    "  atrest move a/store --raft-log a/raft/my-cluster --to nats://localhost\n"
+    "  atrest move a/store --to nats://localhost --raft-log a/raft/my-cluster \\\n"
+    "      --raft-log b/raft/my-cluster --raft-log c/raft/my-cluster\n"
     "  atrest move postgres://stan@db/stan --password-file pw --to nats://localhost\n"
     "\n"
     "The store is never modified, and its server may still be running. Run the\n"
@@ -47,9 +48,14 @@ constexpr char kMoveFooter[] =
     "run the command again to copy the remaining messages. An interrupted move\n"
     "resumes where it stopped.\n"
     "\n"
+    "For a cluster, name the Raft logs of all nodes, beginning with the store's own.\n"
+    "One node alone cannot show that it lacks the newest messages.\n"
+    "\n"
     "Each message is published to the subject that has its channel's name, so plain\n"
     "NATS subscribers of that subject receive the old messages. Stop them first.\n"
-    "\n"
+    "\n";
+
+constexpr char kMoveExitCodes[] =
     "Exit codes:\n"
     "  0   All messages are in JetStream, as verified by counting them there.\n"
     "  1   Some messages were not moved. The lines marked NOT MOVED say why.\n"
@@ -139,9 +145,9 @@ std::string ChannelTable(const std::vector<moving::MovedChannel>& channels) {
                         {"messages", Align::kRight},
                         {"new", Align::kRight}});
   for (const moving::MovedChannel& channel : channels) {
-    table.Add({channel.name, channel.stream, std::to_string(channel.first),
-               std::to_string(channel.last), std::to_string(channel.messages),
-               std::to_string(channel.brought)});
+    table.Add({report::Printable(channel.name), report::Printable(channel.stream),
+               std::to_string(channel.first), std::to_string(channel.last),
+               std::to_string(channel.messages), std::to_string(channel.brought)});
   }
   return table.Print(0);
 }
@@ -156,12 +162,9 @@ std::string DurableTable(const std::vector<moving::MovedDurable>& durables) {
     const std::string who =
         one.durable.name + (one.durable.group.empty() ? " of client " + one.durable.client
                                                       : " of group " + one.durable.group);
-    if (one.is_in_use) {
-      table.Add({one.channel, who, one.consumer, "in use", "in use"});
-    } else {
-      table.Add({one.channel, who, one.consumer, std::to_string(one.owed),
-                 std::to_string(one.durable.last_sent + 1)});
-    }
+    table.Add({report::Printable(one.channel), report::Printable(who),
+               report::Printable(one.consumer), one.is_in_use ? "in use" : std::to_string(one.owed),
+               one.is_in_use ? "in use" : std::to_string(one.durable.last_sent + 1)});
   }
   return table.Print(0);
 }
@@ -190,7 +193,8 @@ void PrintMissing(const moving::MovedChannel& channel) {
               << (channel.skipped > 0
                       ? "  Messages that could not be read were skipped.\n"
                       : "  Either an earlier run skipped them, or they were deleted from stream " +
-                            channel.stream + ",\n  for example by its limits.\n");
+                            report::Printable(channel.stream) +
+                            ",\n  for example by its limits.\n");
   }
 }
 
@@ -199,16 +203,27 @@ void PrintMove(const moving::MoveSummary& summary) {
   std::cout << ChannelTable(summary.channels);
   if (!summary.durables.empty()) std::cout << "\n" << DurableTable(summary.durables);
   for (const auto& [name, count] : summary.opened_by) {
-    std::cout << "\nDecrypted " << Counted(count, "message", "messages") << " with " << name << ".";
+    std::cout << "\nDecrypted " << Counted(count, "message", "messages") << " with "
+              << report::Printable(name) << ".";
   }
   std::cout << (summary.opened_by.empty() ? "\n" : "\n\n");
   for (const moving::MovedChannel& channel : summary.channels) {
     PrintMissing(channel);
     if (channel.is_in_use) {
-      std::cout << "Stream " << channel.stream
+      std::cout << "Stream " << report::Printable(channel.stream)
                 << " is in use: other clients publish to it, so nothing was added.\n";
     }
   }
+}
+
+// NODE is empty for a store that is not of a cluster. RAFT_LOGS counts the node's own too.
+std::string VerifiedLine(const std::string& node, size_t raft_logs) {
+  const std::string verified = "Verified that JetStream has every message from ";
+  if (node.empty()) return verified + "the store.\n";
+  return verified + "node " + report::Printable(node) +
+         (raft_logs < 2 ? "; the other nodes were not checked.\n"
+                        : ", which was compared with " +
+                              Counted(raft_logs - 1, "other node", "other nodes") + ".\n");
 }
 
 // The folder, and what its server keeps.
@@ -314,11 +329,11 @@ ExitCode MoveStore(MoveArguments& arguments) {
                                        (is_refused ? "remove the cause and " : "") +
                                        "run the same command again to resume";
     throw CommandError{is_refused ? ExitCode::kUsage : ExitCode::kHarnessFailed,
-                       moved.message() + next};
+                       report::Printable(moved.message()) + next};
   }
   const bool has_all = ReportSource(files, arguments, store.value()->ClusterNodeId());
   if (!has_all || !summary.is_complete()) return kNotAllMoved;
-  std::cout << "Verified that JetStream has every message from the store.\n";
+  std::cout << VerifiedLine(store.value()->ClusterNodeId(), arguments.raft_logs.size());
   return ExitCode::kAsExpected;
 }
 
@@ -368,7 +383,7 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
             "Seconds to wait for a JetStream server that has gone away or is electing a leader")
       .ShowDefault();
   AddArchiveOptions(verb);
-  verb.Footer(kMoveFooter);
+  verb.Footer(std::string(kMoveUsage) + kLoginHelp + kMoveExitCodes);
   verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return MoveStore(*arguments); }; });
 }
 

@@ -19,9 +19,10 @@ namespace {
 
 using verdict::ExitCode;
 
-constexpr char kRestoreFooter[] =
+constexpr char kRestoreUsage[] =
     "Examples:\n"
     "  atrest restore backup --to nats://localhost:4222\n"
+    "  atrest restore backup --context production\n"
     "  atrest restore /data/nats --key-file nats.key --to nats://n1 --replicas 3\n"
     "  atrest restore node-a node-b node-c --account A --to nats://n1 --creds a.creds\n"
     "  atrest restore backup/ORDERS --to nats://n1 --as OLD --set subjects='old.>'\n"
@@ -33,7 +34,9 @@ constexpr char kRestoreFooter[] =
     "All streams are restored into the account that you log in to.\n"
     "A stream that the server already has is never changed, only compared with the\n"
     "source, so you can run an interrupted command again.\n"
-    "\n"
+    "\n";
+
+constexpr char kRestoreExitCodes[] =
     "Exit codes:\n"
     "  0   Every stream is on the server and was compared with the source.\n"
     "  1   A stream was not restored or differs from the source, or data was already\n"
@@ -92,12 +95,12 @@ std::string StateDirectory() {
 
 restore::RestoreOptions RestoreOptionsFrom(const RestoreArguments& arguments) {
   restore::RestoreOptions options;
-  options.server = AddressFrom(arguments.login);
   options.patience = std::chrono::seconds(arguments.patience_s);
   if (arguments.name) Must(restore::CheckStreamName(*arguments.name).WithPrefix("--as: "));
   options.changes = {arguments.name.value_or(""), arguments.replicas,
                      ValueOr(restore::ParseSettings(arguments.settings))};
   options.journal_directory = StateDirectory();
+  options.server = AddressFrom(arguments.login);
   return options;
 }
 
@@ -169,7 +172,7 @@ void AddRestoreCommand(options::Verb program, RunVerb& chosen) {
           "Seconds to wait for a server that has gone away, or for replicas that make no progress")
       .ShowDefault();
   verb.Flag("--json", arguments->json, "Print the report as JSON");
-  verb.Footer(kRestoreFooter);
+  verb.Footer(std::string(kRestoreUsage) + kLoginHelp + kRestoreExitCodes);
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return RestoreStreams(*arguments); }; });
 }

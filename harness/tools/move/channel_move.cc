@@ -15,9 +15,6 @@ constexpr uint64_t kPurgeEvery = 1'000'000;
 constexpr uint64_t kDeletesAtOnce = 64;
 constexpr Duration kDeleteMax{20'000};
 
-// Ends the reading of a channel, and is no failure of the move.
-constexpr char kStopped[] = "stopped";
-
 std::vector<Header> HeadersOf(const std::string& channel, const MessageToMove& message) {
   std::vector<Header> headers = {{kChannelHeader, channel},
                                  {kSequenceHeader, std::to_string(message.sequence)},
@@ -57,9 +54,13 @@ Status ChannelMove::Bring(Connection& connection, Brought& brought) {
   window_ = &window;
   brought.stopped_at = 0;
   brought.stopped_why.clear();
-  const Status read = store_.Read(
-      channel_.name, next_, [&](const MessageToMove& message) { return Take(message, brought); });
-  if (!read.ok() && read.message() != kStopped) return read;
+  // A message that cannot be read ends the channel, and is no failure of the move.
+  bool is_stopped = false;
+  Status read = store_.Read(channel_.name, next_, [&](const MessageToMove& message) {
+    is_stopped = !message.why.empty() && !channel_.skips_unreadable;
+    return Take(message, brought);
+  });
+  if (!read.ok() && !is_stopped) return read;
   return window.Flush();
 }
 
@@ -93,7 +94,7 @@ Status ChannelMove::Take(const MessageToMove& message, Brought& brought) {
     brought.stopped_at = message.sequence;
     brought.stopped_why = message.why;
     brought.is_locked = message.is_locked;
-    return Status(Code::kCorrupt, kStopped);
+    return Status(Code::kCorrupt, message.why);
   }
   if (message.sequence > next_) ATREST_TRY(FillHole(message.sequence));
   ATREST_TRY(CheckSize(channel_.name, message, connection_->payload_max(), channel_.rules));
