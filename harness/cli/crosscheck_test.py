@@ -34,6 +34,14 @@ class CrosscheckTest(ProgramTest):
         for fact in ("killed", "damaged", "full"):
             self.assertGreater(report["stores"]["total"][fact], 0)
 
+    def test_a_copy_that_is_ahead_of_its_origin_must_be_reported(self):
+        trial = ("--single", 1, "--seed", 1, "--steps", 8, "--ending", "copy-ahead",
+                 "--verbs", "inspect", "--shrink", 0)
+        self.crosscheck(0, ATREST, *trial)
+        careless = self.write("calls-all-safe", f'#!/bin/sh\n"{ATREST}" "$@"\nexit 0\n', True)
+        self.assertEqual(self.crosscheck(1, careless, *trial)["failures"],
+                         ["false_safe on 1 store"])
+
     def test_a_planted_fault_is_found_shrunk_and_replayed(self):
         faulty = self.write("drops-a-message", f'#!/bin/sh\n"{ATREST}" "$@" | sed 1d\n', True)
         report = self.crosscheck(1, faulty, "--single", 1, "--seed", 2, "--steps", 16,

@@ -49,6 +49,7 @@ struct Arguments {
   std::string stan_server;
   std::vector<std::string> verbs = {std::begin(kVerbs), std::end(kVerbs)};
   std::string json;
+  std::string ending;
 };
 
 void AddOptions(CLI::App& app, Arguments& arguments) {
@@ -69,6 +70,9 @@ void AddOptions(CLI::App& app, Arguments& arguments) {
   app.add_option("--seed", run.seed, "Seed of the first history; each later one adds 1");
   app.add_option("--steps", run.steps, "Approximate length of a history")
       ->check(CLI::Range(8, 2000));
+  app.add_option("--ending", arguments.ending, "End every history that can in this state")
+      ->check(CLI::IsMember(
+          std::vector<std::string>(std::begin(kEndingNames), std::end(kEndingNames))));
   app.add_option("--verbs", arguments.verbs, "The commands to check")
       ->check(CLI::IsMember(arguments.verbs));
   app.add_option("--jobs", run.jobs, "Trials at a time; clusters mostly wait")
@@ -104,6 +108,9 @@ Status Prepare(Arguments& arguments) {
   for (const std::string& server : arguments.servers) ATREST_TRY(run.servers.Add(server));
   ATREST_ASSIGN(run.tool, Tool::At(arguments.atrest));
   run.verbs.insert(arguments.verbs.begin(), arguments.verbs.end());
+  const auto* const ending = std::ranges::find(kEndingNames, arguments.ending);
+  if (ending != std::end(kEndingNames))
+    run.ending = static_cast<Ending>(ending - std::begin(kEndingNames));
   run.print = [](const std::string& text) {
     std::fputs(text.c_str(), stdout);
     std::fflush(stdout);

@@ -9,6 +9,7 @@
 #include "harness/conformance/crosscheck/jetstream/deployment.h"
 #include "harness/conformance/crosscheck/plans.h"
 #include "harness/conformance/crosscheck/stan/deployment.h"
+#include "harness/drivers/jetstream/configuration.h"
 #include "harness/drivers/jetstream/driver.h"
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/fill_in.h"
@@ -63,17 +64,22 @@ class Examiner {
         folder_(std::move(folder)),
         setup_(trial.LastSetup(servers)),
         stores_(setup_.StoresIn(folder_ + "/store")),
-        is_stan_(trial.family == Family::kStan) {}
+        current_stores_(stores_),
+        is_stan_(trial.family == Family::kStan) {
+    std::erase(current_stores_, folder_ + "/store/" + trial.StaleNode());
+  }
 
   Result<Examination> Run(const Served& before, const std::set<std::string>& verbs) {
     ATREST_ASSIGN(scratch_, driver::TemporaryFolder::Make());
     ATREST_TRY(WriteKeys());
     truth_ = {before, {}, {}, trial_.IsKilled(), trial_.IsDamaged()};
+    truth_.has_stale_node = !trial_.StaleNode().empty();
+    if (trial_.family == Family::kSingle)
+      truth_.proving = driver::JetstreamAccountsOf(setup_.settings).front() + "/" + kEndingStream;
     ATREST_ASSIGN(truth_.source, StartOnCopy(setup_, "source"));
     if (setup_.nodes != 0) ATREST_TRY(CompareReplicas());
     if (!is_stan_ && setup_.nodes == 0) ATREST_TRY(ReadWithoutFlippedBit());
-    if (!is_stan_)
-      truth_.unserved = UnservedFolders(setup_, folder_ + "/store", truth_.source.first);
+    if (!is_stan_) truth_.unserved = UnservedFolders(setup_, current_stores_, truth_.source.first);
     result_.is_served_in_full = truth_.IsServedInFull();
     result_.has_loss = !truth_.Loss().empty();
     Log("the store", truth_.source);
@@ -213,6 +219,7 @@ class Examiner {
     Exported all;
     ATREST_TRY(Call(Command("export", {folder_ + "/store"}), {},
                     [&](const Printed& printed) { return AddExport(printed, all); }));
+    if (truth_.has_stale_node) static_cast<Answer&>(exported) = Answer{all.exit_code, all.text};
     // Copies of a stream that cannot be merged are named after their directories.
     for (Exported::Line& line : all.lines) {
       if (line.stream.find("/streams/") == std::string::npos)
@@ -226,7 +233,8 @@ class Examiner {
     exported.is_of_cluster = setup_.nodes != 0;
     exported.has_outside_limits =
         is_stan_ && (setup_.settings.max_messages || setup_.settings.max_bytes);
-    for (const std::string& store : stores_) {
+    // A stale node cannot know what was removed, and the other nodes would hide what a merge lacks.
+    for (const std::string& store : truth_.has_stale_node ? Words() : stores_) {
       ATREST_TRY(Call(Command("export", {store}), {},
                       [&](const Printed& printed) { return AddExport(printed, exported); }));
     }
@@ -245,6 +253,7 @@ class Examiner {
     const Words outs = setup.StoresIn(out);
     Rewritten report;
     report.is_written = true;
+    report.repairs = verb == "rescue";
     for (size_t node = 0; node < outs.size(); ++node) {
       Words words = Command(verb, merges ? stores_ : Words{stores_[node]});
       Append(words, {"--json", "--out", outs[node]});
@@ -350,6 +359,7 @@ class Examiner {
   const std::string folder_;
   const Setup setup_;
   const Words stores_;
+  Words current_stores_;  // Without that of a stale node.
   const bool is_stan_;
   env::PosixFileSystem files_;
   driver::TemporaryFolder scratch_;

@@ -36,6 +36,11 @@ class Judgement {
     if (answer_.exit_code != 0 && !is_rightly_empty) AddAlarm(answer_.text);
   }
 
+  void CheckProvenFaults(const Served& served, const std::string& when) {
+    const std::string fault = truth_.ProvenFault(served);
+    if (answer_.exit_code == 0 && !fault.empty()) Add(Kind::kFalseSafe, when + fault);
+  }
+
   Disagreements Take() { return std::move(found_); }
 
  private:
@@ -108,6 +113,26 @@ bool NamesSequence(const Rewritten& report, const Change& change) {
          });
 }
 
+// Returns what `output` must not have, whatever the report says: the messages that provably return,
+// and the streams and consumers that only a stale node still had.
+Changes Revived(const Truth& truth, const Rewritten& report, const Served& output) {
+  Changes changes = report.repairs ? truth.ProvenReturns(output) : Changes();
+  if (!truth.has_stale_node) return changes;
+  for (const auto& [name, stream] : output.streams) {
+    const Stream* const served = truth.source.first.Find(name);
+    if (served == nullptr) {
+      changes.push_back({Effect::kAdded, name, 0, "the deleted stream is back"});
+      continue;
+    }
+    for (const auto& [consumer, position] : stream.consumers) {
+      if (!served->consumers.contains(consumer))
+        changes.push_back(
+            {Effect::kAdded, name, 0, "the deleted consumer " + consumer + " is back"});
+    }
+  }
+  return changes;
+}
+
 std::string PositionsOf(const Stream& stream) {
   std::multiset<std::string> positions;
   for (const auto& [name, position] : stream.consumers) positions.insert("[" + position + "]");
@@ -174,13 +199,29 @@ std::string Truth::Loss() const {
   return "";
 }
 
+Changes Truth::ProvenReturns(const Served& served) const {
+  Changes changes = ChangesBetween(before, served);
+  std::erase_if(changes, [&](const Change& change) {
+    return change.kind != Effect::kAdded || change.stream != proving || is_damaged ||
+           before.streams.at(proving).appends;
+  });
+  return changes;
+}
+
+std::string Truth::ProvenFault(const Served& served) const {
+  if (const Changes returned = ProvenReturns(served); !returned.empty())
+    return returned.front().Text() + " although it was removed";
+  const std::vector<std::string> ahead = served.AheadOfOrigin();
+  return ahead.empty() ? "" : ahead.front() + ": it is ahead of its origin";
+}
+
 bool Truth::IsServedInFull() const {
   const auto is_sound = [](const auto& named) {
     return named.second.undelivered == 0 && !named.second.has_consumer_ahead;
   };
   return divided.empty() && Since(source.first).empty() && unserved.empty() &&
          source.at_second.empty() && source.at_third.empty() &&
-         std::ranges::all_of(before.streams, is_sound) &&
+         source.first.AheadOfOrigin().empty() && std::ranges::all_of(before.streams, is_sound) &&
          std::ranges::all_of(source.first.streams, is_sound);
 }
 
@@ -197,6 +238,7 @@ Disagreements JudgeInspect(const Truth& truth, const Answer& answer) {
   Judgement judgement(truth, answer);
   const std::string loss = truth.Loss();
   if (answer.exit_code == 0 && !loss.empty()) judgement.Add(Kind::kFalseSafe, loss);
+  judgement.CheckProvenFaults(truth.source.first, "at the first start, ");
   judgement.CheckExitCode();
   return judgement.Take();
 }
@@ -240,6 +282,9 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
       judgement.Add(Kind::kWrongMessage, where + " is not served, and not marked with doubt");
     }
   }
+  // A message that returns may be left out.
+  for (const Change& change : truth.ProvenReturns(served))
+    given.emplace(change.stream, change.sequence);
   for (const auto& [name, stream] : served.streams) {
     if (HasGrown(truth, name)) continue;
     for (const auto& [sequence, message] : stream.messages) {
@@ -292,6 +337,9 @@ Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const St
   }
   for (const Change& change : Returned(truth, output.first))
     require_named(change, Kind::kWrongMessage, at_first);
+  for (const Change& change : Revived(truth, report, output.first))
+    judgement.Add(Kind::kWrongMessage, at_first + change.Text());
+  judgement.CheckProvenFaults(output.first, at_first);
   const auto check_restart = [&](const Changes& changes, const Changes& excused, const char* when) {
     for (Change change : changes) {
       has_difference = true;
@@ -333,6 +381,7 @@ Disagreements JudgeRehearse(const Truth& truth, const Rehearsed& report, const S
     if (report.exit_code == 0 || (must_name && is_unnamed))
       judgement.Add(Kind::kFalseSafe, "after the real change, " + harm.Text());
   }
+  judgement.CheckProvenFaults(changed.first, "after the real change, ");
   const auto has_moved = [](const Change& change) { return change.kind == Effect::kMoved; };
   const bool is_harmless =
       changes.empty() && changed.at_third.empty() &&

@@ -43,6 +43,9 @@ struct Truth {
   std::map<std::string, bool> divided = {};
   // What the server serves once a flipped bit in a consumer's files is corrected; otherwise empty.
   Served undamaged = {};
+  // The stream whose files prove it if a removed message returns. Elsewhere they may not.
+  std::string proving = {};
+  bool has_stale_node = false;  // Its store has what the cluster has deleted since.
 
   // Sets `divided` from what the cluster serves under different leaders.
   void CompareReplicas(const std::vector<Served>& replicas);
@@ -52,6 +55,11 @@ struct Truth {
   Changes Since(const Served& served) const;
   // Describes something that the server loses within two starts; empty if there is nothing.
   std::string Loss() const;
+  // The removed messages of `proving` that have returned in `served`.
+  Changes ProvenReturns(const Served& served) const;
+  // Describes something besides a loss that is wrong in `served` and that the files prove; empty if
+  // there is nothing.
+  std::string ProvenFault(const Served& served) const;
   // Whether the three starts show no reason at all for a warning.
   bool IsServedInFull() const;
 };
@@ -84,7 +92,8 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported);
 // The report of `reseal` or `rescue`.
 struct Rewritten : Answer {
   bool is_written = false;
-  bool warns_of_all = false;                 // It has a warning about the whole store.
+  bool repairs = true;        // Unlike `reseal`, it must leave out the messages that would return.
+  bool warns_of_all = false;  // It has a warning about the whole store.
   std::set<std::string> named_streams = {};  // It has a loss or a warning for these.
   // The ranges of sequences that it names as lost, by stream.
   std::map<std::string, std::vector<std::pair<uint64_t, uint64_t>>> named_sequences = {};

@@ -67,7 +67,8 @@ bool IsError(const Disagreement& disagreement) {
 Status DoPiece(const RunOptions& options, const Piece& piece, TrialResult& result) {
   Examined examined;
   if (piece.replay.empty()) {
-    examined.saved.trial = MakeTrial(piece.family, piece.seed, options.steps, options.servers);
+    examined.saved.trial =
+        MakeTrial(piece.family, piece.seed, options.steps, options.servers, options.ending);
   } else {
     ATREST_ASSIGN(examined.saved, LoadTrial(piece.replay, options.servers, options.requirements));
   }

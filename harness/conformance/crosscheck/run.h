@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -27,6 +28,7 @@ struct RunOptions {
   uint64_t stans = 0;
   std::vector<std::string> replays = {};  // The folders of saved trials to examine again.
   uint64_t steps = 60;
+  std::optional<Ending> ending = {};  // For all histories that can have it.
   uint64_t jobs = 1;
   uint64_t shrink_runs = 100;  // For each command and kind of disagreement; 0 for no shrinking.
   std::string out = {};        // The folder for saved trials.

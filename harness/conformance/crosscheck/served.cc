@@ -1,5 +1,6 @@
 #include "harness/conformance/crosscheck/served.h"
 
+#include <algorithm>
 #include <ctime>
 
 #include "reference/base/bytes.h"
@@ -98,6 +99,19 @@ const Message* Served::Find(const std::string& stream, uint64_t sequence) const 
 
 bool Served::MayHaveExpired(const Message& message) const {
   return message.expires_s != 0 && message.expires_s <= read_at_s;
+}
+
+std::vector<std::string> Served::AheadOfOrigin() const {
+  std::vector<std::string> ahead;
+  for (const auto& [name, stream] : streams) {
+    const bool is_ahead = std::ranges::any_of(stream.copied, [&](const auto& copied) {
+      // An origin that grows by itself may have been read before its copy.
+      const Stream* const origin = Find(copied.first);
+      return origin != nullptr && !origin->appends && copied.second > origin->last;
+    });
+    if (is_ahead) ahead.push_back(name);
+  }
+  return ahead;
 }
 
 Changes ChangesBetween(const Served& from, const Served& to) {

@@ -43,6 +43,9 @@ struct Stream {
   bool is_queue = false;     // Messages are removed when consumers no longer need them.
   bool is_moving = false;    // It changed while it was being read.
   bool has_consumer_ahead = false;  // A consumer has delivered sequences beyond the last one.
+  // For a mirror or a sourcing stream: the sequence that its newest message from each origin had
+  // there. An origin is named as in Served::streams.
+  std::map<std::string, uint64_t> copied = {};
 };
 
 struct Served {
@@ -53,6 +56,9 @@ struct Served {
   const Stream* Find(const std::string& stream) const;
   const Message* Find(const std::string& stream, uint64_t sequence) const;
   bool MayHaveExpired(const Message& message) const;
+  // The streams that have copied sequences which their origin has yet to use. They skip the next
+  // messages of that origin.
+  std::vector<std::string> AheadOfOrigin() const;
 };
 
 struct Change {

@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "harness/conformance/crosscheck/damage.h"
-#include "harness/conformance/crosscheck/jetstream/ending.h"
 #include "harness/conformance/crosscheck/stan/history.h"
 #include "harness/conformance/fuzz/generate/jetstream/history.h"
 #include "harness/drivers/client/connection.h"
@@ -78,12 +77,24 @@ void AddNeedsOfLastStep(scenario::Scenario& scenario) {
   }
 }
 
-void ReplaceEnd(Trial& trial, const Servers& servers, Random& random) {
-  std::vector<Step>& steps = trial.scenario.steps;
-  const std::string account = driver::JetstreamAccountsOf(LastSettings(steps)).front();
+void MaybeReplaceEnd(Trial& trial, std::optional<Ending> ending, const Servers& servers,
+                     Random& random) {
+  const bool is_cluster = trial.family == Family::kCluster;
   const generate::Release release = NumbersOf(servers.releases[trial.LastRelease()]);
+  if (!ending || !IsPossible(*ending, release, is_cluster)) {
+    if (random.Below(100) >= kEndingPercent) return;
+    ending = ChooseEnding(release, is_cluster, random);
+  }
+  std::vector<Step>& steps = trial.scenario.steps;
   steps.pop_back();
-  for (Step& step : ChooseEnding(release, account, random)) {
+  if (is_cluster) {
+    // The unreplicated streams of a node that is down cannot be read, so only the start is kept.
+    const auto start = std::ranges::find_if(
+        steps, [](const Step& step) { return scenario::Is<scenario::Start>(step.action); });
+    steps.erase(start + 1, steps.end());
+  }
+  const std::string account = driver::JetstreamAccountsOf(LastSettings(steps)).front();
+  for (Step& step : StepsOf(*ending, release, account, random)) {
     steps.push_back(std::move(step));
     AddNeedsOfLastStep(trial.scenario);
   }
@@ -163,6 +174,16 @@ bool Trial::Damages(std::string stream) const {
       [&](const auto& operation) { return std::visit(is_within, operation); });
 }
 
+std::string Trial::StaleNode() const {
+  std::string node;
+  for (const Step& step : scenario.steps) {
+    if (scenario::Is<scenario::Start>(step.action)) node.clear();
+    if (!step.node.empty() && scenario::Is<scenario::Stop, scenario::Kill>(step.action))
+      node = step.node;
+  }
+  return node;
+}
+
 size_t Trial::LastRelease() const { return LastSettings(scenario.steps).server ? older : release; }
 
 Setup Trial::LastSetup(const Servers& servers) const {
@@ -177,7 +198,8 @@ Setup Trial::LastSetup(const Servers& servers) const {
   return setup;
 }
 
-Trial MakeTrial(Family family, uint64_t seed, size_t steps, const Servers& servers) {
+Trial MakeTrial(Family family, uint64_t seed, size_t steps, const Servers& servers,
+                std::optional<Ending> ending) {
   Random random(~seed);
   Trial trial{family, seed, seed % servers.releases.size()};
   trial.older = trial.release - random.Below(std::min<size_t>(trial.release, 2) + 1);
@@ -203,8 +225,7 @@ Trial MakeTrial(Family family, uint64_t seed, size_t steps, const Servers& serve
     trial.scenario = generate::GenerateHistory(seed, options);
   }
   EndInLastThird(trial.scenario.steps, random);
-  if (family == Family::kSingle && random.Below(100) < kEndingPercent)
-    ReplaceEnd(trial, servers, random);
+  if (family != Family::kStan) MaybeReplaceEnd(trial, ending, servers, random);
   AddNeedsOfLastStep(trial.scenario);
   return trial;
 }
@@ -221,7 +242,9 @@ Result<Served> Record(Trial& trial, const Servers& servers, const std::string& d
   Served before;
   for (size_t at = 0; at < steps.size(); ++at) {
     if (at == end) {
-      ATREST_ASSIGN(before, deployment->ReadBeforeEnd(setup.settings, trial.IsKilled()));
+      // A cluster cannot place the stream for the last messages while one of its nodes is down.
+      const bool is_killed = trial.IsKilled() && trial.StaleNode().empty();
+      ATREST_ASSIGN(before, deployment->ReadBeforeEnd(setup.settings, is_killed));
     }
     ATREST_TRY(Perform(driver, trial.scenario, steps[at]));
   }

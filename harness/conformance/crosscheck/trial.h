@@ -7,10 +7,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/conformance/crosscheck/deployment.h"
+#include "harness/conformance/crosscheck/jetstream/ending.h"
 #include "harness/conformance/crosscheck/served.h"
 #include "harness/drivers/server/target_file.h"
 #include "harness/scenario/scenario.h"
@@ -51,13 +53,17 @@ struct Trial {
   bool IsDamaged() const;
   // Whether that damage is in the directory of the JetStream stream ACCOUNT/STREAM.
   bool Damages(std::string stream) const;
+  // The node of a cluster that was down while the history went on to its end; empty if none was.
+  std::string StaleNode() const;
   // The release and the settings of the last start.
   size_t LastRelease() const;
   Setup LastSetup(const Servers& servers) const;
 };
 
-// `steps` is the approximate length of the history.
-Trial MakeTrial(Family family, uint64_t seed, size_t steps, const Servers& servers);
+// `steps` is the approximate length of the history. It gets `ending` if its servers can run that,
+// and otherwise ends as the seed decides.
+Trial MakeTrial(Family family, uint64_t seed, size_t steps, const Servers& servers,
+                std::optional<Ending> ending = {});
 
 // Runs the history on an empty store in `directory`, and returns what was served before its end.
 // Whether the server answers each step correctly is not checked.

@@ -5,6 +5,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <sstream>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -66,6 +67,19 @@ std::string TakePayload(std::string& answer) {
   return payload;
 }
 
+// Notes which message of an origin `message` is a copy of. The origin is named without its account.
+void NoteOrigin(const client::StreamMessage& message, const json& config, Stream& stream) {
+  const std::string mirrored = TextOf(PartOf(config, "mirror"), "name");
+  if (!mirrored.empty()) stream.copied[mirrored] = message.sequence;
+  std::istringstream source(message.Header("Nats-Stream-Source"));
+  std::string name;
+  uint64_t sequence = 0;
+  if (!(source >> name >> sequence)) return;
+  for (const json& configured : PartOf(config, "sources")) {
+    if (TextOf(configured, "name") == name) stream.copied[name] = sequence;
+  }
+}
+
 void AddMessage(std::string& answer, const json& config, Stream& stream) {
   const std::optional<Bytes> payload = stores::FromBase64(TakePayload(answer));
   const client::Answered answered = client::ReadAnswer(answer);
@@ -76,6 +90,7 @@ void AddMessage(std::string& answer, const json& config, Stream& stream) {
   if (const int64_t lifetime = LifetimeOf(*stored, config); lifetime >= 0)
     message.expires_s = message.time_ns / static_cast<int64_t>(kNsPerSecond) + lifetime;
   stream.messages[stored->sequence] = std::move(message);
+  if (stored->sequence == stream.messages.rbegin()->first) NoteOrigin(*stored, config, stream);
 }
 
 // Asks for each sequence of the stream that `stream` does not have yet.
@@ -233,7 +248,10 @@ Status ReadAccount(Connection& connection, const std::string& account, Served& s
   std::map<std::string, client::StreamState> states;
   for (const json& info : streams) {
     if (TextOf(PartOf(info, "config"), "storage") == "memory") continue;
-    ATREST_ASSIGN(served.streams[name_of(info)], ReadStream(connection, info));
+    Stream& stream = served.streams[name_of(info)];
+    ATREST_ASSIGN(stream, ReadStream(connection, info));
+    for (const auto& [origin, sequence] : std::exchange(stream.copied, {}))
+      stream.copied[account + "/" + origin] = sequence;
     states[name_of(info)] = client::StateIn(info);
   }
   ATREST_ASSIGN(const json afterwards, List(connection, "STREAM.LIST", "streams"));
@@ -371,9 +389,10 @@ Result<std::unique_ptr<JetstreamDeployment>> DeployJetstream(const Setup& setup,
       std::make_unique<JetstreamServers>(std::move(made), setup.nodes));
 }
 
-Changes UnservedFolders(const Setup& setup, const std::string& directory, const Served& served) {
+Changes UnservedFolders(const Setup& setup, const std::vector<std::string>& stores,
+                        const Served& served) {
   Changes changes;
-  for (const std::string& store : setup.StoresIn(directory)) {
+  for (const std::string& store : stores) {
     for (const std::string& account : driver::JetstreamAccountsOf(setup.settings)) {
       for (const auto& folder : EntriesOf(store + "/jetstream/" + account + "/streams")) {
         const std::string name = account + "/" + folder.filename().string();

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "harness/conformance/crosscheck/deployment.h"
 
@@ -20,8 +21,9 @@ Result<std::unique_ptr<JetstreamDeployment>> DeployJetstream(const Setup& setup,
                                                              const std::string& directory,
                                                              const std::string& older);
 
-// Returns the streams and consumers that have files in `directory` but are not in `served`. Only
+// Returns the streams and consumers that have files in `stores` but are not in `served`. Only
 // the names and sizes of the files are looked at.
-Changes UnservedFolders(const Setup& setup, const std::string& directory, const Served& served);
+Changes UnservedFolders(const Setup& setup, const std::vector<std::string>& stores,
+                        const Served& served);
 
 }  // namespace atrest::crosscheck

@@ -1,18 +1,18 @@
 #include "harness/conformance/crosscheck/jetstream/ending.h"
 
 #include <cstdint>
+#include <iterator>
 #include <utility>
 
 namespace atrest::crosscheck {
 namespace {
 
-enum class EndingKind { kExpiry, kLostMessages, kLostBlock, kOpenBatch };
-
-constexpr char kEndingStream[] = "ENDING";
 constexpr char kEndingConsumer[] = "reader";
 constexpr uint64_t kEndingBytesMax = 120'000;  // Gives blocks of 32,000 bytes.
 constexpr size_t kThirdOfBlock = 10'000;
 constexpr uint64_t kEndingAgeMs = 2'000;
+constexpr int64_t kEndingFlushMs = 500;
+constexpr uint64_t kEndingNodes = 3;
 
 // With large payloads, the messages fill three blocks.
 scenario::Publish EndingMessages(size_t size) {
@@ -23,49 +23,201 @@ scenario::Publish EndingMessages(size_t size) {
   return publish;
 }
 
+class EndingWriter {
+ public:
+  EndingWriter(const generate::Release& release, const std::string& account, Random& random)
+      : release_(release), account_(account), random_(random) {}
+
+  std::vector<scenario::Step> Write(Ending ending) {
+    Add(scenario::UseAccount{account_});
+    switch (ending) {
+      case Ending::kExpiry:
+        FillStream(ending);
+        StopOrKill();
+        break;
+      case Ending::kLostMessages:
+        LoseMessages();
+        break;
+      case Ending::kLostBlock:
+        FillStream(ending);
+        Add(scenario::Stop{});
+        Add(scenario::Tamper{
+            {scenario::RemoveFile{FileOfStream(std::to_string(1 + random_.Below(3)) + ".blk")}}});
+        break;
+      case Ending::kCopyAhead:
+        SetOriginBack();
+        break;
+      case Ending::kReturnedMessage:
+        RemoveWithoutTombstone();
+        break;
+      case Ending::kOpenBatch:
+        LeaveBatchOpen();
+        break;
+      case Ending::kStaleNode:
+        LeaveNodeBehind();
+        break;
+    }
+    return std::move(steps_);
+  }
+
+ private:
+  void Add(scenario::Action action, const std::string& node = "") {
+    steps_.push_back({"", std::move(action), node});
+  }
+
+  void StopOrKill(const std::string& node = "") {
+    random_.Below(2) == 0 ? Add(scenario::Stop{}, node) : Add(scenario::Kill{}, node);
+  }
+
+  void PublishTo(const std::string& subject, uint64_t count) {
+    scenario::Publish publish{subject, {}};
+    for (uint64_t number = 0; number < count; ++number)
+      publish.payloads.push_back("ending " + std::to_string(++published_));
+    Add(std::move(publish));
+  }
+
+  std::string FileOfStream(const std::string& name) const {
+    return "jetstream/" + account_ + "/streams/" + kEndingStream + "/msgs/" + name;
+  }
+
+  void FillStream(Ending ending) {
+    scenario::MakeStream made{kEndingStream};
+    made.max_bytes = kEndingBytesMax;
+    made.compressed = release_.series >= 10 && random_.Below(2) == 0;
+    made.allow_atomic = ending == Ending::kOpenBatch;
+    if (ending == Ending::kExpiry) made.max_age_ms = kEndingAgeMs;
+    Add(made);
+    Add(EndingMessages(ending == Ending::kLostMessages ? 0 : kThirdOfBlock));
+  }
+
+  // Only the consumer shows that the stream had messages.
+  void LoseMessages() {
+    FillStream(Ending::kLostMessages);
+    Add(scenario::MakeConsumer{kEndingStream, kEndingConsumer});
+    Add(scenario::Fetch{kEndingStream, kEndingConsumer});
+    Add(scenario::Stop{});
+    Add(scenario::Tamper{
+        {scenario::Truncate{FileOfStream("1.blk"), 0, {}},
+         scenario::RemoveFile{FileOfStream(release_.series >= 10 ? "index.db" : "1.idx")}}});
+  }
+
+  void LeaveBatchOpen() {
+    FillStream(Ending::kOpenBatch);
+    scenario::Publish batch = EndingMessages(1);
+    batch.batch = scenario::Publish::Batch::kOpen;
+    Add(std::move(batch));
+    Add(scenario::Kill{});
+  }
+
+  void SetOriginBack() {
+    constexpr char kOrigin[] = "ENDING_ORIGIN";
+    constexpr char kBackup[] = "ending";
+    Add(scenario::MakeStream{kOrigin});
+    scenario::MakeStream copy{kEndingStream};
+    if (random_.Below(2) == 0) {
+      copy.mirror = scenario::StreamSource{kOrigin};
+    } else {
+      copy.sources = {scenario::StreamSource{kOrigin}};
+    }
+    Add(copy);
+    PublishTo(kOrigin, 1 + random_.Below(8));
+    Add(scenario::BackUpStream{kOrigin, kBackup});
+    PublishTo(kOrigin, 2 + random_.Below(8));
+    Add(scenario::AwaitStream{kEndingStream});
+    Add(scenario::RemoveStream{kOrigin});
+    Add(scenario::RestoreStream{kOrigin, kBackup});
+    StopOrKill();
+  }
+
+  // A limit removes a message without a tombstone, and the removal of its successor makes room.
+  void RemoveWithoutTombstone() {
+    scenario::MakeStream made{kEndingStream, {"ending.>"}};
+    made.max_messages_per_subject = 1 + random_.Below(2);
+    Add(made);
+    PublishTo("ending.first", 1);
+    PublishTo("ending.key", made.max_messages_per_subject + 1);
+    const uint64_t newest = published_;
+    PublishTo("ending.last", 1);
+    if (random_.Below(2) == 0) {
+      Add(scenario::Purge{kEndingStream, "ending.key"});
+    } else {
+      Add(scenario::RemoveMessages{kEndingStream, {newest}});
+    }
+    Add(scenario::Wait{kEndingFlushMs});
+    Add(scenario::Kill{});
+  }
+
+  void Consume(const std::string& stream, const std::string& consumer, uint64_t first,
+               uint64_t count) {
+    Add(scenario::Fetch{stream, consumer, count});
+    scenario::AckFetched ack{stream, consumer, {}};
+    for (uint64_t number = 0; number < count; ++number) ack.sequences.push_back(first + number);
+    Add(std::move(ack));
+  }
+
+  void LeaveNodeBehind() {
+    constexpr char kQueue[] = "ENDING_QUEUE";
+    constexpr char kDeleted[] = "ENDING_DELETED";
+    constexpr char kDropped[] = "dropped";
+    scenario::MakeStream made{kEndingStream, {"ending.>"}};
+    made.max_messages_per_subject = 4;
+    scenario::MakeStream queue{kQueue};
+    queue.retention = random_.Below(2) == 0 ? scenario::MakeStream::Retention::kWorkQueue
+                                            : scenario::MakeStream::Retention::kInterest;
+    scenario::MakeStream deleted{kDeleted};
+    for (scenario::MakeStream* stream : {&made, &queue, &deleted}) {
+      stream->replicas = kEndingNodes;
+      Add(*stream);
+    }
+    for (const char* subject : {"ending.a", "ending.b", "ending.c"}) PublishTo(subject, 4);
+    Add(scenario::MakeConsumer{kEndingStream, kEndingConsumer});
+    Add(scenario::MakeConsumer{kEndingStream, kDropped});
+    Consume(kEndingStream, kEndingConsumer, 1, 9 + random_.Below(4));
+    Add(scenario::MakeConsumer{kQueue, kEndingConsumer});
+    PublishTo(kQueue, 6);
+    Consume(kQueue, kEndingConsumer, 1, 2);
+    PublishTo(kDeleted, 3);
+
+    StopOrKill(std::string(1, static_cast<char>('a' + random_.Below(kEndingNodes))));
+    PublishTo("ending.b", 1 + random_.Below(4));
+    Add(scenario::RemoveMessages{kEndingStream, {10}});
+    if (random_.Below(2) == 0) Add(scenario::Purge{kEndingStream, "ending.a"});
+    Add(scenario::RemoveConsumer{kEndingStream, kEndingConsumer});
+    Add(scenario::MakeConsumer{kEndingStream, kEndingConsumer});
+    if (random_.Below(2) == 0) Add(scenario::Fetch{kEndingStream, kEndingConsumer, 1});
+    Add(scenario::RemoveConsumer{kEndingStream, kDropped});
+    Consume(kQueue, kEndingConsumer, 3, 2);
+    Add(scenario::RemoveStream{kDeleted});
+    StopOrKill();
+  }
+
+  const generate::Release& release_;
+  const std::string& account_;
+  Random& random_;
+  std::vector<scenario::Step> steps_;
+  uint64_t published_ = 0;
+};
+
 }  // namespace
 
-std::vector<scenario::Step> ChooseEnding(const generate::Release& release,
-                                         const std::string& account, Random& random) {
-  const auto kind = static_cast<EndingKind>(random.Below(release.series >= 12 ? 4 : 3));
-  scenario::MakeStream made{kEndingStream};
-  made.max_bytes = kEndingBytesMax;
-  made.compressed = release.series >= 10 && random.Below(2) == 0;
-  made.allow_atomic = kind == EndingKind::kOpenBatch;
-  if (kind == EndingKind::kExpiry) made.max_age_ms = kEndingAgeMs;
-  std::vector<scenario::Step> steps;
-  const auto add = [&](auto action) { steps.push_back({"", std::move(action)}); };
-  add(scenario::UseAccount{account});
-  add(made);
-  add(EndingMessages(kind == EndingKind::kLostMessages ? 0 : kThirdOfBlock));
-  const std::string folder = "jetstream/" + account + "/streams/" + kEndingStream + "/msgs/";
-  switch (kind) {
-    case EndingKind::kExpiry:
-      random.Below(2) == 0 ? add(scenario::Stop{}) : add(scenario::Kill{});
-      break;
-    case EndingKind::kLostMessages:
-      // Only the consumer shows that the stream had messages.
-      add(scenario::MakeConsumer{kEndingStream, kEndingConsumer});
-      add(scenario::Fetch{kEndingStream, kEndingConsumer});
-      add(scenario::Stop{});
-      add(scenario::Tamper{
-          {scenario::Truncate{folder + "1.blk", 0, {}},
-           scenario::RemoveFile{folder + (release.series >= 10 ? "index.db" : "1.idx")}}});
-      break;
-    case EndingKind::kLostBlock:
-      add(scenario::Stop{});
-      add(scenario::Tamper{
-          {scenario::RemoveFile{folder + std::to_string(1 + random.Below(3)) + ".blk"}}});
-      break;
-    case EndingKind::kOpenBatch: {
-      scenario::Publish batch = EndingMessages(1);
-      batch.batch = scenario::Publish::Batch::kOpen;
-      add(std::move(batch));
-      add(scenario::Kill{});
-      break;
-    }
+bool IsPossible(Ending ending, const generate::Release& release, bool is_cluster) {
+  if (is_cluster != (ending == Ending::kStaleNode)) return false;
+  if (ending == Ending::kReturnedMessage) return release.series >= 10;
+  return ending != Ending::kOpenBatch || release.series >= 12;
+}
+
+Ending ChooseEnding(const generate::Release& release, bool is_cluster, Random& random) {
+  std::vector<Ending> possible;
+  for (size_t number = 0; number < std::size(kEndingNames); ++number) {
+    const auto ending = static_cast<Ending>(number);
+    if (IsPossible(ending, release, is_cluster)) possible.push_back(ending);
   }
-  return steps;
+  return possible[random.Below(possible.size())];
+}
+
+std::vector<scenario::Step> StepsOf(Ending ending, const generate::Release& release,
+                                    const std::string& account, Random& random) {
+  return EndingWriter(release, account, random).Write(ending);
 }
 
 }  // namespace atrest::crosscheck

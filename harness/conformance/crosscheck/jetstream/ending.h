@@ -1,5 +1,6 @@
-// Endings for the history of a single server. They leave states that matter to the store tools and
-// that a random cut rarely reaches, because they last for seconds or need two files to be lost.
+// Endings for a history. They leave states that matter to the store tools and that a random cut
+// rarely reaches, because they last for seconds, need two files to be lost, or need several
+// particular steps in a row.
 // Threads: pure functions.
 #pragma once
 
@@ -12,9 +13,29 @@
 
 namespace atrest::crosscheck {
 
-// Returns steps for a running server that fill a new stream in `account`. They end with a stop or a
+enum class Ending {
+  kExpiry,
+  kLostMessages,
+  kLostBlock,
+  kCopyAhead,        // A mirror or a source is ahead of an origin that was restored from a backup.
+  kReturnedMessage,  // A message that a limit has removed returns after a kill. It needs 2.10.
+  kOpenBatch,        // It needs 2.12.
+  kStaleNode,        // A node is down while the others delete and remove. It needs a cluster.
+};
+inline constexpr const char* kEndingNames[] = {"expiry",     "lost-messages",    "lost-block",
+                                               "copy-ahead", "returned-message", "open-batch",
+                                               "stale-node"};
+
+// The stream that an ending fills. If a removed message of it returns, its files prove that.
+inline constexpr char kEndingStream[] = "ENDING";
+
+// Whether a cluster or a single server of `release` can run `ending`.
+bool IsPossible(Ending ending, const generate::Release& release, bool is_cluster);
+Ending ChooseEnding(const generate::Release& release, bool is_cluster, Random& random);
+
+// Returns steps for running servers that fill new streams in `account`. They end with a stop or a
 // kill, which damage may follow.
-std::vector<scenario::Step> ChooseEnding(const generate::Release& release,
-                                         const std::string& account, Random& random);
+std::vector<scenario::Step> StepsOf(Ending ending, const generate::Release& release,
+                                    const std::string& account, Random& random);
 
 }  // namespace atrest::crosscheck
