@@ -52,6 +52,7 @@ atrest_python_test(reseal_program SCRIPT harness/cli/reseal_test.py
 atrest_python_test(store_safety SCRIPT harness/cli/store_safety_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(bench_program SCRIPT harness/cli/bench_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(stale_node SCRIPT harness/cli/stale_node_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(large_stores SCRIPT harness/cli/large_store_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(move_target SCRIPT harness/cli/move_target_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(move_program SCRIPT harness/cli/move_test.py ARGS "$<TARGET_FILE:atrest>")

@@ -1,7 +1,6 @@
 #include "harness/tools/export/export.h"
 
 #include <algorithm>
-#include <array>
 #include <set>
 #include <utility>
 
@@ -13,24 +12,6 @@ namespace {
 using stores::FoundMessage;
 using stores::Unread;
 using stores::UnreadKind;
-
-// A set of sequences that takes one bit for each.
-class SequenceMarks {
- public:
-  // Returns whether SEQUENCE is new.
-  bool Add(uint64_t sequence) {
-    constexpr uint64_t kBits = 64;
-    uint64_t& word = pages_[sequence / kBits / kWords][sequence / kBits % kWords];
-    const uint64_t bit = uint64_t{1} << sequence % kBits;
-    const bool is_new = (word & bit) == 0;
-    word |= bit;
-    return is_new;
-  }
-
- private:
-  static constexpr size_t kWords = 64;
-  std::map<uint64_t, std::array<uint64_t, kWords>> pages_;
-};
 
 std::string_view DoubtAbout(const FoundMessage& message, bool is_served) {
   if (message.is_right && message.why_not_served.empty() && !is_served)
@@ -54,7 +35,7 @@ class Exporter : public stores::MessageVisitor {
       if (!options_.channels.empty() && !IsRequested(channel)) continue;
       request.streams.insert(stream.name);
       channels.insert(channel);
-      targets_[stream.name] = {channel, is_merged ? &merged_[channel] : nullptr,
+      targets_[stream.name] = {channel, is_merged,
                                !options_.unserved_streams.contains(stream.name)};
     }
     summary_.channels = channels.size();
@@ -65,9 +46,7 @@ class Exporter : public stores::MessageVisitor {
 
   Status See(const FoundMessage& message) override {
     const Target& target = targets_.at(message.stream);
-    // The first replica that has an intact record decides, also if that record is a deletion.
-    if (message.is_right && target.seen != nullptr && !target.seen->Add(message.sequence))
-      return Status();
+    if (target.is_merged && message.replica_of.empty()) return Status();
     const bool is_live = message.kind == stores::FoundKind::kMessage && !message.is_deleted;
     if (message.is_right && !is_live) return Status();
     if (message.is_superseded) {
@@ -111,7 +90,7 @@ class Exporter : public stores::MessageVisitor {
   // Where the messages of one stream of the store go.
   struct Target {
     std::string channel;
-    SequenceMarks* seen = nullptr;  // Shared by the replicas that are merged into the channel.
+    bool is_merged = false;  // It shares the channel with the other replicas.
     bool is_served = true;
   };
 
@@ -131,8 +110,7 @@ class Exporter : public stores::MessageVisitor {
 
   const ExportOptions& options_;
   Sink& sink_;
-  std::map<std::string, Target> targets_;        // By StreamInfo::name.
-  std::map<std::string, SequenceMarks> merged_;  // By channel.
+  std::map<std::string, Target> targets_;  // By StreamInfo::name.
   ExportSummary summary_;
 };
 

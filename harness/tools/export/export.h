@@ -1,8 +1,9 @@
 // Writes the messages of a store to a sink without a server, even if no server can open the store.
 // It reads in salvage mode, which continues after damage. Removed messages are left out. Those
 // that the reader knows a server will not serve, such as expired ones, are marked with a doubt.
-// Replicas of a stream are merged into one, unless a single replica is requested by its own name.
-// Memory: that of the store's reader, and one bit for each message of a replicated stream.
+// The replicas of a stream share a channel, unless one is requested by its own name. The store must
+// have merged them (jetstream/merged_replicas.h).
+// Memory: that of the store's reader.
 // Errors: a Status if the store cannot be read at all or the sink cannot write. Everything else
 // that cannot be read is passed to the sink as an Unreadable, and counted.
 // Threads: none shared.

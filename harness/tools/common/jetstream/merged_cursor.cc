@@ -9,6 +9,11 @@ Status ChangedMeanwhile(const StreamCopy& copy) {
   return {Code::kIo, copy.folder.shown + " changed while it was being read; is a server using it?"};
 }
 
+bool IsRemovedInAny(const std::vector<const StreamCopy*>& copies, uint64_t sequence) {
+  return std::ranges::any_of(
+      copies, [&](const StreamCopy* copy) { return copy->contents.WasRemoved(sequence); });
+}
+
 MergedCursor::MergedCursor(std::vector<const StreamCopy*> copies, const stores::Workers& workers)
     : copies_(std::move(copies)) {
   cursors_.reserve(copies_.size());
@@ -27,9 +32,6 @@ void MergedCursor::Pass(uint64_t sequence) {
 
 bool MergedCursor::Next() {
   const auto sequence_of = [](const CopyCursor* cursor) { return cursor->message().sequence; };
-  const auto has_removed = [&](const StreamCopy* copy) {
-    return copy->contents.WasRemoved(message_->sequence);
-  };
   const auto differs = [&](const CopyCursor* cursor) {
     const stores::FoundMessage& other = cursor->message();
     return &other != message_ && other.sequence == message_->sequence &&
@@ -40,7 +42,7 @@ bool MergedCursor::Next() {
     if (open_.empty()) return false;
     message_ = &std::ranges::min(open_, {}, sequence_of)->message();
     if (copies_.size() == 1) return true;
-    if (std::ranges::any_of(copies_, has_removed)) continue;
+    if (IsRemovedInAny(copies_, message_->sequence)) continue;
     if (std::ranges::any_of(open_, differs)) ++differing_;
     return true;
   }

@@ -141,8 +141,9 @@ StreamContents WithLogApplied(StreamContents stored, const StreamFiles& files,
   Sequences held = recovery.Held();
   // A single server would deliver these jobs to a new consumer.
   const auto done = recovery.removed.find(stores::jetstream::Removal::kAcknowledged);
-  if (done != recovery.removed.end()) held = held.Without(done->second);
   StreamContents contents = std::move(stored);
+  if (done != recovery.removed.end()) contents.acknowledged = done->second;
+  held = held.Without(contents.acknowledged);
   const Sequences gone =
       Sequences::UnionOf({&contents.held, &scan.log.block.messages}).Without(held);
   contents.removed = Sequences::UnionOf({&contents.removed, &gone});

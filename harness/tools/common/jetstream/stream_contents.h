@@ -22,7 +22,9 @@ struct StreamContents {
   // Those among them that were removed after all, and return when a server rebuilds its index.
   Sequences returned = {};
   Sequences removed = {};  // The others that have a record.
-  Sequences missing = {};  // An index lists them, and no block has them.
+  // Those among `removed` that only the positions of this copy's consumers remove.
+  Sequences acknowledged = {};
+  Sequences missing = {};  // An index or another replica lists them, and no block has them.
   // The sequences that damaged or locked blocks may have held. An unknown start is 0.
   std::vector<Range> unreadable = {};
   std::vector<Range> unexplained = {};  // Gaps that a purge or a lost block can have left.

@@ -78,13 +78,34 @@ void AddBackupFacts(const stores::jetstream::BackupNote& backup, StreamCopy& cop
   contents.is_settled = false;
 }
 
-void AddClusterFacts(const stores::jetstream::ClusterNodes& nodes, StreamCopy& copy) {
-  const stores::jetstream::ClusterNode* node = nodes.NodeOf(copy.folder);
-  copy.is_of_node = node != nullptr;
-  const stores::jetstream::StreamAssignment* assignment = nodes.AssignmentOf(copy.folder);
-  if (node == nullptr || assignment == nullptr) return;
-  copy.assignment = *assignment;
-  copy.metadata_index = node->metadata.front().group.log.last_index;
+void AddConsumerGroups(const stores::jetstream::ClusterNode& node, StreamCopy& copy) {
+  const std::string stream =
+      stores::jetstream::QualifiedName(copy.folder.account, copy.folder.stream);
+  for (const stores::jetstream::ConsumerFiles& consumer : copy.files.consumers) {
+    const auto group = node.groups.find(stream + "/" + consumer.name);
+    if (group != node.groups.end()) copy.consumer_groups[consumer.name] = group->second;
+  }
+}
+
+// Returns the metadata of the nodes, which the copies share.
+NodeMetadata AddClusterFacts(const stores::jetstream::ClusterNodes& nodes,
+                             std::map<std::string, StreamCopy>& copies) {
+  NodeMetadata all;
+  for (const auto& [directory, node] : nodes.nodes()) {
+    NodeMetadata::value_type metadata;
+    if (!node.metadata.empty()) {
+      metadata = std::make_shared<const stores::jetstream::MetaGroup>(node.metadata.front().group);
+      all.push_back(metadata);
+    }
+    for (auto& [path, copy] : copies) {
+      if (nodes.NodeOf(copy.folder) != &node) continue;
+      copy.is_of_node = true;
+      copy.metadata = metadata;
+      if (const auto* assignment = nodes.AssignmentOf(copy.folder)) copy.assignment = *assignment;
+      AddConsumerGroups(node, copy);
+    }
+  }
+  return all;
 }
 
 }  // namespace
@@ -138,10 +159,7 @@ Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::
   stores::jetstream::Keyring keys(store.keys);
   const std::vector<StreamFolder>& folders = layout.folders;
   const stores::jetstream::ClusterNodes nodes(store, folders, keys);
-  for (const auto& [directory, node] : nodes.nodes()) {
-    if (!node.metadata.empty()) examined.metadata.push_back(node.metadata.front().group);
-  }
-  for (auto& [path, copy] : copies) AddClusterFacts(nodes, copy);
+  examined.metadata = AddClusterFacts(nodes, copies);
   for (const auto& backup : stores::jetstream::NotesOf(store.tree).backups) {
     if (copies.contains(backup.folder)) AddBackupFacts(backup, copies.at(backup.folder));
   }

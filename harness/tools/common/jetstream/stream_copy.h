@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -39,7 +40,9 @@ struct StreamCopy {
   bool is_of_node = false;
   std::optional<StreamContents> replayed = {};  // The contents once its Raft log is applied.
   std::optional<stores::jetstream::StreamAssignment> assignment = {};
-  uint64_t metadata_index = 0;  // How far the cluster metadata of its node goes.
+  std::shared_ptr<const stores::jetstream::MetaGroup> metadata = {};  // That of its node.
+  // The Raft groups of its consumers, by the name of the consumer.
+  std::map<std::string, std::shared_ptr<const stores::jetstream::RaftFolder>> consumer_groups = {};
 
   // Those of the stream, its blocks and its consumers.
   std::vector<const stores::jetstream::KeyFile*> KeyFiles() const;
@@ -51,10 +54,13 @@ struct StreamCopy {
   bool IsLeftover() const;
 };
 
+// The metadata of each cluster node.
+using NodeMetadata = std::vector<std::shared_ptr<const stores::jetstream::MetaGroup>>;
+
 struct ExaminedStore {
   analysis::Analysis analysis = {};
   std::vector<StreamCopy> copies = {};  // Ordered by path.
-  std::vector<stores::jetstream::MetaGroup> metadata = {};  // Of each cluster node.
+  NodeMetadata metadata = {};
 };
 
 Result<ExaminedStore> ExamineStore(const stores::StoreToRead& store, const std::string& name,

@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "harness/stores/formats/store_formats.h"
+#include "harness/tools/export/jetstream/merged_replicas.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::exporting {
@@ -46,7 +47,9 @@ class FoundExportTest : public testing::Test {
     env::PosixFileSystem files;
     stores::OpenOptions open{files};
     if (!key.empty()) open.keys = {{"the key", stores::Secret(AsBytes(key)), true}};
-    const auto opened = stores::OpenStore({"fixtures/jetstream/" + store + "/store"}, open).value();
+    const std::string address = "fixtures/jetstream/" + store + "/store";
+    const auto opened =
+        WithMergedReplicas(stores::OpenStore({address}, open).value(), address, open, {}).value();
     streams_ = ChannelNames(*opened).value();
     return exporting::Export(*opened, options, kept_).value();
   }

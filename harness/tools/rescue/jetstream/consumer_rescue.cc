@@ -4,11 +4,9 @@
 #include <filesystem>
 #include <map>
 #include <string>
-#include <tuple>
 #include <utility>
 
 #include "harness/base/shell_word.h"
-#include "harness/stores/jetstream/json_members.h"
 #include "harness/tools/rescue/jetstream/configuration.h"
 #include "harness/tools/rescue/jetstream/losses.h"
 
@@ -23,7 +21,7 @@ constexpr uint64_t kAheadMax = uint64_t{1} << 40;
 
 struct ConsumerCopies {
   const ConsumerFiles* any = nullptr;
-  const ConsumerFiles* best = nullptr;  // Of those with a configuration.
+  const ConsumerFiles* best = nullptr;  // The merge has made those with a configuration alike.
   // These repeat the findings of the analysis.
   bool has_problem = false;
   bool has_lost_position = false;
@@ -31,21 +29,13 @@ struct ConsumerCopies {
   bool is_changed = false;
 };
 
-bool IsFurther(const std::optional<ConsumerState>& a, const std::optional<ConsumerState>& b) {
-  if (!a || !b) return a.has_value();
-  // With the same deliveries, the one with fewer pending messages has more acknowledgements.
-  return std::tuple(a->acknowledged.stream, a->delivered.stream, b->pending.size()) >
-         std::tuple(b->acknowledged.stream, b->delivered.stream, a->pending.size());
-}
-
 std::map<std::string, ConsumerCopies> ConsumersIn(const std::vector<const StreamCopy*>& copies) {
   std::map<std::string, ConsumerCopies> consumers;
   for (const StreamCopy* copy : copies) {
     for (const ConsumerFiles& files : copy->files.consumers) {
       ConsumerCopies& found = consumers[files.name];
       found.any = &files;
-      if (files.meta.json.empty()) continue;
-      if (found.best == nullptr || IsBetterCopy(files, *found.best)) found.best = &files;
+      if (found.best == nullptr && !files.meta.json.empty()) found.best = &files;
     }
     for (const analysis::Finding& finding : copy->findings) {
       const auto found = consumers.find(finding.consumer);
@@ -94,17 +84,6 @@ std::string RewindAdvice(const std::string& stream, const std::string& consumer)
 }
 
 }  // namespace
-
-bool IsBetterCopy(const ConsumerFiles& a, const ConsumerFiles& b) {
-  namespace members = stores::jetstream::json_members;
-  const bool has_delivered_nothing =
-      a.state && b.state && a.state->delivered.consumer == 0 && b.state->delivered.consumer == 0;
-  // A node of release 2.9 can move such a consumer past messages that nobody has received.
-  if (has_delivered_nothing &&
-      members::Text(members::Parse(a.meta.json), "deliver_policy") == "all")
-    return IsFurther(b.state, a.state);
-  return IsFurther(a.state, b.state);
-}
 
 Result<uint64_t> RescueConsumers(const std::vector<const StreamCopy*>& copies,
                                  bool is_single_server, StreamOutput& output, Rescued& outcome) {

@@ -1,5 +1,5 @@
-// Writes the consumers of a stream to the new store, with their positions. Of several copies of a
-// consumer, the one that has come furthest is taken, unless none of them has delivered anything.
+// Writes the consumers of a stream to the new store, with their positions. The copies must have
+// been merged.
 // Errors: a Status of the disk. What cannot be recovered is in the outcome.
 // Threads: none shared.
 #pragma once
@@ -11,10 +11,6 @@
 #include "harness/tools/rescue/report.h"
 
 namespace atrest::rescue {
-
-// Whether A is to be taken rather than B, which is another copy of the same consumer.
-bool IsBetterCopy(const stores::jetstream::ConsumerFiles& a,
-                  const stores::jetstream::ConsumerFiles& b);
 
 // Adds what became of each consumer to OUTCOME. Returns the highest sequence of the stream that a
 // consumer has passed.

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "harness/base/text.h"
+#include "harness/tools/common/jetstream/merged_cursor.h"
 
 namespace atrest::rescue {
 namespace {
@@ -39,10 +40,7 @@ std::vector<SequenceRange> LostRanges(const StreamCopies& copies, const Sequence
     const uint64_t start = std::max(range.first, checked + 1);
     for (uint64_t at = start; at <= range.last; at = checked + 1) {
       checked = at - start < kSequencesCheckedMax ? at : range.last;
-      const auto has_removed = [&](const StreamCopy* copy) {
-        return copy->contents.WasRemoved(at);
-      };
-      if (written.Contains(at) || std::ranges::any_of(copies, has_removed)) continue;
+      if (written.Contains(at) || IsRemovedInAny(copies, at)) continue;
       if (lost.empty() || lost.back().last + 1 != at) lost.push_back({at, at});
       lost.back().last = checked;
     }

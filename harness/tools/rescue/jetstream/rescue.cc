@@ -120,12 +120,25 @@ Status JetstreamRescue::ReadAll() {
   is_merged_ = request_.for_single_server || request_.stores.size() > 1 || has_several ||
                raft_names.size() < raft_groups_.size();
   is_single_server_ = is_merged_ || raft_groups_.empty();
-  for (const auto& [group, copies] : streams) {
-    PreferIntactConsumers(copies);
-    streams_[group] = JoinCopies(copies, is_single_server_);
-  }
+  Merge(streams);
   ATREST_TRY(RewindConsumers(streams));
   return Select(streams);
+}
+
+// Leaves in STREAMS only the copies that go into the new store.
+void JetstreamRescue::Merge(std::map<Group, std::vector<StreamCopy*>>& streams) {
+  for (auto& [group, copies] : streams) {
+    PreferIntactConsumers(copies);
+    MergedStream merged = MergeCopies(copies, metadata_, is_single_server_);
+    copies = merged.copies;
+    if (!copies.empty()) {
+      streams_[group] = {{copies.begin(), copies.end()}, std::move(merged.remarks)};
+      continue;
+    }
+    for (const std::string& note : merged.remarks.notes)
+      report_.notes.push_back(group.first + "/" + group.second + ": " + note + ".");
+  }
+  std::erase_if(streams, [](const auto& stream) { return stream.second.empty(); });
 }
 
 Status JetstreamRescue::RewindConsumers(const std::map<Group, std::vector<StreamCopy*>>& streams) {
@@ -158,12 +171,10 @@ Status JetstreamRescue::Select(const std::map<Group, std::vector<StreamCopy*>>& 
   if (const Status fits = CheckStreams(selection, names); !fits.ok())
     return {Code::kUnsupported, fits.message()};
   uint64_t total = 0;
-  for (auto [group, copies] : streams) {
+  for (const auto& [group, copies] : streams) {
     const std::string name = group.first + "/" + group.second;
     if (!selection.AppliesTo(name)) continue;
     JoinedStream& joined = streams_.at(group);
-    std::erase_if(copies,
-                  [&](const StreamCopy* it) { return std::ranges::count(joined.copies, it) == 0; });
     const StreamCopy& first = *copies.front();
     const bool is_replica =
         first.replayed || stores::jetstream::IsReplicated(first.files.meta.json);
@@ -174,8 +185,8 @@ Status JetstreamRescue::Select(const std::map<Group, std::vector<StreamCopy*>>& 
                   "Use the selection with `atrest backup` and restore the stream, add "
                   "--single-server, or name other streams with --stream"};
     }
-    ATREST_ASSIGN(joined.remarks.dropped, ApplySelection(selection, copies));
-    total += joined.remarks.dropped;
+    ATREST_ASSIGN(joined.dropped, ApplySelection(selection, copies));
+    total += joined.dropped;
   }
   if (total == 0) report_.to_check.emplace_back(kNothingDropped);
   return {};
@@ -246,7 +257,7 @@ Status JetstreamRescue::WriteStreams() {
   ATREST_TRY(GuessLostConfigurations());
   auto joined = streams_.begin();
   for (StreamRescue& stream : rescues_)
-    AddRemarks((joined++)->second.remarks, report_.streams.emplace_back(stream.outcome()));
+    AddRemarks((joined++)->second, report_.streams.emplace_back(stream.outcome()));
   if (is_single_server_) CompareWithMetadata(metadata_, report_);
   return {};
 }
@@ -404,10 +415,28 @@ void JetstreamRescue::SayUnused() {
   }
 }
 
+// The new store looks intact and keeps its Raft log, so the cluster does not fill its gaps.
+void JetstreamRescue::WarnOfIncompleteReplicas() {
+  std::vector<std::string> incomplete;
+  for (size_t i = 0; i < rescues_.size(); ++i) {
+    const StreamWriter::Place& place = rescues_[i].place();
+    const StreamCopy& copy = *streams_.at({place.account, place.stream}).copies.front();
+    if (copy.replayed && copy.LacksMessages() && !report_.streams[i].lost.empty())
+      incomplete.push_back(report_.streams[i].name);
+  }
+  if (incomplete.empty()) return;
+  report_.next.push_back(
+      "Do not start this store in its cluster if another node has the messages lost from " +
+      FileList(incomplete) +
+      ": the cluster does not copy them back, and serves none of them when this node leads. Pass "
+      "all nodes to one `atrest restore` or `atrest rescue --single-server` command instead.");
+}
+
 void JetstreamRescue::SayNext() {
   if (!report_.has_any()) return;
   SayUnused();
   if (is_metadata_unsafe_) report_.next.emplace_back(kUnsafeMetadataAdvice);
+  if (!is_single_server_) WarnOfIncompleteReplicas();
   std::string start = is_metadata_unsafe_ ? "When it is safe to start, run" : "Start";
   start += " the server with the new directory as its store_dir";
   const bool is_encrypted = settings_->sealer != nullptr;

@@ -69,6 +69,7 @@ class JetstreamRescue {
   Status Recover();
   Status ReadAll();
   Result<ExaminedStore> ReadStore(size_t number);
+  void Merge(std::map<Group, std::vector<StreamCopy*>>& streams);
   Status Select(const std::map<Group, std::vector<StreamCopy*>>& streams);
   Status RewindConsumers(const std::map<Group, std::vector<StreamCopy*>>& streams);
   void CountKeys(const StreamCopy& copy);
@@ -84,6 +85,7 @@ class JetstreamRescue {
   void ReportFindingsOfInput();
   void WarnOfDeletedConsumers();
   void SayUnused();
+  void WarnOfIncompleteReplicas();
   void SayNext();
 
   const JetstreamRequest& request_;
@@ -93,7 +95,7 @@ class JetstreamRescue {
   std::deque<stores::StoreToRead> stores_;  // with them
   std::vector<StreamCopy> copies_;
   std::map<Group, JoinedStream> streams_;
-  std::vector<stores::jetstream::MetaGroup> metadata_;  // Of each cluster node.
+  NodeMetadata metadata_;
   std::vector<const StreamCopy*> raft_groups_;
   std::map<std::string, uint64_t> opened_;  // key files, by the name of the key
   const stores::NamedKey* standing_ = nullptr;

@@ -10,7 +10,6 @@
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
 #include "harness/tools/common/jetstream/stream_writer.h"
-#include "harness/tools/rescue/jetstream/consumer_rescue.h"
 #include "reference/env/posix_env.h"
 #include "reference/env/temporary_directory.h"
 
@@ -416,19 +415,6 @@ TEST_F(JetstreamRescueTest, RaisesAStreamToAConsumerThatIsAheadOfIt) {
   EXPECT_THAT(report.streams.at(0).lost, Contains(HasSubstr("6 messages, sequence 1 to 6")));
   EXPECT_EQ(report.judgement.output->streams.at(0).last_sequence, 6);
   EXPECT_TRUE(is_served_);
-}
-
-TEST(ConsumerCopiesTest, OnlyDeliveriesOrAStartPolicyJustifyALaterPosition) {
-  const auto at = [](uint64_t deliveries, uint64_t sequence, const std::string& policy = "all") {
-    stores::jetstream::ConsumerFiles files;
-    files.meta.json = R"({"deliver_policy":")" + policy + R"("})";
-    files.state = {{deliveries, sequence}, {deliveries, sequence}, {}, {}};
-    return files;
-  };
-  EXPECT_TRUE(IsBetterCopy(at(0, 8), at(0, 70)));
-  EXPECT_FALSE(IsBetterCopy(at(0, 70), at(0, 8)));
-  EXPECT_TRUE(IsBetterCopy(at(62, 70), at(0, 8)));
-  EXPECT_TRUE(IsBetterCopy(at(0, 70, "new"), at(0, 0, "new")));
 }
 
 TEST(RewindTest, ForgetsTheDeliveriesFromItsSequenceOn) {

@@ -1,0 +1,43 @@
+// Merges the copies of a stream: the replicas on the nodes of a cluster, older copies and backups.
+// export, rescue, backup and restore all use these rules. A copy that is behind may supply what
+// another one has lost, but it never brings back what was deleted or removed since.
+// Errors: none. Doubts are among the remarks.
+// Ownership: the copies are borrowed and changed. Threads: none shared.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/tools/common/jetstream/stream_copy.h"
+
+namespace atrest::rescue {
+
+// Clauses for the report of a stream.
+struct MergeRemarks {
+  std::vector<std::string> mended = {};
+  std::vector<std::string> to_check = {};
+  std::vector<std::string> notes = {};
+};
+
+struct MergedStream {
+  // The preferred one comes first, and a MergedCursor reads their messages. It is empty if all
+  // copies belong to a stream that the cluster has deleted.
+  std::vector<StreamCopy*> copies = {};
+  // The cluster seems to have deleted the stream, but its metadata may have been lost instead.
+  bool may_be_deleted = false;
+  // The messages that are left out because a replica has removed them, although another one that
+  // is not behind still serves them.
+  stores::jetstream::Sequences disputed = {};
+  MergeRemarks remarks = {};
+};
+
+// Returns the metadata that a cluster of these NODES would go on with; null if there is none.
+const stores::jetstream::MetaGroup* NewestOf(const NodeMetadata& nodes);
+
+// COPIES are all that have one account and name, in the order in which they were given. NODES are
+// all that were given. With APPLIES_LOGS the result needs no Raft logs; without it, there must be
+// only one copy.
+MergedStream MergeCopies(std::vector<StreamCopy*> copies, const NodeMetadata& nodes,
+                         bool applies_logs);
+
+}  // namespace atrest::rescue

@@ -1,0 +1,383 @@
+#include "harness/tools/common/jetstream/merge_consumers.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <tuple>
+#include <utility>
+
+#include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/stores/jetstream/consumer_log.h"
+#include "harness/stores/jetstream/json_members.h"
+#include "harness/tools/common/jetstream/merge_logs.h"
+#include "harness/tools/common/message_selection.h"
+
+namespace atrest::rescue {
+namespace {
+
+namespace jm = stores::jetstream::json_members;
+using stores::jetstream::Assignment;
+using stores::jetstream::ConsumerFiles;
+using stores::jetstream::ConsumerState;
+using stores::jetstream::MetaGroup;
+using stores::jetstream::RaftLogState;
+using stores::jetstream::Sequences;
+
+// Up to 2.10, each replica of a consumer notes its own time of creation.
+constexpr int64_t kCreationSpreadNs = 1'000'000'000;
+
+// Returns 0 if TEXT is no time.
+int64_t NanosecondsOf(const std::string& text) {
+  const auto time = selection::ParseTime(text, 0);
+  return time.ok() ? time.value() : 0;
+}
+
+// One copy of a consumer.
+struct ConsumerCopy {
+  StreamCopy* stream = nullptr;
+  ConsumerFiles* files = nullptr;
+  const Assignment* assignment = nullptr;  // From the metadata of its own node.
+  std::string group = {};                  // The name of its Raft group, if that is known.
+  int64_t created_ns = 0;                  // By its meta.inf; 0 if unknown.
+  std::optional<RaftLogState> log = {};    // It is read only if the copies differ.
+
+  uint64_t deliveries() const { return files->state ? files->state->delivered.consumer : 0; }
+  uint64_t position() const {
+    const std::optional<ConsumerState>& state = files->state;
+    return state ? std::max(state->delivered.stream, state->acknowledged.stream) : 0;
+  }
+  int64_t AssignedOrCreatedNs() const {
+    return assignment != nullptr ? NanosecondsOf(assignment->created) : created_ns;
+  }
+};
+using CopiesOfConsumer = std::vector<ConsumerCopy>;
+
+std::map<std::string, CopiesOfConsumer> CopiesByConsumer(const std::vector<StreamCopy*>& streams) {
+  std::map<std::string, CopiesOfConsumer> consumers;
+  for (StreamCopy* stream : streams) {
+    for (ConsumerFiles& files : stream->files.consumers) {
+      ConsumerCopy copy{stream, &files};
+      copy.created_ns = NanosecondsOf(jm::Text(jm::Parse(files.meta.json), "Created"));
+      if (stream->assignment && stream->assignment->consumers.contains(files.name)) {
+        copy.assignment = &stream->assignment->consumers.at(files.name);
+        copy.group = copy.assignment->group;
+      } else if (stream->consumer_groups.contains(files.name)) {
+        copy.group = stream->consumer_groups.at(files.name)->folder.name;
+      }
+      consumers[files.name].push_back(std::move(copy));
+    }
+  }
+  return consumers;
+}
+
+bool IsFurther(const ConsumerCopy& one, const ConsumerCopy& other) {
+  const std::optional<ConsumerState>& a = one.files->state;
+  const std::optional<ConsumerState>& b = other.files->state;
+  if (!a || !b) return a.has_value();
+  // With the same deliveries, the one with fewer pending messages has more acknowledgements.
+  return std::tuple(a->acknowledged.stream, a->delivered.stream, b->pending.size()) >
+         std::tuple(b->acknowledged.stream, b->delivered.stream, a->pending.size());
+}
+
+// Whether OLDER belongs to a consumer that was deleted before NEWER was created.
+bool IsEarlierConsumer(const ConsumerCopy& older, const ConsumerCopy& newer) {
+  const bool are_assigned = older.assignment != nullptr && newer.assignment != nullptr;
+  const int64_t older_ns = are_assigned ? older.AssignedOrCreatedNs() : older.created_ns;
+  const int64_t newer_ns = are_assigned ? newer.AssignedOrCreatedNs() : newer.created_ns;
+  if (older_ns == 0 || older_ns >= newer_ns) return false;
+  if (!older.group.empty() && !newer.group.empty()) return older.group != newer.group;
+  return !stores::jetstream::IsReplicated(newer.stream->files.meta.json) ||
+         newer_ns - older_ns >= kCreationSpreadNs;
+}
+
+void ReadLogs(CopiesOfConsumer& copies) {
+  for (ConsumerCopy& copy : copies) {
+    const auto group = copy.stream->consumer_groups.find(copy.files->name);
+    if (group == copy.stream->consumer_groups.end()) continue;
+    stores::jetstream::RaftLog log(*group->second);
+    while (log.Next()) continue;
+    copy.log = log.state();
+  }
+}
+
+// Whether CURRENT has everything that the cluster committed of the log of STALE, and more.
+bool IsOvertaken(const ConsumerCopy& stale, const ConsumerCopy& current) {
+  return stale.log && current.log && stale.group == current.group && current.files->state &&
+         current.log->loss.empty() && current.log->unknown.empty() &&
+         current.log->IsAheadOf(*stale.log);
+}
+
+// Removes each of COPIES for which LOSES holds against another one, unless that leaves none.
+template <typename Loses>
+void RemoveLosers(CopiesOfConsumer& copies, const Loses& loses) {
+  CopiesOfConsumer left = copies;
+  std::erase_if(left, [&](const ConsumerCopy& copy) {
+    return std::ranges::any_of(copies,
+                               [&](const ConsumerCopy& other) { return loses(copy, other); });
+  });
+  if (!left.empty()) copies = std::move(left);
+}
+
+void MoveBack(uint64_t position, uint64_t floor, ConsumerState& state) {
+  const auto is_beyond = [&](const auto& entry) { return entry.first > position; };
+  std::erase_if(state.pending, is_beyond);
+  std::erase_if(state.redelivered, is_beyond);
+  state.delivered.stream = std::min(state.delivered.stream, position);
+  state.acknowledged.stream = std::min({state.acknowledged.stream, position, floor});
+}
+
+// Returns none for a consumer that reads every subject.
+std::vector<std::string> SubjectFiltersOf(const ConsumerFiles& consumer) {
+  const jm::Json config = jm::Parse(consumer.meta.json);
+  std::vector<std::string> filters;
+  if (std::string one = jm::Text(config, "filter_subject"); !one.empty())
+    filters.push_back(std::move(one));
+  for (const jm::Json& filter : jm::Member(config, "filter_subjects")) {
+    if (filter.is_string()) filters.push_back(filter.get<std::string>());
+  }
+  return filters;
+}
+
+// Includes the messages that the consumers of COPY seem to have finished with.
+Sequences HeldOrAcknowledged(const StreamCopy& copy) {
+  return Sequences::UnionOf({&copy.contents.held, &copy.contents.acknowledged});
+}
+
+// Returns the messages of COPY that match each filter of the consumers in ALL copies. One pass
+// serves them all, since there may be thousands.
+std::map<std::string, Sequences> MatchFilters(StreamCopy copy,
+                                              const std::vector<StreamCopy*>& all) {
+  std::map<std::string, Sequences> matches;
+  std::set<std::string> wildcards;
+  for (const StreamCopy* other : all) {
+    for (const ConsumerFiles& consumer : other->files.consumers) {
+      for (const std::string& filter : SubjectFiltersOf(consumer)) {
+        matches.try_emplace(filter);
+        if (filter.find_first_of("*>") != std::string::npos) wildcards.insert(filter);
+      }
+    }
+  }
+  copy.contents.held = HeldOrAcknowledged(copy);
+  const stores::Workers alone;
+  for (CopyCursor cursor(copy, alone); cursor.Next();) {
+    const stores::FoundMessage& message = cursor.message();
+    const auto literal = matches.find(message.subject);
+    if (literal != matches.end()) literal->second.Add(message.sequence);
+    for (const std::string& filter : wildcards) {
+      if (stores::jetstream::MatchesFilter(message.subject, filter))
+        matches[filter].Add(message.sequence);
+    }
+  }
+  return matches;
+}
+
+class ConsumerMerge {
+ public:
+  ConsumerMerge(const std::vector<StreamCopy*>& streams, const std::string& stream,
+                const MetaGroup* newest, MergeRemarks& remarks)
+      : streams_(streams), stream_(stream), newest_(newest), remarks_(remarks) {}
+
+  std::set<const StreamCopy*> Run() {
+    for (auto& [name, copies] : CopiesByConsumer(streams_)) {
+      SetAsideDeleted(name, copies);
+      SetAsideEarlier(name, copies);
+      std::erase_if(copies, [](const ConsumerCopy& it) { return it.files->meta.json.empty(); });
+      if (!copies.empty()) Settle(name, copies);
+    }
+    for (const auto& outdated : outdated_) {
+      const std::string& name = outdated.second;
+      std::erase_if(outdated.first->files.consumers,
+                    [&](const ConsumerFiles& files) { return files.name == name; });
+      std::erase_if(outdated.first->findings,
+                    [&](const analysis::Finding& finding) { return finding.consumer == name; });
+    }
+    return std::move(misplaced_);
+  }
+
+ private:
+  // Whether the newest metadata shows that the cluster has deleted the consumer of COPY.
+  bool IsDeleted(const std::string& name, const ConsumerCopy& copy) const {
+    if (newest_ == nullptr || !copy.stream->is_of_node) return false;
+    const auto stream = newest_->assignments.find(stream_);
+    if (stream == newest_->assignments.end()) return false;
+    const auto& own = copy.stream->assignment;
+    if (own && own->stream.created != stream->second.stream.created) return false;
+    const auto current = stream->second.consumers.find(name);
+    if (current != stream->second.consumers.end()) {
+      return copy.assignment != nullptr && copy.assignment->created != current->second.created &&
+             copy.assignment->group != current->second.group;
+    }
+    return newest_->is_complete() &&
+           (copy.assignment != nullptr || newest_->deleted.contains(stream_ + "/" + name));
+  }
+
+  void SetAsideDeleted(const std::string& name, CopiesOfConsumer& copies) {
+    std::erase_if(copies, [&](const ConsumerCopy& copy) {
+      if (!IsDeleted(name, copy)) return false;
+      outdated_.emplace_back(copy.stream, name);
+      remarks_.notes.push_back("left out the consumer " + name + " in " + copy.stream->store_name +
+                               ", which the cluster had deleted");
+      return true;
+    });
+  }
+
+  // Without the metadata there is no proof: an update can change the time of creation as well.
+  void SetAsideEarlier(const std::string& name, CopiesOfConsumer& copies) {
+    const CopiesOfConsumer all = copies;
+    RemoveLosers(copies, IsEarlierConsumer);
+    for (const ConsumerCopy& copy : all) {
+      if (std::ranges::count(copies, copy.files, &ConsumerCopy::files) > 0) continue;
+      outdated_.emplace_back(copy.stream, name);
+      if (std::ranges::any_of(copies, [&](const ConsumerCopy& it) { return !IsFurther(copy, it); }))
+        continue;
+      remarks_.to_check.push_back(
+          "consumer " + name + " was deleted and created again. Its position in " +
+          copy.stream->store_name + " (delivered up to " + std::to_string(copy.position()) +
+          ") belongs to the earlier consumer and was left out");
+    }
+  }
+
+  // Gives all COPIES, which are of one consumer, the position and the configuration that count.
+  void Settle(const std::string& name, const CopiesOfConsumer& copies) {
+    const bool do_differ = std::ranges::any_of(copies, [&](const ConsumerCopy& it) {
+      return IsFurther(it, copies.front()) || IsFurther(copies.front(), it);
+    });
+    const ConsumerCopy best = do_differ ? ChoosePosition(name, copies) : copies.front();
+    std::optional<ConsumerState>& state = best.files->state;
+    if (state && (best.stream->is_of_node || do_differ))
+      best.files->state_bytes = EncodeConsumerState(*state);
+    // A node that was behind may have missed an update.
+    const ConsumerCopy& first = copies.front();
+    const bool is_first_newer = first.assignment != nullptr && best.assignment != nullptr &&
+                                first.assignment->configuration != best.assignment->configuration;
+    const ConsumerFiles& configured = is_first_newer ? *first.files : *best.files;
+    for (const ConsumerCopy& copy : copies) {
+      copy.files->state = state;
+      copy.files->state_bytes = best.files->state_bytes;
+      copy.files->meta.json = configured.meta.json;
+      copy.files->is_checksum_right = configured.is_checksum_right;
+    }
+  }
+
+  ConsumerCopy ChoosePosition(const std::string& name, CopiesOfConsumer copies) {
+    const auto note_misplaced = [&](const ConsumerCopy& copy) {
+      misplaced_.insert(copy.stream);
+      remarks_.notes.push_back("consumer " + name + " had reached sequence " +
+                               std::to_string(copy.position()) + " in " + copy.stream->store_name +
+                               ", which its deliveries do not explain; that position was not used");
+    };
+    ReadLogs(copies);
+    // A consumer that was reset has fewer deliveries than a node that missed the reset.
+    RemoveLosers(copies, [](const ConsumerCopy& copy, const ConsumerCopy& other) {
+      return IsOvertaken(copy, other) && copy.deliveries() > other.deliveries();
+    });
+    RemoveLosers(copies, [&](const ConsumerCopy& copy, const ConsumerCopy& other) {
+      const bool loses =
+          copy.deliveries() < other.deliveries() && copy.position() > other.position();
+      if (loses && Skips(copy, other.position())) note_misplaced(copy);
+      return loses;
+    });
+    std::vector<std::pair<uint64_t, uint64_t>> limits;
+    limits.reserve(copies.size());
+    for (const ConsumerCopy& copy : copies) limits.push_back(ExplainedPosition(copy, copies));
+    for (size_t i = 0; i < copies.size(); ++i) {
+      if (!Skips(copies[i], limits[i].first)) continue;
+      note_misplaced(copies[i]);
+      MoveBack(limits[i].first, limits[i].second, *copies[i].files->state);
+    }
+    RemoveLosers(copies, IsOvertaken);
+    return *std::ranges::min_element(copies, IsFurther);
+  }
+
+  // Whether COPY has passed a message after POSITION that is meant for it. A purge also moves a
+  // consumer without a delivery, and only a replica that missed the purge has those messages.
+  bool Skips(const ConsumerCopy& copy, uint64_t position) {
+    if (copy.position() <= position) return false;
+    const stores::jetstream::SequenceRange passed{position + 1, copy.position()};
+    const std::vector<std::string> filters = SubjectFiltersOf(*copy.files);
+    return std::ranges::any_of(streams_, [&](const StreamCopy* stream) {
+      if (IsLogBehind(*stream, *copy.stream) || HeldOrAcknowledged(*stream).Within(passed).empty())
+        return false;
+      if (filters.empty()) return true;
+      if (!matches_.contains(stream)) matches_[stream] = MatchFilters(*stream, streams_);
+      return std::ranges::any_of(filters, [&](const std::string& filter) {
+        return !matches_[stream][filter].Within(passed).empty();
+      });
+    });
+  }
+
+  // Returns the highest position and ack floor that the deliveries of COPY explain, judged by ALL
+  // copies. A node of release 2.9 can move a consumer past messages that nobody has received.
+  std::pair<uint64_t, uint64_t> ExplainedPosition(const ConsumerCopy& copy,
+                                                  const CopiesOfConsumer& all) {
+    if (copy.position() == 0) return {0, 0};
+    uint64_t position = copy.position();
+    uint64_t floor = position;
+    bool has_unset = false;
+    const bool is_confirmed = std::ranges::count(all, position, &ConsumerCopy::position) > 1;
+    for (const ConsumerCopy& other : all) {
+      if (other.deliveries() != copy.deliveries() || (is_confirmed && IsOvertaken(other, copy)))
+        continue;
+      // A follower may not have noted where the delivery policy lets the consumer start.
+      if (other.position() == 0) {
+        has_unset = has_unset || other.deliveries() == 0;
+        continue;
+      }
+      position = std::min(position, other.position());
+      const ConsumerState::Position& acknowledged = other.files->state->acknowledged;
+      if (acknowledged.consumer == copy.files->state->acknowledged.consumer)
+        floor = std::min(floor, acknowledged.stream);
+    }
+    return {has_unset ? std::min(position, StartByPolicy(copy)) : position, floor};
+  }
+
+  // Returns the highest sequence that the delivery policy of COPY lets it pass.
+  uint64_t StartByPolicy(const ConsumerCopy& copy) {
+    const jm::Json config = jm::Parse(copy.files->meta.json);
+    const std::string policy = jm::Text(config, "deliver_policy");
+    if (policy == "by_start_sequence")
+      return std::max<uint64_t>(jm::Number(config, "opt_start_seq"), 1) - 1;
+    if (policy == "by_start_time")
+      return LastStoredBefore(NanosecondsOf(jm::Text(config, "opt_start_time")));
+    if (policy != "new" && policy != "last") return 0;
+    const uint64_t last = LastStoredBefore(copy.AssignedOrCreatedNs());
+    return policy == "new" ? last : std::max<uint64_t>(last, 1) - 1;
+  }
+
+  // Returns the sequence before the first message that was stored at TIME_NS or later.
+  uint64_t LastStoredBefore(int64_t time_ns) {
+    const auto [known, is_new] = last_before_.try_emplace(time_ns, UINT64_MAX);
+    uint64_t& last = known->second;
+    if (!is_new) return last;
+    const stores::Workers alone;
+    uint64_t end = 0;
+    for (const StreamCopy* stream : streams_) {
+      const StreamContents& contents = stream->contents;
+      end = std::max(end, contents.last.sequence);
+      for (CopyCursor cursor(*stream, alone); cursor.Next() && cursor.message().sequence <= last;) {
+        if (cursor.message().timestamp_ns >= time_ns) last = cursor.message().sequence - 1;
+      }
+    }
+    return last = std::min(last, end);
+  }
+
+  const std::vector<StreamCopy*>& streams_;
+  const std::string& stream_;
+  const MetaGroup* const newest_;
+  MergeRemarks& remarks_;
+  std::vector<std::pair<StreamCopy*, std::string>> outdated_;  // With the name of the consumer.
+  std::set<const StreamCopy*> misplaced_;
+  std::map<const StreamCopy*, std::map<std::string, Sequences>> matches_;  // Of MatchFilters.
+  std::map<int64_t, uint64_t> last_before_;  // The results of LastStoredBefore.
+};
+
+}  // namespace
+
+std::set<const StreamCopy*> MergeConsumers(const std::vector<StreamCopy*>& copies,
+                                           const std::string& stream, const MetaGroup* newest,
+                                           MergeRemarks& remarks) {
+  return ConsumerMerge(copies, stream, newest, remarks).Run();
+}
+
+}  // namespace atrest::rescue

@@ -1,0 +1,21 @@
+// The part of a merge (merge.h) that concerns the consumers. It removes those that were deleted,
+// and gives all remaining readable copies of a consumer the position that counts.
+// Ownership: the copies are borrowed and changed. Threads: none shared.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/tools/common/jetstream/merge.h"
+
+namespace atrest::rescue {
+
+// COPIES are those of STREAM ("ACCOUNT/STREAM"), with their Raft logs applied and the most current
+// node first. NEWEST may be null. Returns the copies that had a position which no delivery explains.
+std::set<const StreamCopy*> MergeConsumers(const std::vector<StreamCopy*>& copies,
+                                           const std::string& stream,
+                                           const stores::jetstream::MetaGroup* newest,
+                                           MergeRemarks& remarks);
+
+}  // namespace atrest::rescue
