@@ -13,6 +13,7 @@
 #include "harness/tools/analysis/report.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/common/out_folder.h"
+#include "harness/tools/export/jetstream/merged_replicas.h"
 #include "harness/tools/export/sinks.h"
 #include "harness/tools/source/analysis.h"
 #include "harness/tools/source/sql/input.h"
@@ -175,14 +176,18 @@ class ExportRun {
     if (!is_stan && !request.raft_logs.empty())
       return {Code::kInvalid, "--raft-log applies only to a NATS Streaming store"};
     if (!is_stan && source_.folder.format == nullptr) return source_.Refusal();
-    const int64_t now_ns = QuestionAbout(source_, request).now_ns;
+    const analysis::Question question = QuestionAbout(source_, request);
     ATREST_ASSIGN(auto found, Analyze(source_, request, source::Purpose::kMessages));
     analyzed_ = std::move(found.analysis);
     const stores::OpenOptions options{
         files_, exporting::AllReadings(request.keys),
         source_.rows ? source::RowWorkers(request) : source::FileWorkers(request),
         request.crc_polynomial};
-    ATREST_ASSIGN(store_, OpenMessagesAs(source_, options, analyzed_.releases, now_ns));
+    ATREST_ASSIGN(store_, OpenMessagesAs(source_, options, analyzed_.releases, question.now_ns));
+    if (source_.kind == source::Kind::kJetStream) {
+      ATREST_ASSIGN(store_, exporting::WithMergedReplicas(std::move(store_), source_.name, options,
+                                                          question));
+    }
     if (!source_.raft_logs.empty()) {
       // This fails unless the whole log could be read.
       const Status read = store_->ListConsumers().status();
