@@ -19,15 +19,21 @@ using stores::jetstream::ConsumerFiles;
 using stores::jetstream::MetaGroup;
 using stores::jetstream::Place;
 
+// COPIES have the most current node first.
 void RestoreConfigurations(const std::vector<StreamCopy*>& copies, MergeRemarks& remarks) {
-  const bool is_lost = std::ranges::all_of(
-      copies, [](const StreamCopy* copy) { return copy->files.meta.json.empty(); });
+  const auto& current = copies.front()->assignment;
+  const bool is_lost = std::ranges::all_of(copies, [&](const StreamCopy* copy) {
+    const bool is_outdated =
+        current && copy->assignment &&
+        copy->assignment->stream.configuration != current->stream.configuration;
+    return copy->files.meta.json.empty() || is_outdated;
+  });
   std::set<std::string> restored;
   for (StreamCopy* copy : copies) {
     if (!copy->assignment) continue;
     // A stream of which nothing can be decrypted stays out of the new store.
     const bool is_readable = !copy->contents.held.empty() || copy->contents.damage.empty();
-    if (is_lost && is_readable) {
+    if (is_lost && is_readable && copy->files.meta.json.empty()) {
       copy->files.meta.json = MetafileOf(copy->assignment->stream, "");
       if (!copy->files.meta.json.empty()) restored.insert("the stream configuration");
     }
