@@ -165,12 +165,12 @@ class Recoverer {
       return it.sequence > std::min(end, ReadUpTo(it.block));
     };
     fates_.RemoveIf(Removal::kDeleted,
-                    [&](const HeldMessage& it) { return is_cut(it) && IsMarkedRemoved(it); });
+                    [&](const HeldMessage& it) { return is_cut(it) && WasRemoved(it); });
     fates_.RemoveIf(Removal::kBehindDamage, is_cut);
   }
 
-  bool IsMarkedRemoved(const HeldMessage& it) const {
-    if (scan_.tombstones.Contains(it.sequence)) return true;
+  bool WasRemoved(const HeldMessage& it) const {
+    if (scan_.tombstones.Contains(it.sequence) || scan_.evicted.Contains(it.sequence)) return true;
     const bool has_index = files_.is_index_intact || !files_.block_indexes.empty();
     return has_index && !scan_.indexed.Contains(it.sequence) &&
            files_.IsRemoved(it.block.number, it.sequence);
@@ -181,7 +181,7 @@ class Recoverer {
   std::optional<MessageFates> FatesBeforeStart(bool has_totals, bool has_per_subject) const {
     if (index_ == IndexUse::kAccepted || (!has_totals && !has_per_subject)) return std::nullopt;
     MessageFates before = fates_;
-    before.RemoveIf(Removal::kDeleted, [&](const HeldMessage& it) { return IsMarkedRemoved(it); });
+    before.RemoveIf(Removal::kDeleted, [&](const HeldMessage& it) { return WasRemoved(it); });
     if (before.served() == fates_.served() && has_totals != has_per_subject) return std::nullopt;
     if (has_per_subject) ApplyLimitPerSubject(before, Removal::kOverLimit);
     if (has_totals) ApplyTotalLimits(before, Removal::kOverLimit);
@@ -203,7 +203,7 @@ class Recoverer {
     if (has_per_subject && rules_.discards_new_per_subject) {
       ApplyLimitPerSubject(fates_, Removal::kOverFullSubject);
       fates_.RelabelIf(Removal::kOverFullSubject, removal,
-                       [&](const HeldMessage& it) { return IsMarkedRemoved(it); });
+                       [&](const HeldMessage& it) { return WasRemoved(it); });
     } else if (has_per_subject) {
       ApplyLimitPerSubject(fates_, removal);
     }
@@ -323,12 +323,22 @@ class Recoverer {
   Recovery Collect() {
     Recovery recovery{index_};
     fates_.ForEach([&](const HeldMessage& it, std::optional<Removal> removal) {
-      (removal ? recovery.removed[*removal] : recovery.served).Add(it.sequence);
       const bool is_logged = &it.block == &scan_.log.block;
-      if (!removal && index_ != IndexUse::kAccepted && !is_logged && IsMarkedRemoved(it))
+      // A message that was gone already cannot expire or be lost.
+      if (removal && !WasGoneBefore(*removal) && scan_.evicted.Contains(it.sequence))
+        removal = Removal::kOverLimit;
+      (removal ? recovery.removed[*removal] : recovery.served).Add(it.sequence);
+      if (!removal && index_ != IndexUse::kAccepted && !is_logged && WasRemoved(it))
         recovery.returned.Add(it.sequence);
     });
-    const uint64_t last = recovery.last_sequence = std::max(LastSequence(), LastOfLog());
+    // A server that has encrypted the blocks but not the index has not used that index since.
+    if (files_.is_index_clear && !start_.converts && scan_.damage.empty() &&
+        recovery.Count(Removal::kDisplaced) == 0) {
+      recovery.returned_earlier = recovery.returned.Without(scan_.evicted);
+      recovery.returned = recovery.returned.Without(recovery.returned_earlier);
+    }
+    recovery.last_before_log = LastSequence();
+    const uint64_t last = recovery.last_sequence = std::max(recovery.last_before_log, LastOfLog());
     recovery.first_sequence =
         recovery.served.empty() ? (last == 0 ? 0 : last + 1) : recovery.served.first();
     return recovery;

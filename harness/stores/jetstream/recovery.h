@@ -60,10 +60,13 @@ struct Recovery {
   IndexUse index = IndexUse::kAbsent;
   Sequences served = {};
   std::map<Removal, Sequences> removed = {};  // The other intact messages. No set is empty.
-  // Served messages that a tombstone or an index marks as removed.
+  // Served messages that had been removed, as a tombstone, an index or StreamScan::evicted shows.
   Sequences returned = {};
+  // The same for those that a server has been serving again since it encrypted the stream.
+  Sequences returned_earlier = {};
   uint64_t first_sequence = 0;  // As the stream's state shows them.
   uint64_t last_sequence = 0;
+  uint64_t last_before_log = 0;  // The last sequence before the server applies its Raft log.
 
   uint64_t Count(Removal removal) const;
   // Empty for a message that is served, or that no block holds.

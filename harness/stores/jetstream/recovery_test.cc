@@ -51,11 +51,45 @@ TEST(RecoveryTest, LimitsAreAppliedAgainAfterAKill) {
     stream.Publish(1, 1, 6);
     stream.Delete(1, 6);
     EXPECT_EQ(Shown(stream.Start(k2145).Held()), "4-5") << limit;
+    EXPECT_EQ(Shown(stream.Start(k2145).returned), "4") << limit;
   }
   MadeStream bucket(R"("max_msgs_per_subject":2,)");
   bucket.Publish(1, 1, 1, "b");
   bucket.Publish(1, 2, 40);
   EXPECT_EQ(Shown(bucket.Start(k2145).Held()), "1,39-40");
+}
+
+TEST(RecoveryTest, AMessageThatWasDeletedInTimeHasEvictedNothing) {
+  for (const char* limit : {R"("max_msgs":2,)", R"("max_msgs_per_subject":2,)"}) {
+    MadeStream stream(limit);
+    stream.Publish(1, 1, 2);
+    stream.Delete(1, 2);
+    stream.Publish(1, 3, 3);
+    stream.Delete(1, 3);
+    EXPECT_EQ(Shown(stream.Start(k2145).returned), "") << limit;
+  }
+}
+
+TEST(RecoveryTest, AMessageWhoseTombstoneMayBeLostDoesNotCountAgainstALimit) {
+  for (const uint64_t block : {2U, 3U}) {
+    MadeStream stream(R"("max_msgs":2,)");
+    stream.Publish(1, 1, 2);
+    stream.Publish(block, 4, 4);
+    stream.Delete(block, 4);
+    EXPECT_EQ(Shown(stream.Start(k2145).returned), block == 2 ? "1" : "");
+  }
+}
+
+TEST(RecoveryTest, ARollupHasRemovedOlderMessagesUnlessItIsTheLastRecord) {
+  for (const std::string scope : {"sub", "ALL"}) {
+    MadeStream stream(R"("allow_rollup_hdrs":true,)");
+    stream.Publish(1, 1, 1, "b");
+    stream.Publish(1, 2, 2);
+    stream.Publish(1, 3, 3, "a", "NATS/1.0\r\nNats-Rollup: " + scope + "\r\n\r\n");
+    EXPECT_EQ(Shown(stream.Start(k2145).returned), "");
+    stream.Publish(1, 4, 4);
+    EXPECT_EQ(Shown(stream.Start(k2145).returned), scope == "sub" ? "2" : "1-2");
+  }
 }
 
 TEST(RecoveryTest, AStreamThatDiscardsNewMessagesKeepsItsOldOnes) {

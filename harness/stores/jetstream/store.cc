@@ -60,16 +60,15 @@ class ServerView {
 
   // No server loads a damaged backup, so nothing brings back what its stream had removed.
   void LeaveOutRemoved(const BackupNote& backup) {
-    if (!backup.is_incomplete) return;
-    removed_before_backup_ = recoveries_.back().returned;
-    if (backup.state) first_of_backup_ = backup.state->first_sequence;
+    if (backup.is_incomplete && backup.state) first_of_backup_ = backup.state->first_sequence;
   }
 
-  // A message counts as deleted if it was gone for every release before the server stopped.
+  // A message counts as deleted if it was gone for every release before the server stopped, even
+  // if a server brings it back at its start.
   void Judge(FoundMessage& message) const {
     if (message.kind != FoundKind::kMessage || !message.is_right) return;
     if (!message.why_not_served.empty()) return;
-    if (message.sequence < first_of_backup_ || removed_before_backup_.Contains(message.sequence)) {
+    if (message.sequence < first_of_backup_) {
       message.is_deleted = true;
       return;
     }
@@ -86,7 +85,7 @@ class ServerView {
     for (const Recovery& recovery : recoveries_) {
       const auto removal = recovery.RemovalOf(message.sequence);
       if (!removal) ++served;
-      if (removal && WasGoneBefore(*removal)) ++gone;
+      if (removal ? WasGoneBefore(*removal) : recovery.returned.Contains(message.sequence)) ++gone;
       reason = std::max(reason, removal);
     }
     message.is_deleted = gone == recoveries_.size();
@@ -118,7 +117,6 @@ class ServerView {
 
   std::vector<Recovery> recoveries_;
   Sequences removed_if_committed_;
-  Sequences removed_before_backup_;
   uint64_t first_of_backup_ = 0;
 };
 

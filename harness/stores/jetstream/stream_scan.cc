@@ -7,8 +7,10 @@
 #include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/block_file.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/stores/jetstream/evictions.h"
 #include "harness/stores/jetstream/index_check.h"
 #include "harness/stores/jetstream/log_scan.h"
+#include "reference/base/utf8.h"
 
 namespace atrest::stores::jetstream {
 namespace {
@@ -37,6 +39,11 @@ MessageMarks MarksOf(const ScanContext& context, const FoundMessage& message) {
   marks.is_too_old = rules.max_age_ns > 0 && message.timestamp_ns <= now_ns - rules.max_age_ns;
   marks.is_past_its_ttl = ttl > 0 && SecondsAfter(message.timestamp_ns, ttl) <= now_ns;
   marks.lives_forever = ttl == kLivesForever;
+  if (rules.allows_rollup && !message.header.empty()) {
+    const std::string rollup = ToLower(HeaderValue(message.header, "Nats-Rollup"));
+    marks.rolls_up_subject = rollup == "sub";
+    marks.rolls_up_all = rollup == "all";
+  }
   if (context.acknowledgements) {
     const Acknowledged state = context.acknowledgements->Of(message.sequence, message.subject);
     marks.is_acknowledged = state != Acknowledged::kNo;
@@ -49,15 +56,13 @@ void AddMessage(const ScanContext& context, const FoundMessage& message, uint64_
                 BlockScan& block) {
   const StreamRules& rules = context.rules;
   block.messages.Add(message.sequence);
-  block.marks.push_back(MarksOf(context, message));
+  const MessageMarks marks = MarksOf(context, message);
+  block.marks.push_back(marks);
   if (rules.max_bytes > 0) block.sizes.push_back(static_cast<uint32_t>(size));
-  if (rules.max_messages_per_subject > 0)
+  if (rules.max_messages_per_subject > 0 || rules.allows_rollup)
     block.subject_hashes.push_back(HashOfSubject(message.subject));
-  if (rules.allows_rollup) {
-    const std::string_view rollup = HeaderValue(message.header, "Nats-Rollup");
-    block.has_rollup = block.has_rollup || !rollup.empty();
-    block.has_rollup_of_all = block.has_rollup_of_all || (!rollup.empty() && rollup != "sub");
-  }
+  block.has_rollup = block.has_rollup || marks.rolls_up_subject || marks.rolls_up_all;
+  block.has_rollup_of_all = block.has_rollup_of_all || marks.rolls_up_all;
   block.ends_in_open_batch = !message.header.empty() &&
                              !HeaderValue(message.header, "Nats-Batch-Id").empty() &&
                              HeaderValue(message.header, "Nats-Batch-Commit").empty();
@@ -144,9 +149,13 @@ class BlockScanner {
     Raise(block_.highest, place);
     if (message.kind == FoundKind::kTombstone) {
       tombstones_.push_back(message.sequence);
+      if (CanEvict(context_.rules))
+        block_.deletions.push_back({message.sequence, block_.last.sequence});
       if (block_.damage) late_tombstones_.push_back(message.sequence);
     } else if (message.kind == FoundKind::kErased) {
       erased_.push_back(message.sequence);
+      if (CanEvict(context_.rules))
+        block_.erased_records.push_back({message.sequence, static_cast<uint32_t>(size)});
       Raise(block_.last, place);
     } else if (message.sequence <= block_.last.sequence) {
       const bool is_copy = block_.messages.Contains(place.sequence) &&
@@ -251,6 +260,7 @@ StreamScan ScanStream(const StoreToRead& store, const StreamFolder& folder,
     std::ranges::move(places, std::back_inserter(scan.damage));
   JoinBlocks(scan);
   CompareWithIndexes(folder, files, scan);
+  scan.evicted = FindEvicted(files, scan);
   const auto add_logged = [&](const FoundMessage& message, BlockScan& block) {
     const uint64_t header = message.header.empty() ? 0 : 4 + message.header.size();
     AddMessage(context, message,

@@ -1,7 +1,8 @@
 // What the blocks of one stream hold, found in one pass over them, and what its indexes list but
 // the blocks lack. None of this depends on a release; recovery.h tells what a release makes of it.
 // Memory: one byte for each message, four more if the stream limits its bytes, eight more if it
-// limits its messages per subject, and one block for each worker.
+// limits its messages per subject or allows rollups, and one block for each worker. A stream with
+// limits or rollups also takes 16 bytes for each tombstone and erased record.
 // Errors: what cannot be read is in StreamScan::damage.
 // Threads: the blocks are shared among the store's workers. Several streams may be scanned at once
 // if the store has a single worker.
@@ -30,6 +31,20 @@ struct MessageMarks {
   // These two are set only in a stream with interest retention, or in a replicated work queue.
   bool is_acknowledged : 1 = false;
   bool is_below_ack_floor : 1 = false;
+  // By the header Nats-Rollup.
+  bool rolls_up_subject : 1 = false;
+  bool rolls_up_all : 1 = false;
+};
+
+// A tombstone and its place among the messages of its block.
+struct Deletion {
+  uint64_t sequence = 0;
+  uint64_t after = 0;  // The sequence of the message before it, or 0.
+};
+
+struct ErasedRecord {
+  uint64_t sequence = 0;
+  uint32_t size = 0;
 };
 
 // The first bad record of a block. A server that rebuilds its index cuts the block off there.
@@ -64,6 +79,9 @@ struct BlockScan {
   std::vector<MessageMarks> marks = {};
   std::vector<uint32_t> sizes = {};
   std::vector<uint64_t> subject_hashes = {};
+  // These are in the order of the file, and empty unless the stream's rules can evict a message.
+  std::vector<Deletion> deletions = {};
+  std::vector<ErasedRecord> erased_records = {};
 
   // Its key file opens, but yields no record: the block was written under a key that was replaced.
   bool is_undecipherable = false;
@@ -101,6 +119,7 @@ struct StreamScan {
   std::vector<Unread> damage = {};
   Sequences tombstones = {};  // Of all blocks.
   Sequences indexed = {};     // The messages that an intact index lists as present.
+  Sequences evicted = {};     // As FindEvicted returns them. No tombstone or index shows these.
   Place last = {};            // The highest sequence in any block or intact index.
   // Whether the blocks were written to after index.db, as is usual after a kill.
   bool has_grown = false;

@@ -87,8 +87,10 @@ AnalysedStream AnalyzeFolder(const stores::StoreToRead& store, const js::StreamF
   const js::StreamFiles files = js::ReadStreamFiles(store.tree, folder, keys);
   FindingsByRelease findings(context.ranges);
   for (const Releases& range : context.ranges) {
-    findings.Add(
-        GroupKeyFindings(folder, files, context.server, range.first, context.question.commands));
+    const Commands& commands = context.question.commands;
+    Findings found = GroupKeyFindings(folder, files, context.server, range.first, commands);
+    Append(GroupBlockFindings(folder, files, context.server, range.first, commands), found);
+    findings.Add(std::move(found));
   }
   return {{}, std::move(findings).Combined()};
 }

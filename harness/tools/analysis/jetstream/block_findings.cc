@@ -42,9 +42,8 @@ bool ReportLockedStream(StreamCase& stream) {
       std::ranges::any_of(files.block_keys, is_opened) || !files.meta.json.empty()) {
     return false;
   }
-  const std::string danger =
-      " A server with the wrong key or no key does not load the stream. If a client then creates "
-      "it or opens it as a bucket, most releases DELETE its messages.";
+  const std::string danger = " A server with the wrong key or no key does not load the stream." +
+                             std::string(stream.DangerWithoutKey());
   if (!stream.server.knows_keys) {
     Finding& finding =
         stream.Add("key-needed", Effect::kNotUnderstood, "",

@@ -187,12 +187,41 @@ std::string PeerIdOf(const std::string& server_name) {
 
 void RecommendSingleServer(const Commands& commands, Finding& finding) {
   finding.advice =
-      "Check the other nodes before you start the cluster. If they have lost the metadata too, "
-      "move all stores aside, start the cluster on empty directories, and run `" +
+      "Inspect the other nodes before you start the cluster. If most nodes are intact, start those "
+      "first. Otherwise move all stores aside, start the cluster on empty directories, and run `" +
       commands.Of("restore", "--to URL") +
       "`. Or write a store for a single server with the command below. Add the directories of all "
       "other nodes to either command.";
   finding.command = commands.Rescue("--single-server");
+}
+
+Findings GroupBlockFindings(const js::StreamFolder& group, const js::StreamFiles& files,
+                            const AssumedServer& server, const Release& release,
+                            const Commands& commands) {
+  if (release < kStrictRecovery || !server.has_key || group.blocks.empty()) return {};
+  if (server.config != nullptr && server.config->ClusteredBy().empty()) return {};
+  // A server that accepts the index does not open an empty block at its start.
+  if (files.is_index_intact && !files.is_index_clear &&
+      files.index->last_block == *group.blocks.rbegin()) {
+    return {};
+  }
+  const bool is_metadata = group.name == js::kMetaGroupName;
+  Findings findings;
+  for (const uint64_t number : group.blocks) {
+    const stores::TreeEntry& block = group.BlockEntry(number);
+    if (!files.meta.key || block.size > 0 || files.KeyOfBlock(number) != nullptr) continue;
+    Finding& finding = findings.emplace_back(
+        Finding{"raft-block-without-key", is_metadata ? Effect::kNoStart : Effect::kNotServed});
+    finding.file = block.path;
+    finding.folder = group.path;
+    finding.cause =
+        std::string(
+            "The node was killed as it began a new block of a Raft log, before it wrote the "
+            "block's key file. At its next start it logs \"corrupt state file\" and ") +
+        (is_metadata ? "exits." : "leaves its replica of the stream or consumer offline.");
+    Recommend(Step::kRescue, commands, finding);
+  }
+  return findings;
 }
 
 void AddNodeFindings(const js::ClusterNodes& nodes, const std::vector<js::StreamFolder>& folders,

@@ -15,10 +15,21 @@ namespace atrest::analysis::jetstream {
 // The findings about one stream and its consumers.
 void AddReplicaFindings(StreamCase& stream);
 
+// The findings about the blocks of the log of one Raft GROUP.
+Findings GroupBlockFindings(const stores::jetstream::StreamFolder& group,
+                            const stores::jetstream::StreamFiles& files,
+                            const AssumedServer& server, const Release& release,
+                            const Commands& commands);
+
 // The findings about each node as a whole. FOLDERS are those of the store.
 void AddNodeFindings(const stores::jetstream::ClusterNodes& nodes,
                      const std::vector<stores::jetstream::StreamFolder>& folders,
                      const Request& request, Findings& findings);
+
+// What follows if a replica lacks messages that the others have, in whole sentences.
+inline constexpr char kGapSpreads[] =
+    "While a replica with such a gap leads, every node that catches up from its snapshot DELETES "
+    "these messages too, so the gap can spread to all replicas.";
 
 // Whether an account in DIRECTORY has a directory for Raft groups, be it empty.
 bool HasRaftDirectory(const std::string& directory);
@@ -26,7 +37,7 @@ bool HasRaftDirectory(const std::string& directory);
 // The ID by which the Raft groups know the server with this server_name.
 std::string PeerIdOf(const std::string& server_name);
 
-// Sets the advice and the command of a finding that only a single server overcomes.
+// Sets the advice and the command of a finding that a node cannot overcome by itself.
 void RecommendSingleServer(const Commands& commands, Finding& finding);
 
 }  // namespace atrest::analysis::jetstream

@@ -11,9 +11,12 @@ namespace {
 namespace js = stores::jetstream;
 
 constexpr char kStartsWithout[] = " A server starts without the stream.";
-constexpr char kRecreationDeletes[] =
-    " If a client then creates the stream or opens it as a bucket, most releases DELETE its "
-    "messages.";
+
+// Reports a stream that is encrypted with another key than the server has.
+void RefuseForKey(StreamCase& stream, const char* id, const std::string& cause, Step step) {
+  stream.Refuse(id, stream.IsRecreatedByCluster() ? Effect::kDeleted : Effect::kNotServed, "",
+                cause + kStartsWithout + stream.DangerWithoutKey(), step);
+}
 
 bool HasOpenedBlock(const StreamFacts& facts) {
   return std::ranges::any_of(facts.files.block_keys,
@@ -102,7 +105,7 @@ void CheckChecksum(StreamCase& stream) {
 
 void ReportUnopenedKey(StreamCase& stream) {
   const AssumedServer& server = stream.server;
-  const std::string danger = kStartsWithout + std::string(kRecreationDeletes);
+  const std::string danger = kStartsWithout + std::string(stream.DangerWithoutKey());
   if (HasOpenedBlock(stream.facts)) {
     stream.Refuse("lost-configuration", Effect::kNotServed, "meta.key",
                   "No given key decrypts the key file of the stream's configuration, although one "
@@ -110,13 +113,11 @@ void ReportUnopenedKey(StreamCase& stream) {
                       danger,
                   Step::kRescueWithSettings);
   } else if (server.config != nullptr && !server.has_key) {
-    stream.Refuse("key-not-configured", Effect::kNotServed, "",
-                  "The stream is encrypted, and the configuration has no key." + danger,
-                  Step::kFindKey);
+    RefuseForKey(stream, "key-not-configured",
+                 "The stream is encrypted, and the configuration has no key.", Step::kFindKey);
   } else if (server.config != nullptr) {
-    stream.Refuse("wrong-key", Effect::kNotServed, "",
-                  "The key in the configuration does not decrypt the stream." + danger,
-                  Step::kFindKey);
+    RefuseForKey(stream, "wrong-key", "The key in the configuration does not decrypt the stream.",
+                 Step::kFindKey);
   } else {
     // The blocks have the finding.
     stream.is_loaded = false;
@@ -129,7 +130,7 @@ void CheckKey(StreamCase& stream) {
   const js::Metafile& meta = facts.files.meta;
   if (!meta.key) return;
   const KeyFit fit = stream.server.FitOf(*meta.key);
-  const std::string danger = kStartsWithout + std::string(kRecreationDeletes);
+  const std::string danger = kStartsWithout + std::string(stream.DangerWithoutKey());
   if (meta.is_plaintext) {
     stream.Refuse("interrupted-encryption", Effect::kNotServed, "meta.inf",
                   "The server was ended while it enabled encryption: the stream's configuration "
@@ -156,13 +157,12 @@ void CheckKey(StreamCase& stream) {
         .advice = "Rename the account's directory back to $G, or write a repaired copy.";
   } else if (fit == KeyFit::kOtherKey) {
     const bool has_key = stream.server.has_key;
-    stream.Refuse(has_key ? "wrong-key" : "key-not-configured", Effect::kNotServed, "",
-                  "The stream is encrypted with " + meta.key->opened->by->name + ", but " +
-                      (stream.server.config == nullptr ? "most of the store is not."
-                       : has_key                       ? "the configuration has another key."
-                                                       : "the configuration has no key.") +
-                      danger,
-                  stream.server.config == nullptr ? Step::kRescueWithBothKeys : Step::kReseal);
+    RefuseForKey(stream, has_key ? "wrong-key" : "key-not-configured",
+                 "The stream is encrypted with " + meta.key->opened->by->name + ", but " +
+                     (stream.server.config == nullptr ? "most of the store is not."
+                      : has_key                       ? "the configuration has another key."
+                                                      : "the configuration has no key."),
+                 stream.server.config == nullptr ? Step::kRescueWithBothKeys : Step::kReseal);
   }
 }
 

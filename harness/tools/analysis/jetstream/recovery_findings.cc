@@ -127,7 +127,8 @@ void CheckBlock(StreamCase& stream, const js::BlockScan& block) {
 }
 
 // A server that rebuilds its index drops the blocks without records, and appends to the last one
-// that is left. It begins a new block only to keep a last sequence that the index alone has.
+// that is left, also when it replays its Raft log. It begins a new block only to keep a last
+// sequence that the index alone has.
 void CheckLastBlock(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
   const js::BlockScan* last = nullptr;
@@ -138,7 +139,7 @@ void CheckLastBlock(StreamCase& stream) {
   }
   if (last == nullptr || !last->is_compressed || stream.release < kHasStreamIndex) return;
   if (IsBlockConverted(stream, *last) && RebuildsIndex(stream)) return;
-  if (RebuildsIndex(stream) && stream.recovery.last_sequence > highest) return;
+  if (RebuildsIndex(stream) && stream.recovery.last_before_log > highest) return;
   const bool deletes_all = stream.release >= kStrictRecovery && facts.files.meta.key;
   Finding& finding = stream.Add(
       "last-block-compressed", Effect::kDeleted, BlockFileName(*last),
@@ -326,19 +327,22 @@ void ReportReturns(StreamCase& stream) {
     stream.served_first = stream.served_second = std::nullopt;
     return;
   }
-  if (stream.recovery.returned.empty()) return;
-  // Without damage or a change, this is what the server that wrote the store would do by itself.
-  const bool is_converted = IsConverted(facts.files, stream.server);
-  // A server that has encrypted the blocks but not the index has been serving these messages since.
-  const bool is_index_damaged =
-      stream.recovery.index == js::IndexUse::kRejected && !facts.files.is_index_clear;
-  const bool is_avoidable = is_converted || !facts.scan.damage.empty() || is_index_damaged ||
-                            stream.recovery.Count(js::Removal::kDisplaced) > 0;
-  stream
-      .Add("removed-messages-return", is_avoidable ? Effect::kServedWrongly : Effect::kHarmless, "",
-           "A server does not use the index, and so delivers messages again that were removed.",
-           is_converted ? Step::kReseal : Step::kRescue)
-      .messages = stream.recovery.returned.size();
+  const js::Recovery& recovery = stream.recovery;
+  const Step step = IsConverted(facts.files, stream.server) ? Step::kReseal : Step::kRescue;
+  const auto report = [&](const js::Sequences& messages, Effect effect, const char* cause) {
+    if (messages.empty()) return;
+    stream.Add("removed-messages-return", effect, "", cause, step).messages = messages.size();
+  };
+  const js::Sequences by_index = recovery.returned.Without(facts.scan.evicted);
+  report(by_index, Effect::kServedWrongly,
+         "A server does not use the index, and so delivers messages again that were removed.");
+  report(recovery.returned.Without(by_index), Effect::kServedWrongly,
+         "Newer messages had replaced older ones under a limit or a rollup, and no index records "
+         "that, as after a kill. A server delivers the older messages again, so that a deleted key "
+         "can get its old value back.");
+  report(recovery.returned_earlier, Effect::kHarmless,
+         "Since it encrypted the stream, a server has been delivering messages again that were "
+         "removed.");
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/recovery.h"
+#include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/releases.h"
 
 namespace atrest::analysis::jetstream {
@@ -16,7 +17,9 @@ void ReplicaComparison::Add(const js::StreamFolder& folder, const js::StreamFile
   if (scan.log.tail.group == nullptr || !scan.damage.empty() || !scan.missing.empty()) return;
   const bool is_of_2_9 = !files.block_indexes.empty() && !files.has_index_file;
   const js::ServerRelease release = {is_of_2_9 ? 9 : kAnyNumber, kAnyNumber};
-  auto replica = ReplicaOf(scan.log.tail, scan.rules, Recover(files, scan, {release}).Held());
+  const js::Recovery recovery = Recover(files, scan, {release});
+  // Removed messages that return have their own finding too.
+  auto replica = ReplicaOf(scan.log.tail, scan.rules, recovery.Held().Without(recovery.returned));
   if (!replica) return;
   const std::lock_guard lock(mutex_);
   replicas_[js::QualifiedName(folder.account, folder.stream)].push_back(std::move(*replica));
@@ -38,10 +41,12 @@ void ReplicaComparison::Report(Findings& findings) const {
     finding.cause = "Only some replicas have the messages from sequence " +
                     std::to_string(diverged.first()) + " to " + std::to_string(diverged.last()) +
                     ", and not because one is behind. A cluster does not repair that, so what "
-                    "clients get depends on which node leads.";
+                    "clients get depends on which node leads. " +
+                    kGapSpreads;
     finding.advice =
-        "Export the stream from each node to see which one is right. Make that node the leader, "
-        "then reduce the stream to one replica and raise the number again.";
+        "Back up all nodes, and export the stream from each to see which one is right. Make that "
+        "node the leader before you stop or replace any node. Then reduce the stream to one "
+        "replica and raise the number again.";
   }
 }
 

@@ -36,6 +36,7 @@ class ReplicaCheck {
       CheckMetadata(is_of_node);
     }
     if (tail_.group != nullptr) {
+      WarnOfGap();
       CheckLog();
       CheckPositions();
     } else if (is_replicated_) {
@@ -142,6 +143,18 @@ class ReplicaCheck {
               "start (\"Detected orphaned\").");
     }
     stream_.findings.back().consumer = consumer;
+  }
+
+  // A cluster restores a replica that is gone as a whole, but not a part of one.
+  void WarnOfGap() {
+    const bool loses_part = std::ranges::any_of(stream_.findings, [](const Finding& it) {
+      return (it.effect == Effect::kMissing || it.effect == Effect::kDeleted) &&
+             it.consumer.empty() && !it.file.empty();
+    });
+    if (!stream_.is_loaded || !loses_part) return;
+    Add("gap-can-spread", Effect::kHarmless,
+        "A cluster does not fill a gap in the older messages of one replica. " +
+            std::string(kGapSpreads) + " Repair this node before you start it.");
   }
 
   void ReportAbsentLog() {

@@ -126,6 +126,23 @@ Finding& StreamCase::Refuse(const char* id, Effect effect, const std::string& fi
   return finding;
 }
 
+bool StreamCase::IsRecreatedByCluster() const {
+  if (facts.node == nullptr || facts.node->metadata.empty()) return false;
+  if (server.config != nullptr && server.config->ClusteredBy().empty()) return false;
+  const auto& key = facts.node->metadata.front().files->files.meta.key;
+  const std::string name = js::QualifiedName(facts.folder.account, facts.folder.stream);
+  return (!key || server.FitOf(*key) == KeyFit::kFits) &&
+         facts.node->FindAssignment(name) != nullptr;
+}
+
+const char* StreamCase::DangerWithoutKey() const {
+  if (IsRecreatedByCluster()) {
+    return " The cluster then creates it again by itself, which DELETES its messages on this node.";
+  }
+  return " If a client then creates the stream or opens it as a bucket, most releases DELETE its "
+         "messages.";
+}
+
 void StreamCase::Lose(uint64_t count, int start) {
   if (served_first && start == 1) *served_first -= std::min(count, *served_first);
   if (served_second) *served_second -= std::min(count, *served_second);

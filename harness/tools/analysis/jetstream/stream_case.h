@@ -105,6 +105,11 @@ struct StreamCase {
   // The same for a finding because of which the server starts without the stream.
   Finding& Refuse(const char* id, Effect effect, const std::string& file, std::string cause,
                   Step step);
+  // Whether the stream is on a cluster node that starts, and whose metadata lists it. Such a node
+  // creates the stream again if it cannot load it.
+  bool IsRecreatedByCluster() const;
+  // What becomes of a stream that a server has not loaded for lack of its key, in whole sentences.
+  const char* DangerWithoutKey() const;
   // Notes that the server loses COUNT messages, from its START on.
   void Lose(uint64_t count, int start);
 };

@@ -47,13 +47,10 @@ void ReferToKeys(const stores::NamedKeys& keys, StreamFiles& files) {
   }
 }
 
-// Where the analysis calls it a fault that removed messages return, the new store repairs it.
+// Removed messages that a server would bring back stay out of the new store.
 void LeaveOutReturned(StreamCopy& copy) {
-  const bool is_fault = std::ranges::any_of(copy.findings, [](const Finding& finding) {
-    return finding.effect == analysis::Effect::kServedWrongly && finding.consumer.empty();
-  });
   StreamContents& contents = copy.contents;
-  if (!is_fault || contents.returned.empty()) return;
+  if (contents.returned.empty()) return;
   contents.held = contents.held.Without(contents.returned);
   contents.removed = StreamContents::Sequences::UnionOf({&contents.removed, &contents.returned});
   contents.is_settled = false;
