@@ -99,6 +99,7 @@ struct Unread {
   int64_t timestamp_ns = 0;   // 0 if unknown.
   bool is_tail = false;       // It ends a file, so a running server may still be writing it.
   bool is_tolerated = false;  // A file is missing, and a server starts without it.
+  bool is_read_error = false;  // The bytes could not be read, so they may be intact.
 };
 
 // Receives what ReadMessages finds. A Status that is not ok stops the reading and is returned.

@@ -75,7 +75,7 @@ TEST(BackupTest, HoldsTheMessagesAndTheConsumer) {
     Keyring keys(store.keys);
     const StreamFolder folder = FoldersOf(store).at(0);
     const StreamFiles files = ReadStreamFiles(tree, folder, keys);
-    const Recovery recovery = Recover(files, ScanStream(store, folder, files, 0), {{15, 1}});
+    const Recovery recovery = Recover(files, ScanStream(store, folder, files, 0), {{2, 15, 1}});
     EXPECT_EQ(folder.shown, "$G/ORDERS");
     EXPECT_TRUE(files.damage.empty());
     EXPECT_TRUE(tree.notes().backups.at(0).damage.empty());

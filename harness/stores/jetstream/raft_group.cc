@@ -61,13 +61,18 @@ class GroupReader {
         {folder_.shown, folder_.PathOf(path), 0, folder_.Find(path)->size, why});
   }
 
+  void NoteUnread(const std::string& path, const std::string& why) {
+    Complain(path, why);
+    group_.damage.back().is_read_error = true;
+  }
+
   std::optional<Bytes> Whole(const std::string& path, uint64_t max) {
     const TreeEntry* entry = folder_.Find(path);
     if (entry == nullptr) return std::nullopt;
     auto bytes = entry->size > max ? Result<Bytes>(Status(Code::kInvalid, "it is too large"))
                                    : tree_.Read(*entry, 0);
     if (bytes.ok()) return std::move(bytes).value();
-    Complain(path, "the file cannot be read: " + bytes.status().message());
+    NoteUnread(path, "the file cannot be read: " + bytes.status().message());
     return std::nullopt;
   }
 

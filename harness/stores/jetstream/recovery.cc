@@ -9,27 +9,10 @@
 namespace atrest::stores::jetstream {
 namespace {
 
-// The first releases with each behaviour.
-constexpr ServerRelease kPurgesUpToAckFloor = {9, 7};  // Of an interest stream.
-constexpr ServerRelease kChecksEachInterest = {9, 16};
-constexpr ServerRelease kPurgesUpToSequence = {9, 18};  // When it replays a Raft log.
-constexpr ServerRelease kStreamIndex = {10, 0};         // Also tombstones and first_seq.
-constexpr ServerRelease kKeepsFirstSequence10 = {10, 28};
-constexpr ServerRelease kMessageTtl = {11, 0};
-constexpr ServerRelease kKeepsFirstSequence11 = {11, 2};  // Also leaves max_age to delete markers.
-constexpr ServerRelease kKeepsLastOfIndex = {11, 4};
-constexpr ServerRelease kChecksAllBlocks = {11, 8};
-constexpr ServerRelease kSingleAcks11 = {11, 12};
-constexpr ServerRelease kIndexVersion3 = {12, 0};
-constexpr ServerRelease kSingleAcks12 = {12, 3};
-constexpr ServerRelease kBoundsInitialPurge12 = {12, 10};
-constexpr ServerRelease kIndexVersion4 = {14, 0};
-constexpr ServerRelease kBoundsInitialPurge14 = {14, 2};
-
-int HighestIndexVersion(const ServerRelease& release) {
-  return release >= kIndexVersion4   ? 4
-         : release >= kIndexVersion3 ? 3
-         : release >= kMessageTtl    ? 2
+int HighestIndexVersion(const Release& release) {
+  return release >= release::kIndexVersion4   ? 4
+         : release >= release::kIndexVersion3 ? 3
+         : release >= release::kMessageTtl    ? 2
                                      : 1;
 }
 
@@ -54,7 +37,7 @@ bool IsConsistent(const StreamIndex& index) {
 
 IndexUse UseOfIndex(const StreamFiles& files, const StreamScan& scan,
                     const StartConditions& start) {
-  if (!files.has_index_file || start.release < kStreamIndex) return IndexUse::kAbsent;
+  if (!files.has_index_file || start.release < release::kHasStreamIndex) return IndexUse::kAbsent;
   if (!files.is_index_intact || files.is_index_clear || start.converts) return IndexUse::kRejected;
   const StreamIndex& index = *files.index;
   if (index.version > HighestIndexVersion(start.release) || index.has_invalid_subject)
@@ -69,7 +52,7 @@ IndexUse UseOfIndex(const StreamFiles& files, const StreamScan& scan,
     return block.bytes > 0 &&
            !std::ranges::binary_search(scan.blocks, block.number, {}, &BlockScan::number);
   });
-  if (lacks_block && start.release >= kChecksAllBlocks) return IndexUse::kStale;
+  if (lacks_block && start.release >= release::kChecksAllBlocks) return IndexUse::kStale;
   return IsConsistent(index) ? IndexUse::kAccepted : IndexUse::kRejected;
 }
 
@@ -90,7 +73,7 @@ class Recoverer {
     ApplyLimitsAndAge();
     if (PurgesAtFirstSequence())
       fates_.RemoveIf(Removal::kFirstSequence, [](auto&) { return true; });
-    if (release_ >= kMessageTtl)
+    if (release_ >= release::kMessageTtl)
       fates_.RemoveIf(Removal::kPastTtl,
                       [](const HeldMessage& it) { return it.marks().is_past_its_ttl; });
     if (rules_.retention == Retention::kInterest) RemoveAcknowledged();
@@ -124,7 +107,7 @@ class Recoverer {
   // Release 2.9 opens the blocks in the order of their names, so 10 comes before 9. At a damaged
   // block, it takes the end of the previous one for the highest sequence so far.
   uint64_t EndAfterDamage() const {
-    if (release_ >= kStreamIndex || scan_.damage.empty()) return UINT64_MAX;
+    if (release_ >= release::kHasStreamIndex || scan_.damage.empty()) return UINT64_MAX;
     std::map<std::string, const BlockScan*> by_name;
     for (const BlockScan& block : scan_.blocks)
       by_name[std::to_string(block.number) + ".blk"] = &block;
@@ -139,7 +122,7 @@ class Recoverer {
   }
 
   Sequences TombstonesRead() const {
-    if (release_ < kStreamIndex || index_ == IndexUse::kAccepted) return {};
+    if (release_ < release::kHasStreamIndex || index_ == IndexUse::kAccepted) return {};
     std::vector<Sequences> cut;
     cut.reserve(scan_.blocks.size());
     std::vector<const Sequences*> all;
@@ -195,7 +178,7 @@ class Recoverer {
                             });
     const Removal removal = is_indexed ? Removal::kLoweredLimit : Removal::kOverLimit;
     const bool has_totals = (rules_.max_messages > 0 || rules_.max_bytes > 0) &&
-                            (!rules_.discards_new || release_ < kStreamIndex);
+                            (!rules_.discards_new || release_ < release::kHasStreamIndex);
     const bool has_per_subject = rules_.max_messages_per_subject > 0;
     const auto before = FatesBeforeStart(has_totals, has_per_subject);
     if (has_totals) ApplyTotalLimits(fates_, removal);
@@ -234,7 +217,7 @@ class Recoverer {
       if (log.stage_width == 1) apply_limits();
       fates_.RemoveIf(Removal::kDeleted, [&](const HeldMessage& it) {
         // Before 2.10, a node that starts takes nothing from its own snapshot.
-        if (release_ < kStreamIndex && log.removed_by_snapshot.Contains(it.sequence)) return false;
+        if (release_ < release::kHasStreamIndex && log.removed_by_snapshot.Contains(it.sequence)) return false;
         return stage.second.Contains(it.sequence) &&
                (start_.log == LogUse::kAll || !log.removed_if_committed.Contains(it.sequence));
       });
@@ -249,12 +232,12 @@ class Recoverer {
 
   // The purge of an empty stream ends before sequence 1, which these releases take for no end.
   bool RepeatsInitialPurge() const {
-    return (release_ >= kPurgesUpToSequence && release_ < kBoundsInitialPurge12) ||
-           (release_ >= kIndexVersion4 && release_ < kBoundsInitialPurge14);
+    return (release_ >= release::kPurgesUpToSequence && release_ < release::kBoundsInitialPurge12) ||
+           (release_ >= release::kIndexVersion4 && release_ < release::kBoundsInitialPurge14);
   }
 
   void RemoveTooOld() {
-    const bool keeps_forever = rules_.has_delete_markers && release_ >= kKeepsFirstSequence11;
+    const bool keeps_forever = rules_.has_delete_markers && release_ >= release::kKeepsFirstSequence11;
     bool is_leading = true;
     fates_.Update([&](const HeldMessage& it) -> std::optional<Removal> {
       is_leading = is_leading && it.marks().is_too_old;
@@ -264,20 +247,20 @@ class Recoverer {
   }
 
   bool PurgesAtFirstSequence() const {
-    if (rules_.first_sequence == 0 || release_ < kStreamIndex) return false;
-    const bool is_strict = release_ >= kKeepsFirstSequence11 ||
-                           (release_ >= kKeepsFirstSequence10 && release_ < kMessageTtl);
+    if (rules_.first_sequence == 0 || release_ < release::kHasStreamIndex) return false;
+    const bool is_strict = release_ >= release::kKeepsFirstSequence11 ||
+                           (release_ >= release::kKeepsFirstSequence10 && release_ < release::kMessageTtl);
     const uint64_t first = fates_.FirstServed();
     return is_strict ? first < rules_.first_sequence : first <= rules_.first_sequence;
   }
 
   void RemoveAcknowledged() {
-    if (release_ >= kPurgesUpToAckFloor && release_ < kChecksEachInterest) PurgeUpToAckFloor();
+    if (release_ >= release::kPurgesUpToAckFloor && release_ < release::kChecksEachInterest) PurgeUpToAckFloor();
     // A cluster repeats the acknowledgements in the Raft logs of the consumers.
     const bool replays_acks = scan_.log.tail.group != nullptr && start_.log != LogUse::kNone;
-    if (release_ < kChecksEachInterest && !replays_acks) return;
-    const bool counts_single_acks = replays_acks || release_ >= kSingleAcks12 ||
-                                    (release_ >= kSingleAcks11 && release_ < kIndexVersion3);
+    if (release_ < release::kChecksEachInterest && !replays_acks) return;
+    const bool counts_single_acks = replays_acks || release_ >= release::kSingleAcks12 ||
+                                    (release_ >= release::kSingleAcks11 && release_ < release::kIndexVersion3);
     fates_.RemoveIf(Removal::kAcknowledged, [&](const HeldMessage& it) {
       return counts_single_acks ? it.marks().is_acknowledged : it.marks().is_below_ack_floor;
     });
@@ -314,7 +297,7 @@ class Recoverer {
              it.cause != MissingMessages::Cause::kEmptyFile;
     });
     const bool keeps_last =
-        index_ == IndexUse::kStale && (lacks_file || release_ >= kKeepsLastOfIndex);
+        index_ == IndexUse::kStale && (lacks_file || release_ >= release::kKeepsIndexedEnd);
     if (index_ == IndexUse::kAccepted || keeps_last)
       last = std::max(last, files_.index->last.sequence);
     return last;
@@ -348,20 +331,16 @@ class Recoverer {
   const StreamScan& scan_;
   const StreamRules& rules_;
   const StartConditions start_;
-  const ServerRelease release_;
+  const Release release_;
   const IndexUse index_;
   MessageFates fates_;
 };
 
 }  // namespace
 
-std::vector<ServerRelease> ReleasesToTry(const ServerRelease& first, const ServerRelease& last) {
-  std::vector<ServerRelease> releases = {first};
-  for (const ServerRelease& change :
-       {kPurgesUpToAckFloor, kChecksEachInterest, kPurgesUpToSequence, kStreamIndex,
-        kKeepsFirstSequence10, kMessageTtl, kKeepsFirstSequence11, kKeepsLastOfIndex,
-        kChecksAllBlocks, kSingleAcks11, kIndexVersion3, kSingleAcks12, kBoundsInitialPurge12,
-        kIndexVersion4, kBoundsInitialPurge14}) {
+std::vector<Release> ReleasesToTry(const Release& first, const Release& last) {
+  std::vector<Release> releases = {first};
+  for (const Release& change : release::kRecoveryChanges) {
     if (first < change && change <= last) releases.push_back(change);
   }
   return releases;

@@ -10,19 +10,15 @@
 #include <optional>
 #include <vector>
 
+#include "harness/stores/jetstream/releases.h"
 #include "harness/stores/jetstream/stream_scan.h"
 
 namespace atrest::stores::jetstream {
 
-// nats-server 2.MINOR.PATCH.
-struct ServerRelease {
-  int minor = 0;
-  int patch = 0;
-  friend auto operator<=>(const ServerRelease&, const ServerRelease&) = default;
-};
+using release::Release;
 
 // Returns releases from FIRST to LAST, at least one, that cover every result of Recover there.
-std::vector<ServerRelease> ReleasesToTry(const ServerRelease& first, const ServerRelease& last);
+std::vector<Release> ReleasesToTry(const Release& first, const Release& last);
 
 // Why a server does not serve an intact message that a block holds.
 enum class Removal : uint8_t {
@@ -80,7 +76,7 @@ struct Recovery {
 enum class LogUse { kAll, kCommitted, kNone };
 
 struct StartConditions {
-  ServerRelease release = {};
+  Release release = {};
   // The server changes the cipher or the key of the stream, so it cannot read the indexes.
   bool converts = false;
   LogUse log = LogUse::kAll;

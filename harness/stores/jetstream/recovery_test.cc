@@ -8,9 +8,9 @@
 namespace atrest::stores::jetstream {
 namespace {
 
-constexpr ServerRelease k2910 = {9, 10};
-constexpr ServerRelease k21029 = {10, 29};
-constexpr ServerRelease k2145 = {14, 5};
+constexpr Release k2910 = {2, 9, 10};
+constexpr Release k21029 = {2, 10, 29};
+constexpr Release k2145 = {2, 14, 5};
 
 std::string RemovedBy(Removal removal, Recovery recovery) {
   return Shown(recovery.removed[removal]);
@@ -38,8 +38,8 @@ TEST(RecoveryTest, AnIndexOfALaterReleaseIsRejected) {
   MadeStream stream;
   stream.Publish(1, 1, 5);
   stream.Index({{1, 3, 5}}, 3);
-  EXPECT_EQ(stream.Start({12, 0}).index, IndexUse::kAccepted);
-  EXPECT_EQ(stream.Start({11, 17}).index, IndexUse::kRejected);
+  EXPECT_EQ(stream.Start({2, 12, 0}).index, IndexUse::kAccepted);
+  EXPECT_EQ(stream.Start({2, 11, 17}).index, IndexUse::kRejected);
   EXPECT_EQ(stream.Start(k2910).index, IndexUse::kAbsent);
   const StreamScan& scan = stream.Scan();
   EXPECT_EQ(Shown(Recover(stream.read, scan, {k2145, true}).returned), "1-2");
@@ -152,16 +152,16 @@ TEST(RecoveryTest, SomeReleasesOverlookAConsumerThatHasAcknowledgedNothing) {
   stream.Consume("idle", "b", 0, 0);
   EXPECT_EQ(RemovedBy(Removal::kIgnoredConsumer, stream.Start(k2910)), "1-2");
   EXPECT_EQ(Shown(stream.Start(k2910).served), "5-6");
-  EXPECT_EQ(Shown(stream.Start({9, 6}).served), "1-6");
-  EXPECT_EQ(Shown(stream.Start({9, 16}).served), "1-2,5-6");
+  EXPECT_EQ(Shown(stream.Start({2, 9, 6}).served), "1-6");
+  EXPECT_EQ(Shown(stream.Start({2, 9, 16}).served), "1-2,5-6");
 }
 
 TEST(RecoveryTest, SomeReleasesPurgeAStreamAtItsFirstSequence) {
   MadeStream stream(R"("first_seq":7,)");
   stream.Publish(1, 7, 9);
-  EXPECT_EQ(RemovedBy(Removal::kFirstSequence, stream.Start({10, 27})), "7-9");
+  EXPECT_EQ(RemovedBy(Removal::kFirstSequence, stream.Start({2, 10, 27})), "7-9");
   EXPECT_EQ(Shown(stream.Start(k21029).served), "7-9");
-  EXPECT_EQ(ReleasesToTry({10, 27}, k21029).size(), 2U);
+  EXPECT_EQ(ReleasesToTry({2, 10, 27}, k21029).size(), 2U);
 }
 
 TEST(RecoveryTest, ARebuildStopsAtTheFirstBadRecord) {
@@ -258,13 +258,13 @@ TEST(RecoveryTest, SomeReleasesRepeatAPurgeOfTheEmptyStream) {
   StreamScan scan = stream.Scan();
   scan.log.tail.group = std::make_shared<const RaftFolder>();
   scan.log.initially_purged = Sequences::Of({1, 2});
-  const auto served = [&](ServerRelease release) {
+  const auto served = [&](Release release) {
     return Shown(Recover(stream.read, scan, {release}).served);
   };
-  EXPECT_EQ(served({10, 27}), "3");
-  EXPECT_EQ(served({12, 10}), "1-3");
-  EXPECT_EQ(served({14, 1}), "3");
-  EXPECT_EQ(served({14, 2}), "1-3");
+  EXPECT_EQ(served({2, 10, 27}), "3");
+  EXPECT_EQ(served({2, 12, 10}), "1-3");
+  EXPECT_EQ(served({2, 14, 1}), "3");
+  EXPECT_EQ(served({2, 14, 2}), "1-3");
 }
 
 }  // namespace

@@ -46,7 +46,7 @@ class ServerView {
   ServerView(const StreamFiles& files, const StreamScan& scan, const AssumedServer& server) {
     const bool is_uncommitted = scan.log.tail.committed_last < scan.log.tail.last.sequence ||
                                 !scan.log.removed_if_committed.empty();
-    for (const ServerRelease& release : ReleasesOf(files, scan, server)) {
+    for (const Release& release : ReleasesOf(files, scan, server)) {
       Recovery recovery = Recover(files, scan, {release});
       if (!recoveries_.empty() && recoveries_.back().removed == recovery.removed) continue;
       if (is_uncommitted) {
@@ -102,17 +102,17 @@ class ServerView {
   }
 
  private:
-  static std::vector<ServerRelease> ReleasesOf(const StreamFiles& files, const StreamScan& scan,
+  static std::vector<Release> ReleasesOf(const StreamFiles& files, const StreamScan& scan,
                                                const AssumedServer& server) {
-    constexpr int kAny = 9999;
-    constexpr int kMinorOfIndex[] = {0, 10, 11, 12, 14};
     if (server.first) return ReleasesToTry(*server.first, server.last);
+    release::Releases writers = {scan.rules.allows_ttl ? release::kMessageTtl : release::kHasStreamIndex,
+                                 release::kKnownReleases.last};
     if (files.index) {
-      const int minor = kMinorOfIndex[files.index->version];
-      return ReleasesToTry({minor, 0}, {minor, kAny});
+      writers = release::kIndexWriters.at(static_cast<size_t>(files.index->version) - 1);
+    } else if (!files.block_indexes.empty()) {
+      writers = release::UpTo(release::kKnownReleases.first, release::kHasStreamIndex);
     }
-    if (!files.block_indexes.empty()) return ReleasesToTry({9, 0}, {9, kAny});
-    return ReleasesToTry({scan.rules.allows_ttl ? 11 : 10, 0}, {kAny, kAny});
+    return ReleasesToTry(writers.first, writers.last);
   }
 
   std::vector<Recovery> recoveries_;

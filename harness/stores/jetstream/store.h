@@ -21,8 +21,8 @@ namespace jetstream {
 struct AssumedServer {
   // Both ends are included. By default, each stream's index tells which releases can have written
   // it.
-  std::optional<ServerRelease> first = {};
-  ServerRelease last = {};
+  std::optional<Release> first = {};
+  Release last = {};
   int64_t start_ns = kTimeUnknown;
 };
 

@@ -65,17 +65,22 @@ class FilesReader {
   }
 
   // nullopt where there is none, or it cannot be read, which is said.
+  void NoteUnread(const std::string& path, const std::string& why) {
+    Complain(path, why);
+    found_.damage.back().is_read_error = true;
+  }
+
   std::optional<Bytes> Whole(const std::string& path, uint64_t max) {
     const TreeEntry* entry = folder_.Find(path);
     if (entry == nullptr) return std::nullopt;
     if (entry->size > max) {
-      Complain(path, "the file is too large: atrest reads at most " + std::to_string(max >> 20) +
+      NoteUnread(path, "the file is too large: atrest reads at most " + std::to_string(max >> 20) +
                          " MiB of such a file");
       return std::nullopt;
     }
     auto bytes = tree_.Read(*entry, 0);
     if (bytes.ok()) return std::move(bytes).value();
-    Complain(path, "the file cannot be read: " + bytes.status().message());
+    NoteUnread(path, "the file cannot be read: " + bytes.status().message());
     return std::nullopt;
   }
 
@@ -192,7 +197,7 @@ class FilesReader {
       TreeSource file(tree_, entry);
       auto entries = ReadSideFile(name, file, std::max<size_t>(room, 1));
       if (!file.status().ok()) {
-        Complain(path, "the file cannot be read: " + file.status().message());
+        NoteUnread(path, "the file cannot be read: " + file.status().message());
       } else if (!entries) {
         Complain(path, "its contents are not valid for a file of this name");
       } else {
@@ -208,14 +213,14 @@ class FilesReader {
     found_.has_index_file = entry != nullptr;
     if (entry == nullptr) return;
     if (entry->size > kIndexMax)
-      return Complain(path, "the file is too large to have been written by a server");
+      return NoteUnread(path, "the file is too large to have been written by a server");
     if (entry->size < kIndexHashBytes) return Complain(path, "it is too short for an index");
     TreeSource file(tree_, *entry);
     const uint64_t size = entry->size - kIndexHashBytes;
     const uint64_t hash = NamedHash(folder_.stream)(file, size);
     const bool is_right = hash == LoadLe64(file.At(size, kIndexHashBytes).data());
     if (!file.status().ok())
-      return Complain(path, "the file cannot be read: " + file.status().message());
+      return NoteUnread(path, "the file cannot be read: " + file.status().message());
     if (!is_right) Complain(path, "its checksum is wrong");
     const std::optional<KeyFile>& key = found_.meta.key;
     StreamIndexReader reader;

@@ -115,8 +115,10 @@ class BlockScanner {
     std::optional<Unread> unread;
     for (uint64_t at = 0; walk.Next(message, unread); at = walk.at()) {
       if (!file.status().ok()) {
-        return NoteGarbage(at, entry_.size - std::min(at, entry_.size),
-                           "the file cannot be read: " + file.status().message());
+        NoteGarbage(at, entry_.size - std::min(at, entry_.size),
+                    "the file cannot be read: " + file.status().message());
+        damage_.back().is_read_error = damage_.back().offset == at;
+        return;
       }
       if (unread) {
         NoteGarbage(at, unread->bytes, unread->why);

@@ -238,7 +238,7 @@ TEST(StreamScanTest, ARepeatedRecordCountsOnce) {
   stream.Publish(1, 1, 3);
   stream.Publish(1, 3, 3);
   stream.Publish(2, 3, 4);
-  EXPECT_EQ(stream.Start({14, 0}).served.size(), 4U);
+  EXPECT_EQ(stream.Start({2, 14, 0}).served.size(), 4U);
   EXPECT_EQ(stream.Scan().OutOfOrderCount(), 0U);
   stream.Publish(2, 2, 2);
   EXPECT_EQ(stream.Scan().OutOfOrderCount(), 1U);

@@ -42,10 +42,6 @@ std::string ReleaseText(const Release& release) {
 
 }  // namespace
 
-Releases Releases::Intersection(const Releases& other) const {
-  return {std::max(first, other.first), std::min(last, other.last)};
-}
-
 Result<Releases> ParseReleases(std::string_view text) {
   const size_t dots = text.find("..");
   const auto from = ParseOneOrSeries(text.substr(0, dots));

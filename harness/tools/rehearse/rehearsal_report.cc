@@ -6,6 +6,7 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/print_json.h"
 #include "harness/base/text.h"
+#include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/report.h"
 
 namespace atrest::rehearse {
@@ -199,14 +200,28 @@ analysis::Findings FindingsToShow(const Rehearsal& rehearsal) {
   return findings;
 }
 
-void AddResealAdvice(const Rehearsal& rehearsal, const analysis::Commands& commands,
-                     Paragraphs& text) {
-  if (!rehearsal.cause || rehearsal.cause->reseal_options.empty()) return;
-  text.Add("Next",
-           "Let atrest make this change instead of the server, and then rehearse on the result. In "
-           "a cluster, reseal every node.");
-  text.AddLine("Next",
-               "  " + commands.Of("reseal", rehearsal.cause->reseal_options + " --out DIR"));
+analysis::NextStep StepAfter(const Rehearsal& rehearsal, const analysis::Commands& commands) {
+  if (rehearsal.cause && !rehearsal.cause->reseal_options.empty()) {
+    return {
+        "Let atrest make this change instead of the server, and then rehearse on the result. In a "
+        "cluster, reseal every node.",
+        commands.Of("reseal", rehearsal.cause->reseal_options + " --out DIR")};
+  }
+  if (rehearsal.IsSafe()) return {"Keep a copy of the store, and make the change."};
+  if (auto step = analysis::NextStepOf(FindingsToShow(rehearsal))) return *std::move(step);
+  return {"Do not make this change to the real store. Correct the plan, and rehearse again."};
+}
+
+analysis::Assumptions AssumptionsOf(const Rehearsal& rehearsal, const Context& context) {
+  return {"The real server gets the same key as in this rehearsal, from its configuration, options "
+          "and environment.",
+          "It is " + rehearsal.server + ".",
+          context.stores == 1 ? "Only this store was seen. If it belongs to a cluster, no other "
+                                "node is ahead of it."
+                              : "The cluster consists of the " + Counted(context.stores, "node") +
+                                    " whose stores were given.",
+          "Settings that contact other servers, run a script or write outside the copy were left "
+          "out. The report names those that could affect the result."};
 }
 
 void AddNotes(const Rehearsal& rehearsal, Paragraphs& text) {
@@ -255,7 +270,7 @@ nlohmann::ordered_json DifferenceJson(const Difference& difference, size_t since
 
 }  // namespace
 
-std::string PrintReport(const Rehearsal& rehearsal, const analysis::Commands& commands) {
+std::string PrintReport(const Rehearsal& rehearsal, const Context& context) {
   Paragraphs text;
   text.Add(
       "Rehearsed",
@@ -272,12 +287,11 @@ std::string PrintReport(const Rehearsal& rehearsal, const analysis::Commands& co
   AddUse(rehearsal.use, text);
   if (rehearsal.cause) AddCause(rehearsal, text);
   Paragraphs rest;
-  AddResealAdvice(rehearsal, commands, rest);
   AddNotes(rehearsal, rest);
-  return text.text() + analysis::FindingsText(FindingsToShow(rehearsal)) + rest.text();
+  return text.text() + analysis::FindingsText(FindingsToShow(rehearsal), false) + rest.text() + analysis::AssumptionsText(AssumptionsOf(rehearsal, context)) + analysis::NextStepText(StepAfter(rehearsal, context.commands));
 }
 
-std::string ReportJson(const Rehearsal& rehearsal) {
+std::string ReportJson(const Rehearsal& rehearsal, const Context& context) {
   nlohmann::ordered_json json = {{"server", rehearsal.server},
                                  {"safe", rehearsal.IsSafe()},
                                  {"starts", rehearsal.outcome.refusal.empty()},
@@ -299,6 +313,8 @@ std::string ReportJson(const Rehearsal& rehearsal) {
   }
   json["answer"] = analysis::NameOf(rehearsal.answer());
   json["findings"] = analysis::FindingsJson(rehearsal.findings);
+  json["assumptions"] = analysis::AssumptionsJson(AssumptionsOf(rehearsal, context));
+  json["next_step"] = analysis::NextStepJson(StepAfter(rehearsal, context.commands));
   json["log"] = rehearsal.outcome.log;
   json["notes"] = rehearsal.notes;
   return JsonText(json, 2) + "\n";

@@ -8,7 +8,13 @@
 
 namespace atrest::rehearse {
 
-std::string PrintReport(const Rehearsal& rehearsal, const analysis::Commands& commands);
-std::string ReportJson(const Rehearsal& rehearsal);
+// What the report knows about the plan, besides its outcome.
+struct Context {
+  analysis::Commands commands = {};
+  size_t stores = 1;
+};
+
+std::string PrintReport(const Rehearsal& rehearsal, const Context& context);
+std::string ReportJson(const Rehearsal& rehearsal, const Context& context);
 
 }  // namespace atrest::rehearse

@@ -6,11 +6,13 @@
 #include <cstdlib>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "harness/base/parse_json.h"
 #include "harness/base/text.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/stores/jetstream/consumer_state.h"
+#include "harness/tools/analysis/jetstream/known_releases.h"
 #include "harness/tools/common/message_selection.h"
 #include "reference/base/utf8.h"
 
@@ -22,23 +24,16 @@ using backup::StreamImage;
 
 constexpr char kRequiredLevel[] = "_nats.req.level";
 
-struct Feature {
-  const char* member;
-  uint64_t api_level;
-  const char* release;
-};
-constexpr std::array<Feature, 7> kStreamFeatures = {{{"allow_msg_ttl", 1, "2.11"},
-                                                     {"subject_delete_marker_ttl", 1, "2.11"},
-                                                     {"allow_atomic", 2, "2.12"},
-                                                     {"allow_msg_counter", 2, "2.12"},
-                                                     {"allow_msg_schedules", 2, "2.12"},
-                                                     {"persist_mode", 2, "2.12"},
-                                                     {"allow_batched", 4, "2.14"}}};
-constexpr std::array<Feature, 5> kConsumerFeatures = {{{"pause_until", 1, "2.11"},
-                                                       {"priority_groups", 1, "2.11"},
-                                                       {"priority_policy", 1, "2.11"},
-                                                       {"priority_timeout", 1, "2.11"},
-                                                       {"sourcing", 4, "2.14"}}};
+using analysis::jetstream::RecentMember;
+
+// Returns "NAME (nats-server 2.12)".
+std::string MemberText(const RecentMember& member) {
+  return member.name + " (nats-server " + analysis::ToText(release::Series(member.since.minor)) + ")";
+}
+
+bool IsUnknownTo(const TargetServer& server, const RecentMember& member) {
+  return std::cmp_greater(analysis::jetstream::ApiLevelOf(member.since), server.api_level);
+}
 
 // Whether a server reads VALUE as it reads an absent member.
 bool IsUnset(const nlohmann::json& value) {
@@ -47,8 +42,8 @@ bool IsUnset(const nlohmann::json& value) {
   return value.empty() || value == false || value == 0;
 }
 
-bool IsInUse(const nlohmann::json& config, const Feature& feature) {
-  const nlohmann::json& value = client::PartOf(config, feature.member);
+bool IsInUse(const nlohmann::json& config, const RecentMember& feature) {
+  const nlohmann::json& value = client::PartOf(config, feature.name.c_str());
   return !IsUnset(value) && value != "none" && value != "default";
 }
 
@@ -93,27 +88,26 @@ void Rename(const std::string& name, StreamImage& image, std::vector<std::string
   }
 }
 
-Status CheckStreamFeatures(const StreamImage& image, const TargetServer& server) {
+Status Checanalysis::jetstream::RecentStreamMembers()(const StreamImage& image, const TargetServer& server) {
   std::vector<std::string> lacking;
   std::string options;
-  for (const Feature& feature : kStreamFeatures) {
-    if (feature.api_level <= server.api_level || !IsInUse(image.config, feature)) continue;
-    lacking.push_back(std::string(feature.member) + " (nats-server " + feature.release + ")");
-    options += std::string(" --set ") + feature.member + "=null";
+  for (const RecentMember& feature : analysis::jetstream::RecentStreamMembers()) {
+    if (!IsUnknownTo(server, feature) || !IsInUse(image.config, feature)) continue;
+    lacking.push_back(MemberText(feature));
+    options += std::string(" --set ") + feature.name + "=null";
   }
   if (lacking.empty()) return {};
   return {Code::kInvalid, "the server is too old for the stream's " + Join(lacking) +
                               ". Upgrade it, or give that up with" + options};
 }
 
-Status CheckConsumerFeatures(const StreamImage& image, const TargetServer& server) {
+Status Checanalysis::jetstream::RecentConsumerMembers()(const StreamImage& image, const TargetServer& server) {
   for (const ConsumerImage& consumer : image.consumers) {
-    for (const Feature& feature : kConsumerFeatures) {
-      if (feature.api_level <= server.api_level || !IsInUse(consumer.config, feature)) continue;
+    for (const RecentMember& feature : analysis::jetstream::RecentConsumerMembers()) {
+      if (!IsUnknownTo(server, feature) || !IsInUse(consumer.config, feature)) continue;
       return {Code::kInvalid,
-              "the server is too old for " + std::string(feature.member) + " (nats-server " +
-                  feature.release + ") of consumer " + consumer.name +
-                  ". Upgrade it, or give that up with --set consumers." + feature.member + "=null"};
+              "the server is too old for " + MemberText(feature) + " of consumer " + consumer.name +
+                  ". Upgrade it, or give that up with --set consumers." + feature.name + "=null"};
     }
   }
   return {};
@@ -291,8 +285,8 @@ Result<StreamImage> ImageFor(const rescue::RecoveredStream& stream, const Change
   if (is_replicated && server.api_level < 2 && !stream.contents.messages.empty())
     PinConsumersAtStart(image, notes);
   if (is_replicated && server.api_level >= 4) SkipToStartOfMirror(image);
-  ATREST_TRY(CheckStreamFeatures(image, server));
-  ATREST_TRY(CheckConsumerFeatures(image, server));
+  ATREST_TRY(Checanalysis::jetstream::RecentStreamMembers()(image, server));
+  ATREST_TRY(Checanalysis::jetstream::RecentConsumerMembers()(image, server));
   LimitRequiredLevel(server.api_level, image.config);
   for (ConsumerImage& consumer : image.consumers)
     LimitRequiredLevel(server.api_level, consumer.config);

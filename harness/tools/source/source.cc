@@ -71,11 +71,6 @@ void AddNodes(const NodeDirectories& found, Sources& sources) {
   sources.is_of_cluster = found.is_of_cluster;
 }
 
-stores::jetstream::ServerRelease AsServerRelease(const analysis::Release& release) {
-  if (release.major == 2) return {release.minor, release.patch};
-  return {release.major < 2 ? 0 : analysis::kAnyNumber, 0};
-}
-
 }  // namespace
 
 Status Source::Refusal() const {
@@ -156,7 +151,7 @@ Result<std::unique_ptr<stores::Store>> OpenMessagesAs(const Source& source,
   if (source.kind != Kind::kJetStream) return OpenMessages(source, options);
   return stores::jetstream::OpenStoreAs(
       source.name, options,
-      {AsServerRelease(releases.first), AsServerRelease(releases.last), now_ns});
+      {releases.first, releases.last, now_ns});
 }
 
 }  // namespace atrest::source

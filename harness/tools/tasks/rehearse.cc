@@ -127,10 +127,11 @@ Ending PrintRehearsal(const Result<rehearse::Rehearsal>& done, const analysis::C
   if (done.status().code() == Code::kInvalid) return done.status();
   if (!done.ok()) return {Outcome::kFailed, done.status().message()};
   const rehearse::Rehearsal& rehearsal = done.value();
+  const rehearse::Context context{commands, task.source.paths.size()};
   if (task.json) {
-    console.out << rehearse::ReportJson(rehearsal);
+    console.out << rehearse::ReportJson(rehearsal, context);
   } else {
-    console.Print(rehearse::PrintReport(rehearsal, commands));
+    console.Print(rehearse::PrintReport(rehearsal, context));
   }
   return rehearsal.outcome.refusal.empty() ? CompleteIf(rehearsal.IsSafe()) : Outcome::kNoStart;
 }

@@ -87,7 +87,7 @@ class MadeStream {
     read = ReadStreamFiles(tree, folder, keys);
     return scan_ = ScanStream(store, folder, read, kBegin + seconds * kSecond);
   }
-  Recovery Start(const ServerRelease& release, int64_t seconds = 0) {
+  Recovery Start(const Release& release, int64_t seconds = 0) {
     Scan(seconds);
     return Recover(read, scan_, {release});
   }

@@ -55,19 +55,17 @@ Overview ReadOverview(const stores::StoreToRead& store,
 }
 
 Releases WritersOf(const Overview& overview, const js::SourceNotes& notes) {
-  constexpr Release kWritesMessageArchives = {2, 15, 0};
   Releases writers = overview.writer.PossibleWriters();
-  if (!notes.backups.empty() && writers.last >= kWritesMessageArchives &&
+  if (!notes.backups.empty() && writers.last >= release::kWritesMessageArchives &&
       std::ranges::all_of(notes.backups, &js::BackupNote::has_message_archive)) {
-    writers.first = std::max(writers.first, kWritesMessageArchives);
+    writers.first = std::max(writers.first, release::kWritesMessageArchives);
   }
   return writers;
 }
 
 // Returns the known releases that come closest to those that are asked about.
 Releases ReleasesToJudge(const Releases& asked, Findings& findings) {
-  constexpr Releases kNeverReleased = {{2, 13, 0}, {2, 13, kAnyNumber}};
-  if (!kKnownReleases.Contains(asked) || kNeverReleased.Contains(asked)) {
+  if (!release::kKnownReleases.Contains(asked) || release::kNeverReleased.Contains(asked)) {
     Finding& finding = findings.emplace_back(Finding{"unknown-release", Effect::kUnpredictable});
     finding.cause =
         "atrest knows the series 2.9 to 2.12, 2.14 and 2.15 of nats-server, and cannot "
@@ -75,8 +73,8 @@ Releases ReleasesToJudge(const Releases& asked, Findings& findings) {
         ToText(asked) + " does.";
     finding.advice = "Try that server on a copy of the store with `atrest rehearse`.";
   }
-  const Release first = std::clamp(asked.first, kKnownReleases.first, Release{2, 15, 0});
-  return {first, std::clamp(asked.last, first, kKnownReleases.last)};
+  const Release first = std::clamp(asked.first, release::kKnownReleases.first, release::kSeries15);
+  return {first, std::clamp(asked.last, first, release::kKnownReleases.last)};
 }
 
 void Append(Findings more, Findings& findings) {

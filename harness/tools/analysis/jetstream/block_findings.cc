@@ -18,11 +18,6 @@ std::string FileOfBlock(uint64_t number, const char* suffix = ".blk") {
   return "msgs/" + std::to_string(number) + suffix;
 }
 
-bool IsReadError(const stores::Unread& place) {
-  return place.why.starts_with("the file cannot be read") ||
-         place.why.starts_with("the file is too large");
-}
-
 void AddReadError(StreamCase& stream, const stores::Unread& place) {
   Finding& finding = stream.Add("unreadable-file", Effect::kNotUnderstood, "",
                                 "A file was not checked, because " + place.why + ".", Step::kNone);
@@ -69,9 +64,9 @@ void ReportLockedBlock(StreamCase& stream, const js::BlockScan& block) {
       listed == nullptr
           ? 0
           : facts.scan.indexed.Within({listed->first.sequence, listed->last.sequence}).size();
-  const std::string fate = stream.release < kHasStreamIndex ? " A server starts without the stream."
+  const std::string fate = stream.release < release::kHasStreamIndex ? " A server starts without the stream."
                                                             : " A server may DELETE the block.";
-  if (stream.release < kHasStreamIndex) stream.Lose(UINT64_MAX, 1);
+  if (stream.release < release::kHasStreamIndex) stream.Lose(UINT64_MAX, 1);
   if (facts.files.KeyOfBlock(block.number)->cipher) {
     stream
         .Add("locked-block", Effect::kNotUnderstood, key_file,
@@ -120,7 +115,7 @@ void ReportDamagedBlock(StreamCase& stream, const js::BlockScan& block, const st
                         uint64_t missing) {
   const std::string file = FileOfBlock(block.number);
   const std::string where = "at byte " + std::to_string(first.offset) + ": " + first.why + ".";
-  if (IsReadError(first)) return AddReadError(stream, first);
+  if (first.is_read_error) return AddReadError(stream, first);
   if (block.is_undecipherable) {
     stream
         .Add("undecipherable-block", Effect::kMissing, file,
@@ -232,9 +227,9 @@ void ReportSequences(StreamCase& stream) {
 // latest when it closes the block.
 void ReportMissingBlockIndexes(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
-  if (stream.release >= kHasStreamIndex || facts.files.has_index_file) return;
+  if (stream.release >= release::kHasStreamIndex || facts.files.has_index_file) return;
   // A later release writes none, and its index.db is missing after an early kill.
-  if (facts.settings.newest_member_since >= kHasStreamIndex && facts.folder.indexed_blocks.empty())
+  if (facts.settings.newest_member_since >= release::kHasStreamIndex && facts.folder.indexed_blocks.empty())
     return;
   for (const js::BlockScan& block : facts.scan.blocks) {
     const std::string file = FileOfBlock(block.number, ".idx");
@@ -252,7 +247,7 @@ void ReportOtherFiles(StreamCase& stream, bool is_locked) {
   for (const stores::Unread& place : facts.files.damage) {
     const auto is = [&](std::string_view suffix) { return place.file.ends_with(suffix); };
     const size_t before = stream.findings.size();
-    if (IsReadError(place)) {
+    if (place.is_read_error) {
       AddReadError(stream, place);
     } else if (facts.files.unknown_versions.contains(place.file)) {
       stream.Add("unknown-format", Effect::kNotUnderstood, "",

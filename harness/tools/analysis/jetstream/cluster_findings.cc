@@ -198,7 +198,7 @@ void RecommendSingleServer(const Commands& commands, Finding& finding) {
 Findings GroupBlockFindings(const js::StreamFolder& group, const js::StreamFiles& files,
                             const AssumedServer& server, const Release& release,
                             const Commands& commands) {
-  if (release < kStrictRecovery || !server.has_key || group.blocks.empty()) return {};
+  if (release < release::kStrictRecovery || !server.has_key || group.blocks.empty()) return {};
   if (server.config != nullptr && server.config->ClusteredBy().empty()) return {};
   // A server that accepts the index does not open an empty block at its start.
   if (files.is_index_intact && !files.is_index_clear &&

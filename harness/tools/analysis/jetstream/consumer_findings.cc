@@ -105,7 +105,7 @@ class ConsumerCheck {
   }
 
   void ReportOtherKey(KeyFit fit) {
-    const bool deletes = kDeleteFailedConsumers.Contains(stream_.release);
+    const bool deletes = release::kDeleteFailedConsumers.Contains(stream_.release);
     std::string fate = deletes ? "DELETES it." : "starts without it.";
     if (deletes && facts_.scan.rules.retention == js::Retention::kInterest)
       fate += " The stream then drops the messages that only this consumer needed.";
@@ -219,7 +219,7 @@ class ConsumerCheck {
              Step::kRescueWithOlderCopy);
       stream_.findings.back().messages = delivered - known;
     }
-    if (delivered > last && stream_.is_loaded && stream_.release < kStrictRecovery) {
+    if (delivered > last && stream_.is_loaded && stream_.release < release::kStrictRecovery) {
       Report("consumer-ahead", Effect::kServedWrongly, nullptr,
              at + ", ahead of its stream, which a server continues after " + std::to_string(last) +
                  ". The consumer skips the new messages up to its position.",
@@ -246,20 +246,20 @@ class ConsumerCheck {
     if (config != nullptr && exceeds(settings_.max_batch, config->max_request_batch)) {
       return "its max_batch exceeds max_request_batch in the configuration";
     }
-    if (stream_.release >= kHasStreamIndex &&
+    if (stream_.release >= release::kHasConsumerLimits &&
         (exceeds(pending, facts_.settings.max_ack_pending) ||
          exceeds(settings_.inactive_threshold_ns, facts_.settings.inactive_threshold_ns))) {
       return "it exceeds the consumer_limits of its stream";
     }
     if (settings_.is_internal) return "";
     const auto count = static_cast<int64_t>(position_) + 1;
-    if (stream_.release < kLoadsConsumersOverLimit &&
+    if (stream_.release < release::kLoadsConsumersOverLimit &&
         (exceeds(count, account.max_consumers) || exceeds(count, facts_.settings.max_consumers))) {
       return "the stream has more consumers than max_consumers allows";
     }
     if (facts_.scan.rules.retention != js::Retention::kWorkQueue) return "";
     if (!settings_.acknowledges_each) return "a work queue needs explicit acknowledgements";
-    if (!settings_.delivers_all && stream_.release >= kHasStreamIndex) {
+    if (!settings_.delivers_all && stream_.release >= release::kWorkQueueDeliversAll) {
       return "a work queue needs the deliver policy \"all\"";
     }
     return position_ > 0 && !settings_.is_filtered
@@ -272,7 +272,7 @@ class ConsumerCheck {
     // A release that knows a setting but not its value fails to parse the configuration.
     const bool has_later_policy =
         (settings_.is_prioritized && stream_.release.minor == 11) ||
-        (settings_.acknowledges_by_flow_control && stream_.release < kStrictRecovery);
+        (settings_.acknowledges_by_flow_control && stream_.release < release::kStrictRecovery);
     if (has_later_policy) {
       Report("needs-newer-release", Effect::kNotServed, nullptr,
              "The consumer has an ack or priority policy that only later releases know. A server "

@@ -64,7 +64,7 @@ void WarnOfDeletedConsumers(const KeyUse& use, const stores::NamedKeys& keys,
   const stores::NamedKey* best = BestKey(use.opened_of_streams, keys);
   const auto exact = std::ranges::count_if(keys, &stores::NamedKey::is_exact);
   if (best == nullptr || exact < 2 || use.opened.size() > 1) return;
-  if (!writers.Overlaps(kDeleteFailedConsumers)) return;
+  if (!writers.Overlaps(release::kDeleteFailedConsumers)) return;
   Finding& finding = analysis.findings.emplace_back(Finding{"unused-key", Effect::kHarmless});
   finding.cause =
       "Only " + best->name +
@@ -169,7 +169,7 @@ Findings GroupKeyFindings(const js::StreamFolder& group, const js::StreamFiles& 
   Finding finding{"group-of-other-key", Effect::kNotServed};
   finding.file = group.PathOf("meta.key");
   finding.folder = group.path;
-  const bool opens_key_first = release >= kHasStreamIndex && !ReplacesStreamKey(release);
+  const bool opens_key_first = release >= release::kHasStreamIndex && !ReplacesStreamKey(release);
   const bool is_metadata = group.name == js::kMetaGroupName;
   const KeyFit fit = WorstFit(files, server);
   Step step = Step::kRescueWithBothKeys;
@@ -190,7 +190,7 @@ Findings GroupKeyFindings(const js::StreamFolder& group, const js::StreamFiles& 
     }
     step = Step::kFindKey;
   } else if (fit == KeyFit::kOtherKey || (fit == KeyFit::kPreviousKey && opens_key_first)) {
-    const bool stops = is_metadata && (opens_key_first || release < kHasStreamIndex);
+    const bool stops = is_metadata && (opens_key_first || release < release::kHasStreamIndex);
     finding.effect = stops ? Effect::kNoStart : Effect::kDeleted;
     finding.cause =
         "A Raft group is encrypted with another key than the server's, as a key rotation with "

@@ -241,7 +241,7 @@ std::string ViolatedLimit(const StreamCase& stream, const AccountConfig& account
   if (account.max_stream_bytes > 0 && settings.max_bytes > account.max_stream_bytes) {
     return "its max_bytes exceeds the account's disk_max_stream_bytes";
   }
-  if (stream.release >= kLoadsStreamsOverLimit) return "";
+  if (stream.release >= release::kLoadsStreamsOverLimit) return "";
   if (account.max_consumers > 0 && settings.max_consumers > account.max_consumers) {
     return "its max_consumers exceeds that of its account";
   }

@@ -48,14 +48,14 @@ bool IsBlockConverted(const StreamCase& stream, const js::BlockScan& block) {
 void CheckEmptyBlock(StreamCase& stream, const js::BlockScan& block) {
   const js::StreamFiles& files = stream.facts.files;
   const js::KeyFile* key = files.KeyOfBlock(block.number);
-  if (key != nullptr && !key->opened && stream.release < kHasStreamIndex) {
+  if (key != nullptr && !key->opened && stream.release < release::kHasStreamIndex) {
     stream.Refuse("empty-block-key", Effect::kNotServed, BlockFileName(block),
                   "The key file of a new, empty block is incomplete. A server starts without the "
                   "stream.",
                   Step::kRescue);
   }
   if (!IsBlockConverted(stream, block)) return;
-  if (stream.release < kStrictRecovery) {
+  if (stream.release < release::kStrictRecovery) {
     if (key != nullptr || RebuildsIndex(stream) || stream.release.minor != 11) return;
     stream.Add("unconverted-empty-block", Effect::kHarmless, BlockFileName(block),
                "When 2.11 enables encryption for a stream with an empty block, it can lose the "
@@ -107,18 +107,18 @@ void CheckBlock(StreamCase& stream, const js::BlockScan& block) {
               "A key rotation or the encryption of the store was interrupted: this block needs " +
                   key->opened->by->name + ", which the server lacks. A server loses its messages.",
               Step::kRescueWithBothKeys);
-  } else if (block.is_compressed && release < kHasStreamIndex) {
+  } else if (block.is_compressed && release < release::kHasStreamIndex) {
     LoseBlock(stream, block, "downgrade-compressed",
               "Releases before 2.10 cannot read a compressed block, and lose its messages.",
               Step::kExport);
-  } else if (block.is_compressed && release < kConvertsCompressed &&
+  } else if (block.is_compressed && release < release::kConvertsCompressed &&
              IsBlockConverted(stream, block)) {
     LoseBlock(stream, block, "compressed-conversion",
               "Releases 2.10.0 to 2.11.6 DESTROY a compressed block when they encrypt it or change "
               "its key or cipher.",
               Step::kReseal);
   } else if (block.is_compressed && block.damage && block.damage->sequence_before_garbage &&
-             release >= kStrictRecovery && RebuildsIndex(stream)) {
+             release >= release::kStrictRecovery && RebuildsIndex(stream)) {
     stream.Refuse("damaged-compression", Effect::kDeleted, BlockFileName(block),
                   "A server that fails to decompress a block while it rebuilds the index DELETES "
                   "the whole stream.",
@@ -137,10 +137,10 @@ void CheckLastBlock(StreamCase& stream) {
     if (block.intact_records > 0 || !RebuildsIndex(stream)) last = &block;
     highest = std::max(highest, block.highest.sequence);
   }
-  if (last == nullptr || !last->is_compressed || stream.release < kHasStreamIndex) return;
+  if (last == nullptr || !last->is_compressed || stream.release < release::kHasStreamIndex) return;
   if (IsBlockConverted(stream, *last) && RebuildsIndex(stream)) return;
   if (RebuildsIndex(stream) && stream.recovery.last_before_log > highest) return;
-  const bool deletes_all = stream.release >= kStrictRecovery && facts.files.meta.key;
+  const bool deletes_all = stream.release >= release::kStrictRecovery && facts.files.meta.key;
   Finding& finding = stream.Add(
       "last-block-compressed", Effect::kDeleted, BlockFileName(*last),
       "The server was ended after it had compressed a full block, and before it wrote to the next "
@@ -194,7 +194,7 @@ bool HasStaleSubjectTable(const js::StreamFiles& files, const js::BlockScan& blo
 // At its next start it removes a newer message in place of that one.
 void CheckSubjectTables(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
-  if (stream.release >= kHasStreamIndex || facts.scan.rules.max_messages_per_subject == 0 ||
+  if (stream.release >= release::kHasStreamIndex || facts.scan.rules.max_messages_per_subject == 0 ||
       stream.recovery.Count(js::Removal::kLoweredLimit) == 0) {
     return;
   }
@@ -212,7 +212,7 @@ void CheckStreamKey(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
   if (!facts.files.meta.key || IsConverted(facts.files, stream.server)) return;
   const bool is_empty = !facts.scan.blocks.empty() && facts.scan.blocks.back().file_bytes == 0;
-  if (!RebuildsIndex(stream) && is_empty && stream.release < kLoadsKeyBeforeWriting) {
+  if (!RebuildsIndex(stream) && is_empty && stream.release < release::kLoadsKeyBeforeWriting) {
     stream.Add("plaintext-after-restart", Effect::kHarmless, "",
                "The stream's last block is empty. Releases 2.10.0 to 2.11.5 can write new messages "
                "into such a block in PLAINTEXT, and lose them at their next start.",
@@ -237,7 +237,7 @@ void CheckStreamKey(StreamCase& stream) {
 
 // A server that lists the blocks takes "N.blk.tmp" for block N.
 void CheckTemporaryBlocks(StreamCase& stream) {
-  if (stream.release >= kIgnoresTemporaryBlocks) return;
+  if (stream.release >= release::kIgnoresTemporaryBlocks) return;
   for (const std::string& file : stream.facts.surroundings.temporary_blocks) {
     const bool has_block = stream.facts.folder.Find(file.substr(0, file.rfind('.'))) != nullptr;
     const bool is_read = RebuildsIndex(stream) || !has_block;
@@ -256,14 +256,14 @@ void CheckTemporaryBlocks(StreamCase& stream) {
 void WarnOfChanges(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
   if (AnswerOf(stream.findings) != Answer::kSafe) return;
-  if (stream.release < kHasStreamIndex && facts.files.meta.key &&
+  if (stream.release < release::kHasStreamIndex && facts.files.meta.key &&
       !facts.surroundings.is_in_cluster) {
     stream.Add("upgrade-trap", Effect::kHarmless, "",
                "When you upgrade, go directly to 2.11.12, 2.12.4 or later. Releases 2.10.0 to "
                "2.11.11 and 2.12.0 to 2.12.3 load the encrypted streams of 2.9 only ONCE.",
                Step::kNone);
   }
-  if (stream.release < kConvertsCompressed &&
+  if (stream.release < release::kConvertsCompressed &&
       std::ranges::any_of(facts.scan.blocks, &js::BlockScan::is_compressed)) {
     stream.Add("conversion-trap", Effect::kHarmless, "",
                "Do not let the server enable encryption or change the key or cipher, because it "
@@ -317,7 +317,7 @@ void ReportRemovals(StreamCase& stream) {
 
 void ReportReturns(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
-  if (stream.release < kHasStreamIndex && !facts.scan.tombstones.empty()) {
+  if (stream.release < release::kHasStreamIndex && !facts.scan.tombstones.empty()) {
     stream
         .Add("downgrade-tombstones", Effect::kServedWrongly, "",
              "Releases before 2.10 mistake the records of deletions for messages. They deliver "

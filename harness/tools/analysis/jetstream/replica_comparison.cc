@@ -16,7 +16,7 @@ void ReplicaComparison::Add(const js::StreamFolder& folder, const js::StreamFile
   // Damage has its own findings.
   if (scan.log.tail.group == nullptr || !scan.damage.empty() || !scan.missing.empty()) return;
   const bool is_of_2_9 = !files.block_indexes.empty() && !files.has_index_file;
-  const js::ServerRelease release = {is_of_2_9 ? 9 : kAnyNumber, kAnyNumber};
+  const Release release = is_of_2_9 ? release::Series(9).last : release::kKnownReleases.last;
   const js::Recovery recovery = Recover(files, scan, {release});
   // Removed messages that return have their own finding too.
   auto replica = ReplicaOf(scan.log.tail, scan.rules, recovery.Held().Without(recovery.returned));

@@ -13,8 +13,6 @@ namespace {
 
 namespace js = stores::jetstream;
 
-constexpr Release kWritesBlocksLate = {2, 12, 0};
-
 class ReplicaCheck {
  public:
   explicit ReplicaCheck(StreamCase& stream)
@@ -109,7 +107,7 @@ class ReplicaCheck {
           "from the directories of all nodes.";
       stream_.Lose(UINT64_MAX, 1);
     }
-    if (metadata.spread.contains(name_) && stream_.release < kHasStreamIndex) {
+    if (metadata.spread.contains(name_) && stream_.release < release::kHasStreamIndex) {
       Add("replay-empties-replica", Effect::kUnpredictable,
           "The stream got a further replica after the last snapshot of the cluster metadata. At "
           "its start, release 2.9 DELETES that replica, and restores only the messages in its Raft "
@@ -117,7 +115,7 @@ class ReplicaCheck {
           .advice = "Write a store for a single server from the directories of all nodes.";
       stream_.served_first = stream_.served_second = std::nullopt;
     }
-    if (metadata.locked.contains(name_) && kCrashOnLockedStream.Contains(stream_.release)) {
+    if (metadata.locked.contains(name_) && release::kCrashOnLockedStream.Contains(stream_.release)) {
       Add("replay-crashes-server", Effect::kNoStart,
           "The stream was sealed, or has begun to deny deletes or purges, after the last snapshot "
           "of the cluster metadata. Releases 2.9.9 to 2.9.14 fail to undo that at their start, and "
@@ -160,10 +158,10 @@ class ReplicaCheck {
   void ReportAbsentLog() {
     if (js::NodeDirectoryOf(facts_.folder)) {
       Add("raft-log-missing",
-          stream_.release < kWritesBlocksLate ? Effect::kUnpredictable : Effect::kNotUnderstood,
+          stream_.release < release::kWritesBlocksLate ? Effect::kUnpredictable : Effect::kNotUnderstood,
           "The stream is replicated, but this node has no Raft log for it. The newest "
           "acknowledged messages may have been only in that log.");
-    } else if (stream_.release >= kWritesBlocksLate) {
+    } else if (stream_.release >= release::kWritesBlocksLate) {
       Finding& finding =
           Add("raft-log-not-given", Effect::kNotUnderstood,
               "The stream is replicated, and its Raft log is not among the given files. After a "
@@ -220,13 +218,13 @@ class ReplicaCheck {
               "as many of the newest messages a second time.");
       stream_.served_first = stream_.served_second = std::nullopt;
     }
-    if (tail_.has_wrong_last_id && stream_.release >= kStrictRecovery) {
+    if (tail_.has_wrong_last_id && stream_.release >= release::kStrictRecovery) {
       Add("replay-stops-stream", Effect::kUnpredictable,
           "The Raft log has a message whose Nats-Expected-Last-Msg-Id may be wrong. From 2.14 on, "
           "a node then logs \"last msgid mismatch\" and stops the stream, at every start.");
       stream_.served_first = stream_.served_second = std::nullopt;
     }
-    if (tail_.has_partial_purge && stream_.release < kHasStreamIndex) {
+    if (tail_.has_partial_purge && stream_.release < release::kHasStreamIndex) {
       Add("replay-purges-stream", Effect::kUnpredictable,
           "The Raft log has a purge of a part of the stream. At their start, releases up to "
           "2.9.17 DELETE every message that is older than that purge.");

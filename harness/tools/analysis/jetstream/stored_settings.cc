@@ -3,6 +3,7 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 #include <span>
+#include <sstream>
 #include <string_view>
 #include <utility>
 
@@ -66,7 +67,7 @@ void NoteMember(const std::string& name, bool is_used, std::span<const MembersOf
   }
   for (const auto& [minor, names] : known) {
     if (names.find(word) == std::string_view::npos) continue;
-    const Release since{2, minor, 0};
+    const Release since = release::Series(minor).first;
     // Every later release writes some of the members of 2.10, whether or not they are set.
     if (is_used && minor > 10) settings.used_members[name] = since;
     if (settings.newest_member_since < since) {
@@ -93,7 +94,20 @@ nlohmann::json ReadCommonMembers(const std::string& text, std::span<const Member
   return std::move(parsed).value();
 }
 
+std::vector<RecentMember> RecentOf(std::span<const MembersOfSeries> known) {
+  std::vector<RecentMember> recent;
+  for (const auto& [minor, names] : known) {
+    std::istringstream words{std::string(names)};
+    for (std::string name; minor > 10 && words >> name;)
+      recent.push_back({name, release::Series(minor).first});
+  }
+  return recent;
+}
+
 }  // namespace
+
+std::vector<RecentMember> RecentStreamMembers() { return RecentOf(kStreamMembers); }
+std::vector<RecentMember> RecentConsumerMembers() { return RecentOf(kConsumerMembers); }
 
 StoredSettings StreamSettingsOf(const std::string& text) {
   StoredSettings settings;

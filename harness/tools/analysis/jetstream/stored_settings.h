@@ -46,6 +46,14 @@ struct StoredSettings {
   int64_t max_batch = 0;
 };
 
+// A member of a configuration that a release after 2.10 introduced.
+struct RecentMember {
+  std::string name;
+  Release since;
+};
+std::vector<RecentMember> RecentStreamMembers();
+std::vector<RecentMember> RecentConsumerMembers();
+
 StoredSettings StreamSettingsOf(const std::string& json);
 StoredSettings ConsumerSettingsOf(const std::string& json);
 

@@ -92,11 +92,11 @@ AnalysedStream AnalyzeStream(const stores::StoreToRead& store, const js::StreamF
   facts.Complete();
   FindingsByRelease findings(context.ranges);
   js::Recovery recovery;
-  std::optional<js::ServerRelease> recovered_by;
+  std::optional<Release> recovered_by;
   std::optional<uint64_t> served_first;
   std::optional<uint64_t> served_second;
   for (const Releases& range : context.ranges) {
-    const js::ServerRelease release = AsServerRelease(range.first);
+    const Release release = range.first;
     if (!recovered_by || js::ReleasesToTry(*recovered_by, release).size() > 1) {
       recovery = js::Recover(files, scan, {release, IsConverted(files, context.server)});
     }

@@ -13,7 +13,6 @@ using stores::jetstream::LogUse;
 using stores::jetstream::Recovery;
 using stores::jetstream::SequenceRange;
 using stores::jetstream::Sequences;
-using stores::jetstream::ServerRelease;
 using stores::jetstream::StreamFiles;
 using stores::jetstream::StreamScan;
 
@@ -21,7 +20,7 @@ using stores::jetstream::StreamScan;
 // stop at damage.
 Recovery RecoverPastDamage(const StreamFiles& files, const StreamScan& scan, bool is_of_2_9,
                            LogUse log = LogUse::kNone) {
-  const ServerRelease release = {is_of_2_9 ? 9 : analysis::kAnyNumber, analysis::kAnyNumber};
+  const release::Release release = is_of_2_9 ? release::Series(9).last : release::kKnownReleases.last;
   if (scan.damage.empty()) return Recover(files, scan, {release, false, log});
   StreamScan undamaged = scan;
   for (BlockScan& block : undamaged.blocks) block.damage.reset();
@@ -126,8 +125,7 @@ StreamContents ContentsOf(const stores::jetstream::StreamFolder& folder, const S
   bool is_indexed =
       is_of_2_9 ? MatchBlockIndexes(files, scan) : recovery.index == IndexUse::kAccepted;
   if (is_indexed && releases && !is_of_2_9) {
-    const ServerRelease oldest = {releases->first.minor, releases->first.patch};
-    is_indexed = Recover(files, scan, {oldest}).index == IndexUse::kAccepted;
+    is_indexed = Recover(files, scan, {releases->first}).index == IndexUse::kAccepted;
   }
   contents.is_settled = is_indexed && AreBlocksIntact(scan) && !folder.has_interrupted_purge;
   return contents;

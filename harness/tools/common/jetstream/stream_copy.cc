@@ -9,6 +9,7 @@
 #include "harness/base/text.h"
 #include "harness/stores/caching_tree.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
 #include "reference/base/assign.h"
 
@@ -206,7 +207,7 @@ std::vector<std::string> MetadataProblems(const analysis::Findings& findings) {
   constexpr size_t kPlacesShownMax = 10;
   std::map<std::string, std::vector<std::string>> places;
   for (const Finding& finding : findings) {
-    if (!finding.id.starts_with("cluster-") || analysis::IsSafe(finding.effect)) continue;
+    if (!Has(finding, analysis::kClusterMetadata) || analysis::IsSafe(finding.effect)) continue;
     std::vector<std::string>& own = places[finding.cause];
     if (finding.stream.empty()) continue;
     own.push_back(finding.stream + (finding.consumer.empty() ? "" : "/" + finding.consumer));

@@ -16,7 +16,6 @@ namespace jetstream = stores::jetstream;
 
 constexpr size_t kIndexHashBytes = 8;
 // Earlier releases append plaintext to an empty block that their index lists, and then lose it.
-constexpr analysis::Release kEncryptsEmptyBlock = {2, 11, 6};
 // Up to here, filling the gaps of a stream costs at most 3 MB.
 constexpr uint64_t kCheapGapsMax = 100'000;
 
@@ -49,8 +48,8 @@ uint8_t IndexVersionFor(const std::string& configuration) {
 WriterTuning TuningFor(const std::vector<const StreamCopy*>& copies,
                        const analysis::Releases& releases, const stores::Workers& workers) {
   WriterTuning tuning{workers};
-  tuning.fills_gaps = releases.first < analysis::Release{2, 10, 0} || !IsSparse(copies);
-  tuning.avoids_empty_block = releases.first < kEncryptsEmptyBlock;
+  tuning.fills_gaps = releases.first < release::kHasStreamIndex || !IsSparse(copies);
+  tuning.avoids_empty_block = releases.first < release::kLoadsKeyBeforeWriting;
   return tuning;
 }
 
@@ -68,7 +67,7 @@ std::pair<std::vector<std::string>, const StreamCopy*> LastingSideFiles(
 
 bool CanCopyFiles(const StreamContents& contents, bool is_encrypting,
                   const analysis::Releases& releases) {
-  const bool needs_record = contents.ends_with_empty_block && releases.first < kEncryptsEmptyBlock;
+  const bool needs_record = contents.ends_with_empty_block && releases.first < release::kLoadsKeyBeforeWriting;
   return contents.is_settled && !(is_encrypting && needs_record);
 }
 

@@ -391,9 +391,8 @@ void JetstreamRescue::ReportFindingsOfInput() {
 // Some releases delete a consumer that they cannot decrypt after a rotation, and leave no trace of
 // it. An earlier key that decrypts nothing at all is the only sign, and no proof.
 void JetstreamRescue::WarnOfDeletedConsumers() {
-  constexpr analysis::Releases kDeleting = {{2, 11, 0}, {2, 14, analysis::kAnyNumber}};
   const bool is_rotated = request_.has_earlier_key && opened_.size() == 1 && report_.locked == 0;
-  if (!is_rotated || !settings_->releases.Overlaps(kDeleting)) return;
+  if (!is_rotated || !settings_->releases.Overlaps(release::kDeleteFailedConsumers)) return;
   report_.notes.emplace_back(
       "Only one of the keys decrypts anything. If nats-server 2.11 to 2.14 was started with "
       "`prev_key` and logged error 10104, it has deleted the consumers that it could not "
