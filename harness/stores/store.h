@@ -95,10 +95,10 @@ struct Unread {
   bool is_locked = false;       // It seems intact, but none of the keys decrypts it.
   std::string replica_of = {};  // StreamInfo::replica_of.
   UnreadKind kind = UnreadKind::kBytes;
-  uint64_t sequence = 0;      // 0 if unknown.
-  int64_t timestamp_ns = 0;   // 0 if unknown.
-  bool is_tail = false;       // It ends a file, so a running server may still be writing it.
-  bool is_tolerated = false;  // A file is missing, and a server starts without it.
+  uint64_t sequence = 0;       // 0 if unknown.
+  int64_t timestamp_ns = 0;    // 0 if unknown.
+  bool is_tail = false;        // It ends a file, so a running server may still be writing it.
+  bool is_tolerated = false;   // A file is missing, and a server starts without it.
   bool is_read_error = false;  // The bytes could not be read, so they may be intact.
 };
 

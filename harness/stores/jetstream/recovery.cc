@@ -13,7 +13,7 @@ int HighestIndexVersion(const Release& release) {
   return release >= release::kIndexVersion4   ? 4
          : release >= release::kIndexVersion3 ? 3
          : release >= release::kMessageTtl    ? 2
-                                     : 1;
+                                              : 1;
 }
 
 // Whether the totals of an index are the sums of its blocks, as a server checks.
@@ -217,7 +217,8 @@ class Recoverer {
       if (log.stage_width == 1) apply_limits();
       fates_.RemoveIf(Removal::kDeleted, [&](const HeldMessage& it) {
         // Before 2.10, a node that starts takes nothing from its own snapshot.
-        if (release_ < release::kHasStreamIndex && log.removed_by_snapshot.Contains(it.sequence)) return false;
+        if (release_ < release::kHasStreamIndex && log.removed_by_snapshot.Contains(it.sequence))
+          return false;
         return stage.second.Contains(it.sequence) &&
                (start_.log == LogUse::kAll || !log.removed_if_committed.Contains(it.sequence));
       });
@@ -232,12 +233,14 @@ class Recoverer {
 
   // The purge of an empty stream ends before sequence 1, which these releases take for no end.
   bool RepeatsInitialPurge() const {
-    return (release_ >= release::kPurgesUpToSequence && release_ < release::kBoundsInitialPurge12) ||
+    return (release_ >= release::kPurgesUpToSequence &&
+            release_ < release::kBoundsInitialPurge12) ||
            (release_ >= release::kIndexVersion4 && release_ < release::kBoundsInitialPurge14);
   }
 
   void RemoveTooOld() {
-    const bool keeps_forever = rules_.has_delete_markers && release_ >= release::kKeepsFirstSequence11;
+    const bool keeps_forever =
+        rules_.has_delete_markers && release_ >= release::kKeepsFirstSequence11;
     bool is_leading = true;
     fates_.Update([&](const HeldMessage& it) -> std::optional<Removal> {
       is_leading = is_leading && it.marks().is_too_old;
@@ -248,19 +251,22 @@ class Recoverer {
 
   bool PurgesAtFirstSequence() const {
     if (rules_.first_sequence == 0 || release_ < release::kHasStreamIndex) return false;
-    const bool is_strict = release_ >= release::kKeepsFirstSequence11 ||
-                           (release_ >= release::kKeepsFirstSequence10 && release_ < release::kMessageTtl);
+    const bool is_strict =
+        release_ >= release::kKeepsFirstSequence11 ||
+        (release_ >= release::kKeepsFirstSequence10 && release_ < release::kMessageTtl);
     const uint64_t first = fates_.FirstServed();
     return is_strict ? first < rules_.first_sequence : first <= rules_.first_sequence;
   }
 
   void RemoveAcknowledged() {
-    if (release_ >= release::kPurgesUpToAckFloor && release_ < release::kChecksEachInterest) PurgeUpToAckFloor();
+    if (release_ >= release::kPurgesUpToAckFloor && release_ < release::kChecksEachInterest)
+      PurgeUpToAckFloor();
     // A cluster repeats the acknowledgements in the Raft logs of the consumers.
     const bool replays_acks = scan_.log.tail.group != nullptr && start_.log != LogUse::kNone;
     if (release_ < release::kChecksEachInterest && !replays_acks) return;
-    const bool counts_single_acks = replays_acks || release_ >= release::kSingleAcks12 ||
-                                    (release_ >= release::kSingleAcks11 && release_ < release::kIndexVersion3);
+    const bool counts_single_acks =
+        replays_acks || release_ >= release::kSingleAcks12 ||
+        (release_ >= release::kSingleAcks11 && release_ < release::kIndexVersion3);
     fates_.RemoveIf(Removal::kAcknowledged, [&](const HeldMessage& it) {
       return counts_single_acks ? it.marks().is_acknowledged : it.marks().is_below_ack_floor;
     });

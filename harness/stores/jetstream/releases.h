@@ -39,12 +39,34 @@ constexpr Releases Series(int minor) { return {{2, minor, 0}, {2, minor, kAnyNum
 
 // The releases at which the recovery of a stream changes (recovery.h), and those at which only
 // something else does. Between two of them, all releases treat every store alike.
-inline constexpr auto kRecoveryChanges = std::to_array<Release>(
-    {{2, 9, 7}, {2, 9, 16}, {2, 9, 18}, {2, 10, 0}, {2, 10, 28}, {2, 11, 0}, {2, 11, 2}, {2, 11, 4},
-     {2, 11, 8}, {2, 11, 12}, {2, 12, 0}, {2, 12, 3}, {2, 12, 10}, {2, 14, 0}, {2, 14, 2}});
-inline constexpr auto kOtherChanges = std::to_array<Release>(
-    {{2, 9, 0}, {2, 9, 9}, {2, 9, 15}, {2, 10, 23}, {2, 11, 6}, {2, 11, 7}, {2, 11, 9}, {2, 11, 11},
-     {2, 12, 2}, {2, 12, 4}, {2, 12, 5}, {2, 12, 8}, {2, 15, 0}});
+inline constexpr auto kRecoveryChanges = std::to_array<Release>({{2, 9, 7},
+                                                                 {2, 9, 16},
+                                                                 {2, 9, 18},
+                                                                 {2, 10, 0},
+                                                                 {2, 10, 28},
+                                                                 {2, 11, 0},
+                                                                 {2, 11, 2},
+                                                                 {2, 11, 4},
+                                                                 {2, 11, 8},
+                                                                 {2, 11, 12},
+                                                                 {2, 12, 0},
+                                                                 {2, 12, 3},
+                                                                 {2, 12, 10},
+                                                                 {2, 14, 0},
+                                                                 {2, 14, 2}});
+inline constexpr auto kOtherChanges = std::to_array<Release>({{2, 9, 0},
+                                                              {2, 9, 9},
+                                                              {2, 9, 15},
+                                                              {2, 10, 23},
+                                                              {2, 11, 6},
+                                                              {2, 11, 7},
+                                                              {2, 11, 9},
+                                                              {2, 11, 11},
+                                                              {2, 12, 2},
+                                                              {2, 12, 4},
+                                                              {2, 12, 5},
+                                                              {2, 12, 8},
+                                                              {2, 15, 0}});
 
 // These do not compile for a release that the lists above lack.
 consteval Release RecoverySince(int minor, int patch) {
@@ -67,7 +89,8 @@ inline constexpr Release kKeepsFirstSequence10 = RecoverySince(10, 28);
 inline constexpr Release kMessageTtl = RecoverySince(11, 0);
 // It also leaves max_age to delete markers.
 inline constexpr Release kKeepsFirstSequence11 = RecoverySince(11, 2);
-inline constexpr Release kKeepsIndexedEnd = RecoverySince(11, 4);  // Even if the blocks end earlier.
+inline constexpr Release kKeepsIndexedEnd =
+    RecoverySince(11, 4);  // Even if the blocks end earlier.
 inline constexpr Release kChecksAllBlocks = RecoverySince(11, 8);
 inline constexpr Release kSingleAcks11 = RecoverySince(11, 12);
 inline constexpr Release kIndexVersion3 = RecoverySince(12, 0);

@@ -103,10 +103,11 @@ class ServerView {
 
  private:
   static std::vector<Release> ReleasesOf(const StreamFiles& files, const StreamScan& scan,
-                                               const AssumedServer& server) {
+                                         const AssumedServer& server) {
     if (server.first) return ReleasesToTry(*server.first, server.last);
-    release::Releases writers = {scan.rules.allows_ttl ? release::kMessageTtl : release::kHasStreamIndex,
-                                 release::kKnownReleases.last};
+    release::Releases writers = {
+        scan.rules.allows_ttl ? release::kMessageTtl : release::kHasStreamIndex,
+        release::kKnownReleases.last};
     if (files.index) {
       writers = release::kIndexWriters.at(static_cast<size_t>(files.index->version) - 1);
     } else if (!files.block_indexes.empty()) {

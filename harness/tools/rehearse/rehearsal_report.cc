@@ -213,15 +213,16 @@ analysis::NextStep StepAfter(const Rehearsal& rehearsal, const analysis::Command
 }
 
 analysis::Assumptions AssumptionsOf(const Rehearsal& rehearsal, const Context& context) {
-  return {"The real server gets the same key as in this rehearsal, from its configuration, options "
-          "and environment.",
-          "It is " + rehearsal.server + ".",
-          context.stores == 1 ? "Only this store was seen. If it belongs to a cluster, no other "
-                                "node is ahead of it."
-                              : "The cluster consists of the " + Counted(context.stores, "node") +
-                                    " whose stores were given.",
-          "Settings that contact other servers, run a script or write outside the copy were left "
-          "out. The report names those that could affect the result."};
+  return {
+      "The real server gets the same key as in this rehearsal, from its configuration, options "
+      "and environment.",
+      "It is " + rehearsal.server + ".",
+      context.stores == 1 ? "Only this store was seen. If it belongs to a cluster, no other "
+                            "node is ahead of it."
+                          : "The cluster consists of the " + Counted(context.stores, "node") +
+                                " whose stores were given.",
+      "Settings that contact other servers, run a script or write outside the copy were left "
+      "out. The report names those that could affect the result."};
 }
 
 void AddNotes(const Rehearsal& rehearsal, Paragraphs& text) {
@@ -288,7 +289,9 @@ std::string PrintReport(const Rehearsal& rehearsal, const Context& context) {
   if (rehearsal.cause) AddCause(rehearsal, text);
   Paragraphs rest;
   AddNotes(rehearsal, rest);
-  return text.text() + analysis::FindingsText(FindingsToShow(rehearsal), false) + rest.text() + analysis::AssumptionsText(AssumptionsOf(rehearsal, context)) + analysis::NextStepText(StepAfter(rehearsal, context.commands));
+  return text.text() + analysis::FindingsText(FindingsToShow(rehearsal), false) + rest.text() +
+         analysis::AssumptionsText(AssumptionsOf(rehearsal, context)) +
+         analysis::NextStepText(StepAfter(rehearsal, context.commands));
 }
 
 std::string ReportJson(const Rehearsal& rehearsal, const Context& context) {

@@ -28,7 +28,8 @@ using analysis::jetstream::RecentMember;
 
 // Returns "NAME (nats-server 2.12)".
 std::string MemberText(const RecentMember& member) {
-  return member.name + " (nats-server " + analysis::ToText(release::Series(member.since.minor)) + ")";
+  return member.name + " (nats-server " + analysis::ToText(release::Series(member.since.minor)) +
+         ")";
 }
 
 bool IsUnknownTo(const TargetServer& server, const RecentMember& member) {
@@ -88,7 +89,8 @@ void Rename(const std::string& name, StreamImage& image, std::vector<std::string
   }
 }
 
-Status Checanalysis::jetstream::RecentStreamMembers()(const StreamImage& image, const TargetServer& server) {
+Status CheckStreamFeatures(const StreamImage& image,
+                                                      const TargetServer& server) {
   std::vector<std::string> lacking;
   std::string options;
   for (const RecentMember& feature : analysis::jetstream::RecentStreamMembers()) {
@@ -101,7 +103,8 @@ Status Checanalysis::jetstream::RecentStreamMembers()(const StreamImage& image, 
                               ". Upgrade it, or give that up with" + options};
 }
 
-Status Checanalysis::jetstream::RecentConsumerMembers()(const StreamImage& image, const TargetServer& server) {
+Status CheckConsumerFeatures(const StreamImage& image,
+                                                        const TargetServer& server) {
   for (const ConsumerImage& consumer : image.consumers) {
     for (const RecentMember& feature : analysis::jetstream::RecentConsumerMembers()) {
       if (!IsUnknownTo(server, feature) || !IsInUse(consumer.config, feature)) continue;
@@ -285,8 +288,8 @@ Result<StreamImage> ImageFor(const rescue::RecoveredStream& stream, const Change
   if (is_replicated && server.api_level < 2 && !stream.contents.messages.empty())
     PinConsumersAtStart(image, notes);
   if (is_replicated && server.api_level >= 4) SkipToStartOfMirror(image);
-  ATREST_TRY(Checanalysis::jetstream::RecentStreamMembers()(image, server));
-  ATREST_TRY(Checanalysis::jetstream::RecentConsumerMembers()(image, server));
+  ATREST_TRY(CheckStreamFeatures(image, server));
+  ATREST_TRY(CheckConsumerFeatures(image, server));
   LimitRequiredLevel(server.api_level, image.config);
   for (ConsumerImage& consumer : image.consumers)
     LimitRequiredLevel(server.api_level, consumer.config);

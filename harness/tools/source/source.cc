@@ -149,9 +149,8 @@ Result<std::unique_ptr<stores::Store>> OpenMessagesAs(const Source& source,
                                                       const analysis::Releases& releases,
                                                       int64_t now_ns) {
   if (source.kind != Kind::kJetStream) return OpenMessages(source, options);
-  return stores::jetstream::OpenStoreAs(
-      source.name, options,
-      {releases.first, releases.last, now_ns});
+  return stores::jetstream::OpenStoreAs(source.name, options,
+                                        {releases.first, releases.last, now_ns});
 }
 
 }  // namespace atrest::source

@@ -64,8 +64,9 @@ void ReportLockedBlock(StreamCase& stream, const js::BlockScan& block) {
       listed == nullptr
           ? 0
           : facts.scan.indexed.Within({listed->first.sequence, listed->last.sequence}).size();
-  const std::string fate = stream.release < release::kHasStreamIndex ? " A server starts without the stream."
-                                                            : " A server may DELETE the block.";
+  const std::string fate = stream.release < release::kHasStreamIndex
+                               ? " A server starts without the stream."
+                               : " A server may DELETE the block.";
   if (stream.release < release::kHasStreamIndex) stream.Lose(UINT64_MAX, 1);
   if (facts.files.KeyOfBlock(block.number)->cipher) {
     stream
@@ -229,7 +230,8 @@ void ReportMissingBlockIndexes(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
   if (stream.release >= release::kHasStreamIndex || facts.files.has_index_file) return;
   // A later release writes none, and its index.db is missing after an early kill.
-  if (facts.settings.newest_member_since >= release::kHasStreamIndex && facts.folder.indexed_blocks.empty())
+  if (facts.settings.newest_member_since >= release::kHasStreamIndex &&
+      facts.folder.indexed_blocks.empty())
     return;
   for (const js::BlockScan& block : facts.scan.blocks) {
     const std::string file = FileOfBlock(block.number, ".idx");

@@ -26,7 +26,8 @@ std::string WhyOffline(const StoredSettings& settings, const Release& release) {
     const auto level = static_cast<size_t>(settings.api_level);
     return "needs API level " + std::to_string(level) + ", which " +
            (level < release::kApiLevels.size()
-                ? "nats-server has since " + ToText({release::kApiLevels.at(level), release::kApiLevels.at(level)})
+                ? "nats-server has since " +
+                      ToText({release::kApiLevels.at(level), release::kApiLevels.at(level)})
                 : "no release up to 2.15 has");
   }
   // The members are known up to 2.14. A later one comes with its API level, which was checked.
@@ -66,7 +67,8 @@ void WriterEvidence::Add(const stores::jetstream::StreamFolder& folder,
   raise(files.has_index_file, release::kHasStreamIndex);
   raise(folder.Find("msgs/thw.db") != nullptr || settings.has_api_level, release::kApiLevels[1]);
   raise(folder.Find("msgs/sched.db") != nullptr, release::kSeries12);
-  raise(folder.Find("sources.db") != nullptr || folder.Find("commit.idx") != nullptr, release::kSeries15);
+  raise(folder.Find("sources.db") != nullptr || folder.Find("commit.idx") != nullptr,
+        release::kSeries15);
   raise(true, settings.newest_member_since);
   if (files.meta.json.empty() && !files.consumers.empty()) {
     const StoredSettings consumer = ConsumerSettingsOf(files.consumers.front().meta.json);

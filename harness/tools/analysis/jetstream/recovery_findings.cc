@@ -194,7 +194,8 @@ bool HasStaleSubjectTable(const js::StreamFiles& files, const js::BlockScan& blo
 // At its next start it removes a newer message in place of that one.
 void CheckSubjectTables(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
-  if (stream.release >= release::kHasStreamIndex || facts.scan.rules.max_messages_per_subject == 0 ||
+  if (stream.release >= release::kHasStreamIndex ||
+      facts.scan.rules.max_messages_per_subject == 0 ||
       stream.recovery.Count(js::Removal::kLoweredLimit) == 0) {
     return;
   }

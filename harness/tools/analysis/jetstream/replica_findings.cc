@@ -115,7 +115,8 @@ class ReplicaCheck {
           .advice = "Write a store for a single server from the directories of all nodes.";
       stream_.served_first = stream_.served_second = std::nullopt;
     }
-    if (metadata.locked.contains(name_) && release::kCrashOnLockedStream.Contains(stream_.release)) {
+    if (metadata.locked.contains(name_) &&
+        release::kCrashOnLockedStream.Contains(stream_.release)) {
       Add("replay-crashes-server", Effect::kNoStart,
           "The stream was sealed, or has begun to deny deletes or purges, after the last snapshot "
           "of the cluster metadata. Releases 2.9.9 to 2.9.14 fail to undo that at their start, and "
@@ -158,7 +159,8 @@ class ReplicaCheck {
   void ReportAbsentLog() {
     if (js::NodeDirectoryOf(facts_.folder)) {
       Add("raft-log-missing",
-          stream_.release < release::kWritesBlocksLate ? Effect::kUnpredictable : Effect::kNotUnderstood,
+          stream_.release < release::kWritesBlocksLate ? Effect::kUnpredictable
+                                                       : Effect::kNotUnderstood,
           "The stream is replicated, but this node has no Raft log for it. The newest "
           "acknowledged messages may have been only in that log.");
     } else if (stream_.release >= release::kWritesBlocksLate) {

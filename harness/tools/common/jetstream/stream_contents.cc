@@ -20,7 +20,8 @@ using stores::jetstream::StreamScan;
 // stop at damage.
 Recovery RecoverPastDamage(const StreamFiles& files, const StreamScan& scan, bool is_of_2_9,
                            LogUse log = LogUse::kNone) {
-  const release::Release release = is_of_2_9 ? release::Series(9).last : release::kKnownReleases.last;
+  const release::Release release =
+      is_of_2_9 ? release::Series(9).last : release::kKnownReleases.last;
   if (scan.damage.empty()) return Recover(files, scan, {release, false, log});
   StreamScan undamaged = scan;
   for (BlockScan& block : undamaged.blocks) block.damage.reset();

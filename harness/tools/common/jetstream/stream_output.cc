@@ -67,7 +67,8 @@ std::pair<std::vector<std::string>, const StreamCopy*> LastingSideFiles(
 
 bool CanCopyFiles(const StreamContents& contents, bool is_encrypting,
                   const analysis::Releases& releases) {
-  const bool needs_record = contents.ends_with_empty_block && releases.first < release::kLoadsKeyBeforeWriting;
+  const bool needs_record =
+      contents.ends_with_empty_block && releases.first < release::kLoadsKeyBeforeWriting;
   return contents.is_settled && !(is_encrypting && needs_record);
 }
 
