@@ -89,8 +89,7 @@ void Rename(const std::string& name, StreamImage& image, std::vector<std::string
   }
 }
 
-Status CheckStreamFeatures(const StreamImage& image,
-                                                      const TargetServer& server) {
+Status CheckStreamFeatures(const StreamImage& image, const TargetServer& server) {
   std::vector<std::string> lacking;
   std::string options;
   for (const RecentMember& feature : analysis::jetstream::RecentStreamMembers()) {
@@ -103,8 +102,7 @@ Status CheckStreamFeatures(const StreamImage& image,
                               ". Upgrade it, or give that up with" + options};
 }
 
-Status CheckConsumerFeatures(const StreamImage& image,
-                                                        const TargetServer& server) {
+Status CheckConsumerFeatures(const StreamImage& image, const TargetServer& server) {
   for (const ConsumerImage& consumer : image.consumers) {
     for (const RecentMember& feature : analysis::jetstream::RecentConsumerMembers()) {
       if (!IsUnknownTo(server, feature) || !IsInUse(consumer.config, feature)) continue;
