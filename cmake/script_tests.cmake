@@ -56,6 +56,8 @@ atrest_python_test(large_stores SCRIPT harness/cli/large_store_test.py ARGS "$<T
 atrest_python_test(move_target SCRIPT harness/cli/move_target_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(move_program SCRIPT harness/cli/move_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(restore_program SCRIPT harness/cli/restore_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(returned_messages SCRIPT harness/cli/returned_messages_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(sql_tools SCRIPT harness/cli/sql_tools_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-database>")
 atrest_python_test(rehearse_program SCRIPT harness/cli/rehearse_test.py

@@ -76,9 +76,6 @@ class Replay {
       }
       position = std::max(position, block.last.sequence);
     }
-    // The server may have been killed before it applied a rollup that is its last record.
-    if (!messages_.empty() && messages_.back().sequence == position)
-      messages_.back().marks.rolls_up_subject = messages_.back().marks.rolls_up_all = false;
     StoreUpTo(position);
     Sequences evicted;
     for (const Message& message : messages_) {

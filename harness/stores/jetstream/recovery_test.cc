@@ -80,13 +80,12 @@ TEST(RecoveryTest, AMessageWhoseTombstoneMayBeLostDoesNotCountAgainstALimit) {
   }
 }
 
-TEST(RecoveryTest, ARollupHasRemovedOlderMessagesUnlessItIsTheLastRecord) {
+TEST(RecoveryTest, ARollupHasRemovedOlderMessages) {
   for (const std::string scope : {"sub", "ALL"}) {
     MadeStream stream(R"("allow_rollup_hdrs":true,)");
     stream.Publish(1, 1, 1, "b");
     stream.Publish(1, 2, 2);
     stream.Publish(1, 3, 3, "a", "NATS/1.0\r\nNats-Rollup: " + scope + "\r\n\r\n");
-    EXPECT_EQ(Shown(stream.Start(k2145).returned), "");
     stream.Publish(1, 4, 4);
     EXPECT_EQ(Shown(stream.Start(k2145).returned), scope == "sub" ? "2" : "1-2");
   }
