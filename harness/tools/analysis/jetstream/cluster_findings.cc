@@ -195,24 +195,34 @@ void RecommendSingleServer(const Commands& commands, Finding& finding) {
   finding.command = commands.Rescue("--single-server");
 }
 
+std::vector<uint64_t> EmptyBlocksWithoutKey(const js::StreamFolder& group,
+                                            const js::StreamFiles& files) {
+  std::vector<uint64_t> numbers;
+  if (!files.meta.key) return numbers;
+  for (const uint64_t number : group.blocks) {
+    const js::KeyFile* key = files.KeyOfBlock(number);
+    // A server that accepts the index does not open the empty block at which it ends.
+    const bool ends_index = files.is_index_intact && !files.is_index_clear &&
+                            files.index->last_block == number && number == *group.blocks.rbegin();
+    if (group.BlockEntry(number).size == 0 && (key == nullptr || !key->cipher) && !ends_index)
+      numbers.push_back(number);
+  }
+  return numbers;
+}
+
 Findings GroupBlockFindings(const js::StreamFolder& group, const js::StreamFiles& files,
                             const AssumedServer& server, const Release& release,
                             const Commands& commands) {
-  if (release < kStrictRecovery || !server.has_key || group.blocks.empty()) return {};
+  if (release < kStrictRecovery || !server.has_key) return {};
   if (server.config != nullptr && server.config->ClusteredBy().empty()) return {};
-  // A server that accepts the index does not open an empty block at its start.
-  if (files.is_index_intact && !files.is_index_clear &&
-      files.index->last_block == *group.blocks.rbegin()) {
-    return {};
-  }
   const bool is_metadata = group.name == js::kMetaGroupName;
   Findings findings;
-  for (const uint64_t number : group.blocks) {
-    const stores::TreeEntry& block = group.BlockEntry(number);
-    if (!files.meta.key || block.size > 0 || files.KeyOfBlock(number) != nullptr) continue;
+  for (const uint64_t number : EmptyBlocksWithoutKey(group, files)) {
+    // A damaged key file has its own finding.
+    if (files.KeyOfBlock(number) != nullptr) continue;
     Finding& finding = findings.emplace_back(
         Finding{"raft-block-without-key", is_metadata ? Effect::kNoStart : Effect::kNotServed});
-    finding.file = block.path;
+    finding.file = group.BlockEntry(number).path;
     finding.folder = group.path;
     finding.cause =
         std::string(

@@ -4,6 +4,7 @@
 // Threads: pure functions.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,10 @@ namespace atrest::analysis::jetstream {
 
 // The findings about one stream and its consumers.
 void AddReplicaFindings(StreamCase& stream);
+
+// The blocks that a server had only begun in the log of an encrypted Raft GROUP, and fails to open.
+std::vector<uint64_t> EmptyBlocksWithoutKey(const stores::jetstream::StreamFolder& group,
+                                            const stores::jetstream::StreamFiles& files);
 
 // The findings about the blocks of the log of one Raft GROUP.
 Findings GroupBlockFindings(const stores::jetstream::StreamFolder& group,

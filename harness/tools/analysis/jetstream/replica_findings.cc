@@ -198,7 +198,9 @@ class ReplicaCheck {
   void CheckLog() {
     if (!CheckReadable(tail_.log, Effect::kMissing))
       stream_.served_first = stream_.served_second = std::nullopt;
-    if (tail_.missing) {
+    // Blocks that no key decrypts have their own findings, and may hold these messages.
+    const bool is_locked = std::ranges::any_of(facts_.scan.damage, &stores::Unread::is_locked);
+    if (tail_.missing && !is_locked) {
       const auto [first, last] = *tail_.missing;
       Add("node-behind", Effect::kMissing,
           "The node lacks messages from sequence " + std::to_string(first) + " to " +
@@ -206,7 +208,7 @@ class ReplicaCheck {
               ", which its Raft snapshot lists. Only another node can supply them.")
           .messages = last - first + 1;
     }
-    if (tail_.messages > 0) {
+    if (tail_.messages > 0 && !is_locked) {
       Finding& finding =
           Add("only-in-raft-log", Effect::kHarmless,
               "The newest messages are only in the Raft log of the stream, as is usual after a "

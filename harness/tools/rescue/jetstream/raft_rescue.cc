@@ -5,6 +5,7 @@
 #include <set>
 
 #include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/common/jetstream/index_writer.h"
 #include "harness/tools/common/jetstream/stream_writer.h"
 
@@ -30,23 +31,6 @@ std::string TargetOf(const StreamCopy& group) {
 bool IsDamaged(const StreamCopy& group, const RaftGroup& raft, const std::string& path) {
   return std::ranges::find(raft.damage, group.folder.PathOf(path), &stores::Unread::file) !=
          raft.damage.end();
-}
-
-// The paths of the blocks that a server began just before it was killed, and fails to open. It does
-// not open one at which the index ends, and needs that block to accept the index.
-std::set<std::string> KeylessEmptyBlocks(const StreamCopy& group) {
-  const stores::jetstream::StreamFiles& files = group.files;
-  std::set<std::string> paths;
-  for (const uint64_t number : group.folder.blocks) {
-    const stores::TreeEntry& block = group.folder.BlockEntry(number);
-    const KeyFile* key = files.KeyOfBlock(number);
-    const bool ends_index = files.is_index_intact && !files.is_index_clear &&
-                            files.index->last_block == number &&
-                            number == *group.folder.blocks.rbegin();
-    if (group.is_sealed() && block.size == 0 && (key == nullptr || !key->opened) && !ends_index)
-      paths.insert(block.path);
-  }
-  return paths;
 }
 
 // The file has no checksum, so zeros or other damage can look like a list of peers.
@@ -144,7 +128,10 @@ Status RaftRescue::CopyLog(const StreamCopy& group) {
     const std::string block = std::to_string(number);
     ATREST_TRY(CopyKeyFile(group, "msgs/" + block + ".key", key, ":" + block));
   }
-  const std::set<std::string> keyless = KeylessEmptyBlocks(group);
+  std::set<std::string> keyless;
+  for (const uint64_t number :
+       analysis::jetstream::EmptyBlocksWithoutKey(group.folder, group.files))
+    keyless.insert(group.folder.BlockEntry(number).path);
   for (const auto& [path, entry] : group.folder.files) {
     if (!path.starts_with("msgs/") || path.ends_with(".key") || path == "msgs/index.db") continue;
     if (keyless.contains(entry.path)) {
