@@ -26,7 +26,7 @@ LAUNCHER = r"harness/drivers/process/launcher\.cc"
 # (what is included, the files that may, why)
 LIBRARIES = [
     (r"botan/", r"reference/(crypto|tls)/.*", "Botan stays in reference/crypto and reference/tls"),
-    (r"openssl/", r"harness/stores/.*|harness/drivers/client/(credentials|tls_tunnel)\.cc",
+    (r"openssl/", r"harness/stores/.*|harness/drivers/client/(nkey|tls_tunnel)\.cc",
      "OpenSSL serves the store readers and the client's logins, and nothing that is judged"),
     (r"highwayhash/", r"harness/stores/jetstream/.*",
      "HighwayHash stays in harness/stores/jetstream"),
@@ -35,6 +35,7 @@ LIBRARIES = [
     (r"isa-l", r"harness/stores/checksum\.cc", "ISA-L is the checksum of harness/stores"),
     (r"zlib", r"harness/conformance/judge/disk/.*|harness/stores/inflater\.cc",
      "zlib stays in the disk oracle and the inflater of the store readers"),
+    (r"zstd(_errors)?\.h", r"harness/stores/zstd_decoder\.cc", "libzstd serves the store readers"),
     (r"archive(_entry)?\.h", r"harness/stores/archive/tar\.cc", "libarchive reads tar headers"),
     (r"libpq|mysql\.h|errmsg\.h|dlfcn", r"reference/database/.*",
      "libpq and libmariadb stay in reference/database, which loads them on first use"),

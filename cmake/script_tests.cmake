@@ -52,16 +52,25 @@ atrest_python_test(reseal_program SCRIPT harness/cli/reseal_test.py
 atrest_python_test(store_safety SCRIPT harness/cli/store_safety_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(bench_program SCRIPT harness/cli/bench_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(stale_node SCRIPT harness/cli/stale_node_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(large_stores SCRIPT harness/cli/large_store_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(move_target SCRIPT harness/cli/move_target_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(move_program SCRIPT harness/cli/move_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(restore_program SCRIPT harness/cli/restore_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(returned_messages SCRIPT harness/cli/returned_messages_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(restore_origins SCRIPT harness/cli/origins_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(login_program SCRIPT harness/cli/login_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(sql_tools SCRIPT harness/cli/sql_tools_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-database>")
 atrest_python_test(rehearse_program SCRIPT harness/cli/rehearse_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
+atrest_python_test(rehearse_replica SCRIPT harness/cli/rehearse_replica_test.py
+  ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(operator_mode SCRIPT harness/cli/operator_mode_test.py
+  ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(unset_variables SCRIPT harness/cli/unset_variables_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(reproduce_program SCRIPT harness/cli/reproduce_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(simulate_program SCRIPT harness/cli/simulate_test.py

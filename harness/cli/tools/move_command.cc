@@ -14,17 +14,13 @@
 #include "harness/cli/key_options.h"
 #include "harness/cli/progress_line.h"
 #include "harness/cli/tools/login_options.h"
-#include "harness/cli/tools/server_words.h"
+#include "harness/cli/tools/run_task.h"
 #include "harness/cli/tools/source_options.h"
-#include "harness/cli/tools/sql/input.h"
-#include "harness/cli/tools/stan/analysis.h"
-#include "harness/cli/tools/store_access.h"
-#include "harness/stores/formats/store_formats.h"
+#include "harness/stores/archive/mounts.h"
 #include "harness/tools/analysis/report.h"
-#include "harness/tools/common/dry_run/server_limits.h"
-#include "harness/tools/common/folder.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/move/move.h"
+#include "harness/tools/tasks/move_source.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -33,13 +29,12 @@ namespace {
 using inspect::Align;
 using verdict::ExitCode;
 
-constexpr ExitCode kNotAllMoved = ExitCode::kConformanceFailed;
-
-constexpr char kMoveFooter[] =
+constexpr char kMoveUsage[] =
     "Examples:\n"
     "  atrest move /var/lib/stan --to nats://localhost:4222 --key-file stan.key\n"
     "  atrest move /var/lib/stan --to nats://localhost -- -sc /etc/stan.conf\n"
-    "  atrest move a/store --raft-log a/raft/my-cluster --to nats://localhost\n"
+    "  atrest move a/store --to nats://localhost --raft-log a/raft/my-cluster \\\n"
+    "      --raft-log b/raft/my-cluster --raft-log c/raft/my-cluster\n"
     "  atrest move postgres://stan@db/stan --password-file pw --to nats://localhost\n"
     "\n"
     "The store is never modified, and its server may still be running. Run the\n"
@@ -47,9 +42,14 @@ constexpr char kMoveFooter[] =
     "run the command again to copy the remaining messages. An interrupted move\n"
     "resumes where it stopped.\n"
     "\n"
+    "For a cluster, name the Raft logs of all nodes, beginning with the store's own.\n"
+    "One node alone cannot show that it lacks the newest messages.\n"
+    "\n"
     "Each message is published to the subject that has its channel's name, so plain\n"
     "NATS subscribers of that subject receive the old messages. Stop them first.\n"
-    "\n"
+    "\n";
+
+constexpr char kMoveExitCodes[] =
     "Exit codes:\n"
     "  0   All messages are in JetStream, as verified by counting them there.\n"
     "  1   Some messages were not moved. The lines marked NOT MOVED say why.\n"
@@ -57,15 +57,11 @@ constexpr char kMoveFooter[] =
     "  70  The move was interrupted. Run the same command again.";
 
 struct MoveArguments {
-  std::vector<std::string> words;  // the store, and the options of its server
-  std::vector<std::string> unfilled;
-  std::vector<std::string> raft_logs;  // The node's own, then those of other nodes.
-  std::vector<keys::GivenKey> keys;
+  ServerWords words;
+  source::Request source;
   moving::MoveOptions options;
   LoginArguments login;
   uint32_t patience_s = 60;
-  SqlArguments sql_options;
-  std::unique_ptr<SqlInput> sql;  // Set if the store is a dump or a database.
 };
 
 // How far it is, on stderr: in one line of a terminal, else a line now and then.
@@ -139,9 +135,9 @@ std::string ChannelTable(const std::vector<moving::MovedChannel>& channels) {
                         {"messages", Align::kRight},
                         {"new", Align::kRight}});
   for (const moving::MovedChannel& channel : channels) {
-    table.Add({channel.name, channel.stream, std::to_string(channel.first),
-               std::to_string(channel.last), std::to_string(channel.messages),
-               std::to_string(channel.brought)});
+    table.Add({report::Printable(channel.name), report::Printable(channel.stream),
+               std::to_string(channel.first), std::to_string(channel.last),
+               std::to_string(channel.messages), std::to_string(channel.brought)});
   }
   return table.Print(0);
 }
@@ -156,12 +152,9 @@ std::string DurableTable(const std::vector<moving::MovedDurable>& durables) {
     const std::string who =
         one.durable.name + (one.durable.group.empty() ? " of client " + one.durable.client
                                                       : " of group " + one.durable.group);
-    if (one.is_in_use) {
-      table.Add({one.channel, who, one.consumer, "in use", "in use"});
-    } else {
-      table.Add({one.channel, who, one.consumer, std::to_string(one.owed),
-                 std::to_string(one.durable.last_sent + 1)});
-    }
+    table.Add({report::Printable(one.channel), report::Printable(who),
+               report::Printable(one.consumer), one.is_in_use ? "in use" : std::to_string(one.owed),
+               one.is_in_use ? "in use" : std::to_string(one.durable.last_sent + 1)});
   }
   return table.Print(0);
 }
@@ -190,7 +183,8 @@ void PrintMissing(const moving::MovedChannel& channel) {
               << (channel.skipped > 0
                       ? "  Messages that could not be read were skipped.\n"
                       : "  Either an earlier run skipped them, or they were deleted from stream " +
-                            channel.stream + ",\n  for example by its limits.\n");
+                            report::Printable(channel.stream) +
+                            ",\n  for example by its limits.\n");
   }
 }
 
@@ -199,79 +193,42 @@ void PrintMove(const moving::MoveSummary& summary) {
   std::cout << ChannelTable(summary.channels);
   if (!summary.durables.empty()) std::cout << "\n" << DurableTable(summary.durables);
   for (const auto& [name, count] : summary.opened_by) {
-    std::cout << "\nDecrypted " << Counted(count, "message", "messages") << " with " << name << ".";
+    std::cout << "\nDecrypted " << Counted(count, "message", "messages") << " with "
+              << report::Printable(name) << ".";
   }
   std::cout << (summary.opened_by.empty() ? "\n" : "\n\n");
   for (const moving::MovedChannel& channel : summary.channels) {
     PrintMissing(channel);
     if (channel.is_in_use) {
-      std::cout << "Stream " << channel.stream
+      std::cout << "Stream " << report::Printable(channel.stream)
                 << " is in use: other clients publish to it, so nothing was added.\n";
     }
   }
 }
 
-// The folder, and what its server keeps.
-void TakeWords(MoveArguments& arguments) {
-  const ServerWords words = SplitWords(arguments.words);
-  moving::SourceOptions& source = arguments.options.source;
-  arguments.sql = OpenSqlInput(words.folders, arguments.sql_options);
-  if (words.folders.size() > 1) {
-    throw CommandError{ExitCode::kUsage,
-                       "specify only one store; for a cluster, use the node that is furthest "
-                       "ahead. `atrest inspect` compares the nodes' Raft directories"};
-  }
-  source.location.address = arguments.sql ? arguments.sql->name : words.folders.front();
-  if (!arguments.raft_logs.empty()) source.location.raft_log = arguments.raft_logs.front();
-  if (words.server.empty()) return;
-  const auto limits =
-      ValueOr(forecast::LimitsOf(source.location.address, StartedHere(words.server)));
-  source.limits = [limits](const std::string& channel) {
-    const forecast::ServerLimits of = limits(channel);
-    return moving::ChannelLimits{of.messages, of.bytes, of.age_ns};
-  };
-}
-
-// Sets the format of LOCATION, or ends the command if it cannot be moved.
-void CheckLocation(env::FileSystem& files, stores::Location& location) {
-  const auto folder = ValueOr(diagnosis::Recognise(files, location.address));
-  if (folder.format == nullptr)
-    throw CommandError{ExitCode::kUsage, diagnosis::WhatIs(location.address, folder)};
-  if (folder.format->server != stores::ServerProduct::kNatsStreaming) {
-    throw CommandError{ExitCode::kUsage, location.address + " is " + folder.format->description +
-                                             "; only NATS Streaming stores can be moved"};
-  }
-  location.format = folder.format;
-  const std::vector<std::string> links = StoreAccess(location.address).SkippedLinks(false);
-  if (!links.empty()) throw CommandError{ExitCode::kUsage, links.front()};
-  if (location.raft_log.empty()) return;
-  const auto log = diagnosis::Recognise(files, location.raft_log);
-  if (log.ok() && log.value().kind == diagnosis::FolderKind::kRaftLog) return;
-  throw CommandError{
-      ExitCode::kUsage,
-      (log.ok() ? diagnosis::WhatIs(location.raft_log, log.value())
-                : log.status().message() + ".") +
-          " If the Raft log is lost, use --without-raft-log to move the messages alone."};
+// NODE is empty for a store that is not of a cluster. RAFT_LOGS counts the node's own too.
+std::string VerifiedLine(const std::string& node, size_t raft_logs) {
+  const std::string verified = "Verified that JetStream has every message from ";
+  if (node.empty()) return verified + "the store.\n";
+  return verified + "node " + report::Printable(node) +
+         (raft_logs < 2 ? "; the other nodes were not checked.\n"
+                        : ", which was compared with " +
+                              Counted(raft_logs - 1, "other node", "other nodes") + ".\n");
 }
 
 // Prints what the analysis says about the source. Returns whether the source had everything.
-bool ReportSource(env::FileSystem& files, const MoveArguments& arguments, const std::string& node) {
+bool ReportSource(const source::Source& store, const MoveArguments& arguments,
+                  const std::string& node) {
   const moving::SourceOptions& source = arguments.options.source;
-  ProgressLine progress;
-  diagnosis::Request request = StanRequestFor(source.location.address, arguments.keys,
-                                              stores::Checksum::kIeee, AllProcessors(progress));
-  request.raft_logs = arguments.raft_logs;
   const analysis::Findings losses =
-      arguments.sql ? SqlLosses(*arguments.sql, arguments.keys, arguments.options.channels,
-                                arguments.raft_logs)
-                    : LossesBeyondReading(files, request, arguments.options.channels);
+      ValueOr(tasks::UnnoticedLosses(store, arguments.source, arguments.options.channels));
   if (!losses.empty())
     std::cout << "NOT MOVED: The source is incomplete.\n" << analysis::FindingsText(losses);
   if (node.empty()) return losses.empty();
   if (source.without_raft_log)
     std::cout << "Without the Raft log, no durable subscription was moved, and no message "
                  "that\nonly the log held.\n";
-  if (arguments.raft_logs.size() < 2) {
+  if (store.raft_logs.size() < 2) {
     std::cout << "Only node " << report::Printable(node)
               << " was read. A node that was down lacks the newest messages.\n"
               << "To compare it with other nodes, add their Raft directories with --raft-log.\n";
@@ -280,26 +237,20 @@ bool ReportSource(env::FileSystem& files, const MoveArguments& arguments, const 
 }
 
 ExitCode MoveStore(MoveArguments& arguments) {
-  TakeWords(arguments);
-  stores::Location& location = arguments.options.source.location;
-  if (!arguments.sql) ResolveSource(location.address);
-  ResolveSource(location.raft_log, stores::archive::Wanted::kRaftDirectory);
-  for (std::string& log : arguments.raft_logs)
-    ResolveSource(log, stores::archive::Wanted::kRaftDirectory);
+  ProgressLine line;
+  arguments.words.SplitInto(arguments.source);
+  arguments.source.progress = ProgressOn(line);
+  const source::Source opened =
+      ValueOr(tasks::OpenMoveSource(arguments.source, arguments.options.source));
   stores::archive::SourceFileSystem files;
   env::SystemClock clock;
   env::SystemEntropy entropy;
   moving::MoveOptions& options = arguments.options;
   options.server = AddressFrom(arguments.login);
-  if (!arguments.sql) CheckLocation(files, options.source.location);
-  options.source.has_keys = !arguments.keys.empty();
   options.patience = std::chrono::seconds(arguments.patience_s);
   MoveProgress progress;
   moving::MoveSummary summary;
-  const stores::OpenOptions opening{files, exporting::AllReadings(arguments.keys)};
-  const auto store = arguments.sql
-                         ? OpenStoreOf(*arguments.sql, opening, options.source.location.raft_log)
-                         : stores::OpenStore(options.source.location, opening);
+  const auto store = OpenMessages(opened, {files, exporting::AllReadings(arguments.source.keys)});
   const Status moved =
       store.ok() ? moving::Move({files, clock, entropy}, *store.value(), options, progress, summary)
                  : store.status();
@@ -314,12 +265,12 @@ ExitCode MoveStore(MoveArguments& arguments) {
                                        (is_refused ? "remove the cause and " : "") +
                                        "run the same command again to resume";
     throw CommandError{is_refused ? ExitCode::kUsage : ExitCode::kHarnessFailed,
-                       moved.message() + next};
+                       report::Printable(moved.message()) + next};
   }
-  const bool has_all = ReportSource(files, arguments, store.value()->ClusterNodeId());
-  if (!has_all || !summary.is_complete()) return kNotAllMoved;
-  std::cout << "Verified that JetStream has every message from the store.\n";
-  return ExitCode::kAsExpected;
+  const bool has_all = ReportSource(opened, arguments, store.value()->ClusterNodeId());
+  if (!has_all || !summary.is_complete()) return ExitCodeOf(tasks::Outcome::kIncomplete);
+  std::cout << VerifiedLine(store.value()->ClusterNodeId(), opened.raft_logs.size());
+  return ExitCodeOf(tasks::Outcome::kComplete);
 }
 
 }  // namespace
@@ -328,21 +279,21 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
       program.Add("move", "Migrate a NATS Streaming store to a JetStream server");
   auto arguments = std::make_shared<MoveArguments>();
+  source::Request& source = arguments->source;
   moving::MoveOptions& options = arguments->options;
-  verb.Take("directory", arguments->words,
+  verb.Take("directory", arguments->words.all,
             "The -dir of NATS Streaming, or a .tar or .tar.gz that contains it. For an SQL store, "
             "give a dump or the server's -sql_source")
       .Required();
-  // See inspect_command.cc.
   verb.Take(
-      "server-options", arguments->unfilled,
+      "server-options", arguments->words.unfilled,
       "After --: the options of the NATS Streaming server, so that its channel limits are applied. "
       "Without them, messages that a limit has discarded are also moved if they are still on disk");
   AddLoginOptions(verb, arguments->login);
-  AddKeyOptions(verb, arguments->keys);
-  AddSqlOptions(verb, arguments->sql_options);
+  AddKeyOptions(verb, source.keys);
+  AddSqlOptions(verb, source);
   const options::Option raft_log =
-      verb.Take("--raft-log", arguments->raft_logs,
+      verb.Take("--raft-log", source.raft_logs,
                 "For a cluster node: the directory that contains its raft.log, which holds the "
                 "durable subscriptions and the newest messages. To check that the node is up to "
                 "date, repeat the option for the other nodes")
@@ -368,7 +319,7 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
             "Seconds to wait for a JetStream server that has gone away or is electing a leader")
       .ShowDefault();
   AddArchiveOptions(verb);
-  verb.Footer(kMoveFooter);
+  verb.Footer(std::string(kMoveUsage) + kLoginHelp + kMoveExitCodes);
   verb.WhenChosen([arguments, &chosen] { chosen = [arguments] { return MoveStore(*arguments); }; });
 }
 

@@ -8,10 +8,12 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/base/threads.h"
 #include "harness/cli/command.h"
 #include "harness/cli/tools/login_options.h"
 #include "harness/cli/tools/private_output.h"
-#include "harness/cli/tools/recovered_source.h"
+#include "harness/cli/tools/run_task.h"
+#include "harness/cli/tools/source_options.h"
 #include "harness/tools/restore/restore_report.h"
 
 namespace atrest::cli {
@@ -19,9 +21,10 @@ namespace {
 
 using verdict::ExitCode;
 
-constexpr char kRestoreFooter[] =
+constexpr char kRestoreUsage[] =
     "Examples:\n"
     "  atrest restore backup --to nats://localhost:4222\n"
+    "  atrest restore backup --context production\n"
     "  atrest restore /data/nats --key-file nats.key --to nats://n1 --replicas 3\n"
     "  atrest restore node-a node-b node-c --account A --to nats://n1 --creds a.creds\n"
     "  atrest restore backup/ORDERS --to nats://n1 --as OLD --set subjects='old.>'\n"
@@ -33,7 +36,9 @@ constexpr char kRestoreFooter[] =
     "All streams are restored into the account that you log in to.\n"
     "A stream that the server already has is never changed, only compared with the\n"
     "source, so you can run an interrupted command again.\n"
-    "\n"
+    "\n";
+
+constexpr char kRestoreExitCodes[] =
     "Exit codes:\n"
     "  0   Every stream is on the server and was compared with the source.\n"
     "  1   A stream was not restored or differs from the source, or data was already\n"
@@ -92,12 +97,12 @@ std::string StateDirectory() {
 
 restore::RestoreOptions RestoreOptionsFrom(const RestoreArguments& arguments) {
   restore::RestoreOptions options;
-  options.server = AddressFrom(arguments.login);
   options.patience = std::chrono::seconds(arguments.patience_s);
   if (arguments.name) Must(restore::CheckStreamName(*arguments.name).WithPrefix("--as: "));
   options.changes = {arguments.name.value_or(""), arguments.replicas,
                      ValueOr(restore::ParseSettings(arguments.settings))};
   options.journal_directory = StateDirectory();
+  options.server = AddressFrom(arguments.login);
   return options;
 }
 
@@ -121,7 +126,11 @@ void RefuseAmbiguousSource(const RestoreArguments& arguments,
 
 ExitCode RestoreStreams(const RestoreArguments& arguments) {
   const restore::RestoreOptions options = RestoreOptionsFrom(arguments);
-  RecoveredSource source(arguments.source);
+  ProgressLine line;
+  tasks::StreamChoice choice = arguments.source.Read();
+  choice.source.progress = ProgressOn(line);
+  tasks::RecoveredSource source(choice);
+  Must(source.Open());
   PrivateOutput guard;
   guard.SayOnInterrupt(std::string(kRestoreAgain) + ".");
   env::SystemClock clock;
@@ -132,7 +141,8 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
   };
   const Status connected = restorer.Connect();
   Must(connected, exit_code(connected));
-  source.Recover();
+  if (const tasks::Ending ending = source.Recover(); !ending.is_complete())
+    return ExitCodeOf(ending);
   RefuseAmbiguousSource(arguments, source.streams());
   restore::RestoreReport report{options.server.Shown(), source.report()};
   const Status restored = restorer.Run(source.streams(), report.streams);
@@ -141,8 +151,8 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
                                : report::Printable(restore::RestoreReportText(report), true))
             << std::flush;
   if (!restored.ok()) throw CommandError{exit_code(restored), report.error + ". " + kRestoreAgain};
-  if (report.streams.empty()) return ExitCode::kNothingRun;
-  return report.is_complete() ? ExitCode::kAsExpected : ExitCode::kConformanceFailed;
+  return ExitCodeOf(report.streams.empty() ? tasks::Outcome::kNothing
+                                           : tasks::CompleteIf(report.is_complete()));
 }
 
 }  // namespace
@@ -169,7 +179,7 @@ void AddRestoreCommand(options::Verb program, RunVerb& chosen) {
           "Seconds to wait for a server that has gone away, or for replicas that make no progress")
       .ShowDefault();
   verb.Flag("--json", arguments->json, "Print the report as JSON");
-  verb.Footer(kRestoreFooter);
+  verb.Footer(std::string(kRestoreUsage) + kLoginHelp + kRestoreExitCodes);
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return RestoreStreams(*arguments); }; });
 }

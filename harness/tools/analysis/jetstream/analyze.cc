@@ -8,13 +8,16 @@
 #include <utility>
 #include <vector>
 
+#include "harness/tools/analysis/jetstream/assumptions.h"
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/jetstream/key_use.h"
+#include "harness/tools/analysis/jetstream/origin_comparison.h"
 #include "harness/tools/analysis/jetstream/plaintext_findings.h"
 #include "harness/tools/analysis/jetstream/release_findings.h"
 #include "harness/tools/analysis/jetstream/replica_comparison.h"
 #include "harness/tools/analysis/jetstream/store_findings.h"
 #include "harness/tools/analysis/jetstream/stream_outcome.h"
+#include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/source_findings.h"
 
 namespace atrest::analysis::jetstream {
@@ -157,12 +160,22 @@ void AddSourceFindings(const js::SourceNotes& notes, const std::vector<js::Strea
   AddArchiveFindings(notes.archive_problems, analysis.findings);
   for (const js::BackupNote& backup : notes.backups) {
     const auto folder = std::ranges::find(folders, backup.folder, &js::StreamFolder::path);
-    if (folder == folders.end()) continue;
+    if (folder == folders.end()) {
+      AddEmptyBackupFinding(backup, analysis.findings);
+      continue;
+    }
     const auto stream = std::ranges::find(analysis.streams, folder->shown, &StreamOutcome::name);
     if (stream != analysis.streams.end())
       AddBackupFindings(backup, *stream, commands, analysis.findings);
   }
   if (!notes.backups.empty()) analysis.remarks.push_back(BackupRemark(notes.backups.size()));
+}
+
+// What an incomplete CONFIG lacks may settle every other doubt, such as that about the key.
+void AskForMissingValues(const ServerConfig& config, Analysis& analysis) {
+  Findings doubts;
+  AddConfigurationDoubts(config, doubts);
+  if (analysis.answer() == Answer::kUnknown) analysis.next = NextStepOf(doubts);
 }
 
 // A server that does not start serves nothing.
@@ -184,11 +197,15 @@ Result<Analysis> Analyze(const stores::StoreToRead& store, const Request& reques
 }
 
 Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout& layout,
-                         const Request& request) {
+                         const Request& asked) {
+  // An incomplete configuration yields its keys and its own findings, but none about the streams.
+  Request request = asked;
+  if (request.config && !request.config->IsComplete()) request.config.reset();
   const ServerConfig* config = request.config ? &*request.config : nullptr;
   if (config != nullptr && !config->refusal.empty()) config = nullptr;
-  const stores::StoreToRead store{given.tree, given.files, given.place,
-                                  WithConfiguredKeys(given.keys, config), given.workers};
+  const stores::StoreToRead store{
+      given.tree, given.files, given.place,
+      WithConfiguredKeys(given.keys, asked.config ? &*asked.config : nullptr), given.workers};
   const Overview overview = ReadOverview(store, layout.folders);
   const Releases writers = WritersOf(overview, js::NotesOf(store.tree));
 
@@ -201,7 +218,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   DescribeKeys(overview.keys, analysis.findings.size(), store.keys, writers, analysis);
   const std::vector<Releases> ranges =
       AlikeRanges(ReleasesToJudge(analysis.releases, analysis.findings));
-  if (request.config) AddConfigurationFindings(*request.config, ranges, analysis);
+  if (asked.config) AddConfigurationFindings(*asked.config, ranges, analysis);
   std::vector<Surroundings> surroundings =
       SurveySurroundings(store, layout.folders, overview.settings, request, analysis.findings);
   NoteTemporaryBlocks(layout, surroundings);
@@ -209,8 +226,10 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   js::Keyring keys(store.keys);
   const js::ClusterNodes nodes(store, layout.folders, keys);
   ReplicaComparison replicas;
+  OriginComparison origins(store, layout.folders, nodes);
   const StreamObserver observe = [&](const auto& folder, const auto& files, const auto& scan) {
     if (nodes.nodes().size() > 1) replicas.Add(folder, files, scan);
+    origins.Add(folder, files, scan);
     if (request.observe) request.observe(folder, files, scan);
   };
   const StoreContext context{request.question, server, ranges, observe, nodes};
@@ -221,10 +240,13 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
     Append(std::move(results[i].findings), analysis.findings);
   }
   replicas.Report(analysis.findings);
+  origins.Report(request.question.commands, analysis);
   AddNodeFindings(nodes, layout.folders, request, analysis.findings);
   AddOtherFileFindings(layout, analysis.findings);
   AddSourceFindings(js::NotesOf(store.tree), layout.folders, request.question.commands, analysis);
   ApplyFailedStart(analysis);
+  StateAssumptions({request, overview.keys, given.keys, store.keys, server, nodes}, analysis);
+  if (asked.config && !request.config) AskForMissingValues(*asked.config, analysis);
   return analysis;
 }
 

@@ -136,7 +136,7 @@ class NodeCheck {
     const js::StreamFolder& folder = metadata.files->folder;
     const std::string account = config.system_account.empty() ? "$SYS" : config.system_account;
     const auto& peers = metadata.group.peers;
-    if (!config.is_operator_mode && folder.account != account) {
+    if (folder.account != account) {
       Finding& finding = Add("cluster-system-account-changed", Effect::kDeleted, folder,
                              "The Raft groups are stored under the account " + folder.account +
                                  ", but the configured system account is " + account +
@@ -190,8 +190,8 @@ void RecommendSingleServer(const Commands& commands, Finding& finding) {
       "Inspect the other nodes before you start the cluster. If most nodes are intact, start those "
       "first. Otherwise move all stores aside, start the cluster on empty directories, and run `" +
       commands.Of("restore", "--to URL") +
-      "`. Or write a store for a single server with the command below. Add the directories of all "
-      "other nodes to either command.";
+      "`. Or write a store for a single server with the command below. Either command needs the "
+      "directories of all nodes.";
   finding.command = commands.Rescue("--single-server");
 }
 

@@ -5,6 +5,7 @@
 #include "harness/stores/keys/key_readings.h"
 #include "harness/stores/archive/mounts.h"
 #include "harness/tools/analysis/source_findings.h"
+#include "harness/tools/analysis/stan/assumptions.h"
 #include "harness/tools/analysis/stan/file_findings.h"
 #include "harness/tools/analysis/stan/server_findings.h"
 #include "harness/tools/common/dry_run/server_choice.h"
@@ -48,6 +49,23 @@ std::vector<keys::GivenKey> KeysOf(const Request& request) {
   const std::string& key = options.config_key ? *options.config_key : options.command_line_key;
   if (key.empty()) return {};
   return {{stores::Secret(AsBytes(key)), "from the server's options"}};
+}
+
+// A variable that is not set here may well be set for the server, so its lack proves nothing.
+Status RequireVariables(const Request& request) {
+  if (!request.server.environment) return Status();
+  std::string unset;
+  forecast::Settings settings = request.server;
+  settings.environment = [&](const std::string& name) {
+    auto value = request.server.environment(name);
+    if (!value) unset = name;
+    return value;
+  };
+  forecast::ChooseServer(request.directory, settings);
+  // A name with a dot is a subject that lacks its quotes, which a server refuses too.
+  if (unset.empty() || unset.find('.') != std::string::npos) return Status();
+  return Status(Code::kInvalid, "the configuration uses the environment variable " + unset +
+                                    ", which is not set here; set it as for the server");
 }
 
 // A server counts its nonces upwards, which binary plaintext is unlikely to imitate.
@@ -144,6 +162,20 @@ analysis::NodeRequest NodeRequestFor(env::FileSystem& files, const Request& requ
   return node;
 }
 
+analysis::Assumptions AssumptionsOf(const Request& request, const forecast::Choice& choice,
+                                    const analysis::NodeRequest& node, const Diagnosis& diagnosis) {
+  analysis::StanPremises premises{choice.options.encrypt, diagnosis.NameOfUsedKey()};
+  if (diagnosis.summary.found.server) premises.node_id = diagnosis.summary.found.server->node_id;
+  premises.raft_logs = node.raft_logs.size();
+  premises.has_options = diagnosis.has_arguments;
+  for (const std::string& name : diagnosis.forecast.left_out) {
+    if (!node.is_clustered || name.find("cluster") == std::string::npos)
+      premises.left_out.push_back(name);
+  }
+  premises.default_limits = request.is_store_alone ? "no limits" : "the default limits";
+  return analysis::StanAssumptions(premises);
+}
+
 Status AddFindings(env::FileSystem& files, const Request& request, const forecast::Choice& choice,
                    Diagnosis& diagnosis) {
   diagnosis.commands = analysis::Commands(request.directory, request.keys);
@@ -164,10 +196,18 @@ Status AddFindings(env::FileSystem& files, const Request& request, const forecas
   }
   const analysis::NodeRequest node = NodeRequestFor(files, request, choice, diagnosis);
   diagnosis.is_cluster_node = node.is_clustered;
+  result.assumptions = AssumptionsOf(request, choice, node, diagnosis);
   return analysis::AddStanNodeFindings(files, node, diagnosis.summary, commands, result);
 }
 
 }  // namespace
+
+std::string Diagnosis::NameOfUsedKey() const {
+  if (!used_key) return "";
+  const KeyFinding& key = keys[*used_key];
+  return (keys.size() > 1 ? "key " + std::to_string(*used_key + 1) : "the key") + " (" +
+         key.source + ")" + (key.reading.empty() || has_key_in_arguments ? "" : " " + key.reading);
+}
 
 bool Diagnosis::no_key_fits() const {
   return !keys.empty() && summary.sealed() > 0 && summary.opened() == 0;
@@ -198,6 +238,7 @@ bool Diagnosis::gives_all() const {
 }
 
 Result<Diagnosis> Diagnose(env::FileSystem& files, const Request& request) {
+  ATREST_TRY(RequireVariables(request));
   Diagnosis diagnosis;
   diagnosis.directory = request.directory;
   std::vector<stores::Secret> keys;
