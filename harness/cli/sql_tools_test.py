@@ -214,6 +214,10 @@ class DumpTest(SqlTest):
                 (2, ["-sql_no_caching", "-sql_max_open_conns", "2"], {"too-few-connections"})):
             self.assertEqual(self.findings(code, store, *KEY, "--", "-encrypt", *options), found)
 
+    def test_same_limits_does_not_excuse_limits_below_the_stored_ones(self) -> None:
+        self.assertEqual(self.findings(1, golden("pg-aes-inserts"), *KEY, "--same-limits", "--",
+                                       "-encrypt", "-mm", "2"), {"beyond-limits"})
+
     def test_a_new_limit_on_inactivity_is_not_safe(self) -> None:
         for code, same in ((1, []), (0, ["--same-limits"])):
             self.assertEqual(self.findings(code, golden("pg-aes-inserts"), *KEY, *same, "--",

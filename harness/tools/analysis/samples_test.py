@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Every sample of testing/*_samples.py gives the findings that it names.
+"""Every sample of testing/*_samples.py gives the findings that it names, and the samples cover
+the table of findings in finding_kinds.cc.
 
 Usage: samples_test.py ATREST SERVER [PATTERN]. With PATTERN, only the samples whose MODULE.FUNCTION
 matches it are run.
@@ -11,6 +12,7 @@ import importlib
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -53,6 +55,29 @@ def findings_of(prepare):
     if not done.stdout.startswith("{"):
         raise AssertionError(f"exit {done.returncode} without JSON: {done.stdout}{done.stderr}")
     return findings_in(json.loads(done.stdout))
+
+
+def ids_in_table():
+    table = (HERE / "finding_kinds.cc").read_text()
+    return set(re.findall(r'^ +\{"([a-z0-9-]+)"', table, re.MULTILINE))
+
+
+def ids_in_rules():
+    """The literals that a source file assigns to an id, or pairs with an effect."""
+    pattern = re.compile(r'\bid = "([a-z0-9-]+)"|"([a-z0-9-]+)",\s*(?:analysis::)?Effect::')
+    sources = [path for path in HERE.parent.rglob("*.cc") if not path.stem.endswith("_test")]
+    return {assigned or paired for path in sources
+            for assigned, paired in pattern.findall(path.read_text())}
+
+
+class TableTest(unittest.TestCase):
+    def test_the_rows_are_the_findings_that_samples_produce(self):
+        sampled = {finding.split(":")[0] for _, named in samples.SAMPLES for finding in named}
+        self.assertEqual(ids_in_table(), sampled)
+
+    def test_no_rule_has_an_id_without_a_row(self):
+        self.assertIn("interrupted-rotation", ids_in_rules())
+        self.assertEqual(ids_in_rules() - ids_in_table(), set())
 
 
 class SamplesTest(unittest.TestCase):

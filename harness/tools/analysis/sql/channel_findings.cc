@@ -123,7 +123,8 @@ class ChannelJudge {
     const char* advice = "If you need those messages, raise the limits, or export them first:";
     Add("expired-messages", Effect::kExpired, tally_.outcome.expired,
         "Messages are older than the channel's max_age, and a server deletes them when it starts.");
-    Add("beyond-limits", beyond, tally_.deleted_at_start,
+    // The rows record the limits of the latest start, so these limits are certainly new.
+    Add("beyond-limits", Effect::kDeleted, tally_.deleted_at_start,
         "The given options lower the channel's limits, so a server deletes rows when it starts.",
         advice, command);
     Add("beyond-limits-at-publish", beyond, tally_.deleted_at_publish,

@@ -182,9 +182,10 @@ class StanNodeCheck {
     CheckRaftLog(own, directory, Rebuild(), findings_);
     CheckKey(own, directory);
     if (own.is_complete()) CompareWithStore(own);
+    // The caller has read the log itself, but a running server may have changed it since.
     if (!own.is_complete() && !request_.predicts_server && own.locked == 0) {
       findings_.push_back(
-          {.id = "raft-log-unread",
+          {.id = "not-analyzed",
            .effect = Effect::kNotUnderstood,
            .file = directory,
            .cause =

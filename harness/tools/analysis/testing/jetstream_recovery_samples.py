@@ -145,3 +145,9 @@ def restart_with_an_empty_encrypted_stream(bench: Bench) -> Arguments:
     store, orders = golden(bench, "2.10.27/aes")
     empty(orders)
     return inspect(store, "--key", KEY, release="2.10.27")
+
+
+@sample("kept-displaced-messages:unpredictable")
+def rescue_of_displaced_messages(bench: Bench) -> Arguments:
+    _, *options = overwritten_messages_that_count_against_a_limit(bench)
+    return ["rescue", *options, "--out", bench.folder / "rescued"]
