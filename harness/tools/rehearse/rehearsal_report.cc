@@ -216,7 +216,7 @@ analysis::Assumptions AssumptionsOf(const Rehearsal& rehearsal, const Context& c
   return {
       "The real server gets the same key as in this rehearsal, from its configuration, options "
       "and environment.",
-      "It is " + rehearsal.server + ".",
+      "The real server is also " + rehearsal.server + ".",
       context.stores == 1 ? "Only this store was seen. If it belongs to a cluster, no other "
                             "node is ahead of it."
                           : "The cluster consists of the " + Counted(context.stores, "node") +

@@ -77,8 +77,8 @@ void StateAssumptions(const Premises& premises, Analysis& analysis) {
   analysis.assumptions = {
       KeyAssumption(premises),
       question.releases
-          ? "It is nats-server " + ToText(analysis.releases) + ", as was given."
-          : "It is a release that can have written the store: " + ToText(analysis.releases) + ".",
+          ? "The server is nats-server " + ToText(analysis.releases) + ", as was given."
+          : "The server is a release that can have written the store: " + ToText(analysis.releases) + ".",
       NodesAssumption(premises.nodes), SettingsAssumption(premises.server.config)};
   if (const stores::NamedKey* missing = KeyMissingFromConfiguration(premises)) {
     analysis.next = {"Put " + missing->name +

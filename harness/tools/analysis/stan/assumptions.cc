@@ -38,7 +38,7 @@ std::string StanSettingsText(const StanPremises& premises) {
 }  // namespace
 
 Assumptions StanAssumptions(const StanPremises& premises) {
-  return {StanKeyText(premises), "It behaves like nats-streaming-server 0.25.6, the last release.",
+  return {StanKeyText(premises), "The server behaves like 0.25.6, the last release.",
           StanNodesText(premises), StanSettingsText(premises)};
 }
 
