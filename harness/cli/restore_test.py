@@ -240,8 +240,7 @@ class RestoreTest(program.ProgramTest):
         self.assertIn("only 0 of the 2 consumers",
                       self.ended(0, "restore", path.parent, "--to", self.url).stdout)
 
-    def test_a_stream_without_messages_is_sent_without_a_block(self):
-        """Releases from 2.14 on delete a stream whose empty block they have to encrypt."""
+    def test_a_stream_without_messages_survives_restarts_of_an_encrypted_server(self):
         self.client.ask("STREAM.CREATE.S", name="S")
         self.client.ask("CONSUMER.DURABLE.CREATE.S.C", stream_name="S",
                         config={"durable_name": "C", "ack_policy": "explicit"})
@@ -250,12 +249,18 @@ class RestoreTest(program.ProgramTest):
         target = Server(self.folder / "encrypted", jetstream='key: "target key"')
         self.addCleanup(target.stop)
         self.ended(0, "restore", store, "--to", f"nats://127.0.0.1:{target.port}")
-        self.assertTrue(list((self.folder / "encrypted").rglob("S/msgs/1.key")))
-        self.assertTrue(list((self.folder / "encrypted").rglob("S/obs/C/meta.inf")))
+        for messages in (0, 1):
+            target.stop()
+            target.start()
+            self.client = Client(target.port)
+            self.addCleanup(self.client.close)
+            state = self.client.ask("STREAM.INFO.S")["state"]
+            self.assertEqual((state["messages"], state["consumer_count"]), (messages, 1))
+            self.publish("S", [b"one"])
 
     def test_a_name_may_have_the_control_characters_that_a_server_accepts(self):
-        store = self.store_with("S\x1b[2K", [b"one"])
-        done = self.ended(0, "restore", store, "--to", self.url)
+        store = self.store_with("S", [b"one"])
+        done = self.ended(0, "restore", store, "--to", self.url, "--as", "S\x1b[2K")
         self.assertNotIn("\x1b", done.stdout + done.stderr)
         self.assertEqual(len(self.messages("S\x1b[2K")), 1)
         self.assertIn("whitespace",

@@ -33,6 +33,12 @@ Result<backup::StreamImage> ImageOnLevel(const rescue::RecoveredStream& stream, 
   return ImageFor(stream, {"", 0, ParseSettings(settings).value()}, {api_level}, notes);
 }
 
+TEST(TargetImage, OnlyAnOlderServerGetsAnEmptyBlock) {
+  const auto stream = StreamToRestore("S", json::object());
+  EXPECT_FALSE(ImageOnLevel(stream, 1).value().omits_empty_block);
+  EXPECT_TRUE(ImageOnLevel(stream, 2).value().omits_empty_block);
+}
+
 TEST(TargetImage, RefusesAFeatureThatTheServerLacksUntilTheUserGivesItUp) {
   const auto stream = StreamToRestore(
       "S",

@@ -1,27 +1,36 @@
 """Samples of mirrors and sources that are ahead of their origins, and of empty backup folders."""
+import contextlib
+import threading
 import unittest
+from typing import Iterator
 
 import linked_streams
 from jetstream_client import SERVER
 from samples import Arguments, Bench, sample
 
+_PORTS = threading.Lock()
 
-def require_server() -> None:
+
+@contextlib.contextmanager
+def own_servers() -> Iterator[None]:
+    """Samples run in threads, which would choose the same ports for their servers."""
     if not SERVER:
         raise unittest.SkipTest("there is no nats-server")
+    with _PORTS:
+        yield
 
 
 @sample("copy-ahead-of-origin:served_wrongly")
 def mirror_with_an_older_origin(bench: Bench) -> Arguments:
-    require_server()
-    _, ahead = linked_streams.on_one_server(bench.folder, M={"mirror": {"name": "EV"}})
+    with own_servers():
+        _, ahead = linked_streams.on_one_server(bench.folder, M={"mirror": {"name": "EV"}})
     return ["inspect", ahead, "--json"]
 
 
 @sample("copy-may-be-ahead-of-origin:unpredictable")
 def external_origin_that_was_created_again(bench: Bench) -> Arguments:
-    require_server()
-    return ["inspect", linked_streams.on_hub_and_leaf(bench.folder)["again"], "--json"]
+    with own_servers():
+        return ["inspect", linked_streams.on_hub_and_leaf(bench.folder)["again"], "--json"]
 
 
 @sample("empty-backup:not_understood")
