@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/tools/analysis/jetstream/config/account_names.h"
 #include "harness/tools/rescue/jetstream/rescue.h"
 #include "harness/tools/source/source.h"
 #include "harness/tools/tasks/task.h"
@@ -18,6 +19,7 @@ namespace atrest::tasks {
 struct StreamChoice {
   source::Request source = {};
   std::string account = {};
+  std::string resolver = {};  // The configuration or directory that has the names of accounts.
   std::vector<std::string> streams = {};
   std::vector<std::string> configurations = {};  // The files of --stream-config.
   selection::MessageSelection selection = {};
@@ -42,11 +44,14 @@ class RecoveredSource {
   const analysis::Question& question() const { return request_.question; }
 
  private:
+  Status ChooseStreams();
   bool IsChosen(const std::string& stream) const;
   Status CheckChoice() const;
   void KeepChosenStreams();
 
   const StreamChoice choice_;
+  analysis::AccountNames account_names_;
+  std::string account_;  // The chosen account as the stores call it; "" for all.
   std::vector<source::Source> stores_;
   std::deque<source::ListedStore> listed_;
   rescue::JetstreamRequest request_;

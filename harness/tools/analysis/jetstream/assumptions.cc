@@ -51,9 +51,13 @@ std::string SettingsAssumption(const ServerConfig* config) {
   }
   const std::string source =
       config->file.empty() ? "the given options" : "the configuration in " + config->file;
-  if (config->not_understood.empty()) return "The server runs with " + source + ".";
-  return "The server runs with " + source +
-         ". These settings were left out: " + Join(config->not_understood) + ".";
+  std::string text = "The server runs with " + source + ".";
+  if (!config->not_understood.empty())
+    text += " These settings were left out: " + Join(config->not_understood) + ".";
+  if (!config->unset_variables.empty())
+    text += " Its environment has the variables that are not set here.";
+  if (config->operators) text += " Its clients have valid user JWTs.";
+  return text;
 }
 
 // Returns the given key that decrypts the whole store, if the configuration lacks it.
