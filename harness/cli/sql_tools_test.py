@@ -22,6 +22,7 @@ GOLDEN = program.ROOT / "fixtures/sql"
 KEY = ("--key", "mykey")
 PASSWORD = "S3cr/t@pw"
 POSTGRES_NEIGHBOURS = """
+CREATE DATABASE template1 TEMPLATE template0;
 CREATE ROLE reader; ALTER ROLE reader SET search_path = chat; GRANT reader TO stan;
 GRANT SELECT ON messages TO reader; ALTER DEFAULT PRIVILEGES REVOKE ALL ON FUNCTIONS FROM PUBLIC;
 COMMENT ON TABLE messages IS 'it''s;
@@ -414,7 +415,8 @@ class LiveTest(SqlTest):
                     name, *options = command.split()
                     subprocess.run([name, *database.client_options(), *options], stdout=dump,
                                    stderr=subprocess.STDOUT, check=True)
-                    words = (self.folder / "dump", *KEY, "--schema", "copy")
+                    has_several = name == "pg_dumpall" or "-A" in options
+                    words = (self.folder / "dump", *KEY, *["--schema", "copy"] * has_several)
                     self.assertEqual(self.findings(0, *words), set())
                     self.assertEqual(self.exported(0, *words), expected)
             if driver == "postgres":

@@ -42,7 +42,7 @@ void AddArchiveOptions(options::Verb verb) {
     stores::archive::Settings().expanded_max = ParseByteCount(text);
   };
   verb.Each("--max-expanded", take,
-            "Refuse an archive or backup that expands beyond this size, such as 500M or 20G "
+            "Refuse an archive, backup or dump that expands beyond this size, such as 500M or 20G "
             "(default: 200 times its own size, but at least 1G)")
       .Called("SIZE");
 }

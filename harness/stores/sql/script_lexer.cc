@@ -89,8 +89,11 @@ void ScriptLexer::SkipBlockComment() {
       ++depth;
     } else {
       const bool is_escape = quote == '\'' && byte == '\\';
-      if (has_code && (quote == '\0' ? byte == '\'' || byte == '`' : byte == quote))
-        quote = quote == '\0' ? byte : '\0';
+      if (byte == quote) {
+        quote = '\0';
+      } else if (has_code && quote == '\0' && (byte == '\'' || byte == '`' || byte == '"')) {
+        quote = byte;
+      }
       input_.Take(is_escape ? 2 : 1, comment.size() < kCommentBytesMax ? &comment : nullptr);
     }
   }

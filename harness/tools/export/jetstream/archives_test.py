@@ -220,7 +220,8 @@ class ArchiveTest(Case):
         self.assertIn("without the names of the stream",
                       self.atrest("export", self.pack("s.tgz", stream), *JETSTREAM[1:],
                                   code=64).stderr)
-        self.assertEqual(self.sequences(self.pack("ORDERS.tgz", stream), *JETSTREAM[1:]),
+        named = self.export(self.pack("ORDERS.tgz", stream), *JETSTREAM[1:])
+        self.assertEqual([line["sequence"] for line in named],
                          self.sequences(*JETSTREAM, "--stream", "ORDERS"))
 
     def test_an_archive_that_cannot_be_read_gets_the_true_reason(self):
