@@ -10,19 +10,15 @@
 #include <optional>
 #include <vector>
 
+#include "harness/stores/jetstream/releases.h"
 #include "harness/stores/jetstream/stream_scan.h"
 
 namespace atrest::stores::jetstream {
 
-// nats-server 2.MINOR.PATCH.
-struct ServerRelease {
-  int minor = 0;
-  int patch = 0;
-  friend auto operator<=>(const ServerRelease&, const ServerRelease&) = default;
-};
+using release::Release;
 
 // Returns releases from FIRST to LAST, at least one, that cover every result of Recover there.
-std::vector<ServerRelease> ReleasesToTry(const ServerRelease& first, const ServerRelease& last);
+std::vector<Release> ReleasesToTry(const Release& first, const Release& last);
 
 // Why a server does not serve an intact message that a block holds.
 enum class Removal : uint8_t {
@@ -60,10 +56,13 @@ struct Recovery {
   IndexUse index = IndexUse::kAbsent;
   Sequences served = {};
   std::map<Removal, Sequences> removed = {};  // The other intact messages. No set is empty.
-  // Served messages that a tombstone or an index marks as removed.
+  // Served messages that had been removed, as a tombstone, an index or StreamScan::evicted shows.
   Sequences returned = {};
+  // The same for those that a server has been serving again since it encrypted the stream.
+  Sequences returned_earlier = {};
   uint64_t first_sequence = 0;  // As the stream's state shows them.
   uint64_t last_sequence = 0;
+  uint64_t last_before_log = 0;  // The last sequence before the server applies its Raft log.
 
   uint64_t Count(Removal removal) const;
   // Empty for a message that is served, or that no block holds.
@@ -77,7 +76,7 @@ struct Recovery {
 enum class LogUse { kAll, kCommitted, kNone };
 
 struct StartConditions {
-  ServerRelease release = {};
+  Release release = {};
   // The server changes the cipher or the key of the stream, so it cannot read the indexes.
   bool converts = false;
   LogUse log = LogUse::kAll;

@@ -8,9 +8,9 @@
 namespace atrest::stores::jetstream {
 namespace {
 
-constexpr ServerRelease k2910 = {9, 10};
-constexpr ServerRelease k21029 = {10, 29};
-constexpr ServerRelease k2145 = {14, 5};
+constexpr Release k2910 = {2, 9, 10};
+constexpr Release k21029 = {2, 10, 29};
+constexpr Release k2145 = {2, 14, 5};
 
 std::string RemovedBy(Removal removal, Recovery recovery) {
   return Shown(recovery.removed[removal]);
@@ -38,8 +38,8 @@ TEST(RecoveryTest, AnIndexOfALaterReleaseIsRejected) {
   MadeStream stream;
   stream.Publish(1, 1, 5);
   stream.Index({{1, 3, 5}}, 3);
-  EXPECT_EQ(stream.Start({12, 0}).index, IndexUse::kAccepted);
-  EXPECT_EQ(stream.Start({11, 17}).index, IndexUse::kRejected);
+  EXPECT_EQ(stream.Start({2, 12, 0}).index, IndexUse::kAccepted);
+  EXPECT_EQ(stream.Start({2, 11, 17}).index, IndexUse::kRejected);
   EXPECT_EQ(stream.Start(k2910).index, IndexUse::kAbsent);
   const StreamScan& scan = stream.Scan();
   EXPECT_EQ(Shown(Recover(stream.read, scan, {k2145, true}).returned), "1-2");
@@ -51,11 +51,44 @@ TEST(RecoveryTest, LimitsAreAppliedAgainAfterAKill) {
     stream.Publish(1, 1, 6);
     stream.Delete(1, 6);
     EXPECT_EQ(Shown(stream.Start(k2145).Held()), "4-5") << limit;
+    EXPECT_EQ(Shown(stream.Start(k2145).returned), "4") << limit;
   }
   MadeStream bucket(R"("max_msgs_per_subject":2,)");
   bucket.Publish(1, 1, 1, "b");
   bucket.Publish(1, 2, 40);
   EXPECT_EQ(Shown(bucket.Start(k2145).Held()), "1,39-40");
+}
+
+TEST(RecoveryTest, AMessageThatWasDeletedInTimeHasEvictedNothing) {
+  for (const char* limit : {R"("max_msgs":2,)", R"("max_msgs_per_subject":2,)"}) {
+    MadeStream stream(limit);
+    stream.Publish(1, 1, 2);
+    stream.Delete(1, 2);
+    stream.Publish(1, 3, 3);
+    stream.Delete(1, 3);
+    EXPECT_EQ(Shown(stream.Start(k2145).returned), "") << limit;
+  }
+}
+
+TEST(RecoveryTest, AMessageWhoseTombstoneMayBeLostDoesNotCountAgainstALimit) {
+  for (const uint64_t block : {2U, 3U}) {
+    MadeStream stream(R"("max_msgs":2,)");
+    stream.Publish(1, 1, 2);
+    stream.Publish(block, 4, 4);
+    stream.Delete(block, 4);
+    EXPECT_EQ(Shown(stream.Start(k2145).returned), block == 2 ? "1" : "");
+  }
+}
+
+TEST(RecoveryTest, ARollupHasRemovedOlderMessages) {
+  for (const std::string scope : {"sub", "ALL"}) {
+    MadeStream stream(R"("allow_rollup_hdrs":true,)");
+    stream.Publish(1, 1, 1, "b");
+    stream.Publish(1, 2, 2);
+    stream.Publish(1, 3, 3, "a", "NATS/1.0\r\nNats-Rollup: " + scope + "\r\n\r\n");
+    stream.Publish(1, 4, 4);
+    EXPECT_EQ(Shown(stream.Start(k2145).returned), scope == "sub" ? "2" : "1-2");
+  }
 }
 
 TEST(RecoveryTest, AStreamThatDiscardsNewMessagesKeepsItsOldOnes) {
@@ -118,16 +151,16 @@ TEST(RecoveryTest, SomeReleasesOverlookAConsumerThatHasAcknowledgedNothing) {
   stream.Consume("idle", "b", 0, 0);
   EXPECT_EQ(RemovedBy(Removal::kIgnoredConsumer, stream.Start(k2910)), "1-2");
   EXPECT_EQ(Shown(stream.Start(k2910).served), "5-6");
-  EXPECT_EQ(Shown(stream.Start({9, 6}).served), "1-6");
-  EXPECT_EQ(Shown(stream.Start({9, 16}).served), "1-2,5-6");
+  EXPECT_EQ(Shown(stream.Start({2, 9, 6}).served), "1-6");
+  EXPECT_EQ(Shown(stream.Start({2, 9, 16}).served), "1-2,5-6");
 }
 
 TEST(RecoveryTest, SomeReleasesPurgeAStreamAtItsFirstSequence) {
   MadeStream stream(R"("first_seq":7,)");
   stream.Publish(1, 7, 9);
-  EXPECT_EQ(RemovedBy(Removal::kFirstSequence, stream.Start({10, 27})), "7-9");
+  EXPECT_EQ(RemovedBy(Removal::kFirstSequence, stream.Start({2, 10, 27})), "7-9");
   EXPECT_EQ(Shown(stream.Start(k21029).served), "7-9");
-  EXPECT_EQ(ReleasesToTry({10, 27}, k21029).size(), 2U);
+  EXPECT_EQ(ReleasesToTry({2, 10, 27}, k21029).size(), 2U);
 }
 
 TEST(RecoveryTest, ARebuildStopsAtTheFirstBadRecord) {
@@ -224,13 +257,13 @@ TEST(RecoveryTest, SomeReleasesRepeatAPurgeOfTheEmptyStream) {
   StreamScan scan = stream.Scan();
   scan.log.tail.group = std::make_shared<const RaftFolder>();
   scan.log.initially_purged = Sequences::Of({1, 2});
-  const auto served = [&](ServerRelease release) {
+  const auto served = [&](Release release) {
     return Shown(Recover(stream.read, scan, {release}).served);
   };
-  EXPECT_EQ(served({10, 27}), "3");
-  EXPECT_EQ(served({12, 10}), "1-3");
-  EXPECT_EQ(served({14, 1}), "3");
-  EXPECT_EQ(served({14, 2}), "1-3");
+  EXPECT_EQ(served({2, 10, 27}), "3");
+  EXPECT_EQ(served({2, 12, 10}), "1-3");
+  EXPECT_EQ(served({2, 14, 1}), "3");
+  EXPECT_EQ(served({2, 14, 2}), "1-3");
 }
 
 }  // namespace

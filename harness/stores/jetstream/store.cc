@@ -46,7 +46,7 @@ class ServerView {
   ServerView(const StreamFiles& files, const StreamScan& scan, const AssumedServer& server) {
     const bool is_uncommitted = scan.log.tail.committed_last < scan.log.tail.last.sequence ||
                                 !scan.log.removed_if_committed.empty();
-    for (const ServerRelease& release : ReleasesOf(files, scan, server)) {
+    for (const Release& release : ReleasesOf(files, scan, server)) {
       Recovery recovery = Recover(files, scan, {release});
       if (!recoveries_.empty() && recoveries_.back().removed == recovery.removed) continue;
       if (is_uncommitted) {
@@ -60,16 +60,15 @@ class ServerView {
 
   // No server loads a damaged backup, so nothing brings back what its stream had removed.
   void LeaveOutRemoved(const BackupNote& backup) {
-    if (!backup.is_incomplete) return;
-    removed_before_backup_ = recoveries_.back().returned;
-    if (backup.state) first_of_backup_ = backup.state->first_sequence;
+    if (backup.is_incomplete && backup.state) first_of_backup_ = backup.state->first_sequence;
   }
 
-  // A message counts as deleted if it was gone for every release before the server stopped.
+  // A message counts as deleted if it was gone for every release before the server stopped, even
+  // if a server brings it back at its start.
   void Judge(FoundMessage& message) const {
     if (message.kind != FoundKind::kMessage || !message.is_right) return;
     if (!message.why_not_served.empty()) return;
-    if (message.sequence < first_of_backup_ || removed_before_backup_.Contains(message.sequence)) {
+    if (message.sequence < first_of_backup_) {
       message.is_deleted = true;
       return;
     }
@@ -86,7 +85,7 @@ class ServerView {
     for (const Recovery& recovery : recoveries_) {
       const auto removal = recovery.RemovalOf(message.sequence);
       if (!removal) ++served;
-      if (removal && WasGoneBefore(*removal)) ++gone;
+      if (removal ? WasGoneBefore(*removal) : recovery.returned.Contains(message.sequence)) ++gone;
       reason = std::max(reason, removal);
     }
     message.is_deleted = gone == recoveries_.size();
@@ -103,22 +102,22 @@ class ServerView {
   }
 
  private:
-  static std::vector<ServerRelease> ReleasesOf(const StreamFiles& files, const StreamScan& scan,
-                                               const AssumedServer& server) {
-    constexpr int kAny = 9999;
-    constexpr int kMinorOfIndex[] = {0, 10, 11, 12, 14};
+  static std::vector<Release> ReleasesOf(const StreamFiles& files, const StreamScan& scan,
+                                         const AssumedServer& server) {
     if (server.first) return ReleasesToTry(*server.first, server.last);
+    release::Releases writers = {
+        scan.rules.allows_ttl ? release::kMessageTtl : release::kHasStreamIndex,
+        release::kKnownReleases.last};
     if (files.index) {
-      const int minor = kMinorOfIndex[files.index->version];
-      return ReleasesToTry({minor, 0}, {minor, kAny});
+      writers = release::kIndexWriters.at(static_cast<size_t>(files.index->version) - 1);
+    } else if (!files.block_indexes.empty()) {
+      writers = release::UpTo(release::kKnownReleases.first, release::kHasStreamIndex);
     }
-    if (!files.block_indexes.empty()) return ReleasesToTry({9, 0}, {9, kAny});
-    return ReleasesToTry({scan.rules.allows_ttl ? 11 : 10, 0}, {kAny, kAny});
+    return ReleasesToTry(writers.first, writers.last);
   }
 
   std::vector<Recovery> recoveries_;
   Sequences removed_if_committed_;
-  Sequences removed_before_backup_;
   uint64_t first_of_backup_ = 0;
 };
 

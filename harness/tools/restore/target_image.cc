@@ -6,11 +6,13 @@
 #include <cstdlib>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "harness/base/parse_json.h"
 #include "harness/base/text.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/stores/jetstream/consumer_state.h"
+#include "harness/tools/analysis/jetstream/known_releases.h"
 #include "harness/tools/common/message_selection.h"
 #include "reference/base/utf8.h"
 
@@ -22,23 +24,17 @@ using backup::StreamImage;
 
 constexpr char kRequiredLevel[] = "_nats.req.level";
 
-struct Feature {
-  const char* member;
-  uint64_t api_level;
-  const char* release;
-};
-constexpr std::array<Feature, 7> kStreamFeatures = {{{"allow_msg_ttl", 1, "2.11"},
-                                                     {"subject_delete_marker_ttl", 1, "2.11"},
-                                                     {"allow_atomic", 2, "2.12"},
-                                                     {"allow_msg_counter", 2, "2.12"},
-                                                     {"allow_msg_schedules", 2, "2.12"},
-                                                     {"persist_mode", 2, "2.12"},
-                                                     {"allow_batched", 4, "2.14"}}};
-constexpr std::array<Feature, 5> kConsumerFeatures = {{{"pause_until", 1, "2.11"},
-                                                       {"priority_groups", 1, "2.11"},
-                                                       {"priority_policy", 1, "2.11"},
-                                                       {"priority_timeout", 1, "2.11"},
-                                                       {"sourcing", 4, "2.14"}}};
+using analysis::jetstream::RecentMember;
+
+// Returns "NAME (nats-server 2.12)".
+std::string MemberText(const RecentMember& member) {
+  return member.name + " (nats-server " + analysis::ToText(release::Series(member.since.minor)) +
+         ")";
+}
+
+bool IsUnknownTo(const TargetServer& server, const RecentMember& member) {
+  return std::cmp_greater(analysis::jetstream::ApiLevelOf(member.since), server.api_level);
+}
 
 // Whether a server reads VALUE as it reads an absent member.
 bool IsUnset(const nlohmann::json& value) {
@@ -47,8 +43,8 @@ bool IsUnset(const nlohmann::json& value) {
   return value.empty() || value == false || value == 0;
 }
 
-bool IsInUse(const nlohmann::json& config, const Feature& feature) {
-  const nlohmann::json& value = client::PartOf(config, feature.member);
+bool IsInUse(const nlohmann::json& config, const RecentMember& feature) {
+  const nlohmann::json& value = client::PartOf(config, feature.name.c_str());
   return !IsUnset(value) && value != "none" && value != "default";
 }
 
@@ -96,10 +92,10 @@ void Rename(const std::string& name, StreamImage& image, std::vector<std::string
 Status CheckStreamFeatures(const StreamImage& image, const TargetServer& server) {
   std::vector<std::string> lacking;
   std::string options;
-  for (const Feature& feature : kStreamFeatures) {
-    if (feature.api_level <= server.api_level || !IsInUse(image.config, feature)) continue;
-    lacking.push_back(std::string(feature.member) + " (nats-server " + feature.release + ")");
-    options += std::string(" --set ") + feature.member + "=null";
+  for (const RecentMember& feature : analysis::jetstream::RecentStreamMembers()) {
+    if (!IsUnknownTo(server, feature) || !IsInUse(image.config, feature)) continue;
+    lacking.push_back(MemberText(feature));
+    options += std::string(" --set ") + feature.name + "=null";
   }
   if (lacking.empty()) return {};
   return {Code::kInvalid, "the server is too old for the stream's " + Join(lacking) +
@@ -108,12 +104,11 @@ Status CheckStreamFeatures(const StreamImage& image, const TargetServer& server)
 
 Status CheckConsumerFeatures(const StreamImage& image, const TargetServer& server) {
   for (const ConsumerImage& consumer : image.consumers) {
-    for (const Feature& feature : kConsumerFeatures) {
-      if (feature.api_level <= server.api_level || !IsInUse(consumer.config, feature)) continue;
+    for (const RecentMember& feature : analysis::jetstream::RecentConsumerMembers()) {
+      if (!IsUnknownTo(server, feature) || !IsInUse(consumer.config, feature)) continue;
       return {Code::kInvalid,
-              "the server is too old for " + std::string(feature.member) + " (nats-server " +
-                  feature.release + ") of consumer " + consumer.name +
-                  ". Upgrade it, or give that up with --set consumers." + feature.member + "=null"};
+              "the server is too old for " + MemberText(feature) + " of consumer " + consumer.name +
+                  ". Upgrade it, or give that up with --set consumers." + feature.name + "=null"};
     }
   }
   return {};
@@ -156,6 +151,24 @@ void PinConsumersAtStart(StreamImage& image, std::vector<std::string>& notes) {
 void SkipToStartOfMirror(StreamImage& image) {
   const uint64_t start = client::NumberOf(client::PartOf(image.config, "mirror"), "opt_start_seq");
   if (image.last_sequence == 0 && start > 0) image.last_sequence = start - 1;
+}
+
+// Adds what the user should know about the backups that STREAM comes from. The report on the source
+// covers the damage that has cost something.
+void DescribeBackups(const rescue::RecoveredStream& stream, std::vector<std::string>& notes) {
+  uint64_t consumers = 0;
+  for (const rescue::StreamCopy* copy : stream.copies) {
+    if (copy->backup == nullptr || copy->backup->is_incomplete) continue;
+    if (copy->backup->state) consumers = std::max(consumers, copy->backup->state->consumers);
+    if (copy->backup->damage.empty()) continue;
+    notes.push_back(
+        "its backup has a flaw: " + Join(copy->backup->damage, "; ") +
+        (copy->backup->state ? "" : ". Edits of backup.json may not have been applied"));
+  }
+  if (consumers <= stream.contents.consumers.size()) return;
+  notes.push_back("the backup has only " + std::to_string(stream.contents.consumers.size()) +
+                  " of the " + Counted(consumers, "consumer") +
+                  " that the stream had. The others were not saved, so they are not restored");
 }
 
 // Reads a size such as 10MB. As in the configuration of a server, a kilobyte has 1024 bytes.
@@ -223,14 +236,15 @@ Result<Settings> ParseSettings(const std::vector<std::string>& words) {
 
 Status CheckStreamName(const std::string& name) {
   constexpr size_t kNameBytesMax = 255;
-  const auto is_forbidden = [](unsigned char c) {
-    return c <= ' ' || c == 0x7f ||
-           std::string_view(".*>/\\").find(static_cast<char>(c)) != std::string_view::npos;
+  // Servers accept other control characters.
+  const auto is_forbidden = [](char c) {
+    return c == 0 || std::string_view(" \t\r\n\f.*>/\\").find(c) != std::string_view::npos;
   };
   if (!name.empty() && name.size() <= kNameBytesMax && std::ranges::none_of(name, is_forbidden))
     return {};
   return {Code::kInvalid,
-          "the name of a stream has 1 to 255 bytes, and no spaces, dots, wildcards or slashes"};
+          "the name of a stream has 1 to 255 bytes, and no whitespace, null bytes, dots, wildcards "
+          "or slashes"};
 }
 
 TargetServer TargetServerOf(const nlohmann::json& account_info) {
@@ -252,6 +266,9 @@ Result<StreamImage> ImageFor(const rescue::RecoveredStream& stream, const Change
                              const TargetServer& server, std::vector<std::string>& notes) {
   StreamImage image = backup::ImageOf(stream);
   image.releases = {{2, server.may_be_2_9 ? 9 : 10, 0}};
+  // From 2.14 on, a server fails to encrypt an empty block at its start, and deletes the stream.
+  image.omits_empty_block = true;
+  DescribeBackups(stream, notes);
   if (!changes.name.empty() && changes.name != stream.name) Rename(changes.name, image, notes);
   ATREST_TRY(CheckStreamName(image.name));
   if (changes.replicas > 0) SetReplicas(changes.replicas, image);

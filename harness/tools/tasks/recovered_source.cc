@@ -56,10 +56,6 @@ Result<std::vector<rescue::GivenConfiguration>> ReadStreamConfigurations(
 Status RecoveredSource::Open() {
   const source::Request& given = choice_.source;
   request_.selection = choice_.selection;
-  for (const std::string& stream : choice_.streams) {
-    const bool needs_account = !choice_.account.empty() && stream.find('/') == std::string::npos;
-    request_.selection.streams.push_back(needs_account ? choice_.account + "/" + stream : stream);
-  }
   ATREST_ASSIGN(auto sources, source::Open(given, source::Reach::kStores));
   stores_ = std::move(sources.named);
   for (const source::Source& store : stores_) ATREST_TRY(CheckIsOfJetStream(store));
@@ -77,6 +73,7 @@ Ending RecoveredSource::Recover() {
     ATREST_TRY(listed_.emplace_back(store, choice_.source, false).List());
     request_.stores.push_back(std::move(listed_.back().store()));
   }
+  ATREST_TRY(ChooseStreams());
   auto report = rescue_.emplace(request_).Plan(streams_);
   if (report.status().code() == Code::kUnsupported) return report.status();
   if (!report.ok()) return {Outcome::kFailed, report.status().message()};
@@ -88,12 +85,27 @@ Ending RecoveredSource::Recover() {
   return Outcome::kComplete;
 }
 
+Status RecoveredSource::ChooseStreams() {
+  if (choice_.account.empty() && choice_.streams.empty() && choice_.resolver.empty())
+    return Status();
+  ATREST_ASSIGN(account_names_, analysis::NamesOfAccounts(request_.stores, choice_.resolver));
+  ATREST_ASSIGN(account_, analysis::KeyOfAccount(account_names_, choice_.account));
+  for (const std::string& stream : choice_.streams) {
+    const size_t slash = stream.rfind('/');
+    const std::string given = slash == std::string::npos ? account_ : stream.substr(0, slash);
+    ATREST_ASSIGN(const std::string account, analysis::KeyOfAccount(account_names_, given));
+    request_.selection.streams.push_back(
+        account.empty() ? stream : account + "/" + stream.substr(slash + 1));
+  }
+  return Status();
+}
+
 // STREAM is ACCOUNT/STREAM.
 bool RecoveredSource::IsChosen(const std::string& stream) const {
   const std::vector<std::string>& wanted = request_.selection.streams;
   const auto names_it = [&](const std::string& name) { return IsCalled(stream, name); };
   return (wanted.empty() || std::ranges::any_of(wanted, names_it)) &&
-         (choice_.account.empty() || stream.starts_with(choice_.account + "/"));
+         (account_.empty() || stream.starts_with(account_ + "/"));
 }
 
 Status RecoveredSource::CheckChoice() const {
@@ -101,9 +113,10 @@ Status RecoveredSource::CheckChoice() const {
   std::set<std::string> accounts;
   for (const rescue::Rescued& stream : report_.streams) {
     streams.insert(stream.name);
-    accounts.insert(stream.name.substr(0, stream.name.rfind('/')));
+    const std::string account = stream.name.substr(0, stream.name.rfind('/'));
+    accounts.insert(analysis::AccountText(account_names_, account));
   }
-  if (!choice_.account.empty() && !accounts.contains(choice_.account)) {
+  if (!account_.empty() && !accounts.contains(analysis::AccountText(account_names_, account_))) {
     return Status(Code::kInvalid, "the source has no account " + choice_.account + "; it has " +
                                       SomeNames(accounts) +
                                       ". On a server, the login decides the account");
@@ -122,11 +135,11 @@ void RecoveredSource::KeepChosenStreams() {
   std::erase_if(streams_, [&](const rescue::RecoveredStream& it) { return !IsChosen(it.shown()); });
   const uint64_t others =
       std::erase_if(report_.streams, [&](const rescue::Rescued& it) { return !IsChosen(it.name); });
-  if (others == 0) return;
   std::erase_if(report_.judgement.carried_over, [&](const analysis::Finding& finding) {
     return !finding.stream.empty() && !finding.folder.empty() &&
            finding.folder.find("_js_/") == std::string::npos && !IsChosen(finding.stream);
   });
+  if (others == 0) return;
   report_.notes.push_back("The source has " + Counted(others, "other stream") +
                           ", which --account or --stream left out.");
 }

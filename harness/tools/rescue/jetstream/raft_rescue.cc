@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cctype>
+#include <set>
 
 #include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/common/jetstream/index_writer.h"
 #include "harness/tools/common/jetstream/stream_writer.h"
 
@@ -126,9 +128,17 @@ Status RaftRescue::CopyLog(const StreamCopy& group) {
     const std::string block = std::to_string(number);
     ATREST_TRY(CopyKeyFile(group, "msgs/" + block + ".key", key, ":" + block));
   }
+  std::set<std::string> keyless;
+  for (const uint64_t number :
+       analysis::jetstream::EmptyBlocksWithoutKey(group.folder, group.files))
+    keyless.insert(group.folder.BlockEntry(number).path);
   for (const auto& [path, entry] : group.folder.files) {
-    if (path.starts_with("msgs/") && !path.ends_with(".key") && path != "msgs/index.db")
+    if (!path.starts_with("msgs/") || path.ends_with(".key") || path == "msgs/index.db") continue;
+    if (keyless.contains(entry.path)) {
+      findings_.repaired.push_back("left out " + entry.path + ", an empty block without a key");
+    } else {
       ATREST_TRY(CopyFile(group, path));
+    }
   }
   return {};
 }
