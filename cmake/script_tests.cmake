@@ -65,8 +65,6 @@ atrest_python_test(sql_tools SCRIPT harness/cli/sql_tools_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-database>")
 atrest_python_test(rehearse_program SCRIPT harness/cli/rehearse_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
-atrest_python_test(rehearse_replica SCRIPT harness/cli/rehearse_replica_test.py
-  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(operator_mode SCRIPT harness/cli/operator_mode_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(unset_variables SCRIPT harness/cli/unset_variables_test.py

@@ -238,13 +238,26 @@ class OperatorTest(program.ProgramTest):
             tar.add(self.store, "data")
         self.backed_up(0, archive, "--account", "APP")
 
-    def test_a_name_of_two_accounts_is_refused(self):
+    def test_restore_chooses_among_accounts_by_name(self):
         twin = Nkey("A")
         shutil.copytree(program.ROOT / "fixtures/jetstream/2.9.10/plain/store/jetstream/$G",
                         self.store / "jetstream" / twin.public)
         self.operator.full_resolver(self.store / "jwt", self.operator.account())
-        (self.store / f"jwt/{twin.public}.jwt").write_text(self.operator.account(subject=twin))
-        self.assertIn("several accounts", self.backed_up(64, self.store, "--account", "APP").stderr)
+        (self.folder / "new").mkdir()
+        server = Server(self.folder / "new")
+        self.addCleanup(server.stop)
+
+        def restored(code, twin_name, *options):
+            jwt = self.operator.account(subject=twin, name=twin_name)
+            (self.store / f"jwt/{twin.public}.jwt").write_text(jwt)
+            return self.ended(code, "restore", self.store, "--key", "secret", "--to",
+                              f"nats://127.0.0.1:{server.port}", *options,
+                              XDG_STATE_HOME=str(self.folder)).stderr
+        self.assertIn("several accounts have the name", restored(64, "APP", "--account", "APP"))
+        self.assertIn(f"TWIN ({twin.public})", restored(64, "TWIN"))
+        restored(0, "TWIN", "--account", "APP")
+        with contextlib.closing(Client(server.port)) as client:
+            self.assertEqual(sorted(EVERYTHING), sorted(client.ask("STREAM.NAMES")["streams"]))
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@ import json
 import unittest
 
 import program
-from jetstream_client import SERVER as NATS_SERVER
+from jetstream_client import SERVER as NATS_SERVER, golden_stores
 
 STORES = program.ROOT / "fixtures/jetstream/2.9.10"
 KEY = "golden-key-1"
@@ -22,7 +22,7 @@ class UnsetVariablesTest(program.ProgramTest):
     def rehearsed(self, code, text):
         if not NATS_SERVER:
             self.skipTest("there is no nats-server")
-        done = self.ended(code, "rehearse", STORES / "aes/store", "--key", KEY, "--json",
+        done = self.ended(code, "rehearse", golden_stores() / "aes/store", "--json",
                           "--server", NATS_SERVER, "--config", self.write("nats.conf", text))
         return json.loads(done.stdout)
 
@@ -47,6 +47,11 @@ class UnsetVariablesTest(program.ProgramTest):
                      JETSTREAM + f"operator: ${UNSET}\nresolver: MEMORY"):
             with self.subTest(text):
                 self.assert_is_requested(self.inspected(1, text))
+
+    def test_the_request_for_the_variable_is_the_next_step(self):
+        config = self.write("nats.conf", f"jetstream {{ key: ${UNSET} }}")
+        done = self.ended(1, "inspect", STORES / "aes/store", "--check", "--", "-c", config)
+        self.assertRegex(done.stdout, f"Next +Set {UNSET} ")
 
     def test_a_variable_that_does_not_matter_is_only_named(self):
         for text in (f"server_name: ${UNSET}", f"port: ${UNSET}",

@@ -108,9 +108,9 @@ restore::RestoreOptions RestoreOptionsFrom(const RestoreArguments& arguments) {
 
 // A login belongs to one account, and a name fits one stream.
 void RefuseAmbiguousSource(const RestoreArguments& arguments,
-                           const std::vector<rescue::RecoveredStream>& streams) {
-  std::set<std::string> accounts;
-  for (const rescue::RecoveredStream& stream : streams) accounts.insert(stream.account);
+                           const tasks::RecoveredSource& source) {
+  const std::vector<rescue::RecoveredStream>& streams = source.streams();
+  const std::set<std::string> accounts = source.ShownAccounts();
   if (accounts.size() > 1) {
     throw CommandError{ExitCode::kUsage,
                        "the source has streams of several accounts (" + Join(accounts) +
@@ -143,7 +143,7 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
   Must(connected, exit_code(connected));
   if (const tasks::Ending ending = source.Recover(); !ending.is_complete())
     return ExitCodeOf(ending);
-  RefuseAmbiguousSource(arguments, source.streams());
+  RefuseAmbiguousSource(arguments, source);
   restore::RestoreReport report{options.server.Shown(), source.report()};
   const Status restored = restorer.Run(source.streams(), report.streams);
   report.error = restored.message();

@@ -85,9 +85,14 @@ Ending RecoveredSource::Recover() {
   return Outcome::kComplete;
 }
 
+std::set<std::string> RecoveredSource::ShownAccounts() const {
+  std::set<std::string> accounts;
+  for (const rescue::RecoveredStream& stream : streams_)
+    accounts.insert(analysis::AccountText(account_names_, stream.account));
+  return accounts;
+}
+
 Status RecoveredSource::ChooseStreams() {
-  if (choice_.account.empty() && choice_.streams.empty() && choice_.resolver.empty())
-    return Status();
   ATREST_ASSIGN(account_names_, analysis::NamesOfAccounts(request_.stores, choice_.resolver));
   ATREST_ASSIGN(account_, analysis::KeyOfAccount(account_names_, choice_.account));
   for (const std::string& stream : choice_.streams) {

@@ -5,6 +5,7 @@
 
 #include <deque>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -42,6 +43,8 @@ class RecoveredSource {
   rescue::Report& report() { return report_; }
   const stores::Workers& workers() const { return request_.stores.front().workers; }
   const analysis::Question& question() const { return request_.question; }
+  // The accounts of the chosen streams, each with its name if that is known.
+  std::set<std::string> ShownAccounts() const;
 
  private:
   Status ChooseStreams();

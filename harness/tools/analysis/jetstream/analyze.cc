@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/jetstream/assumptions.h"
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/jetstream/key_use.h"
@@ -17,7 +18,6 @@
 #include "harness/tools/analysis/jetstream/replica_comparison.h"
 #include "harness/tools/analysis/jetstream/store_findings.h"
 #include "harness/tools/analysis/jetstream/stream_outcome.h"
-#include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/source_findings.h"
 
 namespace atrest::analysis::jetstream {
@@ -169,11 +169,14 @@ void AddSourceFindings(const js::SourceNotes& notes, const std::vector<js::Strea
   if (!notes.backups.empty()) analysis.remarks.push_back(BackupRemark(notes.backups.size()));
 }
 
-// What an incomplete CONFIG lacks may settle every other doubt, such as that about the key.
-void AskForMissingValues(const ServerConfig& config, Analysis& analysis) {
-  Findings doubts;
-  AddConfigurationDoubts(config, doubts);
-  if (analysis.answer() == Answer::kUnknown) analysis.next = NextStepOf(doubts);
+// An unset variable may hold the key, so the request to set it replaces the request for a key.
+void AskForVariablesFirst(const ServerConfig& config, Findings& findings) {
+  if (std::ranges::count(config.unset_variables, UnsetVariable::Reach::kSettings, &UnsetVariable::reach) == 0) return;
+  for (Finding& finding : findings) {
+    if (finding.effect != Effect::kNotUnderstood || !Has(finding, kAsksForInput)) continue;
+    finding.advice.clear();
+    finding.command.clear();
+  }
 }
 
 // A server that does not start serves nothing.
@@ -244,7 +247,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   AddSourceFindings(js::NotesOf(store.tree), layout.folders, request.question.commands, analysis);
   ApplyFailedStart(analysis);
   StateAssumptions({request, overview.keys, given.keys, store.keys, server, nodes}, analysis);
-  if (asked.config && !request.config) AskForMissingValues(*asked.config, analysis);
+  if (asked.config) AskForVariablesFirst(*asked.config, analysis.findings);
   return analysis;
 }
 

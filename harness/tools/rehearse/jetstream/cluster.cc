@@ -16,7 +16,7 @@ namespace {
 // Each times the patience. Restarted nodes elect within ten seconds.
 constexpr std::chrono::milliseconds kLeadersMax(10'000);
 // A replica can begin to catch up only when its group has a leader.
-constexpr std::chrono::milliseconds kCatchUpMax(15'000);
+constexpr std::chrono::milliseconds kCatchUpMax(10'000);
 // Where nobody leads, no answer comes.
 constexpr std::chrono::milliseconds kInfoMax(1'000);
 
@@ -179,11 +179,15 @@ Unsettled AwaitLeaders(NodeGroup& nodes, const Logins& logins, const Contents& s
     if (group.state != Group::State::kSettled) group.state = probe.StateOf(group);
     return group.state == Group::State::kSettled;
   };
+  const auto has_leader = [&](Group& group) {
+    if (group.state == Group::State::kLeaderless) group.state = probe.StateOf(group);
+    return group.state != Group::State::kLeaderless;
+  };
   nodes.Await(kLeadersMax * patience,
-              [&] { return std::all_of(groups.begin(), groups.end(), is_settled); });
-  // That wait stops at the first group that does not settle, so the later ones are asked now.
+              [&] { return std::all_of(groups.begin(), groups.end(), has_leader); });
+  // That wait stops at the first group without a leader, so the later ones are asked now.
   for (Group& group : groups) {
-    if (nodes.Refusal().empty()) is_settled(group);
+    if (nodes.Refusal().empty()) has_leader(group);
   }
   nodes.Await(kCatchUpMax * patience, [&] {
     return std::ranges::count_if(groups, [&](Group& group) {
