@@ -148,8 +148,8 @@ class Replay {
           message.sequence <= indexed_up_to_ && files_.IsRemoved(block.number, message.sequence);
       if (is_in_order && !was_removed && messages_.size() < kNone) messages_.push_back(message);
     };
-    // An erased message counted until its tombstone. Since its subject is lost, it is left out if it
-    // may have taken the place of another message.
+    // An erased message counted until its tombstone. Since its subject is lost, it is left out if
+    // it may have taken the place of another message.
     auto erased = block.erased_records.begin();
     const auto add_erased_before = [&](uint64_t sequence) {
       for (; erased != block.erased_records.end() && erased->sequence < sequence; ++erased) {

@@ -1,6 +1,6 @@
 // Finds the messages that a stream's limits and rollups evicted while its server ran. A server
-// writes no tombstone for those that a limit evicts. If it rebuilds its index, it applies the limits
-// only to what is left at the end, so they return where a later deletion has made room for them.
+// writes no tombstone for those that a limit evicts. If it rebuilds its index, it applies the
+// limits only to what is left at the end, so they return where a later deletion has made room.
 // The order of the messages and tombstones in the blocks still shows that they were evicted.
 // Memory: 24 bytes for each message that a limit or a rollup may concern.
 // Threads: pure functions.

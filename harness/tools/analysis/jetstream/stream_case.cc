@@ -135,7 +135,8 @@ bool StreamCase::IsRecreatedByCluster() const {
   if (server.config != nullptr && server.config->ClusteredBy().empty()) return false;
   const auto& key = facts.node->metadata.front().files->files.meta.key;
   const std::string name = js::QualifiedName(facts.folder.account, facts.folder.stream);
-  return (!key || server.FitOf(*key) == KeyFit::kFits) &&
+  // Servers encrypt Raft logs with ChaCha20, whichever cipher is configured.
+  return (!key || server.FitOf(*key) >= KeyFit::kOtherCipher) &&
          facts.node->FindAssignment(name) != nullptr;
 }
 
