@@ -187,8 +187,8 @@ std::string PeerIdOf(const std::string& server_name) {
 
 void RecommendSingleServer(const Commands& commands, Finding& finding) {
   finding.advice =
-      "Inspect the other nodes before you start the cluster. If most nodes are intact, start those "
-      "first. Otherwise move all stores aside, start the cluster on empty directories, and run `" +
+      "If most nodes of the cluster are intact, start those first. Otherwise move all stores "
+      "aside, start the cluster on empty directories, and run `" +
       commands.Of("restore", "--to URL") +
       "`. Or write a store for a single server with the command below. Either command needs the "
       "directories of all nodes.";
@@ -213,7 +213,7 @@ std::vector<uint64_t> EmptyBlocksWithoutKey(const js::StreamFolder& group,
 Findings GroupBlockFindings(const js::StreamFolder& group, const js::StreamFiles& files,
                             const AssumedServer& server, const Release& release,
                             const Commands& commands) {
-  if (release < kStrictRecovery || !server.has_key) return {};
+  if (release < release::kStrictRecovery || !server.has_key) return {};
   if (server.config != nullptr && server.config->ClusteredBy().empty()) return {};
   const bool is_metadata = group.name == js::kMetaGroupName;
   Findings findings;
