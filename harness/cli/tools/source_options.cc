@@ -42,7 +42,7 @@ void AddArchiveOptions(options::Verb verb) {
     stores::archive::Settings().expanded_max = ParseByteCount(text);
   };
   verb.Each("--max-expanded", take,
-            "Refuse an archive or backup that expands beyond this size, such as 500M or 20G "
+            "Refuse an archive, backup or dump that expands beyond this size, such as 500M or 20G "
             "(default: 200 times its own size, but at least 1G)")
       .Called("SIZE");
 }
@@ -109,7 +109,12 @@ void AddSourceOptions(options::Verb verb, SourceArguments& arguments) {
       .Required();
   AddKeyOptions(verb, choice.source.keys);
   verb.Take("--account", choice.account,
-            "Use only the source's streams that belong to this account");
+            "Use only the source's streams that belong to this account. In operator mode, give the "
+            "account's name or its public key");
+  verb.Take("--resolver", choice.resolver,
+            "Take the names of accounts from this server configuration or resolver directory. By "
+            "default, their JWTs are looked for in and beside the store")
+      .Called("PATH");
   verb.Take("--stream", choice.streams, "Use only this stream ([ACCOUNT/]STREAM). May be repeated")
       .OneEach();
   AddSelectionOptions(verb, arguments.selection);

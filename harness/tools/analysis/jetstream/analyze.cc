@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/jetstream/assumptions.h"
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/jetstream/key_use.h"
@@ -54,19 +55,17 @@ Overview ReadOverview(const stores::StoreToRead& store,
 }
 
 Releases WritersOf(const Overview& overview, const js::SourceNotes& notes) {
-  constexpr Release kWritesMessageArchives = {2, 15, 0};
   Releases writers = overview.writer.PossibleWriters();
-  if (!notes.backups.empty() && writers.last >= kWritesMessageArchives &&
+  if (!notes.backups.empty() && writers.last >= release::kWritesMessageArchives &&
       std::ranges::all_of(notes.backups, &js::BackupNote::has_message_archive)) {
-    writers.first = std::max(writers.first, kWritesMessageArchives);
+    writers.first = std::max(writers.first, release::kWritesMessageArchives);
   }
   return writers;
 }
 
 // Returns the known releases that come closest to those that are asked about.
 Releases ReleasesToJudge(const Releases& asked, Findings& findings) {
-  constexpr Releases kNeverReleased = {{2, 13, 0}, {2, 13, kAnyNumber}};
-  if (!kKnownReleases.Contains(asked) || kNeverReleased.Contains(asked)) {
+  if (!release::kKnownReleases.Contains(asked) || release::kNeverReleased.Contains(asked)) {
     Finding& finding = findings.emplace_back(Finding{"unknown-release", Effect::kUnpredictable});
     finding.cause =
         "atrest knows the series 2.9 to 2.12, 2.14 and 2.15 of nats-server, and cannot "
@@ -74,8 +73,8 @@ Releases ReleasesToJudge(const Releases& asked, Findings& findings) {
         ToText(asked) + " does.";
     finding.advice = "Try that server on a copy of the store with `atrest rehearse`.";
   }
-  const Release first = std::clamp(asked.first, kKnownReleases.first, Release{2, 15, 0});
-  return {first, std::clamp(asked.last, first, kKnownReleases.last)};
+  const Release first = std::clamp(asked.first, release::kKnownReleases.first, release::kSeries15);
+  return {first, std::clamp(asked.last, first, release::kKnownReleases.last)};
 }
 
 void Append(Findings more, Findings& findings) {
@@ -89,8 +88,10 @@ AnalysedStream AnalyzeFolder(const stores::StoreToRead& store, const js::StreamF
   const js::StreamFiles files = js::ReadStreamFiles(store.tree, folder, keys);
   FindingsByRelease findings(context.ranges);
   for (const Releases& range : context.ranges) {
-    findings.Add(
-        GroupKeyFindings(folder, files, context.server, range.first, context.question.commands));
+    const Commands& commands = context.question.commands;
+    Findings found = GroupKeyFindings(folder, files, context.server, range.first, commands);
+    Append(GroupBlockFindings(folder, files, context.server, range.first, commands), found);
+    findings.Add(std::move(found));
   }
   return {{}, std::move(findings).Combined()};
 }
@@ -168,6 +169,18 @@ void AddSourceFindings(const js::SourceNotes& notes, const std::vector<js::Strea
   if (!notes.backups.empty()) analysis.remarks.push_back(BackupRemark(notes.backups.size()));
 }
 
+// An unset variable may hold the key, so the request to set it replaces the request for a key.
+void AskForVariablesFirst(const ServerConfig& config, Findings& findings) {
+  if (std::ranges::count(config.unset_variables, UnsetVariable::Reach::kSettings,
+                         &UnsetVariable::reach) == 0)
+    return;
+  for (Finding& finding : findings) {
+    if (finding.effect != Effect::kNotUnderstood || !Has(finding, kAsksForInput)) continue;
+    finding.advice.clear();
+    finding.command.clear();
+  }
+}
+
 // A server that does not start serves nothing.
 void ApplyFailedStart(Analysis& analysis) {
   if (!PreventsStart(analysis.findings)) return;
@@ -187,11 +200,15 @@ Result<Analysis> Analyze(const stores::StoreToRead& store, const Request& reques
 }
 
 Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout& layout,
-                         const Request& request) {
+                         const Request& asked) {
+  // An incomplete configuration yields its keys and its own findings, but none about the streams.
+  Request request = asked;
+  if (request.config && !request.config->IsComplete()) request.config.reset();
   const ServerConfig* config = request.config ? &*request.config : nullptr;
   if (config != nullptr && !config->refusal.empty()) config = nullptr;
-  const stores::StoreToRead store{given.tree, given.files, given.place,
-                                  WithConfiguredKeys(given.keys, config), given.workers};
+  const stores::StoreToRead store{
+      given.tree, given.files, given.place,
+      WithConfiguredKeys(given.keys, asked.config ? &*asked.config : nullptr), given.workers};
   const Overview overview = ReadOverview(store, layout.folders);
   const Releases writers = WritersOf(overview, js::NotesOf(store.tree));
 
@@ -204,7 +221,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   DescribeKeys(overview.keys, analysis.findings.size(), store.keys, writers, analysis);
   const std::vector<Releases> ranges =
       AlikeRanges(ReleasesToJudge(analysis.releases, analysis.findings));
-  if (request.config) AddConfigurationFindings(*request.config, ranges, analysis);
+  if (asked.config) AddConfigurationFindings(*asked.config, ranges, analysis);
   std::vector<Surroundings> surroundings =
       SurveySurroundings(store, layout.folders, overview.settings, request, analysis.findings);
   NoteTemporaryBlocks(layout, surroundings);
@@ -232,6 +249,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   AddSourceFindings(js::NotesOf(store.tree), layout.folders, request.question.commands, analysis);
   ApplyFailedStart(analysis);
   StateAssumptions({request, overview.keys, given.keys, store.keys, server, nodes}, analysis);
+  if (asked.config) AskForVariablesFirst(*asked.config, analysis.findings);
   return analysis;
 }
 

@@ -136,7 +136,7 @@ class NodeCheck {
     const js::StreamFolder& folder = metadata.files->folder;
     const std::string account = config.system_account.empty() ? "$SYS" : config.system_account;
     const auto& peers = metadata.group.peers;
-    if (!config.is_operator_mode && folder.account != account) {
+    if (folder.account != account) {
       Finding& finding = Add("cluster-system-account-changed", Effect::kDeleted, folder,
                              "The Raft groups are stored under the account " + folder.account +
                                  ", but the configured system account is " + account +
@@ -187,12 +187,51 @@ std::string PeerIdOf(const std::string& server_name) {
 
 void RecommendSingleServer(const Commands& commands, Finding& finding) {
   finding.advice =
-      "Do not start the cluster unless some node has intact metadata. If none has, move all stores "
+      "If most nodes of the cluster are intact, start those first. Otherwise move all stores "
       "aside, start the cluster on empty directories, and run `" +
       commands.Of("restore", "--to URL") +
       "`. Or write a store for a single server with the command below. Either command needs the "
       "directories of all nodes.";
   finding.command = commands.Rescue("--single-server");
+}
+
+std::vector<uint64_t> EmptyBlocksWithoutKey(const js::StreamFolder& group,
+                                            const js::StreamFiles& files) {
+  std::vector<uint64_t> numbers;
+  if (!files.meta.key) return numbers;
+  for (const uint64_t number : group.blocks) {
+    const js::KeyFile* key = files.KeyOfBlock(number);
+    // A server that accepts the index does not open the empty block at which it ends.
+    const bool ends_index = files.is_index_intact && !files.is_index_clear &&
+                            files.index->last_block == number && number == *group.blocks.rbegin();
+    if (group.BlockEntry(number).size == 0 && (key == nullptr || !key->cipher) && !ends_index)
+      numbers.push_back(number);
+  }
+  return numbers;
+}
+
+Findings GroupBlockFindings(const js::StreamFolder& group, const js::StreamFiles& files,
+                            const AssumedServer& server, const Release& release,
+                            const Commands& commands) {
+  if (release < release::kStrictRecovery || !server.has_key) return {};
+  if (server.config != nullptr && server.config->ClusteredBy().empty()) return {};
+  const bool is_metadata = group.name == js::kMetaGroupName;
+  Findings findings;
+  for (const uint64_t number : EmptyBlocksWithoutKey(group, files)) {
+    // A damaged key file has its own finding.
+    if (files.KeyOfBlock(number) != nullptr) continue;
+    Finding& finding = findings.emplace_back(
+        Finding{"raft-block-without-key", is_metadata ? Effect::kNoStart : Effect::kNotServed});
+    finding.file = group.BlockEntry(number).path;
+    finding.folder = group.path;
+    finding.cause =
+        std::string(
+            "The node was killed as it began a new block of a Raft log, before it wrote the "
+            "block's key file. At its next start it logs \"corrupt state file\" and ") +
+        (is_metadata ? "exits." : "leaves its replica of the stream or consumer offline.");
+    Recommend(Step::kRescue, commands, finding);
+  }
+  return findings;
 }
 
 void AddNodeFindings(const js::ClusterNodes& nodes, const std::vector<js::StreamFolder>& folders,

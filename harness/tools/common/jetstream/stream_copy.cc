@@ -9,6 +9,7 @@
 #include "harness/base/text.h"
 #include "harness/stores/caching_tree.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
+#include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
 #include "reference/base/assign.h"
 
@@ -47,13 +48,10 @@ void ReferToKeys(const stores::NamedKeys& keys, StreamFiles& files) {
   }
 }
 
-// Where the analysis calls it a fault that removed messages return, the new store repairs it.
+// Removed messages that a server would bring back stay out of the new store.
 void LeaveOutReturned(StreamCopy& copy) {
-  const bool is_fault = std::ranges::any_of(copy.findings, [](const Finding& finding) {
-    return finding.effect == analysis::Effect::kServedWrongly && finding.consumer.empty();
-  });
   StreamContents& contents = copy.contents;
-  if (!is_fault || contents.returned.empty()) return;
+  if (contents.returned.empty()) return;
   contents.held = contents.held.Without(contents.returned);
   contents.removed = StreamContents::Sequences::UnionOf({&contents.removed, &contents.returned});
   contents.is_settled = false;
@@ -209,7 +207,7 @@ std::vector<std::string> MetadataProblems(const analysis::Findings& findings) {
   constexpr size_t kPlacesShownMax = 10;
   std::map<std::string, std::vector<std::string>> places;
   for (const Finding& finding : findings) {
-    if (!finding.id.starts_with("cluster-") || analysis::IsSafe(finding.effect)) continue;
+    if (!Has(finding, analysis::kClusterMetadata) || analysis::IsSafe(finding.effect)) continue;
     std::vector<std::string>& own = places[finding.cause];
     if (finding.stream.empty()) continue;
     own.push_back(finding.stream + (finding.consumer.empty() ? "" : "/" + finding.consumer));
