@@ -44,12 +44,12 @@ class CrosscheckTest(ProgramTest):
 
     def test_a_planted_fault_is_found_shrunk_and_replayed(self):
         faulty = self.write("drops-a-message", f'#!/bin/sh\n"{ATREST}" "$@" | sed 1d\n', True)
-        report = self.crosscheck(1, faulty, "--single", 1, "--seed", 2, "--steps", 16,
+        report = self.crosscheck(1, faulty, "--single", 1, "--seed", 4, "--steps", 16,
                                  "--verbs", "export", "--shrink", 15)
         self.assertEqual(report["failures"], ["false_safe on 1 store"])
         minimal = self.folder / "saved/minimal-export-false_safe"
         original, shrunk = (json.loads((folder / "scenario.json").read_text())["steps"]
-                            for folder in (self.folder / "saved/single-2", minimal))
+                            for folder in (self.folder / "saved/single-4", minimal))
         self.assertLess(len(shrunk), len(original))
         replay = ("--replay", minimal, "--verbs", "export", "--shrink", 0)
         self.assertEqual(self.crosscheck(1, faulty, *replay)["failures"], report["failures"])

@@ -12,7 +12,7 @@
 namespace atrest::rescue {
 
 // COPIES are those of STREAM ("ACCOUNT/STREAM"), with their Raft logs applied and the most current
-// node first. NEWEST may be null. Returns the copies that had a position which no delivery explains.
+// node first. NEWEST may be null. Returns the copies with a position that no delivery explains.
 std::set<const StreamCopy*> MergeConsumers(const std::vector<StreamCopy*>& copies,
                                            const std::string& stream,
                                            const stores::jetstream::MetaGroup* newest,

@@ -414,8 +414,9 @@ void JetstreamRescue::SayUnused() {
   }
 }
 
-// The new store looks intact and keeps its Raft log, so the cluster does not fill its gaps.
-void JetstreamRescue::WarnOfIncompleteReplicas() {
+// The new store looks intact and keeps its Raft log, so the cluster need not fill its gaps.
+// Returns whether there are any.
+bool JetstreamRescue::WarnOfIncompleteReplicas() {
   std::vector<std::string> incomplete;
   for (size_t i = 0; i < rescues_.size(); ++i) {
     const StreamWriter::Place& place = rescues_[i].place();
@@ -423,20 +424,21 @@ void JetstreamRescue::WarnOfIncompleteReplicas() {
     if (copy.replayed && copy.LacksMessages() && !report_.streams[i].lost.empty())
       incomplete.push_back(report_.streams[i].name);
   }
-  if (incomplete.empty()) return;
+  if (incomplete.empty()) return false;
   report_.next.push_back(
       "Do not start this store in its cluster if another node has the messages lost from " +
       FileList(incomplete) +
-      ": the cluster does not copy them back, and serves none of them when this node leads. Pass "
+      ": the cluster may not copy them back, and then lacks them whenever this node leads. Pass "
       "all nodes to one `atrest restore` or `atrest rescue --single-server` command instead.");
+  return true;
 }
 
 void JetstreamRescue::SayNext() {
   if (!report_.has_any()) return;
   SayUnused();
   if (is_metadata_unsafe_) report_.next.emplace_back(kUnsafeMetadataAdvice);
-  if (!is_single_server_) WarnOfIncompleteReplicas();
-  std::string start = is_metadata_unsafe_ ? "When it is safe to start, run" : "Start";
+  const bool is_incomplete = !is_single_server_ && WarnOfIncompleteReplicas();
+  std::string start = is_metadata_unsafe_ || is_incomplete ? "When it is safe to start, run" : "Start";
   start += " the server with the new directory as its store_dir";
   const bool is_encrypted = settings_->sealer != nullptr;
   if (is_encrypted) {

@@ -85,7 +85,7 @@ class JetstreamRescue {
   void ReportFindingsOfInput();
   void WarnOfDeletedConsumers();
   void SayUnused();
-  void WarnOfIncompleteReplicas();
+  bool WarnOfIncompleteReplicas();
   void SayNext();
 
   const JetstreamRequest& request_;
