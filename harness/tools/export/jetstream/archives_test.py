@@ -210,10 +210,10 @@ class ArchiveTest(Case):
     def test_a_zstd_archive_may_be_larger_than_the_cache(self):
         noise = self.scratch / "noise"
         noise.write_bytes(random.Random(1).randbytes(50 << 20))
-        tar = self.pack("a.tar", {"a": noise, "data": JETSTREAM[0], "z": noise})
+        tar = self.pack("a.tar", {"a": noise, "data": STAN[0], "z": noise})
         archive = self.scratch / "a.tar.zst"
         archive.write_bytes(zstd(tar.read_bytes()))
-        self.assertEqual(self.export(archive, *JETSTREAM[1:]), self.export(*JETSTREAM))
+        self.assertEqual(self.export(archive, *STAN[1:]), self.export(*STAN))
 
     def test_the_inside_of_an_encrypted_stream_needs_its_name(self):
         stream = {".": JETSTREAM[0] / "jetstream/$G/streams/ORDERS"}
