@@ -40,7 +40,7 @@ verdict::ExitCode ExportStore(ExportArguments& arguments) {
   if (!arguments.raft_log.empty()) task.source.raft_logs = {arguments.raft_log};
   task.options.selection = SelectionToRead(arguments.selection);
   return RunWritingTask(task.source, (task.out + task.folder).empty(),
-                        [&](const tasks::Console& console) { return tasks::Export(task, console); });
+                        [&](const auto& console) { return tasks::Export(task, console); });
 }
 
 // STREAMS is the option that names streams, which these exclude.
@@ -67,8 +67,8 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<ExportArguments>();
   source::Request& source = arguments->task.source;
   verb.Take("directory", arguments->directory,
-            "Store directory: the -dir of NATS Streaming, the store_dir of JetStream, a .tar or "
-            ".tar.gz that contains one, or a folder of `nats stream backup` or `nats account "
+            "Store directory: the -dir of NATS Streaming, the store_dir of JetStream, a tar "
+            "archive that contains one, or a folder of `nats stream backup` or `nats account "
             "backup`. For an SQL store, give a dump or the server's -sql_source")
       .Required();
   AddKeyOptions(verb, source.keys);

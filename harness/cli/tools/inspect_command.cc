@@ -31,7 +31,7 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<InspectArguments>();
   source::Request& source = arguments->task.source;
   verb.Take("directory", arguments->words.all,
-            "The store (the server's -dir or store_dir), a .tar or .tar.gz that contains it, or a "
+            "The store (the server's -dir or store_dir), a tar archive that contains it, or a "
             "backup folder. For a NATS Streaming cluster: the stores and Raft directories of its "
             "nodes, or directories that contain them. For an SQL store, give a dump or the "
             "server's -sql_source")

@@ -282,7 +282,7 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
   source::Request& source = arguments->source;
   moving::MoveOptions& options = arguments->options;
   verb.Take("directory", arguments->words.all,
-            "The -dir of NATS Streaming, or a .tar or .tar.gz that contains it. For an SQL store, "
+            "The -dir of NATS Streaming, or a tar archive that contains it. For an SQL store, "
             "give a dump or the server's -sql_source")
       .Required();
   verb.Take(

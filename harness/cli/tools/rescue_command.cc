@@ -47,7 +47,7 @@ verdict::ExitCode RescueStores(RescueArguments& arguments) {
   task.output = arguments.output.Read();
   task.selection = SelectionToWrite(arguments.selection);
   return RunWritingTask(task.source, false,
-                        [&](const tasks::Console& console) { return tasks::Rescue(task, console); });
+                        [&](const auto& console) { return tasks::Rescue(task, console); });
 }
 
 void AddStanClusterOptions(options::Verb verb, options::Option single, tasks::RescueTask& cluster) {
@@ -77,7 +77,7 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<RescueArguments>();
   source::Request& source = arguments->task.source;
   verb.Take("directory", source.paths,
-            "The store directory (the server's store_dir or -dir), a .tar or .tar.gz that contains "
+            "The store directory (the server's store_dir or -dir), a tar archive that contains "
             "it, or a backup folder. If you have several copies, such as nodes or backups, list "
             "the most reliable one first. For an SQL store, give a dump or the server's "
             "-sql_source")

@@ -103,7 +103,7 @@ tasks::StreamChoice SourceArguments::Read() const {
 void AddSourceOptions(options::Verb verb, SourceArguments& arguments) {
   tasks::StreamChoice& choice = arguments.choice;
   verb.Take("directory", choice.source.paths,
-            "A JetStream store (the server's store_dir), a .tar or .tar.gz that contains one, or a "
+            "A JetStream store (the server's store_dir), a tar archive that contains one, or a "
             "backup. If you have several copies, such as the nodes of a cluster, list them all, "
             "beginning with the most reliable one")
       .Required();

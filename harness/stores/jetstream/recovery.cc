@@ -309,6 +309,15 @@ class Recoverer {
     return last;
   }
 
+  // Whether 2.9 has stopped cleanly, but has left a block index that it rejects itself.
+  bool HasOnlyMiscounted() const {
+    return release_ < release::kHasStreamIndex && !files_.has_index_file &&
+           std::ranges::all_of(scan_.blocks, [&](const BlockScan& block) {
+             const auto own = files_.block_indexes.find(block.number);
+             return own != files_.block_indexes.end() && own->second.last_hash == block.last_hash;
+           });
+  }
+
   Recovery Collect() {
     Recovery recovery{index_};
     fates_.ForEach([&](const HeldMessage& it, std::optional<Removal> removal) {
@@ -321,7 +330,7 @@ class Recoverer {
         recovery.returned.Add(it.sequence);
     });
     // A server that has encrypted the blocks but not the index has not used that index since.
-    if (files_.is_index_clear && !start_.converts && scan_.damage.empty() &&
+    if ((files_.is_index_clear || HasOnlyMiscounted()) && !start_.converts && scan_.damage.empty() &&
         recovery.Count(Removal::kDisplaced) == 0) {
       recovery.returned_earlier = recovery.returned.Without(scan_.evicted);
       recovery.returned = recovery.returned.Without(recovery.returned_earlier);

@@ -342,8 +342,8 @@ void ReportReturns(StreamCase& stream) {
          "that, as after a kill. A server delivers the older messages again, so that a deleted key "
          "can get its old value back.");
   report(recovery.returned_earlier, Effect::kHarmless,
-         "Since it encrypted the stream, a server has been delivering messages again that were "
-         "removed.");
+         "The server that wrote the stream does not use its own index, as after it has encrypted "
+         "the stream, or after a purge in 2.9. It delivers messages again that were removed.");
 }
 
 }  // namespace
