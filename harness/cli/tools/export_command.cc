@@ -44,7 +44,8 @@ verdict::ExitCode ExportStore(ExportArguments& arguments) {
 }
 
 // STREAMS is the option that names streams, which these exclude.
-void AddBucketOptions(options::Verb verb, tasks::BucketArguments& arguments, options::Option streams) {
+void AddBucketOptions(options::Verb verb, tasks::BucketArguments& arguments,
+                      options::Option streams) {
   const options::Option values =
       verb.Take("--kv", arguments.values,
                 "Export the current value of each key in this key-value bucket ([ACCOUNT/]BUCKET), "

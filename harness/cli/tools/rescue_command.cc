@@ -101,7 +101,8 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
       verb.Flag("--single-server", arguments->task.for_single_server,
                 "Convert the stores of one or more cluster nodes into a store for a single server");
   AddStanClusterOptions(verb, single, arguments->task);
-  verb.Take("--out", arguments->output.store.path, "Output directory or SQL dump, which must not exist yet")
+  verb.Take("--out", arguments->output.store.path,
+            "Output directory or SQL dump, which must not exist yet")
       .Required();
   verb.Take("--lost-and-found", arguments->task.lost_and_found,
             "Directory for damaged bytes that cannot be placed in the new store (default: "

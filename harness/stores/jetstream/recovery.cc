@@ -330,8 +330,8 @@ class Recoverer {
         recovery.returned.Add(it.sequence);
     });
     // A server that has encrypted the blocks but not the index has not used that index since.
-    if ((files_.is_index_clear || HasOnlyMiscounted()) && !start_.converts && scan_.damage.empty() &&
-        recovery.Count(Removal::kDisplaced) == 0) {
+    if ((files_.is_index_clear || HasOnlyMiscounted()) && !start_.converts &&
+        scan_.damage.empty() && recovery.Count(Removal::kDisplaced) == 0) {
       recovery.returned_earlier = recovery.returned.Without(scan_.evicted);
       recovery.returned = recovery.returned.Without(recovery.returned_earlier);
     }

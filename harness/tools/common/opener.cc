@@ -17,7 +17,8 @@ std::vector<NamedKey> AllReadings(const std::vector<keys::GivenKey>& keys) {
   std::vector<NamedKey> all;
   std::vector<NamedKey> others;
   for (size_t i = 0; i < keys.size(); ++i) {
-    for (NamedKey& key : ReadingsOf(keys, i)) (key.is_exact ? all : others).push_back(std::move(key));
+    for (NamedKey& key : ReadingsOf(keys, i))
+      (key.is_exact ? all : others).push_back(std::move(key));
   }
   all.insert(all.end(), others.begin(), others.end());
   return all;

@@ -78,7 +78,8 @@ void StateAssumptions(const Premises& premises, Analysis& analysis) {
       KeyAssumption(premises),
       question.releases
           ? "The server is nats-server " + ToText(analysis.releases) + ", as was given."
-          : "The server is a release that can have written the store: " + ToText(analysis.releases) + ".",
+          : "The server is a release that can have written the store: " +
+                ToText(analysis.releases) + ".",
       NodesAssumption(premises.nodes), SettingsAssumption(premises.server.config)};
   if (const stores::NamedKey* missing = KeyMissingFromConfiguration(premises)) {
     analysis.next = {"Put " + missing->name +

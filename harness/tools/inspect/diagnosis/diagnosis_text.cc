@@ -196,7 +196,8 @@ void PrintServer(const Diagnosis& diagnosis, Paragraphs& out) {
 // The findings that the other paragraphs do not describe.
 analysis::Findings FurtherFindings(const Diagnosis& diagnosis) {
   analysis::Findings findings = diagnosis.analysis.findings;
-  std::erase_if(findings, [](const analysis::Finding& it) { return Has(it, analysis::kInStanReport); });
+  std::erase_if(findings,
+                [](const analysis::Finding& it) { return Has(it, analysis::kInStanReport); });
   return findings;
 }
 
