@@ -52,7 +52,7 @@ void Judgement::AddTo(nlohmann::ordered_json& report) const {
   for (const Finding& finding : RemainingFindings(*this)) {
     if (!IsSafe(finding.effect)) report["to_check"].push_back(WorstFindingText({finding}));
   }
-  if (!carried_over.empty()) report["carried_over"] = FindingsJson(carried_over);
+  report["carried_over"] = FindingsJson(carried_over);
   if (input) report["analysis"] = AnalysisJson(*input);
   if (output) report["output_analysis"] = AnalysisJson(*output);
 }
