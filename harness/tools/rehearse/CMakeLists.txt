@@ -3,7 +3,7 @@ atrest_library(harness_tools_rehearse
           jetstream/findings.cc stan/findings.cc stan/session.cc
           last_words.cc node_group.cc rehearsal.cc rehearsal_report.cc
           server_options.cc store_contents.cc store_copies.cc stream_difference.cc
-          login.cc jetstream/cluster.cc jetstream/substitute_operator.cc
+          login.cc jetstream/cluster.cc jetstream/outdated.cc jetstream/substitute_operator.cc
           jetstream/config.cc jetstream/contents.cc jetstream/plan.cc jetstream/reader.cc
           jetstream/use.cc stan/cluster.cc stan/config.cc stan/contents.cc stan/durables.cc
           sql/database_copy.cc stan/plan.cc stan/reader.cc
@@ -14,6 +14,6 @@ atrest_library(harness_tools_rehearse
        harness_stores_formats harness_stores_jetstream harness_stores_stan
        harness_tools_analysis harness_tools_analysis_jetstream
        harness_tools_analysis_jetstream_config
-       harness_tools_analysis_stan harness_stores_keys
+       harness_tools_analysis_stan harness_stores_keys harness_tools_common_jetstream
        harness_tools_common_dry_run reference_base reference_env reference_options
        nlohmann_json::nlohmann_json)

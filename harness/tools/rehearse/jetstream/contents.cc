@@ -1,7 +1,6 @@
 #include "harness/tools/rehearse/jetstream/contents.h"
 
 #include <algorithm>
-#include <deque>
 #include <utility>
 
 #include "harness/base/parse_json.h"
@@ -9,9 +8,7 @@
 #include "harness/stores/formats/store_formats.h"
 #include "harness/stores/jetstream/store.h"
 #include "harness/stores/jetstream/surveyed.h"
-#include "harness/tools/common/jetstream/merge.h"
-#include "harness/tools/common/jetstream/merge_logs.h"
-#include "harness/tools/common/jetstream/merged_cursor.h"
+#include "harness/tools/rehearse/jetstream/outdated.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -25,112 +22,6 @@ using stores::jetstream::StreamFolder;
 
 // The number of plaintext messages, by the name of the stream within its store.
 using PlaintextCounts = std::map<std::string, uint64_t>;
-
-// What one node has only because it is behind, by the name of the stream within its store.
-struct Outdated {
-  std::set<std::string> streams = {};
-  std::set<std::pair<std::string, std::string>> consumers = {};  // With the name of the consumer.
-  std::map<std::string, stores::jetstream::Sequences> messages = {};
-};
-
-// COPIES are those of one stream. Adds to the entry of each copy's store in ALL.
-void NoteOutdated(const std::vector<rescue::StreamCopy*>& copies, const rescue::NodeMetadata& nodes,
-                  std::map<std::string, Outdated>& all) {
-  std::map<const rescue::StreamCopy*, stores::jetstream::Sequences> held;
-  for (const rescue::StreamCopy* copy : copies) {
-    held[copy] = copy->contents.held;
-    if (copy->replayed)
-      held[copy] = stores::jetstream::Sequences::UnionOf({&held[copy], &copy->replayed->held});
-    for (const ConsumerFiles& consumer : copy->files.consumers)
-      all[copy->store_name].consumers.emplace(copy->folder.shown, consumer.name);
-  }
-  const rescue::MergedStream merged = rescue::MergeCopies(copies, nodes, true);
-  // If the merge is in doubt, everything that any node has must be served.
-  const bool is_certain = merged.remarks.to_check.empty();
-  for (const rescue::StreamCopy* copy : copies) {
-    Outdated& outdated = all[copy->store_name];
-    const std::string& name = copy->folder.shown;
-    for (const ConsumerFiles& consumer : copy->files.consumers)
-      outdated.consumers.erase({name, consumer.name});
-    if (!is_certain) {
-      std::erase_if(outdated.consumers, [&](const auto& it) { return it.first == name; });
-    } else if (std::ranges::count(merged.copies, copy) == 0) {
-      outdated.streams.insert(name);
-    } else {
-      std::vector<const rescue::StreamCopy*> ahead(merged.copies.begin(), merged.copies.end());
-      std::erase_if(ahead, [&](const auto* other) { return !rescue::IsLogBehind(*copy, *other); });
-      held[copy].ForEach([&](uint64_t sequence) {
-        if (rescue::IsRemovedInAny(ahead, sequence)) outdated.messages[name].Add(sequence);
-      });
-    }
-  }
-}
-
-// Returns what is outdated in each of the STORES of a cluster's nodes.
-Result<std::map<std::string, Outdated>> FindOutdated(const std::vector<std::string>& stores,
-                                                     const stores::NamedKeys& keys,
-                                                     const stores::Workers& workers) {
-  std::map<std::string, Outdated> all;
-  if (stores.size() < 2) return all;
-  std::deque<stores::PosixTree> trees;
-  std::deque<stores::StoreToRead> listed;
-  std::deque<rescue::ExaminedStore> examined;
-  rescue::NodeMetadata nodes;
-  std::map<std::string, std::vector<rescue::StreamCopy*>> streams;
-  for (const std::string& directory : stores) {
-    stores::PosixTree& tree =
-        trees.emplace_back(directory, stores::PosixTree::Options{.follow_links = true});
-    ATREST_ASSIGN(auto files, tree.List());
-    listed.push_back({tree, std::move(files), directory, keys, workers});
-    ATREST_ASSIGN(examined.emplace_back(), rescue::ExamineStore(listed.back(), directory, {}));
-    nodes.insert(nodes.end(), examined.back().metadata.begin(), examined.back().metadata.end());
-    for (rescue::StreamCopy& copy : examined.back().copies) {
-      if (copy.is_of_node && !copy.IsLeftover())
-        streams[StreamName(copy.folder.account, copy.folder.stream)].push_back(&copy);
-    }
-  }
-  for (const auto& [name, copies] : streams) NoteOutdated(copies, nodes, all);
-  return all;
-}
-
-// A store without what is outdated in it.
-class CurrentStore : public stores::Store, private stores::MessageVisitor {
- public:
-  CurrentStore(stores::Store& store, const Outdated& outdated)
-      : store_(store), outdated_(outdated) {}
-
-  Result<std::vector<stores::StreamInfo>> ListStreams() override {
-    ATREST_ASSIGN(auto streams, store_.ListStreams());
-    std::erase_if(streams, [&](const auto& it) { return outdated_.streams.contains(it.name); });
-    return streams;
-  }
-  Status ReadMessages(const stores::ReadRequest& request,
-                      stores::MessageVisitor& visitor) override {
-    visitor_ = &visitor;
-    return store_.ReadMessages(request, *this);
-  }
-  Result<stores::ConsumerList> ListConsumers() override {
-    ATREST_ASSIGN(stores::ConsumerList list, store_.ListConsumers());
-    std::erase_if(list.consumers, [&](const stores::Consumer& it) {
-      return outdated_.streams.contains(it.stream) ||
-             outdated_.consumers.contains({it.stream, it.name});
-    });
-    return list;
-  }
-
- private:
-  Status See(const stores::FoundMessage& message) override {
-    const auto removed = outdated_.messages.find(message.stream);
-    if (removed != outdated_.messages.end() && removed->second.Contains(message.sequence))
-      return {};
-    return visitor_->See(message);
-  }
-  Status See(const stores::Unread& unread) override { return visitor_->See(unread); }
-
-  stores::Store& store_;
-  const Outdated& outdated_;
-  stores::MessageVisitor* visitor_ = nullptr;
-};
 
 Result<PlaintextCounts> AddJetstreamContents(const std::string& directory,
                                              const stores::NamedKeys& keys,
@@ -147,8 +38,7 @@ Result<PlaintextCounts> AddJetstreamContents(const std::string& directory,
     stored.largest_message =
         std::max<uint64_t>(stored.largest_message, message.header.size() + message.payload.size());
   };
-  CurrentStore current(*store, outdated);
-  ATREST_TRY(AddContents(current, options, stored.contents));
+  ATREST_TRY(AddContents(*WithoutOutdated(*store, outdated), options, stored.contents));
   return plaintext;
 }
 

@@ -1,6 +1,6 @@
 // What is in the files of JetStream stores before a server opens them: what clients should get, who
 // opens it, and what of it everybody can read. Of a cluster all nodes are read, and what any of
-// them has counts.
+// them has counts unless it is outdated (outdated.h).
 // Errors: those of reading files. Threads: none shared.
 #pragma once
 
