@@ -36,7 +36,7 @@ atrest_add_folders(tools/common tools/common/dry_run tools/analysis tools/analys
                    tools/analysis/sql tools/inspect/diagnosis tools/export tools/rescue tools/reseal
                    tools/rehearse tools/move tools/backup tools/restore)
 atrest_add_folders(tools/analysis/jetstream/config
-                   tools/analysis/jetstream tools/common/jetstream)
+                   tools/analysis/jetstream tools/copies/jetstream)
 atrest_add_folders(tools/source tools/tasks)
 atrest_end_union()
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/tools/backup/archive_writer.h"
-#include "harness/tools/common/jetstream/merged_cursor.h"
+#include "harness/tools/copies/jetstream/merged_cursor.h"
 #include "harness/tools/rescue/jetstream/recovered_stream.h"
 
 namespace atrest::backup {

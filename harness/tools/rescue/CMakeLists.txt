@@ -16,5 +16,5 @@ atrest_library(harness_tools_rescue
        harness_tools_analysis harness_stores_raftlog harness_tools_analysis_stan reference_raftlog
        harness_stores_sql harness_tools_export
        harness_tools_common reference_base reference_env nlohmann_json::nlohmann_json
-       harness_tools_common_jetstream
+       harness_tools_copies_jetstream
   TEST_DEPS harness_drivers_tamper harness_tools_analysis_jetstream)

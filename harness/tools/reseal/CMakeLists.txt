@@ -5,4 +5,4 @@ atrest_library(harness_tools_reseal
   TESTS jetstream/reseal_test.cc
   DEPS harness_base harness_stores harness_stores_jetstream harness_stores_raftlog
        harness_stores_stan harness_tools_common reference_base reference_env reference_raftlog
-       harness_tools_analysis harness_tools_common_jetstream nlohmann_json::nlohmann_json)
+       harness_tools_analysis harness_tools_copies_jetstream nlohmann_json::nlohmann_json)

@@ -10,9 +10,9 @@
 
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/store_tree.h"
-#include "harness/tools/common/jetstream/merge.h"
-#include "harness/tools/common/jetstream/merge_logs.h"
-#include "harness/tools/common/jetstream/merged_cursor.h"
+#include "harness/tools/copies/jetstream/merge.h"
+#include "harness/tools/copies/jetstream/merge_logs.h"
+#include "harness/tools/copies/jetstream/merged_cursor.h"
 #include "reference/base/assign.h"
 
 namespace atrest::exporting {

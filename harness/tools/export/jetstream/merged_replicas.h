@@ -1,4 +1,4 @@
-// Applies the merge of `rescue` (common/jetstream/merge.h) to a JetStream store that holds several
+// Applies the merge of `rescue` (copies/jetstream/merge.h) to a JetStream store that holds several
 // nodes of a cluster. The store still passes on every record, but FoundMessage::replica_of is set
 // only in those that make up the merged stream. Messages of a stream that the cluster has deleted
 // are marked as not served.

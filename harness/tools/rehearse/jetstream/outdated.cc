@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <deque>
 
-#include "harness/tools/common/jetstream/merge.h"
-#include "harness/tools/common/jetstream/merge_logs.h"
-#include "harness/tools/common/jetstream/merged_cursor.h"
+#include "harness/tools/copies/jetstream/merge.h"
+#include "harness/tools/copies/jetstream/merge_logs.h"
+#include "harness/tools/copies/jetstream/merged_cursor.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rehearse {

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "harness/tools/common/jetstream/stream_copy.h"
+#include "harness/tools/copies/jetstream/stream_copy.h"
 #include "harness/tools/rescue/report.h"
 
 namespace atrest::rescue {

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "harness/tools/common/jetstream/stream_output.h"
+#include "harness/tools/copies/jetstream/stream_output.h"
 #include "harness/tools/rescue/report.h"
 
 namespace atrest::rescue {

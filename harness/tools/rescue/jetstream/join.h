@@ -1,4 +1,4 @@
-// Puts the merge of a stream's copies (common/jetstream/merge.h) into the report of a rescue, and
+// Puts the merge of a stream's copies (copies/jetstream/merge.h) into the report of a rescue, and
 // compares that report with the metadata of the cluster.
 // Threads: none shared.
 #pragma once
@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "harness/tools/common/jetstream/merge.h"
+#include "harness/tools/copies/jetstream/merge.h"
 #include "harness/tools/rescue/report.h"
 
 namespace atrest::rescue {

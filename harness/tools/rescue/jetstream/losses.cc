@@ -4,7 +4,7 @@
 #include <string>
 
 #include "harness/base/text.h"
-#include "harness/tools/common/jetstream/merged_cursor.h"
+#include "harness/tools/copies/jetstream/merged_cursor.h"
 
 namespace atrest::rescue {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
-#include "harness/tools/common/jetstream/index_writer.h"
-#include "harness/tools/common/jetstream/stream_writer.h"
+#include "harness/tools/copies/jetstream/index_writer.h"
+#include "harness/tools/copies/jetstream/stream_writer.h"
 
 namespace atrest::rescue {
 namespace {

@@ -9,9 +9,9 @@
 #include <string>
 
 #include "harness/stores/jetstream/meta_group.h"
-#include "harness/tools/common/jetstream/sealer.h"
-#include "harness/tools/common/jetstream/stream_copy.h"
 #include "harness/tools/common/out_folder.h"
+#include "harness/tools/copies/jetstream/sealer.h"
+#include "harness/tools/copies/jetstream/stream_copy.h"
 #include "harness/tools/rescue/report.h"
 
 namespace atrest::rescue {

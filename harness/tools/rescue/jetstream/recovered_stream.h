@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/tools/common/jetstream/stream_output.h"
+#include "harness/tools/copies/jetstream/stream_output.h"
 
 namespace atrest::rescue {
 

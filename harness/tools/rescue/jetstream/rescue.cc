@@ -7,8 +7,8 @@
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/keyring.h"
-#include "harness/tools/common/jetstream/apply_selection.h"
 #include "harness/tools/common/new_key.h"
+#include "harness/tools/copies/jetstream/apply_selection.h"
 #include "harness/tools/rescue/jetstream/backup_copies.h"
 #include "harness/tools/rescue/jetstream/raft_rescue.h"
 #include "harness/tools/rescue/jetstream/unplaced_bytes.h"
@@ -438,7 +438,8 @@ void JetstreamRescue::SayNext() {
   SayUnused();
   if (is_metadata_unsafe_) report_.next.emplace_back(kUnsafeMetadataAdvice);
   const bool is_incomplete = !is_single_server_ && WarnOfIncompleteReplicas();
-  std::string start = is_metadata_unsafe_ || is_incomplete ? "When it is safe to start, run" : "Start";
+  std::string start =
+      is_metadata_unsafe_ || is_incomplete ? "When it is safe to start, run" : "Start";
   start += " the server with the new directory as its store_dir";
   const bool is_encrypted = settings_->sealer != nullptr;
   if (is_encrypted) {

@@ -17,10 +17,10 @@
 #include <vector>
 
 #include "harness/stores/format.h"
-#include "harness/tools/common/jetstream/sealer.h"
-#include "harness/tools/common/jetstream/stream_copy.h"
 #include "harness/tools/common/message_selection.h"
 #include "harness/tools/common/out_folder.h"
+#include "harness/tools/copies/jetstream/sealer.h"
+#include "harness/tools/copies/jetstream/stream_copy.h"
 #include "harness/tools/rescue/jetstream/bit_repair.h"
 #include "harness/tools/rescue/jetstream/configuration.h"
 #include "harness/tools/rescue/jetstream/join.h"

@@ -9,7 +9,7 @@
 
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
-#include "harness/tools/common/jetstream/stream_writer.h"
+#include "harness/tools/copies/jetstream/stream_writer.h"
 #include "reference/env/posix_env.h"
 #include "reference/env/temporary_directory.h"
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/tools/common/jetstream/stream_output.h"
+#include "harness/tools/copies/jetstream/stream_output.h"
 #include "harness/tools/rescue/jetstream/configuration_guess.h"
 #include "harness/tools/rescue/report.h"
 

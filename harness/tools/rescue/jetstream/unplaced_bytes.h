@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "harness/tools/common/jetstream/stream_copy.h"
+#include "harness/tools/copies/jetstream/stream_copy.h"
 #include "harness/tools/rescue/lost_and_found.h"
 
 namespace atrest::rescue {

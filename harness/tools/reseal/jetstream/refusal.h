@@ -2,7 +2,7 @@
 // Threads: pure functions.
 #pragma once
 
-#include "harness/tools/common/jetstream/stream_copy.h"
+#include "harness/tools/copies/jetstream/stream_copy.h"
 
 namespace atrest::reseal {
 

@@ -9,7 +9,7 @@
 
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/streams.h"
-#include "harness/tools/common/jetstream/stream_output.h"
+#include "harness/tools/copies/jetstream/stream_output.h"
 #include "harness/tools/reseal/jetstream/refusal.h"
 #include "reference/base/assign.h"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/tools/common/jetstream/merge.h"
+#include "harness/tools/copies/jetstream/merge.h"
 
 namespace atrest::rescue {
 

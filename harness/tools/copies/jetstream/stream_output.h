@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/tools/common/jetstream/stream_copy.h"
-#include "harness/tools/common/jetstream/stream_writer.h"
+#include "harness/tools/copies/jetstream/stream_copy.h"
+#include "harness/tools/copies/jetstream/stream_writer.h"
 
 namespace atrest::rescue {
 

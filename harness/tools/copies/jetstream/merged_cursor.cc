@@ -1,4 +1,4 @@
-#include "harness/tools/common/jetstream/merged_cursor.h"
+#include "harness/tools/copies/jetstream/merged_cursor.h"
 
 #include <algorithm>
 #include <utility>

@@ -14,8 +14,8 @@
 #include "harness/stores/format.h"
 #include "harness/stores/jetstream/sealed_file.h"
 #include "harness/tools/common/file_sink.h"
-#include "harness/tools/common/jetstream/index_writer.h"
-#include "harness/tools/common/jetstream/sealer.h"
+#include "harness/tools/copies/jetstream/index_writer.h"
+#include "harness/tools/copies/jetstream/sealer.h"
 
 namespace atrest::rescue {
 

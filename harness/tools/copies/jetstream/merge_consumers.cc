@@ -1,4 +1,4 @@
-#include "harness/tools/common/jetstream/merge_consumers.h"
+#include "harness/tools/copies/jetstream/merge_consumers.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -10,8 +10,8 @@
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/consumer_log.h"
 #include "harness/stores/jetstream/json_members.h"
-#include "harness/tools/common/jetstream/merge_logs.h"
 #include "harness/tools/common/message_selection.h"
+#include "harness/tools/copies/jetstream/merge_logs.h"
 
 namespace atrest::rescue {
 namespace {

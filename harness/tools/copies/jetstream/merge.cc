@@ -1,4 +1,4 @@
-#include "harness/tools/common/jetstream/merge.h"
+#include "harness/tools/copies/jetstream/merge.h"
 
 #include <algorithm>
 #include <set>
@@ -7,8 +7,8 @@
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/json_members.h"
-#include "harness/tools/common/jetstream/merge_consumers.h"
-#include "harness/tools/common/jetstream/merge_logs.h"
+#include "harness/tools/copies/jetstream/merge_consumers.h"
+#include "harness/tools/copies/jetstream/merge_logs.h"
 
 namespace atrest::rescue {
 namespace {

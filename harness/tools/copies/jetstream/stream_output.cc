@@ -1,4 +1,4 @@
-#include "harness/tools/common/jetstream/stream_output.h"
+#include "harness/tools/copies/jetstream/stream_output.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -6,7 +6,7 @@
 
 #include "harness/base/parse_json.h"
 #include "harness/stores/jetstream/named_hash.h"
-#include "harness/tools/common/jetstream/merged_cursor.h"
+#include "harness/tools/copies/jetstream/merged_cursor.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rescue {

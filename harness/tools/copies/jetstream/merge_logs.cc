@@ -1,4 +1,4 @@
-#include "harness/tools/common/jetstream/merge_logs.h"
+#include "harness/tools/copies/jetstream/merge_logs.h"
 
 #include <algorithm>
 #include <string>

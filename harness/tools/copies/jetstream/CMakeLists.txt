@@ -1,4 +1,4 @@
-atrest_library(harness_tools_common_jetstream
+atrest_library(harness_tools_copies_jetstream
   SOURCES apply_selection.cc index_writer.cc merge.cc merge_consumers.cc merge_logs.cc
           merged_cursor.cc sealer.cc stream_contents.cc stream_copy.cc stream_output.cc
           stream_writer.cc

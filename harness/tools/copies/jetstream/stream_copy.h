@@ -20,8 +20,8 @@
 #include "harness/stores/jetstream/stream_files.h"
 #include "harness/stores/jetstream/stream_folders.h"
 #include "harness/tools/analysis/analysis.h"
-#include "harness/tools/common/jetstream/stream_contents.h"
 #include "harness/tools/common/out_folder.h"
+#include "harness/tools/copies/jetstream/stream_contents.h"
 
 namespace atrest::rescue {
 

@@ -1,4 +1,4 @@
-#include "harness/tools/common/jetstream/sealer.h"
+#include "harness/tools/copies/jetstream/sealer.h"
 
 #include "harness/stores/jetstream/named_hash.h"
 

@@ -1,4 +1,4 @@
-#include "harness/tools/common/jetstream/stream_copy.h"
+#include "harness/tools/copies/jetstream/stream_copy.h"
 
 #include <algorithm>
 #include <map>

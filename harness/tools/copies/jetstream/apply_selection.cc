@@ -1,4 +1,4 @@
-#include "harness/tools/common/jetstream/apply_selection.h"
+#include "harness/tools/copies/jetstream/apply_selection.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "harness/tools/common/jetstream/stream_contents.h"
+#include "harness/tools/copies/jetstream/stream_contents.h"
 
 #include <algorithm>
 #include <iterator>

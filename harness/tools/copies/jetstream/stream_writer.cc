@@ -1,4 +1,4 @@
-#include "harness/tools/common/jetstream/stream_writer.h"
+#include "harness/tools/copies/jetstream/stream_writer.h"
 
 #include <algorithm>
 #include <array>

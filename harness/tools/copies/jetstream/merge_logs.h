@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "harness/tools/common/jetstream/merge.h"
+#include "harness/tools/copies/jetstream/merge.h"
 
 namespace atrest::rescue {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/tools/common/jetstream/stream_copy.h"
+#include "harness/tools/copies/jetstream/stream_copy.h"
 
 namespace atrest::rescue {
 

@@ -1,4 +1,4 @@
-#include "harness/tools/common/jetstream/index_writer.h"
+#include "harness/tools/copies/jetstream/index_writer.h"
 
 #include <algorithm>
 
