@@ -13,6 +13,24 @@ namespace {
 
 using stores::jetstream::ConsumerFiles;
 
+// HELD are the messages that COPY had before it was merged with the other REPLICAS.
+void NoteRemoved(const rescue::StreamCopy& copy, const stores::jetstream::Sequences& held,
+                 const std::vector<const rescue::StreamCopy*>& replicas, Outdated& outdated) {
+  std::vector<const rescue::StreamCopy*> ahead = replicas;
+  std::erase_if(ahead, [&](const auto* other) { return !rescue::IsLogBehind(copy, *other); });
+  const bool is_queue = stores::jetstream::RulesOf(copy.files.meta.json).retention !=
+                        stores::jetstream::Retention::kLimits;
+  const stores::jetstream::Acknowledgements acknowledgements(copy.files.consumers);
+  held.ForEach([&](uint64_t sequence) {
+    if (rescue::IsRemovedInAny(ahead, sequence)) {
+      outdated.messages[copy.folder.shown].Add(sequence);
+    } else if (is_queue && rescue::IsRemovedInAny(replicas, sequence) &&
+               acknowledgements.MayBeAcknowledged(sequence)) {
+      outdated.acknowledged[copy.folder.shown].Add(sequence);
+    }
+  });
+}
+
 // COPIES are those of one stream. Adds to the entry of each copy's store in ALL.
 void NoteOutdated(const std::vector<rescue::StreamCopy*>& copies, const rescue::NodeMetadata& nodes,
                   std::map<std::string, Outdated>& all) {
@@ -37,11 +55,7 @@ void NoteOutdated(const std::vector<rescue::StreamCopy*>& copies, const rescue::
     } else if (std::ranges::count(merged.copies, copy) == 0) {
       outdated.streams.insert(name);
     } else {
-      std::vector<const rescue::StreamCopy*> ahead(merged.copies.begin(), merged.copies.end());
-      std::erase_if(ahead, [&](const auto* other) { return !rescue::IsLogBehind(*copy, *other); });
-      held[copy].ForEach([&](uint64_t sequence) {
-        if (rescue::IsRemovedInAny(ahead, sequence)) outdated.messages[name].Add(sequence);
-      });
+      NoteRemoved(*copy, held[copy], {merged.copies.begin(), merged.copies.end()}, outdated);
     }
   }
 }
@@ -72,10 +86,15 @@ class CurrentStore : public stores::Store, private stores::MessageVisitor {
 
  private:
   Status See(const stores::FoundMessage& message) override {
-    const auto removed = outdated_.messages.find(message.stream);
-    if (removed != outdated_.messages.end() && removed->second.Contains(message.sequence))
-      return {};
-    return visitor_->See(message);
+    const auto is_in = [&](const auto& streams) {
+      const auto own = streams.find(message.stream);
+      return own != streams.end() && own->second.Contains(message.sequence);
+    };
+    if (is_in(outdated_.messages)) return {};
+    if (!is_in(outdated_.acknowledged)) return visitor_->See(message);
+    stores::FoundMessage expired = message;
+    expired.expires_ns = 0;
+    return visitor_->See(expired);
   }
   Status See(const stores::Unread& unread) override { return visitor_->See(unread); }
 

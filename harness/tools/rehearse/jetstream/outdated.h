@@ -20,6 +20,9 @@ struct Outdated {
   std::set<std::string> streams = {};
   std::set<std::pair<std::string, std::string>> consumers = {};  // With the name of the consumer.
   std::map<std::string, stores::jetstream::Sequences> messages = {};
+  // The messages of a queue that another node has removed as acknowledged. Each node does that at
+  // its own pace, so these may be served or not.
+  std::map<std::string, stores::jetstream::Sequences> acknowledged = {};
 };
 
 // Returns what is outdated in each of the STORES of a cluster's nodes.
