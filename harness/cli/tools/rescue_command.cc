@@ -47,7 +47,7 @@ verdict::ExitCode RescueStores(RescueArguments& arguments) {
   task.output = arguments.output.Read();
   task.selection = SelectionToWrite(arguments.selection);
   return RunWritingTask(task.source, false,
-                        [&](const tasks::Console& console) { return tasks::Rescue(task, console); });
+                        [&](const auto& console) { return tasks::Rescue(task, console); });
 }
 
 void AddStanClusterOptions(options::Verb verb, options::Option single, tasks::RescueTask& cluster) {
@@ -77,7 +77,7 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<RescueArguments>();
   source::Request& source = arguments->task.source;
   verb.Take("directory", source.paths,
-            "The store directory (the server's store_dir or -dir), a .tar or .tar.gz that contains "
+            "The store directory (the server's store_dir or -dir), a tar archive that contains "
             "it, or a backup folder. If you have several copies, such as nodes or backups, list "
             "the most reliable one first. For an SQL store, give a dump or the server's "
             "-sql_source")
@@ -101,7 +101,8 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
       verb.Flag("--single-server", arguments->task.for_single_server,
                 "Convert the stores of one or more cluster nodes into a store for a single server");
   AddStanClusterOptions(verb, single, arguments->task);
-  verb.Take("--out", arguments->output.store.path, "Output directory or SQL dump, which must not exist yet")
+  verb.Take("--out", arguments->output.store.path,
+            "Output directory or SQL dump, which must not exist yet")
       .Required();
   verb.Take("--lost-and-found", arguments->task.lost_and_found,
             "Directory for damaged bytes that cannot be placed in the new store (default: "
