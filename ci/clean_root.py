@@ -8,7 +8,7 @@ import pathlib
 import subprocess
 import sys
 
-from packages import ROOT, execute, in_root
+from packages import execute, in_root
 
 
 def main() -> None:
