@@ -36,7 +36,9 @@ def main() -> int:
     if shutil.which("clang-format-14"):
         commands.append(["clang-format-14", "--dry-run", "-Werror",
                          *(name for name in added if name.endswith((".h", ".cc")))])
-    passed = [subprocess.run(command, cwd=ROOT, check=False).returncode == 0
+    # The sample inputs of the analysis are made with the Python reader of JetStream stores.
+    environment = os.environ | {"MYPYPATH": str(ROOT / "harness/stores/jetstream")}
+    passed = [subprocess.run(command, cwd=ROOT, env=environment, check=False).returncode == 0
               for command in commands]
     if shutil.which("clang-tidy-14"):
         sources = sorted(name for name in added if name.endswith(".cc"))

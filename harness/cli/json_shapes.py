@@ -104,7 +104,8 @@ class Shapes:
                     yield from self.walk(shape.parts, item, f"{path}.*")
                 return
         objects = [self.members_of(shape) for shape in shapes if shape.kind == "object"]
-        members = min(objects, key=lambda known: len(value.keys() - known.keys()), default={})
+        members: dict[str, Member] = min(
+            objects, key=lambda known: len(value.keys() - known.keys()), default={})
         if may_be_anything and not value.keys() <= members.keys():
             return
         for name, item in value.items():

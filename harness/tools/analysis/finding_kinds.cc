@@ -161,6 +161,7 @@ constexpr FindingKind kFindingKinds[] = {
     {"only-in-raft-log"},
     {"only-key-form", kUselessKey | kAsksForInput},
     {"operator-mode"},
+    {"origin-restored"},
     {"other-columns"},
     {"other-key"},
     {"other-node-unread"},

@@ -103,6 +103,26 @@ class OriginJudge {
     return is_end_known && !first->furthest->is_sealed && first->furthest->last < origin.position;
   }
 
+  // Whether STREAM has replaced the ORIGIN, but has messages from before the last copied one.
+  static bool IsRestored(const LinkedCopy& stream, const js::Origin& origin) {
+    return origin.IsReplacedBy(stream.created) && stream.first_ns > 0 &&
+           stream.first_ns <= origin.copied_ns;
+  }
+
+  void ReportRepetition(const LinkedCopy& copy, const js::Origin& origin) {
+    findings_.push_back(
+        {.id = "origin-restored",
+         .effect = Effect::kServedWrongly,
+         .stream = copy.folder->shown,
+         .folder = copy.folder->path,
+         .cause = "The origin " + origin.stream +
+                  " of a sourcing stream was restored from a backup. From 2.15 on, a server takes "
+                  "it for a new stream and copies its messages again, so they can appear twice.",
+         .advice =
+             "If consumers must not get these messages twice, pause them, and delete the repeated "
+             "messages from the sourcing stream after the start."});
+  }
+
   void Judge(const LinkedCopy& copy) {
     // The cluster has deleted a stream that its metadata does not list.
     if (nodes_.NodeOf(*copy.folder) != nullptr && nodes_.AssignmentOf(*copy.folder) == nullptr)
@@ -115,6 +135,8 @@ class OriginJudge {
         AddCandidates(origin, own, candidates);
       } else if (own != nullptr && IsBehind(*own, origin)) {
         ReportAhead(copy, origin, *own, true);
+      } else if (own != nullptr && IsRestored(*own->furthest, origin)) {
+        ReportRepetition(copy, origin);
       }
     }
     if (candidates.empty()) return;
@@ -301,7 +323,7 @@ void OriginComparison::Add(const js::StreamFolder& folder, const js::StreamFiles
     return !origin.is_mirrored && !names_.contains(origin.stream);
   });
   if (!copy.origins.empty()) {
-    const js::Recovery recovery = js::Recover(files, scan, {{kAnyNumber, kAnyNumber}});
+    const js::Recovery recovery = js::Recover(files, scan, {release::kKnownReleases.last});
     js::FindPositions({store_.tree, folder, files}, &tail, recovery.served, end, copy.origins);
   }
   const std::lock_guard lock(mutex_);
@@ -314,6 +336,7 @@ void OriginComparison::Report(const Commands& commands, Analysis& analysis) {
     const auto copy = copies_.find(stream.name);
     if (copy == copies_.end()) continue;
     copy->second.last = std::max(copy->second.last, stream.last_sequence);
+    copy->second.first_ns = stream.held > 0 ? stream.first_ns : 0;
     judge.Add(copy->second);
   }
   judge.JudgeAll();

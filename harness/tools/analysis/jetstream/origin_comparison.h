@@ -21,6 +21,7 @@ struct LinkedCopy {
   const stores::jetstream::StreamFolder* folder = nullptr;
   std::string created = {};
   uint64_t last = 0;
+  int64_t first_ns = 0;  // The time of its first message; 0 if it has none.
   uint64_t replicas = 1;
   bool is_sealed = false;
   bool is_readable = false;  // Its configuration and all its blocks were decrypted.

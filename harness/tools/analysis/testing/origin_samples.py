@@ -6,6 +6,7 @@ from typing import Iterator
 
 import linked_streams
 from jetstream_client import SERVER
+from jetstream_edits import append_record, golden, inspect, last_block, records, update
 from samples import Arguments, Bench, sample
 
 _PORTS = threading.Lock()
@@ -31,6 +32,16 @@ def mirror_with_an_older_origin(bench: Bench) -> Arguments:
 def external_origin_that_was_created_again(bench: Bench) -> Arguments:
     with own_servers():
         return ["inspect", linked_streams.on_hub_and_leaf(bench.folder)["again"], "--json"]
+
+
+@sample("origin-restored:served_wrongly")
+def source_of_an_earlier_stream_with_the_same_messages(bench: Bench) -> Arguments:
+    store, work = golden(bench, "2.15.1/plain", "WORK")
+    update(work, sources=[{"name": "ORDERS"}])
+    block = last_block(work)
+    append_record(block, 1 + len(records(block)), "orders.new", b"copied",
+                  b"NATS/1.0\r\nNats-Stream-Source: ORDERS 1 > > orders.new r1lb2odN\r\n\r\n")
+    return inspect(store)
 
 
 @sample("empty-backup:not_understood")
