@@ -44,7 +44,8 @@ class RehearsalTest : public testing::Test, public Plan {
     ++starts;
     Stream served = stored;
     if (!trial || trial != cure) change(served);
-    return Seen{refusal, {Contents{{"S", served}}}, {}, {100 * kRehearsalSecond, kRehearsalSecond}};
+    return Seen{
+        refusal, {Contents{{"S", served}}}, {}, {100 * kRehearsalSecond, kRehearsalSecond}, {}};
   }
 
   Rehearsal Rehearsed() {
