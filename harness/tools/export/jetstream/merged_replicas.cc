@@ -43,7 +43,7 @@ Sequences CertainIn(const StreamCopy& copy) {
 // Each message comes from the best copy that has it, because it gets the doubts of that copy.
 void DealMessages(const rescue::MergedStream& merged, Shares& shares) {
   std::vector<const StreamCopy*> copies(merged.copies.begin(), merged.copies.end());
-  std::ranges::stable_partition(copies, [](const StreamCopy* copy) {
+  std::stable_partition(copies.begin(), copies.end(), [](const StreamCopy* copy) {
     return copy->contents.damage.empty() &&
            std::ranges::none_of(copy->findings, [](const auto& it) {
              return it.consumer.empty() && !analysis::IsSafe(it.effect);

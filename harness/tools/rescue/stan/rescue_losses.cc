@@ -3,6 +3,7 @@
 #include <span>
 
 #include "harness/base/text.h"
+#include "harness/stores/file_source.h"
 #include "harness/stores/stan/frames.h"
 #include "harness/stores/stan/inspect.h"
 #include "harness/stores/stan/store_files.h"
