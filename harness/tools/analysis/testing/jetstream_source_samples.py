@@ -29,7 +29,7 @@ def backup_with_an_encrypted_block(_: Bench) -> Arguments:
     return inspect(FAULTY / "2.14.5-ciphertext")
 
 
-@sample("backup-count-differs:not_understood", "removed-messages-return:served_wrongly")
+@sample("backup-count-differs:not_understood", "removed-messages-return:harmless")
 def backup_that_has_forgotten_a_purge(_: Bench) -> Arguments:
     return inspect(FAULTY / "2.9.10-purged")
 

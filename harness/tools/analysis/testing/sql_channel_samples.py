@@ -38,7 +38,7 @@ def null_as_the_size_of_a_message(bench: Bench) -> Arguments:
     return inspect_dump(bench, tables.pg_dump())
 
 
-@sample("columns-differ-from-blob:unpredictable")
+@sample("columns-differ-from-blob:not_understood")
 def timestamp_changed_only_in_its_column(bench: Bench) -> Arguments:
     tables = small_tables()
     tables.rows["Messages"][5]["timestamp"] += HOUR_NS

@@ -72,9 +72,12 @@ void DealMessages(const rescue::MergedStream& merged, Shares& shares) {
 // REPLICAS are the streams that their configuration shows to be replicas, on a node or not.
 Shares SharesOf(rescue::ExaminedStore& examined, const std::set<std::string>& replicas) {
   std::map<std::string, std::vector<StreamCopy*>> streams;
+  // Without metadata, nothing shows that unreplicated streams of the same name belong together.
+  const bool has_metadata = rescue::NewestOf(examined.metadata) != nullptr;
   for (StreamCopy& copy : examined.copies) {
     if (copy.folder.is_raft) continue;
-    if (replicas.contains(copy.folder.shown) || (copy.is_of_node && !copy.IsLeftover()))
+    if (replicas.contains(copy.folder.shown) ||
+        (has_metadata && copy.is_of_node && !copy.IsLeftover()))
       streams[copy.folder.called].push_back(&copy);
   }
   Shares shares;
