@@ -2,7 +2,7 @@
 """Checks that every cited page exists: prints `file:line: error: why`.
 
 A citation is the name of a Markdown file. It is valid if it is a path from the citing file's
-folder or from the root of the checkout, or the bare name of a page in docs/ or reference/spec/.
+folder or from the root of the checkout, or the bare name of a page of the manual or specification.
 A page of reference/spec/ must also have the sections that are cited, as in "wire.md 2.7 and 2.9",
 and any page must have a heading for the anchor of a link.
 """
@@ -15,12 +15,13 @@ from collections.abc import Iterator, Mapping
 import tidy
 
 SPECIFICATION = "reference/spec"
-FOLDERS_OF_BARE_NAMES = (SPECIFICATION, "docs")
+FOLDERS_OF_BARE_NAMES = (SPECIFICATION, "docs", "docs/reference")
 # Files in which the name of a page is data: records of earlier releases, the list of names that
 # those releases accepted, and tests that invent pages.
 EXEMPT = re.compile(
     r"fixtures/promises/.*|harness/.*/known_(failures|findings)(_test)?\.cc"
-    r"|ci/(citations|scenarios_tree|tidy)_test\.py")
+    r"|ci/(citations|scenarios_tree|tidy)_test\.py|ci/manual/links_test\.py"
+    r"|docs/reference/moved\.md")
 # Pages that a job writes among its reports.
 GENERATED = {"kill_matrix.md"}
 

@@ -397,7 +397,7 @@ def job_bench(run):
 
 
 def job_speed(run):
-    """Regenerate docs/speed.md. This needs --against and an otherwise idle machine."""
+    """Regenerate docs/reference/speed.md. This needs --against and an otherwise idle machine."""
     if run.options.against is None:
         raise Failed("speed needs --against PROGRAM, the real nats-streaming-server")
     run.install()
@@ -407,7 +407,7 @@ def job_speed(run):
 
 
 def job_tools_speed(run):
-    """Regenerate the store tools' section of docs/speed.md. This needs --against."""
+    """Regenerate the store tools' section of docs/reference/speed.md. This needs --against."""
     if run.options.against is None:
         raise Failed("tools-speed needs --against PROGRAM, the real nats-streaming-server")
     run.install()

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures atrest and the reference server beside the real servers, and writes docs/speed.md.
+"""Measures atrest, the reference server and the NATS servers, and writes docs/reference/speed.md.
 
 It needs an otherwise idle machine, about eight minutes, and room in TMPDIR for the largest store.
 """
@@ -48,18 +48,18 @@ spends its time, use `atrest run --profile`.
 All figures were measured on {date} on one machine:
 {machine}.
 The following command measures them and writes this page. PROGRAM is
-nats-streaming-server 0.25.6{real_go}, called the real server below.
+NATS Streaming 0.25.6{real_go}.
 
     ci/run.py speed --against PROGRAM --server NATS_SERVER
 
 ## The reference server
 
-The reference server runs on one thread, while the real server may use every core. One run of
+The reference server runs on one thread, while NATS Streaming may use every core. One run of
 `atrest bench` measures both in alternating order, with a client on the same machine. Both keep a
 file store in `{stores}`. Each trial has three phases: the client publishes messages, then
 replays them, and then publishes and receives at the same time.
 
-Each figure is the reference server's value divided by the real server's, as the median of {rounds}
+Each figure is the reference server's value divided by NATS Streaming's, as the median of {rounds}
 rounds. A message rate above 1 and a CPU time below 1 mean that the reference server does better.
 
 | Payload | Cipher | Publish rate | Replay rate | Rate of both at once | CPU time per message |
@@ -163,7 +163,7 @@ def measure_test_runs(options: argparse.Namespace) -> dict[str, object]:
     rows = []
     for name, target in (("`reference`", ["reference"]),
                          ("`reference --quick`", ["reference", "--quick"]),
-                         ("The real server", ["nats-streaming-server", "--server", options.real])):
+                         ("NATS Streaming", ["nats-streaming-server", "--server", options.real])):
         command = [ATREST, "run", "--target", *target]
         whole, without_clusters = timed(*command)[0], timed(*command, *single)[0]
         rows.append(row(name, f"{whole:.1f} s", f"{without_clusters:.1f} s"))
@@ -248,7 +248,7 @@ def main() -> None:
         began = time.monotonic()
         figures |= measure(options)
         print(f"{measure.__name__} took {time.monotonic() - began:.0f} s\n", flush=True)
-    page = ROOT / "docs/speed.md"
+    page = ROOT / "docs/reference/speed.md"
     _, heading, kept = page.read_text().partition("\n" + KEPT_HEADING)
     page.write_text(PAGE.format(**figures) + heading + kept)
 

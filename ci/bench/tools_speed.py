@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the store tools on stores of two sizes, and writes their section of docs/speed.md.
+"""Measures the store tools on stores of two sizes, for their section of docs/reference/speed.md.
 
 It needs an otherwise idle machine and, at full scale, 20 GB in TMPDIR. It exits with 1 if a tool
 misses one of its targets for memory or time.
@@ -250,7 +250,7 @@ def main() -> int:
                         help=f"the stores to measure (default: {' '.join(STORES)})")
     parser.add_argument("--programs", type=pathlib.Path, default=ROOT / "build/release/bin",
                         help="the folder with atrest and atrest-load")
-    parser.add_argument("--page", type=pathlib.Path, default=ROOT / "docs/speed.md")
+    parser.add_argument("--page", type=pathlib.Path, default=ROOT / "docs/reference/speed.md")
     options = parser.parse_args()
     for kind in options.stores:
         if kind.partition("=")[0] not in STORES:

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The JSON of the store tools has exactly the members that docs/inspect-json.md documents.
+"""The JSON of the store tools has exactly the members that docs/reference/json.md documents.
 
 Usage: json_members_test.py ATREST SERVER
 """
@@ -18,7 +18,7 @@ import stan_store
 
 REFERENCE = sys.argv.pop(1) if len(sys.argv) > 1 else ""
 FIXTURES = program.ROOT / "fixtures"
-PAGE = (program.ROOT / "docs/inspect-json.md").read_text(encoding="utf-8")
+PAGE = (program.ROOT / "docs/reference/json.md").read_text(encoding="utf-8")
 NATS_KEY = ("--key", "golden-key-1")
 DETAILS = ("--json", "--messages", "--payloads")
 
@@ -186,7 +186,7 @@ class MembersTest(program.ProgramTest):
 
     def test_the_tables_describe_only_members_that_the_shapes_have(self):
         names = {member.path.rpartition(".")[2] for member in self.shapes.members}
-        export = (program.ROOT / "docs/store-does-not-open.md").read_text(encoding="utf-8")
+        export = (program.ROOT / "docs/reference/store-commands.md").read_text(encoding="utf-8")
         tables = re.findall(r"^\| member\b.*\n((?:\|.*\n?)+)", PAGE + "\n" + export, re.MULTILINE)
         described = {name for table in tables for row in table.splitlines()
                      for name in re.findall(r"`(\w+)`", row.split("|")[1])}

@@ -1,4 +1,4 @@
-"""The shapes of JSON documents as docs/inspect-json.md defines them, and their comparison with
+"""The shapes of JSON documents as docs/reference/json.md defines them, and their comparison with
 real documents. The page describes the notation."""
 import dataclasses
 import re

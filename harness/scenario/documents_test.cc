@@ -94,8 +94,9 @@ TEST(DocumentsTest, TheSchemaHasEachThingThatCanBeExpected) {
 }
 
 TEST(DocumentsTest, ThePageOfScenariosHasAllOfThem) {
-  const std::string page = Contents("docs/scenarios.md") + Contents("docs/jetstream-scenarios.md") +
-                           Contents("docs/sql.md");
+  const std::string page = Contents("docs/reference/scenarios.md") +
+                           Contents("docs/reference/jetstream-scenarios.md") +
+                           Contents("docs/reference/sql-stores.md");
   const auto expect = [&](const std::string& text) {
     EXPECT_NE(page.find(text), std::string::npos) << text;
   };
@@ -113,7 +114,7 @@ TEST(DocumentsTest, ThePageOfScenariosHasAllOfThem) {
 
 // The harness does these itself, and what only nodes or JetStream have is not asked of an adapter.
 TEST(DocumentsTest, ThePageOfAdaptersHasWhatTheyAreAskedFor) {
-  const std::string page = Contents("docs/adapters.md");
+  const std::string page = Contents("docs/reference/adapter-protocol.md");
   for (const StepKind* kind : StepKinds()) {
     const std::string name = kind->name;
     const bool is_asked = std::string(kind->need) != "jetstream" &&
