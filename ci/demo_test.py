@@ -19,7 +19,7 @@ class DemoTest(unittest.TestCase):
             if "--target" not in command or command[0] == "cmake":
                 return 0
             self.targets.append(command[command.index("--target") + 1])
-            for option in ("--html", "--junit", "--json") if writes_reports else ():
+            for option in run.DEMO_REPORTS if writes_reports else ():
                 (run.ROOT / command[command.index(option) + 1]).touch()
             return codes.get(self.targets[-1], 0)
 

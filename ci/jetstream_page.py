@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the tables of docs/server-defects.md from the results of ci/jetstream_versions.py:
+"""Writes docs/reference/results-by-release.md from the results of ci/jetstream_versions.py:
 
     ci/jetstream_page.py [build/reports/jetstream-versions.json]
 
@@ -13,19 +13,18 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 RESULTS = ROOT / "build" / "reports" / "jetstream-versions.json"
-PAGE = ROOT / "docs" / "server-defects.md"
+PAGE = ROOT / "docs" / "reference" / "results-by-release.md"
 
-# What stands above this heading is written by hand.
-HEADING = "## Results by release\n"
-INTRODUCTION = HEADING + """\
+INTRODUCTION = """\
+# Results by release
 
 The tables show where releases of `nats-server` lose or expose encrypted data. Each row links to a
 short test scenario, which `atrest run SCENARIO --target jetstream --known-failures none` repeats.
 "yes" means that the statement is true for that release, "–" means that the release lacks the
 feature, and bold text says what went wrong. {others} more scenarios pass on every release and are
 not shown. Each cell is from one run, and some defects depend on timing; the
-[known-failure lists](../scenarios/known_failures) name all that were seen.
-`ci/jetstream_versions.py` runs the scenarios, and `ci/jetstream_page.py` writes this section.
+[lists of known defects](../../scenarios/known_failures) name all that were seen.
+`ci/jetstream_versions.py` runs the scenarios, and `ci/jetstream_page.py` writes this page.
 """
 SECTIONS = {
     "Upgrade": r"upgrade/",
@@ -145,7 +144,7 @@ def section(heading: str, columns: dict[str, Run]) -> tuple[str, int]:
             others += 1
         else:
             label = LABELS.get(scenario.removeprefix("jetstream/"), title)
-            link = f"[{label}](../scenarios/{scenario}.json)"
+            link = f"[{label}](../../scenarios/{scenario}.json)"
             rows.append(f"| {link} | " + " | ".join(cells) + " |\n")
     if not rows:
         return "", others
@@ -179,8 +178,7 @@ def main(arguments: list[str]) -> int:
         print("ci/jetstream_page.py: no page is made of what was not seen; run it again:",
               *unseen(results), sep="\n  ", file=sys.stderr)
         return 1
-    by_hand = PAGE.read_text(encoding="utf-8").partition(HEADING)[0]
-    PAGE.write_text(by_hand + page(results), encoding="utf-8")
+    PAGE.write_text(page(results), encoding="utf-8")
     print(f"written: {PAGE.relative_to(ROOT)}")
     return 0
 

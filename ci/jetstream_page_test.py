@@ -17,7 +17,7 @@ def run(version, older=None, **verdicts):
 class PageTest(unittest.TestCase):
     def rows(self, *runs, upgrades=()):
         page = jetstream_page.page({"runs": runs, "upgrades": upgrades})
-        return page, [re.sub(r"\[(.*)\]\(\.\./scenarios/jetstream/\S+\.json\)", r"\1", line)
+        return page, [re.sub(r"\[(.*)\]\(\.\./\.\./scenarios/jetstream/\S+\.json\)", r"\1", line)
                       for line in page.splitlines() if line.startswith("| ")]
 
     def test_each_cell_is_a_result(self):

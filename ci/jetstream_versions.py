@@ -10,7 +10,7 @@ known failures stand in scenarios/known_failures/jetstream-VERSION.txt: a depart
 the run, unless --update rewrites the list.
 
 Besides atrest's own reports it writes jetstream-versions.json, from which ci/jetstream_page.py
-makes docs/server-defects.md. Exit code: 0, or 1 if a run failed.
+makes docs/reference/results-by-release.md. Exit code: 0, or 1 if a run failed.
 
 Only Python's standard library is used.
 """

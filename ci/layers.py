@@ -57,7 +57,8 @@ RESTRICTED = {
     "harness/conformance/judge/model": harness("scenario"),
     "harness/conformance/judge/disk": reference("base") | harness("scenario/verdict stores"),
     "harness/conformance/fuzz/generate": reference("base") | harness("base scenario"),
-    "harness/conformance/report": reference("base") | harness("base scenario/verdict"),
+    "harness/conformance/report":
+        reference("base env") | harness("base conformance/suite scenario/verdict"),
     # The load generator is a client of any server.
     "harness/conformance/bench/load": reference("base wire") | harness("base drivers/process"),
 }

@@ -29,6 +29,7 @@ HARNESS_FAILED = 70
 INTERRUPTED = 128  # a higher exit code means that a signal ended the command
 # The targets of the demo, and the scenarios for each. The last two run as server processes.
 DEMO_RUNS = {"inproc": [], "reference": ["--quick"], "jetstream": ["--quick", "jetstream/*"]}
+DEMO_REPORTS = {"--html": "html", "--junit": "xml", "--json": "json", "--markdown": "md"}
 # Properties draw the same cases in every run of a job; RC_PARAMS in the environment overrides it.
 RAPIDCHECK_PARAMS = "seed=20220601"
 CTEST_CLOSING = re.compile(r"\d+% tests passed, \d+ tests failed out of \d+")
@@ -195,15 +196,14 @@ def job_demo(run):
     reports = []
     for target, selection in DEMO_RUNS.items():
         options = []
-        for option, suffix in (("--html", "html"), ("--junit", "xml"), ("--json", "json")):
+        for option, suffix in DEMO_REPORTS.items():
             reports.append(REPORTS / f"{target}.{suffix}")
             reports[-1].unlink(missing_ok=True)
             options += [option, reports[-1].relative_to(ROOT)]
         codes[target] = run.step("build/release/bin/atrest", "run", "--target", target, *selection,
                                  *options, ok=range(INTERRUPTED))
-    say()
-    for report in reports:
-        say(f"report: {report.relative_to(ROOT)}" if report.exists() else f"no report: {report}")
+    written = " ".join(report.name for report in reports if report.exists())
+    say(f"\nreports in {REPORTS.relative_to(ROOT)}: {written}")
     for target, code in codes.items():
         if code != 0:
             raise Failed(f"atrest run --target {target} ended with {code}: see "

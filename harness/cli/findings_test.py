@@ -76,7 +76,7 @@ class FindingsTest(ProgramTest):
         self.assertIn(f"added: {PASSES} H-secret-in-log # ",
                       self.run_on(0, "--update", "--strict", logs_key=True))
         self.assertIn("# Reviewed: README.md\n", self.list.read_text())
-        self.assertIn("known findings:\n", self.run_on(0, "--strict", logs_key=True))
+        self.assertIn("\nKnown defects that ", self.run_on(0, "--strict", logs_key=True))
         self.run_on(0, "--strict")
 
     def test_an_earlier_suite_version_has_no_further_findings_even_when_judged_again(self):
@@ -92,7 +92,7 @@ class FindingsTest(ProgramTest):
             file.write(f"\n# Fixed since: README.md\n{PASSES} # something else\n")
         self.run_on(1)
         output = self.run_on(0, "--strict", suffix="-dev")
-        self.assertIn(f"no list of known failures for release {self.release}-dev", output)
+        self.assertIn(f"no list of known defects for release {self.release}-dev", output)
         self.assertIn(self.list.name, output)
         self.assertIn("--update", output)
         self.run_on(5, "--strict", "--known-failures", "none", suffix="-dev")

@@ -31,6 +31,23 @@ class RunTest(ProgramTest):
         return super().report("run", *arguments)
 
 
+class ScorecardTest(RunTest):
+    def test_two_targets_have_a_column_each_and_every_link_has_its_anchor(self):
+        summary = self.folder / "summary"
+        _, document = self.report("crypto/any_format", "crypto/ideal", "--target", "inproc",
+                                  "--target", "canary:plain", "--markdown", summary)
+        cards = [target["scorecard"] for target in document["targets"]]
+        self.assertEqual([card["rows"][0]["result"] for card in cards], ["known-defects", "fails"])
+        self.assertRegex(summary.read_text(), r"on disk \| \*\*holds, except .* \| \*\*FAILS")
+        for card in cards:
+            self.assertEqual(sum(row["counts"]["scenarios"] for row in card["rows"]),
+                             len(document["scenarios"]))
+        for defect in cards[0]["known_defects"]:
+            page, anchor = defect["link"].split("#")
+            self.assertIn(f'<a id="{anchor}">', (ROOT / page).read_text())
+            self.assertIn(defect["link"], summary.read_text())
+
+
 class JobsTest(RunTest):
     def test_jobs_change_nothing_but_times(self):
         for target in ("inproc", "canary:plain"):
@@ -230,8 +247,8 @@ class KnownFailuresTest(RunTest):
         known = self.write("list.txt", "")
         done = atrest("run", self.SWAP, "--target", "inproc", "--known-failures", known, "--junit",
                       junit)
-        self.assertIn("FAILED: 1 result does not match the list of known failures", done.stdout)
-        self.assertIn(f"finding  {self.SWAP}\n", done.stdout)
+        self.assertIn("FAILED: 1 result does not match the list of known defects", done.stdout)
+        self.assertIn(f"fail (hardening)  {self.SWAP}\n", done.stdout)
         failures = ElementTree.parse(junit).findall(".//testcase[failure]")
         self.assertEqual([each.get("name") for each in failures], ["detect_swap"])
 
@@ -407,7 +424,7 @@ class KeepTest(RunTest):
         path.write_text(json.dumps(scenario))
         done = atrest("judge", kept, "--known-failures", "none")
         self.assertIn("0 of 1 verdicts are as they were", done.stdout)
-        self.assertIn(f"{name}: pass, it was finding", done.stdout)
+        self.assertIn(f"{name}: pass, it was fail (hardening)", done.stdout)
 
 
 if __name__ == "__main__":

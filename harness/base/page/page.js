@@ -4,8 +4,8 @@
   const section = document.getElementById("scenarios");
   const rowsAtOnce = 200;
   // The gravest first, as buttons that choose.
-  const order = ["fail", "crashed", "harness-error", "timeout", "undecided", "differs", "finding",
-    "known", "disputed", "skipped", "pass", "rejected-as-expected"];
+  const order = ["fail", "crashed", "harness-error", "timeout", "undecided", "known defect",
+    "disputed", "skipped", "pass", "rejected-as-expected"];
 
   const make = (name, kind, text) => {
     const element = document.createElement(name);
@@ -32,8 +32,10 @@
     }
   }
   const scenarios = data.rows.map((row) => new Scenario(row));
+  const ranks = data.kinds.map((kind) => order.indexOf(kind));
+  const rankOf = ({ cells }) => Math.min(...cells.map((cell) => (cell ? ranks[cell[0]] : Infinity)));
 
-  const chosen = { text: "", suite: "", kinds: new Set(), differs: false };
+  const chosen = { text: "", suite: "", question: null, kinds: new Set(), differs: false };
   let found = scenarios;
   let shown = 0;
 
@@ -114,9 +116,11 @@
   const choose = () => {
     const words = chosen.text.toLowerCase().split(/\s+/).filter(Boolean);
     found = scenarios.filter((one) => (!chosen.suite || one.suite === chosen.suite)
+      && (!chosen.question || chosen.question.has(one.id))
       && (!chosen.differs || one.differs)
       && (chosen.kinds.size === 0 || one.cells.some((cell) => chosen.kinds.has(kindOf(cell))))
       && words.every((word) => one.includes(word)));
+    if (chosen.question) found.sort((a, b) => rankOf(a) - rankOf(b));
     count.textContent = found.length === scenarios.length
       ? `${scenarios.length.toLocaleString("en")} scenarios`
       : `${found.length.toLocaleString("en")} of ${scenarios.length.toLocaleString("en")} scenarios`;
@@ -134,6 +138,21 @@
     choose();
   });
   filters.append(search);
+
+  const questions = new Map(Object.entries(data.questions));
+  const question = make("select");
+  question.setAttribute("aria-label", "Row of the scorecard");
+  question.append(new Option("all rows", ""));
+  for (const [id, { title }] of questions) question.append(new Option(title, id));
+  const setQuestion = (id) => {
+    question.value = questions.has(id) ? id : "";
+    chosen.question = questions.has(id) ? new Set(questions.get(id).scenarios) : null;
+  };
+  question.addEventListener("change", () => {
+    setQuestion(question.value);
+    choose();
+  });
+  if (questions.size > 0) filters.append(question);
 
   if (data.suites.length > 1) {
     const suite = make("select");
@@ -178,10 +197,25 @@
     filters.append(label);
   }
 
-  // Links of the page search: "#q=TEXT". The one scenario of that name is opened.
+  const clearFilters = () => {
+    Object.assign(chosen, { suite: "", kinds: new Set(), differs: false });
+    for (const select of filters.querySelectorAll("select")) select.value = "";
+    for (const box of filters.querySelectorAll("[type=checkbox]")) box.checked = false;
+    for (const button of filters.querySelectorAll("button"))
+      button.setAttribute("aria-pressed", "false");
+  };
+
+  // "#q=TEXT" searches, and opens the scenario of that name. "#row=ID" lists the scenarios of a row
+  // of the scorecard, and "#ID" opens a known defect.
   const follow = () => {
-    if (!location.hash.startsWith("#q=")) return;
-    chosen.text = search.value = decodeURIComponent(location.hash.slice(3));
+    const [, name, value] = location.hash.match(/^#(q|row)=(.*)/) ?? [];
+    if (!name) {
+      document.getElementById(location.hash.slice(1))?.setAttribute("open", "");
+      return;
+    }
+    clearFilters();
+    setQuestion(name === "row" ? value : "");
+    chosen.text = search.value = name === "q" ? decodeURIComponent(value) : "";
     choose();
     const index = found.findIndex((one) => one.id === chosen.text);
     if (index >= 0 && index < shown) list.children[index].firstChild.click();
@@ -196,5 +230,9 @@
   addCopy(document);
   choose();
   window.addEventListener("hashchange", follow);
+  // A second click on the same link does not change the hash.
+  document.addEventListener("click", (event) => {
+    if (event.target.closest("a")?.href === location.href) follow();
+  });
   follow();
 })();

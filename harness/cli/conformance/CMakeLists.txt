@@ -2,7 +2,8 @@ atrest_commands(harness_cli_conformance
   SOURCES bench_command.cc capture_command.cc compare_command.cc crash_command.cc fuzz_command.cc
           judge_command.cc list_command.cc measured_command.cc minimise_command.cc prove_command.cc
           record_command.cc registers.cc replay_command.cc run_command.cc run_lists.cc
-          run_reporters.cc scenario_file.cc simulate_command.cc smoke_command.cc
+          run_reporters.cc
+          run_scorecard.cc scenario_file.cc simulate_command.cc smoke_command.cc
   DEPS harness_base harness_cli harness_conformance_bench harness_conformance_crash
        harness_conformance_fuzz_campaign harness_conformance_fuzz_compare
        harness_conformance_fuzz_shrink harness_conformance_judge harness_conformance_judge_cluster

@@ -14,6 +14,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/run_scorecard.h"
 #include "harness/conformance/crash/examine.h"
 #include "harness/conformance/crash/workloads.h"
 #include "harness/conformance/runner/run.h"
@@ -235,7 +236,7 @@ class CrashCommand {
         arguments_.update, RunLists::Of::kCrashes);
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
     const runner::Interruption interruption;
-    RunReporters reporters(arguments_.reports);
+    RunReporters reporters(arguments_.reports, DefectRulesOf(suite_));
     env::SystemClock clock;
     auto summary =
         ValueOr(runner::Run(suite_, workloads, options, reporters.Events(), files_, clock));

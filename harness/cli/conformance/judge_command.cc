@@ -4,6 +4,8 @@
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/run_scorecard.h"
+#include "harness/conformance/report/explanation.h"
 #include "harness/conformance/runner/kept_judge.h"
 #include "harness/conformance/runner/kept_run.h"
 #include "harness/conformance/runner/summary.h"
@@ -27,8 +29,8 @@ struct JudgeArguments {
 void Compare(const verdict::Verdict& now, const verdict::Verdict& then,
              std::vector<std::string>& differences) {
   if (now.kind == then.kind && now.message == then.message) return;
-  differences.push_back(now.scenario + ": " + verdict::ShownKind(now) + ", it was " +
-                        verdict::ShownKind(then) +
+  differences.push_back(now.scenario + ": " + report::VerdictLabel(now) + ", it was " +
+                        report::VerdictLabel(then) +
                         (then.message.empty() ? "" : ": " + then.message));
 }
 
@@ -85,7 +87,7 @@ ExitCode JudgeKept(const JudgeArguments& arguments) {
   env::PosixFileSystem files;
   const auto suite = ValueOr(suite::Suite::Open(files, root), ExitCode::kHarnessFailed);
   const auto head = ValueOr(runner::ReadHead(files, arguments.directory), ExitCode::kUsage);
-  RunReporters reporters(arguments.reports);
+  RunReporters reporters(arguments.reports, ScorecardRulesOf(suite));
   std::vector<std::string> differences;
   const auto summary = Judge(arguments, head, suite, root, reporters.Events(), differences);
   reporters.Finish(summary);

@@ -7,9 +7,12 @@
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/output_file.h"
 #include "harness/conformance/report/comparison.h"
+#include "harness/conformance/report/console_scorecard.h"
 #include "harness/conformance/report/html_reporter.h"
+#include "harness/conformance/report/markdown_reporter.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
@@ -80,12 +83,16 @@ void NameApart(const std::vector<std::string>& given, std::vector<verdict::RunSu
 }
 
 // Which target a line of progress is about is clear from the run's head line.
-ExitCode Compare(const RunArguments& arguments, const RunTarget& run) {
+ExitCode Compare(const RunArguments& arguments, const suite::ScorecardRules& rules,
+                 const RunTarget& run) {
   OutputFile json(arguments.reports.json);
   OutputFile html(arguments.reports.html);
+  OutputFile markdown(arguments.reports.markdown);
   ReportArguments progress = arguments.reports;
   progress.json.clear();
   progress.html.clear();
+  progress.markdown.clear();
+  progress.has_scorecard = false;
   std::vector<verdict::RunSummary> runs;
   for (const std::string& target : arguments.targets) {
     RunReporters reporters(progress);
@@ -94,11 +101,17 @@ ExitCode Compare(const RunArguments& arguments, const RunTarget& run) {
     if (runs.back().interrupted != 0) break;
   }
   NameApart(arguments.targets, runs);
-  if (!arguments.reports.quiet) report::PrintComparison(runs, std::cout);
-  if (json.is_wanted()) report::WriteComparison(runs, json.out());
-  if (html.is_wanted()) report::WriteHtml(runs, html.out());
+  if (!arguments.reports.quiet) {
+    report::PrintComparison(runs, std::cout);
+    report::PrintScorecards(report::ScorecardsOf(runs, rules), rules,
+                            ConsoleStyleFor(arguments.reports), std::cout);
+  }
+  if (json.is_wanted()) report::WriteComparison(runs, rules, json.out());
+  if (html.is_wanted()) report::WriteHtml(runs, rules, html.out());
+  if (markdown.is_wanted()) report::WriteMarkdown(runs, rules, markdown.out());
   json.Finish();
   html.Finish();
+  markdown.Finish();
   EndAsAsked(runs.back());
   return report::ExitCodeOf(runs);
 }
@@ -206,13 +219,16 @@ ExitCode RunScenarios(const RunArguments& given) {
     lists.Conclude(summary);
     return summary;
   };
+  const auto rules = ScorecardRulesOf(suite);
   const runner::Interruption interruption;
-  if (arguments.targets.size() > 1) return profiled(Compare(arguments, run));
-  RunReporters reporters(arguments.reports);
+  if (arguments.targets.size() > 1) return profiled(Compare(arguments, rules, run));
+  RunReporters reporters(arguments.reports, rules);
   const auto summary = run(arguments.targets.front(), reporters.Events());
+  // The changes come first, so that the scorecard stays on the screen.
+  if (changes && changes->ok()) TellOfUpdate(*changes, arguments.reports.quiet);
   reporters.Finish(summary);
   EndAsAsked(summary);
-  if (changes) TellOfUpdate(*changes, arguments.reports.quiet);
+  if (changes) Must(changes->status(), ExitCode::kHarnessFailed);
   return profiled(verdict::ExitCodeOf(summary));
 }
 
@@ -228,10 +244,9 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--suite", arguments->suites, "Run only the scenarios of this suite; may be repeated")
       .OneOf({"conformance", "compatibility", "hardening"})
       .OneEach();
-  verb.Flag(
-      "--quick", arguments->quick,
-      "Run a small subset of the selected scenarios that covers all of their folders and "
-      "requirements. On server programs, only a sample of the cluster scenarios runs");
+  verb.Flag("--quick", arguments->quick,
+            "Run a small subset of the selected scenarios that covers all of their folders and "
+            "requirements. On server programs, only a sample of the cluster scenarios runs");
   verb.Take("--shuffle", arguments->shuffle,
             "Run the scenarios in random order, with N as the seed");
   verb.Take("--jobs", arguments->jobs,

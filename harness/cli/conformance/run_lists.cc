@@ -156,11 +156,11 @@ void RunLists::Supplement(const suite::Suite& suite, const std::string& target,
 void RunLists::BorrowNearest(const suite::Suite& suite, const std::string& release,
                              const std::vector<std::string>& lists) {
   if (lists.empty()) {
-    notice_ = "The server reports no version number, so no list of known failures was used.";
+    notice_ = "The server reports no version number, so no list of known defects was used.";
   } else {
     shown_ = lists.front();
     known_ = ReadList(suite, suite.root() + "/" + shown_, shown_, Origin::kOtherRelease);
-    notice_ = "There is no list of known failures for release " + release +
+    notice_ = "There is no list of known defects for release " + release +
               ", so the results were compared with that of the nearest release, " + shown_ + ".";
   }
   notice_ +=
@@ -221,7 +221,7 @@ void TellOfUpdate(const Result<std::vector<std::string>>& changes, bool is_quiet
   Must(changes.status(), ExitCode::kHarnessFailed);
   if (is_quiet) return;
   for (const std::string& line : changes.value()) std::cout << report::Printable(line) << '\n';
-  if (changes.value().empty()) std::cout << "The list of known failures is unchanged.\n";
+  if (changes.value().empty()) std::cout << "The list of known defects is unchanged.\n";
 }
 
 }  // namespace atrest::cli

@@ -79,20 +79,10 @@ bool IsSet(const char* name) {
 
 std::string ValueOf(const char* name) { return IsSet(name) ? std::getenv(name) : ""; }
 
-report::ConsoleStyle StyleFor(const ReportArguments& arguments) {
-  report::ConsoleStyle style;
-  style.each = arguments.each;
-  style.is_terminal = ::isatty(STDOUT_FILENO) == 1 && ValueOf("TERM") != "dumb";
-  style.has_colours = !IsSet("NO_COLOR") && (style.is_terminal || IsSet("FORCE_COLOR"));
-  winsize size = {};
-  if (style.is_terminal && ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 &&
-      size.ws_col >= kColumnsMin)
-    style.width = size.ws_col;
-  return style;
-}
-
-std::unique_ptr<report::Reporter> ConsoleFor(const ReportArguments& arguments) {
-  auto console = std::make_unique<report::ConsoleReporter>(std::cout, StyleFor(arguments));
+std::unique_ptr<report::Reporter> ConsoleFor(const ReportArguments& arguments,
+                                             const suite::ScorecardRules& rules) {
+  auto console = std::make_unique<report::ConsoleReporter>(std::cout, ConsoleStyleFor(arguments));
+  console->set_rules(rules);
   if (ValueOf("GITHUB_ACTIONS") != "true") return console;
   Bytes token(kTokenSize);
   env::SystemEntropy().Fill(token);
@@ -118,11 +108,26 @@ std::string MeantBy(std::string pattern, const std::vector<std::string>& ids) {
 
 }  // namespace
 
-RunReporters::RunReporters(const ReportArguments& arguments) {
-  if (!arguments.quiet) reporters_.push_back(ConsoleFor(arguments));
+report::ConsoleStyle ConsoleStyleFor(const ReportArguments& arguments) {
+  report::ConsoleStyle style;
+  style.each = arguments.each;
+  style.has_scorecard = arguments.has_scorecard;
+  style.is_terminal = ::isatty(STDOUT_FILENO) == 1 && ValueOf("TERM") != "dumb";
+  style.has_colours = !IsSet("NO_COLOR") && (style.is_terminal || IsSet("FORCE_COLOR"));
+  winsize size = {};
+  if (style.is_terminal && ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 &&
+      size.ws_col >= kColumnsMin)
+    style.width = size.ws_col;
+  return style;
+}
+
+RunReporters::RunReporters(const ReportArguments& arguments, const suite::ScorecardRules& rules) {
+  if (!arguments.quiet) reporters_.push_back(ConsoleFor(arguments, rules));
   AddFile("junit", arguments.junit);
   AddFile("json", arguments.json);
   AddFile("html", arguments.html);
+  AddFile("markdown", arguments.markdown);
+  for (const auto& reporter : reporters_) reporter->set_rules(rules);
 }
 
 void RunReporters::AddFile(const char* format, const std::string& path) {
@@ -223,6 +228,7 @@ void AddReportOptions(options::Verb verb, ReportArguments& reports) {
   verb.Take("--junit", reports.junit, "Write a JUnit XML report to FILE");
   verb.Take("--json", reports.json, "Write a JSON report to FILE");
   verb.Take("--html", reports.html, "Write a self-contained HTML report to FILE");
+  verb.Take("--markdown", reports.markdown, "Write a Markdown summary for a CI job to FILE");
   verb.Flag("--verbose", reports.each, "Print one line per scenario");
   verb.Flag("--quiet", reports.quiet, "Print only errors");
 }

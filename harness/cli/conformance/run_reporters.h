@@ -11,6 +11,7 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/output_file.h"
+#include "harness/conformance/report/console_reporter.h"
 #include "harness/conformance/report/reporter.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/drivers/server/driver.h"
@@ -22,14 +23,18 @@ struct ReportArguments {
   std::string junit;
   std::string json;
   std::string html;
+  std::string markdown;
   bool quiet = false;
-  bool each = false;  // a line for each scenario
+  bool each = false;          // a line for each scenario
+  bool has_scorecard = true;  // false if one scorecard for several targets follows
 };
+
+report::ConsoleStyle ConsoleStyleFor(const ReportArguments& arguments);
 
 // The console and the files asked for, all fed the same events.
 class RunReporters {
  public:
-  explicit RunReporters(const ReportArguments& arguments);
+  explicit RunReporters(const ReportArguments& arguments, const suite::ScorecardRules& rules = {});
   runner::RunEvents Events();
   void Finish(const verdict::RunSummary& summary);
 

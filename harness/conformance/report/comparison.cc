@@ -9,6 +9,7 @@
 
 #include "harness/base/print_json.h"
 #include "harness/base/printable.h"
+#include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/json_reporter.h"
 
 namespace atrest::report {
@@ -72,7 +73,13 @@ void PrintComparison(const std::vector<RunSummary>& runs, std::ostream& out) {
   for (size_t i = 0; i < runs.size(); ++i)
     out << '[' << i + 1 << "] " << Printable(runs[i].target) << ' '
         << Printable(runs[i].target_version) << '\n';
-  const std::vector<Row> rows = RowsOf(runs);
+  std::vector<Row> rows = RowsOf(runs);
+  // Only a scenario that applies to two of the targets can be compared.
+  std::erase_if(rows, [](const Row& row) {
+    return std::ranges::count_if(row.verdicts, [](const verdict::Verdict* verdict) {
+             return verdict == nullptr || !verdict->is_for_other_server;
+           }) < 2;
+  });
   const auto different = static_cast<size_t>(
       std::ranges::count_if(rows, [](const Row& row) { return row.Differs(); }));
   if (different > 0) {
@@ -82,18 +89,20 @@ void PrintComparison(const std::vector<RunSummary>& runs, std::ostream& out) {
   }
   for (const Row& row : rows) {
     if (!row.Differs()) continue;
-    for (const std::string& cell : row.Shown()) out << std::setw(kCellWidth) << cell;
+    for (const verdict::Verdict* verdict : row.verdicts)
+      out << std::setw(kCellWidth) << (verdict == nullptr ? kNotRun : VerdictLabel(*verdict));
     out << row.scenario << "  <>\n";
   }
   out << different << " of " << rows.size() << " scenarios differ between the targets (<>)\n";
 }
 
-void WriteComparison(const std::vector<RunSummary>& runs, std::ostream& out) {
+void WriteComparison(const std::vector<RunSummary>& runs, const suite::ScorecardRules& rules,
+                     std::ostream& out) {
   Json document = {{"format", "atrest-comparison-1"},
                    {"exit", static_cast<int>(ExitCodeOf(runs))},
                    {"targets", Json::array()},
                    {"scenarios", Json::array()}};
-  for (const RunSummary& run : runs) document["targets"].push_back(ToDocument(run));
+  for (const RunSummary& run : runs) document["targets"].push_back(ToDocument(run, rules));
   for (const Row& row : RowsOf(runs)) {
     document["scenarios"].push_back(
         {{"id", row.scenario}, {"verdicts", row.Shown()}, {"differs", row.Differs()}});

@@ -5,6 +5,7 @@
 #include <ostream>
 #include <vector>
 
+#include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::report {
@@ -14,7 +15,8 @@ namespace atrest::report {
 void PrintComparison(const std::vector<verdict::RunSummary>& runs, std::ostream& out);
 
 // One JSON document: each run's report as JsonReporter writes it, and the verdicts by scenario.
-void WriteComparison(const std::vector<verdict::RunSummary>& runs, std::ostream& out);
+void WriteComparison(const std::vector<verdict::RunSummary>& runs,
+                     const suite::ScorecardRules& rules, std::ostream& out);
 
 // The gravest of the runs' exit codes.
 verdict::ExitCode ExitCodeOf(const std::vector<verdict::RunSummary>& runs);

@@ -7,6 +7,7 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/conformance/report/console_scorecard.h"
 #include "harness/conformance/report/console_text.h"
 #include "harness/conformance/report/contrast.h"
 #include "harness/conformance/report/crash_report.h"
@@ -28,14 +29,13 @@ constexpr size_t kStepsMax = 12;     // the latest, since the last one failed
 constexpr size_t kStepColumnsMax = 240;
 constexpr size_t kReasonsMax = 5;      // for skipped scenarios
 constexpr size_t kDeparturesMax = 20;  // beside failures
-constexpr size_t kKnownMax = 10;       // known findings
 constexpr size_t kLabelWidth = 14;     // of the lines below a cause
 constexpr double kQuietSeconds = 60;   // between two lines of progress in a log
 constexpr double kGuessAfterSeconds = 2;
 
 // What is behind the id of a scenario in its line.
 std::string Aside(const Verdict& verdict) {
-  if (!verdict.known.empty()) return "  (known: " + verdict.known + ')';
+  if (!verdict.known.empty()) return "  (" + Printable(verdict.known) + ')';
   if (verdict.kind == verdict::Kind::kSkipped) return "  (" + Printable(verdict.message) + ')';
   if (verdict.kind == verdict::Kind::kDisputed)
     return "  (" + verdict.dispute + ": " + Printable(verdict.message) + ')';
@@ -50,7 +50,7 @@ std::string FurtherAside(const Verdict& verdict) {
   }
   std::string text;
   for (const std::string& id : requirements) text += (text.empty() ? "" : ", ") + Printable(id);
-  return text.empty() ? "" : "  (also found: " + text + ')';
+  return text.empty() ? "" : "  (also fails: " + text + ')';
 }
 
 Colour ColourOf(const Verdict& verdict) {
@@ -120,7 +120,7 @@ class CausePrinter {
     if (!verdict.replay.empty()) out_ << Label("again") << Printable(verdict.replay) << '\n';
   }
   void Head(const Verdict& verdict, const std::string& text) const {
-    const std::string kind = verdict::ShownKind(verdict);
+    const std::string kind = VerdictLabel(verdict);
     out_ << Paragraph(Painted(kind, ColourOf(verdict), style_.has_colours) + "  ", text,
                       kind.size() + 2, width_);
   }
@@ -178,13 +178,8 @@ std::string WordOf(const RunSummary& summary, const ConsoleStyle& style) {
   return Painted(headline.word, colour, style.has_colours);
 }
 
-void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
+void PrintRemarks(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
   const size_t width = style.is_terminal ? style.width : 0;
-  const auto known = KnownFindings(summary);
-  if (!known.empty()) {
-    out << "\nknown findings:\n";
-    PrintList(known, kKnownMax, out);
-  }
   const auto reasons = SkipReasons(summary);
   if (!reasons.empty()) {
     out << "\nskipped:\n";
@@ -198,11 +193,14 @@ void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, std::ost
   if (std::ranges::any_of(summary.verdicts, &Verdict::self))
     out << Paragraph("\n",
                      "The target is the reference server, so this run shows only that it agrees "
-                     "with the model and with the measurements of the real server.",
+                     "with the model and with the measurements of NATS Streaming 0.25.6.",
                      0, width);
   for (const std::string& notice : NoticesOf(summary))
     out << Paragraph("\n", Printable(notice), 0, width);
-  out << Paragraph("\n", CountsLine(summary), 0, width);
+}
+
+void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
+  out << Paragraph("\n", CountsLine(summary), 0, style.is_terminal ? style.width : 0);
   // Again, since the first line may have left the screen.
   out << WordOf(summary, style) << ", exit " << static_cast<int>(verdict::ExitCodeOf(summary))
       << " in " << std::fixed << std::setprecision(2) << summary.seconds << " s\n";
@@ -222,16 +220,18 @@ void ConsoleReporter::RunStarting(const RunSummary& summary) {
 
 void ConsoleReporter::ScenarioEnded(const Verdict& verdict) {
   if (!verdict::CauseKeyOf(verdict).empty()) ++failed_;
-  if (!tells_each_) return;
+  if (!tells_each_ || (verdict.is_for_other_server && verdict.kind == verdict::Kind::kSkipped))
+    return;
   ClearProgress();
-  out_ << std::left << std::setw(kKindWidth) << verdict::ShownKind(verdict) << verdict.scenario
+  out_ << std::left << std::setw(kKindWidth) << VerdictLabel(verdict) << verdict.scenario
        << Aside(verdict) << FurtherAside(verdict) << '\n';
   out_.flush();
 }
 
 void ConsoleReporter::Progressed(const verdict::Progress& progress) {
   const bool is_due = style_.is_terminal || progress.seconds - told_at_ >= kQuietSeconds;
-  if (!is_due || progress.done >= progress.planned) return;
+  if (progress.done >= progress.planned) return ClearProgress();
+  if (!is_due) return;
   told_at_ = progress.seconds;
   std::string line = std::to_string(progress.done) + " of " + Counted(progress.planned, "scenario");
   if (failed_ > 0) line += ", " + std::to_string(failed_) + " failed";
@@ -261,6 +261,9 @@ void ConsoleReporter::RunEnded(const RunSummary& summary) {
        << Paragraph(WordOf(summary, style_) + ": ", headline.text, headline.word.size() + 2,
                     style_.is_terminal ? style_.width : 0);
   PrintCauses(summary, style_, out_);
+  PrintRemarks(summary, style_, out_);
+  if (style_.has_scorecard && !summary.verdicts.empty())
+    PrintScorecards({ScorecardOf(summary, rules())}, rules(), style_, out_);
   PrintNumbers(summary, style_, out_);
 }
 

@@ -1,6 +1,6 @@
 // What a person reads while a run goes on and when it is over: how far it is, then what it came to,
-// each cause of failures once, and the numbers. Where the output is no terminal, as in the log of a
-// CI job, it says how far it is once a minute.
+// each cause of failures once, and the scorecard. Where the output is no terminal, as in the log of
+// a CI job, it says how far it is once a minute.
 #pragma once
 
 #include <cstddef>
@@ -13,8 +13,9 @@ namespace atrest::report {
 struct ConsoleStyle {
   bool is_terminal = false;  // one line of progress, written over; long lines are wrapped
   bool has_colours = false;
-  size_t width = 80;  // columns of the terminal
-  bool each = false;  // a line for each scenario, however many there are
+  size_t width = 80;          // columns of the terminal
+  bool each = false;          // a line for each scenario, however many there are
+  bool has_scorecard = true;  // false if one scorecard for several targets follows
 };
 
 class ConsoleReporter : public Reporter {

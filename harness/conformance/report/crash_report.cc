@@ -45,8 +45,8 @@ void AddTimeline(pugi::xml_node parent, const CrashTimeline& timeline,
     AddElement(legend, "span", "", text);
   };
   if (example != nullptr) explain("bad shown", "the state described here");
-  explain("bad", example != nullptr ? "this finding" : "a bad state");
-  if (example != nullptr) explain("unsure", "another finding");
+  explain("bad", example != nullptr ? "this failure" : "a bad state");
+  if (example != nullptr) explain("unsure", "another failure");
   explain("good", "only good states");
   explain("none", "no new state");
   pugi::xml_node all = AddElement(parent, "details");

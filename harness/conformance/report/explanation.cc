@@ -34,24 +34,16 @@ std::string Verb(size_t count, const char* one, const char* several) {
   return count == 1 ? one : several;
 }
 
+std::string WithKnownDefects(size_t count) {
+  return std::to_string(count) + Verb(count, " with a known defect", " with known defects");
+}
+
 // How many distinct further findings are new. With FAILING_ONLY, only those that fail the run.
 size_t NewFindings(const RunSummary& summary, bool failing_only) {
   return static_cast<size_t>(
       std::ranges::count_if(verdict::CausesOf(summary), [&](const verdict::Cause& cause) {
         return cause.has_findings && (!failing_only || FailsTheRun(cause, summary));
       }));
-}
-
-// Scenarios for the other kind of server are left out, unless nothing else was selected.
-std::vector<const verdict::Verdict*> Applicable(const RunSummary& summary) {
-  std::vector<const verdict::Verdict*> all;
-  std::vector<const verdict::Verdict*> applicable;
-  for (const verdict::Verdict& verdict : summary.verdicts) {
-    all.push_back(&verdict);
-    if (!verdict.is_for_other_server || verdict.kind != verdict::Kind::kSkipped)
-      applicable.push_back(&verdict);
-  }
-  return applicable.empty() ? all : applicable;
 }
 
 std::vector<std::pair<std::string, size_t>> MostFrequentFirst(
@@ -64,8 +56,8 @@ std::vector<std::pair<std::string, size_t>> MostFrequentFirst(
 
 Headline FailedByFindings(const RunSummary& summary) {
   return {Mood::kBad, "FAILED",
-          "the checks that run in every scenario made " +
-              Counted(NewFindings(summary, true), "new finding") +
+          "the checks that run in every scenario found " +
+              Counted(NewFindings(summary, true), "failure") +
               (summary.strict ? " (--strict)" : "")};
 }
 
@@ -78,14 +70,14 @@ Headline Failed(const RunSummary& summary, const Counts& counts) {
   return {Mood::kBad, "FAILED",
           Counted(summary.departures.size(), "result") +
               Verb(summary.departures.size(), " does", " do") +
-              " not match the list of known failures"};
+              " not match the list of known defects"};
 }
 
 Headline Passed(const RunSummary& summary, const Counts& counts) {
   std::string text = Counted(counts.passed, "scenario") + " as expected";
-  if (counts.known > 0) text += ", " + Counted(counts.known, "known failure");
+  if (counts.known > 0) text += ", " + WithKnownDefects(counts.known);
   if (counts.differs + counts.findings + NewFindings(summary, false) > 0)
-    text += "; the differences and findings below fail a run only with --strict";
+    text += "; the failures below count only with --strict";
   return {Mood::kGood, "passed", text};
 }
 
@@ -138,8 +130,7 @@ Headline HeadlineOf(const RunSummary& summary) {
     case ExitCode::kCompatibilityDiffers:
       if (counts.differs == 0) return FailedByFindings(summary);
       return {Mood::kBad, "FAILED",
-              Counted(counts.differs, "scenario") + Verb(counts.differs, " differs", " differ") +
-                  " from NATS Streaming Server 0.25.6 (--strict)"};
+              Counted(counts.differs, "scenario") + " failed a compatibility check (--strict)"};
     case ExitCode::kHardeningFindings:
       if (counts.findings == 0) return FailedByFindings(summary);
       return {Mood::kBad, "FAILED",
@@ -154,20 +145,23 @@ std::string CountsLine(const RunSummary& summary) {
   const size_t applicable = Applicable(summary).size();
   const size_t skipped = counts.skipped - (summary.verdicts.size() - applicable);
   std::string line = Counted(applicable, "scenario") + ": " + std::to_string(counts.passed) +
-                     " passed, " + std::to_string(counts.failed) + " failed";
+                     " passed, " +
+                     std::to_string(counts.failed + counts.differs + counts.findings) + " failed";
+  std::vector<std::string> suites;
+  if (counts.differs > 0) suites.push_back(std::to_string(counts.differs) + " in compatibility");
+  if (counts.findings > 0) suites.push_back(std::to_string(counts.findings) + " in hardening");
+  if (!suites.empty()) line += " (" + Join(suites) + ")";
   const auto add = [&](size_t count, const std::string& text) {
     if (count > 0) line += ", " + text;
   };
   add(counts.errors, Counted(counts.errors, "harness error"));
   add(counts.undecided, std::to_string(counts.undecided) + " undecided");
-  add(counts.differs, std::to_string(counts.differs) + Verb(counts.differs, " differs", " differ") +
-                          " (compatibility)");
-  add(counts.findings, Counted(counts.findings, "finding") + " (hardening)");
-  add(counts.known, Counted(counts.known, "known failure"));
+  add(counts.known, WithKnownDefects(counts.known));
   add(counts.disputed, std::to_string(counts.disputed) + " disputed");
   add(skipped, std::to_string(skipped) + " skipped");
   const size_t further = NewFindings(summary, false);
-  if (further > 0) line += "; " + Counted(further, "further finding");
+  if (further > 0)
+    line += "; " + Counted(further, "failure") + " of the checks that run in every scenario";
   return line;
 }
 
@@ -206,21 +200,23 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
   return notices;
 }
 
-std::vector<std::string> KnownFindings(const RunSummary& summary) {
-  std::map<std::string, size_t> counted;
+std::vector<const verdict::Verdict*> Applicable(const RunSummary& summary) {
+  std::vector<const verdict::Verdict*> all;
+  std::vector<const verdict::Verdict*> applicable;
   for (const verdict::Verdict& verdict : summary.verdicts) {
-    std::set<std::string> defects;
-    if (verdict.crash && !verdict.known.empty())
-      defects.insert(verdict.requirement + ": " + verdict.known);
-    for (const verdict::Finding& finding : verdict.findings) {
-      if (!finding.known.empty()) defects.insert(finding.requirement + ": " + finding.known);
-    }
-    for (const std::string& defect : defects) ++counted[defect];
+    all.push_back(&verdict);
+    if (!verdict.is_for_other_server || verdict.kind != verdict::Kind::kSkipped)
+      applicable.push_back(&verdict);
   }
-  std::vector<std::string> lines;
-  for (const auto& [defect, count] : MostFrequentFirst(counted))
-    lines.push_back(defect + " (" + Counted(count, "scenario") + ")");
-  return lines;
+  return applicable.empty() ? all : applicable;
+}
+
+std::string VerdictLabel(const verdict::Verdict& verdict) {
+  if (!verdict.known.empty()) return "known defect";
+  const std::string kind = verdict::NameOf(verdict.kind);
+  if (verdict.kind != verdict::Kind::kFail || verdict.suite == verdict::Suite::kConformance)
+    return kind;
+  return kind + " (" + verdict::NameOf(verdict.suite) + ")";
 }
 
 }  // namespace atrest::report

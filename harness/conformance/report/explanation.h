@@ -28,8 +28,8 @@ struct Headline {
 };
 Headline HeadlineOf(const verdict::RunSummary& summary);
 
-// "560 scenarios: 308 passed, 0 failed, 39 known failures"; other counts are left out if they are
-// 0, and so are the scenarios for the other kind of server.
+// "560 scenarios: 308 passed, 0 failed, 39 with known defects"; other counts are left out if they
+// are 0, and so are the scenarios for the other kind of server.
 std::string CountsLine(const verdict::RunSummary& summary);
 
 // The departures that no failure of SUMMARY explains: a failure that is not on the list of known
@@ -42,7 +42,11 @@ std::vector<std::string> SkipReasons(const verdict::RunSummary& summary);
 // The run's notices, and then each thing that was not checked, with the number of scenarios.
 std::vector<std::string> NoticesOf(const verdict::RunSummary& summary);
 
-// A line for each known defect that showed as a further finding, with the number of scenarios.
-std::vector<std::string> KnownFindings(const verdict::RunSummary& summary);
+// The verdicts that reports show. Scenarios for the other kind of server are left out, unless
+// nothing else was selected.
+std::vector<const verdict::Verdict*> Applicable(const verdict::RunSummary& summary);
+
+// A verdict in text for people: "pass", "fail", "fail (hardening)", "known defect".
+std::string VerdictLabel(const verdict::Verdict& verdict);
 
 }  // namespace atrest::report

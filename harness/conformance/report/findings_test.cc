@@ -53,14 +53,14 @@ TEST(FindingsTest, AHardeningFindingFailsOnlyAStrictRun) {
   summary.verdicts[7].findings.push_back(
       {verdict::Suite::kConformance, "disk", "J-encrypted", "plaintext", "", false});
   EXPECT_EQ(verdict::ExitCodeOf(summary), ExitCode::kConformanceFailed);
-  EXPECT_THAT(HeadlineOf(summary).text, HasSubstr("1 new finding"));
+  EXPECT_THAT(HeadlineOf(summary).text, HasSubstr("found 1 failure"));
 }
 
 TEST(FindingsTest, ANewDefectIsShownOnceWithACount) {
   RunSummary summary = RunWithOneDefect();
   summary.strict = true;
   EXPECT_EQ(verdict::CausesOf(summary).size(), 1u);
-  EXPECT_THAT(Written<ConsoleReporter>(summary), HasSubstr("finding  s0, and in 79 more"));
+  EXPECT_THAT(Written<ConsoleReporter>(summary), HasSubstr("fail (hardening)  s0, and in 79 more"));
   EXPECT_THAT(Written<HtmlReporter>(summary), HasSubstr("80 scenarios</span>"));
   EXPECT_THAT(Written<HtmlReporter>(summary), Not(HasSubstr("<subjects>")));
   EXPECT_THAT(Written<JunitReporter>(summary),
@@ -72,8 +72,7 @@ TEST(FindingsTest, AKnownDefectFailsNothingAndHasOneLine) {
   RunSummary summary = RunWithOneDefect("Why");
   summary.strict = true;
   EXPECT_EQ(verdict::ExitCodeOf(summary), ExitCode::kAsExpected);
-  EXPECT_THAT(KnownFindings(summary), ElementsAre("H-names: Why (80 scenarios)"));
-  EXPECT_THAT(Written<ConsoleReporter>(summary), HasSubstr("H-names: Why (80 scenarios)"));
+  EXPECT_THAT(Written<ConsoleReporter>(summary), HasSubstr("describes\n  - Why\n\n"));
 }
 
 TEST(FindingsTest, EveryReportSaysWhatWasNotChecked) {

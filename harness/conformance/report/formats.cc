@@ -2,6 +2,7 @@
 #include "harness/conformance/report/html_reporter.h"
 #include "harness/conformance/report/json_reporter.h"
 #include "harness/conformance/report/junit_reporter.h"
+#include "harness/conformance/report/markdown_reporter.h"
 #include "harness/conformance/report/reporter.h"
 
 namespace atrest::report {
@@ -18,10 +19,9 @@ std::unique_ptr<Reporter> Make(std::ostream& out) {
 }
 
 constexpr Row kRows[] = {
-    {"console", Make<ConsoleReporter>},
-    {"junit", Make<JunitReporter>},
-    {"json", Make<JsonReporter>},
-    {"html", Make<HtmlReporter>},
+    {"console", Make<ConsoleReporter>},   {"junit", Make<JunitReporter>},
+    {"json", Make<JsonReporter>},         {"html", Make<HtmlReporter>},
+    {"markdown", Make<MarkdownReporter>},
 };
 
 }  // namespace

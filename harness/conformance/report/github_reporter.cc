@@ -64,8 +64,8 @@ void GithubReporter::RunEnded(const RunSummary& summary) {
     if (claim != summary.claims.end()) text += "\n" + claim->first + ": " + claim->second;
     if (more > 0) text += "\nand in " + Counted(more, "more scenario");
     if (!first.replay.empty()) text += "\n" + first.replay;
-    Annotate(CommandFor(causes[i], summary),
-             std::string(verdict::ShownKind(first)) + " " + first.scenario, text, out_);
+    Annotate(CommandFor(causes[i], summary), VerdictLabel(first) + " " + first.scenario, text,
+             out_);
   }
   for (const std::string& line : OtherDepartures(summary))
     Annotate("error", "does not match " + summary.known_failures, line, out_);

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "harness/base/print_json.h"
+#include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/html_detail.h"
 
 namespace atrest::report {
@@ -65,7 +66,7 @@ class Rows {
   static constexpr size_t kCells = 4;
 
   Json Cell(const Verdict& verdict, const RunSummary& summary) {
-    const std::string kind = verdict.known.empty() ? verdict::ShownKind(verdict) : "known";
+    const std::string kind = verdict.known.empty() ? verdict::NameOf(verdict.kind) : "known defect";
     Json cell = {kinds_.IndexOf(kind), std::round(verdict.seconds * 1e3) / 1e3};
     if (IsAsExpected(verdict) && verdict.findings.empty() && !verdict.timeline) return cell;
     cell.push_back(details_.IndexOf(DetailOf(verdict, summary)));
@@ -98,15 +99,23 @@ class Rows {
 
 }  // namespace
 
-std::string ScenarioData(const std::vector<RunSummary>& runs) {
+std::string ScenarioData(const std::vector<RunSummary>& runs, const std::vector<Scorecard>& cards) {
   Rows rows(runs.size());
   Json targets = Json::array();
   for (size_t run = 0; run < runs.size(); ++run) {
     targets.push_back(runs[run].target);
-    for (const Verdict& verdict : runs[run].verdicts) rows.Add(verdict, runs[run], run);
+    for (const Verdict* verdict : Applicable(runs[run])) rows.Add(*verdict, runs[run], run);
   }
   Json document = rows.Take();
   document["targets"] = targets;
+  document["questions"] = Json::object();
+  for (const Scorecard& card : cards) {
+    for (const ScoredRow& row : card.rows) {
+      Json& question = document["questions"][row.id];
+      if (question.is_null()) question = {{"title", row.title}, {"scenarios", Json::array()}};
+      for (const std::string& id : row.scenarios) question["scenarios"].push_back(id);
+    }
+  }
   const std::string text = JsonText(document);
   std::string safe;
   safe.reserve(text.size());

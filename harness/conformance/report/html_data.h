@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/report/scorecard.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::report {
@@ -13,6 +14,8 @@ namespace atrest::report {
 //  "details": [HTML]}. A row is [id, title, suite, [requirement], [cell]], a cell [kind, seconds,
 // detail] or [kind, seconds], and null for a scenario that a run did not come to; suites,
 // requirements, kinds and details by index. Safe within <script>.
-std::string ScenarioData(const std::vector<verdict::RunSummary>& runs);
+// The member "questions" has the rows of the scorecard, as {id: {"title", "scenarios": [id]}}.
+std::string ScenarioData(const std::vector<verdict::RunSummary>& runs,
+                         const std::vector<Scorecard>& cards);
 
 }  // namespace atrest::report

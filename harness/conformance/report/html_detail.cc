@@ -1,6 +1,7 @@
 #include "harness/conformance/report/html_detail.h"
 
 #include <algorithm>
+#include <cctype>
 #include <ostream>
 #include <vector>
 
@@ -99,17 +100,51 @@ pugi::xml_node AddElement(pugi::xml_node parent, const char* name, const std::st
   return node;
 }
 
+std::string PercentEncoded(const std::string& text) {
+  std::string encoded;
+  for (const char c : text) {
+    const bool is_plain = std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '/' ||
+                          c == '.' || c == '-' || c == '_';
+    encoded += is_plain ? std::string(1, c) : '%' + Hex(std::string(1, c));
+  }
+  return encoded;
+}
+
+pugi::xml_node AddLink(pugi::xml_node parent, const std::string& text, const std::string& url) {
+  pugi::xml_node link = AddElement(parent, "a", "", text);
+  link.append_attribute("href") = url.c_str();
+  return link;
+}
+
+void AddSearch(pugi::xml_node parent, const std::string& text) {
+  AddLink(parent, text, "#q=" + PercentEncoded(text));
+}
+
+void AddSearches(pugi::xml_node parent, const std::string& label,
+                 const std::vector<std::string>& scenarios) {
+  constexpr size_t kLinksMax = 20;
+  if (scenarios.empty()) return;
+  pugi::xml_node line = AddElement(parent, "p", "members", label);
+  for (size_t i = 0; i < std::min(scenarios.size(), kLinksMax); ++i) {
+    AddSearch(line, scenarios[i]);
+    line.append_child(pugi::node_pcdata).set_value(" ");
+  }
+  if (scenarios.size() > kLinksMax)
+    AddElement(line, "span", "", "and " + std::to_string(scenarios.size() - kLinksMax) + " more");
+}
+
 void AddDetail(pugi::xml_node parent, const Verdict& verdict, const RunSummary& summary) {
   AddElement(parent, "p", "title", verdict.title);
-  if (!verdict.known.empty()) AddElement(parent, "p", "known", "Known: " + verdict.known);
+  if (!verdict.known.empty()) AddElement(parent, "p", "known", "Known defect: " + verdict.known);
   if (!verdict.dispute.empty())
     AddElement(parent, "p", "known", "Documentation and server disagree: " + verdict.dispute);
   if (!verdict.message.empty()) AddContrast(parent, verdict, summary);
   if (!verdict.findings.empty()) {
-    AddElement(parent, "h4", "", "Further findings");
+    AddElement(parent, "h4", "", "Also seen in this scenario");
     pugi::xml_node list = AddElement(parent, "ul");
     for (const verdict::Finding& finding : verdict.findings) {
-      const std::string state = finding.known.empty() ? "new" : "known: " + finding.known;
+      const std::string state =
+          finding.known.empty() ? "failure" : "known defect: " + finding.known;
       AddElement(list, "li", "", finding.message + " (" + state + ")");
     }
   }

@@ -5,6 +5,7 @@
 
 #include <pugixml.hpp>
 #include <string>
+#include <vector>
 
 #include "harness/scenario/verdict/verdict.h"
 
@@ -13,6 +14,18 @@ namespace atrest::report {
 // An element NAME of class KIND ("" for none) with TEXT, which stays text whatever it holds.
 pugi::xml_node AddElement(pugi::xml_node parent, const char* name, const std::string& kind = "",
                           const std::string& text = "");
+
+// TEXT as part of a URL. Slashes stay as they are.
+std::string PercentEncoded(const std::string& text);
+
+pugi::xml_node AddLink(pugi::xml_node parent, const std::string& text, const std::string& url);
+
+// A link that searches the list of scenarios for TEXT.
+void AddSearch(pugi::xml_node parent, const std::string& text);
+
+// A paragraph with such links to the first of SCENARIOS, if there are any.
+void AddSearches(pugi::xml_node parent, const std::string& label,
+                 const std::vector<std::string>& scenarios);
 
 void AddDetail(pugi::xml_node parent, const verdict::Verdict& verdict,
                const verdict::RunSummary& summary);

@@ -11,6 +11,7 @@
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/html_data.h"
 #include "harness/conformance/report/html_detail.h"
+#include "harness/conformance/report/html_scorecard.h"
 #include "harness/scenario/verdict/causes.h"
 
 namespace atrest::report {
@@ -21,7 +22,6 @@ using verdict::Suite;
 using verdict::Verdict;
 
 constexpr size_t kCausesMax = 200;
-constexpr size_t kMembersMax = 20;
 
 const char* MoodOf(const Headline& headline) {
   switch (headline.mood) {
@@ -39,20 +39,13 @@ std::string Named(const RunSummary& summary) {
   return summary.target + " " + summary.target_version;
 }
 
-// A link that searches the list of scenarios for TEXT.
-void AddSearch(pugi::xml_node parent, const std::string& text) {
-  std::string link = "#q=";
-  for (const char c : text) {
-    char escaped[4];
-    std::snprintf(escaped, sizeof escaped, "%%%02X", static_cast<unsigned char>(c));
-    link += escaped;
-  }
-  AddElement(parent, "a", "", text).append_attribute("href") = link.c_str();
-}
-
-void AddRun(pugi::xml_node parent, const RunSummary& summary) {
+void AddRun(pugi::xml_node parent, const RunSummary& summary, const Scorecard& card) {
   const Headline headline = HeadlineOf(summary);
-  pugi::xml_node section = AddElement(parent, "section", std::string("run ") + MoodOf(headline));
+  // Green would suggest that a server with known defects has none.
+  const bool is_flawed =
+      headline.mood == Headline::Mood::kGood && !(card.defects.empty() && card.failures.empty());
+  pugi::xml_node section = AddElement(
+      parent, "section", std::string("run ") + (is_flawed ? "unsure" : MoodOf(headline)));
   AddElement(section, "h2", "", Named(summary));
   pugi::xml_node line = AddElement(section, "p", "headline");
   AddElement(line, "b", "", headline.word);
@@ -69,22 +62,16 @@ void AddRun(pugi::xml_node parent, const RunSummary& summary) {
 }
 
 void AddMembers(pugi::xml_node parent, const verdict::Cause& cause, const RunSummary& summary) {
-  if (cause.members.size() < 2) return;
-  pugi::xml_node others = AddElement(parent, "p", "members", "The same in: ");
-  for (size_t i = 1; i < std::min(cause.members.size(), kMembersMax); ++i) {
-    AddSearch(others, summary.verdicts[cause.members[i]].scenario);
-    others.append_child(pugi::node_pcdata).set_value(" ");
-  }
-  if (cause.members.size() > kMembersMax)
-    AddElement(others, "span", "",
-               "and " + std::to_string(cause.members.size() - kMembersMax) + " more");
+  std::vector<std::string> others;
+  for (size_t i = 1; i < cause.members.size(); ++i)
+    others.push_back(summary.verdicts[cause.members[i]].scenario);
+  AddSearches(parent, "The same in: ", others);
 }
 
 void AddCause(pugi::xml_node parent, const verdict::Cause& cause, const RunSummary& summary) {
   const Verdict& first = cause.example;
   pugi::xml_node head = AddElement(parent, "summary");
-  AddElement(head, "span", std::string("kind ") + verdict::ShownKind(first),
-             verdict::ShownKind(first));
+  AddElement(head, "span", std::string("kind ") + verdict::ShownKind(first), VerdictLabel(first));
   AddElement(head, "span", "message", cause.text);
   AddElement(head, "span", "count", first.requirement);
   AddElement(head, "span", "count", Counted(cause.members.size(), "scenario"));
@@ -120,12 +107,11 @@ void AddFailures(pugi::xml_node parent, const RunSummary& summary, bool is_one_o
   for (const verdict::Cause& cause : verdict::CausesOf(summary))
     (FailsTheRun(cause, summary) ? grave : others).push_back(cause);
   const std::string where = is_one_of_several ? " in " + Named(summary) : "";
-  AddCauses(parent, "What is wrong" + where, grave, summary);
+  AddCauses(parent, "Failures" + where, grave, summary);
   if (pugi::xml_node first = parent.last_child().child("details"); !grave.empty())
     first.append_attribute("open") = "";
   AddList(parent, "Results that do not match " + summary.known_failures, OtherDepartures(summary));
-  AddCauses(parent, "What was noticed, and fails only a strict run" + where, others, summary);
-  AddList(parent, "Known findings" + where, KnownFindings(summary));
+  AddCauses(parent, "Failures that count only with --strict" + where, others, summary);
 }
 
 // What the scenarios of a suite showed of one requirement.
@@ -138,7 +124,8 @@ struct Tally {
 
 std::map<std::string, Tally> TalliesOf(const RunSummary& summary, Suite suite) {
   std::map<std::string, Tally> tallies;
-  for (const Verdict& verdict : summary.verdicts) {
+  for (const Verdict* applicable : Applicable(summary)) {
+    const Verdict& verdict = *applicable;
     std::map<std::string, bool> is_new;  // by requirement, so that a scenario counts once
     for (const verdict::Finding& finding : verdict.findings) {
       if (finding.suite == suite && finding.requirement != verdict.requirement)
@@ -165,10 +152,10 @@ void AddTally(pugi::xml_node row, const Tally& tally) {
   const auto add = [&](size_t count, const char* word) {
     if (count > 0) text += (text.empty() ? "" : ", ") + std::to_string(count) + " " + word;
   };
-  add(tally.broken, "broken");
-  add(tally.known, "known");
+  add(tally.broken, "failed");
+  add(tally.known, "with known defects");
   add(tally.passed, "passed");
-  if (text.empty()) text = "not shown";
+  if (text.empty()) text = "not tested";
   const char* kind = tally.broken > 0 ? "bad" : tally.known > 0 ? "unsure" : "good";
   AddElement(row, "td", tally.passed + tally.broken + tally.known == 0 ? "none" : kind, text);
 }
@@ -192,7 +179,7 @@ void AddRequirements(pugi::xml_node parent, const std::vector<RunSummary>& runs)
     AddElement(head, "span", "message", verdict::NameOf(suite));
     AddElement(head, "span", "count",
                Counted(rows.size(), "requirement") +
-                   (broken > 0 ? ", " + std::to_string(broken) + " broken" : std::string()));
+                   (broken > 0 ? ", " + std::to_string(broken) + " failed" : std::string()));
     pugi::xml_node table = AddElement(AddElement(part, "div", "wide"), "table");
     pugi::xml_node names = AddElement(AddElement(table, "thead"), "tr");
     AddElement(names, "th", "", "Id");
@@ -218,17 +205,21 @@ void AddScenarios(pugi::xml_node parent) {
 
 }  // namespace
 
-void HtmlReporter::RunEnded(const RunSummary& summary) { WriteHtml({summary}, out_); }
+void HtmlReporter::RunEnded(const RunSummary& summary) { WriteHtml({summary}, rules(), out_); }
 
-void WriteHtml(const std::vector<RunSummary>& runs, std::ostream& out) {
+void WriteHtml(const std::vector<RunSummary>& runs, const ScorecardRules& rules,
+               std::ostream& out) {
+  const std::vector<Scorecard> cards = ScorecardsOf(runs, rules);
   std::string title = "atrest:";
   for (const RunSummary& run : runs) title += " " + run.target + " " + HeadlineOf(run).word;
   pugi::xml_document document;
   pugi::xml_node main = AddElement(document, "main");
   AddElement(main, "h1", "", "Encryption at rest");
   pugi::xml_node summaries = AddElement(main, "div", "runs");
-  for (const RunSummary& run : runs) AddRun(summaries, run);
+  for (size_t i = 0; i < runs.size(); ++i) AddRun(summaries, runs[i], cards[i]);
+  AddScorecard(main, cards, rules);
   for (const RunSummary& run : runs) AddFailures(main, run, runs.size() > 1);
+  AddKnownDefects(main, cards, rules);
   if (!runs.empty()) AddRequirements(main, runs);
   AddScenarios(main);
   pugi::xml_document head;
@@ -239,7 +230,7 @@ void WriteHtml(const std::vector<RunSummary>& runs, std::ostream& out) {
   Print(head, out);
   out << "\n<style>\n" << kPageStyle << "</style>\n</head>\n<body>\n";
   Print(document, out);
-  out << "\n<script type=\"application/json\" id=\"data\">" << ScenarioData(runs)
+  out << "\n<script type=\"application/json\" id=\"data\">" << ScenarioData(runs, cards)
       << "</script>\n<script>\n"
       << kPageScript << "</script>\n</body>\n</html>\n";
 }

@@ -1,6 +1,6 @@
-// Runs as one page that needs no network, for people: what is wrong, cause by cause; requirements
-// by suite; every scenario, to search and filter. Any number of targets stand side by side. Without
-// JavaScript, as where Jenkins shows it, only the list of scenarios is missing.
+// Runs as one page that needs no network, for people: the scorecard; failures and known defects;
+// requirements by suite; every scenario, to search and filter. Any number of targets stand side by
+// side. Without JavaScript, as where Jenkins shows it, only the list of scenarios is missing.
 #pragma once
 
 #include <vector>
@@ -18,6 +18,7 @@ class HtmlReporter : public Reporter {
   std::ostream& out_;
 };
 
-void WriteHtml(const std::vector<verdict::RunSummary>& runs, std::ostream& out);
+void WriteHtml(const std::vector<verdict::RunSummary>& runs, const suite::ScorecardRules& rules,
+               std::ostream& out);
 
 }  // namespace atrest::report

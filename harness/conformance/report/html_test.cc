@@ -39,7 +39,7 @@ verdict::RunSummary RunOf(const std::string& target) {
 
 std::string Page(const std::vector<verdict::RunSummary>& runs) {
   std::ostringstream out;
-  WriteHtml(runs, out);
+  WriteHtml(runs, {}, out);
   return out.str();
 }
 
@@ -71,7 +71,7 @@ TEST(HtmlTest, AFailureIsShownWithAllThatIsKnownOfIt) {
 TEST(HtmlTest, DataHasARowForEachScenarioAndACellForEachRun) {
   verdict::RunSummary early = RunOf("second");
   early.verdicts.pop_back();
-  const std::string text = ScenarioData({RunOf("first"), early});
+  const std::string text = ScenarioData({RunOf("first"), early}, {});
   EXPECT_EQ(text.find('<'), std::string::npos);
   const auto data = nlohmann::json::parse(text);
   EXPECT_EQ(data["targets"], nlohmann::json({"first", "second"}));

@@ -5,6 +5,7 @@
 #include "harness/base/print_json.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
+#include "harness/conformance/report/scorecard.h"
 
 namespace atrest::report {
 namespace {
@@ -41,9 +42,49 @@ Json ToJson(const verdict::Verdict& verdict) {
           {"replay", verdict.replay}};
 }
 
+Json ToJson(const ScenarioCounts& counts) {
+  return {{"scenarios", counts.total()},   {"passed", counts.passed},
+          {"failed", counts.failed},       {"known", counts.known},
+          {"undecided", counts.undecided}, {"disputed", counts.disputed},
+          {"skipped", counts.skipped}};
+}
+
+Json ToJson(const Scorecard& card, const ScorecardRules& rules) {
+  Json json = {{"complete", card.is_complete},
+               {"counts", ToJson(card.counts)},
+               {"rows", Json::array()},
+               {"failures", Json::array()},
+               {"known_defects", Json::array()}};
+  for (const ScoredRow& row : card.rows) {
+    json["rows"].push_back({{"id", row.id},
+                            {"title", row.title},
+                            {"result", NameOf(row.result)},
+                            {"text", row.text},
+                            {"counts", ToJson(row.counts)},
+                            {"defects", row.defects}});
+  }
+  for (const ScoredFailure& failure : card.failures) {
+    json["failures"].push_back({{"summary", failure.summary},
+                                {"requirement", failure.requirement},
+                                {"suite", verdict::NameOf(failure.suite)},
+                                {"fails_run", failure.fails_run},
+                                {"scenarios", failure.scenarios}});
+  }
+  for (const ScoredDefect& scored : card.defects) {
+    const suite::Defect& defect = scored.defect;
+    json["known_defects"].push_back(
+        {{"id", defect.id},
+         {"cost", suite::NameOf(defect.cost)},
+         {"summary", defect.summary},
+         {"link", defect.id.empty() ? "" : rules.page + '#' + defect.id},
+         {"scenarios", scored.scenarios}});
+  }
+  return json;
+}
+
 }  // namespace
 
-nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary) {
+nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary, const ScorecardRules& rules) {
   const verdict::Counts counts = verdict::CountsOf(summary);
   Json document = {{"format", "atrest-report-1"},
                    {"harness", summary.harness_version},
@@ -68,9 +109,13 @@ nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary) {
                    {"known_failures", summary.known_failures},
                    {"departures", summary.departures},
                    {"notices", NoticesOf(summary)},
+                   {"scorecard", ToJson(ScorecardOf(summary, rules), rules)},
                    {"scenarios", Json::array()}};
   for (const verdict::Verdict& verdict : summary.verdicts) {
     Json& entry = document["scenarios"].emplace_back(ToJson(verdict));
+    entry["for_other_server"] = verdict.is_for_other_server;
+    if (!rules.rows.empty())
+      entry["row"] = rules.rows[rules.RowOfScenario(verdict.scenario, verdict.requirements)].id;
     if (verdict.crash) entry["crash"] = CrashJson(*verdict.crash);
     if (verdict.timeline) entry["timeline"] = CrashJson(*verdict.timeline);
   }
@@ -79,7 +124,7 @@ nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary) {
 
 void JsonReporter::RunEnded(const verdict::RunSummary& summary) {
   // A target's texts may be any bytes; a report must be valid JSON all the same.
-  out_ << JsonText(ToDocument(summary), 2) << '\n';
+  out_ << JsonText(ToDocument(summary, rules()), 2) << '\n';
 }
 
 }  // namespace atrest::report

@@ -17,6 +17,7 @@ class JsonReporter : public Reporter {
 };
 
 // What it writes of SUMMARY.
-nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary);
+nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary,
+                                  const suite::ScorecardRules& rules);
 
 }  // namespace atrest::report

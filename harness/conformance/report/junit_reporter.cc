@@ -84,12 +84,12 @@ void AddOutcome(pugi::xml_node test, const verdict::Verdict& verdict, Element el
   pugi::xml_node node = test.append_child(kNames[static_cast<int>(element)]);
   std::string about = verdict.requirement.empty() ? "" : " " + verdict.requirement;
   if (!verdict.dispute.empty()) about += " (" + verdict.dispute + ")";
-  if (!verdict.known.empty()) about += " (known: " + verdict.known + ")";
+  if (!verdict.known.empty()) about += " (" + verdict.known + ")";
   // JUnit has no word for what was run and fails nothing.
   const bool was_run = element == Element::kSkipped && verdict.kind != Kind::kSkipped;
   node.append_attribute("message") =
-      Printable((was_run ? "run, and fails nothing: " : "") +
-                (verdict::ShownKind(verdict) + about + ": " + verdict.message))
+      Printable((was_run ? "does not fail the run: " : "") +
+                (VerdictLabel(verdict) + about + ": " + verdict.message))
           .c_str();
   node.append_attribute("type") = verdict::ShownKind(verdict);
   node.text() = Reason(verdict).c_str();
@@ -130,7 +130,8 @@ void AddSuite(pugi::xml_node root, const verdict::RunSummary& summary, Suite sui
   node.append_attribute("name") = verdict::NameOf(suite);
   AddProperties(node, summary);
   size_t tests = 0;
-  for (const verdict::Verdict& verdict : summary.verdicts) {
+  for (const verdict::Verdict* applicable : Applicable(summary)) {
+    const verdict::Verdict& verdict = *applicable;
     if (verdict.suite != suite) continue;
     const Element element = ElementFor(verdict, summary);
     ++tests;
@@ -163,7 +164,7 @@ void AddDepartures(pugi::xml_node root, const verdict::RunSummary& summary,
   test.append_attribute("classname") = "known_failures";
   test.append_attribute("name") = Printable(summary.known_failures).c_str();
   pugi::xml_node failure = test.append_child("failure");
-  failure.append_attribute("message") = "the results do not match the list of known failures";
+  failure.append_attribute("message") = "the results do not match the list of known defects";
   failure.append_attribute("type") = "departure";
   failure.text() = Printable(Lines("", departures), true).c_str();
 }
@@ -203,7 +204,7 @@ void JunitReporter::RunEnded(const verdict::RunSummary& summary) {
   auto findings = verdict::CausesOf(summary);
   std::erase_if(findings, [](const verdict::Cause& cause) { return !cause.has_findings; });
   root.append_attribute("tests") =
-      static_cast<unsigned>(summary.verdicts.size() + findings.size() + list);
+      static_cast<unsigned>(Applicable(summary).size() + findings.size() + list);
   root.append_attribute("time") = Seconds(summary.seconds).c_str();
   for (const Suite suite : {Suite::kConformance, Suite::kCompatibility, Suite::kHardening}) {
     AddSuite(root, summary, suite);

@@ -83,6 +83,13 @@ verdict::RunSummary Summary() {
 std::string Report(const std::string& format, const verdict::RunSummary& summary = Summary()) {
   std::ostringstream out;
   const auto reporter = MakeReporter(format, out);
+  suite::ScorecardRules rules;
+  rules.rows = {{"tampering", "Tampering", {}, {"tamper/*"}}, {"other", "Other behaviour"}};
+  rules.defects = {{.id = "x-1",
+                    .cost = suite::DefectCost::kOther,
+                    .summary = "Messages can be swapped.",
+                    .reasons = {"It does not check the order"}}};
+  reporter->set_rules(rules);
   reporter->RunStarting(summary);
   for (const verdict::Verdict& verdict : summary.verdicts) reporter->ScenarioEnded(verdict);
   reporter->RunEnded(summary);
@@ -102,6 +109,7 @@ void ExpectApproved(const std::string& format, const std::string& file) {
 
 TEST(ReportTest, ConsoleIsAsApproved) { ExpectApproved("console", "console.txt"); }
 TEST(ReportTest, JsonIsAsApproved) { ExpectApproved("json", "report.json"); }
+TEST(ReportTest, MarkdownIsAsApproved) { ExpectApproved("markdown", "markdown.txt"); }
 TEST(ReportTest, JunitIsAsApproved) { ExpectApproved("junit", "junit.xml"); }
 
 TEST(ReportTest, JsonCanBeParsedWhateverTheTargetLogged) {

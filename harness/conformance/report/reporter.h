@@ -8,6 +8,7 @@
 #include <ostream>
 #include <string>
 
+#include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/progress.h"
 #include "harness/scenario/verdict/verdict.h"
 
@@ -24,10 +25,19 @@ class Reporter {
   virtual void Progressed(const verdict::Progress& progress) { (void)progress; }
   // Once, after the last.
   virtual void RunEnded(const verdict::RunSummary& summary) = 0;
+
+  // Without rules, a report has no scorecard rows and describes known defects as their list does.
+  void set_rules(const suite::ScorecardRules& rules) { rules_ = rules; }
+
+ protected:
+  const suite::ScorecardRules& rules() const { return rules_; }
+
+ private:
+  suite::ScorecardRules rules_;
 };
 
-// Formats: "console", "junit", "json", "html". null if there is no such format. OUT is borrowed and
-// must outlive the reporter.
+// Formats: "console", "junit", "json", "html", "markdown". null if there is no such format. OUT is
+// borrowed and must outlive the reporter.
 std::unique_ptr<Reporter> MakeReporter(const std::string& format, std::ostream& out);
 
 }  // namespace atrest::report

@@ -66,7 +66,7 @@ TEST(ExplanationTest, TheHeadlineSaysWhyTheRunFailed) {
   summary.verdicts = {Of("a", Kind::kPass)};
   EXPECT_EQ(headline(summary), "passed: 1 scenario as expected");
   summary.departures = {"a: listed, but its verdict is pass"};
-  EXPECT_EQ(headline(summary), "FAILED: 1 result does not match the list of known failures");
+  EXPECT_EQ(headline(summary), "FAILED: 1 result does not match the list of known defects");
   summary.verdicts.push_back(Of("b", Kind::kFail));
   EXPECT_EQ(headline(summary), "FAILED: 1 scenario failed a conformance check");
   summary.planned = 7;

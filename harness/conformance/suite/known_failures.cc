@@ -129,6 +129,7 @@ bool HasLink(const std::string& reason, const KnownFailures::HasDocument& has_do
     word = Bare(word);
     const size_t scheme = word.find("://");
     if (scheme != std::string::npos && scheme > 0 && scheme + 3 < word.size()) return true;
+    word = word.substr(0, word.find('#'));
     if (!word.ends_with(".md")) continue;
     if (std::ranges::find(kSpecification, word) != kSpecification.end() ||
         std::ranges::find(kDocuments, word) != kDocuments.end() || has_document(word))

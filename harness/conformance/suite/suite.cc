@@ -16,7 +16,8 @@ constexpr uint64_t kJsonMax = 16u << 20;
 constexpr char kSuffix[] = ".json";
 // In scenarios/, but not scenarios.
 constexpr const char* kOtherFiles[] = {"requirements.json", "schema.json", "disputes.json",
-                                       "clauses.json",      "checks.json", "kill_matrix.json"};
+                                       "clauses.json",      "checks.json", "kill_matrix.json",
+                                       "scorecard.json",    "defects.json"};
 constexpr char kVersions[] = "suites/";
 
 // Whether the file at PATH below scenarios/ is a scenario.

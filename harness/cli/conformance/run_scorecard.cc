@@ -1,0 +1,48 @@
+#include "harness/cli/conformance/run_scorecard.h"
+
+#include <cstdlib>
+#include <filesystem>
+
+#include "harness/cli/command.h"
+#include "harness/conformance/report/html_detail.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::cli {
+namespace {
+
+void LocateDefectPage(const std::filesystem::path& root, suite::ScorecardRules& rules) {
+  const char* const name = suite::ScorecardRules::kPage;
+  if (const char* const url = std::getenv("ATREST_DOCS_URL"); url != nullptr && *url != '\0') {
+    const std::string folder = url;
+    rules.page = rules.page_url = folder + (folder.ends_with('/') ? "" : "/") + name;
+    return;
+  }
+  for (const char* const folder : {"docs", "../doc/atrest/docs"}) {
+    std::error_code error;
+    const auto page = std::filesystem::canonical(root / folder / name, error);
+    if (error) continue;
+    const std::string relative = std::filesystem::relative(page, error).string();
+    rules.page = error || relative.starts_with("..") ? page.string() : relative;
+    rules.page_url = "file://" + report::PercentEncoded(page.string());
+    return;
+  }
+}
+
+}  // namespace
+
+suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite) {
+  env::PosixFileSystem files;
+  auto rules =
+      ValueOr(suite::ScorecardRules::Load(files, suite.root()), verdict::ExitCode::kHarnessFailed);
+  rules.scenario_ids = ValueOr(suite.Ids(), verdict::ExitCode::kHarnessFailed);
+  LocateDefectPage(suite.root(), rules);
+  return rules;
+}
+
+suite::ScorecardRules DefectRulesOf(const suite::Suite& suite) {
+  suite::ScorecardRules rules = ScorecardRulesOf(suite);
+  rules.rows.clear();
+  return rules;
+}
+
+}  // namespace atrest::cli

@@ -1,0 +1,16 @@
+// Loads the rules of the scorecard for a command, and finds the page that its links lead to. That
+// is in the checkout or the installation, unless ATREST_DOCS_URL names a published copy of docs/.
+// Errors: CommandError (command.h).
+#pragma once
+
+#include "harness/conformance/suite/scorecard_rules.h"
+#include "harness/conformance/suite/suite.h"
+
+namespace atrest::cli {
+
+suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite);
+
+// The same without rows, for a run whose workloads are not the scenarios of the suite.
+suite::ScorecardRules DefectRulesOf(const suite::Suite& suite);
+
+}  // namespace atrest::cli

@@ -1,0 +1,166 @@
+#include "harness/conformance/report/console_scorecard.h"
+
+#include <algorithm>
+#include <string>
+
+#include "harness/base/printable.h"
+#include "harness/conformance/report/console_text.h"
+
+namespace atrest::report {
+namespace {
+
+class ScorecardPrinter {
+ public:
+  ScorecardPrinter(const std::vector<Scorecard>& cards, const ConsoleStyle& style,
+                   std::ostream& out)
+      : cards_(cards), style_(style), out_(out) {}
+
+  void Table() const {
+    out_ << '\n';
+    if (cards_.size() == 1) {
+      OneTarget(cards_[0]);
+    } else {
+      for (size_t i = 0; i < cards_.size(); ++i) Item(Mark(i) + " ", cards_[i].target);
+      const size_t room = std::max(style_.width, kTitleWidth + kColumnWidth) - kTitleWidth;
+      const size_t columns = style_.is_terminal ? room / kColumnWidth : cards_.size();
+      for (size_t first = 0; first < cards_.size(); first += columns)
+        Columns(first, std::min(first + columns, cards_.size()));
+    }
+    if (const std::string note = SelectionNote(cards_); !note.empty()) Item("", note);
+  }
+
+  void Failures(size_t target) const {
+    const auto& failures = cards_[target].failures;
+    if (failures.empty()) return;
+    Heading(cards_.size() == 1 ? "Failures" : "Failures of " + Mark(target));
+    const size_t shown = Shown(failures.size());
+    for (size_t i = 0; i < shown; ++i) {
+      Item("  - ",
+           Shortened(failures[i].summary, kSummaryMax) + " (" + PlaceText(failures[i]) + ")");
+    }
+    More(failures.size() - shown);
+  }
+
+  void Defects(const std::string& page) const {
+    const std::vector<ScoredDefect> all = DefectsOf(cards_);
+    size_t id_width = 0;
+    for (const ScoredDefect& one : all) id_width = std::max(id_width, one.defect.id.size());
+    for (size_t first = 0, end = 0; first < all.size(); first = end) {
+      const suite::DefectCost cost = all[first].defect.cost;
+      while (end < all.size() && all[end].defect.cost == cost) ++end;
+      const bool is_rated = cost != suite::DefectCost::kUnrated;
+      Heading(HeadingOf(cost), is_rated ? page : "");
+      const size_t shown = is_rated ? end - first : Shown(end - first);
+      for (size_t i = first; i < first + shown; ++i) Defect(all[i], id_width);
+      More(end - first - shown);
+    }
+  }
+
+ private:
+  static constexpr size_t kTitleWidth = 28;
+  static constexpr size_t kResultWidth = 34;
+  static constexpr size_t kShortResultWidth = 16;
+  static constexpr size_t kCountWidth = 8;
+  static constexpr size_t kColumnWidth = 2 + kShortResultWidth + kCountWidth;
+  static constexpr size_t kItemsMax = 5;
+  static constexpr size_t kSummaryMax = 200;
+
+  static std::string Padding(const std::string& text, size_t width) {
+    return std::string(width - std::min(width, ColumnsOf(text)), ' ');
+  }
+  static std::string Left(const std::string& text, size_t width) {
+    return text + Padding(text, width);
+  }
+  static std::string Right(const std::string& text) { return Padding(text, kCountWidth) + text; }
+  static std::string Mark(size_t target) { return "[" + std::to_string(target + 1) + "]"; }
+  static std::string Passed(const ScenarioCounts& counts) {
+    if (counts.run() == 0) return Right("-");
+    return Right(std::to_string(counts.passed) + "/" + std::to_string(counts.run()));
+  }
+
+  std::string Paint(const std::string& text, Colour colour) const {
+    return Painted(text, colour, style_.has_colours);
+  }
+  std::string Cell(RowResult result, const std::string& text, size_t width) const {
+    const Colour colour = result == RowResult::kHolds       ? Colour::kGreen
+                          : result == RowResult::kFails     ? Colour::kRed
+                          : result == RowResult::kNotTested ? Colour::kFaint
+                                                            : Colour::kYellow;
+    return "  " + Paint(text, colour) + Padding(text, width);
+  }
+
+  void OneTarget(const Scorecard& card) const {
+    const std::string title = "Scorecard of " + Printable(card.target);
+    const size_t room = kTitleWidth + 2 + kResultWidth;
+    const bool fits = ColumnsOf(title) <= room;
+    if (!fits) Item("", title);
+    out_ << Paint(Left(fits ? title : "", room) + Right("passed") +
+                      (card.counts.skipped > 0 ? Right("skipped") : ""),
+                  Colour::kBold)
+         << '\n';
+    for (const ScoredRow& row : card.rows) {
+      out_ << Left(Printable(row.title), kTitleWidth) << Cell(row.result, row.text, kResultWidth)
+           << Passed(row.counts)
+           << (row.counts.skipped > 0 ? Right(std::to_string(row.counts.skipped)) : "") << '\n';
+    }
+  }
+
+  void Columns(size_t first, size_t end) const {
+    std::string head = Left("Scorecard", kTitleWidth);
+    for (size_t i = first; i < end; ++i)
+      head += "  " + Left(Mark(i), kShortResultWidth) + Right("passed");
+    Heading(head);
+    for (size_t row = 0; row < cards_[first].rows.size(); ++row) {
+      out_ << Left(Printable(cards_[first].rows[row].title), kTitleWidth);
+      for (size_t i = first; i < end; ++i) {
+        const ScoredRow& cell = cards_[i].rows[row];
+        out_ << Cell(cell.result, cell.short_text, kShortResultWidth) << Passed(cell.counts);
+      }
+      out_ << '\n';
+    }
+  }
+
+  void Defect(const ScoredDefect& one, size_t id_width) const {
+    std::string marks;
+    if (cards_.size() > 1) {
+      for (const size_t target : one.targets) marks += Mark(target);
+      marks += ' ';
+    }
+    Item(one.defect.id.empty() ? "  - " : "  #" + Left(one.defect.id, id_width + 1),
+         marks + one.defect.summary);
+  }
+
+  void Heading(const std::string& text, const std::string& page = "") const {
+    out_ << '\n' << Paint(text, Colour::kBold);
+    if (!page.empty()) {
+      const std::string aside = "(" + Printable(page) + ")";
+      out_ << (ColumnsOf(text + aside) < style_.width ? ' ' : '\n') << aside;
+    }
+    out_ << '\n';
+  }
+  void Item(const std::string& head, const std::string& text) const {
+    out_ << Paragraph(head, Printable(text), head.size(), style_.is_terminal ? style_.width : 0);
+  }
+  size_t Shown(size_t count) const { return style_.each ? count : std::min(count, kItemsMax); }
+  void More(size_t count) const {
+    if (count > 0) out_ << "  and " << count << " more; --verbose and --html show them\n";
+  }
+
+  const std::vector<Scorecard>& cards_;
+  const ConsoleStyle& style_;
+  std::ostream& out_;
+};
+
+}  // namespace
+
+void PrintScorecards(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
+                     const ConsoleStyle& style, std::ostream& out) {
+  const ScorecardPrinter printer(cards, style, out);
+  if (!rules.rows.empty()) {
+    printer.Table();
+    for (size_t target = 0; target < cards.size(); ++target) printer.Failures(target);
+  }
+  printer.Defects(rules.page);
+}
+
+}  // namespace atrest::report

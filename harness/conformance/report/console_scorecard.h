@@ -1,0 +1,17 @@
+// The scorecard as text for a terminal or a log. That of one or two targets fits 80 columns.
+// Threads: pure functions.
+#pragma once
+
+#include <ostream>
+#include <vector>
+
+#include "harness/conformance/report/console_reporter.h"
+#include "harness/conformance/report/scorecard.h"
+
+namespace atrest::report {
+
+// If the rules have no rows, only the known defects are printed.
+void PrintScorecards(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
+                     const ConsoleStyle& style, std::ostream& out);
+
+}  // namespace atrest::report

@@ -1,0 +1,102 @@
+#include "harness/conformance/report/markdown_reporter.h"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include "harness/base/printable.h"
+#include "harness/conformance/report/console_text.h"
+#include "harness/conformance/report/explanation.h"
+#include "harness/conformance/report/scorecard.h"
+
+namespace atrest::report {
+namespace {
+
+// GitHub rejects a summary of more than 1 MiB.
+constexpr size_t kMarkdownItemsMax = 50;
+constexpr size_t kMarkdownTextMax = 500;
+
+std::string MarkdownLiteral(const std::string& text) {
+  constexpr std::string_view kMarkup = "\\`*_[]<>|&~#$!@";
+  std::string escaped;
+  for (const char c : Shortened(Printable(text), kMarkdownTextMax)) {
+    if (kMarkup.find(c) != std::string_view::npos) escaped += '\\';
+    escaped += c;
+  }
+  return escaped;
+}
+
+void WriteMarkdownList(const std::string& heading, const std::vector<std::string>& items,
+                       std::ostream& out) {
+  if (items.empty()) return;
+  out << "\n### " << MarkdownLiteral(heading) << "\n\n";
+  for (size_t i = 0; i < std::min(items.size(), kMarkdownItemsMax); ++i)
+    out << "- " << MarkdownLiteral(items[i]) << '\n';
+  if (items.size() > kMarkdownItemsMax)
+    out << "- and " << items.size() - kMarkdownItemsMax << " more\n";
+}
+
+void WriteMarkdownRows(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
+                       std::ostream& out) {
+  out << "\n| Question |";
+  for (const Scorecard& card : cards) out << ' ' << MarkdownLiteral(card.target) << " |";
+  out << "\n|---|";
+  for (size_t i = 0; i < cards.size(); ++i) out << "---|";
+  for (size_t row = 0; row < rules.rows.size(); ++row) {
+    out << "\n| " << MarkdownLiteral(rules.rows[row].title) << " |";
+    for (const Scorecard& card : cards) {
+      const std::string counts = CountsText(card.rows[row].counts);
+      out << " **" << card.rows[row].text << "**" << (counts.empty() ? "" : "; ") << counts << " |";
+    }
+  }
+  out << '\n';
+  if (const std::string note = SelectionNote(cards); !note.empty()) out << '\n' << note << '\n';
+}
+
+void WriteMarkdownDefects(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
+                          std::ostream& out) {
+  const std::vector<ScoredDefect> all = DefectsOf(cards);
+  for (size_t i = 0; i < all.size(); ++i) {
+    const suite::Defect& defect = all[i].defect;
+    if (i == 0 || defect.cost != all[i - 1].defect.cost)
+      out << "\n### " << HeadingOf(defect.cost) << "\n\n";
+    out << "- ";
+    if (!defect.id.empty())
+      out << '[' << defect.id << "](<" << MarkdownLiteral(rules.page) << '#' << defect.id << ">): ";
+    out << MarkdownLiteral(defect.summary);
+    if (cards.size() > 1) out << " (" << MarkdownLiteral(TargetsText(all[i], cards)) << ')';
+    out << '\n';
+  }
+}
+
+}  // namespace
+
+void MarkdownReporter::RunEnded(const verdict::RunSummary& summary) {
+  WriteMarkdown({summary}, rules(), out_);
+}
+
+void WriteMarkdown(const std::vector<verdict::RunSummary>& runs, const ScorecardRules& rules,
+                   std::ostream& out) {
+  const std::vector<Scorecard> cards = ScorecardsOf(runs, rules);
+  const auto where = [&](size_t i) { return runs.size() > 1 ? " (" + cards[i].target + ")" : ""; };
+  out << "## Encryption at rest\n";
+  for (size_t i = 0; i < runs.size(); ++i) {
+    out << "\n**" << HeadlineOf(runs[i]).word << "** on " << MarkdownLiteral(cards[i].target)
+        << ". " << CountsLine(runs[i]) << ".\n";
+  }
+  if (!rules.rows.empty()) WriteMarkdownRows(cards, rules, out);
+  for (size_t i = 0; i < runs.size(); ++i) {
+    std::vector<std::string> failures;
+    failures.reserve(cards[i].failures.size());
+    for (const ScoredFailure& failure : cards[i].failures)
+      failures.push_back(failure.summary + " (" + PlaceText(failure) + ")");
+    WriteMarkdownList("Failures" + where(i), failures, out);
+    WriteMarkdownList("Results that do not match " + runs[i].known_failures,
+                      OtherDepartures(runs[i]), out);
+  }
+  WriteMarkdownDefects(cards, rules, out);
+  for (size_t i = 0; i < runs.size(); ++i)
+    WriteMarkdownList("Notes" + where(i), NoticesOf(runs[i]), out);
+}
+
+}  // namespace atrest::report

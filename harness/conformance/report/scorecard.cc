@@ -1,0 +1,295 @@
+#include "harness/conformance/report/scorecard.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string_view>
+#include <tuple>
+
+#include "harness/base/text.h"
+#include "harness/conformance/report/contrast.h"
+#include "harness/conformance/report/explanation.h"
+#include "harness/conformance/suite/glob.h"
+#include "harness/conformance/suite/known_failures.h"
+#include "harness/scenario/verdict/causes.h"
+#include "harness/scenario/verdict/enum_names.h"
+
+namespace atrest::report {
+namespace {
+
+using suite::DefectCost;
+using verdict::Kind;
+using verdict::RunSummary;
+using verdict::Verdict;
+
+constexpr verdict::Named<RowResult> kRowResults[] = {
+    {RowResult::kHolds, "holds"},
+    {RowResult::kKnownDefects, "known-defects"},
+    {RowResult::kFails, "fails"},
+    {RowResult::kUndecided, "undecided"},
+    {RowResult::kPartlyTested, "partly-tested"},
+    {RowResult::kNotTested, "not-tested"},
+};
+constexpr verdict::Named<DefectCost> kCostHeadings[] = {
+    {DefectCost::kDataLost, "Known defects that lose data"},
+    {DefectCost::kExposed, "Known defects that expose plaintext or keys"},
+    {DefectCost::kUnrated, "Known defects that only your list describes"},
+    {DefectCost::kOther, "Other known defects"},
+};
+
+bool HasPassed(const Verdict& verdict) {
+  return verdict.kind == Kind::kPass || verdict.kind == Kind::kRejectedAsExpected;
+}
+
+bool HasFailed(const Verdict& verdict) {
+  return verdict.kind == Kind::kFail || verdict.kind == Kind::kCrashed;
+}
+
+size_t& CounterFor(const Verdict& verdict, ScenarioCounts& counts) {
+  if (!verdict.known.empty()) return counts.known;
+  if (HasPassed(verdict)) return counts.passed;
+  if (HasFailed(verdict)) return counts.failed;
+  if (verdict.kind == Kind::kSkipped) return counts.skipped;
+  return verdict.kind == Kind::kDisputed ? counts.disputed : counts.undecided;
+}
+
+std::string FailureSentence(const std::string& message) {
+  const Contrast contrast = ContrastOf(message);
+  if (contrast.expected.empty()) return contrast.seen;
+  return "Expected: " + contrast.expected + "; seen: " + contrast.seen;
+}
+
+bool IsCompleteRun(const RunSummary& summary, const ScorecardRules& rules) {
+  const auto is_jetstream = [](const std::string& id) { return id.starts_with("jetstream/"); };
+  std::set<std::string_view> done;
+  std::set<bool> kinds;
+  for (const Verdict& verdict : summary.verdicts) {
+    done.insert(verdict.scenario);
+    if (!verdict.is_for_other_server) kinds.insert(is_jetstream(verdict.scenario));
+  }
+  return summary.interrupted == 0 && !kinds.empty() &&
+         std::ranges::all_of(rules.scenario_ids, [&](const std::string& id) {
+           return done.contains(id) || !kinds.contains(is_jetstream(id));
+         });
+}
+
+// The cost, the position in the register, and for a defect outside it, what identifies it.
+using DefectKey = std::tuple<DefectCost, size_t, std::string>;
+
+// What the verdicts say about a row, apart from its counts.
+struct RowEvidence {
+  bool is_shown = false;         // A scenario that can prove the row has passed.
+  bool is_contradicted = false;  // Such a scenario has run and has not passed.
+  std::set<std::string> failing;
+  std::set<verdict::Suite> failing_suites;
+  std::set<DefectKey> defects;
+
+  bool Costs(DefectCost cost) const {
+    return std::ranges::any_of(defects, [&](const auto& key) { return std::get<0>(key) == cost; });
+  }
+};
+
+RowResult ResultOfRow(const RowEvidence& evidence, const ScenarioCounts& counts) {
+  if (!evidence.failing.empty()) return RowResult::kFails;
+  if (counts.undecided > 0) return RowResult::kUndecided;
+  if (!evidence.defects.empty()) return RowResult::kKnownDefects;
+  if (counts.run() == 0) return RowResult::kNotTested;
+  return evidence.is_shown ? RowResult::kHolds : RowResult::kPartlyTested;
+}
+
+class Scorer {
+ public:
+  Scorer(const ScorecardRules& rules, Scorecard& card)
+      : rules_(rules), card_(card), evidence_(rules.rows.size()) {
+    for (const suite::ScorecardRow& row : rules.rows) card.rows.push_back({row.id, row.title});
+  }
+
+  void Add(const Verdict& verdict) {
+    ++CounterFor(verdict, card_.counts);
+    std::optional<size_t> own;
+    if (!rules_.rows.empty()) own = CountInRow(verdict);
+    if (HasFailed(verdict) || !verdict.known.empty()) {
+      AddViolation(
+          verdict, own,
+          {verdict.suite, verdict.oracle, verdict.requirement, verdict.message, verdict.known},
+          true);
+    }
+    for (const verdict::Finding& finding : verdict.findings)
+      AddViolation(verdict, own, finding, finding.suite == verdict::Suite::kConformance);
+  }
+
+  void Finish() {
+    for (size_t row = 0; row < card_.rows.size(); ++row) Conclude(row);
+    for (auto& [key, defect] : defects_) card_.defects.push_back(std::move(defect));
+  }
+
+ private:
+  size_t CountInRow(const Verdict& verdict) {
+    const size_t row = rules_.RowOfScenario(verdict.scenario, verdict.requirements);
+    ++CounterFor(verdict, card_.rows[row].counts);
+    card_.rows[row].scenarios.insert(verdict.scenario);
+    // A compatibility scenario proves nothing, because it also passes by reproducing a weakness.
+    const auto& patterns = rules_.rows[row].evidence;
+    const auto matches = [&](const auto& it) { return suite::MatchesGlob(it, verdict.scenario); };
+    if (verdict.suite != verdict::Suite::kCompatibility && verdict.kind != Kind::kSkipped &&
+        (patterns.empty() || std::ranges::any_of(patterns, matches)))
+      (HasPassed(verdict) ? evidence_[row].is_shown : evidence_[row].is_contradicted) = true;
+    return row;
+  }
+
+  std::optional<size_t> RowOfSubject(const verdict::Finding& violation,
+                                     const suite::Defect* defect) const {
+    if (defect != nullptr && !defect->row.empty()) return rules_.RowNamed(defect->row);
+    const auto row = rules_.RowOfRequirement(violation.requirement);
+    if (!row) return row;
+    const std::string& oracle = rules_.rows[*row].oracle;
+    return oracle.empty() || oracle == violation.oracle ? row : std::nullopt;
+  }
+
+  // A registered weakness that shows in passing, such as a reused keystream, says nothing about the
+  // row of the scenario. Any other violation may, and therefore affects that row too.
+  void AddViolation(const Verdict& verdict, std::optional<size_t> own,
+                    const verdict::Finding& violation, bool is_central) {
+    const bool is_known = !violation.known.empty();
+    const suite::Defect* defect = is_known ? rules_.DefectOf(violation.known) : nullptr;
+    const DefectKey key = is_known ? AddDefect(verdict, violation, defect) : DefectKey();
+    const auto subject = RowOfSubject(violation, defect);
+    if (subject && defect != nullptr && !is_central) own.reset();
+    for (const std::optional<size_t>& row : {own, subject}) {
+      if (!row) continue;
+      if (defect != nullptr) card_.rows[*row].defects.insert(defect->id);
+      if (is_central || !is_known) card_.rows[*row].scenarios.insert(verdict.scenario);
+      if (is_known) {
+        evidence_[*row].defects.insert(key);
+      } else {
+        evidence_[*row].failing.insert(verdict.scenario);
+        evidence_[*row].failing_suites.insert(violation.suite);
+      }
+    }
+  }
+
+  DefectKey AddDefect(const Verdict& verdict, const verdict::Finding& violation,
+                      const suite::Defect* registered) {
+    suite::Defect unrated = {.id = "", .summary = violation.known};
+    DefectKey key = {unrated.cost, 0, violation.known};
+    if (registered != nullptr) {
+      key = {registered->cost, static_cast<size_t>(registered - rules_.defects.data()), ""};
+    } else if (violation.known == suite::KnownFailures::kUnreviewed) {
+      key = {unrated.cost, 1, violation.requirement};
+      unrated.summary = FailureSentence(violation.message) + " (unreviewed)";
+    }
+    const auto [entry, is_new] = defects_.try_emplace(key);
+    if (is_new) entry->second.defect = registered != nullptr ? *registered : unrated;
+    entry->second.scenarios.insert(verdict.scenario);
+    return key;
+  }
+
+  void Conclude(size_t index) {
+    const RowEvidence& evidence = evidence_[index];
+    ScoredRow& row = card_.rows[index];
+    row.result = ResultOfRow(evidence, row.counts);
+    row.short_text = NameOf(row.result);
+    std::ranges::replace(row.short_text, '-', ' ');
+    if (row.result == RowResult::kHolds && !card_.is_complete) row.short_text = "holds so far";
+    row.text = row.short_text;
+    if (row.result == RowResult::kFails) {
+      const verdict::Suite worst = *evidence.failing_suites.begin();
+      row.short_text = "FAILS";
+      row.text = "FAILS in " + Counted(evidence.failing.size(), "scenario");
+      if (worst != verdict::Suite::kConformance && evidence.failing_suites.size() == 1)
+        row.text = std::string("FAILS (") + verdict::NameOf(worst) + " only)";
+    } else if (row.result == RowResult::kKnownDefects) {
+      row.text = row.short_text = Counted(evidence.defects.size(), "known defect");
+      const bool is_proved = !rules_.rows[index].evidence.empty() && evidence.is_shown &&
+                             !evidence.is_contradicted && !evidence.Costs(DefectCost::kUnrated);
+      if (is_proved) {
+        row.text = "holds, except for " + row.text;
+      } else if (evidence.Costs(DefectCost::kDataLost)) {
+        row.text += " (data loss)";
+      }
+    }
+  }
+
+  const ScorecardRules& rules_;
+  Scorecard& card_;
+  std::vector<RowEvidence> evidence_;
+  std::map<DefectKey, ScoredDefect> defects_;
+};
+
+}  // namespace
+
+Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
+  Scorecard card;
+  card.target = summary.target + " " + summary.target_version;
+  card.is_complete = IsCompleteRun(summary, rules);
+  Scorer scorer(rules, card);
+  for (const Verdict* verdict : Applicable(summary)) scorer.Add(*verdict);
+  scorer.Finish();
+  for (const verdict::Cause& cause : verdict::CausesOf(summary)) {
+    if (!HasFailed(cause.example)) continue;
+    card.failures.push_back({FailureSentence(cause.text), cause.example.requirement,
+                             cause.example.suite, FailsTheRun(cause, summary)});
+    for (const size_t member : cause.members)
+      card.failures.back().scenarios.push_back(summary.verdicts[member].scenario);
+  }
+  return card;
+}
+
+std::vector<Scorecard> ScorecardsOf(const std::vector<RunSummary>& runs,
+                                    const ScorecardRules& rules) {
+  std::vector<Scorecard> cards;
+  cards.reserve(runs.size());
+  for (const RunSummary& run : runs) cards.push_back(ScorecardOf(run, rules));
+  return cards;
+}
+
+std::vector<ScoredDefect> DefectsOf(const std::vector<Scorecard>& cards) {
+  std::vector<ScoredDefect> all;
+  for (size_t target = 0; target < cards.size(); ++target) {
+    for (const ScoredDefect& one : cards[target].defects) {
+      auto same = std::ranges::find_if(all, [&](const ScoredDefect& other) {
+        return other.defect.id == one.defect.id && other.defect.summary == one.defect.summary;
+      });
+      if (same == all.end()) same = all.insert(all.end(), one);
+      same->scenarios.insert(one.scenarios.begin(), one.scenarios.end());
+      if (std::ranges::count(same->targets, target) == 0) same->targets.push_back(target);
+    }
+  }
+  std::ranges::stable_sort(all, {}, [](const ScoredDefect& one) { return one.defect.cost; });
+  return all;
+}
+
+const char* NameOf(RowResult result) { return verdict::NameIn(kRowResults, result); }
+
+const char* HeadingOf(DefectCost cost) { return verdict::NameIn(kCostHeadings, cost); }
+
+std::string CountsText(const ScenarioCounts& counts) {
+  std::vector<std::string> parts;
+  if (counts.run() > 0)
+    parts.push_back(std::to_string(counts.passed) + " of " + std::to_string(counts.run()) +
+                    " passed");
+  if (counts.skipped > 0) parts.push_back(std::to_string(counts.skipped) + " skipped");
+  return Join(parts);
+}
+
+std::string PlaceText(const ScoredFailure& failure) {
+  std::string text = failure.requirement.empty() ? "" : failure.requirement + ", ";
+  text += "in " + failure.scenarios.front();
+  if (failure.scenarios.size() > 1)
+    text += " and " + std::to_string(failure.scenarios.size() - 1) + " more";
+  return failure.fails_run ? text : text + "; counts only with --strict";
+}
+
+std::string TargetsText(const ScoredDefect& defect, const std::vector<Scorecard>& cards) {
+  std::string text;
+  for (const size_t target : defect.targets)
+    text += (text.empty() ? "" : ", ") + cards[target].target;
+  return text;
+}
+
+std::string SelectionNote(const std::vector<Scorecard>& cards) {
+  if (std::ranges::all_of(cards, &Scorecard::is_complete)) return "";
+  return "Only part of the suite was run. A full run may find more defects.";
+}
+
+}  // namespace atrest::report

@@ -1,0 +1,149 @@
+// The results of the scorecard under the shipped rules, and their agreement across the formats.
+#include "harness/conformance/report/scorecard.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <sstream>
+
+#include "harness/conformance/report/console_scorecard.h"
+#include "harness/conformance/report/reporter.h"
+#include "harness/conformance/suite/known_failures.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::report {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+using verdict::Kind;
+
+class ScorecardTest : public testing::Test {
+ protected:
+  verdict::Verdict& Add(const std::string& id, const std::string& requirement,
+                        Kind kind = Kind::kPass, const std::string& known = "") {
+    verdict::Verdict& verdict = run.verdicts.emplace_back();
+    verdict.scenario = id;
+    verdict.requirements = {requirement};
+    verdict.kind = kind;
+    verdict.known = known;
+    if (kind == Kind::kFail) verdict.requirement = requirement;
+    return verdict;
+  }
+  std::string TextOf(const std::string& row) const {
+    return ScorecardOf(run, rules).rows.at(rules.RowNamed(row).value_or(SIZE_MAX)).text;
+  }
+  std::string Rendered(const std::string& format) const {
+    std::ostringstream out;
+    const auto reporter = MakeReporter(format, out);
+    reporter->set_rules(rules);
+    reporter->RunEnded(run);
+    return out.str();
+  }
+
+  env::PosixFileSystem files;
+  ScorecardRules rules = ScorecardRules::Load(files, ".").value();
+  verdict::RunSummary run;
+};
+
+TEST_F(ScorecardTest, ARowHoldsOnlyIfAScenarioHasShownIt) {
+  Add("skipped", "D-14", Kind::kSkipped);
+  EXPECT_EQ(TextOf("wrong-key"), "not tested");
+  Add("same_weakness", "K-start-silent").suite = verdict::Suite::kCompatibility;
+  EXPECT_EQ(TextOf("wrong-key"), "partly tested");
+  Add("passed", "D-14");
+  EXPECT_EQ(TextOf("wrong-key"), "holds");
+  rules.scenario_ids = {"passed", "jetstream/of_the_other_server"};
+  EXPECT_EQ(TextOf("wrong-key"), "holds");
+  rules.scenario_ids.emplace_back("not_selected");
+  EXPECT_EQ(TextOf("wrong-key"), "holds so far");
+  Add("slow", "D-14", Kind::kTimeout);
+  EXPECT_EQ(TextOf("wrong-key"), "undecided");
+  Add("failed", "D-14", Kind::kFail);
+  EXPECT_EQ(TextOf("wrong-key"), "FAILS in 1 scenario");
+}
+
+TEST_F(ScorecardTest, PayloadsAreEncryptedOnlyIfTheDiskWasSearched) {
+  Add("in_memory", "J-encrypted");
+  EXPECT_EQ(TextOf("payloads"), "partly tested");
+  Add("restore", "J-encrypted", Kind::kFail, "docs/server-defects.md#js-27");
+  EXPECT_EQ(TextOf("payloads"), "1 known defect");
+  Add("jetstream/disk/encrypted", "J-encrypted");
+  EXPECT_EQ(TextOf("payloads"), "holds, except for 1 known defect");
+  Add("plaintext", "J-encrypted", Kind::kFail, "unreviewed");
+  EXPECT_EQ(TextOf("payloads"), "2 known defects");
+}
+
+TEST_F(ScorecardTest, PlaintextInAnyScenarioFailsThePayloads) {
+  Add("jetstream/disk/encrypted", "J-encrypted");
+  Add("rotation", "J-change-key").findings = {
+      {verdict::Suite::kConformance, "disk", "J-encrypted"}};
+  EXPECT_EQ(TextOf("payloads"), "FAILS in 1 scenario");
+  EXPECT_EQ(TextOf("key-rotation"), "FAILS in 1 scenario");
+}
+
+TEST_F(ScorecardTest, AWidespreadWeaknessAffectsOnlyItsOwnRow) {
+  Add("rotation", "J-change-key").findings = {
+      {verdict::Suite::kHardening, "disk", "H-js-keystream", "", "docs/server-defects.md#js-31"}};
+  EXPECT_EQ(TextOf("cluster"), "1 known defect");
+  EXPECT_EQ(TextOf("key-rotation"), "holds");
+}
+
+TEST_F(ScorecardTest, DefectsAppearOnceAndByCost) {
+  Add("a", "J-kept", Kind::kFail, "Raft logs ignore the configured cipher: docs/server-defects.md");
+  Add("b", "J-kept", Kind::kFail, "Our own defect");
+  Add("c", "J-kept", Kind::kFail, "See docs/server-defects.md#js-27.");
+  Add("d", "J-kept", Kind::kFail, "docs/server-defects.md#js-40");
+  const Scorecard card = ScorecardOf(run, rules);
+  std::vector<std::string> ids;
+  for (const ScoredDefect& one : DefectsOf({card, card})) {
+    ids.push_back(one.defect.id);
+    EXPECT_THAT(one.targets, ElementsAre(0, 1));
+  }
+  EXPECT_THAT(ids, ElementsAre("js-40", "js-27", "", "js-25"));
+}
+
+TEST_F(ScorecardTest, AListMayCiteTheAnchorOfADefect) {
+  const auto has_none = [](const std::string&) { return false; };
+  EXPECT_TRUE(
+      suite::KnownFailures::Parse("list", "# docs/server-defects.md#js-1\na # lost\n", has_none)
+          .ok());
+}
+
+TEST_F(ScorecardTest, AllFormatsAgree) {
+  Add("jetstream/interrupt/new_block", "J-kept", Kind::kFail, "docs/server-defects.md#js-1");
+  Add("crypto/foreign", "D-14", Kind::kSkipped).is_for_other_server = true;
+  for (const char* format : {"console", "html", "json", "markdown"}) {
+    for (const char* text : {"1 known defect (data loss)", "#js-1", "deletes the whole stream."})
+      EXPECT_THAT(Rendered(format), HasSubstr(text)) << format;
+  }
+  for (const char* format : {"console", "html", "junit", "markdown"}) {
+    for (const char* text : {"foreign", "D-14", "1 skipped", "tests=\"2\""})
+      EXPECT_THAT(Rendered(format), Not(HasSubstr(text))) << format;
+  }
+}
+
+TEST_F(ScorecardTest, TextStaysTextInMarkdown) {
+  run.target = "a|b\n# <img> [x](y)";
+  Add("a", "D-14", Kind::kFail).message = run.target;
+  Add("b", "D-14", Kind::kFail, run.target);
+  for (const char* markup : {"a|b", "\n# ", "<img>", "[x]"})
+    EXPECT_THAT(Rendered("markdown"), Not(HasSubstr(markup)));
+}
+
+TEST_F(ScorecardTest, AnyNumberOfTargetsFitsATerminal) {
+  run.target = std::string(100, 'x');
+  for (const suite::Defect& defect : rules.defects)
+    Add(defect.id, "D-14", Kind::kFail, "server-defects.md#" + defect.id);
+  Add("skipped", "D-14", Kind::kSkipped);
+  for (size_t targets = 1; targets <= 3; ++targets) {
+    std::stringstream out;
+    PrintScorecards(std::vector(targets, ScorecardOf(run, rules)), rules, {.is_terminal = true},
+                    out);
+    for (std::string line; std::getline(out, line);) EXPECT_LE(line.size(), 80u) << line;
+  }
+}
+
+}  // namespace
+}  // namespace atrest::report

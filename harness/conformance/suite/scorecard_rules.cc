@@ -1,0 +1,153 @@
+#include "harness/conformance/suite/scorecard_rules.h"
+
+#include <algorithm>
+
+#include "harness/conformance/suite/glob.h"
+#include "harness/scenario/json_cursor.h"
+#include "harness/scenario/verdict/enum_names.h"
+#include "reference/base/assign.h"
+
+namespace atrest::suite {
+namespace {
+
+using scenario::JsonCursor;
+
+constexpr uint64_t kRulesFileMax = 16u << 20;
+constexpr char kAnchorCharacters[] = "abcdefghijklmnopqrstuvwxyz0123456789-";
+constexpr verdict::Named<DefectCost> kDefectCosts[] = {
+    {DefectCost::kDataLost, "data-lost"},
+    {DefectCost::kExposed, "exposed"},
+    {DefectCost::kUnrated, "unrated"},
+    {DefectCost::kOther, "other"},
+};
+
+std::string OptionalText(JsonCursor& object, const char* name) {
+  const auto member = object.Find(name);
+  return member ? member->Text() : "";
+}
+
+std::vector<std::string> OptionalTexts(JsonCursor& object, const char* name) {
+  std::vector<std::string> texts;
+  if (const auto member = object.Find(name)) {
+    for (const JsonCursor& item : member->Items()) texts.push_back(item.Text());
+  }
+  return texts;
+}
+
+template <typename Entry>
+std::string NewAnchor(JsonCursor& object, const std::vector<Entry>& earlier) {
+  const std::string id = object.Need("id").Text();
+  if (id.empty() || id.find_first_not_of(kAnchorCharacters) != std::string::npos)
+    object.Fail("an id consists of lower-case letters, digits and hyphens");
+  if (std::ranges::count(earlier, id, &Entry::id) > 0)
+    object.Fail("the id " + id + " is given twice");
+  return id;
+}
+
+void ParseScorecardRow(JsonCursor& object, ScorecardRules& rules) {
+  rules.rows.push_back({.id = NewAnchor(object, rules.rows),
+                        .title = object.Need("title").Text(),
+                        .requirements = OptionalTexts(object, "requirements"),
+                        .scenarios = OptionalTexts(object, "scenarios"),
+                        .evidence = OptionalTexts(object, "evidence"),
+                        .oracle = OptionalText(object, "oracle")});
+}
+
+void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
+  Defect defect = {.id = NewAnchor(object, rules.defects),
+                   .summary = object.Need("summary").Text(),
+                   .details = OptionalText(object, "details"),
+                   .avoid = OptionalText(object, "avoid"),
+                   .recover = OptionalText(object, "recover"),
+                   .row = OptionalText(object, "row"),
+                   .reasons = OptionalTexts(object, "reasons")};
+  if (!verdict::FindIn(kDefectCosts, object.Need("cost").Text(), defect.cost))
+    object.Fail("the cost must be data-lost, exposed or other");
+  if (!defect.row.empty() && !rules.RowNamed(defect.row))
+    object.Fail("the scorecard has no row " + defect.row);
+  // Only ci/defect_pages.py reads these.
+  for (const char* name : {"section", "affects", "log", "workloads", "scenarios", "see"})
+    object.Find(name);
+  rules.defects.push_back(std::move(defect));
+}
+
+Status LoadEntries(env::FileSystem& files, const std::string& path,
+                   void (*parse)(JsonCursor&, ScorecardRules&), ScorecardRules& rules) {
+  if (!files.Exists(path)) return {};
+  ATREST_ASSIGN(const auto json, env::ReadWhole(files, path, kRulesFileMax));
+  try {
+    const auto document = scenario::ParseJson(path, AsText(json));
+    for (JsonCursor& item : JsonCursor(path, document).Items()) {
+      parse(item, rules);
+      item.Finish();
+    }
+    return {};
+  } catch (const scenario::LoadError& error) {
+    return {Code::kInvalid, error.message};
+  }
+}
+
+std::string CitedAnchor(const std::string& reason) {
+  const std::string mark = std::string(ScorecardRules::kPage) + '#';
+  const size_t at = reason.find(mark);
+  if (at == std::string::npos) return "";
+  const std::string rest = reason.substr(at + mark.size());
+  return rest.substr(0, rest.find_first_not_of(kAnchorCharacters));
+}
+
+}  // namespace
+
+const char* NameOf(DefectCost cost) { return verdict::NameIn(kDefectCosts, cost); }
+
+Result<ScorecardRules> ScorecardRules::Load(env::FileSystem& files, const std::string& root) {
+  ScorecardRules rules;
+  ATREST_TRY(LoadEntries(files, root + "/scenarios/scorecard.json", ParseScorecardRow, rules));
+  ATREST_TRY(LoadEntries(files, root + "/scenarios/defects.json", ParseDefect, rules));
+  return rules;
+}
+
+size_t ScorecardRules::RowOfScenario(const std::string& id,
+                                     const std::vector<std::string>& cited) const {
+  size_t found = rows.size() - 1;
+  size_t longest = 0;
+  for (size_t row = 0; row < rows.size(); ++row) {
+    for (const std::string& pattern : rows[row].scenarios) {
+      if (pattern.size() <= longest || !MatchesGlob(pattern, id)) continue;
+      longest = pattern.size();
+      found = row;
+    }
+  }
+  if (longest > 0) return found;
+  for (const std::string& requirement : cited) {
+    if (const auto row = RowOfRequirement(requirement)) return *row;
+  }
+  return found;
+}
+
+std::optional<size_t> ScorecardRules::RowOfRequirement(const std::string& id) const {
+  for (size_t row = 0; row < rows.size(); ++row) {
+    for (const std::string& pattern : rows[row].requirements) {
+      if (MatchesGlob(pattern, id)) return row;
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<size_t> ScorecardRules::RowNamed(const std::string& id) const {
+  const auto found = std::ranges::find(rows, id, &ScorecardRow::id);
+  if (found == rows.end()) return std::nullopt;
+  return static_cast<size_t>(found - rows.begin());
+}
+
+const Defect* ScorecardRules::DefectOf(const std::string& reason) const {
+  const auto cited = std::ranges::find(defects, CitedAnchor(reason), &Defect::id);
+  if (cited != defects.end()) return &*cited;
+  for (const Defect& defect : defects) {
+    for (const std::string& beginning : defect.reasons) {
+      if (reason.starts_with(beginning)) return &defect;
+    }
+  }
+  return nullptr;
+}
+
+}  // namespace atrest::suite

@@ -1,0 +1,70 @@
+// The data behind the scorecard of a run: its rows (scenarios/scorecard.json) and the register of
+// known server defects (scenarios/defects.json). A root that lacks a file has none of its entries.
+// Errors: kInvalid "FILE: JSON-POINTER: why".
+// Threads: values.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "reference/base/status.h"
+#include "reference/env/env.h"
+
+namespace atrest::suite {
+
+// A question that a user has about a server. The three lists hold glob patterns.
+struct ScorecardRow {
+  std::string id;
+  std::string title;
+  std::vector<std::string> requirements = {};
+  // These belong to the row whatever they cite. Some requirements, such as "nothing is lost", are
+  // cited by scenarios about every subject.
+  std::vector<std::string> scenarios = {};
+  // If not empty, the row holds only if one of these scenarios has passed.
+  std::vector<std::string> evidence = {};
+  // If not empty, only this oracle can fail the row from a scenario of another row.
+  std::string oracle = {};
+};
+
+// The worst comes first. A defect is unrated if only a user's list knows of it.
+enum class DefectCost { kDataLost, kExposed, kUnrated, kOther };
+const char* NameOf(DefectCost cost);
+
+struct Defect {
+  std::string id;  // Its anchor in the manual; empty if it is not in the register.
+  DefectCost cost = DefectCost::kUnrated;
+  std::string summary = {};
+  // These three may be empty, and may contain `code`.
+  std::string details = {};
+  std::string avoid = {};
+  std::string recover = {};
+  // If not empty, the defect counts in this row instead of the row of the violated requirement.
+  std::string row = {};
+  // The beginnings of the reasons that lists give for it, if they do not cite its anchor.
+  std::vector<std::string> reasons = {};
+};
+
+struct ScorecardRules {
+  static constexpr char kPage[] = "server-defects.md";
+
+  static Result<ScorecardRules> Load(env::FileSystem& files, const std::string& root);
+
+  // The row with the longest pattern that matches the id, or else that of the first cited
+  // requirement that has a row, or else the last row. There must be at least one row.
+  size_t RowOfScenario(const std::string& id, const std::vector<std::string>& cited) const;
+  std::optional<size_t> RowOfRequirement(const std::string& id) const;
+  std::optional<size_t> RowNamed(const std::string& id) const;
+  // The defect that the reason of a list's entry refers to; null if there is none.
+  const Defect* DefectOf(const std::string& reason) const;
+
+  std::vector<ScorecardRow> rows;
+  std::vector<Defect> defects;
+  // The caller sets the remaining members.
+  std::vector<std::string> scenario_ids;            // Of the whole suite.
+  std::string page = std::string("docs/") + kPage;  // The page of defects, as it is printed.
+  std::string page_url = page;                      // The same for a link in HTML.
+};
+
+}  // namespace atrest::suite
