@@ -1,0 +1,94 @@
+#include "harness/tools/audit/ledger.h"
+
+#include <iterator>
+
+namespace atrest::audit {
+namespace {
+
+// A file has very few distinct causes and keys, and this is called for each message.
+template <typename Label>
+void AddTo(std::vector<std::pair<Label, Amount>>& amounts, Label label, const Amount& amount) {
+  for (auto& [known, sum] : amounts) {
+    if (known != label) continue;
+    sum += amount;
+    return;
+  }
+  amounts.emplace_back(label, amount);
+}
+
+}  // namespace
+
+ByClass& ByClass::operator+=(const ByClass& other) {
+  for (const ByteClass which : kByteClasses) (*this)[which] += other[which];
+  return *this;
+}
+
+Amount ByClass::Sum() const {
+  Amount sum;
+  for (const Amount& amount : amounts_) sum += amount;
+  return sum;
+}
+
+void Tally::Add(const Cause& cause, Amount amount) {
+  if (amount.bytes == 0 && amount.messages == 0) return;
+  classes_[cause.byte_class] += amount;
+  AddTo(causes_, &cause, amount);
+}
+
+void Tally::AddDecrypted(const Keys& keys, const stores::NamedKey& key, stores::Cipher cipher,
+                         Amount amount, const Cause& if_retired) {
+  if (amount.bytes == 0 && amount.messages == 0) return;
+  AddTo(keys_, &key, amount);
+  if (keys.IsRetired(key)) return Add(if_retired, amount);
+  classes_[ByteClass::kCurrentKey] += amount;
+  AddTo(ciphers_, cipher, amount);
+}
+
+void Occurrence::Add(const Occurrence& other) {
+  amount += other.amount;
+  files += other.files;
+  examples.insert(other.examples.begin(), other.examples.end());
+  while (examples.size() > kExamplesMax) examples.erase(std::prev(examples.end()));
+}
+
+void Ledger::Enter(const Part& part, const std::string& file, uint64_t size, Tally tally,
+                   const Cause& rest) {
+  if (tally.bytes() > size) return EnterUnread(part, file, size, kUnrecognized);
+  tally.Add(rest, {size - tally.bytes()});
+  const std::lock_guard lock(mutex_);
+  PartAccount& account = parts_[part];
+  account.classes += tally.classes_;
+  ++account.files;
+  for (const auto& [cause, amount] : tally.causes_) account.causes[cause].Add({amount, 1, {file}});
+  for (const auto& [cipher, amount] : tally.ciphers_)
+    account.ciphers[cipher].Add({amount, 1, {file}});
+  for (const auto& [key, amount] : tally.keys_) keys_[key] += amount;
+}
+
+void Ledger::EnterUnread(const Part& part, const std::string& file, uint64_t size,
+                         const Cause& cause) {
+  const std::lock_guard lock(mutex_);
+  PartAccount& account = parts_[part];
+  account.classes[cause.byte_class].bytes += size;
+  ++account.files;
+  account.causes[&cause].Add({{size}, 1, {file}});
+}
+
+void Ledger::NoteReusedNonces(const Part& part, const std::string& file, uint64_t count,
+                              const Cause& cause) {
+  if (count == 0) return;
+  const std::lock_guard lock(mutex_);
+  parts_[part].reused_nonces[&cause].Add({{0, count}, 1, {file}});
+}
+
+void Ledger::NoteLimit(std::string sentence) {
+  const std::lock_guard lock(mutex_);
+  limits_.insert(std::move(sentence));
+}
+
+Amount Ledger::DecryptedBy(const stores::NamedKey& key) const {
+  const auto found = keys_.find(&key);
+  return found == keys_.end() ? Amount() : found->second;
+}
+
+}  // namespace atrest::audit
