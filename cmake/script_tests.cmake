@@ -48,6 +48,7 @@ atrest_python_test(json_members SCRIPT harness/cli/json_members_test.py
 atrest_python_test(rescue_program SCRIPT harness/cli/rescue_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(rescue_nodes SCRIPT harness/cli/rescue_nodes_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
+atrest_python_test(audit_program SCRIPT harness/cli/audit_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(reseal_program SCRIPT harness/cli/reseal_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(store_safety SCRIPT harness/cli/store_safety_test.py

@@ -37,7 +37,7 @@ atrest_add_folders(tools/common tools/common/dry_run tools/analysis tools/analys
                    tools/rehearse tools/move tools/backup tools/restore)
 atrest_add_folders(tools/analysis/jetstream/config
                    tools/analysis/jetstream tools/copies/jetstream)
-atrest_add_folders(tools/source tools/tasks)
+atrest_add_folders(tools/audit tools/source tools/tasks)
 atrest_end_union()
 
 # This code mostly waits for servers or calls the readers, and -O1 compiles it in 30% less time than

@@ -45,6 +45,7 @@ void AddProveCommand(options::Verb program, RunVerb& chosen);
 void AddJudgeCommand(options::Verb program, RunVerb& chosen);
 void AddListCommand(options::Verb program, RunVerb& chosen);
 void AddSmokeCommand(options::Verb program, RunVerb& chosen);
+void AddAuditCommand(options::Verb program, RunVerb& chosen);
 void AddInspectCommand(options::Verb program, RunVerb& chosen);
 void AddExportCommand(options::Verb program, RunVerb& chosen);
 void AddRescueCommand(options::Verb program, RunVerb& chosen);

@@ -36,6 +36,13 @@ constexpr VerbText kVerbs[] = {
      "The report answers safe, not safe or unknown for the server's next two starts. The answer "
      "can depend on the server's release and configuration, so give --server-version and "
      "SERVER-OPTIONS if you know them."},
+    {"audit", kOperators,
+     "Puts every byte of a store into one class: encrypted under the current key, encrypted under "
+     "a retired key, plaintext payloads, plaintext metadata, structure, or unknown. Bytes count as "
+     "encrypted only if they are decrypted. Deleted messages, temporary files and stray copies are "
+     "included.\n\n"
+     "Without a key, plaintext is still found, but the audit cannot pass. The report holds no "
+     "payload and no key. The store is never modified, and no server is needed."},
     {"export", kOperators,
      "Reads a NATS Streaming or JetStream store, decrypts its messages, and writes one line of "
      "JSON per message or one file per payload. Messages are exported even if a server would no "
@@ -180,6 +187,12 @@ constexpr VerbExample kExamples[] = {
     {"inspect",
      {"atrest inspect /data/nats --check --server-version 2.14.5 -- -c nats.conf",
       "Check whether this nats-server would serve everything."}},
+    {"audit",
+     {"atrest audit /data/nats --key-file new.key --retired-key-file old.key",
+      "Prove that a key rotation is complete."}},
+    {"audit",
+     {"atrest audit n1 n2 n3 --key-file js.key --html audit.html",
+      "Audit all nodes of a cluster, and write a page to hand on."}},
     {"run",
      {"atrest run --target nats-streaming-server --server ./my-server",
       "Run all scenarios against your own build of the server."}},
@@ -258,6 +271,13 @@ struct VerbExitCode {
   ExitCodeText code;
 };
 constexpr VerbExitCode kExitCodes[] = {
+    {"audit",
+     {"0",
+      "Every payload and header is encrypted under the current key, and no retired key decrypts "
+      "anything."}},
+    {"audit", {"1", "That is false, or --strict or --cipher is violated."}},
+    {"audit", {"2", "No plaintext was found, but encryption could not be proved."}},
+    {"audit", {"64", "A source is not a store, or an option is wrong."}},
     {"inspect",
      {"0",
       "The report was printed. With --check: the answer is safe."}},

@@ -14,25 +14,46 @@ using verdict::ExitCode;
 
 constexpr uint64_t kKeyFileMax = 1u << 20;
 
-stores::Secret KeyFromEnvironment(const std::string& name) {
+stores::Secret KeyFromEnvironment(const std::string& name, const std::string& option) {
   const char* value = std::getenv(name.c_str());
   if (value == nullptr) {
     // Its name is not repeated: somebody may have given the key itself.
-    throw CommandError{ExitCode::kUsage, "the environment variable named by --key-env is not set"};
+    throw CommandError{ExitCode::kUsage,
+                       "the environment variable named by " + option + " is not set"};
   }
   return stores::Secret(AsBytes(value));
 }
 
-stores::Secret KeyFromFile(const std::string& path) {
+stores::Secret KeyFromFile(const std::string& path, const std::string& option = "--seal-with") {
   // Somebody may have given the key itself, so the path is repeated only if its directory exists.
   const std::filesystem::path directory = std::filesystem::path(path).parent_path();
   std::error_code error;
   if (!std::filesystem::exists(path, error) &&
       !(directory.has_relative_path() && std::filesystem::is_directory(directory, error))) {
-    throw CommandError{ExitCode::kUsage,
-                       "the key file named by --key-file or --seal-with does not exist"};
+    throw CommandError{ExitCode::kUsage, "the key file named by " + option + " does not exist"};
   }
   return stores::Secret(ValueOr(input::ReadFile(path, kKeyFileMax)));
+}
+
+// Adds the options STEM-file, STEM-env and STEM. Keys are numbered in the order given across the
+// three, so each is taken as it is parsed. WHAT names the key in the help, and MORE continues it.
+void AddKeySources(options::Verb verb, const std::string& stem, const std::string& what,
+                   const std::string& more, std::vector<keys::GivenKey>& keys) {
+  const auto from_file = [option = stem + "-file", &keys](const std::string& path) {
+    keys.push_back({KeyFromFile(path, option), option + " " + path});
+  };
+  const auto from_variable = [option = stem + "-env", &keys](const std::string& name) {
+    keys.push_back({KeyFromEnvironment(name, option), option + " " + name});
+  };
+  const auto from_value = [stem, &keys](const std::string& value) {
+    keys.push_back({stores::Secret(AsBytes(value)), stem});
+  };
+  verb.Each(stem + "-file", from_file, "Read " + what + " from FILE" + more).Called("FILE");
+  verb.Each(stem + "-env", from_variable, "Read " + what + " from an environment variable")
+      .Called("NAME");
+  verb.Each(stem, from_value,
+            "Use KEY as " + what + ". Other users of this machine can see it in the process list")
+      .Called("KEY");
 }
 
 }  // namespace
@@ -51,27 +72,14 @@ std::optional<std::string> DoubtAboutNewKey(const std::string& file) {
 }
 
 void AddKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& keys) {
-  // Keys are numbered in the order given across the three options, so each is taken as it is
-  // parsed.
-  const auto add_key = [&](const std::string& name, const char* help, bool names_source,
-                           stores::Secret (*read)(const std::string&)) {
-    const auto take_it = [=, &keys](const std::string& value) {
-      keys.push_back({read(value), names_source ? name + " " + value : name});
-    };
-    verb.Each(name, take_it, help);
-  };
-  add_key("--key-env",
-          "Read an encryption key from an environment variable. The key options may be repeated "
-          "and combined to supply several keys",
-          true, KeyFromEnvironment);
-  add_key("--key-file",
-          "Read an encryption key from FILE. Every byte is part of the key, including a trailing "
-          "newline",
-          true, KeyFromFile);
-  add_key("--key",
-          "Use KEY as an encryption key. Other users of this machine can see it in the process "
-          "list, so prefer --key-file",
-          false, [](const std::string& value) { return stores::Secret(AsBytes(value)); });
+  AddKeySources(verb, "--key", "an encryption key", ". Repeat it to supply several keys", keys);
+}
+
+void AddAuditKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& current,
+                        std::vector<keys::GivenKey>& retired) {
+  AddKeySources(verb, "--key", "the current key", "", current);
+  AddKeySources(verb, "--retired-key", "a retired key",
+                ". The audit fails if it decrypts anything. Repeat it for each old key", retired);
 }
 
 }  // namespace atrest::cli

@@ -17,6 +17,9 @@ namespace atrest::cli {
 // Keys come into KEYS in the order given, whichever way, each with the option that it came by. KEYS
 // must live until VERB is parsed.
 void AddKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& keys);
+// The same for the current key, and --retired-key-file and its variants for RETIRED.
+void AddAuditKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& current,
+                        std::vector<keys::GivenKey>& retired);
 
 // Of the option --seal-with.
 keys::GivenKey KeyToSealWith(const std::string& file);

@@ -28,6 +28,7 @@ struct Command {
 // In the order of the help, which lists them by the groups of help_texts.cc.
 constexpr Command kCommands[] = {
     {"inspect", AddInspectCommand},
+    {"audit", AddAuditCommand},
     {"export", AddExportCommand},
     {"rescue", AddRescueCommand},
     {"rehearse", AddRehearseCommand},

@@ -1,5 +1,6 @@
 atrest_commands(harness_cli_tools
-  SOURCES backup_command.cc export_command.cc inspect_command.cc move_command.cc
+  SOURCES audit_command.cc
+          backup_command.cc export_command.cc inspect_command.cc move_command.cc
           rehearse_command.cc rescue_command.cc reseal_command.cc restore_command.cc
           login_options.cc private_output.cc run_task.cc selection_options.cc source_options.cc
   DEPS harness_base harness_cli harness_drivers_client harness_stores_archive

@@ -14,9 +14,10 @@ namespace {
 using verdict::ExitCode;
 
 // Scripts rely on these, for every store command and every format.
-constexpr std::array<std::pair<tasks::Outcome, ExitCode>, 6> kExitCodes = {{
+constexpr std::array<std::pair<tasks::Outcome, ExitCode>, 7> kExitCodes = {{
     {tasks::Outcome::kComplete, ExitCode::kAsExpected},
     {tasks::Outcome::kIncomplete, ExitCode::kConformanceFailed},
+    {tasks::Outcome::kUndecided, ExitCode::kUndecided},
     {tasks::Outcome::kNoStart, ExitCode::kUndecided},
     {tasks::Outcome::kNothing, ExitCode::kNothingRun},
     {tasks::Outcome::kBadInput, ExitCode::kUsage},

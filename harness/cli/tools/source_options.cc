@@ -27,6 +27,8 @@ uint64_t ParseByteCount(const std::string& text) {
                      "--max-expanded: \"" + text + "\" is not a size such as 500M or 20G"};
 }
 
+}  // namespace
+
 std::optional<stores::Cipher> CipherCalled(const std::string& given) {
   const std::string name = ToLower(given);
   if (name.empty()) return std::nullopt;
@@ -34,8 +36,6 @@ std::optional<stores::Cipher> CipherCalled(const std::string& given) {
   if (name == "chacha" || name == "chachapoly") return stores::Cipher::kChaCha;
   throw CommandError{verdict::ExitCode::kUsage, "--cipher must be AES or CHACHA"};
 }
-
-}  // namespace
 
 void AddArchiveOptions(options::Verb verb) {
   const auto take = [](const std::string& text) {

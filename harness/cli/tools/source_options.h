@@ -13,6 +13,9 @@
 
 namespace atrest::cli {
 
+// GIVEN is the value of --cipher, which may be empty.
+std::optional<stores::Cipher> CipherCalled(const std::string& given);
+
 void AddArchiveOptions(options::Verb verb);
 void AddSqlOptions(options::Verb verb, source::Request& request);
 void AddServerVersionOption(options::Verb verb, source::Request& request);

@@ -1,7 +1,7 @@
 #include <algorithm>
 
+#include "harness/base/html_text.h"
 #include "harness/base/page_assets.h"
-#include "harness/base/printable.h"
 #include "harness/conformance/bench/bench_report.h"
 
 namespace atrest::bench {
@@ -13,12 +13,7 @@ constexpr char kPlotStyle[] =
     "rect { fill: var(--link); opacity: .45; } line { stroke: var(--text); }"
     "line.one { stroke: var(--bad); stroke-width: 2; }";
 
-std::string Element(const std::string& name, const std::string& text) {
-  std::string html = "<" + name + ">";
-  for (const char c : report::Printable(text, /*keep_lines=*/true))
-    html += c == '<' ? "&lt;" : c == '&' ? "&amp;" : std::string(1, c);
-  return html + "</" + name + ">";
-}
+using report::HtmlElement;
 
 // A bar to the median and a line over the spread, on a scale from 0 to END.
 std::string Bar(const Spread& spread, double end, bool marks_one) {
@@ -40,10 +35,10 @@ double ScaleOf(const Figures& figures, Metric row) {
 }
 
 std::string PlotOf(const Figures& figures) {
-  std::string html = Element("h3", figures.title) + "<table><tr><th></th>";
-  for (const Column& column : figures.columns) html += Element("th", column.cipher);
+  std::string html = HtmlElement("h3", figures.title) + "<table><tr><th></th>";
+  for (const Column& column : figures.columns) html += HtmlElement("th", column.cipher);
   for (const Metric metric : figures.Shown()) {
-    html += "</tr>\n<tr>" + Element("td", kMetricNames[metric].title);
+    html += "</tr>\n<tr>" + HtmlElement("td", kMetricNames[metric].title);
     for (const Column& column : figures.columns) {
       html += "<td>" + figures.Cell(column, metric) +
               Bar(column.metrics[metric], ScaleOf(figures, metric),
@@ -63,15 +58,15 @@ std::string PrintHtml(const Report& report) {
                          "<meta name='viewport' content='width=device-width, initial-scale=1'>"
                          "<title>atrest bench</title><style>") +
                      report::kPageStyle + kPlotStyle + "</style><main><h1>atrest bench</h1>\n";
-  for (const auto& [name, value] : report.about) html += Element("p", name + ": " + value);
-  html += Element("h4", std::string(kHowToRead) + " The red mark is at 1.");
+  for (const auto& [name, value] : report.about) html += HtmlElement("p", name + ": " + value);
+  html += HtmlElement("h4", std::string(kHowToRead) + " The red mark is at 1.");
   for (const auto& [kind, title] :
        {std::pair(kToOff, "What encryption costs"),
         std::pair(kToOther, "One server against the other"), std::pair(kValues, "All figures")}) {
     std::string plots;
     for (const Figures& figures : report.figures)
       plots += figures.kind == kind ? PlotOf(figures) : "";
-    if (!plots.empty()) html += Element("h2", title) + plots;
+    if (!plots.empty()) html += HtmlElement("h2", title) + plots;
   }
   return html + "</main></html>\n";
 }

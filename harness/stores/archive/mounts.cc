@@ -207,6 +207,11 @@ std::vector<std::string> ArchiveProblems(const std::string& directory) {
   return mounted ? mounted->volume->Problems(mounted->inner) : std::vector<std::string>();
 }
 
+uint64_t ReplacedBytes(const std::string& path) {
+  const auto mounted = Locate(path);
+  return mounted ? mounted->volume->replaced_bytes() : 0;
+}
+
 std::unique_ptr<Tree> OpenTree(const std::string& directory, PosixTree::Options options) {
   if (const auto mounted = Locate(directory)) return std::make_unique<ArchivedTree>(*mounted);
   return std::make_unique<PosixTree>(directory, std::move(options));

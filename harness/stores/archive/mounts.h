@@ -39,6 +39,8 @@ std::string ArchiveOrPath(const std::string& path);
 // Returns a sentence, without its full stop, for each reason why DIRECTORY may lack something that
 // was archived. There is none for a directory of the disk.
 std::vector<std::string> ArchiveProblems(const std::string& directory);
+// Returns Volume::replaced_bytes of the archive that PATH leads into, or 0 if there is none.
+uint64_t ReplacedBytes(const std::string& path);
 
 // The files below DIRECTORY. OPTIONS apply if it is on the disk.
 std::unique_ptr<Tree> OpenTree(const std::string& directory, PosixTree::Options options = {});

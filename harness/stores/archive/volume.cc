@@ -77,6 +77,7 @@ Status Volume::Add(TarEntry entry) {
   // tar writes a link to itself for a file that it is given twice.
   if (entry.kind == TarEntry::Kind::kLink && entry.target == path && entries_.contains(path))
     return {};
+  if (const TarEntry* earlier = Find(path)) replaced_bytes_ += earlier->stored;
   if (!path.empty()) entries_[path] = std::move(entry);
   return {};
 }

@@ -33,6 +33,9 @@ class Volume {
   // cannot be followed is such a reason, unless it lies beside a JetStream store.
   std::vector<std::string> Problems(const std::string& directory) const;
 
+  // The size of the files that later entries of the same paths replace.
+  uint64_t replaced_bytes() const { return replaced_bytes_; }
+
  private:
   explicit Volume(std::unique_ptr<Expansion> contents);
   Status Add(TarEntry entry);
@@ -42,6 +45,7 @@ class Volume {
   std::unique_ptr<Expansion> contents_;
   Entries entries_;
   std::vector<std::string> damage_;
+  uint64_t replaced_bytes_ = 0;
 };
 
 }  // namespace atrest::stores::archive

@@ -18,6 +18,7 @@
 #include "harness/tools/inspect/stan/text.h"
 #include "harness/tools/source/analysis.h"
 #include "harness/tools/source/store_access.h"
+#include "harness/tools/tasks/audit.h"
 #include "harness/tools/tasks/raft_inspection.h"
 #include "harness/tools/tasks/sql/inspection.h"
 #include "reference/base/assign.h"
@@ -137,7 +138,11 @@ Ending InspectStore(const Source& store, const Inspection& inspection, const Con
   const bool is_listed = inspection.json && store.trouble.ok() && !store.is_file() &&
                          store.kind != Kind::kOtherStore && store.kind != Kind::kRaftLog;
   if (!is_store && !is_listed) return store.Refusal();
-  ATREST_ASSIGN(const auto found, Analyze(store, inspection.source, source::Purpose::kServer));
+  ATREST_ASSIGN(auto found, Analyze(store, inspection.source, source::Purpose::kServer));
+  if (!inspection.json) {
+    analysis::Analysis& printed = found.diagnosis ? found.diagnosis->analysis : found.analysis;
+    printed.remarks.push_back({"At rest", EncryptionStatement(store, inspection.source, found)});
+  }
   if (found.diagnosis) {
     ATREST_TRY(PrintStanFiles(store, found, inspection, console));
   } else {

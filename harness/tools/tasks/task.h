@@ -17,6 +17,7 @@ namespace atrest::tasks {
 enum class Outcome {
   kComplete,    // The store is safe, or the output has everything.
   kIncomplete,  // Something is lost, at risk or unknown.
+  kUndecided,   // An audit can neither prove nor refute encryption.
   kNoStart,     // The server does not start.
   kNothing,     // There was nothing to work on.
   kBadInput,

@@ -218,7 +218,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
     analysis.findings =
         PlaintextFindings(store.tree, layout, overview.plaintext_blocks, request.question.commands);
   }
-  DescribeKeys(overview.keys, analysis.findings.size(), store.keys, writers, analysis);
+  DescribeKeys(overview.keys, store.keys, writers, analysis);
   const std::vector<Releases> ranges =
       AlikeRanges(ReleasesToJudge(analysis.releases, analysis.findings));
   if (asked.config) AddConfigurationFindings(*asked.config, ranges, analysis);

@@ -32,12 +32,6 @@ stores::Secret SecretOf(const std::optional<std::string>& text) {
   return text ? stores::Secret(AsBytes(*text)) : stores::Secret();
 }
 
-std::string CiphersText(const KeyUse& use) {
-  if (use.ciphers.size() > 1) return " with AES-GCM and ChaCha20-Poly1305";
-  if (use.ciphers.empty()) return "";
-  return use.ciphers.contains(stores::Cipher::kAes) ? " with AES-GCM" : " with ChaCha20-Poly1305";
-}
-
 void DescribeKey(const KeyUse& use, const stores::NamedKey& key, Analysis& analysis) {
   const uint64_t count = CountOf(use.opened, key);
   if (count == 0 && !key.is_exact) return;
@@ -137,16 +131,11 @@ AssumedServer AssumeServer(const KeyUse& use, const stores::NamedKeys& keys,
   return server;
 }
 
-void DescribeKeys(const KeyUse& use, uint64_t plaintext_files, const stores::NamedKeys& keys,
-                  const Releases& writers, Analysis& analysis) {
+void DescribeKeys(const KeyUse& use, const stores::NamedKeys& keys, const Releases& writers,
+                  Analysis& analysis) {
   const auto say = [&](std::string text) { analysis.remarks.push_back({"Keys", std::move(text)}); };
-  if (use.files == 0) return say("The store is not encrypted.");
-  const std::string state = plaintext_files == 0
-                                ? "encrypted" + CiphersText(use)
-                                : "only PARTLY encrypted" + CiphersText(use) + ": " +
-                                      Counted(plaintext_files, "file holds", "files hold") +
-                                      " messages in PLAINTEXT";
-  say("The store is " + state + ". It has " + Counted(use.files, "key file") +
+  if (use.files == 0) return;
+  say("The store has " + Counted(use.files, "key file") +
       ", which a server decrypts with the `key` in its configuration.");
   if (use.ciphers.size() > 1)
     say("A server uses one cipher, so a change of the cipher was interrupted or is incomplete.");

@@ -31,9 +31,8 @@ AssumedServer AssumeServer(const KeyUse& use, const stores::NamedKeys& keys,
                            const ServerConfig* config);
 
 // Adds the remarks about keys, and the findings that concern a key rather than a stream.
-// PLAINTEXT_FILES is the number of files that hold messages in plaintext.
-void DescribeKeys(const KeyUse& use, uint64_t plaintext_files, const stores::NamedKeys& keys,
-                  const Releases& writers, Analysis& analysis);
+void DescribeKeys(const KeyUse& use, const stores::NamedKeys& keys, const Releases& writers,
+                  Analysis& analysis);
 
 // The findings about the key files of a Raft group that RELEASE does not decrypt.
 Findings GroupKeyFindings(const stores::jetstream::StreamFolder& group,

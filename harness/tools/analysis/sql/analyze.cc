@@ -64,7 +64,6 @@ void AddKeyResults(const stores::NamedKeys& keys, KeyTotals& totals, const Serve
                                           std::to_string(totals.under_other_name) +
                                           " more under the original name of their channel."});
   }
-  if (totals.encrypted == 0) result.remarks.push_back({"Keys", "No message is encrypted."});
   if (totals.encrypted == 0) return;
   if (keys.empty()) {
     result.remarks.push_back({"Keys", "No key was given for " + all + ". Use --key-file FILE."});

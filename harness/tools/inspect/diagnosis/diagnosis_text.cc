@@ -49,21 +49,20 @@ std::string Moment(int64_t timestamp_ns) {
   return text;
 }
 
+// Counts the payloads of a store in which only some look encrypted.
 std::string SealedOrNot(const Diagnosis& diagnosis) {
   const StoreSummary& summary = diagnosis.summary;
   const uint64_t sealed = summary.sealed();
   const uint64_t clear = summary.in_clear();
   const uint64_t read = summary.stored() - summary.lost();
   const uint64_t empty = read > sealed + clear ? read - sealed - clear : 0;
-  if (read == 0) return "";
-  if (sealed == 0) return " No payload is encrypted.";
+  if (sealed == 0 || clear == 0) return "";
   if (diagnosis.may_be_in_clear()) {
     return " The payloads appear to be plaintext. Only " + to_string(sealed) +
            " of them could be ciphertext, and binary payloads can look like that by chance.";
   }
-  if (clear + empty == 0) return " Every payload is encrypted.";
   std::string text = " " + Counted(sealed, "payload is", "payloads are") + " encrypted";
-  if (clear > 0) text += ", " + to_string(clear) + " in plaintext";
+  text += ", " + to_string(clear) + " in plaintext";
   if (empty > 0) text += " and " + to_string(empty) + " empty";
   return text + ".";
 }
@@ -86,6 +85,7 @@ void PrintMessages(const Diagnosis& diagnosis, Paragraphs& out) {
     text += ", stored " + (first == last ? first : first + " to " + last) + " UTC";
   }
   out.Add("Messages", text + "." + SealedOrNot(diagnosis));
+  for (const analysis::Remark& it : diagnosis.analysis.remarks) out.Add(it.label, it.text);
 }
 
 // One key: what it opens, and in which reading more.

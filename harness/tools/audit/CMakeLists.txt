@@ -1,0 +1,14 @@
+atrest_library(harness_tools_audit
+  SOURCES directories.cc keys.cc ledger.cc stray_files.cc
+          jetstream/audit.cc jetstream/backups.cc jetstream/blocks.cc jetstream/metadata_files.cc
+          jetstream/nonce_uses.cc jetstream/owners.cc jetstream/plaintext_search.cc
+          jetstream/seeds.cc
+          report/html.cc report/json.cc report/report.cc report/text.cc report/wording.cc
+  TESTS ledger_test.cc jetstream/audit_test.cc
+  DEPS harness_base harness_stores harness_stores_archive harness_stores_jetstream
+       harness_stores_keys harness_stores_raftlog harness_stores_sql harness_stores_stan
+       reference_base reference_env nlohmann_json::nlohmann_json)
+atrest_fuzzer(harness_tools_audit_fuzz
+  SOURCES directories_fuzz.cc
+  DEPS harness_tools_audit
+  SEEDS fixtures/jetstream/2.15.1/features-plain/store fixtures/stores/aes/store)

@@ -1,0 +1,17 @@
+// Audits every file in directories, whatever stores they hold.
+// Errors: a Status if a directory cannot be listed. Threads: one caller.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/tools/audit/input.h"
+
+namespace atrest::audit {
+
+// PATHS are on the disk or in mounted archives. One that lies within another is audited only once.
+Status AuditDirectories(const std::vector<std::string>& paths, const Settings& settings);
+// The same for a single tree.
+Status AuditDirectory(const Directory& directory, const Settings& settings);
+
+}  // namespace atrest::audit

@@ -1,0 +1,84 @@
+// The conclusions of an audit. A report holds no payload, no key and nothing derived from a key.
+// Threads: values and pure functions.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/tools/audit/ledger.h"
+
+namespace atrest::audit {
+
+// Of several answers, the later one in this list prevails.
+enum class Answer { kPass, kUnknown, kFail };
+
+struct Policy {
+  bool is_strict = false;  // Plaintext metadata and reused nonces fail the audit.
+  std::optional<stores::Cipher> cipher = {};
+};
+
+// All occurrences of one cause.
+struct Exposure {
+  // The first four are classes of bytes. The order is that of importance.
+  enum class Kind {
+    kPlaintextPayload,
+    kRetiredKey,
+    kUnknown,
+    kPlaintextMetadata,
+    kOtherCipher,
+    kReusedNonce,
+  };
+
+  Kind kind = Kind::kUnknown;
+  const Cause* cause = nullptr;
+  Answer answer = Answer::kPass;  // The best that the audit can answer because of it.
+  Occurrence occurrence = {};
+  std::vector<std::string> commands = {};  // They remove it; there is one for each store.
+};
+
+struct Row {
+  Part part;
+  ByClass classes;
+};
+
+struct KeyResult {
+  std::string name;  // The option that gave the key, and the form in which it was used.
+  bool is_retired = false;
+  Amount decrypted = {};
+};
+
+struct Step {
+  std::string advice;
+  std::vector<std::string> commands = {};
+};
+
+struct Report {
+  Answer answer = Answer::kUnknown;
+  std::string summary = {};
+  Policy policy = {};
+  std::vector<std::string> sources = {};
+  int64_t time_ns = 0;
+  uint64_t files = 0;
+  ByClass total = {};
+  std::vector<stores::Cipher> ciphers = {};  // Of the current key.
+  std::vector<KeyResult> keys = {};
+  std::vector<Row> rows = {};
+  std::vector<Exposure> exposures = {};  // The worst first.
+  std::vector<Step> steps = {};
+  std::vector<std::string> limits = {};  // What the audit cannot see.
+};
+
+// Returns the command that writes a wholly encrypted copy of STORE, which is a Part::store.
+using RewriteCommand = std::function<std::string(const std::string& store, bool needs_rescue)>;
+
+// Sets everything but the sources and the time.
+Report Conclude(const Ledger& ledger, const Keys& keys, const Policy& policy,
+                const RewriteCommand& rewrite);
+
+// Says in a sentence or two whether the store is encrypted. It counts only files, so it also holds
+// for Depth::kFirstMessage.
+std::string Statement(const Ledger& ledger, const Keys& keys);
+
+}  // namespace atrest::audit
