@@ -88,7 +88,7 @@ std::string Written(const SnapshotMetaLine& meta, const Json& json) {
                      {"ID", meta.id},
                      {"Index", meta.index},
                      {"Term", meta.term},
-                     {"Peers", json.value("Peers", "")},
+                     {"Peers", Members().Text(json, "Peers")},
                      {"Configuration", {{"Servers", servers}}},
                      {"ConfigurationIndex", meta.configuration_index},
                      {"Size", meta.size},

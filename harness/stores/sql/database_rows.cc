@@ -6,6 +6,7 @@
 
 #include "harness/base/text.h"
 #include "harness/stores/address.h"
+#include "harness/stores/sql/coverage.h"
 #include "harness/stores/sql/schema.h"
 #include "harness/stores/sql/table_builder.h"
 #include "reference/base/assign.h"
@@ -42,8 +43,15 @@ constexpr char kSchemasQuery[] =
     "SELECT n.nspname::text FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace "
     "WHERE c.relname = 'subspending' AND (?::text = 'any' OR pg_table_is_visible(c.oid)) ORDER BY "
     "1";
+// A query of a table also returns the rows of its partitions.
+constexpr char kPostgresTablesQuery[] =
+    "SELECT relname::text FROM pg_class WHERE relkind IN ('r', 'p', 'm') AND NOT relispartition "
+    "AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass(?::text))";
+constexpr char kMysqlTablesQuery[] =
+    "SELECT table_name FROM information_schema.tables "
+    "WHERE table_schema = DATABASE() AND table_type <> ?";
 
-class DatabaseRows : public Rows {
+class DatabaseRows : public RowsWithCoverage {
  public:
   DatabaseRows(std::unique_ptr<database::Connection> connection, Dialect dialect)
       : connection_(std::move(connection)), dialect_(dialect), builder_(dialect) {}
@@ -62,6 +70,24 @@ class DatabaseRows : public Rows {
   }
 
   const Tables& tables() const override { return builder_.tables(); }
+
+  Result<Coverage> ReadCoverage() override {
+    ATREST_ASSIGN(auto foreign, is_mysql() ? Texts(kMysqlTablesQuery, "VIEW")
+                                           : Texts(kPostgresTablesQuery, "messages"));
+    for (const Table table : kTables) {
+      if (!tables().shape(table).is_present) continue;
+      if (!is_mysql() || std::erase(foreign, NameOf(table)) == 0)
+        std::erase(foreign, ToLower(NameOf(table)));
+      ATREST_ASSIGN(const DeclaredColumns columns, ColumnsIn(table));
+      for (const DeclaredColumn& column : columns) {
+        const std::string name = is_mysql() ? ToLower(column.name) : column.name;
+        if (std::ranges::none_of(ColumnsOf(table),
+                                 [&](const Column& it) { return name == it.name; }))
+          foreign.push_back(NameOf(table) + ("." + column.name));
+      }
+    }
+    return Coverage{.foreign_objects = std::move(foreign)};
+  }
 
   Status ReadMessages(int64_t channel, uint64_t first_sequence,
                       const MessageRowVisitor& visit) override {

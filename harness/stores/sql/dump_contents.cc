@@ -174,6 +174,12 @@ std::optional<RowTarget> DumpContents::TargetOf(const TableName& name,
 
 Status DumpContents::Add(const RowTarget& target, Cells& cells, uint64_t offset) {
   Space& space = spaces_[target.store];
+  const auto& positions = target.layout.positions;
+  for (size_t i = 0; i < cells.size(); ++i) {
+    if (cells[i].kind == Cell::Kind::kNull) continue;
+    const bool is_standard = std::ranges::find(positions, std::optional(i)) != positions.end();
+    (is_standard ? space.value_bytes : foreign_bytes_) += cells[i].bytes.size();
+  }
   if (!space.status.ok()) return Status();
   const auto fail = [&](const Status& status) {
     space.status = status.WithPrefix("near byte " + std::to_string(offset) + ": ");
@@ -243,7 +249,9 @@ Result<DumpContents::Chosen> DumpContents::Choose(const std::string& wanted, Dum
   Space& space = spaces_[matches.front()];
   ATREST_TRY(space.status);
   MarkDoubts(space, end);
-  return Chosen{matches.front(), std::move(space.builder.tables())};
+  uint64_t foreign_bytes = foreign_bytes_;
+  for (const Space& other : spaces_) foreign_bytes += &other == &space ? 0 : other.value_bytes;
+  return Chosen{matches.front(), std::move(space.builder.tables()), foreign_bytes};
 }
 
 }  // namespace atrest::stores::sql

@@ -63,6 +63,8 @@ class DumpContents {
   // store that has the table NAME.
   void NoteUnknownStatement(const std::string& place);
   void NoteUnknownStatement(const TableName& name, const std::string& place);
+  // Counts bytes that are neither boilerplate nor rows of any store.
+  void AddForeign(uint64_t bytes) { foreign_bytes_ += bytes; }
   // Makes the store of the table unreadable.
   void Refuse(const TableName& name, const Status& why);
 
@@ -75,6 +77,7 @@ class DumpContents {
   struct Chosen {
     size_t store;  // For MessageSpool::Key.
     Tables tables;
+    uint64_t foreign_bytes;  // They include the rows of the other stores.
   };
   // Returns the only store, or the one whose database or schema is called WANTED.
   Result<Chosen> Choose(const std::string& wanted, DumpEnd end);
@@ -90,6 +93,7 @@ class DumpContents {
     std::array<bool, kTableCount> has_rows = {};
     bool is_server_after_messages = false;
     Status status = {};
+    uint64_t value_bytes = 0;  // Of the standard columns.
 
     std::string name() const;
     bool IsStore() const;
@@ -114,6 +118,7 @@ class DumpContents {
   std::vector<Space> spaces_;
   std::optional<std::pair<size_t, Table>> last_section_;
   std::string unknown_statement_place_;
+  uint64_t foreign_bytes_ = 0;
 };
 
 }  // namespace atrest::stores::sql

@@ -16,6 +16,34 @@ namespace {
 constexpr size_t kPullBytes = 64 << 10;
 constexpr size_t kMagicBytesMax = 4;
 
+// Returns the size of the free-form data at the start of a gzip member or zstd frame, as far as it is
+// buffered. Parallel compressors store a few bytes there, and gzip the name of the file.
+uint64_t AnnotationBytes(DumpInput& source) {
+  constexpr size_t kGzipHeaderBytes = 10;
+  constexpr size_t kBlockSizeFieldBytes = 6;
+  constexpr size_t kFileNameBytesMax = 255;
+  enum GzipFlag { kHasExtra = 4, kHasName = 8, kHasComment = 16 };
+  std::string_view head = source.Peek(2 * kFileNameBytesMax);
+  if (head.size() < kGzipHeaderBytes + 2) return 0;
+  const uint8_t* bytes = AsBytes(head).data();
+  if (head.substr(1).starts_with("\x2A\x4D\x18"))
+    return LoadLe32(bytes + 4) > kBlockSizeFieldBytes ? LoadLe32(bytes + 4) : 0;
+  if (archive::PackingOf(head) != archive::Packing::kGzip) return 0;
+  const auto skip = [&](size_t size) { head.remove_prefix(std::min(size, head.size())); };
+  const auto text_size = [&] { return std::min(head.find('\0'), head.size()); };
+  skip(kGzipHeaderBytes);
+  if ((bytes[3] & kHasExtra) != 0) {
+    const size_t size = LoadLe32(bytes + kGzipHeaderBytes - 2) >> 16;
+    if (size > kBlockSizeFieldBytes) return size;
+    skip(2 + size);
+  }
+  if ((bytes[3] & kHasName) != 0) {
+    if (text_size() > kFileNameBytesMax) return text_size();
+    skip(text_size() + 1);
+  }
+  return (bytes[3] & kHasComment) != 0 ? text_size() : 0;
+}
+
 template <typename Decoder>
 DumpInput::Pull DecodedBy(const std::shared_ptr<Decoder>& decoder, DumpInput& source,
                           Compression compression, ExpansionBudget& budget) {
@@ -23,11 +51,18 @@ DumpInput::Pull DecodedBy(const std::shared_ptr<Decoder>& decoder, DumpInput& so
     const std::span output(reinterpret_cast<uint8_t*>(into.data()), into.size());
     Inflater::Step step;
     while (step.produced == 0) {
+      if (source.offset() == 0 || decoder->is_between_members())
+        budget.AddIgnored(AnnotationBytes(source));
       const std::string_view input = source.Peek(kMagicBytesMax);
       ATREST_TRY(source.status());
-      if (decoder->is_between_members() && CompressionOf(source) != compression) break;
+      if (decoder->is_between_members() && CompressionOf(source) != compression) {
+        budget.AddIgnored(source.Drain());
+        ATREST_TRY(source.status());
+        break;
+      }
       step = decoder->Inflate(AsBytes(input), output);
       source.Skip(step.consumed);
+      budget.AddCompressed(step.consumed);
       if (step.needs_input) return source.Truncated("in its compressed data");
       if (step.damage != nullptr)
         return Status(Code::kCorrupt,
@@ -89,6 +124,15 @@ Result<size_t> DumpInput::Read(std::span<char> into) {
   part.copy(into.data(), part.size());
   Skip(part.size());
   return part.size();
+}
+
+uint64_t DumpInput::Drain() {
+  uint64_t count = 0;
+  for (std::string_view part = Peek(); !part.empty(); part = Peek()) {
+    count += part.size() - static_cast<size_t>(std::ranges::count(part, '\0'));
+    Skip(part.size());
+  }
+  return count;
 }
 
 Status DumpInput::Truncated(const std::string& where) const {

@@ -45,6 +45,8 @@ class DumpInput {
   bool TakeLine(std::string& line, size_t limit);
   // Consumes as much as is buffered and fits INTO.
   Result<size_t> Read(std::span<char> into);
+  // Consumes the rest, and returns the number of its bytes that are not zero.
+  uint64_t Drain();
 
   uint64_t offset() const { return offset_; }
   const Status& status() const { return status_; }
@@ -73,11 +75,20 @@ class ExpansionBudget {
   void AddStored(uint64_t bytes) { stored_ += bytes; }
   // Fails with kInvalid if the limit is exceeded.
   Status AddExpanded(uint64_t bytes);
+  // Counts the bytes that expanded bytes take the place of.
+  void AddCompressed(uint64_t bytes) { compressed_ += bytes; }
+  // Counts bytes that decompression ignores, such as comments and whatever follows the last member.
+  void AddIgnored(uint64_t bytes) { ignored_ += bytes; }
+
+  uint64_t decompressed_size() const { return stored_ + expanded_ - compressed_; }
+  uint64_t ignored() const { return ignored_; }
 
  private:
   const uint64_t free_bytes_;
   uint64_t stored_ = 0;
   uint64_t expanded_ = 0;
+  uint64_t compressed_ = 0;
+  uint64_t ignored_ = 0;
 };
 
 enum class Compression {

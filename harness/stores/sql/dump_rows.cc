@@ -4,7 +4,9 @@
 #include <list>
 #include <utility>
 
+#include "harness/stores/archive/mounts.h"
 #include "harness/stores/archive/packing.h"
+#include "harness/stores/sql/coverage.h"
 #include "harness/stores/sql/dump_contents.h"
 #include "harness/stores/sql/pg_archive.h"
 #include "harness/stores/sql/schema.h"
@@ -43,23 +45,25 @@ class PlainDump {
   std::list<DumpInput> layers_;  // Each reads from the one before it.
 };
 
-class DumpRows : public Rows {
+class DumpRows : public RowsWithCoverage {
  public:
   DumpRows(env::FileSystem& files, const DumpOptions& options)
       : spool_(files, TemporaryDirectory(options), options.buffer_bytes) {}
 
   MessageSpool& spool() { return spool_; }
 
-  Status Finish(DumpContents& contents, const std::string& schema, DumpEnd end,
-                std::string description) {
+  Status Finish(DumpContents& contents, const ExpansionBudget& budget, const std::string& schema,
+                DumpEnd end, std::string description) {
     ATREST_ASSIGN(DumpContents::Chosen chosen, contents.Choose(schema, end));
     store_ = chosen.store;
+    coverage_ = {budget.decompressed_size(), chosen.foreign_bytes + budget.ignored()};
     tables_ = std::move(chosen.tables);
     tables_.description = std::move(description);
     return spool_.Finish();
   }
 
   const Tables& tables() const override { return tables_; }
+  Result<Coverage> ReadCoverage() override { return coverage_; }
 
   Status ReadMessages(int64_t channel, uint64_t first_sequence,
                       const MessageRowVisitor& visit) override {
@@ -83,6 +87,7 @@ class DumpRows : public Rows {
   MessageSpool spool_;
   size_t store_ = 0;
   Tables tables_;
+  Coverage coverage_;
 };
 
 Result<DumpInput::Pull> BytesOfFile(env::FileSystem& files, const std::string& path,
@@ -101,16 +106,32 @@ Result<DumpInput::Pull> BytesOfFile(env::FileSystem& files, const std::string& p
   });
 }
 
+// Whatever has no known size counts as one byte, so that it is not overlooked.
+void AddOtherFiles(const std::string& directory, const std::set<std::string>& opened,
+                   ExpansionBudget& budget) {
+  const auto entries = archive::OpenTree(directory)->List();
+  if (!entries.ok()) return budget.AddIgnored(1);
+  for (const TreeEntry& entry : entries.value()) {
+    if (entry.kind == TreeEntry::Kind::kDirectory || opened.contains(entry.path)) continue;
+    budget.AddStored(entry.size);
+    budget.AddIgnored(entry.kind == TreeEntry::Kind::kStored ? entry.size : 1);
+  }
+}
+
 Result<std::unique_ptr<Rows>> ReadDumpDirectory(env::FileSystem& files, const std::string& path,
                                                 const DumpOptions& options) {
   auto rows = std::make_unique<DumpRows>(files, options);
   DumpContents contents(Dialect::kPostgres, rows->spool());
   ExpansionBudget budget;
+  std::set<std::string> opened;
   const auto open = [&](const std::string& name) {
+    opened.insert(name);
     return BytesOfFile(files, path + "/" + name, options, budget);
   };
   ATREST_TRY(ReadDirectoryArchive(open, contents, budget));
-  ATREST_TRY(rows->Finish(contents, options.schema, DumpEnd::kVerified, "a pg_dump archive"));
+  AddOtherFiles(path, opened, budget);
+  ATREST_TRY(
+      rows->Finish(contents, budget, options.schema, DumpEnd::kVerified, "a pg_dump archive"));
   return std::unique_ptr<Rows>(std::move(rows));
 }
 
@@ -148,7 +169,7 @@ Result<std::unique_ptr<Rows>> ReadDumpFile(env::FileSystem& files, DumpInput::Pu
     ATREST_TRY(ReadCustomArchive(dump.input(), contents, budget));
   }
   ATREST_TRY(rows->Finish(
-      contents, options.schema, end,
+      contents, budget, options.schema, end,
       is_archive ? "a pg_dump archive" : std::string("a ") + NameOf(*dialect) + " dump"));
   return std::unique_ptr<Rows>(std::move(rows));
 }

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "harness/stores/sql/boilerplate.h"
 #include "harness/stores/sql/script_reader.h"
 #include "reference/base/assign.h"
 
@@ -18,6 +19,8 @@ constexpr int64_t kArchiveStringBytesMax = 64 << 20;
 constexpr int64_t kArchiveEntriesMax = 2'000'000;
 constexpr size_t kArchiveIntBytes = 5;
 constexpr size_t kPgTarBlockBytes = 512;
+constexpr size_t kTarSizeOffset = 124;
+constexpr size_t kTarSizeBytes = 12;
 
 enum ArchiveFormat { kCustomArchive = 1, kTarArchive = 3, kDirectoryArchive = 5 };
 enum ArchiveBlock { kTableBlock = 1, kLargeObjectsBlock = 3 };
@@ -70,9 +73,6 @@ class ArchiveFields {
   void SkipInts(int count) {
     for (int i = 0; i < count; ++i) Int();
   }
-  void SkipStrings(int count) {
-    for (int i = 0; i < count; ++i) String();
-  }
 
   void Fail() {
     if (!status_.ok()) return;
@@ -86,8 +86,12 @@ class ArchiveFields {
   Status status_;
 };
 
-Status ReadToEnd(DumpInput& input) {
-  while (!input.Peek().empty()) input.Skip(input.Peek().size());
+bool IsPostgresBoilerplate(std::string_view script) {
+  return script.empty() || IsBoilerplateScript(Dialect::kPostgres, script);
+}
+
+Status ReadToEnd(DumpInput& input, DumpContents& contents) {
+  contents.AddForeign(input.Drain());
   return input.status();
 }
 
@@ -98,7 +102,7 @@ Status ReadStatements(const std::string& text, DumpContents& contents) {
 
 // Reads the data of an entry as the script that pg_restore would make of it.
 Status ReadEntryData(const DataEntry& entry, DumpInput& data, DumpContents& contents) {
-  if (!entry.is_wanted) return ReadToEnd(data);
+  if (!entry.is_wanted) return ReadToEnd(data, contents);
   DumpInput statement(FromText(entry.copy_statement));
   DumpInput script([&](std::span<char> into) {
     return statement.Peek().empty() ? data.Read(into) : statement.Read(into);
@@ -127,8 +131,19 @@ class TableOfContents {
   Status SkipRepeatedEntries() {
     const std::string_view head = input_.Peek(kArchiveIntBytes).substr(0, kArchiveIntBytes);
     if (head.empty() || !list_head_.starts_with(head)) return Status();
-    if (input_.Take(list_bytes_, nullptr)) return Status();
-    return input_.Truncated("in its second table of contents");
+    std::string list;
+    if (!input_.Take(list_bytes_, &list))
+      return input_.Truncated("in its second table of contents");
+    DumpInput input(FromText(list));
+    TableOfContents again(input, contents_);
+    again.minor_ = minor_;
+    again.offset_bytes_ = offset_bytes_;
+    for (int64_t left = again.fields_.Int(); left > 0 && again.fields_.status().ok(); --left) {
+      const std::string definition = again.ReadFields().definition;
+      if (!IsPostgresBoilerplate(definition)) contents_.AddForeign(definition.size());
+    }
+    if (!again.fields_.status().ok() || !input.Peek().empty()) contents_.AddForeign(list.size());
+    return Status();
   }
 
   Compression compression() const { return compression_; }
@@ -136,6 +151,25 @@ class TableOfContents {
   std::map<int64_t, DataEntry>& entries() { return entries_; }
 
  private:
+  struct Entry {
+    int64_t id = 0;
+    bool has_data = false;
+    std::string kind = {};
+    std::string definition = {};
+    DataEntry data = {};
+  };
+
+  // Reads a string, which is foreign unless IS_EXPECTED holds for it.
+  std::string Text(bool (*is_expected)(std::string_view)) {
+    std::string text = fields_.Text();
+    if (!is_expected(text)) contents_.AddForeign(text.size());
+    return text;
+  }
+
+  void SkipNames(int count) {
+    for (int i = 0; i < count; ++i) Text(IsObjectName);
+  }
+
   Status ReadHeader() {
     if (!input_.SkipIf(kArchiveMagic)) fields_.Fail();
     const int major = fields_.Byte();
@@ -166,38 +200,52 @@ class TableOfContents {
                     "lz4; convert it with `pg_restore -f dump.sql`");
     }
     fields_.SkipInts(7);  // The time of the dump.
-    contents_.set_database(fields_.Text());
-    fields_.SkipStrings(2);  // The versions of the server and of pg_dump.
+    contents_.set_database(Text(IsObjectName));
+    Text(IsPostgresVersion);  // Of the server.
+    Text(IsPostgresVersion);  // Of pg_dump.
     return fields_.status();
   }
 
-  Status ReadEntry() {
-    const int64_t id = fields_.Int();
-    bool has_data = fields_.Int() != 0;
-    fields_.SkipStrings(2);  // Object IDs.
-    DataEntry entry;
-    entry.table.name = fields_.Text();
-    const std::string kind = fields_.Text();
+  Entry ReadFields() {
+    Entry entry{fields_.Int(), fields_.Int() != 0};
+    TableName& table = entry.data.table;
+    SkipNames(2);  // Object IDs.
+    table.name = fields_.Text();
+    entry.kind = fields_.Text();
+    if (!IsBoilerplateEntry(table.name, entry.kind))
+      contents_.AddForeign(table.name.size() + entry.kind.size());
     fields_.SkipInts(1);  // The section.
-    const std::string definition = fields_.Text();
-    fields_.SkipStrings(1);  // The DROP statement.
-    entry.copy_statement = fields_.Text();
-    entry.table.qualifier = fields_.Text();
-    const TableName& table = entry.table;
-    fields_.SkipStrings(minor_ >= 14 ? 2 : 1);  // The tablespace and the access method.
-    fields_.SkipInts(minor_ >= 16 ? 1 : 0);     // The kind of relation.
-    fields_.SkipStrings(2);                     // The owner, and whether rows have object IDs.
-    for (int64_t i = 0; i < kArchiveEntriesMax && fields_.String(); ++i) continue;  // Dependencies.
+    entry.definition = fields_.Text();
+    Text(IsPostgresBoilerplate);  // The DROP statement.
+    entry.data.copy_statement = Text(IsPostgresBoilerplate);
+    table.qualifier = Text(IsObjectName);
+    SkipNames(minor_ >= 14 ? 2 : 1);         // The tablespace and the access method.
+    fields_.SkipInts(minor_ >= 16 ? 1 : 0);  // The kind of relation.
+    SkipNames(2);                            // The owner, and whether rows have object IDs.
+    for (int64_t i = 0; i < kArchiveEntriesMax; ++i) {
+      const std::optional<std::string> dependency = fields_.String();
+      if (!dependency) break;
+      if (!IsObjectName(*dependency)) contents_.AddForeign(dependency->size());
+    }
     if (is_custom_) {
-      has_data = fields_.Byte() != kEntryWithoutData;
+      entry.has_data = fields_.Byte() != kEntryWithoutData;
       for (int i = 0; i < offset_bytes_; ++i) fields_.Byte();
     } else {
-      entry.file = fields_.Text();
+      entry.data.file = Text(IsObjectName);
     }
+    return entry;
+  }
+
+  Status ReadEntry() {
+    auto [id, has_data, kind, definition, entry] = ReadFields();
     ATREST_TRY(fields_.status());
+    const TableName& table = entry.table;
     if (!table.qualifier.empty()) contents_.set_default_schema(table.qualifier);
-    if (kind == "TABLE" || kind == "TABLE ATTACH" || kind == "ENCODING")
+    if (kind == "TABLE" || kind == "TABLE ATTACH" || kind == "ENCODING") {
       ATREST_TRY(ReadStatements(definition, contents_));
+    } else if (!IsPostgresBoilerplate(definition)) {
+      contents_.AddForeign(definition.size());
+    }
     entry.is_wanted = kind == "TABLE DATA" && contents_.IsStoreTable(table);
     if (entry.is_wanted) contents_.NoteData(table);
     if (entry.is_wanted && !has_data) fields_.Fail();
@@ -239,7 +287,7 @@ Status ReadTableBlock(DumpInput& input, const DataEntry& entry, Compression comp
     DumpInput data(Decompressed(chunks, compression, budget));
     ATREST_TRY(ReadEntryData(entry, data, contents));
   }
-  return ReadToEnd(chunks);
+  return ReadToEnd(chunks, contents);
 }
 
 // The name of the file shows its compression, because users compress or unpack such files later.
@@ -264,20 +312,47 @@ struct TarMember {
   uint64_t size = 0;
 };
 
-Result<TarMember> ReadPgTarHeader(DumpInput& input) {
+// Returns the number of bytes that pg_dump would not have written in a tar header.
+size_t ForeignBytesInTarHeader(std::string header) {
+  constexpr std::string_view kNumberBytes("0123456789 \0", 12);
+  for (const std::string_view word :
+       {"toc.dat", "restore.sql", ".dat", "ustar", "postgres", "postgres"}) {
+    const size_t at = header.find(word);
+    if (at != std::string::npos) header.replace(at, word.size(), word.size(), '\0');
+  }
+  size_t count = 0;
+  for (size_t at = 0; at < header.size(); ++at) {
+    const bool is_binary_size = at >= kTarSizeOffset && at < kTarSizeOffset + kTarSizeBytes &&
+                                (header[kTarSizeOffset] & 0x80) != 0;
+    if (!is_binary_size && kNumberBytes.find(header[at]) == std::string_view::npos) ++count;
+  }
+  return count;
+}
+
+// The script that restores the other members has no rows of its own.
+Status ReadRestoreScript(DumpInput& data, DumpContents& contents) {
+  std::string script;
+  data.Take(kArchiveStringBytesMax, &script);
+  if (!IsPostgresBoilerplate(script)) contents.AddForeign(script.size());
+  return ReadToEnd(data, contents);
+}
+
+Result<TarMember> ReadPgTarHeader(DumpInput& input, DumpContents& contents) {
+  std::string zeros;
   std::string header;
   const uint64_t padding =
       (kPgTarBlockBytes - input.offset() % kPgTarBlockBytes) % kPgTarBlockBytes;
-  if (!input.Take(padding, nullptr) || !input.Take(kPgTarBlockBytes, &header))
+  if (!input.Take(padding, &zeros) || !input.Take(kPgTarBlockBytes, &header))
     return input.Truncated("before the end of its tar archive");
+  std::erase(zeros, '\0');
+  contents.AddForeign(zeros.size() + ForeignBytesInTarHeader(header));
   TarMember member{header.substr(0, header.find('\0'))};
-  constexpr size_t kSizeOffset = 124;
-  const char* size = header.data() + kSizeOffset;
+  const char* size = header.data() + kTarSizeOffset;
   // A size of 8 GiB or more is binary instead of octal.
   if ((*size & 0x80) != 0) {
     member.size = LoadBe64(reinterpret_cast<const uint8_t*>(size) + 4);
   } else {
-    std::from_chars(size, size + 12, member.size, 8);
+    std::from_chars(size, size + kTarSizeBytes, member.size, 8);
   }
   return member;
 }
@@ -309,27 +384,30 @@ Status ReadCustomArchive(DumpInput& input, DumpContents& contents, ExpansionBudg
   }
   ATREST_TRY(fields.status());
   ATREST_TRY(toc.SkipRepeatedEntries());
-  return ReadToEnd(input);
+  return ReadToEnd(input, contents);
 }
 
 Status ReadTarArchive(DumpInput& input, DumpContents& contents) {
-  ATREST_ASSIGN(const TarMember first, ReadPgTarHeader(input));
+  ATREST_ASSIGN(const TarMember first, ReadPgTarHeader(input, contents));
   DumpInput toc_file(PartOf(input, first.size));
   TableOfContents toc(toc_file, contents);
   ATREST_TRY(toc.Read(false));
-  ATREST_TRY(ReadToEnd(toc_file));
+  ATREST_TRY(ReadToEnd(toc_file, contents));
   std::map<std::string, DataEntry> wanted;
   for (const auto& [id, entry] : toc.entries()) {
     if (entry.is_wanted) wanted[entry.file] = entry;
   }
   for (bool has_ended = false; !has_ended;) {
-    ATREST_ASSIGN(const TarMember member, ReadPgTarHeader(input));
+    ATREST_ASSIGN(const TarMember member, ReadPgTarHeader(input, contents));
     has_ended = member.name.empty();
     DumpInput data(PartOf(input, member.size));
     const auto entry = wanted.extract(member.name);
+    if (entry.empty() && member.name == "restore.sql")
+      ATREST_TRY(ReadRestoreScript(data, contents));
     ATREST_TRY(ReadEntryData(entry.empty() ? DataEntry() : entry.mapped(), data, contents));
   }
-  return wanted.empty() ? ReadToEnd(input) : input.Truncated("before all of its tables were read");
+  return wanted.empty() ? ReadToEnd(input, contents)
+                        : input.Truncated("before all of its tables were read");
 }
 
 Status ReadDirectoryArchive(const FileOpener& open, DumpContents& contents,
@@ -338,6 +416,7 @@ Status ReadDirectoryArchive(const FileOpener& open, DumpContents& contents,
   DumpInput toc_file(std::move(pull));
   TableOfContents toc(toc_file, contents);
   ATREST_TRY(toc.Read(false));
+  ATREST_TRY(ReadToEnd(toc_file, contents));
   for (const auto& [id, entry] : toc.entries()) {
     if (!entry.is_wanted) continue;
     if (entry.file.empty() || entry.file.find_first_not_of("0123456789.dat") != std::string::npos)

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "harness/stores/sql/boilerplate.h"
+
 namespace atrest::stores::sql {
 namespace {
 
@@ -54,6 +56,7 @@ bool Token::Is(std::string_view keyword) const {
 void ScriptLexer::SkipSpace() {
   for (std::string_view next = input_.Peek(3); !next.empty(); next = input_.Peek(3)) {
     const char first = next[0];
+    comment_offset_ = input_.offset();
     if (IsSpaceByte(first)) {
       input_.Skip(static_cast<size_t>(std::ranges::find_if_not(next, IsSpaceByte) - next.begin()));
     } else if (first == '/' && next.starts_with("/*")) {
@@ -187,6 +190,7 @@ Token& ScriptLexer::Next() {
     ReadWord();
   }
   if (!status_.ok()) token_.kind = Token::Kind::kEnd;
+  if (check_ != nullptr) check_->Add(token_);
   return token_;
 }
 

@@ -30,6 +30,8 @@ struct Token {
   bool is_name() const { return kind == Kind::kWord || kind == Kind::kIdentifier; }
 };
 
+class BoilerplateCheck;
+
 class ScriptLexer {
  public:
   // Receives the beginning of each comment, with its opening characters.
@@ -43,6 +45,11 @@ class ScriptLexer {
   Token& token() { return token_; }
   // Consumes white space and comments.
   void SkipSpace();
+
+  // CHECK, which is borrowed and may be null, is given each token that follows.
+  void set_check(BoilerplateCheck* check) { check_ = check; }
+  // Where the comment that is being visited begins.
+  uint64_t comment_offset() const { return comment_offset_; }
 
   // For PostgreSQL's standard_conforming_strings = off.
   void set_backslash_escapes(bool value) { has_backslash_escapes_ = value; }
@@ -59,6 +66,8 @@ class ScriptLexer {
   const Dialect dialect_;
   const CommentVisitor on_comment_;
   bool has_backslash_escapes_ = false;
+  BoilerplateCheck* check_ = nullptr;
+  uint64_t comment_offset_ = 0;
   Token token_;
   Status status_;
 };

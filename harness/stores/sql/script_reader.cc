@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/stores/sql/boilerplate.h"
 #include "harness/stores/sql/script_lexer.h"
 #include "reference/base/assign.h"
 #include "reference/base/utf8.h"
@@ -99,9 +100,14 @@ class ScriptReader {
   Result<DumpEnd> Run() {
     for (lexer_.SkipSpace(); !input_.Peek().empty(); lexer_.SkipSpace()) {
       statement_offset_ = input_.offset();
+      const uint64_t foreign_before = foreign_bytes_;
+      check_ = {};
+      lexer_.set_check(&check_);
       ATREST_ASSIGN(const bool is_line, ReadClientLine());
       if (!is_line) ATREST_TRY(ReadStatement());
+      if (!check_.passes()) foreign_bytes_ = foreign_before + input_.offset() - statement_offset_;
     }
+    contents_.AddForeign(foreign_bytes_);
     ATREST_TRY(lexer_.status());
     if (unknown_offset_) contents_.NoteUnknownStatement(PlaceOf(*unknown_offset_));
     for (size_t i = 0; i < kEndMarkers.size(); ++i) {
@@ -120,6 +126,7 @@ class ScriptReader {
   }
 
   void NoteUnknown(uint64_t offset) {
+    check_.Reject();
     if (!unknown_offset_) unknown_offset_ = offset;
   }
 
@@ -133,7 +140,15 @@ class ScriptReader {
     contents_.NoteData(table);
   }
 
+  // LINE, which began at OFFSET, has just been read and may have been cut.
+  bool IsWhole(std::string_view line, uint64_t offset) const {
+    constexpr size_t kLineEndBytesMax = 3;
+    return input_.offset() - offset <= line.size() + kLineEndBytesMax;
+  }
+
   void OnComment(std::string_view text) {
+    if (!IsWhole(text, lexer_.comment_offset()) || !IsBoilerplateLine(text))
+      foreign_bytes_ += input_.offset() - lexer_.comment_offset();
     // A comment whose end is damaged takes in the statement after it.
     if (contents_.IsStoreTable(TableNameIn(TextBetween(text, "INTO ", " "))))
       NoteUnknown(input_.offset());
@@ -171,6 +186,7 @@ class ScriptReader {
     if (!is_message && !begins("\\") && !(is_mysql() && begins("DELIMITER "))) return false;
     std::string line;
     input_.TakeLine(line, kCommandBytesMax);
+    if (!IsWhole(line, statement_offset_) || !IsBoilerplateLine(line)) check_.Reject();
     if (is_message && (HasText(line, "rror") || HasText(line, "Couldn't")))
       return Status(Code::kCorrupt, "the file has an error message of the program that wrote it");
     if (line.starts_with('\\') &&
@@ -264,6 +280,7 @@ class ScriptReader {
 
   // Skips the statement, and makes the store unreadable if TABLE is one of its tables.
   Status RefuseStatement(const TableName& table, const std::string& why) {
+    check_.Reject();
     contents_.Refuse(table, Status(Code::kCorrupt, PlaceOf(input_.offset()) + ": " + why));
     return SkipStatement();
   }
@@ -307,6 +324,7 @@ class ScriptReader {
   std::optional<RowTarget> TargetOf(const TableName& table, const DeclaredColumns& columns) {
     has_rows_ = true;
     std::optional<RowTarget> target = contents_.TargetOf(table, columns);
+    if (!target) check_.Reject();
     if (!target && contents_.ExpectsStoreColumns(table))
       contents_.NoteUnknownStatement(table, PlaceOf(statement_offset_));
     if (!section_.name.empty() && !contents_.AreOfOneStore(section_, table))
@@ -403,7 +421,9 @@ class ScriptReader {
     contents_.NoteData(table);
     const std::optional<RowTarget> target = TargetOf(table, columns);
     std::string line;
+    const uint64_t line_offset = input_.offset();
     input_.TakeLine(line, kCommandBytesMax);
+    if (!IsWhole(line, line_offset)) check_.Reject();
     if (line.find_first_not_of(' ') != std::string::npos) NoteUnknown(statement_offset_);
     const size_t limit = target ? 2 * kValueBytesMax : kCommandBytesMax;
     while (input_.TakeLine(line, limit) && line != "\\.") {
@@ -422,10 +442,12 @@ class ScriptReader {
       NoteUnknown(statement_offset_);
     if (!target) return SkipStatement();
     SkipWords({"overriding", "system", "value", "values"});
+    lexer_.set_check(nullptr);
     do {
       if (!ReadTuple()) return RefuseStatement(table, "a row of " + table.name + " is malformed");
       ATREST_TRY(contents_.Add(*target, cells_, input_.offset()));
     } while (lexer_.Next().Is(',') && lexer_.Next().kind != Token::Kind::kEnd);
+    lexer_.set_check(&check_);
     if (token_.Is(';') || token_.Is("on")) return SkipStatement();
     return RefuseStatement(table, "a row of " + table.name + " is followed by unknown text");
   }
@@ -461,10 +483,14 @@ class ScriptReader {
     // The value may have a fraction or a cast, in a column that an operator has added.
     lexer_.Next();
     if (token_.Is('.') && lexer_.Next().kind == Token::Kind::kWord) {
+      foreign_bytes_ += token_.text.size();
       cell.bytes += "." + token_.text;
       lexer_.Next();
     }
-    if (token_.Is(':') && lexer_.Next().Is(':') && lexer_.Next().is_name()) lexer_.Next();
+    if (token_.Is(':') && lexer_.Next().Is(':') && lexer_.Next().is_name()) {
+      check_.Add(token_);
+      lexer_.Next();
+    }
     return true;
   }
 
@@ -473,6 +499,8 @@ class ScriptReader {
   ScriptLexer lexer_;
   Token& token_;
   Cells cells_;
+  BoilerplateCheck check_;  // Of the current statement, without its rows.
+  uint64_t foreign_bytes_ = 0;
   std::array<bool, kEndMarkers.size()> is_open_ = {};
   bool has_marker_ = false;
   bool has_rows_ = false;
