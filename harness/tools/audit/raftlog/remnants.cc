@@ -1,0 +1,102 @@
+#include "harness/tools/audit/raftlog/remnants.h"
+
+#include <algorithm>
+#include <string>
+
+#include "harness/tools/audit/stan/plaintext.h"
+
+namespace atrest::audit::raftlog {
+namespace {
+
+// The parts of an entry (cluster.md 1.3), in octal escapes. In a pattern, ? matches any byte.
+constexpr std::string_view kHeaderPattern = "\206\252AppendedAt\250????????\244Data";
+constexpr std::string_view kHeaderWithoutData = "\206\252AppendedAt\300\244Data\300";
+constexpr std::string_view kTrailerStart = "\252Extensions\300\245Index";
+constexpr std::array<std::string_view, 5> kNumberPatterns = {"?", "\314?", "\315??", "\316????",
+                                                             "\317????????"};
+constexpr size_t kTrailerBytesMax = 48;
+constexpr size_t kHeaderBytesMax = kLogKeyBytes + kHeaderPattern.size() + 5;
+
+bool MatchesEndOf(std::string_view pattern, ByteView bytes) {
+  return bytes.size() <= pattern.size() &&
+         std::ranges::equal(pattern.substr(pattern.size() - bytes.size()), AsText(bytes),
+                            [](char wanted, char byte) { return wanted == '?' || wanted == byte; });
+}
+
+std::string BigEndianText(uint64_t value, size_t size) {
+  std::array<uint8_t, 8> bytes{};
+  StoreBe64(bytes.data(), value);
+  return std::string(AsText(ByteView(bytes).last(size)));
+}
+
+std::string DataMarker(size_t size) {
+  if (size == 0) return "\300";
+  if (size < 32) return BigEndianText(0xA0 | size, 1);
+  return size <= 0xFFFF ? "\332" + BigEndianText(size, 2) : "\333" + BigEndianText(size, 4);
+}
+
+bool IsEndOfTrailer(ByteView bytes) {
+  if (bytes.empty()) return true;
+  if (bytes.back() > static_cast<uint8_t>(stores::EntryType::kConfiguration)) return false;
+  for (const std::string_view index : kNumberPatterns) {
+    for (const std::string_view term : kNumberPatterns) {
+      std::string pattern(kTrailerStart);
+      pattern.append(index).append("\244Term").append(term).append("\244Type?");
+      if (MatchesEndOf(pattern, bytes)) return true;
+    }
+  }
+  return false;
+}
+
+std::optional<stores::RaftEntry> ReadCutEntry(ByteView pages, size_t page_size) {
+  for (size_t size = 0; size < kTrailerBytesMax; ++size) {
+    const bool is_boundary = ReadKeyedEntry(pages.subspan(size)).has_value() ||
+                             (size > 0 && stan::IsAllZero(pages.first(page_size).subspan(size)));
+    if (!is_boundary || !IsEndOfTrailer(pages.first(size))) continue;
+    stores::RaftEntry entry;
+    entry.size = size;
+    return entry;
+  }
+  const size_t end = AsText(pages).find(kTrailerStart);
+  if (end == std::string_view::npos) return std::nullopt;
+  Bytes completed = ToBytes(kHeaderWithoutData);
+  Append(completed, pages.subspan(end, std::min(kTrailerBytesMax, pages.size() - end)));
+  std::optional<stores::RaftEntry> entry = stores::ReadRaftEntry(completed);
+  if (!entry) return std::nullopt;
+  entry->data = pages.first(end);
+  entry->size = end + entry->size - kHeaderWithoutData.size();
+  return entry;
+}
+
+}  // namespace
+
+std::optional<stores::RaftEntry> ReadKeyedEntry(ByteView bytes) {
+  if (bytes.size() <= kLogKeyBytes) return std::nullopt;
+  const auto entry = stores::ReadRaftEntry(bytes.subspan(kLogKeyBytes));
+  return entry && !entry->has_extensions && entry->index == LoadBe64(bytes.data()) ? entry
+                                                                                   : std::nullopt;
+}
+
+std::optional<Remnant> ReadRemnant(ByteView pages, size_t page_size) {
+  const auto cut = ReadCutEntry(pages, page_size);
+  if (!cut) return std::nullopt;
+  Remnant remnant{*cut, {}, cut->size};
+  while (const auto entry = ReadKeyedEntry(pages.subspan(remnant.size))) {
+    remnant.whole.push_back(*entry);
+    remnant.size += kLogKeyBytes + entry->size;
+  }
+  return remnant;
+}
+
+std::vector<ByteView> WholeDataCandidates(const stores::RaftEntry& cut) {
+  const std::string header = BigEndianText(cut.index, kLogKeyBytes).append(kHeaderPattern);
+  std::vector<ByteView> candidates;
+  for (size_t size = 0; size <= std::min(kHeaderBytesMax, cut.data.size()); ++size) {
+    const ByteView data = cut.data.subspan(size);
+    if (MatchesEndOf(header + DataMarker(data.size()), cut.data.first(size)))
+      candidates.push_back(data);
+  }
+  return candidates;
+}
+
+}  // namespace atrest::audit::raftlog
