@@ -12,6 +12,7 @@ import tarfile
 import unittest
 
 import jetstream_client
+import json_shapes
 import program
 
 GOLDEN = program.ROOT / "fixtures/jetstream"
@@ -41,7 +42,7 @@ class AuditTest(program.ProgramTest):
         return shutil.copytree(GOLDEN / name / "store", self.folder / "my store")
 
     def audit(self, code, store, *options):
-        report = json.loads(self.ended(code, "audit", store, *options, "--json").stdout)
+        report = json.loads(self.ended(code, "audit", store, "--json", *options).stdout)
         if store.is_dir():
             size = sum(map(len, program.contents(store).values()))
             self.assertEqual(sum(it["bytes"] for it in report["classes"].values()), size)
@@ -137,7 +138,7 @@ class AuditTest(program.ProgramTest):
         self.follow_advice(report, *old, "--strict")
         config = self.write(
             "nats.conf", f'jetstream {{ key: "{key_of("2.15.1/rotated")}", prev_key: "{KEY}" }}')
-        self.assertEqual(self.audit(FAIL, store, "--config", config)["classes"], report["classes"])
+        self.assertEqual(self.audit(FAIL, store, "--", "-c", config)["classes"], report["classes"])
 
     def test_each_node_of_a_plaintext_cluster_is_resealed(self):
         report = self.audit(FAIL, self.copy("2.15.1/cluster-plain"), *self.key)
@@ -218,6 +219,13 @@ class AuditTest(program.ProgramTest):
             with self.subTest(cause):
                 self.assertIn(cause, self.ended(64, "audit", *arguments, *self.key).stderr)
         self.assertEqual(program.contents(self.folder), before)
+
+    def test_json_is_as_documented(self):
+        page = (program.ROOT / "docs/reference/audit.md").read_text()
+        shapes = json_shapes.Shapes(page.partition("## JSON")[2])
+        report = self.audit(FAIL, self.copy("2.15.1/plain"), *self.key)
+        self.assertEqual(shapes.undocumented("AUDIT", report), set())
+        self.assertEqual(shapes.unseen(), [])
 
     def test_reports_hold_no_secret_and_names_stay_text(self):
         store = self.copy("2.15.1/aes")

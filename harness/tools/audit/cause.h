@@ -36,7 +36,7 @@ struct Cause {
   ByteClass byte_class = ByteClass::kUnknown;
   Remedy remedy = Remedy::kNone;
   std::string_view text = {};    // In whole sentences.
-  std::string_view defect = {};  // The ID of a known server defect, such as "N4".
+  std::string_view defect = {};  // Its ID in scenarios/defects.json, if it is a known defect.
   // Set only for unknown bytes that are proved to hold no message. They do not prevent a pass.
   bool holds_no_message = false;
 };

@@ -16,7 +16,7 @@ inline constexpr Cause kUnconvertedBlock{
     "blocks "
     "as they are when encryption is enabled, and releases up to 2.14 do so when they restore a "
     "backup.",
-    "plaintext-blocks"};
+    "js-28"};
 inline constexpr Cause kPlaintextInBlock{
     "plaintext-in-block", ByteClass::kPlaintextPayload, Remedy::kRescue,
     "Damaged or mixed files hold messages in plaintext, although a server may not serve them."};
@@ -36,12 +36,12 @@ inline constexpr Cause kRetiredConsumer{
     "retired-key-consumer", ByteClass::kRetiredKey, Remedy::kReseal,
     "Consumers are still encrypted under a retired key. A rotation with prev_key converts the "
     "streams, but not their consumers.",
-    "N4"};
+    "js-18"};
 inline constexpr Cause kRetiredRaftGroup{
     "retired-key-raft-group", ByteClass::kRetiredKey, Remedy::kReseal,
     "Raft logs are still encrypted under a retired key. A rotation with prev_key does not convert "
     "them.",
-    "N5"};
+    "js-18"};
 
 inline constexpr Cause kUnencryptedMetadata{
     "unencrypted-metadata", ByteClass::kPlaintextMetadata, Remedy::kReseal,
@@ -50,18 +50,18 @@ inline constexpr Cause kUnconvertedIndex{
     "plaintext-index", ByteClass::kPlaintextMetadata, Remedy::kReseal,
     "The index of an encrypted stream is in plaintext, with its subjects. After encryption is "
     "enabled, the server replaces it only when the stream changes.",
-    "N24"};
+    "js-36"};
 inline constexpr Cause kBlockSubjects{"block-subjects", ByteClass::kPlaintextMetadata,
                                       Remedy::kNone,
                                       "nats-server 2.9 lists the subjects of each block."};
 inline constexpr Cause kSideFile{
     "side-file", ByteClass::kPlaintextMetadata, Remedy::kNone,
     "These files list expiry times, the subjects of scheduled messages, or a stream's sources.",
-    "N25"};
+    "js-38"};
 inline constexpr Cause kGroupSnapshot{
     "raft-group-snapshot", ByteClass::kPlaintextMetadata, Remedy::kNone,
     "Raft snapshots hold the configurations of all streams and consumers, and their positions.",
-    "N11"};
+    "js-37"};
 inline constexpr Cause kGroupMembers{"raft-group-members", ByteClass::kPlaintextMetadata,
                                      Remedy::kNone,
                                      "A Raft group records the IDs of its members, and its vote."};
@@ -79,11 +79,11 @@ inline constexpr Cause kOfReplacedSeed{
 
 inline constexpr Cause kIndexNonce{
     "index-nonce", ByteClass::kCurrentKey, Remedy::kNone,
-    "nats-server 2.9 encrypts a block and its index with the same key and nonce.", "N8"};
+    "nats-server 2.9 encrypts a block and its index with the same key and nonce.", "js-32"};
 inline constexpr Cause kSharedKeystream{
     "shared-keystream", ByteClass::kCurrentKey, Remedy::kReseal,
     "Different files have the same key and nonce, so together they reveal plaintext. A block keeps "
     "its nonce when the server rewrites it, and when it is copied to another node.",
-    "N10"};
+    "js-30"};
 
 }  // namespace atrest::audit::jetstream

@@ -19,7 +19,7 @@ constexpr Cause kNotRequiredCipher{
     "This data is encrypted under the current key, but not with the required cipher."};
 constexpr Cause kCipherOfRaftGroups{
     "raft-group-cipher", ByteClass::kCurrentKey, Remedy::kNone,
-    "nats-server encrypts its Raft logs with ChaCha20, whichever cipher is configured.", "N12"};
+    "nats-server encrypts its Raft logs with ChaCha20, whichever cipher is configured.", "js-25"};
 
 constexpr const char* kGeneralLimits[] = {
     "Free blocks of the disk, which keep what was deleted or overwritten.",
