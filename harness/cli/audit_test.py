@@ -234,7 +234,8 @@ class AuditTest(program.ProgramTest):
         text = self.ended(FAIL, "audit", store, "--key", KEY, "--html", page).stdout
         self.assertIn("FAIL", text.splitlines()[0])
         everything = text + page.read_text() + json.dumps(self.audit(FAIL, store, "--key", KEY))
-        payloads = re.findall(r'"data": "(.{16,}?)"', (GOLDEN / "2.15.1/plain/disk.json").read_text())
+        decoded = (GOLDEN / "2.15.1/plain/disk.json").read_text()
+        payloads = re.findall(r'"data":"([^"]{16,})"', decoded)
         self.assertTrue(payloads)
         secrets = [KEY, hashlib.sha256(KEY.encode()).hexdigest()[:8], "\x1b", *payloads]
         for secret in secrets + [base64.b64decode(it).decode("latin-1") for it in payloads]:

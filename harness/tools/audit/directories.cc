@@ -46,7 +46,7 @@ void EnterArchiveProblems(const std::string& path, Ledger& ledger) {
   const std::string archive = stores::archive::ArchiveOrPath(path);
   std::error_code error;
   if (!std::filesystem::is_regular_file(archive, error)) return;
-  ledger.NoteLimit("The headers and padding of an archive. Sizes are those of the unpacked files.");
+  ledger.NoteLimit("The headers and padding of an archive were not audited.");
   if (!stores::archive::ArchiveProblems(path).empty())
     ledger.EnterUnread({path}, archive, 0, kDamagedArchive);
   if (const uint64_t bytes = stores::archive::ReplacedBytes(path); bytes > 0)

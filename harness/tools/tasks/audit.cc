@@ -168,10 +168,16 @@ Status OpenPage(const AuditTask& task, const std::vector<std::string>& sources,
   return page ? Status() : Status(Code::kInvalid, "cannot write " + task.html_file);
 }
 
+// Whether FINDING leaves room for bytes in a JetStream block that the analysis has not decoded.
+bool MayHideBytes(const analysis::Finding& finding) {
+  if (Has(finding, analysis::kAsksForInput) || Has(finding, analysis::kUselessKey)) return false;
+  return finding.effect != analysis::Effect::kHarmless || finding.file.ends_with(".blk");
+}
+
 bool HasAlikeMessages(const Source& store, const source::Analyzed& found) {
   if (store.kind == Kind::kStanSql || AnyHas(found.analysis.findings, analysis::kDamage))
     return false;
-  if (!found.diagnosis) return true;
+  if (!found.diagnosis) return std::ranges::none_of(found.analysis.findings, MayHideBytes);
   const diagnosis::StoreSummary& it = found.diagnosis->summary;
   const diagnosis::KeyFinding* best = BestOf(found.diagnosis->keys);
   const uint64_t opened = std::max(it.opened(), best == nullptr ? 0 : best->best_opens());

@@ -11,10 +11,13 @@
 namespace atrest::audit::jetstream {
 namespace {
 
-// The operations that carry a message: plain, compressed, in a batch, and at the end of a batch.
+// A message is plain, compressed, in a batch, or at the end of a batch. An operation of a later
+// release may carry one too.
 bool IsMessageOperation(ByteView operation) {
   constexpr std::array<uint8_t, 4> kCodes = {0x04, 0x0e, 0x10, 0x11};
-  return !operation.empty() && std::ranges::count(kCodes, operation.front()) > 0;
+  constexpr uint8_t kLastKnownCode = 0x12;
+  return !operation.empty() &&
+         (operation.front() > kLastKnownCode || std::ranges::count(kCodes, operation.front()) > 0);
 }
 
 // A record of a Raft log that cannot be decoded counts as a message.
@@ -99,6 +102,7 @@ class BlockAuditor {
 
   const Cause& PayloadCause() const {
     if (!audit_.file.is_live) return kStrayPlaintext;
+    if (!audit_.seeds.empty()) return kBlockBesideKey;
     return audit_.owner.has_key_file ? kUnconvertedBlock : kUnencryptedStream;
   }
 
@@ -133,7 +137,8 @@ bool AuditBlock(FileAudit& audit) {
   // The first record of a live block may be damaged.
   if (!fits && (!file.is_live || audit.seeds.empty())) return false;
   const FoundSeed& seed = fits ? **fitting : *audit.seeds.front();
-  if (fits && file.is_live && audit.settings.depth == Depth::kFirstMessage) {
+  if (fits && file.is_live && !audit.owner.folder.is_raft &&
+      audit.settings.depth == Depth::kFirstMessage) {
     audit.AddDecrypted(seed, seed.seed.nonce, {file.entry.size});
   } else {
     BlockAuditor(audit, &seed, seed.block.value_or(0)).Run();

@@ -17,6 +17,12 @@ inline constexpr Cause kUnconvertedBlock{
     "as they are when encryption is enabled, and releases up to 2.14 do so when they restore a "
     "backup.",
     "js-28"};
+inline constexpr Cause kBlockBesideKey{
+    "plaintext-block-with-key", ByteClass::kPlaintextPayload, Remedy::kReseal,
+    "Blocks are in plaintext although they have key files. Either their conversion was "
+    "interrupted, "
+    "or nats-server 2.10 wrote them after it had restarted with an empty stream or Raft log.",
+    "js-29"};
 inline constexpr Cause kPlaintextInBlock{
     "plaintext-in-block", ByteClass::kPlaintextPayload, Remedy::kRescue,
     "Damaged or mixed files hold messages in plaintext, although a server may not serve them."};

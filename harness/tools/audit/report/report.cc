@@ -22,10 +22,10 @@ constexpr Cause kCipherOfRaftGroups{
     "nats-server encrypts its Raft logs with ChaCha20, whichever cipher is configured.", "js-25"};
 
 constexpr const char* kGeneralLimits[] = {
-    "Free blocks of the disk, which keep what was deleted or overwritten.",
-    "Older copies, such as backups and volume snapshots, and nodes that were not named.",
-    "A database's own logs, and the server's logs, memory and swap.",
-    "What the names, sizes and times of files reveal. They are never encrypted."};
+    "Free blocks of the disk may still hold what was deleted or overwritten.",
+    "Older copies, other nodes, a database's own logs, and the server's logs and memory were not "
+    "read.",
+    "The names, sizes and times of files are never encrypted."};
 
 ExposureKind KindOfClass(ByteClass which) {
   if (which == ByteClass::kPlaintextPayload) return ExposureKind::kPlaintextPayload;
@@ -174,10 +174,11 @@ std::vector<Step> StepsOf(const Report& report, const Keys& keys) {
       commands.insert(exposure.commands.begin(), exposure.commands.end());
   }
   if (commands.empty()) return steps;
+  const std::string stop =
+      report.answer == Answer::kPass ? "To remove what a strict audit would report, stop" : "Stop";
   steps.push_back(
-      {std::string(report.answer == Answer::kPass ? "To encrypt more metadata, stop" : "Stop") +
-           " the server, and write a new store with the command below. Audit the new "
-           "store, start the server on it, and then destroy the old one.",
+      {stop + " the server, write a new store as shown below, and audit it. Destroy the old store "
+              "only if the command reports no loss and the server works with the new one.",
        {commands.begin(), commands.end()}});
   return steps;
 }
