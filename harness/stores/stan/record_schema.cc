@@ -37,12 +37,10 @@ bool IsSequenceSet(ByteView packed) {
 }
 
 // Returns the character of FIELD in SCHEMA, or '-' if the schema has no such field.
-char FieldKindIn(const RecordSchema& schema, const Field& field, ByteView record) {
+char FieldKindIn(const RecordSchema& schema, const Field& field) {
   if (field.number > schema.fields.size()) return '-';
   const char kind = schema.fields[field.number - 1];
   if (kind == 'v' ? !field.is_varint() : !field.is_bytes()) return '-';
-  if (kind == 'z' && AsText(field.In(record)).find_first_not_of('\0') != std::string_view::npos)
-    return '-';
   return kind;
 }
 
@@ -59,10 +57,11 @@ void AddRecordParts(ByteView record, const RecordSchema& schema, RecordParts& pa
   size_t end = 0;
   while (const auto field = walk.Next()) {
     end = field->end;
-    const char kind = FieldKindIn(schema, *field, record);
+    const char kind = FieldKindIn(schema, *field);
     const ByteView value = field->In(record);
     const bool is_foreign =
-        kind == '-' || (seen >> field->number & 1) != 0 || (kind == 's' && !IsSequenceSet(value));
+        kind == '-' || (seen >> field->number & 1) != 0 || (kind == 's' && !IsSequenceSet(value)) ||
+        (kind == 'z' && AsText(value).find_first_not_of('\0') != std::string_view::npos);
     if (kind == 'p') parts.payloads.push_back(value);
     if (is_foreign) {
       parts.foreign.push_back(
@@ -111,13 +110,15 @@ Bytes WithoutForeignFields(ByteView record, const RecordSchema& schema) {
   std::vector<Bytes> by_number(schema.fields.size());
   FieldWalk walk(record);
   while (const auto field = walk.Next()) {
-    const char kind = FieldKindIn(schema, *field, record);
+    const char kind = FieldKindIn(schema, *field);
     if (kind == '-') continue;
     Bytes& kept = by_number[field->number - 1];
-    if (!IsRepeatable(kind)) kept.clear();
+    if (!IsRepeatable(kind) && kind != 's') kept.clear();
     if (const RecordSchema* nested = NestedSchema(schema, kind)) {
       AppendBytesField(kept, static_cast<unsigned>(field->number),
                        WithoutForeignFields(field->In(record), *nested));
+    } else if (kind == 'z') {
+      AppendBytesField(kept, static_cast<unsigned>(field->number), Bytes(field->In(record).size()));
     } else {
       Append(kept, record.first(field->end).subspan(field->begin));
     }

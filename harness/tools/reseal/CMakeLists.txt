@@ -1,6 +1,7 @@
 atrest_library(harness_tools_reseal
   SOURCES envelopes.cc reseal.cc reseal_report.cc jetstream/refusal.cc jetstream/reseal.cc
           raftlog/reseal.cc
+          raftlog/snapshot.cc stan/cleaning.cc
           stan/reseal.cc stan/slice_reseal.cc
   TESTS jetstream/reseal_test.cc
   DEPS harness_base harness_stores harness_stores_jetstream harness_stores_raftlog

@@ -6,6 +6,7 @@
 #include "harness/base/text.h"
 #include "harness/stores/sql/schema.h"
 #include "harness/stores/stan/frames.h"
+#include "harness/stores/stan/record_schema.h"
 #include "harness/tools/rescue/sql/store_writer.h"
 #include "harness/tools/rescue/stan/journals.h"
 #include "reference/base/utf8.h"
@@ -100,9 +101,10 @@ class DumpWriter : public StoreWriter {
     for (const stores::sql::StoredSubscription& stored : channel.subscriptions) {
       if (stored.is_undecodable) continue;
       const stores::SubscriptionState& state = stored.subscription.state;
+      const Bytes proto = stores::WithoutForeignFields(stored.proto, stores::kSubscriptionSchema);
       ATREST_TRY(AddRow(Table::kSubscriptions,
                         {std::to_string(row.id), Unsigned(state.id), Unsigned(state.last_sent),
-                         Blob(Table::kSubscriptions, stored.proto), False()}));
+                         Blob(Table::kSubscriptions, proto), False()}));
       ATREST_TRY(AddPending(stored));
     }
     return Status();

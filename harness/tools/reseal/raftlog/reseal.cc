@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/stores/raftlog/buckets.h"
 #include "harness/stores/raftlog/log_file.h"
 #include "harness/stores/raftlog/raft_records.h"
 #include "harness/tools/reseal/envelopes.h"
+#include "harness/tools/reseal/stan/cleaning.h"
 #include "reference/base/assign.h"
 #include "reference/raftlog/bolt_db.h"
 #include "reference/raftlog/raft_entry.h"
@@ -40,7 +42,11 @@ class RaftLogReseal {
     if (const std::string why = DamageIn(log->outline()); !why.empty()) return Broken(why);
     ATREST_TRY(work_.out.Put(file_.path, {}));
     work_.summary.log_entries[file_.path] = 0;
-    for (const auto& [name, pairs] : log->outline().buckets) ATREST_TRY(WriteBucket(*log, name));
+    for (const auto& [name, pairs] : log->outline().buckets) {
+      has_foreign_data_ |= !stores::IsServerBucket(name);
+      if (stores::IsServerBucket(name)) ATREST_TRY(WriteBucket(*log, name));
+    }
+    if (has_foreign_data_) NoteCleaned(work_, file_.path);
     database_.reset();
     ATREST_ASSIGN(const auto written, work_.env.files.Open(written_, env::FileSystem::Mode::kRead));
     ATREST_TRY(written->Sync());
@@ -114,6 +120,10 @@ class RaftLogReseal {
       for (size_t bytes = 0; part < parts && bytes < kTransactionBytes; ++part) {
         for (const stores::BoltPair& pair : log.ReadPart(name, part)) {
           if (pair.key.size() > raftlog::kKeySizeMax) return Broken("a key is too long");
+          if (name != kEntriesBucket && !stores::IsServerPair(name, AsText(pair.key), pair.value)) {
+            has_foreign_data_ = true;
+            continue;
+          }
           ATREST_ASSIGN(Bytes value, NewValue(name, pair));
           bytes += value.size();
           ATREST_TRY(transaction.Put(name, AsText(pair.key), std::move(value)));
@@ -126,22 +136,31 @@ class RaftLogReseal {
   }
 
   Result<Bytes> NewValue(const std::string& bucket, const stores::BoltPair& pair) {
-    const auto command = CommandIn(bucket, pair);
-    if (!command) {
-      if (bucket == kEntriesBucket && !stores::ReadRaftEntry(pair.value))
-        return Broken("an entry cannot be read");
+    if (bucket != kEntriesBucket) {
       digest_.Add(pair.key, pair.value);
       return Bytes(pair.value.begin(), pair.value.end());
+    }
+    const auto stored = stores::ReadRaftEntry(pair.value);
+    if (!stored) return Broken("an entry cannot be read");
+    auto entry = raftlog::DecodeEntry(pair.value);
+    if (!entry.ok()) return Broken(entry.status().message());
+    entry.value().extensions.clear();
+    if (stored->type == stores::EntryType::kNoop || stored->type == stores::EntryType::kBarrier)
+      entry.value().data.clear();
+    has_foreign_data_ |= stored->has_extensions || entry.value().data.size() != stored->data.size();
+    Bytes value;
+    const auto command = CommandIn(bucket, pair);
+    if (!command) {
+      raftlog::EncodeEntry(entry.value(), value);
+      digest_.Add(pair.key, value);
+      return value;
     }
     // Two entries of one index would get one nonce.
     if (command->index <= last_index_) return Broken("its entries are out of order");
     last_index_ = command->index;
-    auto entry = raftlog::DecodeEntry(pair.value);
-    if (!entry.ok()) return Broken(entry.status().message());
     ATREST_ASSIGN(const Bytes plain, envelopes_.Open(command->index, command->data));
     digest_.Add(HeadOf(pair, *command), plain);
     entry.value().data = envelopes_.Seal(command->index, plain);
-    Bytes value;
     raftlog::EncodeEntry(entry.value(), value);
     return value;
   }
@@ -154,6 +173,7 @@ class RaftLogReseal {
   uint64_t last_index_ = 0;
   std::unique_ptr<raftlog::BoltDb> database_;
   size_t transactions_ = 0;
+  bool has_foreign_data_ = false;
 };
 
 }  // namespace

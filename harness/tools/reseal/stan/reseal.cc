@@ -7,6 +7,8 @@
 #include "harness/stores/stan/thread_budget.h"
 #include "harness/stores/tree_source.h"
 #include "harness/tools/reseal/raftlog/reseal.h"
+#include "harness/tools/reseal/raftlog/snapshot.h"
+#include "harness/tools/reseal/stan/cleaning.h"
 #include "harness/tools/reseal/stan/slice_reseal.h"
 #include "reference/base/assign.h"
 
@@ -37,10 +39,7 @@ std::map<std::string, Slices> ChannelsIn(const std::vector<TreeEntry>& files) {
 class StanReseal {
  public:
   explicit StanReseal(Work& work)
-      : work_(work),
-        store_(work.request.store),
-        checksum_(work.request.crc_polynomial),
-        copy_(work.out.path()) {}
+      : work_(work), store_(work.request.store), checksum_(work.request.crc_polynomial) {}
 
   Status Run() {
     for (const TreeEntry& entry : store_.files) {
@@ -73,6 +72,12 @@ class StanReseal {
   // Any but a slice.
   Status TakeFile(const TreeEntry& entry) {
     const std::string name = BaseName(entry.path);
+    if (name == "meta.json") return CopySnapshot(work_, entry);
+    if (name == kRaftLogFile) {
+      work_.known.insert(entry.path);
+      return ResealRaftLog(work_, entry);
+    }
+    stores::Journal journal = stores::Journal::kServer;
     stores::TreeSource file(store_.tree, entry);
     stores::DamageList damage;
     if (name == stores::kServerFile) {
@@ -80,23 +85,17 @@ class StanReseal {
       has_store_ = true;
       is_node_ = is_node_ || (server && !server->node_id.empty());
     } else if (name == stores::kClientsFile) {
+      journal = stores::Journal::kClients;
       stores::ReadClients(file, checksum_, damage);
     } else if (name == stores::kSubscriptionsFile) {
+      journal = stores::Journal::kSubscriptions;
       stores::ReadSubscriptions(file, checksum_, damage);
-    } else if (name != kRaftLogFile && name != "meta.json" && name != "state.bin") {
+    } else {
       return {};
     }
     ATREST_TRY(file.status());
     if (!damage.empty()) return Damaged(entry.path, damage.front().why);
-    work_.known.insert(entry.path);
-    return name == kRaftLogFile ? ResealRaftLog(work_, entry) : Copy(entry);
-  }
-
-  Status Copy(const TreeEntry& entry) {
-    ATREST_ASSIGN(const Bytes bytes, store_.tree.Read(entry, 0));
-    ATREST_TRY(work_.out.Put(entry.path, bytes));
-    ATREST_ASSIGN(const Bytes written, copy_.Read(entry, 0));
-    return written == bytes ? Status() : NotAsWritten(entry.path);
+    return CopyJournal(work_, entry, journal);
   }
 
   void SayNext() {
@@ -124,7 +123,6 @@ class StanReseal {
   Work& work_;
   const stores::StoreToRead& store_;
   const stores::Checksum checksum_;
-  stores::PosixTree copy_;
   std::vector<SliceReseal> slices_;
   std::vector<uint64_t> sizes_;  // of those
   bool has_store_ = false;

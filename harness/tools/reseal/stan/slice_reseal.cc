@@ -7,6 +7,7 @@
 #include "harness/stores/tree_source.h"
 #include "harness/tools/common/stan/slice_writer.h"
 #include "harness/tools/reseal/envelopes.h"
+#include "harness/tools/reseal/stan/cleaning.h"
 #include "reference/base/assign.h"
 
 namespace atrest::reseal {
@@ -108,17 +109,19 @@ Status SliceReseal::WritePart(stores::TreeSource& data, Places places, uint64_t 
                               Envelopes& envelopes) {
   rescue::SliceWriter writer(checksum_, work_.out, folder_, number);
   Digest digest;
+  RecordCleaner cleaner;
   for (const ServedMessage& place : places) {
     const auto message = stores::ReadServed(data, place, checksum_);
     ATREST_TRY(data.status());
     if (!message.ok()) return Damaged(files_.data->path, message.status().message());
     ATREST_ASSIGN(const Bytes plain,
                   envelopes.Open(place.sequence, message.value().data.value_or(ByteView())));
-    const ByteView record = RecordAt(data, place);
+    const ByteView record = cleaner.Clean(RecordAt(data, place), stores::kMessageSchema);
     digest.Add(WithData(record, {}), plain);
     writer.Add(place.sequence, message.value().timestamp_ns,
                WithData(record, envelopes.Seal(place.sequence, plain)));
   }
+  if (cleaner.has_removed()) NoteCleaned(work_, files_.data->path);
   ATREST_ASSIGN(const auto files, writer.Finish());
   const Result<Digest> read = ReadBack({&files.data, &files.index}, envelopes);
   return read.ok() && read.value() == digest ? Status() : NotAsWritten(folder_);
@@ -141,6 +144,7 @@ void SliceReseal::AddTo(Summary& summary) const {
   const Summary& own = work_.summary;
   summary.messages[folder_] += messages_;
   summary.opened_by.insert(own.opened_by.begin(), own.opened_by.end());
+  summary.notes.insert(summary.notes.end(), own.notes.begin(), own.notes.end());
   summary.to_check.insert(summary.to_check.end(), own.to_check.begin(), own.to_check.end());
 }
 
