@@ -65,6 +65,8 @@ atrest_python_test(restore_origins SCRIPT harness/cli/origins_test.py ARGS "$<TA
 atrest_python_test(login_program SCRIPT harness/cli/login_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(sql_tools SCRIPT harness/cli/sql_tools_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-database>")
+atrest_python_test(audit_stan SCRIPT harness/cli/audit_stan_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-database>")
 atrest_python_test(rehearse_program SCRIPT harness/cli/rehearse_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(operator_mode SCRIPT harness/cli/operator_mode_test.py

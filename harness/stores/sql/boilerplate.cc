@@ -12,6 +12,8 @@ constexpr size_t kObjectNameBytesMax = 66;  // With its quotes.
 constexpr size_t kNumberDigitsMax = 20;
 constexpr size_t kStatementNumbersMax = 32;
 constexpr size_t kBoilerplateLineBytesMax = 512;
+// In this statement, the name of an index follows that of its schema.
+constexpr std::string_view kDropIndex = "drop index";
 
 // In each list, every word has a space on both sides.
 constexpr std::string_view kKnownWords =
@@ -76,6 +78,8 @@ constexpr std::string_view kBoilerplateLines[] = {
     "\\encoding SQL_ASCII",
     "\\restrict %",
     "\\unrestrict %",
+    "\\restrict (null)",
+    "\\unrestrict (null)",
     "\\set ON_ERROR_STOP on",
     "-- MySQL dump",
     "-- MySQL dump # Distrib #, for % (%)",
@@ -167,10 +171,13 @@ bool BoilerplateCheck::AllowsName() const {
 }
 
 bool BoilerplateCheck::AllowsString(std::string_view text) const {
+  if (previous_ == "is")
+    return text.empty() || text == "standard public schema" ||
+           text == "default administrative connection database";
   if (previous_ == "gtid_purged") return MatchesLinePattern("%", text) || text.empty();
   if (IsListedIn(kWordsBeforeNameInString, previous_)) return IsObjectName(text);
   if (previous_ == "password") return text.starts_with("SCRAM-SHA-256$4096:") && text.size() == 133;
-  return IsListedIn(" 0 1 + +00:00 ", text) || text.empty() || text == "standard public schema" ||
+  return IsListedIn(" 0 1 + +00:00 ", text) || text.empty() ||
          IsListedIn(kKnownWords, ToLower(text)) || MatchesLinePattern("$$PATH$$/#", text);
 }
 
@@ -186,11 +193,13 @@ void BoilerplateCheck::Add(const Token& token) {
     if (token.kind == Token::Kind::kString ? !AllowsString(token.text)
                                            : !IsMadeOf(token.text, "(),.:@"))
       Reject();
-    return previous_.clear();
+    previous_ = token.Is('.') && verb_ == kDropIndex ? "index" : "";
+    return;
   }
   std::string word = ToLower(token.text);
   if (word.starts_with("old_")) word.erase(0, 4);
   if (verb_.empty()) verb_ = word;
+  if (verb_ == "drop" && word == "index") verb_ = kDropIndex;
   if (IsMadeOf(word, "0123456789")) {
     if (word.size() > kNumberDigitsMax || ++numbers_ > kStatementNumbersMax) Reject();
   } else if (!IsListedIn(kKnownWords, word)) {

@@ -5,7 +5,7 @@ atrest_library(harness_tools_audit
           jetstream/seeds.cc
           raftlog/fragments.cc raftlog/pages.cc raftlog/remnants.cc raftlog/snapshots.cc
           sql/audit.cc stan/audit.cc stan/file_roles.cc stan/nonces.cc stan/plaintext.cc
-          stan/records.cc stan/store_files.cc
+          stan/message_lookup.cc stan/records.cc stan/store_files.cc
           report/html.cc report/json.cc report/report.cc report/text.cc report/wording.cc
   TESTS ledger_test.cc jetstream/audit_test.cc
   DEPS harness_base harness_stores harness_stores_archive harness_stores_jetstream

@@ -89,7 +89,7 @@ Status AuditDirectories(const std::vector<std::string>& paths, const Settings& s
     // A tree lists a missing directory as an empty one.
     ATREST_TRY(stores::archive::SourceFileSystem().List(path).status());
     trees.emplace_back(stores::archive::OpenTree(path, {.follow_links = true}));
-    directories.push_back({trees.back(), path, place});
+    directories.push_back({trees.back(), path, place, paths});
     ATREST_TRY(AuditTree(directories.back(), settings, nonces));
     EnterArchiveProblems(path, settings.ledger);
   }

@@ -34,6 +34,7 @@ struct Directory {
   stores::Tree& tree;
   std::string path;   // As the user knows it, and as stores::archive::SourceFileSystem reads it.
   std::string place;  // Without links and dots, because keys depend on the names of directories.
+  std::vector<std::string> all_paths = {path};  // Of all directories of the audit.
 
   // INNER is a path of the tree, or empty for the directory itself.
   std::string PathOf(const std::string& inner) const {

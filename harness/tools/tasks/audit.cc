@@ -14,6 +14,7 @@
 #include "harness/tools/audit/report/formats.h"
 #include "harness/tools/audit/sql/audit.h"
 #include "harness/tools/common/opener.h"
+#include "harness/tools/tasks/audit_stan_advice.h"
 #include "harness/tools/tasks/new_store.h"
 #include "reference/base/assign.h"
 
@@ -98,9 +99,9 @@ void EnterMissingRaftLogs(std::vector<Source> nodes, const source::Request& requ
         OpenMessages(node, {.files = files, .crc_polynomial = request.crc_polynomial});
     return !store.ok() || store.value()->ClusterNodeId().empty();
   });
-  std::set<std::string> logs;
+  std::set<audit::Part> logs;
   for (const auto& [part, account] : ledger.parts()) {
-    if (part.kind == audit::Part::Kind::kRaftLog) logs.insert(part.store);
+    if (part.kind == audit::Part::Kind::kRaftLog) logs.insert(part);
   }
   if (logs.size() >= nodes.size()) return;
   for (const Source& node : nodes) ledger.EnterUnread({node.name}, node.name, 0, kMissingRaftLog);
@@ -114,7 +115,8 @@ keys::GivenKey AsKeyOption(keys::GivenKey key, const char* placeholder) {
   return key;
 }
 
-audit::RewriteCommand RewriteCommandOf(const AuditTask& task, const Source& first) {
+audit::RewriteCommand RewriteCommandOf(const AuditTask& task, const Source& first,
+                                       const audit::Ledger& ledger) {
   constexpr std::string_view kFromFile = "--key-file ";
   std::vector<keys::GivenKey> keys;
   keys.reserve(task.retired_keys.size() + 1);
@@ -132,16 +134,22 @@ audit::RewriteCommand RewriteCommandOf(const AuditTask& task, const Source& firs
   std::string options = "--seal-with " + file;
   if (task.policy.cipher)
     options += std::string(" --cipher ") + stores::NameOf(*task.policy.cipher);
+  std::string reading;
   if (task.source.crc_polynomial != stores::Checksum::kIeee)
-    options += " --crc-poly " + std::to_string(task.source.crc_polynomial);
-  if (!task.source.schema.empty()) options += " --schema " + report::ShellWord(task.source.schema);
-  return [keys, options, &first](const std::string& store, bool needs_rescue) {
+    reading += " --crc-poly " + std::to_string(task.source.crc_polynomial);
+  if (!task.source.schema.empty()) reading += " --schema " + report::ShellWord(task.source.schema);
+  return [keys, options, reading, &first, &ledger](const std::string& store, bool needs_rescue) {
     const bool is_sql = first.kind == Kind::kStanSql && store == first.name;
-    const analysis::Commands commands(is_sql && first.is_live() ? "DATA_SOURCE" : store, keys);
+    const std::string path = is_sql && first.is_live() ? "DATA_SOURCE" : store;
+    if (auto command =
+            StanRewriteCommand(ledger, {store, path, is_sql, needs_rescue, keys, options, reading}))
+      return *std::move(command);
+    const analysis::Commands commands(path, keys);
     // reseal does not read archives.
     std::error_code error;
     const bool is_archived = !is_sql && !std::filesystem::is_directory(store, error);
-    return needs_rescue || is_archived ? commands.Rescue(options) : commands.Reseal(options);
+    return needs_rescue || is_archived ? commands.Rescue(options + reading)
+                                       : commands.Reseal(options + reading);
   };
 }
 
@@ -206,7 +214,7 @@ Ending Audit(AuditTask task, const Console& console) {
   audit::Ledger ledger;
   ATREST_TRY(FillLedger(first, directories, request, {keys, ledger}));
   EnterMissingRaftLogs(is_sql ? sources.named : sources.nodes, request, ledger);
-  audit::Report report = Conclude(ledger, keys, task.policy, RewriteCommandOf(task, first));
+  audit::Report report = Conclude(ledger, keys, task.policy, RewriteCommandOf(task, first, ledger));
   report.sources = std::move(names);
   report.time_ns = env::SystemClock().NowNs();
 

@@ -11,6 +11,8 @@ namespace {
 
 constexpr size_t kEnvelopeHeadBytes = 1 + stores::kNonceBytes;
 constexpr size_t kEnvelopeTagBytes = stores::kOverheadBytes - kEnvelopeHeadBytes;
+// Bytes that cannot be verified must at least have no text of this length.
+constexpr size_t kShortTextBytes = 12;
 constexpr size_t kSeriesMax = 4096;
 constexpr size_t kSeriesTriedMax = 3;
 constexpr size_t kLostBytesMin = 1 << 20;
@@ -29,16 +31,17 @@ size_t VarintSizeAt(ByteView bytes, size_t at) {
   return 0;
 }
 
-bool EndsLikePublish(ByteView bytes) {
+// Returns the size of those two fields, or 0 if BYTES do not end with them.
+size_t PublishEndSize(ByteView bytes) {
   for (size_t size = kPublishEndBytesMin; size <= std::min(kPublishEndBytesMax, bytes.size());
        ++size) {
     const ByteView end = bytes.last(size);
     constexpr size_t kIdOffset = stan::kTimestampFieldBytes + 1;
-    if (end[kIdOffset - 1] == kChannelIdTag && stan::BeginsWithTimestamp(end) &&
+    if (end[kIdOffset - 1] == kChannelIdTag && stan::LeadingTimestamp(end) != 0 &&
         kIdOffset + VarintSizeAt(end, kIdOffset) == size)
-      return true;
+      return size;
   }
-  return false;
+  return 0;
 }
 
 // Whether BYTES consist of UTF-8 text, zeros, and the tags of a publish operation with their
@@ -81,8 +84,8 @@ bool MayEndLikePublish(const uint8_t* keystream, const uint8_t* ciphertext, size
 
 }  // namespace
 
-Fragments::Fragments(stan::RecordAudit& audit, uint64_t file_size)
-    : audit_(audit), keystream_budget_(kKeystreamBudgetMin + 4 * file_size) {}
+Fragments::Fragments(stan::RecordAudit& audit, stan::MessageLookup& messages, uint64_t file_size)
+    : audit_(audit), messages_(messages), keystream_budget_(kKeystreamBudgetMin + 4 * file_size) {}
 
 void Fragments::NoteIntact(const stores::RaftEntry& entry, const stores::NamedKey* key) {
   if (pending_.empty()) return;
@@ -133,9 +136,27 @@ bool Fragments::HasValidTag(const Series& series, uint64_t index, ByteView fragm
   return false;
 }
 
-bool Fragments::DecryptsToText(const Series& series, uint64_t index, ByteView fragment) {
+// REQUIRES: PLAINTEXT ends like a publish operation.
+bool Fragments::EqualsStoredMessages(ByteView plaintext) {
+  constexpr size_t kBatchHeadBytesMax = 5;  // A tag and a length.
+  const ByteView end = plaintext.last(PublishEndSize(plaintext));
+  for (stan::MessageLookup::Place place : messages_.Find(stan::LeadingTimestamp(end))) {
+    ByteView rest = plaintext.first(plaintext.size() - end.size() + stan::kTimestampFieldBytes);
+    for (; const auto message = messages_.Read(place); --place.sequence) {
+      Bytes expected;
+      stores::AppendBytesField(expected, 1, *message);
+      const size_t size = std::min(expected.size(), rest.size());
+      if (!Equal(ByteView(expected).last(size), rest.last(size))) break;
+      rest = rest.first(rest.size() - size);
+      if (rest.size() <= kBatchHeadBytesMax) return true;
+    }
+  }
+  return false;
+}
+
+bool Fragments::DecryptsToMessages(const Series& series, uint64_t index, ByteView fragment) {
   if (fragment.size() < kEnvelopeTagBytes + kPublishEndBytesMin ||
-      std::ranges::all_of(fragment.last(kEnvelopeTagBytes), stan::IsTextByte))
+      stan::HasTextRun(fragment.last(kEnvelopeTagBytes), kShortTextBytes))
     return false;
   const ByteView ciphertext = fragment.first(fragment.size() - kEnvelopeTagBytes);
   const ByteView last = ciphertext.last(std::min(ciphertext.size(), kPublishEndBytesMax));
@@ -149,10 +170,11 @@ bool Fragments::DecryptsToText(const Series& series, uint64_t index, ByteView fr
         stores::Sealed(series.cipher, key, stores::Nonce(series.prefix, index - series.lag), zeros);
     const ByteView keystream = ByteView(encrypted).subspan(kEnvelopeHeadBytes, zeros.size());
     for (; end < keystream.size(); ++end) {
-      if (MayEndLikePublish(keystream.data() + end, last.data() + last.size(), last.size()) &&
-          EndsLikePublish(XorWithEndOf(keystream.first(end), last)) &&
-          IsTextWithFields(XorWithEndOf(keystream.first(end), ciphertext)))
-        return true;
+      if (!MayEndLikePublish(keystream.data() + end, last.data() + last.size(), last.size()) ||
+          PublishEndSize(XorWithEndOf(keystream.first(end), last)) == 0)
+        continue;
+      const Bytes plaintext = XorWithEndOf(keystream.first(end), ciphertext);
+      if (IsTextWithFields(plaintext) || EqualsStoredMessages(plaintext)) return true;
     }
   }
   return false;
@@ -160,7 +182,8 @@ bool Fragments::DecryptsToText(const Series& series, uint64_t index, ByteView fr
 
 bool Fragments::AddIfProved(uint64_t index, ByteView fragment) {
   for (const Series& series : SeriesNear(index)) {
-    if (!HasValidTag(series, index, fragment) && !DecryptsToText(series, index, fragment)) continue;
+    if (!HasValidTag(series, index, fragment) && !DecryptsToMessages(series, index, fragment))
+      continue;
     audit_.AddDecrypted(*series.key, series.cipher, {fragment.size()});
     return true;
   }
@@ -169,8 +192,11 @@ bool Fragments::AddIfProved(uint64_t index, ByteView fragment) {
 
 void Fragments::Finish(const Cause& unproved) {
   for (const auto& [index, fragment] : pending_) {
-    if (fragment.size() > kPublishEndBytesMax && EndsLikePublish(fragment)) {
+    if (const size_t end = PublishEndSize(fragment); end > 0 && end < fragment.size()) {
       audit_.tally().Add(*audit_.causes().plaintext, {fragment.size(), 1});
+    } else if (fragment.size() <= kEnvelopeTagBytes + kPublishEndBytesMin &&
+               !stan::HasTextRun(fragment, kShortTextBytes)) {
+      audit_.tally().Add(stan::kLogEntryEnd, {fragment.size()});
     } else if (!AddIfProved(index, fragment)) {
       audit_.AddUnframed(fragment, unproved);
     }

@@ -5,7 +5,8 @@
 //     from the index, because the counters of neighbouring entries are consecutive.
 //  3. At some offset of the keystream of that nonce, every byte decrypts to text or to the fields
 //     between payloads. Bytes that were not encrypted with this keystream would decrypt to noise.
-// Ownership: the audit and the bytes of the log are borrowed. Threads: none shared.
+//  4. At such an offset, it decrypts to exactly the messages that a file store has.
+// Ownership: the audit, the lookup and the bytes of the log are borrowed. Threads: none shared.
 #pragma once
 
 #include <cstdint>
@@ -14,13 +15,14 @@
 #include <vector>
 
 #include "harness/stores/raftlog/raft_records.h"
+#include "harness/tools/audit/stan/message_lookup.h"
 #include "harness/tools/audit/stan/records.h"
 
 namespace atrest::audit::raftlog {
 
 class Fragments {
  public:
-  Fragments(stan::RecordAudit& audit, uint64_t file_size);
+  Fragments(stan::RecordAudit& audit, stan::MessageLookup& messages, uint64_t file_size);
 
   // REQUIRES: all fragments are added before the first intact entry is noted.
   void Add(const stores::RaftEntry& cut) { pending_.emplace(cut.index, cut.data); }
@@ -46,10 +48,12 @@ class Fragments {
 
   std::vector<Series> SeriesNear(uint64_t index) const;
   bool HasValidTag(const Series& series, uint64_t index, ByteView fragment);
-  bool DecryptsToText(const Series& series, uint64_t index, ByteView fragment);
+  bool EqualsStoredMessages(ByteView plaintext);
+  bool DecryptsToMessages(const Series& series, uint64_t index, ByteView fragment);
   bool AddIfProved(uint64_t index, ByteView fragment);
 
   stan::RecordAudit& audit_;
+  stan::MessageLookup& messages_;
   std::multimap<uint64_t, ByteView> pending_;  // By index.
   std::map<Series, Indexes> series_;
   size_t largest_entry_ = 0;

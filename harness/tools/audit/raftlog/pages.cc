@@ -20,7 +20,7 @@ uint32_t FlagsOfPage(ByteView page) { return LoadLe32(&page[8]) & 0xFFFF; }
 
 class PageAudit {
  public:
-  PageAudit(const stores::RaftLogFile& log, stan::RecordAudit& audit)
+  PageAudit(const stores::RaftLogFile& log, stan::MessageLookup& messages, stan::RecordAudit& audit)
       : file_(log.bytes()),
         outline_(log.outline()),
         page_size_(outline_.meta != nullptr ? outline_.meta->page_size : kUsualPageBytes),
@@ -28,7 +28,7 @@ class PageAudit {
         audit_(audit),
         tally_(audit.tally()),
         is_leftover_(&audit.causes() == &stan::kInLeftover),
-        fragments_(audit, file_.size()) {}
+        fragments_(audit, messages, file_.size()) {}
 
   void Run() {
     SetFree(true);
@@ -248,8 +248,9 @@ class PageAudit {
 
 }  // namespace
 
-void AuditPages(const stores::RaftLogFile& log, stan::RecordAudit& audit) {
-  PageAudit(log, audit).Run();
+void AuditPages(const stores::RaftLogFile& log, stan::MessageLookup& messages,
+                stan::RecordAudit& audit) {
+  PageAudit(log, messages, audit).Run();
 }
 
 }  // namespace atrest::audit::raftlog

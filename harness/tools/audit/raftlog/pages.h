@@ -5,10 +5,12 @@
 #pragma once
 
 #include "harness/stores/raftlog/log_file.h"
+#include "harness/tools/audit/stan/message_lookup.h"
 #include "harness/tools/audit/stan/records.h"
 
 namespace atrest::audit::raftlog {
 
-void AuditPages(const stores::RaftLogFile& log, stan::RecordAudit& audit);
+void AuditPages(const stores::RaftLogFile& log, stan::MessageLookup& messages,
+                stan::RecordAudit& audit);
 
 }  // namespace atrest::audit::raftlog

@@ -17,11 +17,13 @@ Status CheckListedSize(const ServerFile& file, uint64_t size) {
   return size == file.entry.size ? Status() : Status(Code::kIo, "the file has changed");
 }
 
-Status ReadServerFile(const std::string& path, const ServerFile& file, RecordAudit& audit) {
+Status ReadServerFile(const Directory& directory, const ServerFile& file, RecordAudit& audit) {
+  const std::string path = directory.PathOf(file.entry.path);
   stores::archive::SourceFileSystem files;
   if (file.role == Role::kRaftLog) {
     ATREST_ASSIGN(const auto log, stores::RaftLogFile::Open(files, path));
-    raftlog::AuditPages(*log, audit);
+    MessageLookup messages(directory.all_paths, audit.settings());
+    raftlog::AuditPages(*log, messages, audit);
     ATREST_TRY(log->status());
     return CheckListedSize(file, log->size());
   }
@@ -52,7 +54,7 @@ void AuditServerFile(const Directory& directory, const ServerFile& file, Setting
   const PlaceCauses& in_use = file.part.kind == Part::Kind::kRaftLog ? kInLog : kInChannel;
   RecordAudit audit(settings, file.channel, file.is_leftover ? kInLeftover : in_use, nonces);
   const std::string path = directory.PathOf(file.entry.path);
-  const Status read = ReadServerFile(path, file, audit);
+  const Status read = ReadServerFile(directory, file, audit);
   // What was found in a file that a server is writing still counts, but the file cannot pass.
   const uint64_t size = std::max(file.entry.size, read.ok() ? 0 : audit.tally().bytes());
   if (!nonces.is_rereading()) {

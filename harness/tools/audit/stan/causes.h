@@ -13,7 +13,7 @@ inline constexpr Cause kPlaintextLookalike{
     "stan-plaintext-like-ciphertext", ByteClass::kPlaintextPayload, Remedy::kReseal,
     "These plaintext payloads begin with the byte 1 or 2. A server with -encrypt takes them for "
     "ciphertext, and delivers neither them nor any later message.",
-    "N3"};
+    "stan-3"};
 inline constexpr Cause kRetiredLeftover{
     "stan-retired-key-leftover", ByteClass::kRetiredKey, Remedy::kRemove,
     "A retired key decrypts archived or copied files from which no server can deliver."};
@@ -35,15 +35,23 @@ inline constexpr Cause kPlaintextLogEntry{
 inline constexpr Cause kPlaintextFreePage{
     "stan-raft-free-page", ByteClass::kPlaintextPayload, Remedy::kReseal,
     "Free pages of the Raft log hold messages in plaintext. Log compaction frees pages without "
-    "erasing them.",
-    "D6"};
+    "erasing them."};
 inline constexpr Cause kPlaintextOperation{
     "stan-raft-plaintext-operation", ByteClass::kPlaintextMetadata, Remedy::kReseal,
     "Raft log entries that were written without encryption name clients, channels and inboxes."};
 inline constexpr Cause kLogFragment{
     "stan-raft-fragment", ByteClass::kUnknown, Remedy::kReseal,
     "Free pages of the Raft log hold the ends of entries that were compacted and partly "
-    "overwritten. This is normal, but what remains cannot be proved to be ciphertext."};
+    "overwritten. This is normal, but what remains cannot be proved to be ciphertext unless the "
+    "same audit reads a file store that still has their messages."};
+inline constexpr Cause kLogEntryEnd{
+    "stan-raft-entry-end",
+    ByteClass::kUnknown,
+    Remedy::kReseal,
+    "Free pages of the Raft log hold the last 28 or fewer bytes of overwritten entries. That part "
+    "of an entry has only its tag, a timestamp and the ID of a channel.",
+    "",
+    true};
 inline constexpr Cause kForeignLogBytes{
     "stan-raft-unknown", ByteClass::kUnknown, Remedy::kReseal,
     "These bytes of a Raft log or snapshot are not in a form that a server writes. They could "

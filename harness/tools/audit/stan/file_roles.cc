@@ -56,6 +56,7 @@ class StoreRoots {
       const std::optional<Role> role = RoleByName(entry.path);
       if (role == Role::kServer || role == Role::kClients || role == Role::kRaftLog)
         roots_.insert(FolderAbove(entry.path));
+      if (role == Role::kRaftLog) logs_.insert(FolderAbove(entry.path));
     }
   }
 
@@ -80,7 +81,8 @@ class StoreRoots {
     const std::string store = roots_.contains(root) ? root : Nearest(folder).value_or(root);
     file.is_leftover |= store != root;
     if (file.is_leftover) file.part = {};
-    file.part.store = directory_.PathOf(store);
+    // The directory of a Raft log is named after the cluster, and lies in -cluster_log_path.
+    file.part.store = directory_.PathOf(logs_.contains(store) ? FolderAbove(store) : store);
   }
 
  private:
@@ -98,6 +100,7 @@ class StoreRoots {
 
   const Directory& directory_;
   std::set<std::string> roots_;
+  std::set<std::string> logs_;  // The roots that have a Raft log.
 };
 
 }  // namespace

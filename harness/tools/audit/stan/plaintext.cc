@@ -50,7 +50,7 @@ std::optional<EmbeddedMessage> MessageAt(ByteView bytes, size_t begin, std::stri
   TakeValue(rest, kReplyTag);
   const ByteView payload = TakeValue(rest, kPayloadTag);
   if (payload.empty() || !IsName(subject)) return std::nullopt;
-  const bool has_timestamp = BeginsWithTimestamp(rest);
+  const bool has_timestamp = LeadingTimestamp(rest) != 0;
   const bool has_end = TakeTagged(rest, kTimestampTag).has_value();
   const bool is_text = payload.size() >= kCutTextBytesMin &&
                        std::ranges::all_of(payload.first(kCutTextBytesMin), IsTextByte);
@@ -60,18 +60,18 @@ std::optional<EmbeddedMessage> MessageAt(ByteView bytes, size_t begin, std::stri
   return EmbeddedMessage{begin, bytes.size() - rest.size(), AsText(subject), payload, !has_end};
 }
 
+}  // namespace
+
 // Tests each window from its end, so that most bytes of a ciphertext are never read.
-bool HasTextRun(ByteView bytes) {
-  for (size_t begin = 0; begin + kTextRunBytes <= bytes.size();) {
-    size_t at = begin + kTextRunBytes;
+bool HasTextRun(ByteView bytes, size_t length) {
+  for (size_t begin = 0; begin + length <= bytes.size();) {
+    size_t at = begin + length;
     while (at > begin && IsTextByte(bytes[at - 1])) --at;
     if (at == begin) return true;
     begin = at;
   }
   return false;
 }
-
-}  // namespace
 
 bool IsAllZero(ByteView bytes) {
   return bytes.empty() || (bytes[0] == 0 && Equal(bytes.first(bytes.size() - 1), bytes.subspan(1)));
@@ -90,18 +90,19 @@ bool HasServerNonce(ByteView data) {
 }
 
 bool CannotBeCiphertext(ByteView envelope) {
-  if (HasTextRun(envelope)) return true;
+  if (HasTextRun(envelope, kTextRunBytes)) return true;
   if (HasServerNonce(envelope)) return false;
+  if (envelope.size() < kTextRunBytes) return HasTextRun(envelope, stores::kOverheadBytes - 1);
   const auto high = static_cast<size_t>(
       std::ranges::count_if(envelope, [](uint8_t byte) { return byte >= 0x80; }));
   // Half of all random bytes have their high bit set.
-  return std::min(high, envelope.size() - high) <= (envelope.size() - stores::kOverheadBytes) / 4;
+  return std::min(high, envelope.size() - high) <= (envelope.size() - stores::kOverheadBytes) / 8;
 }
 
-bool BeginsWithTimestamp(ByteView bytes) {
+uint64_t LeadingTimestamp(ByteView bytes) {
   constexpr uint64_t kYear2001 = 1'000'000'000'000'000'000;
   const uint64_t time = TakeTagged(bytes, kTimestampTag).value_or(0);
-  return time >= kYear2001 && time < 4 * kYear2001;
+  return time >= kYear2001 && time < 4 * kYear2001 ? time : 0;
 }
 
 std::optional<EmbeddedMessage> FindMessage(ByteView bytes, size_t from, std::string_view channel) {

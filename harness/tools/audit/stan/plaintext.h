@@ -14,6 +14,7 @@ namespace atrest::audit::stan {
 inline bool IsTextByte(uint8_t byte) {
   return (byte >= ' ' && byte <= '~') || byte == '\t' || byte == '\n' || byte == '\r';
 }
+bool HasTextRun(ByteView bytes, size_t length);
 bool IsAllZero(ByteView bytes);
 // Whether BYTES are UTF-8 without control characters, and of a length that a channel's name can have.
 bool IsName(ByteView bytes);
@@ -37,6 +38,7 @@ std::optional<EmbeddedMessage> FindMessage(ByteView bytes, size_t from, std::str
 
 // The field that follows a payload: a tag, and the nanoseconds since 1970.
 inline constexpr size_t kTimestampFieldBytes = 10;
-bool BeginsWithTimestamp(ByteView bytes);
+// Returns the time in the field with which BYTES begin, or 0 if it is not in this century.
+uint64_t LeadingTimestamp(ByteView bytes);
 
 }  // namespace atrest::audit::stan

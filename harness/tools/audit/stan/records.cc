@@ -69,13 +69,24 @@ void RecordAudit::AddPayload(ByteView payload, ByteView message) {
   const Amount amount{payload.size(), 1};
   const std::optional<stores::Cipher> cipher = stores::SealedWith(payload);
   if (!cipher) return tally_.Add(*causes_->plaintext, amount);
-  if (const stores::NamedKey* key = Decrypt(channel_, payload))
-    return AddDecrypted(*key, *cipher, amount);
-  // In a copy of a channel, the key still derives from the original name.
-  const std::string_view subject = SubjectIn(message);
-  if (const stores::NamedKey* key = subject == channel_ ? nullptr : Decrypt(subject, payload))
-    return AddDecrypted(*key, *cipher, amount);
-  tally_.Add(CannotBeCiphertext(payload) ? *causes_->lookalike : kLocked, amount);
+  // In a copy of a channel, the key still derives from the original name, which is the subject.
+  if (!likely_channel_) {
+    const std::string_view subject = SubjectIn(message);
+    const bool is_copy = subject != channel_ && TryKeys(subject, payload) != nullptr;
+    likely_channel_ = is_copy ? subject : std::string_view(channel_);
+  }
+  std::string_view name = *likely_channel_;
+  const stores::NamedKey* key = Decrypt(name, payload);
+  if (key == nullptr) {
+    name = SubjectIn(message);
+    if (name != *likely_channel_) key = Decrypt(name, payload);
+  }
+  if (is_rereading()) return;
+  if (key == nullptr)
+    return tally_.Add(CannotBeCiphertext(payload) ? *causes_->lookalike : kLocked, amount);
+  const bool is_undeliverable = causes_ == &kInChannel && name != channel_;
+  tally_.AddDecrypted(settings_.keys, *key, *cipher, amount,
+                      is_undeliverable ? kRetiredLeftover : *causes_->retired);
 }
 
 void RecordAudit::AddRecord(ByteView record, const stores::RecordSchema& schema) {

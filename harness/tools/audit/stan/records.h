@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,7 +29,7 @@ class RecordAudit {
   void AddDecrypted(const stores::NamedKey& key, stores::Cipher cipher, Amount amount);
 
   // Returns the key that decrypts ENVELOPE into plaintext(), or null. CHANNEL is empty for an entry
-  // of a Raft log. Only Decrypt records the nonce. REQUIRES: stores::LooksSealed(ENVELOPE).
+  // of a Raft log. Only Decrypt records the nonce, and it requires stores::LooksSealed(ENVELOPE).
   const stores::NamedKey* Decrypt(std::string_view channel, ByteView envelope);
   const stores::NamedKey* TryKeys(std::string_view channel, ByteView envelope);
   ByteView plaintext() const { return plaintext_; }
@@ -48,6 +49,7 @@ class RecordAudit {
   const Settings& settings_;
   const stores::Checksum checksum_;
   const std::string channel_;
+  std::optional<std::string> likely_channel_;  // The name that the first ciphertext needed.
   const PlaceCauses* causes_;
   NonceLog& nonces_;
   Tally tally_;
