@@ -16,8 +16,8 @@ namespace {
 constexpr size_t kPullBytes = 64 << 10;
 constexpr size_t kMagicBytesMax = 4;
 
-// Returns the size of the free-form data at the start of a gzip member or zstd frame, as far as it is
-// buffered. Parallel compressors store a few bytes there, and gzip the name of the file.
+// Returns the size of the free-form data at the start of a gzip member or zstd frame, as far as it
+// is buffered. Parallel compressors store a few bytes there, and gzip the name of the file.
 uint64_t AnnotationBytes(DumpInput& source) {
   constexpr size_t kGzipHeaderBytes = 10;
   constexpr size_t kBlockSizeFieldBytes = 6;

@@ -41,7 +41,8 @@ struct RecordParts {
 // Replaces the contents of PARTS, whose memory is reused.
 void SplitRecord(ByteView record, const RecordSchema& schema, RecordParts& parts);
 
-// Returns RECORD without unknown fields. Of a repeated field it keeps the last value, as readers do.
+// Returns RECORD without unknown fields. Of a repeated field it keeps the last value, as readers
+// do.
 Bytes WithoutForeignFields(ByteView record, const RecordSchema& schema);
 
 }  // namespace atrest::stores

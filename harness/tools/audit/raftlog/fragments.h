@@ -1,8 +1,8 @@
 // Classifies the ends of Raft log entries whose beginnings were overwritten. Their tags cannot be
 // checked, so a fragment counts as ciphertext only on one of these proofs:
 //  1. It equals the end of an intact copy of the entry, which a key decrypts.
-//  2. It lacks only a part of its nonce, and its tag is valid once that is restored. The nonce follows
-//     from the index, because the counters of neighbouring entries are consecutive.
+//  2. It lacks only a part of its nonce, and its tag is valid once that is restored. The nonce
+//     follows from the index, because the counters of neighbouring entries are consecutive.
 //  3. At some offset of the keystream of that nonce, every byte decrypts to text or to the fields
 //     between payloads. Bytes that were not encrypted with this keystream would decrypt to noise.
 //  4. At such an offset, it decrypts to exactly the messages that a file store has.
@@ -28,7 +28,8 @@ class Fragments {
   void Add(const stores::RaftEntry& cut) { pending_.emplace(cut.index, cut.data); }
   // ENTRY is a valid configuration, or else a command that KEY decrypts.
   void NoteIntact(const stores::RaftEntry& entry, const stores::NamedKey* key);
-  // Adds the fragments without an intact copy to the tally. UNPROVED is the cause if no proof holds.
+  // Adds the fragments without an intact copy to the tally. UNPROVED is the cause if no proof
+  // holds.
   void Finish(const Cause& unproved);
 
  private:

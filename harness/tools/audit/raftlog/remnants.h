@@ -1,6 +1,6 @@
 // Parses what remains of a leaf of raft.log whose first pages were reused. bbolt allocates from the
-// beginning of a run of free pages, so a remnant always reaches to the end of its leaf: it is the end
-// of one entry, then whole entries with their keys, and then zeros up to a page boundary.
+// beginning of a run of free pages, so a remnant always reaches to the end of its leaf: it is the
+// end of one entry, then whole entries with their keys, and then zeros up to a page boundary.
 // Ownership: views refer to the given bytes. Threads: pure functions.
 #pragma once
 

@@ -1,5 +1,5 @@
-// Classifies the bytes of a Raft snapshot (cluster.md 2), which names channels and subscriptions but
-// holds no message.
+// Classifies the bytes of a Raft snapshot (cluster.md 2), which names channels and subscriptions
+// but holds no message.
 // Errors: the caller must check the status of the file. Threads: none shared.
 #pragma once
 

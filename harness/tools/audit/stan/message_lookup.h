@@ -1,5 +1,5 @@
-// Finds messages in the file stores of an audit by their timestamps, so that a fragment of a Raft log
-// can be compared with the messages that its entry held. Nothing is read before the first call.
+// Finds messages in the file stores of an audit by their timestamps, so that a fragment of a Raft
+// log can be compared with the messages that its entry held. Nothing is read before the first call.
 // Errors: what cannot be read or decrypted is not found.
 // Ownership: the settings are borrowed. Threads: none shared.
 #pragma once

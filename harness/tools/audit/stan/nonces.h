@@ -1,7 +1,7 @@
-// Finds nonces that were used twice under one key. A server's nonce is a random prefix and a counter
-// (standalone.md 2.4), so the first reading of a file keeps only a range of counters for each prefix.
-// Files whose ranges overlap are read again to compare the tags, in as many rounds as a fixed amount
-// of memory requires.
+// Finds nonces that were used twice under one key. A server's nonce is a random prefix and a
+// counter (standalone.md 2.4), so the first reading of a file keeps only a range of counters for
+// each prefix. Files whose ranges overlap are read again to compare the tags, in as many rounds as
+// a fixed amount of memory requires.
 // Threads: a NonceLog belongs to one thread at a time.
 #pragma once
 
@@ -14,8 +14,8 @@
 
 namespace atrest::audit::stan {
 
-// The nonces of one file. SCOPE is a hash of the name from which the key is derived, and ENVELOPE is
-// data for which stores::LooksSealed holds.
+// The nonces of one file. SCOPE is a hash of the name from which the key is derived, and ENVELOPE
+// is data for which stores::LooksSealed holds.
 class NonceLog {
  public:
   // KEY is null if no key decrypts the envelope.

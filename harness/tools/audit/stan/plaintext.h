@@ -16,7 +16,8 @@ inline bool IsTextByte(uint8_t byte) {
 }
 bool HasTextRun(ByteView bytes, size_t length);
 bool IsAllZero(ByteView bytes);
-// Whether BYTES are UTF-8 without control characters, and of a length that a channel's name can have.
+// Whether BYTES are UTF-8 without control characters, and of a length that a channel's name can
+// have.
 bool IsName(ByteView bytes);
 
 // Whether DATA has a small counter where the nonce of a server's ciphertext has one.

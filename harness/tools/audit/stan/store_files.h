@@ -1,5 +1,5 @@
-// Classifies the bytes of the files of a file store (standalone.md 1.2 to 1.6). Every record counts,
-// whether or not an index names it. REST is the cause of bytes that are not understood.
+// Classifies the bytes of the files of a file store (standalone.md 1.2 to 1.6). Every record
+// counts, whether or not an index names it. REST is the cause of bytes that are not understood.
 // Errors: the caller must check the status of the file. Threads: none shared.
 #pragma once
 
