@@ -92,6 +92,8 @@ atrest_python_test(file_calls SCRIPT harness/cli/file_calls_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(crash_program SCRIPT harness/cli/crash_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(saved_failures SCRIPT harness/cli/saved_failure_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(false_successes SCRIPT harness/cli/false_successes_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(older_lists SCRIPT harness/cli/older_lists_test.py ARGS "$<TARGET_FILE:atrest>")

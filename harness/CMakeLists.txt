@@ -25,7 +25,7 @@ atrest_add_folders(conformance/judge/model conformance/judge/cluster conformance
                    conformance/runner conformance/runner/capture conformance/fuzz/generate
                    conformance/fuzz/shrink conformance/fuzz/campaign conformance/fuzz/compare
                    conformance/crash conformance/prove conformance/bench/load conformance/bench
-                   conformance/crosscheck)
+                   conformance/crosscheck conformance/reproduction)
 atrest_end_union()
 
 # The store tools.

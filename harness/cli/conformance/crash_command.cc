@@ -15,8 +15,10 @@
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
+#include "harness/cli/conformance/target_launcher.h"
 #include "harness/conformance/crash/examine.h"
 #include "harness/conformance/crash/workloads.h"
+#include "harness/conformance/runner/failure_text.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/registry.h"
@@ -143,7 +145,9 @@ class CrashCommand {
   crash::ExamineOptions ExamineOptions(const runner::RunOptions& run) const {
     crash::ExamineOptions options{.compares_unencrypted = !arguments_.no_unencrypted,
                                   .keep = arguments_.keep == "none" ? "" : arguments_.keep,
-                                  .target_arguments = runner::TargetArguments(run)};
+                                  .target_arguments = runner::TargetArguments(run),
+                                  .release = runner::ReleaseOf(target_),
+                                  .launcher = *LauncherFor(arguments_.target, root_)};
     crash::ExplorationOptions& exploration = options.exploration;
     exploration.judge = {make_driver_, arguments_.seed, "", arguments_.rescued_starts};
     const bool has_known_format = HasCapability(target_, "format:jetstream") ||

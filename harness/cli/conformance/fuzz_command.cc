@@ -6,6 +6,7 @@
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/target_launcher.h"
 #include "harness/cli/number_values.h"
 #include "harness/cli/output_file.h"
 #include "harness/conformance/fuzz/campaign/campaign_report.h"
@@ -125,6 +126,7 @@ void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases
   for (const size_t index : order) failures.push_back(tally.failure(index));
   campaign::ReduceOptions options;
   options.directory = arguments.keep;
+  options.launcher = *LauncherFor(arguments.target, FindRoot(arguments.root));
   options.time_ms = arguments.shrink_s * kMsPerSecond;
   options.jobs = arguments.jobs.jobs;
   options.grace_ms = std::max(options.grace_ms, arguments.jobs.case_ms);
@@ -237,7 +239,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   ReduceFailures(arguments, cases, *outcome, report);
   campaign::PrintReport(report, std::cout);
   if (arguments.keep.empty() && arguments.shrink_s > 0 && report.outcome->tally.failure_count() > 0)
-    std::cout << "with --keep DIR each failure is made a small scenario there\n";
+    std::cout << "With --keep DIR, each failure is reduced and saved with a report.\n";
   std::cout << std::flush;
   if (json.is_wanted()) json.Finish(campaign::JsonOf(report));
   // Ctrl-C asks for the report and its exit code; whoever sends another signal waits for its end.

@@ -8,6 +8,7 @@
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
+#include "harness/cli/conformance/target_launcher.h"
 #include "harness/cli/output_file.h"
 #include "harness/conformance/report/comparison.h"
 #include "harness/conformance/report/console_scorecard.h"
@@ -56,6 +57,7 @@ runner::RunOptions OptionsFor(const RunArguments& arguments, const std::string& 
   if (!arguments.root.empty()) options.details += " --root " + runner::Quoted(arguments.root);
   options.answer_ms = target.answer_ms;
   options.make_driver = FactoryFor(target, root);
+  options.launcher = LauncherFor(target, root);
   options.make_reference = ReferenceFactory(root);
   options.jobs = arguments.jobs != 0 ? arguments.jobs : driver::DefaultJobs(name);
   options.apart = true;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/base/shell_word.h"
+#include "harness/conformance/crash/crash_text.h"
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/crash/workloads.h"
 #include "reference/base/assign.h"
@@ -93,14 +94,17 @@ class Examination {
     std::optional<CrashExample> only_encrypted;
     for (SymptomGroup& group : explored.groups) {
       CrashExample& example = group.simplest.example;
-      ATREST_TRY(Save(group.simplest));
-      if (control && IsComparable(group) && Compare(group, *control) && !only_encrypted)
-        only_encrypted = example;
+      const bool needs_encryption = control && IsComparable(group) && Compare(group, *control);
+      ATREST_TRY(Save(group));
+      if (needs_encryption && !only_encrypted) only_encrypted = example;
       findings_.push_back(FindingOf(group.violation.requirement, group.message, example));
     }
     if (only_encrypted) {
       only_encrypted->cause =
           "an unencrypted store survives crashes that the encrypted one does not";
+      only_encrypted->summary =
+          "An unencrypted store survives crashes that the encrypted one does not.";
+      only_encrypted->is_comparison = true;
       findings_.push_back(FindingOf(kLikeUnencrypted, only_encrypted->cause, only_encrypted));
     }
     const std::string& tools = options_.exploration.judge.tools;
@@ -153,13 +157,21 @@ class Examination {
     return !is_sample;
   }
 
-  Status Save(SavedState& state) {
+  Status Save(SymptomGroup& group) {
+    SavedState& state = group.simplest;
     if (options_.keep.empty()) return Status();
     const std::string folder =
         options_.keep + "/" + workload_.id + "/state-" + std::to_string(++saved_);
     state.example.replay =
         "atrest crash --replay " + report::ShellWord(folder) + options_.target_arguments;
-    return SaveState(state, files_, folder);
+    ATREST_TRY(SaveState(state, files_, folder));
+    // A failure of atrest's own tools is nothing for the server's maintainers.
+    if (group.violation.requirement == kToolsCope)
+      return reproduction::RemoveFailure(files_, folder);
+    state.example.report = folder + "/" + reproduction::kReportFile;
+    reproduction::Failure failure = FailureOf(group, suite_.requirements());
+    failure.release = options_.release;
+    return reproduction::WriteFailure(failure, options_.launcher, files_, folder);
   }
 
   const scenario::Scenario workload_;
@@ -176,7 +188,8 @@ Verdict Examine(const scenario::Scenario& scenario, const ExamineOptions& option
                 const suite::Suite& suite, env::FileSystem& files) {
   Verdict verdict = Examination(scenario, options, suite, files).Run();
   verdict.replay = "atrest crash " + report::ShellWord(scenario.id) + " --model " +
-                   NameOf(options.exploration.model) + options.target_arguments;
+                   NameOf(options.exploration.model) + " --known-failures none" +
+                   options.target_arguments;
   if (verdict.crash && !verdict.crash->replay.empty()) verdict.replay = verdict.crash->replay;
   return verdict;
 }
@@ -201,6 +214,7 @@ Verdict ExamineSaved(const SavedState& state, const StateJudgeOptions& options) 
   std::vector<verdict::Finding> findings;
   for (const Violation& violation : judged.value().violations) {
     example.cause = violation.text + (violation.fate.empty() ? "" : ", and " + violation.fate);
+    example.summary = SummaryOf(state.crash, violation);
     findings.push_back(FindingOf(violation.requirement, example.cause, example));
   }
   AddFindings(std::move(findings), verdict);

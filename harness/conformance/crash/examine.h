@@ -9,6 +9,7 @@
 
 #include "harness/conformance/crash/exploration.h"
 #include "harness/conformance/crash/saved_state.h"
+#include "harness/conformance/reproduction/failure_folder.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/verdict.h"
@@ -23,6 +24,9 @@ struct ExamineOptions {
   bool compares_unencrypted = true;
   std::string keep = {};              // The folder for saved states; "" if none are saved.
   std::string target_arguments = {};  // For commands: " --target jetstream --server ./my-server".
+  // These two are for the reports beside the saved states.
+  std::string release = {};
+  reproduction::Launcher launcher = {};
 };
 
 // FILES is the file system that SUITE was opened on, and on which states are saved.

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/conformance/crash/crash_text.h"
 #include "harness/conformance/crash/ledger.h"
 #include "harness/conformance/crash/recorded_run.h"
 #include "harness/conformance/crash/requirements.h"
@@ -51,7 +52,7 @@ std::string TriggerOf(const Trace& trace, const Crash& crash) {
 // The server had made the calls from FIRST to END when it answered, but none reached the disk.
 void AddLostCalls(const Trace& trace, size_t first, size_t end, verdict::CrashExample& example) {
   for (size_t i = first, shown = 0; i < end && shown < kCallsShown; ++i) {
-    const std::string text = DescribeCall(trace.calls[i]);
+    const std::string text = DescribeRelevantCall(trace.calls[i]);
     if (text.empty()) continue;
     example.dropped.push_back("the effect of the call: " + text);
     ++shown;
@@ -104,6 +105,7 @@ class Explorer {
     std::vector<std::string> served = {};
     std::vector<std::string> warnings = {};
     Owed held = {};
+    reproduction::Transcript transcript = {};
   };
 
   bool HasSeenEnough() const { return !options_.sought.empty() && unseen_.empty(); }
@@ -234,7 +236,7 @@ class Explorer {
       const Crash& crash = *crashes[violation.moment];
       sightings_.push_back({run, crash, state.front(), windows[violation.moment],
                             points[crash.prefix], violation, judged.recovery.trace,
-                            judged.recovery.warnings, judged.held});
+                            judged.recovery.warnings, judged.held, judged.recovery.transcript});
       const auto sought = unseen_.find(Generalised(violation.text));
       if (sought != unseen_.end() && crash.model <= sought->second) unseen_.erase(sought);
     }
@@ -314,7 +316,8 @@ SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
       sighting.violation,
       "",
       {workload_, run.steps.front().index, BuildState(run.trace, sighting.built).image, moment,
-       judge.plan().candidates, sighting.held, judge.excused()}};
+       judge.plan().candidates, sighting.held, judge.excused()},
+      sighting.transcript};
   const std::string warning = WarningOf(sighting);
   const std::string trigger = TriggerOf(run.trace, crash);
   std::string symptom = Generalised(sighting.violation.text);
@@ -327,11 +330,13 @@ SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
   example.cause = names_cause ? symptom : trigger + ": " + symptom;
   if (IsRefusedForLostData(sighting)) example.cause.insert(0, "unsynced data lost: ");
   example.model = crash.model;
+  group.simplest.crash = DescribeCrash(run.trace, crash, group.simplest.image);
+  example.summary = SummaryOf(group.simplest.crash, sighting.violation);
   const size_t steps = run.steps[std::get<1>(sighting.window) - 1].index + 1;
   for (size_t i = 0; i < steps; ++i)
     example.workload.push_back(scenario::Describe(workload_.steps[i].action));
   for (size_t i = crash.prefix; i > 0 && example.calls.size() < kCallsShown; --i) {
-    std::string text = DescribeCall(run.trace.calls[i - 1]);
+    std::string text = DescribeRelevantCall(run.trace.calls[i - 1]);
     if (i == crash.prefix && crash.torn_bytes != 0)
       text += ", torn after " + Counted(crash.torn_bytes, "byte");
     if (!text.empty()) example.calls.insert(example.calls.begin(), std::move(text));
@@ -342,8 +347,10 @@ SymptomGroup Explorer::GroupOf(const Sighting& sighting) const {
     AddLostCalls(run.trace, crash.prefix, run.steps[answered - 1].answered, example);
   example.acknowledged = DescribeOwed(moment.owed);
   example.served = sighting.served;
-  example.log = sighting.warnings;
-  example.log.resize(std::min(example.log.size(), kWarningsShown));
+  for (const std::string& line : sighting.warnings) {
+    if (example.log.size() < kWarningsShown && std::ranges::count(example.log, line) == 0)
+      example.log.push_back(line);
+  }
   return group;
 }
 

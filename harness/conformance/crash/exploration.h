@@ -33,6 +33,7 @@ struct SymptomGroup {
   Violation violation = {};
   std::string message = {};  // The finding, in one line.
   SavedState simplest = {};  // Its example is complete, except for the control and the command.
+  reproduction::Transcript transcript = {};  // What the server did on the simplest state.
 };
 
 struct Exploration {

@@ -67,6 +67,7 @@ class Recoverer {
       if (line.level == "WRN" || line.level == "ERR" || line.level == "FTL")
         result_.warnings.push_back("[" + line.level + "] " + line.text);
     }
+    result_.transcript.push_back(reproduction::ExchangeOf(action, {seen}));
     NoteFailure(seen.outcome);
     return std::move(seen.outcome);
   }
@@ -100,7 +101,9 @@ class Recoverer {
   }
 
   void UseAccountOf(const OwedStream& stream) {
-    if (!stream.account.empty()) Do(scenario::JetstreamStep(scenario::UseAccount{stream.account}));
+    if (stream.account.empty() || stream.account == account_) return;
+    account_ = stream.account;
+    Do(scenario::JetstreamStep(scenario::UseAccount{account_}));
   }
 
   void ReadAll(std::map<std::string, Served>& all) {
@@ -158,6 +161,7 @@ class Recoverer {
   const RecoveryPlan& plan_;
   driver::Driver& driver_;
   std::set<std::string> clients_;  // Those that are connected.
+  std::string account_ = scenario::kGlobalAccount;
   Recovery result_;
   Status status_;
 };

@@ -12,6 +12,7 @@
 
 #include "harness/conformance/crash/image.h"
 #include "harness/conformance/crash/owed.h"
+#include "harness/conformance/reproduction/transcript.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
 #include "reference/base/status.h"
@@ -51,6 +52,7 @@ struct Recovery {
   std::map<std::string, std::map<std::string, Served>> fetched = {};  // By stream and consumer.
   std::vector<std::string> trace = {};                                // A line for each step.
   std::vector<std::string> warnings = {};
+  reproduction::Transcript transcript = {};
 };
 
 // How the server is started, and what is looked for (AddCandidates in owed.h).

@@ -31,6 +31,7 @@ bool ReadMembers(const nlohmann::json& document, SavedState& state) {
   document.at("owed").get_to(state.moment.owed);
   document.at("rests_on_acks").get_to(state.moment.rests_on_acks);
   document.at("candidates").get_to(state.candidates);
+  state.crash = document.value("crash", "A crash leaves the saved state");
   state.held = document.value("held", Owed());
   document.at("excused").get_to(state.excused);
   document.at("steps").get_to(state.example.workload);
@@ -53,6 +54,7 @@ Status SaveState(const SavedState& state, env::FileSystem& files, const std::str
   const nlohmann::json document = {{"format", kStateFormat},
                                    {"id", state.workload.id},
                                    {"model", NameOf(state.example.model)},
+                                   {"crash", state.crash},
                                    {"start_step", state.start_step},
                                    {"steps", state.example.workload},
                                    {"calls", state.example.calls},

@@ -28,6 +28,7 @@ struct SavedState {
   StateJudge::Excused excused = {};
   // Of this, the model, the steps, the calls and the dropped data are saved.
   verdict::CrashExample example = {};
+  std::string crash = {};  // See DescribeCrash in crash_text.h.
 };
 
 // It replaces an earlier saved state in FOLDER, but nothing else.

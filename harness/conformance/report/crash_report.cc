@@ -6,6 +6,7 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/conformance/report/crash_summary.h"
 #include "harness/conformance/report/html_detail.h"
 
 namespace atrest::report {
@@ -82,6 +83,9 @@ std::vector<CrashSection> SectionsOf(const CrashExample& example) {
       {"log", "What it logged", example.log},
       {"unencrypted", "The same workload without encryption", {}}};
   if (!example.unencrypted.empty()) sections.back().lines = {example.unencrypted};
+  if (example.is_comparison) sections.erase(sections.begin(), sections.end() - 1);
+  if (!example.is_comparison && !example.report.empty())
+    sections.push_back({"report", "The report for the server's maintainers", {example.report}});
   std::erase_if(sections, [](const CrashSection& section) { return section.lines.empty(); });
   return sections;
 }
@@ -112,6 +116,10 @@ std::vector<std::string> CrashNotices(const verdict::RunSummary& summary) {
     notices.push_back("The bound --max-states left out " + Counted(total.left_out, "state") +
                       " of " + Counted(bounded, "workload") + ".");
   }
+  for (const auto& [reason, example] : KnownCrashExamples(summary)) {
+    notices.push_back("Known defect: " + example->summary +
+                      (example->report.empty() ? "" : " Report: " + example->report));
+  }
   return notices;
 }
 
@@ -127,7 +135,9 @@ nlohmann::ordered_json CrashJson(const CrashExample& example) {
           {"served", example.served},
           {"log", example.log},
           {"unencrypted", example.unencrypted},
-          {"replay", example.replay}};
+          {"replay", example.replay},
+          {"summary", example.summary},
+          {"report", example.report}};
 }
 
 nlohmann::ordered_json CrashJson(const CrashTimeline& timeline) {

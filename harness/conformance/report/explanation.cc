@@ -8,6 +8,7 @@
 
 #include "harness/base/text.h"
 #include "harness/conformance/report/crash_report.h"
+#include "harness/conformance/report/crash_summary.h"
 #include "harness/scenario/verdict/causes.h"
 
 namespace atrest::report {
@@ -136,6 +137,11 @@ Headline HeadlineOf(const RunSummary& summary) {
       return {Mood::kBad, "FAILED",
               Counted(counts.findings, "scenario") + " failed a hardening check (--strict)"};
     default:
+      if (!KnownCrashExamples(summary).empty() && NewFindings(summary, false) == 0) {
+        return {Mood::kUnsure, "KNOWN DEFECTS",
+                "the server does not survive every crash, but nothing is new; with "
+                "--known-failures none, these defects fail the run"};
+      }
       return Passed(summary, counts);
   }
 }

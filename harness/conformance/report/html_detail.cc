@@ -9,6 +9,7 @@
 #include "harness/base/text.h"
 #include "harness/conformance/report/contrast.h"
 #include "harness/conformance/report/crash_report.h"
+#include "harness/conformance/report/crash_summary.h"
 #include "harness/conformance/report/explanation.h"
 
 namespace atrest::report {
@@ -51,7 +52,7 @@ void AddRecord(pugi::xml_node parent, const verdict::ShownRecord& record) {
 }
 
 void AddContrast(pugi::xml_node parent, const Verdict& verdict, const RunSummary& summary) {
-  const Contrast contrast = ContrastOf(verdict.message);
+  const Contrast contrast = ContrastOf(CrashSummaryOr(verdict, verdict.message));
   const auto found = summary.claims.find(verdict.requirement);
   const std::string claim = found == summary.claims.end() ? "" : found->second;
   const bool is_told = !contrast.expected.empty();

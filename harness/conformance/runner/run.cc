@@ -10,6 +10,8 @@
 
 #include "harness/conformance/runner/calibrate.h"
 #include "harness/conformance/runner/execute.h"
+#include "harness/conformance/runner/failure_recorder.h"
+#include "harness/conformance/runner/failure_text.h"
 #include "harness/conformance/runner/kept_run.h"
 #include "harness/conformance/runner/record_evidence.h"
 #include "harness/conformance/runner/summary.h"
@@ -64,7 +66,7 @@ struct Context {
 // nobody.
 class EndsEarly : public StepObserver {
  public:
-  explicit EndsEarly(std::array<StepObserver*, 3> below) : below_(below) {}
+  explicit EndsEarly(std::array<StepObserver*, 4> below) : below_(below) {}
   Status Before(size_t index, driver::Driver& driver) override {
     if (Interruption::Signal() != 0) return Status(Code::kInvalid, "the run was ended early");
     for (StepObserver* observer : below_) {
@@ -81,7 +83,7 @@ class EndsEarly : public StepObserver {
   }
 
  private:
-  std::array<StepObserver*, 3> below_;
+  std::array<StepObserver*, 4> below_;
 };
 
 // Adds to VERDICT what ANOTHER judge has against a scenario that would pass.
@@ -127,14 +129,26 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& scenario, const Context&
   std::optional<KeepObserver> keeper;
   if (!options.keep.empty()) keeper.emplace(context.files, FolderFor(scenario, context));
   const auto another = options.also ? options.also(scenario) : nullptr;
-  EndsEarly observer({stopwatch, keeper ? &*keeper : nullptr, another.get()});
+  std::optional<FailureRecorder> recorder;
+  if (keeper && options.launcher) recorder.emplace(scenario, *options.launcher, context.suite);
+  EndsEarly observer(
+      {stopwatch, keeper ? &*keeper : nullptr, another.get(), recorder ? &*recorder : nullptr});
   execute.observer = &observer;
-  Verdict verdict = ExecuteWith(scenario, driver, context.suite, context.files, execute).verdict;
+  Executed executed = ExecuteWith(scenario, driver, context.suite, context.files, execute);
+  Verdict& verdict = executed.verdict;
   if (stopwatch != nullptr) stopwatch->Book(Profile::kJudging);
   if (another) Ask(*another, scenario, verdict);
   if (keeper) {
     const Status kept = keeper->End(TextOf(scenario, context.suite), verdict, driver);
     if (!kept.ok()) return HarnessError(scenario, kept.message());
+  }
+  if (recorder) {
+    Verdict settled = verdict;
+    if (options.settle) options.settle(settled);
+    const size_t step = executed.findings.empty() ? executed.last : executed.findings.front().step;
+    const Status saved =
+        recorder->Save(settled, step, driver, context.files, FolderFor(scenario, context));
+    if (!saved.ok()) return HarnessError(scenario, saved.message());
   }
   return WithRecords(std::move(verdict), scenario, driver);
 }
@@ -347,6 +361,25 @@ Status RunAll(const std::vector<Scenario>& scenarios, const Context& context, In
   return {};
 }
 
+// Names the report of a new failure if there is one, and otherwise that of a known defect.
+void NoteSavedReports(const RunOptions& options, env::FileSystem& files,
+                      verdict::RunSummary& summary) {
+  std::vector<std::string> reports;
+  for (const Verdict& verdict : summary.verdicts) {
+    const auto findings = BlamedFindings(verdict);
+    const std::string path =
+        options.keep + "/" + verdict.scenario + "/" + reproduction::kReportFile;
+    if (!findings.empty() && files.Exists(path))
+      reports.insert(findings.front().known.empty() ? reports.begin() : reports.end(), path);
+  }
+  if (reports.empty()) return;
+  summary.notices.push_back(
+      (reports.size() == 1 ? "The report for the server's maintainers is "
+                           : std::to_string(reports.size()) +
+                                 " reports for the server's maintainers were saved, such as ") +
+      reports.front());
+}
+
 }  // namespace
 
 Result<std::unique_ptr<driver::Driver>> ReferenceFor(const Scenario& scenario,
@@ -407,6 +440,7 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
   }
   summary.verdicts = verdicts.Take();
   AddBrokenClaims(suite, summary);
+  if (options.launcher && !options.keep.empty()) NoteSavedReports(options, files, summary);
   if (summary.verdicts.size() < scenarios.size()) summary.interrupted = Interruption::Signal();
   EndSummary(summary, began, clock);
   return summary;

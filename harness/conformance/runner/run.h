@@ -17,6 +17,10 @@
 #include "harness/scenario/verdict/progress.h"
 #include "harness/scenario/verdict/verdict.h"
 
+namespace atrest::reproduction {
+struct Launcher;
+}  // namespace atrest::reproduction
+
 namespace atrest::runner {
 
 using suite::Suite;
@@ -47,6 +51,8 @@ struct RunOptions {
   Profile* profile = nullptr;  // where times are added up, shared with the jobs; null for none
   bool strict = false;
   std::string keep;  // directory that keeps the run, to be judged again; "": nothing is kept
+  // If it is set, each failure in a saved run gets a report for the server's maintainers.
+  std::shared_ptr<const reproduction::Launcher> launcher;
   // Fresh references, for what is judged by comparison; none: such scenarios are undecided.
   driver::DriverFactory make_reference;
   // Failures of other requirements do not count; empty: all do.

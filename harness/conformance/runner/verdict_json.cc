@@ -15,7 +15,8 @@ namespace atrest::verdict {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashPoint, step, call, states, bad, weakest)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashTimeline, points, states, bad, left_out, unencrypted)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(CrashExample, cause, model, states, points, workload, calls,
-                                   dropped, acknowledged, served, log, unencrypted, replay)
+                                   dropped, acknowledged, served, log, unencrypted, replay, summary,
+                                   report, is_comparison)
 
 }  // namespace atrest::verdict
 

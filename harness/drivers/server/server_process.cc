@@ -7,8 +7,8 @@
 #include <csignal>
 #include <utility>
 
-#include "harness/drivers/server/fill_in.h"
-#include "harness/scenario/settings.h"
+#include "harness/drivers/server/command_line.h"
+#include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::driver {
@@ -28,105 +28,6 @@ std::string ControlIn(const std::string& scratch) {
   std::string path = scratch + "/control";
   if (path.size() < sizeof(sockaddr_un::sun_path)) return path;
   return "/tmp/" + scratch.substr(scratch.rfind('/') + 1) + ".control";
-}
-
-// Builds the arguments of one start, option after option.
-class CommandLine {
- public:
-  CommandLine(const TargetFile& target, std::map<std::string, std::string> values)
-      : target_(target), values_(std::move(values)) {
-    Add(target.arguments);
-  }
-
-  void Add(const std::vector<std::string>& templates) {
-    for (std::string& text : FillIn(templates, values_)) arguments_.push_back(std::move(text));
-  }
-  void Option(const char* name, const std::string& value) {
-    const auto spelling = target_.options.find(name);
-    if (spelling == target_.options.end()) {
-      missing_ = name;
-      return;
-    }
-    values_["value"] = value;
-    Add(spelling->second);
-  }
-  void Append(const std::string& argument) { arguments_.push_back(argument); }
-
-  Result<std::vector<std::string>> Take() {
-    if (missing_.empty()) return std::move(arguments_);
-    return Status(Code::kUnsupported, "the target has no option \"" + missing_ + "\"");
-  }
-
- private:
-  const TargetFile& target_;
-  std::map<std::string, std::string> values_;
-  std::vector<std::string> arguments_;
-  std::string missing_;
-};
-
-// The configuration file's section with the limits of channels.
-std::string ConfigOf(const std::map<std::string, scenario::ChannelLimits>& channels) {
-  std::string text = "streaming: {\n store_limits: {\n  channels: {\n";
-  for (const auto& [name, limits] : channels) {
-    text += "   \"" + name + "\": {";
-    for (const scenario::Limit& limit : scenario::AllLimits()) {
-      if (!limits.contains(limit.name)) continue;
-      const std::string value = std::to_string(limits.at(limit.name));
-      text += std::string(" ") + limit.config_name + ": " +
-              (limit.is_time ? "\"" + value + "ms\"" : value) + ",";
-    }
-    text += " }\n";
-  }
-  return text + "  }\n }\n}\n";
-}
-
-Status AddConfig(const scenario::Settings& settings, const Keys& keys, const std::string& path,
-                 CommandLine& line, const TargetFile& target) {
-  if (!settings.config && settings.channels.empty()) return Status();
-  if (settings.config && !settings.channels.empty())
-    return Status(Code::kInvalid, "limits of channels beside a configuration: write them there");
-  if (target.config.empty())
-    return Status(Code::kUnsupported, "the target takes no configuration file");
-  const std::string text =
-      settings.config ? WithKeys(*settings.config, keys) : ConfigOf(settings.channels);
-  env::PosixFileSystem files;
-  ATREST_TRY(env::WriteWhole(files, path, AsBytes(text)));
-  line.Add(target.config);
-  return Status();
-}
-
-Result<std::vector<std::string>> ArgumentsOf(const TargetFile& target, const Place& place,
-                                             uint16_t port, const std::string& control,
-                                             const scenario::Settings& s, const Keys& keys) {
-  if (s.key_variable && target.key_variable.empty())
-    return Status(Code::kUnsupported, "the target has no variable for a key");
-  const std::string config = place.scratch + "/" + kConfigFile;
-  const std::string source = FillIn({WithKeys(s.sql_source.value_or("{source}"), keys)},
-                                    {{"source", place.data_source}, {"store", place.store}})
-                                 .front();
-  CommandLine line(target, {{"port", std::to_string(port)},
-                            {"store", place.store},
-                            {"scratch", place.scratch},
-                            {"control", control},
-                            {"config", config},
-                            {"driver", target.database},
-                            {"source", source},
-                            {"seed", std::to_string(place.seed)},
-                            {"now_ns", std::to_string(place.now_ns)}});
-  const auto& persistent = target.database.empty() ? target.file_store : target.sql_store;
-  line.Add(s.store == "memory" ? target.memory_store : persistent);
-  line.Add(target.control);
-  for (const scenario::Setting& setting : scenario::AllSettings()) {
-    const auto value = scenario::ValueOf(s, setting);
-    if (!setting.has_option || !value) continue;
-    const std::string text = scenario::TextOf(*value);
-    line.Option(setting.name, setting.form == scenario::Setting::Form::kKey ? keys.at(text) : text);
-  }
-  ATREST_TRY(AddConfig(s, keys, config, line, target));
-  for (const std::string& argument : s.arguments) {
-    line.Append(WithKeys(Replaced(argument, "{store}", place.store), keys));
-  }
-  return line.Take();
 }
 
 std::vector<std::string> EnvironmentOf(const TargetFile& target, const scenario::Settings& settings,
@@ -161,10 +62,14 @@ Result<std::unique_ptr<Server>> ServerProcess::Start(const TargetFile& target, c
     std::unique_ptr<ServerProcess> server(new ServerProcess(target, std::move(port).value()));
     server->patience_ = place.patience;
     server->control_path_ = target.control.empty() ? "" : ControlIn(place.scratch);
-    auto arguments =
-        ArgumentsOf(target, place, server->port(), server->control_path_, settings, keys);
-    if (!arguments.ok()) return arguments.status();
-    ChildProcess::Command command{target.program, std::move(arguments).value(),
+    ATREST_ASSIGN(StartCommand start, StartCommandOf(target, place, std::to_string(server->port()),
+                                                     server->control_path_, settings, keys));
+    if (start.configuration) {
+      env::PosixFileSystem files;
+      ATREST_TRY(
+          env::WriteWhole(files, place.scratch + "/" + kConfigFile, AsBytes(*start.configuration)));
+    }
+    ChildProcess::Command command{target.program, std::move(start.arguments),
                                   EnvironmentOf(target, settings, keys)};
     command.files = {place.store, place.uncounted};
     command.interrupt = place.interrupt;

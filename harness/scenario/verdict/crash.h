@@ -52,6 +52,10 @@ struct CrashExample {
   std::vector<std::string> log = {};           // Its warnings and errors meanwhile.
   std::string unencrypted = {};                // How an unencrypted store fares, as a sentence.
   std::string replay = {};                     // The command that tests the saved state again.
+  std::string summary = {};                    // The crash and its effect, in one sentence.
+  std::string report = {};                     // The path of the saved report, if there is one.
+  // The example is that of another finding, and only its comparison with no encryption is new.
+  bool is_comparison = false;
 };
 
 }  // namespace atrest::verdict

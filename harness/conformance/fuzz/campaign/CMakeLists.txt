@@ -4,5 +4,5 @@ atrest_library(harness_conformance_fuzz_campaign
   DEPS harness_base harness_conformance_fuzz_generate harness_conformance_fuzz_shrink
        harness_conformance_runner harness_conformance_suite harness_drivers_process
        harness_drivers_server harness_scenario harness_scenario_verdict reference_base
-       reference_env nlohmann_json::nlohmann_json
+       harness_conformance_reproduction reference_env nlohmann_json::nlohmann_json
   TEST_DEPS harness_conformance_targets)

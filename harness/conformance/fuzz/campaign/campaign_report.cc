@@ -56,6 +56,7 @@ Json ToJson(const Report& report, size_t index) {
   json["steps"] = reduced->second.steps;
   json["reproduced"] = reduced->second.reproduced;
   json["minimal"] = reduced->second.complete;
+  if (!reduced->second.report.empty()) json["report"] = reduced->second.report;
   json["replay"] = ReplayCommand(report, reduced->second);
   return json;
 }
@@ -104,6 +105,7 @@ void PrintFailure(const Report& report, size_t index, std::ostream& out) {
                               : ", the best within the limits")
       << " (" << reduced.executions << " executions)\n  replay: " << ReplayCommand(report, reduced)
       << '\n';
+  if (!reduced.report.empty()) out << "  report: " << reduced.report << '\n';
 }
 
 void PrintProperties(const Tally& tally, std::ostream& out) {

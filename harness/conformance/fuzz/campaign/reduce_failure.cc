@@ -5,9 +5,11 @@
 #include <sstream>
 
 #include "harness/conformance/fuzz/shrink/reproduce.h"
+#include "harness/conformance/runner/failure_recorder.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
 #include "harness/scenario/print.h"
+#include "reference/base/assign.h"
 
 namespace atrest::campaign {
 namespace {
@@ -23,6 +25,50 @@ bool AreOf(verdict::Suite suite, const std::vector<std::string>& ids,
   });
 }
 
+std::string ReportFolderOf(const Failure& failure, const ReduceOptions& options) {
+  return options.directory + "/" + NameOf(failure);
+}
+
+// Executes the reduced scenario once more, and saves a report if it fails in the same way.
+Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, const Cases& cases,
+                  const ReduceOptions& options, env::FileSystem& files) {
+  const shrink::Bench bench = cases.BenchFor();
+  driver::DriverOptions made;
+  made.seed = bench.seed;
+  ATREST_ASSIGN(const auto target, bench.make_driver(made));
+  runner::FailureRecorder recorder(scenario, options.launcher, bench.suite);
+  runner::ExecuteOptions how;
+  how.oracles = runner::ExecuteOptions::Oracles::kAll;
+  how.observer = &recorder;
+  std::unique_ptr<driver::Driver> reference;
+  if (scenario.suite == verdict::Suite::kCompatibility) {
+    ATREST_ASSIGN(reference, bench.make_reference(made));
+    how.reference = reference.get();
+  }
+  auto executed = runner::ExecuteWith(scenario, *target, bench.suite, bench.fixtures, how);
+  verdict::Verdict& verdict = executed.verdict;
+  const auto found = std::ranges::find_if(executed.findings, [&](const runner::Found& one) {
+    return shrink::FingerprintOf(failure.suite, one.finding) == failure.fingerprint();
+  });
+  if (found != executed.findings.end()) {
+    verdict.kind = verdict::Kind::kFail;
+    verdict.oracle = found->finding.oracle;
+    verdict.requirement = found->finding.requirement.empty() ? scenario.requirements.front()
+                                                             : found->finding.requirement;
+    verdict.message = found->finding.message;
+    executed.last = found->step;
+  } else if (verdict.kind == verdict::Kind::kFail ||
+             failure.kind.str() != verdict::NameOf(verdict.kind)) {
+    return {};
+  }
+  verdict.title = generate::Properties()[failure.property].sentence;
+  const std::string folder = ReportFolderOf(failure, options);
+  ATREST_TRY(files.MakeDirectories(folder));
+  ATREST_TRY(env::WriteWhole(files, folder + "/scenario.json",
+                             AsBytes(scenario::PrintScenario(scenario))));
+  return recorder.Save(verdict, executed.last, *target, files, folder);
+}
+
 // Done in a process of its own.
 Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOptions& options,
                   env::FileSystem& files, env::Clock& clock, Reduced& reduced) {
@@ -35,6 +81,7 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
     fingerprint.requirement = given.requirements.front();
   if (failure.disputed) fingerprint.kind = verdict::NameOf(verdict::Kind::kFail);
   ATREST_TRY(files.MakeDirectories(options.directory));
+  ATREST_TRY(reproduction::RemoveFailure(files, ReportFolderOf(failure, options)));
   // What never comes again is kept as it was.
   const std::string text = scenario::PrintScenario(given);
   ATREST_TRY(env::WriteWhole(files, reduced.file, AsBytes(text)));
@@ -52,9 +99,10 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
   reduced.complete = minimum.value().complete;
   if (!reduced.reproduced) return Status();
   reduced.steps = minimum.value().scenario.steps.size();
-  const std::string smallest = scenario::PrintScenario(
-      Citing(failure, minimum.value().scenario, cases.suite().requirements()));
-  return env::WriteWhole(files, reduced.file, AsBytes(smallest));
+  const scenario::Scenario smallest =
+      Citing(failure, minimum.value().scenario, cases.suite().requirements());
+  ATREST_TRY(env::WriteWhole(files, reduced.file, AsBytes(scenario::PrintScenario(smallest))));
+  return failure.disputed ? Status() : SaveReport(failure, smallest, cases, options, files);
 }
 
 // What the process that reduces says: the figures, and behind them the text of an error.
@@ -140,6 +188,9 @@ std::vector<Result<Reduced>> ReduceAll(const std::vector<Failure>& failures, con
     Reduced reduced = unreduced(piece);
     if (!answer) reduced.trouble = "the process that reduced ended by " + how;
     const Status heard = answer ? Hear(*answer, reduced) : Status();
+    const std::string report =
+        ReportFolderOf(failures[piece], options) + "/" + reproduction::kReportFile;
+    if (files.Exists(report)) reduced.report = report;
     all[piece] = heard.ok() ? Result<Reduced>(std::move(reduced)) : Result<Reduced>(heard);
   };
   jobs.is_stopped = [] { return runner::Interruption::Signal() != 0; };

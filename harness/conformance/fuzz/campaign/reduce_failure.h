@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/conformance/fuzz/campaign/cases.h"
+#include "harness/conformance/reproduction/failure_folder.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
 
@@ -22,6 +23,7 @@ struct Reduced {
   uint64_t executions = 0;
   bool complete = false;  // nothing is left to be tried
   std::string trouble;    // what ended it, if not itself: the file may be the case as it was
+  std::string report;     // The path of the report for maintainers, if there is one.
 };
 
 struct ReduceOptions {
@@ -30,6 +32,7 @@ struct ReduceOptions {
   uint64_t executions_max = 150;
   uint64_t jobs = 1;
   int64_t grace_ms = 60'000;  // for the last execution, which may hang
+  reproduction::Launcher launcher = {};
 };
 
 // The name of FAILURE's file: "hardening-H-swap-ideal".

@@ -127,7 +127,7 @@ std::string PropertiesText() {
   std::ostringstream out;
   out << "# Properties\n\n"
          "Each holds for every scenario of its generator: none of "
-         "them\nshows a finding of its requirements (`scenarios/requirements.json`), nor one of "
+         "them\nshows a failure of its requirements (`scenarios/requirements.json`), nor one of "
          "conformance.\n\n"
          "| property | what holds | requirements | suite | needs |\n|---|---|---|---|---|\n";
   for (const Property& property : Properties()) {

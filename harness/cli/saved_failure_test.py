@@ -1,0 +1,108 @@
+#!/usr/bin/env python3
+"""Runs the scripts in the saved folders of failures: saved_failure_test.py PATH-TO-ATREST."""
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import unittest
+
+from program import ATREST, ROOT, TIMEOUT_S, ProgramTest, contents
+
+NOT_REPRODUCED, REPRODUCED, UNKNOWN = range(3)
+ROUND_TRIP = "crypto/round_trip/aes_restart"
+REFERENCE = pathlib.Path(ATREST).with_name("atrest-server")
+
+
+class SavedFailureTest(ProgramTest):
+    def saved(self, scenario, *target):
+        """Runs a scenario, and moves its folder as somebody who sends it away does."""
+        self.report("run", scenario, "--target", *target, "--keep", self.folder / "run")
+        return (self.folder / "run" / scenario).rename(self.folder / "it's $sent")
+
+    def reproduce(self, code, folder, *server):
+        before = contents(folder)
+        done = subprocess.run(["bash", folder / "reproduce.sh", *server], cwd=self.folder,
+                              env={**os.environ, "TMPDIR": str(self.folder), "QUIET": "3"},
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                              timeout=TIMEOUT_S, check=False)
+        self.assertEqual((done.returncode, done.stderr), (code, ""), done.stdout)
+        self.assertEqual(contents(folder), before)
+        return done.stdout
+
+    def test_a_crash_state_of_nats_server_is_reproduced(self):
+        _, document = self.report("crash", "crash/jetstream/change_cipher", "--target", "jetstream",
+                                  "--model", "kill", "--no-tools", "--no-unencrypted",
+                                  "--max-states", 8, "--keep", self.folder / "states")
+        crash = document["scenarios"][0]["crash"]
+        self.assertNotIn("_test_", " ".join(crash["calls"]))
+        report = pathlib.Path(crash["report"])
+        self.assertRegex(report.read_text(), r"(?s)Release:\*\* nats-server: v2.*Cause:\*\* A kill"
+                                             r".*## Expected.*ORDERS: messages 1.*## Seen")
+        self.assertIn('"the key of the crash test"', (report.parent / "server.conf").read_text())
+        self.reproduce(REPRODUCED, report.parent)
+        self.reproduce(UNKNOWN, report.parent, "true")
+        self.assertIn("was not found", self.reproduce(UNKNOWN, report.parent, "./missing"))
+
+    def test_a_loss_is_reproduced_from_an_empty_store_and_not_without_its_cause(self):
+        folder = self.saved("jetstream/keys/no_key_and_stream_made", "jetstream")
+        self.reproduce(REPRODUCED, folder)
+        shutil.copy(folder / "server.conf", folder / "server-2.conf")
+        self.assertIn('"order number one"', self.reproduce(NOT_REPRODUCED, folder))
+
+    def test_a_key_in_the_log_is_found_but_not_printed(self):
+        folder = self.saved("jetstream/disk/reload", "jetstream")
+        output = self.reproduce(REPRODUCED, folder) + (folder / "REPORT.md").read_text()
+        for key in json.loads((folder / "scenario.json").read_text())["keys"].values():
+            self.assertNotIn(key, output)
+
+    def test_what_only_a_store_reader_sees_is_left_unknown(self):
+        folder = self.saved("jetstream/disk/erased", "jetstream")
+        self.assertIn("cannot check", self.reproduce(UNKNOWN, folder))
+
+    def test_a_scenario_that_passes_has_no_report(self):
+        self.assertFalse((self.saved(ROUND_TRIP, "inproc") / "REPORT.md").exists())
+
+    def test_tampering_that_fuzz_finds_is_reproduced_from_the_changed_store(self):
+        path = self.folder / "fuzz.json"
+        self.ended(0, "fuzz", "--target", "reference", "--property", "property/tamper/replay",
+                   "--cases", 1, "--keep", self.folder / "kept", "--shrink-time", 600,
+                   "--json", path)
+        [report] = [pathlib.Path(one["report"]) for one in json.loads(path.read_text())["failures"]
+                    if one["requirement"] == "H-replay"]
+        self.assertIn("a copy of `start-store/`", report.read_text())
+        self.reproduce(REPRODUCED, report.parent, REFERENCE)
+
+    def test_an_adapter_that_stores_plaintext_is_told_from_one_that_encrypts(self):
+        adapter = f"{sys.executable} -B {ROOT}/adapters/python/adapter.py"
+        careless = self.write("careless.sh",
+                              f"sed -u 's/\"encrypt\":true/\"encrypt\":false/' | {adapter}\n")
+        folder = self.saved(ROUND_TRIP, f"stdio:sh {careless}")
+        self.reproduce(REPRODUCED, folder)
+        self.reproduce(NOT_REPRODUCED, folder, adapter)
+
+    def test_the_texts_of_a_scenario_stay_text(self):
+        text = "$(touch made) `touch made` '\" <b>\\"
+        root = self.folder / "root"
+        (root / "scenarios").mkdir(parents=True)
+        for path in (ROOT / "scenarios").glob("*.json"):
+            shutil.copy(path, root / "scenarios")
+        for name in ("harness", "fixtures", "docs"):
+            (root / name).symlink_to(ROOT / name)
+        (root / "scenarios/own").mkdir()
+        self.write("root/scenarios/own/texts.json", json.dumps({
+            "title": text, "requirement": ["J-acked-stored"], "suite": "conformance",
+            "level": "MUST", "needs": ["file", "jetstream"], "keys": {"K": text},
+            "steps": [{"start": {"key_option": "K"}}, {"make_stream": {"stream": "S"}},
+                      {"publish": {"channel": "S", "payloads": [text, "@a", "", "\0\n\u00e9\0"]}},
+                      {"read": {"channel": "S"}, "as": "all"}],
+            "expect": [{"step": "all", "receives": []}]}))
+        folder = self.saved("own/texts", "jetstream", "--root", root)
+        self.assertIn(text, self.reproduce(REPRODUCED, folder))
+        self.assertEqual(list(self.folder.glob("made")), [])
+        self.assertIn(r"\<b\>", (folder / "REPORT.md").read_text().splitlines()[0])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,77 @@
+#include "harness/conformance/reproduction/transcript.h"
+
+#include "harness/base/text.h"
+#include "harness/conformance/reproduction/shell_text.h"
+#include "harness/stores/sealing.h"
+#include "reference/base/bytes.h"
+
+namespace atrest::reproduction {
+namespace {
+
+// This must agree with `describe` in shell/server.sh.
+std::string DescribeDelivery(const verdict::Delivery& message) {
+  constexpr size_t kTextMax = 60;
+  constexpr size_t kHashDigits = 12;
+  const std::string& payload = message.payload;
+  const std::string head =
+      "message " + std::to_string(message.sequence) + " on " + message.subject + ": ";
+  if (payload.size() <= kTextMax && IsPrintableAscii(payload)) return head + '"' + payload + '"';
+  return head + std::to_string(payload.size()) + " bytes, SHA-256 " +
+         ToHex(stores::Sha256({AsBytes(payload)})).substr(0, kHashDigits);
+}
+
+std::vector<std::string> AnswerLines(const verdict::Outcome& outcome) {
+  std::vector<std::string> lines;
+  std::string error;
+  if (const auto* started = std::get_if<verdict::Started>(&outcome)) {
+    if (!started->ok) return {"refused: " + started->refusal};
+  } else if (const auto* crashed = std::get_if<verdict::Crashed>(&outcome)) {
+    return {"crashed: " + crashed->how};
+  } else if (const auto* published = std::get_if<verdict::Published>(&outcome)) {
+    for (const uint64_t sequence : published->sequences)
+      lines.push_back("acknowledged as message " + std::to_string(sequence));
+    lines.resize(published->acked, "acknowledged");
+    error = published->error;
+  } else if (const auto* read = std::get_if<verdict::Read>(&outcome)) {
+    for (const verdict::Delivery& each : read->deliveries) lines.push_back(DescribeDelivery(each));
+    error = read->error;
+    if (lines.empty() && error.empty()) return {"no messages"};
+  } else if (const auto* answered = std::get_if<verdict::Answered>(&outcome)) {
+    error = answered->error;
+  } else if (const auto* reply = std::get_if<verdict::Reply>(&outcome)) {
+    return {reply->answered ? "reply: " + reply->bytes : "no answer"};
+  } else if (!std::holds_alternative<verdict::Done>(outcome) &&
+             !std::holds_alternative<verdict::Disk>(outcome)) {
+    return {"no answer"};
+  }
+  if (!error.empty()) lines.push_back("error: " + error);
+  if (lines.empty()) lines.emplace_back("ok");
+  return lines;
+}
+
+}  // namespace
+
+Exchange ExchangeOf(const scenario::Action& action, const std::vector<verdict::Observation>& seen) {
+  Exchange exchange{action};
+  for (const verdict::Observation& one : seen) {
+    if (!one.node.empty()) exchange.nodes.push_back(one.node);
+    for (const verdict::LogLine& line : one.log) {
+      if (line.level == "WRN" || line.level == "ERR" || line.level == "FTL")
+        exchange.has_warned = true;
+    }
+    if (exchange.has_ended) continue;
+    const auto* started = std::get_if<verdict::Started>(&one.outcome);
+    exchange.has_ended = std::holds_alternative<verdict::Crashed>(one.outcome) ||
+                         (started != nullptr && !started->ok);
+    exchange.answer = AnswerLines(one.outcome);
+  }
+  return exchange;
+}
+
+std::string DescribeStep(const Exchange& exchange) {
+  const char* const on = exchange.nodes.size() == 1 ? ", on node " : ", on nodes ";
+  return scenario::Describe(exchange.action) +
+         (exchange.nodes.empty() ? "" : on + Join(exchange.nodes));
+}
+
+}  // namespace atrest::reproduction

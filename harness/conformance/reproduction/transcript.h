@@ -1,0 +1,30 @@
+// The steps that led to a failure, with the server's answers. The answers are in the notation that
+// the functions in shell/ print, so that a script can compare its own with them.
+// Threads: values.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/observation.h"
+
+namespace atrest::reproduction {
+
+struct Exchange {
+  scenario::Action action = {};
+  std::vector<std::string> nodes = {};   // It is empty for a step on the target as a whole.
+  std::vector<std::string> answer = {};  // It has at least one line.
+  bool has_ended = false;                // The server refused to start, or ended by itself.
+  bool has_warned = false;               // It logged a warning or an error.
+  bool shows_failure = false;            // A correct server may answer differently.
+};
+using Transcript = std::vector<Exchange>;
+
+// `seen` has an observation for each node of the step. REQUIRES: it is not empty.
+Exchange ExchangeOf(const scenario::Action& action, const std::vector<verdict::Observation>& seen);
+
+// "stop, on node a".
+std::string DescribeStep(const Exchange& exchange);
+
+}  // namespace atrest::reproduction

@@ -1,0 +1,174 @@
+#include "harness/conformance/runner/failure_recorder.h"
+
+#include <algorithm>
+
+#include "harness/conformance/reproduction/server_commands.h"
+#include "harness/conformance/reproduction/shell_text.h"
+#include "harness/conformance/runner/failure_text.h"
+#include "harness/scenario/kinds.h"
+#include "harness/scenario/needs.h"
+#include "reference/env/folders.h"
+
+namespace atrest::runner {
+namespace {
+
+constexpr char kCopyRoot[] = "/store";
+constexpr char kFirstStoreFolder[] = "start-store";
+
+Status CopyStoreOf(driver::Driver& driver, env::FileSystem& files, const std::string& to) {
+  ATREST_TRY(files.MakeDirectories(to));
+  const Status copied = env::CopyFolder(driver.files(), driver.directory(), files, to);
+  // There may be no store yet, and a running server removes its temporary files.
+  return copied.code() == Code::kNotFound ? Status() : copied;
+}
+
+// The payloads that were published only under encryption, cut to what a script can search for.
+std::vector<std::string> SecretPayloadsOf(const scenario::Scenario& scenario) {
+  constexpr size_t kSearchedMax = 60;
+  std::vector<std::string> secrets;
+  std::string allowed;
+  bool encrypts = false;
+  for (const scenario::Step& step : scenario.steps) {
+    if (const auto* start = scenario::As<scenario::Start>(step.action)) {
+      const scenario::Settings& settings = start->settings;
+      encrypts = (settings.key_option || settings.key_variable) &&
+                 settings.encrypt.value_or(scenario::IsOfJetstream(scenario));
+    } else if (const auto* publish = scenario::As<scenario::Publish>(step.action)) {
+      allowed += publish->channel;
+      for (const std::string& payload : publish->payloads) {
+        if (encrypts) secrets.push_back(payload.substr(0, kSearchedMax));
+        if (!encrypts) allowed += payload;
+      }
+    }
+  }
+  std::erase_if(secrets, [&](const auto& text) { return allowed.find(text) != std::string::npos; });
+  return secrets;
+}
+
+// The first of `secrets` that is in `bytes`, and is too long to be there by chance.
+std::optional<reproduction::Leak> FirstLeak(const std::vector<std::string>& secrets,
+                                            std::string_view bytes, const std::string& path) {
+  constexpr size_t kSearchedMin = 6;
+  for (const std::string& text : secrets) {
+    if (text.size() >= kSearchedMin && reproduction::IsPrintableAscii(text) &&
+        bytes.find(text) != std::string_view::npos)
+      return reproduction::Leak{text, path};
+  }
+  return std::nullopt;
+}
+
+bool IsSilentSinceStart(const reproduction::Transcript& transcript) {
+  for (auto step = transcript.rbegin(); step != transcript.rend(); ++step) {
+    if (step->has_warned || step->has_ended) return false;
+    if (scenario::Is<scenario::Start>(step->action)) break;
+  }
+  return true;
+}
+
+}  // namespace
+
+Status FailureRecorder::Before(size_t index, driver::Driver& driver) {
+  const scenario::Action& action = scenario_.steps[index].action;
+  if (!needs_copy_ || is_interrupt_armed_ || !running_.empty() ||
+      !scenario::Is<scenario::Start>(action))
+    return {};
+  needs_copy_ = false;
+  return CopyStoreOf(driver, copies_[transcript_.size()], kCopyRoot);
+}
+
+Status FailureRecorder::After(size_t index, const scenario::Step& step,
+                              const std::vector<verdict::Observation>& seen,
+                              driver::Driver& /*driver*/) {
+  transcript_.push_back(reproduction::ExchangeOf(step.action, seen));
+  indices_.push_back(index);
+  output_ += seen.front().output;
+  if (!reproduction::IsScriptable(step.action, launcher_)) needs_copy_ = true;
+  if (scenario::Is<scenario::Interrupt>(step.action)) is_interrupt_armed_ = true;
+  for (const verdict::Observation& one : seen) {
+    const auto* started = std::get_if<verdict::Started>(&one.outcome);
+    if (started == nullptr && !scenario::Is<scenario::Stop, scenario::Kill>(step.action)) continue;
+    is_interrupt_armed_ = false;
+    const bool is_for_all = one.node.empty() && scenario_.cluster;
+    for (const std::string& node : is_for_all ? reproduction::NodeNamesOf(scenario_.cluster)
+                                              : std::vector<std::string>{one.node}) {
+      running_.erase(node);
+      if (started != nullptr && started->ok) running_.insert(node);
+    }
+  }
+  return {};
+}
+
+// A script compares sequences, subjects, payloads and error codes, but no files and no wording.
+bool FailureRecorder::ShowsInAnswer(const verdict::Finding& finding, size_t step) const {
+  const scenario::Step& failed = scenario_.steps[step];
+  if (finding.oracle.empty()) return true;  // The server has crashed, or has not answered.
+  if (finding.oracle == "disk" || finding.oracle == "reference" ||
+      scenario::Is<scenario::Inspect>(failed.action))
+    return false;
+  return std::ranges::none_of(scenario_.expectations, [&](const scenario::Expectation& wanted) {
+    return wanted.step == failed.label &&
+           (wanted.errors || wanted.warnings || wanted.refusal || wanted.exit_code ||
+            wanted.redelivered || !wanted.answer.value_or("").empty());
+  });
+}
+
+// A saved store would hold its plaintext whichever server is tried, so it is not searched.
+std::optional<reproduction::Leak> FailureRecorder::LeakOf(const verdict::Finding& finding,
+                                                          bool is_from_empty,
+                                                          driver::Driver& driver) const {
+  constexpr uint64_t kSearchedFileMax = uint64_t{64} << 20;
+  std::vector<std::string> secrets = SecretPayloadsOf(scenario_);
+  for (const auto& [name, key] : scenario_.keys) secrets.push_back(key);
+  if (finding.requirement == "H-secret-in-log") return FirstLeak(secrets, output_, "");
+  const bool is_about_names = finding.requirement == "H-js-names";
+  for (const scenario::Step& step : scenario_.steps) {
+    const auto* publish = scenario::As<scenario::Publish>(step.action);
+    if (is_about_names && publish != nullptr) secrets.push_back(publish->channel);
+  }
+  const auto paths = env::ListFiles(driver.files(), driver.directory());
+  if (!is_from_empty || !paths.ok()) return std::nullopt;
+  for (const std::string& path : paths.value()) {
+    if (finding.message.find(path) == std::string::npos) continue;
+    const auto bytes =
+        env::ReadWhole(driver.files(), driver.directory() + "/" + path, kSearchedFileMax);
+    if (!bytes.ok()) continue;
+    auto leak =
+        FirstLeak(secrets, AsText(bytes.value()), is_about_names ? "store/" + path : "store");
+    if (leak) return leak;
+  }
+  return std::nullopt;
+}
+
+Status FailureRecorder::Save(const verdict::Verdict& verdict, size_t step, driver::Driver& driver,
+                             env::FileSystem& files, const std::string& folder) {
+  const std::vector<verdict::Finding> findings = BlamedFindings(verdict);
+  if (findings.empty() || transcript_.empty()) return {};
+  const verdict::Finding& finding = findings.front();
+  reproduction::Failure failure{
+      .keys = scenario_.keys, .cluster = scenario_.cluster, .transcript = transcript_};
+  const bool shows = finding.message == verdict.message && ShowsInAnswer(finding, step);
+  if (shows) {
+    while (failure.transcript.size() > 1 && indices_[failure.transcript.size() - 1] > step)
+      failure.transcript.pop_back();
+    failure.transcript.back().shows_failure = true;
+    failure.is_silent = (finding.oracle == "ideal" || finding.oracle == "tampering") &&
+                        !scenario_.cluster && IsSilentSinceStart(failure.transcript);
+  }
+  ATREST_TRY(files.RemoveAll(folder + "/" + kFirstStoreFolder));
+  auto copy = copies_.lower_bound(failure.transcript.size());
+  if (copy != copies_.begin()) {
+    failure.first_step = (--copy)->first;
+    failure.first_store = kFirstStoreFolder;
+    ATREST_TRY(env::CopyFolder(copy->second, kCopyRoot, files, folder + "/" + kFirstStoreFolder));
+  }
+  if (!shows) failure.leak = LeakOf(finding, failure.first_store.empty(), driver);
+  if (const std::string store = folder + "/store"; driver.directory() != store) {
+    ATREST_TRY(files.RemoveAll(store));
+    ATREST_TRY(CopyStoreOf(driver, files, store));
+  }
+  failure.release = ReleaseOf(driver.Info());
+  DescribeFailure(verdict, suite_.requirements(), failure);
+  return reproduction::WriteFailure(failure, launcher_, files, folder);
+}
+
+}  // namespace atrest::runner

@@ -1,0 +1,115 @@
+#include "harness/drivers/server/command_line.h"
+
+#include <utility>
+
+#include "harness/drivers/server/fill_in.h"
+#include "harness/scenario/settings.h"
+#include "reference/base/assign.h"
+
+namespace atrest::driver {
+namespace {
+
+using Keys = std::map<std::string, std::string>;
+
+// Builds the arguments of one start, option after option.
+class CommandLine {
+ public:
+  CommandLine(const TargetFile& target, std::map<std::string, std::string> values)
+      : target_(target), values_(std::move(values)) {
+    Add(target.arguments);
+  }
+
+  void Add(const std::vector<std::string>& templates) {
+    for (std::string& text : FillIn(templates, values_)) arguments_.push_back(std::move(text));
+  }
+  void Option(const char* name, const std::string& value) {
+    const auto spelling = target_.options.find(name);
+    if (spelling == target_.options.end()) {
+      missing_ = name;
+      return;
+    }
+    values_["value"] = value;
+    Add(spelling->second);
+  }
+  void Append(const std::string& argument) { arguments_.push_back(argument); }
+
+  Result<std::vector<std::string>> Take() {
+    if (missing_.empty()) return std::move(arguments_);
+    return Status(Code::kUnsupported, "the target has no option \"" + missing_ + "\"");
+  }
+
+ private:
+  const TargetFile& target_;
+  std::map<std::string, std::string> values_;
+  std::vector<std::string> arguments_;
+  std::string missing_;
+};
+
+// The configuration file's section with the limits of channels.
+std::string ConfigOf(const std::map<std::string, scenario::ChannelLimits>& channels) {
+  std::string text = "streaming: {\n store_limits: {\n  channels: {\n";
+  for (const auto& [name, limits] : channels) {
+    text += "   \"" + name + "\": {";
+    for (const scenario::Limit& limit : scenario::AllLimits()) {
+      if (!limits.contains(limit.name)) continue;
+      const std::string value = std::to_string(limits.at(limit.name));
+      text += std::string(" ") + limit.config_name + ": " +
+              (limit.is_time ? "\"" + value + "ms\"" : value) + ",";
+    }
+    text += " }\n";
+  }
+  return text + "  }\n }\n}\n";
+}
+
+Status AddConfig(const scenario::Settings& settings, const Keys& keys, StartCommand& command,
+                 CommandLine& line, const TargetFile& target) {
+  if (!settings.config && settings.channels.empty()) return Status();
+  if (settings.config && !settings.channels.empty())
+    return Status(Code::kInvalid, "limits of channels beside a configuration: write them there");
+  if (target.config.empty())
+    return Status(Code::kUnsupported, "the target takes no configuration file");
+  command.configuration =
+      settings.config ? WithKeys(*settings.config, keys) : ConfigOf(settings.channels);
+  line.Add(target.config);
+  return Status();
+}
+
+}  // namespace
+
+Result<StartCommand> StartCommandOf(const TargetFile& target, const Place& place,
+                                    const std::string& port, const std::string& control,
+                                    const scenario::Settings& settings, const Keys& keys) {
+  if (settings.key_variable && target.key_variable.empty())
+    return Status(Code::kUnsupported, "the target has no variable for a key");
+  const std::string config = place.scratch + "/" + kConfigFile;
+  const std::string source = FillIn({WithKeys(settings.sql_source.value_or("{source}"), keys)},
+                                    {{"source", place.data_source}, {"store", place.store}})
+                                 .front();
+  CommandLine line(target, {{"port", port},
+                            {"store", place.store},
+                            {"scratch", place.scratch},
+                            {"control", control},
+                            {"config", config},
+                            {"driver", target.database},
+                            {"source", source},
+                            {"seed", std::to_string(place.seed)},
+                            {"now_ns", std::to_string(place.now_ns)}});
+  const auto& persistent = target.database.empty() ? target.file_store : target.sql_store;
+  line.Add(settings.store == "memory" ? target.memory_store : persistent);
+  line.Add(target.control);
+  for (const scenario::Setting& setting : scenario::AllSettings()) {
+    const auto value = scenario::ValueOf(settings, setting);
+    if (!setting.has_option || !value) continue;
+    const std::string text = scenario::TextOf(*value);
+    line.Option(setting.name, setting.form == scenario::Setting::Form::kKey ? keys.at(text) : text);
+  }
+  StartCommand command;
+  ATREST_TRY(AddConfig(settings, keys, command, line, target));
+  for (const std::string& argument : settings.arguments) {
+    line.Append(WithKeys(Replaced(argument, "{store}", place.store), keys));
+  }
+  ATREST_ASSIGN(command.arguments, line.Take());
+  return command;
+}
+
+}  // namespace atrest::driver
