@@ -74,8 +74,10 @@ class CrashTest(ProgramTest):
                "--fault", "crash/kill-rewritten-in-place", "--no-tools", "--no-unencrypted",
                "--keep", "none", "--known-failures"]
         self.assertIn("kill, after truncate subs.dat", self.ended(1, *run, "none").stdout)
-        self.ended(0, *run, self.write("known.txt", "# Known: https://example.org/1\n"
-                                       "crash/* P6-recovers # kill, after * subs.dat: *\n"))
+        known = self.write("known.txt", "# Known: https://example.org/1\n"
+                           "crash/* P6-recovers # kill, after * subs.dat: *\n")
+        self.assertRegex(self.ended(0, *run, known).stdout,
+                         "(?s)Known defect: A kill .* subs.dat.*KNOWN DEFECTS, exit 0")
 
     def test_the_bound_is_reported(self):
         _, document = self.crash("crash/stan/publish", "--target", "reference", "--no-tools",

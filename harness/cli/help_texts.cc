@@ -141,7 +141,9 @@ constexpr VerbText kVerbs[] = {
      "can attach the copy to a bug report. The structure, sizes, timestamps, ciphers, nonces and "
      "any damage are preserved. The original store is never modified.\n\n"
      "The output also contains a scenario that starts a server on the copy and reads every "
-     "channel. Run it with `atrest replay`."},
+     "channel. Run it with `atrest replay`.\n\n"
+     "JetStream stores cannot be captured. To report a failure of `run`, `fuzz` or `crash` on any "
+     "server, send the folder that --keep saves, which has a report and only the test's data."},
     {"record", kDevelopers,
      "Runs a scenario twice against a server that you trust (the target). Whatever is observed in "
      "both runs becomes the expected result of the scenario and replaces any existing "

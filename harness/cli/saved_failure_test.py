@@ -46,10 +46,10 @@ class SavedFailureTest(ProgramTest):
         self.assertIn("was not found", self.reproduce(UNKNOWN, report.parent, "./missing"))
 
     def test_a_loss_is_reproduced_from_an_empty_store_and_not_without_its_cause(self):
-        folder = self.saved("jetstream/keys/no_key_and_stream_made", "jetstream")
+        folder = self.saved("jetstream/keys/no_key_and_bucket_opened", "jetstream")
         self.reproduce(REPRODUCED, folder)
         shutil.copy(folder / "server.conf", folder / "server-2.conf")
-        self.assertIn('"order number one"', self.reproduce(NOT_REPRODUCED, folder))
+        self.assertIn('"green"', self.reproduce(NOT_REPRODUCED, folder))
 
     def test_a_key_in_the_log_is_found_but_not_printed(self):
         folder = self.saved("jetstream/disk/reload", "jetstream")
@@ -93,10 +93,10 @@ class SavedFailureTest(ProgramTest):
         (root / "scenarios/own").mkdir()
         self.write("root/scenarios/own/texts.json", json.dumps({
             "title": text, "requirement": ["J-acked-stored"], "suite": "conformance",
-            "level": "MUST", "needs": ["file", "jetstream"], "keys": {"K": text},
+            "level": "MUST", "needs": ["file", "jetstream"], "keys": {"K": f"key {text}"},
             "steps": [{"start": {"key_option": "K"}}, {"make_stream": {"stream": "S"}},
                       {"publish": {"channel": "S", "payloads": [text, "@a", "", "\0\n\u00e9\0"]}},
-                      {"read": {"channel": "S"}, "as": "all"}],
+                      {"read": {"channel": "S", "from": "first"}, "as": "all"}],
             "expect": [{"step": "all", "receives": []}]}))
         folder = self.saved("own/texts", "jetstream", "--root", root)
         self.assertIn(text, self.reproduce(REPRODUCED, folder))

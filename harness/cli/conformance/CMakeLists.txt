@@ -3,7 +3,7 @@ atrest_commands(harness_cli_conformance
           judge_command.cc list_command.cc measured_command.cc minimise_command.cc prove_command.cc
           record_command.cc registers.cc replay_command.cc run_command.cc run_lists.cc
           run_reporters.cc
-          run_scorecard.cc scenario_file.cc simulate_command.cc smoke_command.cc
+          run_scorecard.cc scenario_file.cc simulate_command.cc smoke_command.cc target_launcher.cc
   DEPS harness_base harness_cli harness_conformance_bench harness_conformance_crash
        harness_conformance_fuzz_campaign harness_conformance_fuzz_compare
        harness_conformance_fuzz_shrink harness_conformance_judge harness_conformance_judge_cluster
@@ -11,7 +11,7 @@ atrest_commands(harness_cli_conformance
        harness_conformance_runner_capture harness_conformance_sim harness_conformance_suite
        harness_conformance_targets harness_drivers_process harness_drivers_server
        harness_drivers_stdio harness_scenario harness_scenario_verdict harness_stores_keys
-       reference_base reference_env nlohmann_json::nlohmann_json)
+       harness_conformance_reproduction reference_base reference_env nlohmann_json::nlohmann_json)
 
 # Real servers judge the store tools. This program is not installed.
 if(ATREST_TESTS)

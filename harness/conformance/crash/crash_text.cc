@@ -77,7 +77,7 @@ reproduction::Failure FailureOf(const SymptomGroup& group,
                                 .transcript = group.transcript,
                                 .first_store = "store"};
   for (reproduction::Exchange& step : failure.transcript)
-    step.shows_failure = violation.requirement != kNoPlaintext;
+    step.shows_failure = violation.requirement != kNoPlaintext && step.answer.front() != "ok";
   const auto add = [](std::vector<reproduction::Passage>& to, const char* text,
                       const std::vector<std::string>& lines) {
     if (!lines.empty()) to.push_back({text, lines});

@@ -11,6 +11,7 @@
 #include "harness/conformance/report/console_text.h"
 #include "harness/conformance/report/contrast.h"
 #include "harness/conformance/report/crash_report.h"
+#include "harness/conformance/report/crash_summary.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/scenario/verdict/causes.h"
 
@@ -87,7 +88,7 @@ class CausePrinter {
       Line("required",
            verdict.requirement + (claim == summary_.claims.end() ? "" : ": " + claim->second));
     }
-    const Contrast contrast = ContrastOf(verdict.message);
+    const Contrast contrast = ContrastOf(CrashSummaryOr(verdict, verdict.message));
     if (!contrast.where.empty()) Line("where", contrast.where);
     if (!contrast.expected.empty()) Line("expected", contrast.expected);
     Line(contrast.expected.empty() ? "why" : "seen", contrast.seen);
@@ -106,7 +107,7 @@ class CausePrinter {
     const Verdict& verdict = cause.example;
     const size_t more = cause.members.size() - 1;
     Head(verdict, verdict.scenario + (more > 0 ? " and " + std::to_string(more) + " more" : "") +
-                      ": " + Printable(cause.text));
+                      ": " + Printable(CrashSummaryOr(verdict, cause.text)));
   }
 
  private:
@@ -117,6 +118,8 @@ class CausePrinter {
       for (size_t i = first; i < section.lines.size(); ++i)
         Line(i == 0 ? section.label : "", Shortened(section.lines[i], kStepColumnsMax));
     }
+    if (verdict.crash->is_comparison) return;
+    Line("in a list", verdict.message);
     if (!verdict.replay.empty()) out_ << Label("again") << Printable(verdict.replay) << '\n';
   }
   void Head(const Verdict& verdict, const std::string& text) const {

@@ -8,6 +8,7 @@
 #include "harness/base/page_assets.h"
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/conformance/report/crash_summary.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/html_data.h"
 #include "harness/conformance/report/html_detail.h"
@@ -72,7 +73,7 @@ void AddCause(pugi::xml_node parent, const verdict::Cause& cause, const RunSumma
   const Verdict& first = cause.example;
   pugi::xml_node head = AddElement(parent, "summary");
   AddElement(head, "span", std::string("kind ") + verdict::ShownKind(first), VerdictLabel(first));
-  AddElement(head, "span", "message", cause.text);
+  AddElement(head, "span", "message", CrashSummaryOr(cause.example, cause.text));
   AddElement(head, "span", "count", first.requirement);
   AddElement(head, "span", "count", Counted(cause.members.size(), "scenario"));
   pugi::xml_node body = AddElement(parent, "div", "detail");

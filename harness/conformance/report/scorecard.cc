@@ -8,6 +8,7 @@
 
 #include "harness/base/text.h"
 #include "harness/conformance/report/contrast.h"
+#include "harness/conformance/report/crash_summary.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/known_failures.h"
@@ -227,8 +228,9 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
   scorer.Finish();
   for (const verdict::Cause& cause : verdict::CausesOf(summary)) {
     if (!HasFailed(cause.example)) continue;
-    card.failures.push_back({FailureSentence(cause.text), cause.example.requirement,
-                             cause.example.suite, FailsTheRun(cause, summary)});
+    card.failures.push_back({CrashSummaryOr(cause.example, FailureSentence(cause.text)),
+                             cause.example.requirement, cause.example.suite,
+                             FailsTheRun(cause, summary)});
     for (const size_t member : cause.members)
       card.failures.back().scenarios.push_back(summary.verdicts[member].scenario);
   }

@@ -161,7 +161,11 @@ Status FailureRecorder::Save(const verdict::Verdict& verdict, size_t step, drive
     failure.first_store = kFirstStoreFolder;
     ATREST_TRY(env::CopyFolder(copy->second, kCopyRoot, files, folder + "/" + kFirstStoreFolder));
   }
-  if (!shows) failure.leak = LeakOf(finding, failure.first_store.empty(), driver);
+  // Several oracles may report the same leak, and not all of them name the file.
+  for (const verdict::Finding& each : findings) {
+    if (!shows && !failure.leak && each.requirement == finding.requirement)
+      failure.leak = LeakOf(each, failure.first_store.empty(), driver);
+  }
   if (const std::string store = folder + "/store"; driver.directory() != store) {
     ATREST_TRY(files.RemoveAll(store));
     ATREST_TRY(CopyStoreOf(driver, files, store));

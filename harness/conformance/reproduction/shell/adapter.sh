@@ -8,7 +8,7 @@ launch() {
   mkfifo "$work/requests" "$work/answers"
   bash -c "exec env $adapter" <"$work/requests" >"$work/answers" 2>>"$work/adapter.log" &
   pids[adapter]=$!
-  disown
+  disown 2>/dev/null
   exec 3>"$work/requests" 4<"$work/answers"
   ask "$hello" >/dev/null
   ((${#answer[@]} == 0)) || give_up 'The adapter does not answer. Usage: bash reproduce.sh COMMAND'

@@ -27,7 +27,7 @@ launch() {
     log_starts[$1]=$(wc -c <"$work/$1.log")
     (cd "$work" && "$2") >>"$work/$1.log" 2>&1 </dev/null 3>&- &
     pids[$1]=$! ports[$1]=$port
-    disown
+    disown 2>/dev/null
     while is_running "$1" && ((SECONDS < until)); do
       sleep 0.05
       log_of "$1" | grep -aqF -e "$3" && return
