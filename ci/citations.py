@@ -53,9 +53,10 @@ def missing_sections(page: str, text: str, position: int) -> list[str]:
 
 
 def anchors_of(page: str) -> set[str]:
-    """The anchors that GitHub makes of the page's headings."""
+    """The anchors that GitHub makes of the page's headings, and those that the page sets itself."""
     headings = re.findall(r"^#+ (.*)", page, re.MULTILINE)
-    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+    made = {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+    return made | set(re.findall(r'<a id="([^"]+)">', page))
 
 
 def errors_in(tree: Mapping[str, str]) -> Iterator[tuple[str, int, str]]:

@@ -2,7 +2,8 @@
 """Writes the tables of docs/server-defects.md and the entries of docs/reference/defects.md.
 
 To add a defect, add an entry to scenarios/defects.json and run this script. A list of known defects
-refers to the entry by citing docs/server-defects.md#ID in a reason. An entry has these members:
+refers to the entry by citing its anchor in a reason, as in docs/server-defects.md#js-1.
+An entry has these members:
 
     id         Its anchor. Reports print it, so it never changes and is never reused.
     section    A key of SECTIONS.
@@ -14,7 +15,7 @@ The other members are optional:
 
     details, log, avoid, recover    Text, which may contain `code`.
     scenarios, workloads            What reproduces it, with `atrest run` and `atrest crash`.
-    see                             URLs, and paths relative to docs/.
+    see                             URLs, and paths from the root of the repository.
     row, reasons                    See harness/conformance/suite/scorecard_rules.h.
 """
 import json
@@ -48,10 +49,11 @@ def load() -> list[Defect]:
 
 
 def table(defects: list[Defect]) -> str:
+    details = REFERENCE.relative_to(GUIDE.parent)
     text = "\n| id | defect | cost | affects |\n|---|---|---|---|\n"
     for defect in sorted(defects, key=lambda one: list(COSTS).index(one["cost"])):
         name = defect["id"]
-        cells = [f'<a id="{name}"></a>[{name}](reference/defects.md#{name})', defect["summary"],
+        cells = [f'<a id="{name}"></a>[{name}]({details}#{name})', defect["summary"],
                  COSTS[defect["cost"]], defect["affects"]]
         text += "| " + " | ".join(cell.replace("|", r"\|") for cell in cells) + " |\n"
     return text
@@ -63,7 +65,7 @@ def entry(defect: Defect) -> str:
         if name in defect:
             facts.append(f"{name.title()}: " + ", ".join(f"`{one}`" for one in defect[name]))
     for link in defect.get("see", ()):
-        facts.append(f"See <{link}>." if "://" in link else f"See [the manual](../{link}).")
+        facts.append(f"See <{link}>." if "://" in link else f"See [the manual](../../{link}).")
     text = f"**{defect['summary']}** {defect.get('details', '')}".rstrip()
     return f"\n### {defect['id']}\n\n{text}\n\n" + "".join(f"- {fact}\n" for fact in facts)
 

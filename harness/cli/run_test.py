@@ -377,7 +377,7 @@ class KeepTest(RunTest):
             names = ("id", "verdict", "oracle", "requirement", "message", "trace", "log")
             self.assertEqual([{name: each[name] for name in names} for each in run["scenarios"]],
                              [{name: each[name] for name in names} for each in again["scenarios"]])
-            count = len(run["scenarios"])
+            count = run["scorecard"]["counts"]["scenarios"]
             self.assertIn(f"{count} of {count} verdicts are as they were", done.stdout)
 
     def test_so_is_one_of_a_server_program(self):

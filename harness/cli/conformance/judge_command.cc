@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <iostream>
 #include <memory>
 
@@ -92,7 +93,8 @@ ExitCode JudgeKept(const JudgeArguments& arguments) {
   const auto summary = Judge(arguments, head, suite, root, reporters.Events(), differences);
   reporters.Finish(summary);
   if (!arguments.reports.quiet) {
-    std::cout << summary.verdicts.size() - differences.size() << " of " << summary.verdicts.size()
+    const size_t count = std::max(report::Applicable(summary).size(), differences.size());
+    std::cout << count - differences.size() << " of " << count
               << " verdicts are as they were in the run\n";
     for (const std::string& line : differences) std::cout << "  " << line << '\n';
   }

@@ -85,7 +85,7 @@ std::string Report(const std::string& format, const verdict::RunSummary& summary
   const auto reporter = MakeReporter(format, out);
   suite::ScorecardRules rules;
   rules.rows = {{"tampering", "Tampering", {}, {"tamper/*"}}, {"other", "Other behaviour"}};
-  rules.defects = {{.id = "x-1",
+  rules.defects = {{.id = "stan-12",
                     .cost = suite::DefectCost::kOther,
                     .summary = "Messages can be swapped.",
                     .reasons = {"It does not check the order"}}};

@@ -83,6 +83,7 @@ struct RowEvidence {
   bool is_contradicted = false;  // Such a scenario has run and has not passed.
   std::set<std::string> failing;
   std::set<verdict::Suite> failing_suites;
+  std::set<size_t> failing_subjects;  // The rows of the violated requirements.
   std::set<DefectKey> defects;
 
   bool Costs(DefectCost cost) const {
@@ -96,6 +97,19 @@ RowResult ResultOfRow(const RowEvidence& evidence, const ScenarioCounts& counts)
   if (!evidence.defects.empty()) return RowResult::kKnownDefects;
   if (counts.run() == 0) return RowResult::kNotTested;
   return evidence.is_shown ? RowResult::kHolds : RowResult::kPartlyTested;
+}
+
+// One mistake often has many causes under one requirement. Those after the first move back, so that
+// a short list still names every kind of failure.
+void PostponeRepeats(std::vector<ScoredFailure>& failures) {
+  std::set<std::string> seen;
+  std::multimap<std::pair<bool, bool>, ScoredFailure> ordered;
+  for (ScoredFailure& failure : failures) {
+    const std::pair rank(!failure.fails_run, !seen.insert(failure.requirement).second);
+    ordered.emplace(rank, std::move(failure));
+  }
+  failures.clear();
+  for (auto& [rank, failure] : ordered) failures.push_back(std::move(failure));
 }
 
 class Scorer {
@@ -165,6 +179,7 @@ class Scorer {
       } else {
         evidence_[*row].failing.insert(verdict.scenario);
         evidence_[*row].failing_suites.insert(violation.suite);
+        evidence_[*row].failing_subjects.insert(subject.value_or(*row));
       }
     }
   }
@@ -199,6 +214,11 @@ class Scorer {
       row.text = "FAILS in " + Counted(evidence.failing.size(), "scenario");
       if (worst != verdict::Suite::kConformance && evidence.failing_suites.size() == 1)
         row.text = std::string("FAILS (") + verdict::NameOf(worst) + " only)";
+      const size_t subject = *evidence.failing_subjects.begin();
+      if (evidence.failing_subjects.size() == 1 && subject != index) {
+        row.text = "FAILS (see " + rules_.rows[subject].id + ")";
+        std::ranges::replace(row.text, '-', ' ');
+      }
     } else if (row.result == RowResult::kKnownDefects) {
       row.text = row.short_text = Counted(evidence.defects.size(), "known defect");
       const bool is_proved = !rules_.rows[index].evidence.empty() && evidence.is_shown &&
@@ -221,7 +241,8 @@ class Scorer {
 
 Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
   Scorecard card;
-  card.target = summary.target + " " + summary.target_version;
+  const bool names_itself = summary.target_version.starts_with(summary.target + " ");
+  card.target = (names_itself ? "" : summary.target + " ") + summary.target_version;
   card.is_complete = IsCompleteRun(summary, rules);
   Scorer scorer(rules, card);
   for (const Verdict* verdict : Applicable(summary)) scorer.Add(*verdict);
@@ -234,6 +255,7 @@ Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
     for (const size_t member : cause.members)
       card.failures.back().scenarios.push_back(summary.verdicts[member].scenario);
   }
+  PostponeRepeats(card.failures);
   return card;
 }
 

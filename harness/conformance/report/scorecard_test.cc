@@ -80,7 +80,14 @@ TEST_F(ScorecardTest, PlaintextInAnyScenarioFailsThePayloads) {
   Add("rotation", "J-change-key").findings = {
       {verdict::Suite::kConformance, "disk", "J-encrypted"}};
   EXPECT_EQ(TextOf("payloads"), "FAILS in 1 scenario");
-  EXPECT_EQ(TextOf("key-rotation"), "FAILS in 1 scenario");
+  EXPECT_EQ(TextOf("key-rotation"), "FAILS (see payloads)");
+}
+
+TEST_F(ScorecardTest, EachViolatedRequirementIsNamedBeforeAnyIsRepeated) {
+  Add("a", "D-01", Kind::kFail).message = "plaintext";
+  Add("b", "D-01", Kind::kFail).message = "more plaintext";
+  Add("c", "K-acked-stored", Kind::kFail).message = "lost";
+  EXPECT_EQ(ScorecardOf(run, rules).failures.at(1).summary, "lost");
 }
 
 TEST_F(ScorecardTest, AWidespreadWeaknessAffectsOnlyItsOwnRow) {
