@@ -22,8 +22,9 @@ from server_process import Server, ServerFailed
 from speed import ROOT, TOOLS_HEADING, UNLIMITED, row, run
 
 KEY = "bench"
-VERBS = ("inspect", "export", "rescue", "reseal", "rehearse", "move")
+VERBS = ("inspect", "audit", "export", "rescue", "reseal", "rehearse", "move")
 MEMORY_MAX_MB = 300
+AUDIT_RATIO_MAX = 1.3  # The time of `audit`, divided by that of `inspect`.
 REHEARSAL_STARTS = 5
 TIMEOUT_S = 3600
 SECTION = """\
@@ -76,10 +77,17 @@ class Figures:
         return row(self.store, *(f"{seconds[name]:.1f}" if name in seconds else ""
                                  for name in ("cp", "consumer", "rehearse", "cipher", "reseal")))
 
+    def audit_ratio(self) -> float | None:
+        if not {"audit", "inspect"} <= self.seconds.keys():
+            return None
+        return self.seconds["audit"] / self.seconds["inspect"]
+
     def misses(self) -> list[str]:
         found = [f"{verb} needs {memory:.0f} MB" for verb, memory in self.memory.items()
                  if memory > MEMORY_MAX_MB]
         seconds = self.seconds
+        if (ratio := self.audit_ratio()) and ratio > AUDIT_RATIO_MAX:
+            found.append(f"audit takes {ratio:.2f} times as long as inspect")
         if "consumer" in seconds and \
                 seconds["rehearse"] / REHEARSAL_STARTS > 2 * seconds["consumer"]:
             found.append("rehearse takes more than twice as long per start as a consumer")
@@ -98,12 +106,16 @@ def anonymous_megabytes(pid: int) -> float:
 class Bench:
     """Measures one store in an empty folder."""
 
-    def __init__(self, options: argparse.Namespace, folder: pathlib.Path, name: str) -> None:
+    def __init__(self, options: argparse.Namespace, folder: pathlib.Path, name: str,
+                 skipped: frozenset[str] = frozenset()) -> None:
         self.options, self.folder, self.figures = options, folder, Figures(name)
+        self.skipped = skipped  # These commands and their baselines are not measured.
         self.store, self.copy = folder / "store", folder / "copy"
         (folder / "new.key").write_text("another key")
 
     def tool(self, verb: str, store: pathlib.Path, *more: object) -> None:
+        if verb in self.skipped:
+            return
         command = [str(word) for word in (self.options.programs / "atrest", verb, store,
                                           "--key", KEY, *more)]
         peak, deadline = 0.0, time.monotonic() + TIMEOUT_S
@@ -121,10 +133,12 @@ class Bench:
         self.figures.memory[verb] = peak
         shutil.rmtree(self.copy, ignore_errors=True)
 
-    def copy_store(self, store: pathlib.Path) -> None:
+    def size_and_copy(self, store: pathlib.Path) -> None:
         self.figures.megabytes = sum(
             path.stat().st_size for path in store.rglob("*") if path.is_file()) / 1e6
         os.sync()
+        if self.skipped >= {"rescue", "reseal", "rehearse"}:
+            return
         with self.figures.timing("cp"):
             run("cp", "-r", store, self.copy)
 
@@ -138,17 +152,20 @@ class Bench:
                 contextlib.closing(jetstream_server.Client(port)) as client:
             for name in names:
                 client.fill(name, count, size)
-        self.copy_store(self.store)
-        with contextlib.ExitStack() as stack, self.figures.timing("consumer"):
-            port = stack.enter_context(jetstream_server.running(server, self.copy, KEY, "aes"))
-            client = stack.enter_context(contextlib.closing(jetstream_server.Client(port)))
-            for name in names:
-                client.consume(name, count, size)
-        with contextlib.ExitStack() as stack, self.figures.timing("cipher"):
-            stack.enter_context(jetstream_server.running(server, self.copy, KEY, "chacha"))
-        shutil.rmtree(self.copy)
+        self.size_and_copy(self.store)
+        if "rehearse" not in self.skipped:
+            with contextlib.ExitStack() as stack, self.figures.timing("consumer"):
+                port = stack.enter_context(jetstream_server.running(server, self.copy, KEY, "aes"))
+                client = stack.enter_context(contextlib.closing(jetstream_server.Client(port)))
+                for name in names:
+                    client.consume(name, count, size)
+        if "reseal" not in self.skipped:
+            with contextlib.ExitStack() as stack, self.figures.timing("cipher"):
+                stack.enter_context(jetstream_server.running(server, self.copy, KEY, "chacha"))
+        shutil.rmtree(self.copy, ignore_errors=True)
         release = ("--server-version", run(server, "-v").split(" v")[-1].strip())
         self.tool("inspect", self.store, "--check", *release)
+        self.tool("audit", self.store)
         self.tool("export", self.store, *release)
         self.tool("rescue", self.store, "--out", self.copy, *release)
         self.reseal(self.store, *release)
@@ -178,13 +195,15 @@ class Bench:
             raft /= "test-cluster"
         else:
             self.fill_stan(count, size, options)
-        self.copy_store(raft if has_raft_log else self.store)
-        shutil.rmtree(self.copy)
+        self.size_and_copy(raft if has_raft_log else self.store)
+        shutil.rmtree(self.copy, ignore_errors=True)
         if has_raft_log:
             self.tool("inspect", raft, "--check")
+            self.tool("audit", raft)
             self.reseal(raft)
         else:
             self.tool("inspect", self.store, "--check", "--", *options)
+            self.tool("audit", self.store)
             self.tool("export", self.store)
             self.tool("rescue", self.store, "--out", self.copy)
             self.reseal(self.store)
@@ -219,11 +238,14 @@ def measure(options: argparse.Namespace) -> list[Figures]:
         for count in (smaller, 10 * smaller):
             began = time.monotonic()
             with tempfile.TemporaryDirectory() as folder:
-                bench = Bench(options, pathlib.Path(folder), description.format(count))
+                bench = Bench(options, pathlib.Path(folder), description.format(count),
+                              frozenset(VERBS) - set(options.verbs))
                 measure_at(bench, count)
             measured.append(bench.figures)
             bench.figures.tools_row()
             bench.figures.baselines_row()
+            if ratio := bench.figures.audit_ratio():
+                print(f"audit took {ratio:.2f} times as long as inspect.")
             print(f"This store took {time.monotonic() - began:.0f} s.\n", flush=True)
     return measured
 
@@ -248,6 +270,8 @@ def main() -> int:
     parser.add_argument("--scale", type=float, default=1, help="a factor on all sizes (default: 1)")
     parser.add_argument("--stores", nargs="+", default=list(STORES), metavar="KIND[=SCALE]",
                         help=f"the stores to measure (default: {' '.join(STORES)})")
+    parser.add_argument("--verbs", nargs="+", default=VERBS, choices=VERBS, metavar="COMMAND",
+                        help="measure only these commands, and leave the page unchanged")
     parser.add_argument("--programs", type=pathlib.Path, default=ROOT / "build/release/bin",
                         help="the folder with atrest and atrest-load")
     parser.add_argument("--page", type=pathlib.Path, default=ROOT / "docs/reference/speed.md")
@@ -256,7 +280,8 @@ def main() -> int:
         if kind.partition("=")[0] not in STORES:
             parser.error(f"no store is called {kind}")
     measured = measure(options)
-    write_section(options, measured)
+    if set(options.verbs) == set(VERBS):
+        write_section(options, measured)
     misses = [miss for figures in measured for miss in figures.misses()]
     print("\n".join(f"MISSED {miss}" for miss in misses) or "All targets are met.")
     return 1 if misses else 0
