@@ -108,7 +108,7 @@ atrest_python_test(cluster_faults SCRIPT harness/cli/cluster_faults_test.py
 atrest_python_test(jetstream_over_the_wire SCRIPT harness/cli/jetstream_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(crosscheck SCRIPT harness/cli/crosscheck_test.py
-  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-crosscheck>")
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-crosscheck>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(reference_over_the_wire SCRIPT harness/cli/reference_test.py
   ARGS "$<TARGET_FILE:atrest>")
 set(adapters_test SCRIPT adapters/adapters_test.py

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""The installed nats-server judges the store tools: crosscheck_test.py ATREST ATREST-CROSSCHECK.
+"""The installed nats-server judges the store tools.
+
+Usage: crosscheck_test.py ATREST ATREST-CROSSCHECK ATREST-SERVER
 
 This is a small part with fixed seeds. `ci/run.py crosscheck` runs many histories on many releases.
 """
@@ -13,6 +15,8 @@ from jetstream_client import SERVER
 from program import ATREST, ROOT, TIMEOUT_S, ProgramTest
 
 CROSSCHECK = os.path.abspath(sys.argv.pop(1))
+REFERENCE = os.path.abspath(sys.argv.pop(1))
+AUDIT_ONLY = ("--verbs", "audit", "--steps", 16, "--shrink", 0)
 
 
 class CrosscheckTest(ProgramTest):
@@ -30,9 +34,34 @@ class CrosscheckTest(ProgramTest):
                                  "--shrink", 0)
         self.assertEqual(report["commands"].keys(),
                          {"inspect", "export", "reseal", "rescue", "rehearse", "restore",
-                          "export-backup"})
+                          "export-backup", "audit"})
         for fact in ("killed", "damaged", "full"):
             self.assertGreater(report["stores"]["total"][fact], 0)
+
+    def test_the_audit_agrees_with_the_search_for_payloads(self):
+        # The reference server stands in for NATS Streaming, which Debian does not package.
+        audits = self.crosscheck(0, ATREST, *AUDIT_ONLY, "--seed", 5, "--single", 3, "--stan", 2,
+                                 "--stan-server", REFERENCE, "--clusters", 1)["audits"]
+        for case, code in (("one key, intact", 0), ("one key, key withheld", 2),
+                           ("one key, key retired", 1), ("never encrypted, key withheld", 1),
+                           ("just encrypted", 1), ("just encrypted, resealed", 0),
+                           ("just rotated", 1), ("just rotated, resealed", 0)):
+            self.assertIn(f"exit_{code}", audits[case], case)
+
+    def test_an_audit_with_a_fixed_answer_is_caught(self):
+        encrypted, plaintext = 6, 7  # These are the seeds of two histories.
+        for code, seed, kind, reason in (
+                (0, plaintext, "false_safe", "1.blk holds a published payload"),
+                (0, encrypted, "false_safe", "without a key"),
+                (1, plaintext, "false_alarm", "resealed"),
+                (2, encrypted, "false_alarm", "one key, intact")):
+            with self.subTest(code=code, seed=seed):
+                script = f'#!/bin/sh\n[ "$1" = audit ] && exit {code}\nexec "{ATREST}" "$@"\n'
+                report = self.crosscheck(1, self.write("fixed-answer", script, True), *AUDIT_ONLY,
+                                         "--single", 1, "--seed", seed)
+                (found,) = report["trials"][0]["examination"]["disagreements"]
+                self.assertEqual(found["kind"], kind)
+                self.assertIn(reason, found["what"])
 
     def test_a_copy_that_is_ahead_of_its_origin_must_be_reported(self):
         trial = ("--single", 1, "--seed", 1, "--steps", 8, "--ending", "copy-ahead",

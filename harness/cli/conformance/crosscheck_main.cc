@@ -31,6 +31,8 @@ constexpr char kDescription[] = R"(Check the store tools against real servers.
 Each trial runs a generated history on a real server, ends it with a stop or a
 kill, and may damage the store. It then runs inspect, export, reseal, rescue,
 rehearse and move, and compares their answers with what a real server serves.
+The answers of audit are compared with a search for the published payloads.
+That needs few server starts, so a run with --verbs audit is much quicker.
 )";
 
 constexpr char kFooter[] = R"(Stores are written to TMPDIR, which should be a tmpfs.

@@ -17,6 +17,10 @@
 
 namespace atrest::crosscheck {
 
+// What a deployment publishes on its own. The second payload is followed by a number.
+inline constexpr char kPayloadBetweenStarts[] = "published between two starts";
+inline constexpr char kPayloadBeforeKill[] = "acknowledged before the kill ";
+
 // How servers are to run on a store.
 struct Setup {
   driver::TargetFile target;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <utility>
 
+#include "harness/conformance/crosscheck/audit_check.h"
 #include "harness/conformance/crosscheck/jetstream/backups.h"
 #include "harness/conformance/crosscheck/jetstream/deployment.h"
 #include "harness/conformance/crosscheck/plans.h"
@@ -71,6 +72,15 @@ class Examiner {
 
   Result<Examination> Run(const Served& before, const std::set<std::string>& verbs) {
     ATREST_ASSIGN(scratch_, driver::TemporaryFolder::Make());
+    if (verbs != std::set<std::string>{"audit"}) ATREST_TRY(CompareWithServers(before, verbs));
+    if (verbs.contains("audit")) Note("audit", Audit(before));
+    result_.log = driver::Replaced(std::move(result_.log), scratch_.path() + "/", "");
+    result_.log = driver::Replaced(std::move(result_.log), folder_ + "/", "");
+    return std::move(result_);
+  }
+
+ private:
+  Status CompareWithServers(const Served& before, const std::set<std::string>& verbs) {
     ATREST_TRY(WriteKeys());
     truth_ = {before, {}, {}, trial_.IsKilled(), trial_.IsDamaged()};
     truth_.has_stale_node = !trial_.StaleNode().empty();
@@ -95,12 +105,9 @@ class Examiner {
         Note(verb, (this->*check)());
     }
     if (!is_stan_) ExamineBackups(verbs);
-    result_.log = driver::Replaced(std::move(result_.log), scratch_.path() + "/", "");
-    result_.log = driver::Replaced(std::move(result_.log), folder_ + "/", "");
-    return std::move(result_);
+    return {};
   }
 
- private:
   void Note(const std::string& verb, Result<Disagreements> found) {
     if (!tool_failure_.ok())
       found = Disagreements{{Disagreement::Kind::kToolFailed, tool_failure_.message()}};
@@ -192,6 +199,10 @@ class Examiner {
     const auto printed = tool_.Run(words, result_.log);
     tool_failure_ = printed.ok() ? read(printed.value()) : printed.status();
     return tool_failure_;
+  }
+
+  ToolCall Caller() {
+    return [this](const Words& words, const auto& read) { return Call(words, {}, read); };
   }
 
   Status CallForAnswer(Words words, const Words& options, Answer& answer) {
@@ -324,9 +335,7 @@ class Examiner {
   }
 
   void ExamineBackups(const std::set<std::string>& verbs) {
-    const ToolCall call = [&](const Words& words, const auto& read) {
-      return Call(words, {}, read);
-    };
+    const ToolCall call = Caller();
     if (verbs.contains("restore")) {
       Note("restore", CheckBackupAndRestore(truth_, Command("backup", stores_),
                                             PlanRestore(setup_, trial_, servers_), call,
@@ -337,6 +346,12 @@ class Examiner {
     const Status copied = env::CopyFolder(files_, folder_ + "/store", files_, copy);
     Note("export-backup", copied.ok() ? CheckExportOfServerBackup(truth_, setup_, copy, call)
                                       : Result<Disagreements>(copied));
+  }
+
+  Result<Disagreements> Audit(const Served& before) {
+    ATREST_ASSIGN(Audits audits, CheckAudit(trial_, before, servers_, Caller(), folder_));
+    result_.audits = std::move(audits.exit_codes);
+    return std::move(audits.disagreements);
   }
 
   Result<Disagreements> Move() {

@@ -18,13 +18,17 @@ constexpr uint64_t kResealSalt = 0x5EA1'0000'0000;
 constexpr uint64_t kChangeSalt = 0xC4A6'0000'0000;
 
 void UseNewKey(Setup& setup) {
-  setup.keys["new"] = kNewKey;
-  setup.settings.key_option = "new";
+  setup.keys[kNewKeyName] = kNewKey;
+  setup.settings.key_option = kNewKeyName;
   if (!driver::IsJetstream(setup.target)) setup.settings.encrypt = true;
 }
 
 void DropPreviousKey(scenario::Settings& settings) {
   settings.previous_key = settings.previous_key_spelling = {};
+}
+
+bool PredatesRotation(const Servers& servers, size_t release) {
+  return servers.releases[release].name.starts_with("2.9.");
 }
 
 }  // namespace
@@ -47,21 +51,18 @@ Setup PlanChange(const Trial& trial, const Servers& servers) {
   Setup setup = trial.LastSetup(servers);
   scenario::Settings& settings = setup.settings;
   const bool is_stan = trial.family == Family::kStan;
-  const auto is_old = [&](size_t release) {
-    return servers.releases[release].name.starts_with("2.9.");
-  };
   const uint64_t change = random.Below(10);
   if (change < 2) {
     settings.cipher = settings.cipher == "AES" ? "CHACHA" : "AES";
   } else if (change < 4) {
     // The second of these forgets to name the old key.
-    const bool rotates = change == 2 && !is_stan && !is_old(trial.LastRelease());
+    const bool rotates = change == 2 && !is_stan && !PredatesRotation(servers, trial.LastRelease());
     DropPreviousKey(settings);
     if (rotates) settings.previous_key = settings.key_option;
     UseNewKey(setup);
   } else if (change < 7 && !is_stan) {
     setup.target.program = servers.releases[trial.other].program;
-    if (is_old(trial.other)) {
+    if (PredatesRotation(servers, trial.other)) {
       DropPreviousKey(settings);
       settings.sync_interval = {};
     }
@@ -69,6 +70,16 @@ Setup PlanChange(const Trial& trial, const Servers& servers) {
     settings.key_option = settings.cipher = {};
     settings.encrypt = {};
   }
+  return setup;
+}
+
+std::optional<Setup> PlanNewKey(const Trial& trial, const Servers& servers) {
+  Setup setup = trial.LastSetup(servers);
+  if (setup.settings.key_option && trial.family != Family::kStan) {
+    if (setup.nodes != 0 || PredatesRotation(servers, trial.LastRelease())) return std::nullopt;
+    setup.settings.previous_key = setup.settings.key_option;
+  }
+  UseNewKey(setup);
   return setup;
 }
 

@@ -21,7 +21,7 @@ NLOHMANN_JSON_SERIALIZE_ENUM(Disagreement::Kind,
                               {Disagreement::Kind::kCaution, kKindNames[4]}})
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Disagreement, kind, what, verb)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Examination, is_served_in_full, has_loss, disagreements, judged,
-                                   undecided)
+                                   undecided, audits)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TrialResult, name, group, is_killed, is_damaged, error,
                                    examination, saved)
 
@@ -64,9 +64,32 @@ CountTable CountByVerb(const std::vector<TrialResult>& results) {
   return table;
 }
 
-std::string PrintCounts(const CountTable& counts, const char* title,
-                        std::vector<std::string> names) {
+CountTable CountAudits(const std::vector<TrialResult>& results) {
+  CountTable table;
+  for (const TrialResult& result : results) {
+    for (const auto& [name, code] : result.examination.audits)
+      ++table[name]["exit_" + std::to_string(code)];
+  }
+  return table;
+}
+
+uint64_t CountAlarmedStores(const std::vector<TrialResult>& results, bool by_audit) {
+  const auto is_alarm = [&](const Disagreement& each) {
+    return each.kind == Disagreement::Kind::kFalseAlarm && (each.verb == "audit") == by_audit;
+  };
+  return static_cast<uint64_t>(std::ranges::count_if(results, [&](const TrialResult& result) {
+    return std::ranges::any_of(result.examination.disagreements, is_alarm);
+  }));
+}
+
+std::vector<std::string> WithKindNames(std::vector<std::string> names) {
   names.insert(names.end(), std::begin(kKindNames), std::end(kKindNames));
+  return names;
+}
+
+std::string PrintCounts(const CountTable& counts, const char* title,
+                        const std::vector<std::string>& names) {
+  if (counts.empty()) return "";
   std::vector<inspect::Column> columns = {{title}};
   for (const std::string& name : names) columns.push_back({name, inspect::Align::kRight});
   inspect::Table table(std::move(columns));
@@ -76,7 +99,7 @@ std::string PrintCounts(const CountTable& counts, const char* title,
       cells.push_back(values.contains(name) ? std::to_string(values.at(name)) : "0");
     table.Add(std::move(cells));
   }
-  return table.Print(0);
+  return table.Print(0) + "\n";
 }
 
 }  // namespace
@@ -107,7 +130,9 @@ std::vector<std::string> FailuresOf(const std::vector<TrialResult>& results) {
     if (total[NameOf(kind)] > 0)
       failures.push_back(NameOf(kind) + (" on " + Counted(total[NameOf(kind)], "store")));
   }
-  const uint64_t alarms = total[NameOf(Kind::kFalseAlarm)];
+  if (const uint64_t stores = CountAlarmedStores(results, /*by_audit=*/true); stores > 0)
+    failures.push_back("false_alarm of audit on " + Counted(stores, "store"));
+  const uint64_t alarms = CountAlarmedStores(results, /*by_audit=*/false);
   if (100 * alarms > kFalseAlarmPercentMax * total["full"]) {
     failures.push_back("false_alarm on " + std::to_string(alarms) + " of " +
                        Counted(total["full"], "store"));
@@ -121,10 +146,11 @@ std::vector<std::string> FailuresOf(const std::vector<TrialResult>& results) {
 
 std::string SummaryText(const std::vector<TrialResult>& results) {
   const std::vector<std::string> failures = FailuresOf(results);
-  return PrintCounts(
-             CountByGroup(results), "stores",
-             {"trials", "undecided", "killed", "damaged", "with_loss", "full", "full_damaged"}) +
-         "\n" + PrintCounts(CountByVerb(results), "command", {"judged"}) + "\n" +
+  return PrintCounts(CountByGroup(results), "stores",
+                     WithKindNames({"trials", "undecided", "killed", "damaged", "with_loss", "full",
+                                    "full_damaged"})) +
+         PrintCounts(CountAudits(results), "audit", {"exit_0", "exit_1", "exit_2", "exit_64"}) +
+         PrintCounts(CountByVerb(results), "command", WithKindNames({"judged"})) +
          (failures.empty() ? "Passed" : "FAILED: " + Join(failures, "; ")) + ".\n";
 }
 
@@ -132,6 +158,7 @@ std::string SummaryJson(const std::vector<TrialResult>& results) {
   const nlohmann::json json = {{"failures", FailuresOf(results)},
                                {"stores", CountByGroup(results)},
                                {"commands", CountByVerb(results)},
+                               {"audits", CountAudits(results)},
                                {"trials", results}};
   return JsonText(json, 1) + "\n";
 }

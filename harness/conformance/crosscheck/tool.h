@@ -5,6 +5,7 @@
 // Threads: one.
 #pragma once
 
+#include <functional>
 #include <set>
 #include <string>
 #include <vector>
@@ -32,6 +33,9 @@ struct Tool {
   // Appends the command and an excerpt of its output to `log`.
   Result<Printed> Run(const Words& arguments, std::string& log) const;
 };
+
+// Runs the tool with the given words, and passes its output to the given function.
+using ToolCall = std::function<Status(const Words&, const std::function<Status(const Printed&)>&)>;
 
 // These add the result of one command to those of the other nodes.
 void AddAnswer(const Printed& printed, Answer& answer);

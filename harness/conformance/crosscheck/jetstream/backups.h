@@ -4,16 +4,12 @@
 // Threads: one.
 #pragma once
 
-#include <functional>
 #include <string>
 
 #include "harness/conformance/crosscheck/tool.h"
 #include "harness/conformance/crosscheck/trial.h"
 
 namespace atrest::crosscheck {
-
-// Runs the tool with the given words, and passes its output to the given function.
-using ToolCall = std::function<Status(const Words&, const std::function<Status(const Printed&)>&)>;
 
 // Returns `source` as it is for the target of a restore: three nodes
 // of the last release of the trial or of a later one. For nats-server 2.9 it is a single server.

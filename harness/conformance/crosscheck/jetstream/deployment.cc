@@ -322,7 +322,7 @@ class JetstreamServers : public JetstreamDeployment {
       std::ranges::replace(subject, '*', 'x');
       std::ranges::replace(subject, '>', 'x');
       // Some streams refuse it, for example those that are sealed or full.
-      const auto answer = connections[account]->Ask(subject, "published between two starts");
+      const auto answer = connections[account]->Ask(subject, kPayloadBetweenStarts);
       if (answer.status().code() == Code::kIo) return answer.status();
     }
     return {};
@@ -348,7 +348,7 @@ class JetstreamServers : public JetstreamDeployment {
   Status PublishTail(const std::string& account, Stream& tail) {
     ATREST_ASSIGN(const auto connection, Connect(account));
     for (uint64_t number = 0; number < kTailMessages; ++number) {
-      const std::string payload = "acknowledged before the kill " + std::to_string(number);
+      const std::string payload = kPayloadBeforeKill + std::to_string(number);
       ATREST_ASSIGN(const std::string answer, connection->Ask(kTailStream, payload));
       const client::Answered ack = client::ReadAnswer(answer);
       if (!ack.ok()) return ack.refusal(kTailStream);

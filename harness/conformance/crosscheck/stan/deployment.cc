@@ -59,7 +59,7 @@ class StanServer : public Deployment {
 
   Status PublishToEach(const Served& served) override {
     for (const auto& [channel, stream] : served.streams)
-      ATREST_TRY(driver_->Publish({channel, {"published between two starts"}}).status());
+      ATREST_TRY(driver_->Publish({channel, {kPayloadBetweenStarts}}).status());
     return {};
   }
 
