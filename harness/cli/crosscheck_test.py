@@ -49,16 +49,17 @@ class CrosscheckTest(ProgramTest):
             self.assertIn(f"exit_{code}", audits[case], case)
 
     def test_an_audit_with_a_fixed_answer_is_caught(self):
-        encrypted, plaintext = 6, 7  # These are the seeds of two histories.
+        # Unlike JetStream's, the histories of these seeds do not depend on the installed release.
+        encrypted, plaintext = 5, 6
         for code, seed, kind, reason in (
-                (0, plaintext, "false_safe", "1.blk holds a published payload"),
+                (0, plaintext, "false_safe", ".dat holds a published payload"),
                 (0, encrypted, "false_safe", "without a key"),
                 (1, plaintext, "false_alarm", "resealed"),
                 (2, encrypted, "false_alarm", "one key, intact")):
             with self.subTest(code=code, seed=seed):
                 script = f'#!/bin/sh\n[ "$1" = audit ] && exit {code}\nexec "{ATREST}" "$@"\n'
                 report = self.crosscheck(1, self.write("fixed-answer", script, True), *AUDIT_ONLY,
-                                         "--single", 1, "--seed", seed)
+                                         "--stan-server", REFERENCE, "--stan", 1, "--seed", seed)
                 (found,) = report["trials"][0]["examination"]["disagreements"]
                 self.assertEqual(found["kind"], kind)
                 self.assertIn(reason, found["what"])
