@@ -53,12 +53,12 @@ class AuditTest(program.ProgramTest):
         """Runs the advised commands. Each store that they write must pass."""
         commands = report["next_steps"][-1]["commands"]
         self.assertTrue(commands)
-        for words in map(shlex.split, commands):
-            done = program.atrest(*words[1:])
-            self.assertIn(done.returncode, (0, 1), done.stderr)
-            out = self.folder / words[words.index("--out") + 1]
+        for command in commands:
+            for words in map(shlex.split, command.split("; ")):
+                done = program.atrest(*words[1:])
+                self.assertIn(done.returncode, (0, 1), done.stderr)
+            out = self.folder / words[-1]
             self.audit(PASS, out, *self.key, *options)
-            shutil.rmtree(out)
 
     def plant(self, store, path, contents):
         (store / path).parent.mkdir(parents=True, exist_ok=True)
@@ -138,12 +138,34 @@ class AuditTest(program.ProgramTest):
         self.follow_advice(report, *old, "--strict")
         config = self.write(
             "nats.conf", f'jetstream {{ key: "{key_of("2.15.1/rotated")}", prev_key: "{KEY}" }}')
-        self.assertEqual(self.audit(FAIL, store, "--", "-c", config)["classes"], report["classes"])
+        self.assertEqual(self.audit(FAIL, store, "--config", config)["classes"], report["classes"])
 
     def test_each_node_of_a_plaintext_cluster_is_resealed(self):
-        report = self.audit(FAIL, self.copy("2.15.1/cluster-plain"), *self.key)
-        self.assertEqual(len(report["next_steps"][-1]["commands"]), 3)
-        self.follow_advice(report)
+        nodes = self.copy("2.15.1/cluster-plain")
+        archive = self.folder / shutil.make_archive(nodes, "tar", nodes)
+        for source, count in ((nodes, 3), (archive, 3), (nodes / "n1/jetstream/$G", 1)):
+            report = self.audit(FAIL, source, *self.key)
+            self.assertEqual(len(report["next_steps"][-1]["commands"]), count)
+            self.follow_advice(report)
+
+    def test_only_one_key_of_a_file_is_current(self):
+        store = self.copy("2.15.1/rotated")
+        new = key_of("2.15.1/rotated")
+        self.write("key", f'KEY="{new}"\n# OLD_KEY="{KEY}"\n')
+        self.audit(UNKNOWN, store, *self.key)
+        self.audit(FAIL, store, *self.key, "--retired-key", KEY)
+        self.write("key", f'jetstream {{\nkey: "{new}"\nprev_key: "{KEY}"\n}}')
+        self.assertIn("several key settings", self.ended(64, "audit", store, *self.key).stderr)
+
+    def test_two_forms_of_a_key_are_two_keys(self):
+        store = self.copy("2.15.1/aes")
+        encoded = self.write("encoded", base64.b64encode(KEY.encode()).decode())
+        report = self.audit(FAIL, store, "--key-file", encoded, "--cipher", "chacha")
+        self.assertNotIn(f"--new-key-file {encoded}", report["next_steps"][-1]["commands"][0])
+        other = self.folder / "other"
+        self.ended(0, "reseal", store, *self.key, "--new-key-file", encoded, "--out", other)
+        self.audit(PASS, other, "--key-file", encoded)
+        self.ended(UNKNOWN, "audit", store, other, "--key-file", encoded)
 
     def test_metadata_fails_only_a_strict_audit(self):
         for name, cause, can_encrypt in (("2.15.1/plain-to-aes", "plaintext-index", True),
@@ -190,6 +212,7 @@ class AuditTest(program.ProgramTest):
                     tar.add(GOLDEN / "2.15.1/plain/store" / ORDERS / "msgs/1.blk", extra)
                 tar.add(store, "data")
             report = self.audit(code, archive, *self.key)
+            self.ended(code, "audit", f"{archive}/", *self.key)
             if extra:
                 self.follow_advice(report)
             else:
@@ -215,7 +238,7 @@ class AuditTest(program.ProgramTest):
                 ("is empty", store, "--retired-key", "\n"),
                 ("AES or CHACHA", store, "--cipher", "rot13"),
                 ("is inside", store, "--html", store / "page.html"),
-                ("key file", store, "--html", self.key[1])):
+                ("not an HTML page", store, "--html", self.key[1])):
             with self.subTest(cause):
                 self.assertIn(cause, self.ended(64, "audit", *arguments, *self.key).stderr)
         self.assertEqual(program.contents(self.folder), before)

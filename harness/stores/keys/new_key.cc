@@ -72,4 +72,25 @@ Result<NewKey> ReadNewKey(const stores::Secret& file) {
   return NewKey{stores::Secret(AsBytes(bare)), bare != text};
 }
 
+Result<stores::Secret> WithOnlyOneKey(const stores::Secret& file) {
+  std::string text(AsText(file.view()));
+  for (const auto peel : {FromUtf16, WithoutBom}) text = peel(text).value_or(text);
+  std::string active;
+  bool has_comment = false;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    const std::string bare = WithoutBlanks(line).value_or(line);
+    const bool is_comment = bare.starts_with('#') || bare.starts_with("//");
+    has_comment = has_comment || is_comment;
+    if (!is_comment) active += line + "\n";
+  }
+  const size_t settings = KeySettingsIn(active).size();
+  if (settings > 1) {
+    return Status(Code::kInvalid,
+                  "it has several key settings; give a file that contains only the key, or give a "
+                  "server's configuration with --config");
+  }
+  return settings == 1 && has_comment ? stores::Secret(AsBytes(active)) : file;
+}
+
 }  // namespace atrest::keys

@@ -18,4 +18,8 @@ struct NewKey {
 // Removes what an editor adds. Of a setting whose name has the word "key", takes only the value.
 Result<NewKey> ReadNewKey(const stores::Secret& file);
 
+// Returns a FILE of settings without its comment lines, which may hold old keys, and any other file
+// unchanged. Fails if the settings have several keys.
+Result<stores::Secret> WithOnlyOneKey(const stores::Secret& file);
+
 }  // namespace atrest::keys

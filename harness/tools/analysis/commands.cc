@@ -41,10 +41,6 @@ std::string Commands::Rescue(std::string_view more) const {
             "--out " + Beside(".rescued") + (more.empty() ? "" : " ") + std::string(more));
 }
 
-std::string Commands::Reseal(std::string_view more) const {
-  return Of("reseal", std::string(more) + " --out " + Beside(".resealed"));
-}
-
 std::string Commands::Export() const { return Of("export", "--out " + Beside(".jsonl")); }
 
 std::string Commands::Path(const std::string& file) const {

@@ -18,9 +18,8 @@ class Commands {
 
   // "atrest VERB STORE KEY-OPTIONS MORE". MORE must be quoted already.
   std::string Of(std::string_view verb, std::string_view more = {}) const;
-  // Each of these writes its output beside the store.
+  // `rescue` into a new directory beside the store, and `export` into a file beside it.
   std::string Rescue(std::string_view more = {}) const;
-  std::string Reseal(std::string_view more) const;
   std::string Export() const;
   // The quoted path of FILE, which is relative to the store.
   std::string Path(const std::string& file) const;

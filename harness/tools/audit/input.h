@@ -14,8 +14,8 @@ namespace atrest::audit {
 
 enum class Depth {
   kEveryByte,
-  // For a caller that has just read all messages, and found them intact and alike. The first payload
-  // of each message file then stands for the file. Messages and nonces are not counted.
+  // For a caller that has just read all messages, and found them intact and alike. The first
+  // payload of each message file then stands for the file. Messages and nonces are not counted.
   kFirstMessage,
 };
 

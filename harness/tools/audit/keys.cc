@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/stores/keys/key_readings.h"
+#include "harness/stores/keys/new_key.h"
 
 namespace atrest::audit {
 namespace {
@@ -34,14 +35,17 @@ Result<Keys> Keys::Of(const std::vector<keys::GivenKey>& current,
         return Status(Code::kInvalid, "the key of " + given.source + " is empty");
     }
   }
-  const stores::NamedKeys forms = current.empty() ? stores::NamedKeys() : FormsOf(current.front());
+  stores::NamedKeys forms;
   for (const keys::GivenKey& given : current) {
-    if (ShareAForm(forms, FormsOf(given))) continue;
-    return Status(Code::kInvalid,
-                  "an audit has one current key, but " + current.front().source + " and " +
-                      given.source +
-                      " differ. Give old keys with --retired-key-file, and audit nodes that have "
-                      "different keys separately");
+    const auto only = keys::WithOnlyOneKey(given.key);
+    ATREST_TRY(only.status().WithPrefix(given.source + ": "));
+    const stores::NamedKeys own = FormsOf({only.value(), given.source});
+    if (forms.empty()) forms = own;
+    if (ShareAForm(forms, own)) continue;
+    return Status(Code::kInvalid, "an audit has one current key, but " + current.front().source +
+                                      " and " + given.source +
+                                      " differ. Give old keys with --retired-key-file, and audit "
+                                      "nodes that have different keys separately");
   }
   Keys result(forms);
   for (const keys::GivenKey& given : retired) {

@@ -1,4 +1,5 @@
-// The current key and the retired keys of an audit, in all the forms that their files may stand for.
+// The current key and the retired keys of an audit, in all the forms that their files may stand
+// for.
 // Errors: kInvalid if the keys contradict each other. No message contains a key.
 // Threads: a Keys object may be shared once it is made.
 #pragma once

@@ -68,7 +68,8 @@ class Tally {
 struct Part {
   enum class Kind { kStream, kRaftLog, kJetStreamRaftGroup, kOther };
 
-  // The directory of one server's store or Raft log, or a dump, as `atrest reseal` would be given it.
+  // The directory of one server's store or Raft log, or a dump, as `atrest reseal` would be given
+  // it.
   std::string store;
   Kind kind = Kind::kOther;
   std::string name = {};  // Of the stream, channel or Raft group; empty for Kind::kOther.

@@ -1,5 +1,5 @@
-// Audits a file that no format recognises. It is searched for the plaintext messages of both kinds of
-// server, also if it is compressed. Whatever else it holds is unknown.
+// Audits a file that no format recognises. It is searched for the plaintext messages of both kinds
+// of server, also if it is compressed. Whatever else it holds is unknown.
 // Errors: none. A file that cannot be read is entered as such. Threads: one.
 #pragma once
 

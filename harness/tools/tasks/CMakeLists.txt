@@ -1,5 +1,5 @@
 atrest_library(harness_tools_tasks
-  SOURCES audit.cc audit_stan_advice.cc
+  SOURCES audit.cc audit_advice.cc
           backup.cc export.cc export_buckets.cc inspect.cc move_source.cc new_store.cc
           raft_inspection.cc recovered_source.cc rehearse.cc rescue.cc reseal.cc
           sql/copy.cc sql/inspection.cc

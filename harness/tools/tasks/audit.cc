@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <iomanip>
 #include <set>
 #include <utility>
 
-#include "harness/base/shell_word.h"
 #include "harness/stores/archive/mounts.h"
 #include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/jetstream/config/server_config.h"
@@ -14,7 +14,7 @@
 #include "harness/tools/audit/report/formats.h"
 #include "harness/tools/audit/sql/audit.h"
 #include "harness/tools/common/opener.h"
-#include "harness/tools/tasks/audit_stan_advice.h"
+#include "harness/tools/tasks/audit_advice.h"
 #include "harness/tools/tasks/new_store.h"
 #include "reference/base/assign.h"
 
@@ -24,11 +24,14 @@ namespace {
 using source::Kind;
 using source::Source;
 
-constexpr audit::Cause kMissingRaftLog{"raft-log-not-given", audit::ByteClass::kUnknown,
-                                       audit::Remedy::kReread,
-                                       "A node of a NATS Streaming cluster also keeps messages in "
-                                       "its Raft log. Name the Raft directory "
-                                       "(-cluster_log_path) of each node as a further source."};
+constexpr audit::Cause kMissingRaftLog{
+    "raft-log-not-given", audit::ByteClass::kUnknown, audit::Remedy::kReread,
+    "A node of a NATS Streaming cluster also keeps messages in its Raft log. Give the Raft "
+    "directory (-cluster_log_path) of each node with --raft-log."};
+constexpr audit::Cause kMixedKeyForms{
+    "mixed-key-forms", audit::ByteClass::kUnknown, audit::Remedy::kReseal,
+    "The data is encrypted under several forms of the given key. For a server these are different "
+    "keys, and only one of them can be current."};
 
 constexpr char kConfiguredKey[] = "key of the configuration";
 constexpr char kConfiguredPreviousKey[] = "prev_key of the configuration";
@@ -65,15 +68,21 @@ Status AddConfiguredKeys(const Source& store, const std::vector<std::string>& op
   return Status();
 }
 
-// An archive is audited as a whole, and not only the store in it.
+// An archive that the user has named is audited as a whole, and not only the store in it.
+std::string WholeOf(const Source& store, const source::Request& request) {
+  const std::filesystem::path archive = stores::archive::ArchiveOrPath(store.name);
+  const bool is_named = std::ranges::any_of(request.paths, [&](const std::string& path) {
+    return (std::filesystem::path(path) / "").lexically_normal() ==
+           (archive / "").lexically_normal();
+  });
+  return is_named ? archive.string() : store.name;
+}
+
 std::vector<std::string> DirectoriesToAudit(const source::Sources& sources,
                                             const source::Request& request) {
   std::vector<std::string> directories = request.raft_logs;
-  for (size_t i = 0; i < sources.named.size(); ++i) {
-    const Source& named = sources.named[i];
-    if (named.kind == Kind::kStanSql) continue;
-    const bool is_archive = stores::archive::ArchiveOrPath(named.name) == request.paths[i];
-    directories.push_back(is_archive ? request.paths[i] : named.name);
+  for (const Source& named : sources.named) {
+    if (named.kind != Kind::kStanSql) directories.push_back(WholeOf(named, request));
   }
   return directories;
 }
@@ -107,50 +116,13 @@ void EnterMissingRaftLogs(std::vector<Source> nodes, const source::Request& requ
   for (const Source& node : nodes) ledger.EnterUnread({node.name}, node.name, 0, kMissingRaftLog);
 }
 
-// The other commands take all keys through the same options.
-keys::GivenKey AsKeyOption(keys::GivenKey key, const char* placeholder) {
-  constexpr std::string_view kRetired = "--retired-";
-  if (key.source.starts_with(kRetired)) key.source.replace(0, kRetired.size(), "--");
-  if (!key.source.starts_with("--")) key.source = std::string("--key-file ") + placeholder;
-  return key;
-}
-
-audit::RewriteCommand RewriteCommandOf(const AuditTask& task, const Source& first,
-                                       const audit::Ledger& ledger) {
-  constexpr std::string_view kFromFile = "--key-file ";
-  std::vector<keys::GivenKey> keys;
-  keys.reserve(task.retired_keys.size() + 1);
-  for (const keys::GivenKey& key : task.retired_keys)
-    keys.push_back(AsKeyOption(key, "OLD_KEY_FILE"));
-  std::string file = "KEY_FILE";
-  if (!task.source.keys.empty()) {
-    const std::string& from =
-        keys.emplace_back(AsKeyOption(task.source.keys.front(), "KEY_FILE")).source;
-    std::error_code error;
-    if (from.starts_with(kFromFile) &&
-        std::filesystem::is_regular_file(from.substr(kFromFile.size()), error))
-      file = report::ShellWord(from.substr(kFromFile.size()));
-  }
-  std::string options = "--seal-with " + file;
-  if (task.policy.cipher)
-    options += std::string(" --cipher ") + stores::NameOf(*task.policy.cipher);
-  std::string reading;
-  if (task.source.crc_polynomial != stores::Checksum::kIeee)
-    reading += " --crc-poly " + std::to_string(task.source.crc_polynomial);
-  if (!task.source.schema.empty()) reading += " --schema " + report::ShellWord(task.source.schema);
-  return [keys, options, reading, &first, &ledger](const std::string& store, bool needs_rescue) {
-    const bool is_sql = first.kind == Kind::kStanSql && store == first.name;
-    const std::string path = is_sql && first.is_live() ? "DATA_SOURCE" : store;
-    if (auto command =
-            StanRewriteCommand(ledger, {store, path, is_sql, needs_rescue, keys, options, reading}))
-      return *std::move(command);
-    const analysis::Commands commands(path, keys);
-    // reseal does not read archives.
-    std::error_code error;
-    const bool is_archived = !is_sql && !std::filesystem::is_directory(store, error);
-    return needs_rescue || is_archived ? commands.Rescue(options + reading)
-                                       : commands.Reseal(options + reading);
+// A key with and without its newline are two keys, of which a server has only one.
+void EnterMixedKeyForms(const Source& first, const audit::Keys& keys, audit::Ledger& ledger) {
+  const auto is_used = [&](const stores::NamedKey& form) {
+    return !keys.IsRetired(form) && ledger.DecryptedBy(form).bytes > 0;
   };
+  if (std::ranges::count_if(keys.all(), is_used) > 1)
+    ledger.EnterUnread({first.name}, first.name, 0, kMixedKeyForms);
 }
 
 Outcome OutcomeOfAudit(audit::Answer answer) {
@@ -158,20 +130,19 @@ Outcome OutcomeOfAudit(audit::Answer answer) {
                                            : CompleteIf(answer == audit::Answer::kPass);
 }
 
-// The page must not replace an input, or become a stray file of the next audit.
+// The page must not replace a key or a configuration, or become a stray file in the store.
 Status OpenPage(const AuditTask& task, const std::vector<std::string>& sources,
                 std::ofstream& page) {
   if (task.html_file.empty()) return Status();
   for (const std::string& source : sources)
     ATREST_TRY(CheckIsOutside(task.html_file, stores::archive::ArchiveOrPath(source)));
-  for (const auto* keys : {&task.source.keys, &task.retired_keys}) {
-    for (const keys::GivenKey& key : *keys) {
-      std::error_code error;
-      if (std::filesystem::equivalent(key.source.substr(key.source.find(' ') + 1), task.html_file,
-                                      error))
-        return {Code::kInvalid, "--html names a key file, which must not be overwritten"};
-    }
-  }
+  std::error_code error;
+  std::string beginning;
+  if (std::filesystem::is_regular_file(task.html_file, error))
+    std::ifstream(task.html_file) >> std::setw(16) >> beginning;
+  if (!beginning.empty() && !beginning.starts_with("<!"))
+    return {Code::kInvalid,
+            task.html_file + " exists and is not an HTML page, so it is not replaced"};
   page.open(task.html_file, std::ios::binary);
   return page ? Status() : Status(Code::kInvalid, "cannot write " + task.html_file);
 }
@@ -214,7 +185,9 @@ Ending Audit(AuditTask task, const Console& console) {
   audit::Ledger ledger;
   ATREST_TRY(FillLedger(first, directories, request, {keys, ledger}));
   EnterMissingRaftLogs(is_sql ? sources.named : sources.nodes, request, ledger);
-  audit::Report report = Conclude(ledger, keys, task.policy, RewriteCommandOf(task, first, ledger));
+  EnterMixedKeyForms(first, keys, ledger);
+  audit::Report report =
+      Conclude(ledger, keys, task.policy, RewriteCommandOf(task, first, keys, ledger));
   report.sources = std::move(names);
   report.time_ns = env::SystemClock().NowNs();
 
@@ -231,7 +204,7 @@ std::string EncryptionStatement(const Source& store, const source::Request& requ
   if (!AddConfiguredKeys(store, request.server_options, given, given).ok()) given = request.keys;
   const audit::Keys keys(exporting::AllReadings(given));
   std::vector<std::string> directories;
-  if (store.kind != Kind::kStanSql) directories.push_back(store.name);
+  if (store.kind != Kind::kStanSql) directories.push_back(WholeOf(store, request));
   if (!store.raft_logs.empty() &&
       stores::archive::SourceFileSystem().Exists(store.raft_logs.front()))
     directories.push_back(store.raft_logs.front());
@@ -240,6 +213,7 @@ std::string EncryptionStatement(const Source& store, const source::Request& requ
   if (HasAlikeMessages(store, found)) settings.depth = audit::Depth::kFirstMessage;
   const Status status = FillLedger(store, directories, request, settings);
   if (!status.ok()) return "Whether the store is encrypted is unknown: " + status.message() + ".";
+  if (store.kind != Kind::kJetStream) EnterMissingRaftLogs({store}, request, ledger);
   return Statement(ledger, keys);
 }
 

@@ -1,4 +1,5 @@
-// The task of `atrest audit`, and the statement about encryption that `atrest inspect` takes from it.
+// The task of `atrest audit`, and the statement about encryption that `atrest inspect` takes from
+// it.
 // Threads: one caller.
 #pragma once
 
@@ -21,7 +22,8 @@ struct AuditTask {
 
 Ending Audit(AuditTask task, const Console& console);
 
-// FOUND is the analysis of STORE. It spares reading the messages again if they are intact and alike.
+// FOUND is the analysis of STORE. It spares reading the messages again if they are intact and
+// alike.
 std::string EncryptionStatement(const source::Source& store, const source::Request& request,
                                 const source::Analyzed& found);
 

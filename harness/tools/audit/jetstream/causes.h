@@ -13,15 +13,14 @@ inline constexpr Cause kUnencryptedStream{
 inline constexpr Cause kUnconvertedBlock{
     "plaintext-block", ByteClass::kPlaintextPayload, Remedy::kReseal,
     "An encrypted stream has message blocks in plaintext. nats-server 2.10 and 2.11 leave old "
-    "blocks "
-    "as they are when encryption is enabled, and releases up to 2.14 do so when they restore a "
-    "backup.",
+    "blocks as they are when encryption is enabled, and releases up to 2.14 do so when they "
+    "restore a backup.",
     "js-28"};
 inline constexpr Cause kBlockBesideKey{
     "plaintext-block-with-key", ByteClass::kPlaintextPayload, Remedy::kReseal,
     "Blocks are in plaintext although they have key files. Either their conversion was "
-    "interrupted, "
-    "or nats-server 2.10 wrote them after it had restarted with an empty stream or Raft log.",
+    "interrupted, or nats-server 2.10 wrote them after it had restarted with an empty stream or "
+    "Raft log.",
     "js-29"};
 inline constexpr Cause kPlaintextInBlock{
     "plaintext-in-block", ByteClass::kPlaintextPayload, Remedy::kRescue,
@@ -33,21 +32,21 @@ inline constexpr Cause kErasedRecord{
 inline constexpr Cause kPlaintextBackup{
     "plaintext-backup", ByteClass::kPlaintextPayload, Remedy::kRescue,
     "A stream backup is compressed, but not encrypted, even if the stream is."};
-inline constexpr Cause kOpaqueBackup{"undecoded-backup", ByteClass::kUnknown, Remedy::kNone,
-                                     "No plaintext message was found in this stream backup, but a "
-                                     "backup has no key files, so nothing "
-                                     "in it can be shown to be encrypted."};
+inline constexpr Cause kOpaqueBackup{
+    "undecoded-backup", ByteClass::kUnknown, Remedy::kNone,
+    "No plaintext message was found in this stream backup, but a backup has no key files, so "
+    "nothing in it can be shown to be encrypted."};
 
 inline constexpr Cause kRetiredConsumer{
     "retired-key-consumer", ByteClass::kRetiredKey, Remedy::kReseal,
     "Consumers are still encrypted under a retired key. A rotation with prev_key converts the "
     "streams, but not their consumers.",
     "js-18"};
-inline constexpr Cause kRetiredRaftGroup{
-    "retired-key-raft-group", ByteClass::kRetiredKey, Remedy::kReseal,
-    "Raft logs are still encrypted under a retired key. A rotation with prev_key does not convert "
-    "them.",
-    "js-18"};
+inline constexpr Cause kRetiredRaftGroup{"retired-key-raft-group", ByteClass::kRetiredKey,
+                                         Remedy::kReseal,
+                                         "Raft logs are still encrypted under a retired key. A "
+                                         "rotation with prev_key does not convert them.",
+                                         "js-18"};
 
 inline constexpr Cause kUnencryptedMetadata{
     "unencrypted-metadata", ByteClass::kPlaintextMetadata, Remedy::kReseal,

@@ -53,7 +53,8 @@ Owner LiveOwner(const Directory& directory, js::StreamFolder folder) {
   return owner;
 }
 
-// A staged batch and a stream that is being deleted have keys of their own, derived from their names.
+// A staged batch and a stream that is being deleted have keys of their own, derived from their
+// names.
 std::optional<js::StreamFolder> FolderOfLeftover(const Directory& directory,
                                                  const js::OtherFile& file) {
   const bool is_batch = file.leftover == js::Leftover::kAtomicBatch;

@@ -9,8 +9,8 @@
 namespace atrest::audit::jetstream {
 namespace {
 
-// Returns how many of BYTES belong to a record that begins there, or 0. Together with the zeros that
-// the caller has found, random bytes pass at about one in 2^52 offsets.
+// Returns how many of BYTES belong to a record that begins there, or 0. Together with the zeros
+// that the caller has found, random bytes pass at about one in 2^52 offsets.
 size_t SizeOfPlausibleRecord(ByteView bytes) {
   constexpr size_t kTimeAt = 12;
   constexpr size_t kSubjectAt = 22;

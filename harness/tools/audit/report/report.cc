@@ -140,7 +140,7 @@ std::string SummaryOfDoubt(const Report& report, const Keys& keys) {
     return none + "However, the current key decrypts nothing.";
   const uint64_t bytes = Decisive(report, ExposureKind::kUnknown).amount.bytes;
   return none + (bytes == 0
-                     ? "However, a part of the store was not read."
+                     ? "However, the proof is incomplete."
                      : "However, " + SizeText(bytes) + " could not be decrypted or decoded.");
 }
 
@@ -161,8 +161,8 @@ std::vector<Step> StepsOf(const Report& report, const Keys& keys) {
   }
   if (Needs(report, Remedy::kReread)) {
     steps.push_back(
-        {"Repeat the audit on a complete and readable copy. If the server is running, "
-         "audit a snapshot of its volume."});
+        {"Repeat the audit on a complete and readable copy. If the server is running, audit a "
+         "snapshot of its volume."});
   }
   if (Needs(report, Remedy::kRemove))
     steps.push_back(

@@ -12,22 +12,18 @@
 namespace atrest::audit::sql {
 namespace {
 
-constexpr Cause kForeignText{
-    "sql-foreign-text", ByteClass::kUnknown, Remedy::kReseal,
-    "The dump has tables, columns, statements, comments or files that are not part of the store. "
-    "They could hold messages."};
-constexpr Cause kForeignObject{
-    "sql-foreign-table", ByteClass::kUnknown, Remedy::kReseal,
-    "The store's schema has other tables or columns, which were not read. They could hold "
-    "messages."};
-constexpr Cause kBadValue{
-    "sql-unknown-value", ByteClass::kUnknown, Remedy::kRescue,
-    "These values are cut short, or are not in a form that a server writes. They could hold a "
-    "message."};
-constexpr Cause kMissingRows{
-    "sql-missing-rows", ByteClass::kUnknown, Remedy::kReread,
-    "Some rows of Messages were not seen: the dump may be cut short or filtered, or rows have an "
-    "invalid or duplicate key."};
+constexpr Cause kForeignText{"sql-foreign-text", ByteClass::kUnknown, Remedy::kReseal,
+                             "The dump has tables, columns, statements, comments or files that are "
+                             "not part of the store. They could hold messages."};
+constexpr Cause kForeignObject{"sql-foreign-table", ByteClass::kUnknown, Remedy::kReseal,
+                               "The store's schema has other tables or columns, which were not "
+                               "read. They could hold messages."};
+constexpr Cause kBadValue{"sql-unknown-value", ByteClass::kUnknown, Remedy::kRescue,
+                          "These values are cut short, or are not in a form that a server writes. "
+                          "They could hold a message."};
+constexpr Cause kMissingRows{"sql-missing-rows", ByteClass::kUnknown, Remedy::kReread,
+                             "Some rows of Messages were not seen: the dump may be cut short or "
+                             "filtered, or rows have an invalid or duplicate key."};
 constexpr stan::PlaceCauses kInRow{&stan::kPlaintextMessage, &stan::kPlaintextLookalike,
                                    &kUnderRetiredKey, &kBadValue};
 
@@ -159,8 +155,7 @@ Status AuditRows(const std::string& name, stores::sql::Rows& rows, const Setting
   audit.AddRest(coverage);
   settings.ledger.NoteLimit(
       "A database keeps deleted and updated rows in its data files, write-ahead log, binary log "
-      "and "
-      "replicas. Neither a query nor a dump shows those.");
+      "and replicas. Neither a query nor a dump shows those.");
   if (rows.tables().is_live) {
     settings.ledger.NoteLimit(
         "Other schemas and databases, and tables that this user cannot see, were not read.");

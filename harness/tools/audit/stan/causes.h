@@ -17,10 +17,9 @@ inline constexpr Cause kPlaintextLookalike{
 inline constexpr Cause kRetiredLeftover{
     "stan-retired-key-leftover", ByteClass::kRetiredKey, Remedy::kRemove,
     "A retired key decrypts archived or copied files from which no server can deliver."};
-inline constexpr Cause kNames{
-    "stan-metadata", ByteClass::kPlaintextMetadata, Remedy::kNone,
-    "NATS Streaming cannot encrypt the names of channels, clients, subscriptions, inboxes and "
-    "cluster nodes."};
+inline constexpr Cause kNames{"stan-metadata", ByteClass::kPlaintextMetadata, Remedy::kNone,
+                              "NATS Streaming cannot encrypt the names of channels, clients, "
+                              "subscriptions, inboxes and cluster nodes."};
 inline constexpr Cause kForeignField{
     "stan-unknown-field", ByteClass::kUnknown, Remedy::kReseal,
     "These records have fields or bytes that no server writes. They could hold a message."};
@@ -32,10 +31,10 @@ inline constexpr Cause kPlaintextLogEntry{
     "stan-raft-plaintext-message", ByteClass::kPlaintextPayload, Remedy::kReseal,
     "The Raft log holds messages that were replicated while this node did not encrypt it. Each "
     "node has its own setting, and -encrypt applies only to new entries."};
-inline constexpr Cause kPlaintextFreePage{
-    "stan-raft-free-page", ByteClass::kPlaintextPayload, Remedy::kReseal,
-    "Free pages of the Raft log hold messages in plaintext. Log compaction frees pages without "
-    "erasing them."};
+inline constexpr Cause kPlaintextFreePage{"stan-raft-free-page", ByteClass::kPlaintextPayload,
+                                          Remedy::kReseal,
+                                          "Free pages of the Raft log hold messages in plaintext. "
+                                          "Log compaction frees pages without erasing them."};
 inline constexpr Cause kPlaintextOperation{
     "stan-raft-plaintext-operation", ByteClass::kPlaintextMetadata, Remedy::kReseal,
     "Raft log entries that were written without encryption name clients, channels and inboxes."};
@@ -52,10 +51,9 @@ inline constexpr Cause kLogEntryEnd{
     "of an entry has only its tag, a timestamp and the ID of a channel.",
     "",
     true};
-inline constexpr Cause kForeignLogBytes{
-    "stan-raft-unknown", ByteClass::kUnknown, Remedy::kReseal,
-    "These bytes of a Raft log or snapshot are not in a form that a server writes. They could "
-    "hold a message."};
+inline constexpr Cause kForeignLogBytes{"stan-raft-unknown", ByteClass::kUnknown, Remedy::kReseal,
+                                        "These bytes of a Raft log or snapshot are not in a form "
+                                        "that a server writes. They could hold a message."};
 
 // The causes that depend on where bytes were found.
 struct PlaceCauses {

@@ -1,0 +1,171 @@
+#include "harness/tools/tasks/audit_advice.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <set>
+
+#include "harness/base/shell_word.h"
+#include "harness/stores/archive/mounts.h"
+#include "harness/stores/keys/new_key.h"
+#include "harness/tools/analysis/commands.h"
+#include "harness/tools/audit/stan/causes.h"
+
+namespace atrest::tasks {
+namespace {
+
+std::string QuotedPath(const std::string& path) { return analysis::Commands(path, {}).Path(""); }
+
+// The other commands take all keys through the same options.
+keys::GivenKey AsKeyOption(keys::GivenKey key, const char* placeholder) {
+  constexpr std::string_view kRetired = "--retired-";
+  if (key.source.starts_with(kRetired)) key.source.replace(0, kRetired.size(), "--");
+  if (!key.source.starts_with("--key-")) key.source = std::string("--key-file ") + placeholder;
+  return key;
+}
+
+// The user's own file is named only if reseal would take from it the key that the store has.
+std::string NewKeyFile(const AuditTask& task, const audit::Keys& forms,
+                       const audit::Ledger& ledger) {
+  constexpr std::string_view kOption = "--key-file ";
+  constexpr char kPlaceholder[] = "FILE_WITH_ONLY_THE_KEY";
+  if (task.source.keys.empty() || !task.source.keys.front().source.starts_with(kOption))
+    return kPlaceholder;
+  const keys::GivenKey& given = task.source.keys.front();
+  const std::string file = given.source.substr(kOption.size());
+  const auto taken = keys::ReadNewKey(given.key);
+  std::error_code error;
+  if (!taken.ok() || !std::filesystem::is_regular_file(file, error)) return kPlaceholder;
+  const bool uses_other_form = std::ranges::any_of(forms.all(), [&](const stores::NamedKey& form) {
+    return !forms.IsRetired(form) && ledger.DecryptedBy(form).bytes > 0 &&
+           form.key != taken.value().key;
+  });
+  return uses_other_form ? kPlaceholder : report::ShellWord(file);
+}
+
+// A part of a JetStream store cannot be rewritten on its own.
+std::string StoreDirAround(const std::string& path) {
+  std::error_code error;
+  if (stores::IsJetStreamStoreDir(path)) return path;
+  std::filesystem::path at = std::filesystem::absolute(path, error).lexically_normal();
+  if (!at.has_filename()) at = at.parent_path();
+  if (at.parent_path().filename() == "streams") at = at.parent_path();
+  if (at.filename() == "streams") at = at.parent_path();
+  if (std::filesystem::exists(at / "streams", error)) at = at.parent_path();
+  return at.filename() == "jetstream" ? at.parent_path().string() : path;
+}
+
+class RewriteAdvice {
+ public:
+  RewriteAdvice(const AuditTask& task, const source::Source& first, const audit::Keys& forms,
+                const audit::Ledger& ledger)
+      : first_(first),
+        ledger_(ledger),
+        new_key_("--new-key-file " + NewKeyFile(task, forms, ledger)) {
+    const source::Request& request = task.source;
+    for (const keys::GivenKey& key : task.retired_keys)
+      keys_.push_back(AsKeyOption(key, "OLD_KEY_FILE"));
+    if (!request.keys.empty()) keys_.push_back(AsKeyOption(request.keys.front(), "KEY_FILE"));
+    if (task.policy.cipher)
+      new_key_ += std::string(" --cipher ") + stores::NameOf(*task.policy.cipher);
+    if (request.crc_polynomial != stores::Checksum::kIeee)
+      reading_ += " --crc-poly " + std::to_string(request.crc_polynomial);
+    if (!request.schema.empty()) reading_ += " --schema " + report::ShellWord(request.schema);
+  }
+
+  std::string operator()(const std::string& store, bool needs_rescue) {
+    if (!commands_.contains(store)) {
+      commands_[store] = Has(store, audit::stan::kNames) ? ForStan(store, needs_rescue)
+                                                         : ForJetStream(store, needs_rescue);
+    }
+    return commands_[store];
+  }
+
+ private:
+  bool Has(const std::string& store, const audit::Cause& cause) const {
+    return std::ranges::any_of(ledger_.parts(), [&](const auto& it) {
+      return it.first.store == store && it.second.causes.contains(&cause);
+    });
+  }
+
+  // A later step must not take the output of an earlier attempt for its input.
+  std::string NewPathBeside(const std::string& input, const std::string& suffix) {
+    constexpr int kAttemptsMax = 10'000;
+    std::error_code error;
+    std::string stem = stores::archive::ArchiveOrPath(input);
+    if (stem.ends_with('.')) stem = std::filesystem::weakly_canonical(stem, error);
+    while (stem.ends_with('/')) stem.pop_back();
+    std::string path = stem + suffix;
+    for (int i = 2; i < kAttemptsMax; ++i) {
+      if (!std::filesystem::exists(path, error) && outputs_.insert(path).second) break;
+      path = stem + suffix + "-" + std::to_string(i);
+    }
+    return path;
+  }
+
+  std::string Step(const char* verb, const std::string& input, const std::string& options,
+                   const std::string& output) const {
+    return analysis::Commands(input, keys_).Of(verb, options) + reading_ + " --out " +
+           QuotedPath(output);
+  }
+
+  std::string Rewrite(const std::string& path, bool needs_rescue, const char* more = "") {
+    const std::string output = NewPathBeside(path, ".resealed");
+    if (!needs_rescue) return Step("reseal", path, new_key_ + more, output);
+    const std::string rescued = NewPathBeside(path, ".rescued");
+    // rescue exits with 1 if it has written a store without some damaged bytes.
+    return Step("rescue", path, "", rescued) + "; " +
+           Step("reseal", rescued, new_key_ + more, output);
+  }
+
+  std::string ForJetStream(const std::string& store, bool needs_rescue) {
+    std::error_code error;
+    return Rewrite(StoreDirAround(store),
+                   needs_rescue || !std::filesystem::is_directory(store, error));
+  }
+
+  std::string ForStan(const std::string& store, bool needs_rescue) {
+    const bool is_sql = first_.kind == source::Kind::kStanSql && store == first_.name;
+    std::string path = is_sql && first_.is_live() ? "DATA_SOURCE" : store;
+    std::string unpack;
+    const std::string archive = stores::archive::ArchiveOrPath(path);
+    std::error_code error;
+    if (!is_sql && std::filesystem::is_regular_file(archive, error)) {
+      const std::string folder = NewPathBeside(archive, ".unpacked");
+      unpack = "mkdir -m 700 " + QuotedPath(folder) + " && tar -xf " + QuotedPath(archive) +
+               " -C " + QuotedPath(folder) + " && ";
+      path.replace(0, archive.size(), folder);
+    }
+    // A rescued store no longer matches its node's Raft log, and reseal also drops a torn tail.
+    const bool is_node = std::ranges::any_of(ledger_.parts(), [](const auto& it) {
+      return it.first.kind == audit::Part::Kind::kRaftLog;
+    });
+    // reseal refuses messages whose channel has no row.
+    const auto other = ledger_.parts().find({store});
+    const bool has_orphans =
+        is_sql && other != ledger_.parts().end() && other->second.classes.Sum().messages > 0;
+    // With a key missing, this option would encrypt ciphertext a second time.
+    const bool as_stored =
+        Has(store, audit::stan::kPlaintextLookalike) && !Has(store, audit::kLocked);
+    return unpack + Rewrite(path, (needs_rescue || has_orphans) && !is_node,
+                            as_stored ? " --as-stored" : "");
+  }
+
+  const source::Source& first_;
+  const audit::Ledger& ledger_;
+  std::vector<keys::GivenKey> keys_;
+  // These two are quoted options.
+  std::string new_key_;
+  std::string reading_;
+  std::map<std::string, std::string> commands_;  // By store.
+  std::set<std::string> outputs_;
+};
+
+}  // namespace
+
+audit::RewriteCommand RewriteCommandOf(const AuditTask& task, const source::Source& first,
+                                       const audit::Keys& keys, const audit::Ledger& ledger) {
+  return RewriteAdvice(task, first, keys, ledger);
+}
+
+}  // namespace atrest::tasks

@@ -1,0 +1,15 @@
+// Builds the shell command that turns a store into one that passes the audit. It may have several
+// steps, because only `reseal` encrypts everything, and it reads neither a damaged store nor an
+// archive. Each step writes to a path that does not exist yet.
+// Ownership: the arguments are borrowed by the result. Threads: one.
+#pragma once
+
+#include "harness/tools/tasks/audit.h"
+
+namespace atrest::tasks {
+
+// FIRST is the first source of TASK, and LEDGER is what the audit has found with KEYS.
+audit::RewriteCommand RewriteCommandOf(const AuditTask& task, const source::Source& first,
+                                       const audit::Keys& keys, const audit::Ledger& ledger);
+
+}  // namespace atrest::tasks
