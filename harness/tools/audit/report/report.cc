@@ -176,10 +176,10 @@ std::vector<Step> StepsOf(const Report& report, const Keys& keys) {
   if (commands.empty()) return steps;
   const std::string stop =
       report.answer == Answer::kPass ? "To remove what a strict audit would report, stop" : "Stop";
-  steps.push_back(
-      {stop + " the server, write a new store as shown below, and audit it. Destroy the old store "
-              "only if the command reports no loss and the server works with the new one.",
-       {commands.begin(), commands.end()}});
+  steps.push_back({stop + " the server, write a new store as shown below, and audit it. Destroy "
+                          "the old store and any intermediate copy, but only if no loss was "
+                          "reported and the server works with the new store.",
+                   {commands.begin(), commands.end()}});
   return steps;
 }
 
