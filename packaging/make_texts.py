@@ -37,6 +37,13 @@ def table_of_usage(name: str, usage: str) -> completion.Table:
     return {"name": name, "options": options, "verbs": []}
 
 
+def shown(table: completion.Table) -> completion.Table:
+    """The table without the spellings and options that the help leaves out."""
+    options = [option | {"names": option["shown"]} for option in table["options"]
+               if option["shown"]]
+    return table | {"options": options, "verbs": [shown(verb) for verb in table["verbs"]]}
+
+
 def write(path: pathlib.Path, text: str) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
     path.write_text(text, encoding="utf-8")
@@ -50,7 +57,7 @@ def main(out: pathlib.Path, version: str, programs: list[str], emulator: list[st
             table = table_of_usage(name, usage)
             page = manual_page.page_of_usage(name, SERVER_ABOUT, usage, version)
         else:
-            table = json.loads(printed([*emulator, program, "--options-json"]))
+            table = shown(json.loads(printed([*emulator, program, "--options-json"])))
             page = manual_page.page(table, version)
         compressed = out / "man" / f"{name}.1.gz"
         compressed.parent.mkdir(parents=True, exist_ok=True)

@@ -55,6 +55,17 @@ def option_entry(option: Table) -> str:
     return f".TP\n{names}{f' {chr(92)}fI{escaped(value)}{chr(92)}fR' if value else ''}\n{text}\n"
 
 
+def grouped_options(verb: Table) -> str:
+    """The options of a verb under the headings of its help."""
+    groups = {"Arguments": "", "Options": ""}
+    for option in verb["options"]:
+        if "--help" not in option["names"]:
+            heading = "Arguments" if is_argument(option) else option["group"]
+            groups[heading] = groups.get(heading, "") + option_entry(option)
+    return "".join(f".PP\n\\fI{escaped(heading)}:\\fR\n{entries}"
+                   for heading, entries in groups.items() if entries)
+
+
 def synopsis(command: str, table: Table) -> str:
     words = [f".B {escaped(command)}\n[\\fIOPTION\\fR]..."]
     for option in table["options"]:
@@ -83,8 +94,7 @@ def page(table: Table, version: str) -> str:
             text += f".SH {escaped(group.upper())}\n"
         text += f".SS {escaped(verb['name'])}\n{escaped(verb['about'])}.\n.PP\n"
         text += synopsis(f"{name} {verb['name']}", verb) + paragraphs(verb["details"])
-        text += "".join(option_entry(option) for option in verb["options"]
-                        if "--help" not in option["names"])
+        text += grouped_options(verb)
         if verb["footer"] != table["footer"]:
             text += ".PP\n" + verbatim(verb["footer"])
     if table["footer"]:

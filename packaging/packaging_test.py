@@ -76,8 +76,10 @@ class Installed(unittest.TestCase):
             self.assertIn(f"\n.SS {verb['name']}\n", page)
             self.assertEqual(page.count(f"\n.SH {verb['group'].upper()}\n"), 1)
             for option in verb["options"]:
-                for name in option["names"]:
+                for name in option["shown"]:
                     self.assertIn(f"\\fB{name}\\fR", page)
+        self.assertNotIn("--seal-with", page)
+        self.assertIn("JetStream options:", page)
         self.assertIn("-encryption_cipher", self.page("atrest-server"))
 
     def complete(self, *words):
@@ -91,7 +93,8 @@ class Installed(unittest.TestCase):
         self.assertEqual(self.complete("atrest", "insp"), ["inspect"])
         self.assertEqual(self.complete("atrest", "run", "--tar"), ["--target"])
         self.assertEqual(self.complete("atrest", "run", "--suite", "conf"), ["conformance"])
-        self.assertEqual(self.complete("atrest", "run", "--json", "a"), [])
+        self.assertEqual(self.complete("atrest", "run", "--json-file", "a"), [])
+        self.assertEqual(self.complete("atrest", "run", "--js"), ["--json-file"])
         self.assertEqual(self.complete("atrest-server", "-encryption_c"), ["-encryption_cipher"])
 
     def test_zsh_finds_its_completions(self):

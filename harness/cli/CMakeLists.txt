@@ -4,7 +4,7 @@ atrest_library(harness_cli
   DEPS harness_base_options harness_stores reference_base reference_env)
 
 atrest_executable(atrest
-  SOURCES help_page.cc help_texts.cc main.cc number_values.cc parser.cc
+  SOURCES help_page.cc help_texts.cc main.cc number_values.cc option_texts.cc parser.cc
   DEPS harness_base harness_base_options harness_cli_conformance harness_cli_tools
        harness_drivers_process harness_scenario_verdict harness_stores harness_stores_keys
        reference_base reference_env CLI11::CLI11)

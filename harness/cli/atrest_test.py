@@ -148,12 +148,12 @@ class UsageTest(ProgramTest):
         self.check("must not be negative", "fuzz", "--seed", "-1")
         self.check('a whole number is expected, not "ten"', "fuzz", "--seed", "ten")
 
-    def test_help_lists_every_verb_in_one_of_three_groups(self):
+    def test_help_lists_every_verb_in_one_of_four_groups(self):
         groups = re.findall(r"^(Commands for .*):\n((?:  .*\n)+)", atrest("--help").stdout, re.M)
         listed = [(heading, line.split()[0]) for heading, rows in groups
                   for line in rows.splitlines()]
         verbs = json.loads(atrest("--options-json").stdout)["verbs"]
-        self.assertEqual(len(groups), 3)
+        self.assertEqual(len(groups), 4)
         self.assertEqual(listed, [(verb["group"], verb["name"]) for verb in verbs])
         self.assertEqual([verb["name"] for verb in verbs if not verb["details"]], [])
 

@@ -38,7 +38,7 @@ class BenchTest(ProgramTest):
         for store, size in (("postgres", 200), ("mysql", 70_000)):
             done = self.ended(0, "bench", "--target", "reference", "--store", store, "--size", size,
                               "--messages", 10, "--rounds", 1, "--json", report)
-            self.assertIn(f"--store {store}", done.stdout)
+            self.assertIn(f"--backend {store}", done.stdout)
             for row in json.loads(report.read_text())["values"]:
                 self.assertGreater(row["disk_bytes_per_message"]["median"], size)
 

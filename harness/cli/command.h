@@ -32,6 +32,10 @@ T ValueOr(Result<T> result, verdict::ExitCode code = verdict::ExitCode::kUsage) 
   return std::move(result).value();
 }
 
+// The help of --exit-code, in the commands whose default exit codes differ from those of the others.
+inline constexpr char kExitCodeHelp[] =
+    "Exit with 0 if all is well, 1 if it is not, and 2 if that is unknown, as `atrest run` does";
+
 using RunVerb = std::function<verdict::ExitCode()>;
 
 // Each adds its sub-command to PROGRAM and, once that is chosen, leaves its work in CHOSEN.

@@ -7,8 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/base/text.h"
 #include "harness/cli/help_texts.h"
 #include "harness/cli/number_values.h"
+#include "harness/cli/option_texts.h"
 
 namespace atrest::cli {
 namespace {
@@ -59,6 +61,11 @@ std::string Description(const std::string& description) {
   return text;
 }
 
+std::string SummaryOf(const CLI::App& app) {
+  const std::string description = app.get_description();
+  return description.substr(0, description.find('\n'));
+}
+
 // The verbs with their summaries. The verbs of a group are adjacent in the parser.
 std::string Verbs(const CLI::App& app, const std::string& command) {
   std::string text;
@@ -66,8 +73,7 @@ std::string Verbs(const CLI::App& app, const std::string& command) {
   for (const CLI::App* verb : app.get_subcommands({})) {
     if (verb->get_group() != group) text += "\n" + verb->get_group() + ":\n";
     group = verb->get_group();
-    const std::string description = verb->get_description();
-    text += Row(verb->get_name(), description.substr(0, description.find('\n')), kVerbColumn);
+    text += Row(verb->get_name(), SummaryOf(*verb), kVerbColumn);
   }
   if (text.empty()) return text;
   return text + "\nRun `" + command + " COMMAND --help` for the details of a command.\n";
@@ -101,17 +107,13 @@ std::string Options(const CLI::App& app) {
   const auto section = [&](const std::string& title, const auto& belongs) {
     std::string rows;
     for (const CLI::Option* option : app.get_options()) {
-      if (belongs(*option)) rows += Row(SynopsisOf(*option), DescriptionOf(*option));
+      if (!belongs(*option) || ShownNamesOf(app, *option).empty()) continue;
+      rows += Row(SynopsisOf(app, *option), DescriptionOf(*option));
     }
     if (!rows.empty()) text += "\n" + title + ":\n" + rows;
   };
   section("Arguments", IsPositional);
-  std::vector<std::string_view> headings;
-  for (const CLI::Option* option : app.get_options()) {
-    const std::string_view heading = option->get_group();
-    if (std::ranges::find(headings, heading) == headings.end()) headings.push_back(heading);
-  }
-  for (const std::string_view heading : headings) {
+  for (const std::string_view heading : OptionHeadings()) {
     section(std::string(heading), [&](const CLI::Option& option) {
       return !IsPositional(option) && option.get_group() == heading;
     });
@@ -123,27 +125,81 @@ std::string Usage(const CLI::App& app, const std::string& command) {
   std::string usage = "Usage: " + command;
   if (!app.get_subcommands({}).empty()) return usage + " COMMAND [OPTIONS] [ARGUMENTS]\n";
   for (const CLI::Option* option : app.get_options()) {
-    if (!IsPositional(*option) && option->get_required()) usage += " " + SynopsisOf(*option);
+    if (!IsPositional(*option) && option->get_required()) usage += " " + SynopsisOf(app, *option);
   }
   usage += " [OPTIONS]";
   for (const CLI::Option* option : app.get_options()) {
     if (!IsPositional(*option)) continue;
     const bool follows_dashes = option->get_name(true) == "server-options";
-    const std::string name = follows_dashes ? "-- SERVER-OPTIONS" : SynopsisOf(*option);
+    const std::string name = follows_dashes ? "-- SERVER-OPTIONS" : SynopsisOf(app, *option);
     usage += option->get_required() ? " " + name : " [" + name + "]";
   }
   return usage + "\n";
 }
 
+std::string MainVerbs(const CLI::App& app) {
+  std::string text;
+  std::string group;
+  for (const CLI::App* verb : app.get_subcommands({})) {
+    const bool is_first = verb->get_group() != group;
+    group = verb->get_group();
+    const Prominence prominence = ProminenceOf(group);
+    if (prominence == Prominence::kNone) continue;
+    if (is_first) text += (text.empty() ? "" : "\n") + group + ":";
+    if (prominence == Prominence::kNames) {
+      text += (is_first ? " " : ", ") + verb->get_name();
+    } else {
+      text += (is_first ? "\n" : "") + Row(verb->get_name(), SummaryOf(*verb), kVerbColumn);
+    }
+  }
+  return text + "\n";
+}
+
+// Each is described by its first sentence.
+std::string MainOptions(const CLI::App& verb) {
+  std::string text;
+  for (const CLI::Option* option : verb.get_options()) {
+    if (!IsInShortHelp(verb.get_name(), option->get_name())) continue;
+    const std::string& description = option->get_description();
+    text += Row(SynopsisOf(verb, *option), description.substr(0, description.find(". ")));
+  }
+  return text;
+}
+
+std::string FirstExample(const CLI::App& verb) {
+  std::istringstream lines(verb.get_footer());
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("  atrest ")) return "\nExample:\n" + line + "\n";
+  }
+  return "";
+}
+
 }  // namespace
 
-std::string SynopsisOf(const CLI::Option& option) {
+std::vector<std::string> ShownNamesOf(const CLI::App& verb, const CLI::Option& option) {
+  if (IsPositional(option)) return {option.get_name(true)};
+  std::vector<std::string> names;
+  for (const std::string& name : option.get_snames()) names.push_back("-" + name);
+  for (const std::string& name : option.get_lnames()) {
+    if (IsShown(verb.get_name(), option.get_name(), "--" + name)) names.push_back("--" + name);
+  }
+  return names;
+}
+
+std::string ShortHelpPage(const CLI::App& app, const std::string& command) {
+  if (!app.get_subcommands({}).empty()) {
+    return Usage(app, command) + MainVerbs(app) + "Run `" + command +
+           " COMMAND -h` for a command, or `" + command + " --help` for everything.\n";
+  }
+  return Usage(app, command) + SummaryOf(app) + ".\n\nMain options:\n" + MainOptions(app) +
+         FirstExample(app) + "\nRun `" + command +
+         " --help` for all options, more examples and the exit codes.\n";
+}
+
+std::string SynopsisOf(const CLI::App& verb, const CLI::Option& option) {
   const bool is_many = option.get_expected_max() >= CLI::detail::expected_max_vector_size;
   if (IsPositional(option)) return UpperCase(option.get_name(true)) + (is_many ? "..." : "");
-  std::string names;
-  for (const std::string& name : option.get_snames()) names += "-" + name + ", ";
-  for (const std::string& name : option.get_lnames()) names += "--" + name + ", ";
-  names.resize(names.size() - 2);
+  const std::string names = Join(ShownNamesOf(verb, option));
   if (IsFlag(option)) return names;
   const std::string type = option.get_type_name();
   if (IsTime(option)) return names + " TIME";

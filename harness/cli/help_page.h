@@ -4,6 +4,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 namespace CLI {
 class App;
@@ -15,11 +16,17 @@ namespace atrest::cli {
 // COMMAND: how APP is called, "atrest run".
 std::string HelpPage(const CLI::App& app, const std::string& command);
 
+// The page for -h, which fits a terminal of 24 lines.
+std::string ShortHelpPage(const CLI::App& app, const std::string& command);
+
+// The names that the help of VERB shows for OPTION; none if it leaves the option out.
+std::vector<std::string> ShownNamesOf(const CLI::App& verb, const CLI::Option& option);
+
 // The text below the options: the examples, exit codes and notes of VERB, or of the program for "".
 std::string FooterOf(const std::string& verb);
 
-// An option as a synopsis shows it: "--json FILE", "--quick", "SCENARIO...".
-std::string SynopsisOf(const CLI::Option& option);
+// An option as a synopsis shows it: "--html FILE", "--quick", "SCENARIO...".
+std::string SynopsisOf(const CLI::App& verb, const CLI::Option& option);
 
 // What is said of an option: its description, what it may be, what it is when left out.
 std::string DescriptionOf(const CLI::Option& option);

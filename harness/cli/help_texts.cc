@@ -2,7 +2,8 @@
 
 #include <algorithm>
 #include <iterator>
-#include <string>
+
+#include "harness/cli/option_texts.h"
 
 namespace atrest::cli {
 namespace {
@@ -10,7 +11,8 @@ namespace {
 constexpr std::string_view kNoGroup;
 constexpr std::string_view kOperators = "Commands for operators who have a store";
 constexpr std::string_view kTesters = "Commands for testing a server";
-constexpr std::string_view kDevelopers = "Commands for reproducing a bug or developing atrest";
+constexpr std::string_view kReproducers = "Commands for reproducing a failure";
+constexpr std::string_view kDevelopers = "Commands for developing atrest";
 
 struct VerbText {
   std::string_view verb;
@@ -19,8 +21,8 @@ struct VerbText {
 };
 constexpr VerbText kVerbs[] = {
     {"", kNoGroup,
-     "atrest has two parts. The store tools work on a store, the files in which a NATS Streaming "
-     "(STAN) or JetStream server keeps its messages. They never modify the store that they "
+     "atrest has two parts. The store tools work on a store, the files in which a JetStream or "
+     "NATS Streaming (STAN) server keeps its messages. They never modify the store that they "
      "read.\n\n"
      "The conformance harness checks that a server encrypts what it writes to disk and loses no "
      "messages. Each test is called a scenario, and the server under test is called the target. "
@@ -35,7 +37,7 @@ constexpr VerbText kVerbs[] = {
      "surrounding quotes or base64 encoding. The report says which form of the key works.\n\n"
      "The report answers safe, not safe or unknown for the server's next two starts. The answer "
      "can depend on the server's release and configuration, so give --server-version and "
-     "SERVER-OPTIONS if you know them."},
+     "--config if you know them."},
     {"audit", kOperators,
      "Puts every byte of a store into one class: encrypted under the current key, encrypted under "
      "a retired key, plaintext payloads, plaintext metadata, structure, or unknown. Bytes count as "
@@ -44,14 +46,14 @@ constexpr VerbText kVerbs[] = {
      "Without a key, plaintext is still found, but the audit cannot pass. The report holds no "
      "payload and no key. The store is never modified, and no server is needed."},
     {"export", kOperators,
-     "Reads a NATS Streaming or JetStream store, decrypts its messages, and writes one line of "
+     "Reads a JetStream or NATS Streaming store, decrypts its messages, and writes one line of "
      "JSON per message or one file per payload. Messages are exported even if a server would no "
      "longer deliver them, for example because they follow a damaged record. The store is never "
      "modified, and no server is needed.\n\n"
      "It also reads stream backups and archives of volumes, and can give the current values of a "
      "key-value bucket or the files of an object store."},
     {"rescue", kOperators,
-     "Use this command when a NATS Streaming or JetStream server refuses a store or no longer "
+     "Use this command when a JetStream or NATS Streaming server refuses a store or no longer "
      "delivers its messages. It copies every message that can still be read into a new store, and "
      "then reads the new store back to verify it.\n\n"
      "If you name several copies of the store, such as other nodes or backups, their messages are "
@@ -59,12 +61,12 @@ constexpr VerbText kVerbs[] = {
      "To remove messages, such as one that contains a leaked secret, select them and add --drop. "
      "Damaged bytes are saved in a lost-and-found folder beside the new store."},
     {"rehearse", kOperators,
-     "Use this command before you upgrade a NATS Streaming or JetStream server or change its key "
+     "Use this command before you upgrade a JetStream or NATS Streaming server or change its key "
      "or configuration. It starts the server that you plan to use on a temporary copy of the "
      "store, restarts it, and reads all messages as a client would. The report says what would be "
      "lost, delivered incorrectly or stored in plaintext."},
     {"reseal", kOperators,
-     "Writes a copy of a NATS Streaming or JetStream store with different encryption, and then "
+     "Writes a copy of a JetStream or NATS Streaming store with different encryption, and then "
      "reads the copy back to verify it. No server is needed. If the store is damaged, run `atrest "
      "rescue` first."},
     {"backup", kOperators,
@@ -90,8 +92,9 @@ constexpr VerbText kVerbs[] = {
      "reads messages, and may restart the server, kill it or tamper with its files. atrest checks "
      "both what clients receive and what is written to disk.\n\nEach scenario belongs to one of "
      "three suites. The conformance suite tests documented behaviour. The compatibility suite "
-     "tests undocumented behaviour that was measured on the real server (nats-streaming-server "
-     "0.25.6). The hardening suite tests whether tampering, corruption and operator mistakes are "
+     "tests undocumented behaviour that was measured on NATS Streaming 0.25.6 or "
+     "nats-server. The hardening suite tests whether tampering, corruption and operator mistakes "
+     "are "
      "detected. By default, only the conformance suite can fail the run; see --strict and "
      "--known-failures."},
     {"smoke", kTesters,
@@ -119,24 +122,24 @@ constexpr VerbText kVerbs[] = {
      "(the targets). If the targets behave differently, the case is reduced to as few steps as "
      "possible and the first difference is shown."},
     {"bench", kTesters,
-     "Measures the throughput, latency and resource use of a NATS Streaming or JetStream server "
+     "Measures the throughput, latency and resource use of a JetStream or NATS Streaming server "
      "without encryption, with AES and with ChaCha20. With --against, a second server is measured "
      "in the same run and the two are compared.\n\n"
      "The test stores are created in TMPDIR. Set TMPDIR to a directory on the disk that you want "
      "to measure. With an SQL store, CPU time and memory are those of the server without the "
      "database."},
-    {"judge", kTesters,
+    {"judge", kReproducers,
      "Reads a run that was saved with `atrest run --keep`, applies the checks to the saved "
      "observations again, and reports which results have changed. The server that was tested is "
      "not needed."},
-    {"replay", kDevelopers,
+    {"replay", kReproducers,
      "Runs one scenario file, such as a failure saved by `atrest fuzz --keep`, against the server "
      "under test (the target), and prints its steps and the server's log."},
-    {"minimise", kDevelopers,
+    {"minimise", kReproducers,
      "Removes and simplifies the steps of a failing scenario for as long as it still fails in the "
      "same way. Writes the reduced scenario, and a copy of the store as it was before the last "
      "step."},
-    {"capture", kDevelopers,
+    {"capture", kReproducers,
      "Copies a NATS Streaming file store and replaces its payloads, keys and names, so that you "
      "can attach the copy to a bug report. The structure, sizes, timestamps, ciphers, nonces and "
      "any damage are preserved. The original store is never modified.\n\n"
@@ -150,7 +153,7 @@ constexpr VerbText kVerbs[] = {
      "expectations. Review the output before you use it as a test."},
     {"measured", kDevelopers,
      "The directory fixtures/ contains stores and client sessions that were recorded from "
-     "nats-streaming-server 0.25.6, together with that server's responses. This command repeats "
+     "NATS Streaming 0.25.6, together with that server's responses. This command repeats "
      "each recorded case against the server under test (the target) and reports every response "
      "that differs."},
     {"prove", kDevelopers,
@@ -171,24 +174,21 @@ struct VerbExample {
 };
 constexpr VerbExample kExamples[] = {
     {"",
-     {"atrest inspect /var/lib/stan --key-file stan.key",
-      "Find out why a server cannot read a store."}},
-    {"",
-     {"atrest run --target nats-streaming-server --server ./my-server",
+     {"atrest run --target nats-server --server ./nats-server",
       "Test your own build of a server."}},
+    {"",
+     {"atrest inspect /data/nats --config nats.conf",
+      "Find out why a server cannot read a store."}},
     {"", {"atrest run --target reference --quick", "Try the harness on the reference server."}},
     {"inspect",
-     {"atrest inspect /var/lib/stan --key-file stan.key",
-      "Check a NATS Streaming store and its key."}},
-    {"inspect",
-     {"atrest inspect /var/lib/stan -- -encrypt -sc /etc/stan.conf",
-      "Predict what a server with these options would do with the store."}},
+     {"atrest inspect /data/nats --config nats.conf --server-version 2.14.5",
+      "Check whether this nats-server would serve everything."}},
     {"inspect",
      {"atrest inspect /data/nats --key-file old.key --key-file new.key",
       "Check a JetStream store after a key change."}},
     {"inspect",
-     {"atrest inspect /data/nats --check --server-version 2.14.5 -- -c nats.conf",
-      "Check whether this nats-server would serve everything."}},
+     {"atrest inspect /var/lib/stan --key-file stan.key -- -encrypt -max_msgs 0",
+      "Predict what NATS Streaming would do with this key and these options."}},
     {"audit",
      {"atrest audit /data/nats --key-file new.key --retired-key-file old.key",
       "Prove that a key rotation is complete."}},
@@ -196,68 +196,73 @@ constexpr VerbExample kExamples[] = {
      {"atrest audit n1 n2 n3 --key-file js.key --html audit.html",
       "Audit all nodes of a cluster, and write a page to hand on."}},
     {"run",
+     {"atrest run --target nats-server --server ./nats-server --html report.html",
+      "Run all JetStream scenarios against your own build of nats-server."}},
+    {"run",
      {"atrest run --target nats-streaming-server --server ./my-server",
-      "Run all scenarios against your own build of the server."}},
+      "Test your own build of NATS Streaming."}},
     {"run",
      {"atrest run 'crypto/*' --quick --target 'stdio:python3 adapter.py'",
       "Run a subset of the scenarios through an adapter."}},
     {"run",
      {"atrest run --target my-server.json --junit r.xml --known-failures known.txt",
-      "Run in CI, and accept the failures that are listed in known.txt."}},
+      "Run in CI, and accept the known defects that are listed in known.txt."}},
     {"crash",
-     {"atrest crash --target jetstream --known-failures none --html crashes.html",
+     {"atrest crash --target nats-server --known-failures none --html crashes.html",
       "Show every way in which a crash harms this nats-server."}},
     {"crash",
      {"atrest crash --target my-server.json --model kill my-workload.json",
       "Kill your server after each file system call of your own scenario."}},
     {"compare",
      {"atrest compare reference nats-streaming-server --cases 50",
-      "Compare the reference server with the real server on 50 cases."}},
+      "Compare the reference server with NATS Streaming 0.25.6 on 50 cases."}},
     {"bench",
-     {"atrest bench --target nats-streaming-server --size 512 --html bench.html",
+     {"atrest bench --target nats-server --server ./new --against-server ./old",
+      "Compare two releases of nats-server."}},
+    {"bench",
+     {"atrest bench --target nats-server --size 512 --html bench.html",
       "Measure with 512-byte payloads and write a report with charts."}},
     {"bench",
      {"atrest bench --target my-server.json --against nats-streaming-server",
-      "Compare your server with the real one."}},
+      "Compare your server with NATS Streaming."}},
     {"bench",
-     {"atrest bench --target my-server.json --against reference --store postgres",
+     {"atrest bench --target my-server.json --against reference --backend postgres",
       "Compare two servers on one private PostgreSQL with default settings."}},
-    {"bench",
-     {"atrest bench --target jetstream --server ./new --against-server ./old",
-      "Compare two releases of nats-server."}},
     {"prove",
      {"atrest prove --quick --target inproc",
       "Check that each fault in the storage layer is detected."}},
     {"prove",
-     {"atrest prove --quick --faults 'sql/*'",
+     {"atrest prove --quick --match 'sql/*'",
       "Check that each fault in the SQL store is detected, on PostgreSQL or MariaDB."}},
     {"judge",
      {"atrest judge saved-run", "Check the results of `atrest run --keep saved-run` again."}},
     {"fuzz",
-     {"atrest fuzz --target reference --cases 1000000 --time 10m --jobs 2",
+     {"atrest fuzz --target nats-server --cases 1000000 --time 10m --jobs 2",
       "Run random cases for ten minutes."}},
     {"fuzz",
      {"atrest fuzz --target reference --seed 17 --cases 1 --keep found",
       "Repeat one case. If it fails, save a reduced scenario in found/."}},
     {"fuzz",
-     {"atrest fuzz --target jetstream --property '*/history' --cases 5 --steps 300",
+     {"atrest fuzz --target nats-server --property '*/history' --cases 5 --steps 300",
       "Run five long histories that mix the features of JetStream."}},
     {"measured",
      {"atrest measured 'stores/*' --target reference",
-      "Check that the target reads the recorded stores as the real server did."}},
+      "Check that the target reads the recorded stores as NATS Streaming 0.25.6 did."}},
     {"smoke", {"atrest smoke --target 'stdio:python3 adapter.py'", "Check an adapter."}},
     {"smoke", {"atrest smoke --target ./my-server.json", "Check a target file."}},
     {"list", {"atrest list 'crypto/*'", "List the scenarios about encryption."}},
     {"list", {"atrest list --targets", "List the values that --target accepts in other commands."}},
     {"replay",
+     {"atrest replay failing.json --target nats-server", "Run a saved scenario on nats-server."}},
+    {"replay",
      {"atrest replay scenarios/crypto/round_trip/aes_restart.json --target reference",
       "Run one scenario against the reference server."}},
     {"minimise",
-     {"atrest minimise failing.json --target reference --time 5m",
+     {"atrest minimise failing.json --target nats-server --time 5m",
       "Reduce failing.json and write the result to failing.minimal.json."}},
     {"record",
      {"atrest record draft.json --target nats-streaming-server --out scenario.json",
-      "Use the behaviour of the real server as the expected result."}},
+      "Use the behaviour of NATS Streaming 0.25.6 as the expected result."}},
     {"capture",
      {"atrest capture /var/lib/stan --key-file stan.key --out shareable",
       "Write the anonymised store and its scenario to shareable/."}},
@@ -280,34 +285,35 @@ constexpr VerbExitCode kExitCodes[] = {
     {"audit", {"1", "That is false, or --strict or --cipher is violated."}},
     {"audit", {"2", "No plaintext was found, but encryption could not be proved."}},
     {"audit", {"64", "A source is not a store, or an option is wrong."}},
+    {"inspect", {"0", "The report was printed. With --exit-code or --check: the answer is SAFE."}},
     {"inspect",
-     {"0",
-      "The report was printed. With --check: the answer is safe."}},
+     {"1", "With --exit-code: the answer is NOT SAFE. With --check: it is NOT SAFE or UNKNOWN."}},
     {"inspect",
-     {"1",
-      "With --check: data is lost or would not be delivered correctly, or the answer is unknown."}},
-    {"inspect", {"2", "With --check: a server would not start."}},
+     {"2",
+      "With --exit-code: the answer is UNKNOWN, for example because no key fits. With --check: a "
+      "server would not start."}},
     {"inspect",
      {"64",
-      "The command line is invalid, the directory is not a store, or none of the keys works as "
-      "given."}},
-    {"run crash judge replay fuzz measured", {"0", "There was no unexpected failure."}},
+      "The command line is invalid, the directory is not a store, or (without --exit-code) "
+      "none of the keys works as given."}},
+    {"run crash judge replay fuzz measured",
+     {"0", "There was no failure, apart from known defects."}},
     {"run",
      {"1",
-      "A conformance scenario failed, the results do not match the list of known failures, or "
+      "A conformance scenario failed, the results do not match the list of known defects, or "
       "several targets were given and their results differ."}},
     {"judge",
      {"1",
-      "A conformance scenario failed, or the results do not match the list of known failures."}},
-    {"crash", {"1", "A crash state breaks a requirement, and this is not a known failure."}},
+      "A conformance scenario failed, or the results do not match the list of known defects."}},
+    {"crash", {"1", "A crash state breaks a requirement, and this is not a known defect."}},
     {"replay fuzz measured", {"1", "A conformance check failed."}},
     {"run crash judge replay fuzz measured",
      {"2",
-      "There was no unexpected failure, but a result was inconclusive, for example because of a "
+      "There was no failure, but a result was inconclusive, for example because of a "
       "timeout."}},
     {"run crash judge replay fuzz measured", {"3", "Nothing was run."}},
     {"run judge fuzz", {"4", "With --strict: a compatibility check failed."}},
-    {"measured", {"4", "A response differs from that of the real server."}},
+    {"measured", {"4", "A response differs from that of NATS Streaming 0.25.6."}},
     {"run crash judge fuzz", {"5", "With --strict: only hardening checks failed."}},
     {"smoke", {"0", "All checks passed."}},
     {"smoke", {"1", "A check failed."}},
@@ -339,6 +345,8 @@ constexpr VerbExitCode kExitCodes[] = {
     {"prove", {"3", "No fault matches."}},
     {"simulate", {"0", "All checks passed."}},
     {"simulate",
+     {"1", "With --exit-code: a check failed. This replaces 10 to 12, and 70 replaces 13."}},
+    {"simulate",
      {"2",
       "A run did not finish its workload, or too few runs included a required event, such as a "
       "leader change."}},
@@ -360,8 +368,13 @@ constexpr ExitCodeText kCommonExitCodes[] = {
 };
 
 constexpr std::string_view kProgramNotes = R"(
-Other exit codes depend on the command and are listed in its help. After SIGINT
-(Ctrl-C), SIGTERM or SIGHUP, the exit code is normally 130, 143 or 129.
+Exit code 1 means that a check failed or data is at risk, 2 that the result is
+undecided, and 3 that there was nothing to do. inspect, rehearse and simulate
+follow this rule if you add --exit-code. Each command's help has the details.
+After SIGINT (Ctrl-C), SIGTERM or SIGHUP, the code is normally 130, 143 or 129.
+
+Reports use colour on a terminal. Set NO_COLOR=1 to turn it off, or
+FORCE_COLOR=1 to keep it in a pipe.
 )";
 
 constexpr std::string_view kTraceNotes = R"(
@@ -412,77 +425,9 @@ Trace format:
     rest        The final checks begin.
 )";
 
-constexpr std::string_view kOptions = "Options";
-constexpr std::string_view kTargetOptions = "Target options";
-constexpr std::string_view kOutputOptions = "Output options";
-
-struct OptionText {
-  std::string_view option;
-  std::string_view value;
-  std::string_view heading;
-};
-constexpr OptionText kOptionTexts[] = {
-    {"--against", "", kTargetOptions},
-    {"--against-server", "", kTargetOptions},
-    {"--answer-ms", "", kTargetOptions},
-    {"--channel", "NAME", kOptions},
-    {"--confirm", "K/N", kOptions},
-    {"--crc-poly", "N", kOptions},
-    {"--creds", "FILE", kOptions},
-    {"--dir", "DIR", kTargetOptions},
-    {"--fault", "NAME", kTargetOptions},
-    {"--faults", "NAMES", kOptions},
-    {"--files", "DIR", kOptions},
-    {"--html", "FILE", kOutputOptions},
-    {"--json", "FILE", kOutputOptions},
-    {"--junit", "FILE", kOutputOptions},
-    {"--keep", "DIR", kOptions},
-    {"--key", "KEY", kOptions},
-    {"--key-env", "VARIABLE", kOptions},
-    {"--key-file", "FILE", kOptions},
-    {"--kill-hook", "COMMAND", kTargetOptions},
-    {"--known-failures", "FILE", kOptions},
-    {"--markdown", "FILE", kOutputOptions},
-    {"--model", "NAME", kOptions},
-    {"--older-server", "PROGRAM", kTargetOptions},
-    {"--out", "PATH", kOptions},
-    {"--platform", "NAME", kTargetOptions},
-    {"--property", "PATTERN", kOptions},
-    {"--quiet", "", kOutputOptions},
-    {"--raft-log", "DIR", kOptions},
-    {"--replay", "PATH", kOptions},
-    {"--root", "DIR", kOptions},
-    {"--seal-with", "FILE", kOptions},
-    {"--seeds", "A..B", kOptions},
-    {"--server", "PROGRAM", kTargetOptions},
-    {"--server-a", "PROGRAM", kTargetOptions},
-    {"--server-b", "PROGRAM", kTargetOptions},
-    {"--shard", "I/N", kOptions},
-    {"--start-hook", "COMMAND", kTargetOptions},
-    {"--stop-hook", "COMMAND", kTargetOptions},
-    {"--stream-config", "FILE", kOptions},
-    {"--suite", "NAME", kOptions},
-    {"--suite-version", "VERSION", kOptions},
-    {"--target", "TARGET", kTargetOptions},
-    {"--tls-ca", "FILE", kOptions},
-    {"--tls-cert", "FILE", kOptions},
-    {"--tls-key", "FILE", kOptions},
-    {"--to", "URL", kOptions},
-    {"--verbose", "", kOutputOptions},
-};
-
 const VerbText* FindVerb(std::string_view verb) {
   const auto* const found = std::ranges::find(kVerbs, verb, &VerbText::verb);
   return found == std::end(kVerbs) ? nullptr : found;
-}
-
-const OptionText* FindOption(std::string_view option) {
-  const auto* const found = std::ranges::find(kOptionTexts, option, &OptionText::option);
-  return found == std::end(kOptionTexts) ? nullptr : found;
-}
-
-bool HasWord(std::string_view words, std::string_view word) {
-  return (" " + std::string(words) + " ").find(" " + std::string(word) + " ") != std::string::npos;
 }
 
 }  // namespace
@@ -522,15 +467,9 @@ std::vector<ExitCodeText> ExitCodesOf(std::string_view verb) {
   return codes;
 }
 
-std::string_view ValueNameOf(std::string_view option) {
-  const OptionText* const text = FindOption(option);
-  return text == nullptr ? std::string_view() : text->value;
-}
-
-std::string_view HeadingOf(std::string_view verb, std::string_view option) {
-  const OptionText* const text = FindOption(option);
-  const bool has_one_list = GroupOf(verb) == kOperators || verb == "simulate";  // no target
-  return text == nullptr || has_one_list ? kOptions : text->heading;
+Prominence ProminenceOf(std::string_view group) {
+  if (group == kDevelopers) return Prominence::kNone;
+  return group == kReproducers ? Prominence::kNames : Prominence::kSummaries;
 }
 
 }  // namespace atrest::cli

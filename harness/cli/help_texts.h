@@ -1,5 +1,5 @@
 // The text of the help and manual pages that does not belong to a single option: the description,
-// examples and exit codes of each verb, the groups of verbs, and the names of option values.
+// examples and exit codes of each verb, and the groups of verbs.
 // Threads: constants.
 #pragma once
 
@@ -12,6 +12,10 @@ namespace atrest::cli {
 
 // The heading under which `atrest --help` lists VERB; "" for an unknown verb.
 std::string_view GroupOf(std::string_view verb);
+
+// How `atrest -h` shows the verbs of a group.
+enum class Prominence { kSummaries, kNames, kNone };
+Prominence ProminenceOf(std::string_view group);
 
 // The paragraphs that follow the one-line summary of VERB, separated by empty lines.
 std::string_view DetailsOfVerb(std::string_view verb);
@@ -32,12 +36,5 @@ struct ExitCodeText {
 };
 // Not used for a verb that sets its own footer.
 std::vector<ExitCodeText> ExitCodesOf(std::string_view verb);
-
-// The placeholder for the value of OPTION in a synopsis, such as "FILE" or "DIR"; "" if the type of
-// the option provides it.
-std::string_view ValueNameOf(std::string_view option);
-
-// The heading under which the help of VERB lists OPTION.
-std::string_view HeadingOf(std::string_view verb, std::string_view option);
 
 }  // namespace atrest::cli

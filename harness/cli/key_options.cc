@@ -24,7 +24,7 @@ stores::Secret KeyFromEnvironment(const std::string& name, const std::string& op
   return stores::Secret(AsBytes(value));
 }
 
-stores::Secret KeyFromFile(const std::string& path, const std::string& option = "--seal-with") {
+stores::Secret KeyFromFile(const std::string& path, const std::string& option = "--new-key-file") {
   // Somebody may have given the key itself, so the path is repeated only if its directory exists.
   const std::filesystem::path directory = std::filesystem::path(path).parent_path();
   std::error_code error;
@@ -59,7 +59,7 @@ void AddKeySources(options::Verb verb, const std::string& stem, const std::strin
 }  // namespace
 
 keys::GivenKey KeyToSealWith(const std::string& file) {
-  keys::GivenKey given{KeyFromFile(file), "--seal-with " + file};
+  keys::GivenKey given{KeyFromFile(file), "--new-key-file " + file};
   Must(keys::ReadNewKey(given.key).status().WithPrefix(given.source + ": "));
   return given;
 }

@@ -21,7 +21,7 @@ void AddKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& keys);
 void AddAuditKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& current,
                         std::vector<keys::GivenKey>& retired);
 
-// Of the option --seal-with.
+// Of the option --new-key-file.
 keys::GivenKey KeyToSealWith(const std::string& file);
 // What the operator has to check about the key in that FILE, if anything. FILE may be empty.
 std::optional<std::string> DoubtAboutNewKey(const std::string& file);

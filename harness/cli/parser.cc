@@ -13,6 +13,7 @@
 #include "harness/cli/help_page.h"
 #include "harness/cli/help_texts.h"
 #include "harness/cli/number_values.h"
+#include "harness/cli/option_texts.h"
 #include "reference/base/nearest.h"
 
 namespace atrest::cli {
@@ -63,7 +64,9 @@ bool LooksLikeAnOption(std::string_view word) {
 std::vector<std::string> OptionsOf(const CLI::App& verb) {
   std::vector<std::string> names;
   for (const CLI::Option* option : verb.get_options()) {
-    for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
+    for (const std::string& name : ShownNamesOf(verb, *option)) {
+      if (name.starts_with("--")) names.push_back(name);
+    }
   }
   return names;
 }
@@ -93,16 +96,16 @@ std::string WhyExtra(const std::string& given, const CLI::App& verb) {
 }
 
 // FIRST is the first argument. If it names a command, the parser has only that one.
-std::unique_ptr<CLI::App> MakeParser(std::string_view first, RunVerb& chosen) {
+std::unique_ptr<CLI::App> MakeParser(std::string_view first, bool is_help_short, RunVerb& chosen) {
   auto parser = std::make_unique<CLI::App>(
-      "Test encryption at rest in NATS Streaming and JetStream, and recover stores", "atrest");
+      "Test encryption at rest in JetStream and NATS Streaming, and recover stores", "atrest");
   CLI::App& app = *parser;
   app.set_version_flag("--version", std::string("atrest ") + suite::kVersion,
                        "Print the version and exit");
-  app.set_help_flag("-h,--help", "Print this help and exit");
+  app.set_help_flag("-h,--help", "Print a summary (-h) or the full help (--help)");
   app.require_subcommand(1);
-  app.formatter_fn([](const CLI::App* of, const std::string& command, CLI::AppFormatMode) {
-    return HelpPage(*of, command);
+  app.formatter_fn([=](const CLI::App* of, const std::string& command, CLI::AppFormatMode) {
+    return is_help_short ? ShortHelpPage(*of, command) : HelpPage(*of, command);
   });
   const options::Verb program(&app);
   // Setting up all commands costs more than inspecting a small store.
@@ -110,7 +113,7 @@ std::unique_ptr<CLI::App> MakeParser(std::string_view first, RunVerb& chosen) {
   for (const Command& command : kCommands) {
     if (!is_named || command.name == first) command.add(program, chosen);
   }
-  options::AddOptionsJson(app);
+  options::AddOptionsJson(app, ShownNamesOf);
   TakeNumbersAsWritten(app);
   Describe(app, "");
   for (CLI::App* verb : app.get_subcommands({})) Describe(*verb, verb->get_name());
@@ -135,7 +138,7 @@ std::string WhyRefused(const CLI::App& parser, const std::string& first,
   }
   std::vector<std::string> names;
   for (const CLI::App* verb : parser.get_subcommands({})) names.push_back(verb->get_name());
-  std::string why = "a command is required, for example `atrest run --target reference`";
+  std::string why = "a command is required, for example `atrest run --target nats-server`";
   if (first.starts_with('-')) why = WhyExtra(first, parser);
   // A word with one of these characters may be a data source with its password.
   const bool may_quote = first.find_first_of("@=") == std::string::npos;
@@ -155,7 +158,8 @@ bool StartsTargets(const CLI::App& parser) {
 
 std::optional<int> Parse(int argc, char** argv, Chosen& chosen) {
   const std::string first = argc > 1 ? argv[1] : "";
-  const auto parser = MakeParser(first, chosen.run);
+  const bool is_help_short = std::count(argv, argv + argc, std::string_view("--help")) == 0;
+  const auto parser = MakeParser(first, is_help_short, chosen.run);
   try {
     parser->parse(argc, argv);
   } catch (const CLI::Success& asked) {

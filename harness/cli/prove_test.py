@@ -102,7 +102,7 @@ class ProveTest(unittest.TestCase):
         done, report = prove("--faults", "sql/max-sequence-not-saved", "--quick")
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         kill = next(kill for kill in report["faults"][0]["kills"] if kill["stated"])
-        self.assertIn("--target reference --store postgres --fault sql/", kill["replay"])
+        self.assertIn("--target reference --backend postgres --fault sql/", kill["replay"])
 
     def test_a_target_that_is_named_twice_is_tried_on_once(self):
         done, report = prove("--faults", "key/without-channel", "--target", "inproc", "--target",

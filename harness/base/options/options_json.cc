@@ -41,14 +41,19 @@ Json ToJson(const CLI::Option& option) {
   return json;
 }
 
-Json ToJson(const CLI::App& app) {
+Json ToJson(const CLI::App& app, const ShownNames& shown) {
   Json options = Json::array();
   for (const CLI::Option* option : app.get_options()) {
-    if (!option->get_group().empty()) options.push_back(ToJson(*option));
+    if (option->get_group().empty()) continue;
+    Json json = ToJson(*option);
+    const Json names = shown ? Json(shown(app, *option)) : json["names"];
+    json["shown"] = names;
+    json["group"] = option->get_group();
+    options.push_back(json);
   }
   Json verbs = Json::array();
   for (const CLI::App* verb : app.get_subcommands([](const CLI::App*) { return true; })) {
-    if (!verb->get_group().empty()) verbs.push_back(ToJson(*verb));
+    if (!verb->get_group().empty()) verbs.push_back(ToJson(*verb, shown));
   }
   const std::string description = app.get_description();
   const size_t gap = description.find("\n\n");
@@ -63,17 +68,19 @@ Json ToJson(const CLI::App& app) {
 
 }  // namespace
 
-void AddOptionsJson(CLI::App& app) {
+void AddOptionsJson(CLI::App& app, const ShownNames& shown) {
   app.add_flag_callback(
          "--options-json",
-         [&app] {
-           std::cout << OptionsJson(app) << std::flush;
+         [&app, shown] {
+           std::cout << OptionsJson(app, shown) << std::flush;
            throw CLI::Success();
          },
          "Print the options of this program as JSON")
       ->trigger_on_parse();
 }
 
-std::string OptionsJson(const CLI::App& app) { return ToJson(app).dump(2) + '\n'; }
+std::string OptionsJson(const CLI::App& app, const ShownNames& shown) {
+  return ToJson(app, shown).dump(2) + '\n';
+}
 
 }  // namespace atrest::options

@@ -69,6 +69,11 @@ Option Verb::Each(const std::string& name, std::function<void(const std::string&
       app_->add_option_function<std::string>(name, std::move(take), help)->trigger_on_parse());
 }
 
+Option Verb::Once(const std::string& name, const std::function<void(const std::string&)>& take,
+                  const std::string& help) const {
+  return Option(app_->add_option_function<std::string>(name, take, help));
+}
+
 Option Verb::Of(const std::string& name) const { return Option(app_->get_option(name)); }
 
 void Verb::Footer(const std::string& text) const { app_->footer(text); }

@@ -45,7 +45,8 @@ class Option {
 };
 
 // A verb, or the program itself. A name without dashes is an argument. Variables must live until
-// the command line is parsed.
+// the command line is parsed. To rename an option, declare it as "--new,--old": both spellings
+// work, and the help shows the first.
 class Verb {
  public:
   explicit Verb(CLI::App* app) : app_(app) {}
@@ -58,6 +59,9 @@ class Verb {
   Option Flag(const std::string& name, bool& variable, const std::string& help) const;
   // TAKE gets each value as soon as it is read, so in the order of the command line.
   Option Each(const std::string& name, std::function<void(const std::string&)> take,
+              const std::string& help) const;
+  // TAKE gets the one value after the whole command line has been read.
+  Option Once(const std::string& name, const std::function<void(const std::string&)>& take,
               const std::string& help) const;
   // One that it has already.
   Option Of(const std::string& name) const;

@@ -78,10 +78,10 @@ std::string CommandOf(const BenchArguments& arguments, const bench::Plan& plan) 
   add("--server", arguments.target.server);
   add("--against", arguments.against.name);
   add("--against-server", arguments.against.server);
-  add("--store", arguments.target.store);
+  add("--backend", arguments.target.store);
   for (const uint32_t size : plan.sizes) add("--size", std::to_string(size));
   add("--rounds", std::to_string(plan.rounds));
-  add("--messages", std::to_string(plan.messages));
+  add("--message-count", std::to_string(plan.messages));
   return command;
 }
 
@@ -124,7 +124,7 @@ void AddBenchCommand(options::Verb program, RunVerb& chosen) {
       program.Add("bench", "Measure the overhead of encryption, or compare two servers");
   auto arguments = std::make_shared<BenchArguments>();
   verb.Take("--target", arguments->target.name,
-            "The server to measure: nats-streaming-server, jetstream, reference (the server "
+            "The server to measure: nats-server, nats-streaming-server, reference (the server "
             "included in atrest) or FILE.json (a target file, which says how to start a server)")
       .Required();
   verb.Take("--server", arguments->target.server,
@@ -143,11 +143,11 @@ void AddBenchCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--rounds", arguments->plan.rounds, "Number of times to repeat each measurement")
       .ShowDefault()
       .Within(1, 1'000);
-  verb.Take("--messages", arguments->messages,
+  verb.Take("--message-count,--messages", arguments->messages,
             "Number of messages per measurement (default: 100000, or 10000 with an SQL store); "
             "reduced if their payloads would exceed 128 MiB")
       .Within(1, 10'000'000);
-  verb.Take("--json", arguments->json, "Write the results to FILE as JSON");
+  verb.Take("--json-file,--json", arguments->json, "Write the results to FILE as JSON");
   verb.Take("--html", arguments->html, "Write an HTML report with charts to FILE");
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "

@@ -246,15 +246,16 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--server-a", arguments->left_program, "Server executable for the first target");
   verb.Take("--server-b", arguments->right_program, "Server executable for the second target");
   AddStoreOption(verb, arguments->store);
-  const options::Option keep =
-      verb.Take("--keep", arguments->keep,
-                "Directory in which to save each case where the targets differ. With --replay, the "
-                "directory receives the stores of the two targets");
+  const options::Option keep = verb.Take(
+      "--keep", arguments->keep,
+      "Directory in which to save each case where the targets differ. With --case-file, the "
+      "directory receives the stores of the two targets");
   AddJobsOption(verb, arguments->jobs, "Number of cases to run in parallel");
   verb.Take("--shrink-runs", arguments->shrink_runs_max,
             "Maximum number of runs spent on reducing one case")
       .ShowDefault();
-  verb.Take("--replay", arguments->replay, "Run the case saved in PATH instead of random cases");
+  verb.Take("--case-file,--replay", arguments->replay,
+            "Run the case saved in FILE instead of random cases");
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");

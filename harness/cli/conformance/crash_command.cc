@@ -74,10 +74,10 @@ void CheckCrashUsage(const CrashArguments& arguments) {
   }
   const bool chooses = !arguments.patterns.empty() || arguments.generate || arguments.repeat > 1;
   if (!arguments.replay.empty() && (chooses || arguments.update))
-    throw CommandError{ExitCode::kUsage, "--replay tests one saved state, and takes no workloads"};
+    throw CommandError{ExitCode::kUsage, "--state tests one saved state, and takes no workloads"};
   if (arguments.update && (chooses || arguments.known == "none" || arguments.model != "xfs")) {
     throw CommandError{ExitCode::kUsage,
-                       "--update needs a list, all default workloads and the model xfs"};
+                       "--add-known needs a list, all default workloads and the model xfs"};
   }
 }
 
@@ -303,18 +303,19 @@ void AddCrashCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<CrashArguments>();
   AddWorkloadOptions(verb, *arguments);
   verb.Take("--keep", arguments->keep,
-            "Save the simplest state of each finding in DIR. Use \"none\" to save nothing")
+            "Save the simplest state of each failure in DIR. Use \"none\" to save nothing")
       .ShowDefault();
-  verb.Take("--replay", arguments->replay, "Test the saved state in this directory again");
+  verb.Take("--state,--replay", arguments->replay, "Test the saved state in this directory again");
   verb.Take("--jobs", arguments->jobs,
             "Test this many workloads in parallel. The default is as in `atrest run`")
       .Within(1, runner::kJobsMax);
   AddTargetOptions(verb, arguments->target);
   AddReportOptions(verb, arguments->reports);
   verb.Take("--known-failures", arguments->known,
-            "Accept the findings that are listed in FILE. Use \"none\" to see all findings in full "
+            "Accept the known defects that FILE lists. Use \"none\" to report them as failures "
             "(default: the target's list in scenarios/known_failures/crash, if it has one)");
-  verb.Flag("--update", arguments->update, "Add the findings of this run to the list");
+  verb.Flag("--add-known,--update", arguments->update,
+            "Add the failures of this run to the list of known defects");
   verb.Flag("--strict", arguments->strict, "Also fail if a hardening check fails");
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "

@@ -86,7 +86,7 @@ void SayTarget(const FuzzArguments& arguments, campaign::Report& report) {
     report.replay_arguments = " --seed " + seed;
   }
   if (arguments.messages != 0)
-    report.fuzz_arguments += " --messages " + std::to_string(arguments.messages);
+    report.fuzz_arguments += " --message-count " + std::to_string(arguments.messages);
   if (!arguments.features.empty()) report.fuzz_arguments += " --features " + arguments.features;
   if (arguments.has_case_time)
     report.fuzz_arguments += " --case-time " + std::to_string(arguments.jobs.case_ms);
@@ -160,7 +160,7 @@ generate::HistoryOptions HistoryOptionsFor(const FuzzArguments& arguments,
   generate::HistoryOptions history;
   if (std::ranges::find(info.capabilities, "jetstream") == info.capabilities.end()) {
     if (arguments.messages == 0 && arguments.features.empty()) return history;
-    throw CommandError{ExitCode::kUsage, "--messages and --features need a JetStream target"};
+    throw CommandError{ExitCode::kUsage, "--message-count and --features need a JetStream target"};
   }
   if (arguments.has_steps) history.steps = arguments.steps;
   history.messages = arguments.messages;
@@ -274,7 +274,7 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
             "this option")
       .ShowDefault()
       .Within(1, 1000);
-  verb.Take("--messages", arguments->messages,
+  verb.Take("--message-count,--messages", arguments->messages,
             "Approximate number of messages per JetStream history; by default, 5 per step")
       .Within(1, generate::kHistoryMessagesMax);
   verb.Take("--features", arguments->features,
@@ -310,7 +310,7 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--driver-seed", arguments->driver_seed,
             "Seed for the target's random number generator, if the target accepts one")
       .ShowDefault();
-  verb.Take("--json", arguments->json, "Write a JSON report to FILE");
+  verb.Take("--json-file,--json", arguments->json, "Write a JSON report to FILE");
   verb.Take("--root", arguments->root,
             "Directory that contains scenarios/ and fixtures/ (default: the enclosing atrest "
             "checkout, or else the installed files)");

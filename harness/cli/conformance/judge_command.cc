@@ -44,7 +44,7 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
   options.target = head.target;
   if (!head.server.empty()) options.details = " --server " + runner::Quoted(head.server);
   const std::string store = scenario::DatabaseAmong(head.info.capabilities);
-  if (!store.empty()) options.details += " --store " + store;
+  if (!store.empty()) options.details += " --backend " + store;
   options.seed = head.seed;
   options.strict = arguments.strict;
   options.configuration = {{"judged again from", arguments.directory}};
@@ -109,7 +109,7 @@ void AddJudgeCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("directory", arguments->directory, "Directory that contains the saved run").Required();
   AddReportOptions(verb, arguments->reports);
   verb.Take("--known-failures", arguments->known,
-            "Compare the results with the list of known failures in FILE, and fail on any "
+            "Compare the results with the list of known defects in FILE, and fail on any "
             "difference. Use \"none\" for no list (default: the target's list in "
             "scenarios/known_failures, if it has one)");
   verb.Flag("--strict", arguments->strict, "Also fail if a compatibility or hardening check fails");

@@ -176,7 +176,7 @@ void AddListCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--requirements", arguments->requirements,
             "List the requirements that the scenarios test");
   verb.Flag("--disputes", arguments->disputes,
-            "List the cases in which the real server contradicts its documentation");
+            "List the cases in which NATS Streaming 0.25.6 contradicts its documentation");
   verb.Flag("--faults", arguments->faults,
             "List the deliberate bugs (faults) that can be switched on in the reference server, as "
             "Markdown");

@@ -253,7 +253,7 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
             "Run the scenarios in random order, with N as the seed");
   verb.Take("--jobs", arguments->jobs,
             "Run this many scenarios in parallel. The default is 1, or 3 per CPU (at most 12) if "
-            "--target is `reference`, `nats-streaming-server` or `jetstream`")
+            "--target is `nats-server`, `nats-streaming-server` or `reference`")
       .Within(1, runner::kJobsMax);
   verb.Flag("--profile", arguments->profile, "Print a timing breakdown to standard error");
   AddTargetOptions(verb, arguments->target, arguments->targets);
@@ -262,10 +262,10 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
       "--suite-version", arguments->version,
       "Run the scenarios as they were in an earlier release, such as 0.1 (see scenarios/suites)");
   verb.Take("--known-failures", arguments->known,
-            "Compare the results with the list of known failures in FILE, and fail on any "
+            "Compare the results with the list of known defects in FILE, and fail on any "
             "difference. Use \"none\" for no list (default: the target's list in "
             "scenarios/known_failures, if it has one)");
-  verb.Flag("--update", arguments->update, "Rewrite the list of known failures to match this run");
+  verb.Flag("--update", arguments->update, "Rewrite the list of known defects to match this run");
   verb.Take("--keep", arguments->options.keep,
             "Save the run in DIR, including the store of each scenario. `atrest judge` can check "
             "it again later");

@@ -27,6 +27,7 @@ constexpr uint64_t kListMax = 16u << 20;
 // The list of a target that has a name, below the root; "" for a command. That of a target file is
 // by the file's name, wherever it lies.
 std::string FileOf(const std::string& target, RunLists::Of of) {
+  if (target == "nats-server") return FileOf("jetstream", of);
   const size_t folder = driver::IsTargetFile(target) ? target.rfind('/') + 1 : 0;
   std::string name;
   for (const char c : target.substr(folder)) {
@@ -163,8 +164,8 @@ void RunLists::BorrowNearest(const suite::Suite& suite, const std::string& relea
     notice_ = "There is no list of known defects for release " + release +
               ", so the results were compared with that of the nearest release, " + shown_ + ".";
   }
-  notice_ +=
-      " To record a list for this server, run all scenarios with `--known-failures FILE --update`.";
+  notice_ += " To record a list for this server, run all scenarios with `--known-failures FILE " +
+             std::string(of_ == Of::kCrashes ? "--add-known" : "--update") + "`.";
 }
 
 void RunLists::Settle(verdict::Verdict& verdict) const {

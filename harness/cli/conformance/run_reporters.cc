@@ -31,7 +31,7 @@ constexpr size_t kColumnsMin = 40;  // of a terminal, to be believed
 constexpr size_t kTokenSize = 16;
 
 constexpr char kTargetHelp[] =
-    "The server to test: nats-streaming-server, jetstream, reference (the server included in "
+    "The server to test: nats-server, nats-streaming-server, reference (the server included in "
     "atrest), FILE.json (a target file, which says how to start a server) or stdio:COMMAND (an "
     "adapter program for any other system). `atrest list --targets` shows all choices";
 
@@ -39,7 +39,7 @@ void AddDetailOptions(options::Verb verb, TargetArguments& target) {
   verb.Take("--server", target.server, "Server executable to run instead of the target's default");
   AddStoreOption(verb, target.store);
   verb.Take("--older-server", target.older_server,
-            "With the jetstream target: an older nats-server executable, for the upgrade and "
+            "With the nats-server target: an older nats-server executable, for the upgrade and "
             "downgrade scenarios");
   verb.Take("--fault", target.fault,
             "Switch on a deliberate bug in the reference server (see `atrest list --faults`)");
@@ -192,7 +192,7 @@ std::string DetailsOf(const TargetArguments& target) {
     if (!value.empty()) details += std::string(" ") + option + " " + runner::Quoted(value);
   };
   add("--server", target.server);
-  add("--store", target.store);
+  add("--backend", target.store);
   add("--older-server", target.older_server);
   add("--fault", target.fault);
   add("--platform", target.platform);
@@ -207,10 +207,10 @@ std::string DetailsOf(const TargetArguments& target) {
 }
 
 void AddStoreOption(options::Verb verb, std::string& store) {
-  verb.Take("--store", store,
-            "The store of a NATS Streaming server: file (the default), or an SQL store on postgres "
+  verb.Take("--backend,--store", store,
+            "Where NATS Streaming keeps messages: file (the default), or an SQL store on postgres "
             "or mysql. atrest starts a private database (see docs/sql.md)")
-      .Called("STORE")
+      .Called("NAME")
       .Converted([](std::string name) -> Result<std::string> {
         for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
         if (name == "file") return std::string();
@@ -226,7 +226,7 @@ void AddJobsOption(options::Verb verb, uint64_t& jobs, const std::string& what) 
 
 void AddReportOptions(options::Verb verb, ReportArguments& reports) {
   verb.Take("--junit", reports.junit, "Write a JUnit XML report to FILE");
-  verb.Take("--json", reports.json, "Write a JSON report to FILE");
+  verb.Take("--json-file,--json", reports.json, "Write a JSON report to FILE");
   verb.Take("--html", reports.html, "Write a self-contained HTML report to FILE");
   verb.Take("--markdown", reports.markdown, "Write a Markdown summary for a CI job to FILE");
   verb.Flag("--verbose", reports.each, "Print one line per scenario");

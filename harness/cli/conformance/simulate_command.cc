@@ -46,6 +46,7 @@ struct SimulateArguments {
   int64_t time_s = 0;
   int64_t idle_s = 0;
   int64_t gap_us = 0;
+  bool exits_with_answer = false;
   bool trace = false;
   bool no_checks = false;
   bool lists_faults = false;
@@ -106,9 +107,9 @@ sim::SimOptions OptionsOfSeed(const SimulateArguments& arguments, uint64_t seed)
 }
 
 std::string ReplayOf(const SimulateArguments& arguments, uint64_t seed) {
-  return "atrest simulate --seed " + std::to_string(seed) + " --nodes " +
+  return "atrest simulate --seed " + std::to_string(seed) + " --node-count " +
          std::to_string(arguments.options.nodes) + " --ops " +
-         std::to_string(arguments.options.ops) + " --faults " + runner::Quoted(arguments.faults) +
+         std::to_string(arguments.options.ops) + " --inject " + runner::Quoted(arguments.faults) +
          (arguments.idle_s > 0 ? " --idle " + std::to_string(arguments.idle_s) : "") +
          (arguments.gap_us > 0 ? " --op-gap " + std::to_string(arguments.gap_us) : "") +
          (arguments.fault.empty() ? "" : " --fault " + arguments.fault);
@@ -374,6 +375,14 @@ class SimulateRun {
 };
 
 // The fault atlas: a fault a line, and what the real server makes of a damaging one in the next.
+ExitCode CommonExitCodeOf(ExitCode code) {
+  if (code == ExitCode::kSimulatorCrash) return ExitCode::kHarnessFailed;
+  const bool has_failed = code == ExitCode::kSimulatorSafety ||
+                          code == ExitCode::kSimulatorLiveness ||
+                          code == ExitCode::kSimulatorDivergence;
+  return has_failed ? ExitCode::kConformanceFailed : code;
+}
+
 ExitCode ListFaults() {
   for (const sim::AtlasEntry& entry : sim::FaultAtlas()) {
     std::printf("%-18s %-10s %.*s\n", std::string(entry.name).c_str(),
@@ -398,11 +407,12 @@ void AddSimulateCommand(options::Verb program, RunVerb& chosen) {
           .ShowDefault();
   verb.Take("--seeds", arguments->seeds, "Run one simulation for each seed from A to B")
       .Excludes(seed);
-  verb.Take("--nodes", arguments->options.nodes, "Number of nodes in the cluster").ShowDefault();
+  verb.Take("--node-count,--nodes", arguments->options.nodes, "Number of nodes in the cluster")
+      .ShowDefault();
   verb.Take("--ops", arguments->options.ops,
             "Number of client operations, most of which are publishes")
       .ShowDefault();
-  verb.Take("--faults", arguments->faults,
+  verb.Take("--inject,--faults", arguments->faults,
             "Faults to inject: a comma-separated list of names from --list-faults, \"none\", or "
             "\"swarm\". With swarm, each seed selects a random set of the faults that a cluster "
             "must survive")
@@ -426,15 +436,18 @@ void AddSimulateCommand(options::Verb program, RunVerb& chosen) {
       .Called(kSeconds)
       .ShowDefault()
       .Within(0, 1'000'000);
-  verb.Take("--json", arguments->json_file, "Write a JSON report to FILE");
+  verb.Take("--json-file,--json", arguments->json_file, "Write a JSON report to FILE");
   verb.Flag("--no-checks", arguments->no_checks,
             "Run without checking the results, to measure how much time the checks take");
+  verb.Flag("--exit-code", arguments->exits_with_answer, kExitCodeHelp);
   verb.Flag("--trace", arguments->trace, "Print one line per event (see below)");
   verb.Flag("--list-faults", arguments->lists_faults,
-            "List the faults that --faults accepts and exit");
+            "List the faults that --inject accepts and exit");
   verb.WhenChosen([arguments, &chosen] {
     chosen = [arguments] {
-      return arguments->lists_faults ? ListFaults() : SimulateRun(*arguments).Run();
+      if (arguments->lists_faults) return ListFaults();
+      const ExitCode code = SimulateRun(*arguments).Run();
+      return arguments->exits_with_answer ? CommonExitCodeOf(code) : code;
     };
   });
 }

@@ -16,7 +16,7 @@ constexpr char kBackupFooter[] =
     "The input is never modified. Stop the server first. Like every backup of\n"
     "NATS, the output is not encrypted.\n"
     "\n"
-    "A selection needs either --drop or --keep.\n"
+    "A selection needs either --drop or --only.\n"
     "\n"
     "Each stream gets the folder OUT/STREAM, or OUT/ACCOUNT/STREAM if the streams\n"
     "belong to several accounts.\n"

@@ -10,7 +10,7 @@ namespace {
 
 constexpr char kExportFooter[] =
     "Examples:\n"
-    "  atrest export /var/lib/stan --key-file stan.key --out messages.jsonl\n"
+    "  atrest export /data/nats --config nats.conf --out messages.jsonl\n"
     "  atrest export /var/lib/stan --key-file old.key --key-file new.key --files out\n"
     "  atrest export volume.tar.gz --stream ORDERS --subject 'orders.eu.>' --since 2h\n"
     "  atrest export /data/nats --key-file nats.key --kv settings\n"
@@ -68,10 +68,11 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<ExportArguments>();
   source::Request& source = arguments->task.source;
   verb.Take("directory", arguments->directory,
-            "Store directory: the -dir of NATS Streaming, the store_dir of JetStream, a tar "
+            "Store directory: the store_dir of JetStream, the -dir of NATS Streaming, a tar "
             "archive that contains one, or a folder of `nats stream backup` or `nats account "
             "backup`. For an SQL store, give a dump or the server's -sql_source")
       .Required();
+  AddConfigOption(verb, source, ConfigUse::kKeys);
   AddKeyOptions(verb, source.keys);
   AddSqlOptions(verb, source);
   AddServerVersionOption(verb, source);
@@ -82,9 +83,8 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
             "Output directory, which must not exist yet. Each payload is written to its own file, "
             "CHANNEL/SEQUENCE, and listed in messages.jsonl")
       .Excludes(out);
-  verb.Take(
-          "--channel,--stream", arguments->task.options.channels,
-          "Export only this channel, or this JetStream stream ([ACCOUNT/]STREAM); can be repeated")
+  verb.Take("--stream,--channel", arguments->task.options.channels,
+            "Export only this stream ([ACCOUNT/]STREAM) or channel. May be repeated")
       .OneEach();
   AddBucketOptions(verb, arguments->task.bucket, verb.Of("--channel"));
   AddSelectionOptions(verb, arguments->selection);

@@ -18,6 +18,7 @@ verdict::ExitCode InspectDirectory(InspectArguments& arguments) {
   crypto::LockLittleMemory();
   tasks::Inspection& task = arguments.task;
   arguments.words.SplitInto(task.source);
+  task.check |= task.exits_with_answer;
   task.messages |= task.payloads;
   return RunTask(task.source, task.json,
                  [&](const tasks::Console& console) { return tasks::Inspect(task, console); });
@@ -31,7 +32,7 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<InspectArguments>();
   source::Request& source = arguments->task.source;
   verb.Take("directory", arguments->words.all,
-            "The store (the server's -dir or store_dir), a tar archive that contains it, or a "
+            "The store (the server's store_dir or -dir), a tar archive that contains it, or a "
             "backup folder. For a NATS Streaming cluster: the stores and Raft directories of its "
             "nodes, or directories that contain them. For an SQL store, give a dump or the "
             "server's -sql_source")
@@ -39,6 +40,7 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("server-options", arguments->words.unfilled,
             "After --: the command-line options of your server, which are used to "
             "predict what it would do");
+  AddConfigOption(verb, source, ConfigUse::kServer);
   AddKeyOptions(verb, source.keys);
   AddSqlOptions(verb, source);
   AddServerVersionOption(verb, source);
@@ -54,15 +56,17 @@ void AddInspectCommand(options::Verb program, RunVerb& chosen) {
       .OneEach();
   verb.Flag("--same-limits", source.has_same_limits,
             "Confirm that the NATS Streaming server already uses the channel limits in "
-            "SERVER-OPTIONS. Messages beyond those limits then do not count as lost");
+            "--config or SERVER-OPTIONS. Messages beyond those limits then do not count as lost");
   AddArchiveOptions(verb);
   verb.Flag("--messages", arguments->task.messages, "Also list each message and subscription");
   verb.Flag("--payloads", arguments->task.payloads,
             "Like --messages, and also show the decrypted payloads");
+  verb.Flag("--exit-code", arguments->task.exits_with_answer, kExitCodeHelp);
   verb.Flag("--check", arguments->task.check,
-            "Report the state of the store in the exit code (see below)");
+            "Like --exit-code, but 2 means that the server would not start (see below)")
+      .Excludes(verb.Of("--exit-code"));
   verb.Flag("--json", arguments->task.json,
-            "Print the report as JSON (described in docs/inspect-json.md)");
+            "Print the report as JSON (described in docs/reference/json.md)");
   verb.WhenChosen(
       [arguments, &chosen] { chosen = [arguments] { return InspectDirectory(*arguments); }; });
 }

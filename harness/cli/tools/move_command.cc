@@ -32,7 +32,7 @@ using verdict::ExitCode;
 constexpr char kMoveUsage[] =
     "Examples:\n"
     "  atrest move /var/lib/stan --to nats://localhost:4222 --key-file stan.key\n"
-    "  atrest move /var/lib/stan --to nats://localhost -- -sc /etc/stan.conf\n"
+    "  atrest move /var/lib/stan --to nats://localhost --config /etc/stan.conf\n"
     "  atrest move a/store --to nats://localhost --raft-log a/raft/my-cluster \\\n"
     "      --raft-log b/raft/my-cluster --raft-log c/raft/my-cluster\n"
     "  atrest move postgres://stan@db/stan --password-file pw --to nats://localhost\n"
@@ -290,6 +290,7 @@ void AddMoveCommand(options::Verb program, RunVerb& chosen) {
       "After --: the options of the NATS Streaming server, so that its channel limits are applied. "
       "Without them, messages that a limit has discarded are also moved if they are still on disk");
   AddLoginOptions(verb, arguments->login);
+  AddConfigOption(verb, source, ConfigUse::kKeysAndLimits);
   AddKeyOptions(verb, source.keys);
   AddSqlOptions(verb, source);
   const options::Option raft_log =

@@ -12,8 +12,8 @@ constexpr char kRehearseFooter[] =
     "Examples:\n"
     "  atrest rehearse store --server nats-server --config new.conf --key-file key\n"
     "  atrest rehearse n1 n2 n3 --server nats-server --config new.conf\n"
-    "  atrest rehearse /data/stan --server ./stan-server -- -encrypt -sc new.conf\n"
-    "  atrest rehearse stan.sql --server ./stan-server -- -sc new.conf\n"
+    "  atrest rehearse /data/stan --server ./stan-server --config c.conf -- -encrypt\n"
+    "  atrest rehearse stan.sql --server ./stan-server --config new.conf\n"
     "\n"
     "The store is never modified. The server runs on a copy in TMPDIR and listens\n"
     "only on the loopback interface. Settings that would contact other servers, run\n"
@@ -31,7 +31,8 @@ constexpr char kRehearseFooter[] =
     "  2   The server does not start on the copy.\n"
     "  64  The input is not a store, atrest cannot test this configuration, or there\n"
     "      is not enough space for a copy.\n"
-    "  70  The rehearsal itself failed.";
+    "  70  The rehearsal itself failed.\n"
+    "With --exit-code, an unknown outcome is 2, and a failed start is 1.";
 
 struct RehearseArguments {
   ServerWords words;
@@ -83,6 +84,7 @@ void AddRehearseCommand(options::Verb program, RunVerb& chosen) {
   AddKeyOptions(verb, source.keys);
   AddSqlOptions(verb, source);
   AddArchiveOptions(verb);
+  verb.Flag("--exit-code", arguments->task.exits_with_answer, kExitCodeHelp);
   verb.Flag("--json", arguments->task.json, "Print the report as JSON");
   verb.Footer(kRehearseFooter);
   verb.WhenChosen(

@@ -13,13 +13,13 @@ constexpr char kRescueFooter[] =
     "Examples:\n"
     "  atrest rescue /data/nats --key-file old.key --key-file new.key --out rescued\n"
     "  atrest rescue node-a node-b backup --key-file nats.key --out rescued\n"
-    "  atrest rescue /data/nats --stream ORDERS --sequence 17 --drop --out rescued\n"
+    "  atrest rescue /data/nats --in-stream ORDERS --sequence 17 --drop --out new\n"
     "  atrest rescue a/store b/store --raft-log a/raft --raft-log b/raft --out nodes\n"
     "  atrest rescue stan.sql --key-file stan.key --out rescued.sql\n"
     "\n"
     "The input is never modified. Stop the server first.\n"
     "\n"
-    "A selection needs either --drop or --keep.\n"
+    "A selection needs either --drop or --only.\n"
     "\n"
     "To repair a JetStream cluster, run this command once for each node. If you\n"
     "name several JetStream stores in one command, they are merged into one store\n"
@@ -82,10 +82,11 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
             "the most reliable one first. For an SQL store, give a dump or the server's "
             "-sql_source")
       .Required();
+  AddConfigOption(verb, source, ConfigUse::kKeys);
   AddKeyOptions(verb, source.keys);
-  verb.Take(
-      "--seal-with", arguments->output.key_file,
-      "Encrypt the new JetStream store with the key in this file (default: the last key given)");
+  verb.Take("--new-key-file,--seal-with", arguments->output.key_file,
+            "Encrypt the new JetStream store with the key in this file. A trailing newline is "
+            "ignored. The default is the key of --config, or else the last key given");
   verb.Take("--cipher", arguments->output.cipher,
             "Cipher of the new JetStream store: AES or CHACHA (default: the cipher of the input)")
       .Called("NAME");
@@ -109,7 +110,7 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
             "OUT.lost+found). It is created only if there are any")
       .Called("DIR");
   AddSelectionOptions(verb, arguments->selection);
-  verb.Take("--stream,--channel", arguments->selection.selection.streams,
+  verb.Take("--in-stream,--stream,--channel", arguments->selection.selection.streams,
             "Apply the selection only to this stream ([ACCOUNT/]STREAM) or channel, and rescue the "
             "others in full. May be repeated")
       .OneEach();

@@ -10,10 +10,10 @@ namespace {
 
 constexpr char kResealFooter[] =
     "Examples:\n"
-    "  atrest reseal /data/stan --seal-with new.key --out encrypted\n"
-    "  atrest reseal /data/nats --key-file old.key --seal-with new.key --out rotated\n"
-    "  atrest reseal /data/nats --key-file old.key --decrypt --out plaintext\n"
-    "  atrest reseal stan.sql --seal-with new.key --out encrypted.sql\n"
+    "  atrest reseal /data/nats --key-file old.key --new-key-file new.key --out new\n"
+    "  atrest reseal /data/nats --config nats.conf --decrypt --out plaintext\n"
+    "  atrest reseal /data/stan --new-key-file new.key --out encrypted\n"
+    "  atrest reseal stan.sql --new-key-file new.key --out encrypted.sql\n"
     "\n"
     "The input is never modified. Stop the server first. For a cluster, run the\n"
     "command once for each node.\n"
@@ -34,9 +34,10 @@ struct ResealArguments {
 
 verdict::ExitCode ResealStore(ResealArguments& arguments) {
   if (!arguments.decrypt && arguments.output.key_file.empty()) {
-    throw CommandError{verdict::ExitCode::kUsage,
-                       "use --seal-with FILE to encrypt the copy, or --decrypt to write it in "
-                       "plaintext. To change only the cipher, pass the current key to --seal-with"};
+    throw CommandError{
+        verdict::ExitCode::kUsage,
+        "use --new-key-file FILE to encrypt the copy, or --decrypt to write it in "
+        "plaintext. To change only the cipher, pass the current key to --new-key-file"};
   }
   tasks::ResealTask& task = arguments.task;
   arguments.words.SplitInto(task.source);
@@ -61,9 +62,10 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("server-options", arguments->words.unfilled,
             "After --: the options of the NATS Streaming server. Encryption changes the size of "
             "messages, so reseal checks the effect on max_bytes");
+  AddConfigOption(verb, source, ConfigUse::kKeysAndLimits);
   AddKeyOptions(verb, source.keys);
   const auto decrypt = verb.Flag("--decrypt", arguments->decrypt, "Write the copy in plaintext");
-  verb.Take("--seal-with", arguments->output.key_file,
+  verb.Take("--new-key-file,--seal-with", arguments->output.key_file,
             "Encrypt the copy with the key in this file. A trailing newline is ignored. If the "
             "file holds a setting such as JS_KEY=value, only the value is used")
       .Called("FILE")
@@ -75,7 +77,6 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
       .Excludes(decrypt);
   verb.Take("--out", arguments->output.store.path,
             "Output directory or SQL dump, which must not exist yet")
-      .Called("DIR")
       .Required();
   verb.Flag(
       "--as-stored", arguments->task.as_stored,

@@ -31,7 +31,7 @@ constexpr char kRestoreUsage[] =
     "\n"
     "The source is never modified. If it is a store, stop its server first.\n"
     "\n"
-    "A selection needs either --drop or --keep.\n"
+    "A selection needs either --drop or --only.\n"
     "\n"
     "All streams are restored into the account that you log in to.\n"
     "A stream that the server already has is never changed, only compared with the\n"

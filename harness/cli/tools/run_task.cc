@@ -16,6 +16,7 @@ using verdict::ExitCode;
 // Scripts rely on these, for every store command and every format.
 constexpr std::array<std::pair<tasks::Outcome, ExitCode>, 7> kExitCodes = {{
     {tasks::Outcome::kComplete, ExitCode::kAsExpected},
+    {tasks::Outcome::kUndecided, ExitCode::kUndecided},
     {tasks::Outcome::kIncomplete, ExitCode::kConformanceFailed},
     {tasks::Outcome::kUndecided, ExitCode::kUndecided},
     {tasks::Outcome::kNoStart, ExitCode::kUndecided},

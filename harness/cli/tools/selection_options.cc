@@ -54,7 +54,8 @@ void AddSelectionOptions(options::Verb verb, SelectionArguments& arguments) {
       verb.Flag("--drop", chosen.drops,
                 "Leave out the selected messages. A message is selected only if it matches all of "
                 "--subject, --sequence, --since and --before that you give");
-  verb.Flag("--keep", arguments.keeps, "Keep only the selected messages (the default for export)")
+  verb.Flag("--only,--keep", arguments.keeps,
+            "Keep only the selected messages (the default for export)")
       .Excludes(drop);
 }
 
@@ -64,7 +65,7 @@ selection::MessageSelection SelectionToRead(const SelectionArguments& arguments)
     RefuseSelection("--since must be earlier than --before");
   if ((chosen.drops || arguments.keeps) && !chosen.has_condition()) {
     RefuseSelection(
-        "--drop and --keep need --subject, --sequence, --since or --before; --subject '>' selects "
+        "--drop and --only need --subject, --sequence, --since or --before; --subject '>' selects "
         "every message");
   }
   return chosen;
@@ -73,7 +74,7 @@ selection::MessageSelection SelectionToRead(const SelectionArguments& arguments)
 selection::MessageSelection SelectionToWrite(const SelectionArguments& arguments) {
   if (arguments.selection.has_condition() && !arguments.selection.drops && !arguments.keeps) {
     RefuseSelection(
-        "add --drop to leave the selected messages out, or --keep to leave all others out");
+        "add --drop to leave the selected messages out, or --only to leave all others out");
   }
   return SelectionToRead(arguments);
 }

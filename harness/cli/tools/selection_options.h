@@ -1,4 +1,4 @@
-// The options that select messages: --subject, --sequence, --since, --before, --drop and --keep.
+// The options that select messages: --subject, --sequence, --since, --before, --drop and --only.
 // Each verb has its own option for MessageSelection::streams.
 // Errors: CommandError. Threads: one.
 #pragma once
@@ -17,7 +17,7 @@ void AddSelectionOptions(options::Verb verb, SelectionArguments& arguments);
 
 // For a verb that only reads. It keeps the selected messages unless --drop was given.
 selection::MessageSelection SelectionToRead(const SelectionArguments& arguments);
-// For a verb whose output replaces a store. A mistake loses data, so --drop or --keep is required.
+// For a verb whose output replaces a store. A mistake loses data, so --drop or --only is required.
 selection::MessageSelection SelectionToWrite(const SelectionArguments& arguments);
 
 }  // namespace atrest::cli

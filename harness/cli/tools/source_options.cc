@@ -1,5 +1,7 @@
 #include "harness/cli/tools/source_options.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
@@ -7,10 +9,16 @@
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
 #include "harness/stores/archive/expansion.h"
+#include "harness/tools/source/configuration.h"
 #include "reference/base/utf8.h"
 
 namespace atrest::cli {
 namespace {
+
+bool NamesConfigFile(const std::string& word) {
+  const std::string name = word.substr(0, word.find('=')).substr(word.starts_with("--") ? 1 : 0);
+  return name == "-c" || name == "-config" || name == "-sc" || name == "-stan_config";
+}
 
 uint64_t ParseByteCount(const std::string& text) {
   uint64_t count = 0;
@@ -69,11 +77,37 @@ void AddServerVersionOption(options::Verb verb, source::Request& request) {
       .Called("VERSION");
 }
 
+void AddConfigOption(options::Verb verb, source::Request& request, ConfigUse use,
+                     std::string* resolver) {
+  const auto take = [&request, use, resolver](const std::string& file) {
+    if (file.empty()) throw CommandError{verdict::ExitCode::kUsage, "--config: the value is empty"};
+    if (use == ConfigUse::kServer) {
+      // NATS Streaming would refuse to start, which is no answer to a mistyped path.
+      if (::access(file.c_str(), R_OK) != 0)
+        throw CommandError{verdict::ExitCode::kUsage, "--config: cannot read " + file};
+      request.server_options = {"-c", file};  // Both servers have this option.
+      return;
+    }
+    const source::Configured server = ValueOr(source::ApplyConfiguration(file, request));
+    if (use == ConfigUse::kKeysAndLimits && !server.is_jetstream)
+      request.server_options = {"-c", file};
+    if (resolver != nullptr && resolver->empty() && server.is_operator_mode) *resolver = file;
+  };
+  std::string help = "The server's configuration file, which supplies its keys";
+  if (use == ConfigUse::kServer) help += " and settings";
+  if (use == ConfigUse::kKeysAndLimits) help += ". The channel limits of NATS Streaming also apply";
+  verb.Once("--config", take, help);
+}
+
 void ServerWords::SplitInto(source::Request& request) const {
   const auto options = std::find_if(all.begin() + 1, all.end(),
                                     [](const std::string& word) { return word.starts_with('-'); });
   request.paths = {all.begin(), options};
-  request.server_options = {options, all.end()};
+  if (!request.server_options.empty() && std::any_of(options, all.end(), NamesConfigFile)) {
+    throw CommandError{verdict::ExitCode::kUsage,
+                       "name the configuration file either with --config or after --, not both"};
+  }
+  request.server_options.insert(request.server_options.end(), options, all.end());
 }
 
 tasks::NewStore NewStoreArguments::Read() const {
@@ -107,6 +141,7 @@ void AddSourceOptions(options::Verb verb, SourceArguments& arguments) {
             "backup. If you have several copies, such as the nodes of a cluster, list them all, "
             "beginning with the most reliable one")
       .Required();
+  AddConfigOption(verb, choice.source, ConfigUse::kKeys, &choice.resolver);
   AddKeyOptions(verb, choice.source.keys);
   verb.Take("--account", choice.account,
             "Use only the source's streams that belong to this account. In operator mode, give the "

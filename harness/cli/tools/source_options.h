@@ -20,6 +20,16 @@ void AddArchiveOptions(options::Verb verb);
 void AddSqlOptions(options::Verb verb, source::Request& request);
 void AddServerVersionOption(options::Verb verb, source::Request& request);
 
+// What a command does with the file of --config.
+enum class ConfigUse {
+  kServer,         // It passes the file to the analysis, as one of the server's options.
+  kKeys,           // It reads the store with the file's keys.
+  kKeysAndLimits,  // It also applies the channel limits of NATS Streaming.
+};
+// In operator mode, the file also becomes the default of RESOLVER, unless that is null.
+void AddConfigOption(options::Verb verb, source::Request& request, ConfigUse use,
+                     std::string* resolver = nullptr);
+
 // `atrest VERB STORE... -- SERVER-OPTIONS`. The parser puts every word into `all`. It reads on
 // behind "--" only because of the second list, which is never filled.
 struct ServerWords {

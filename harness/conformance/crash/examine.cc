@@ -163,7 +163,7 @@ class Examination {
     const std::string folder =
         options_.keep + "/" + workload_.id + "/state-" + std::to_string(++saved_);
     state.example.replay =
-        "atrest crash --replay " + report::ShellWord(folder) + options_.target_arguments;
+        "atrest crash --state " + report::ShellWord(folder) + options_.target_arguments;
     ATREST_TRY(SaveState(state, files_, folder));
     // A failure of atrest's own tools is nothing for the server's maintainers.
     if (group.violation.requirement == kToolsCope)

@@ -42,7 +42,7 @@ std::string ReplayOf(const Tried& tried, const Kill& kill) {
            std::string(tried.row->name);
   const std::string store = DatabaseOf(*tried.row);
   const std::string target = " --target " + tried.target +
-                             (store.empty() ? "" : " --store " + store) + " --fault " +
+                             (store.empty() ? "" : " --backend " + store) + " --fault " +
                              std::string(tried.row->name);
   if (tried.row->place == fault::Place::kCrash) return "atrest crash " + kill.check + target;
   const std::string seed = std::to_string(kill.target_seed);

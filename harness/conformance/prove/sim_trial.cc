@@ -60,7 +60,7 @@ bool LacksProof(const fault::Row* row, const Evidence& evidence) {
 }  // namespace
 
 std::string SimArguments(uint64_t seed) {
-  return "--seed " + std::to_string(seed) + " --ops " + std::to_string(kOps) + " --faults " +
+  return "--seed " + std::to_string(seed) + " --ops " + std::to_string(kOps) + " --inject " +
          std::string(MixOf(seed));
 }
 

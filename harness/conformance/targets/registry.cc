@@ -226,8 +226,9 @@ constexpr SchemeRow kSchemes[] = {
 };
 constexpr TargetRow kPrograms[] = {
     {"reference", "atrest-server, the NATS Streaming server included in atrest"},
-    {"nats-streaming-server", "the real NATS Streaming server, from PATH or --server"},
-    {"jetstream", "nats-server with JetStream, from PATH or --server"},
+    {"nats-streaming-server", "NATS Streaming, from PATH or --server"},
+    {"nats-server", "nats-server with JetStream, from PATH or --server"},
+    {"jetstream", "another name for nats-server"},
 };
 
 // The way that TARGET is reached by; null for one that is a name or a file.
@@ -248,7 +249,7 @@ std::string TargetFileOf(const std::string& target, const DriverOptions& options
   if (IsTargetFile(target)) return LooksLikeACommand(target) ? "" : target;
   const auto is_it = [&](const TargetRow& row) { return target == row.name; };
   if (std::ranges::none_of(kPrograms, is_it)) return "";
-  return options.targets + "/" + target + ".json";
+  return options.targets + "/" + (target == "nats-server" ? "jetstream" : target) + ".json";
 }
 
 Status NoSuchTarget(const std::string& target) {
@@ -279,7 +280,8 @@ Status CheckSqlStore(const std::string& target, const DriverOptions& options) {
   const auto driver = database::DriverNamed(options.store);
   const auto file = ProgramOf(target, options);
   if (!driver || !file.ok() || IsJetstream(file.value())) {
-    return {Code::kInvalid, "--store " + options.store + " needs a NATS Streaming server program " +
+    return {Code::kInvalid, "--backend " + options.store +
+                                " needs a NATS Streaming server program " +
                                 "as the target: nats-streaming-server, reference or a target file"};
   }
   const Status prepared = DatabaseInstance::Prepare({*driver});

@@ -86,7 +86,8 @@ TargetFile Taken(JsonCursor cursor) {
     CheckName(cursor.Need("capabilities"), name, scenario::Capabilities(),
               "no scenario needs a capability \"" + name + "\"");
     if (name == scenario::kNeedsSql || !scenario::DatabaseAmong({name}).empty())
-      cursor.Need("capabilities").Fail("the option --store gives the capability \"" + name + "\"");
+      cursor.Need("capabilities")
+          .Fail("the option --backend gives the capability \"" + name + "\"");
   }
   if (const auto is_reference = cursor.Find("is_reference"))
     target.is_reference = is_reference->Bool();

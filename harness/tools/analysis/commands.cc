@@ -9,6 +9,8 @@
 namespace atrest::analysis {
 namespace {
 
+constexpr std::string_view kConfigOption = " --config ";
+
 // A source is "--key", or an option followed by the name of a file or variable.
 std::string KeyOption(const std::string& source) {
   const size_t blank = source.find(' ');
@@ -28,12 +30,20 @@ std::string PathWord(const std::string& path) {
 Commands::Commands(const std::string& store, const std::vector<keys::GivenKey>& keys)
     : store_(store) {
   while (store_.size() > 1 && store_.ends_with('/')) store_.pop_back();
-  for (const keys::GivenKey& key : keys) key_options_ += " " + KeyOption(key.source);
+  for (const keys::GivenKey& key : keys) {
+    const std::string option = " " + KeyOption(key.source);
+    // One configuration file can supply two keys, which come last.
+    if (!option.starts_with(kConfigOption) || !key_options_.ends_with(option))
+      key_options_ += option;
+  }
 }
 
 std::string Commands::Of(std::string_view verb, std::string_view more) const {
-  return "atrest " + std::string(verb) + " " + PathWord(store_) + key_options_ +
-         (more.empty() ? "" : " ") + std::string(more);
+  const std::string rest = more.empty() ? "" : " " + std::string(more);
+  const bool has_config = rest.find(kConfigOption) != std::string::npos;
+  return "atrest " + std::string(verb) + " " + PathWord(store_) +
+         (has_config ? key_options_.substr(0, key_options_.rfind(kConfigOption)) : key_options_) +
+         rest;
 }
 
 std::string Commands::Rescue(std::string_view more) const {

@@ -40,10 +40,10 @@ NextStep NextStepOf(const Analysis& analysis) {
   return {"Keep a copy of the store, and try your server on it with `atrest rehearse`."};
 }
 
-NextStep ConfirmKey(const std::string& key, const Commands& commands, const char* options) {
+NextStep ConfirmKey(const std::string& key, const Commands& commands) {
   return {"Configure the server with " + key +
               ", unless it has that key already. To check its configuration, run:",
-          commands.Of("inspect", std::string("-- ") + options)};
+          commands.Of("inspect", "--config CONFIG_FILE")};
 }
 
 }  // namespace atrest::analysis

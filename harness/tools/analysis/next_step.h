@@ -16,7 +16,6 @@ std::optional<NextStep> NextStepOf(const Findings& findings);
 NextStep NextStepOf(const Analysis& analysis);
 
 // The step for a safe store whose server is only assumed to have the key that is called KEY.
-// OPTIONS is an example of the server's options.
-NextStep ConfirmKey(const std::string& key, const Commands& commands, const char* options);
+NextStep ConfirmKey(const std::string& key, const Commands& commands);
 
 }  // namespace atrest::analysis

@@ -82,8 +82,13 @@ Result<Analyzed> WithoutDiagnosis(Result<Analysis> found) {
 }  // namespace
 
 analysis::Question QuestionAbout(const Source& source, const Request& request) {
+  // The suggested commands get their keys from where this one did.
+  std::vector<keys::GivenKey> keys = request.keys;
+  const std::vector<std::string>& options = request.server_options;
+  if (keys.empty() && options.size() >= 2 && options[0] == "-c")
+    keys.push_back({stores::Secret(), "--config " + options[1]});
   return {request.releases, env::SystemClock().NowNs(),
-          analysis::Commands(source.is_live() ? "DATA_SOURCE" : source.name, request.keys)};
+          analysis::Commands(source.is_live() ? "DATA_SOURCE" : source.name, keys)};
 }
 
 Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose) {

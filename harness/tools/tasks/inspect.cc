@@ -152,8 +152,11 @@ Ending InspectStore(const Source& store, const Inspection& inspection, const Con
   if (!inspection.json) console.out << "\n" << NextStepText(NextStepOf(found.analysis));
   console.out.flush();
   if (!is_store) return store.Refusal();
-  return found.diagnosis ? EndingOfStanFiles(store, *found.diagnosis, inspection, console)
-                         : EndingOfInspection(inspection, found.analysis);
+  Ending ending = found.diagnosis ? EndingOfStanFiles(store, *found.diagnosis, inspection, console)
+                                  : EndingOfInspection(inspection, found.analysis);
+  if (inspection.exits_with_answer)
+    ending.outcome = OutcomeOfAnswer(found.analysis.answer(), ending.outcome);
+  return ending;
 }
 
 // Reports on each node of a NATS Streaming cluster in turn. The worst outcome prevails.
@@ -179,6 +182,11 @@ Outcome OutcomeOfCheck(const analysis::Findings& findings) {
   });
   if (fails_to_start) return Outcome::kNoStart;
   return CompleteIf(analysis::AnswerOf(findings) == analysis::Answer::kSafe);
+}
+
+Outcome OutcomeOfAnswer(analysis::Answer answer, Outcome checked) {
+  if (checked == Outcome::kComplete) return checked;
+  return answer == analysis::Answer::kNotSafe ? Outcome::kIncomplete : Outcome::kUndecided;
 }
 
 Ending Inspect(const Inspection& inspection, const Console& console) {

@@ -17,7 +17,7 @@
 
 namespace atrest::tasks {
 
-// The key of a new store, from the option --seal-with.
+// The key of a new store, from the option --new-key-file.
 struct NewKey {
   keys::GivenKey given;
   std::string file;

@@ -60,8 +60,10 @@ Ending InspectRaftLogs(const std::vector<std::string>& directories, const Inspec
   const analysis::Findings& findings = found.analysis.findings;
   // Without its store, a Raft directory is either intact or not.
   const auto outcome = [&](bool is_intact) {
-    return CompleteIf(!inspection.check ||
-                      (is_intact && found.analysis.answer() == analysis::Answer::kSafe));
+    const analysis::Answer answer =
+        is_intact ? found.analysis.answer() : analysis::Answer::kNotSafe;
+    const Outcome checked = CompleteIf(!inspection.check || answer == analysis::Answer::kSafe);
+    return inspection.exits_with_answer ? OutcomeOfAnswer(answer, checked) : checked;
   };
   stores::archive::SourceFileSystem files;
   const std::vector<stores::Secret> keys = source::ExactKeys(inspection.source.keys);
@@ -89,7 +91,8 @@ Ending InspectRaftLogs(const std::vector<std::string>& directories, const Inspec
   }
   ATREST_TRY(log.status());
   if (!keys.empty() && log.encrypted_count() > 0 && decrypted == 0)
-    return {Outcome::kBadInput, RaftKeyComplaint(inspection.source.keys, nodes[0])};
+    return {inspection.exits_with_answer ? Outcome::kUndecided : Outcome::kBadInput,
+            RaftKeyComplaint(inspection.source.keys, nodes[0])};
   return outcome(log.summary().damage.empty());
 }
 

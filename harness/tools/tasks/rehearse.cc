@@ -16,6 +16,7 @@
 #include "harness/tools/rehearse/store_copies.h"
 #include "harness/tools/source/analysis.h"
 #include "harness/tools/source/place.h"
+#include "harness/tools/tasks/inspect.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -133,7 +134,9 @@ Ending PrintRehearsal(const Result<rehearse::Rehearsal>& done, const analysis::C
   } else {
     console.Print(rehearse::PrintReport(rehearsal, context));
   }
-  return rehearsal.outcome.refusal.empty() ? CompleteIf(rehearsal.IsSafe()) : Outcome::kNoStart;
+  const Outcome checked =
+      rehearsal.outcome.refusal.empty() ? CompleteIf(rehearsal.IsSafe()) : Outcome::kNoStart;
+  return task.exits_with_answer ? OutcomeOfAnswer(rehearsal.answer(), checked) : checked;
 }
 
 Ending RehearseSql(const source::Source& sql, const RehearseTask& task, const Console& console) {
@@ -156,7 +159,8 @@ Ending RehearseSql(const source::Source& sql, const RehearseTask& task, const Co
   const auto done = rehearse::Rehearse([&] { return copy.Make(); }, *plan);
   Ending ending = PrintRehearsal(done, QuestionAbout(sql, asked).commands, task, console);
   // The copy has a standard schema, so a server can start on it although it would not on the store.
-  if (done.ok() && analysis::PreventsStart(done.value().findings)) return Outcome::kNoStart;
+  if (done.ok() && analysis::PreventsStart(done.value().findings))
+    return task.exits_with_answer ? Outcome::kIncomplete : Outcome::kNoStart;
   return ending;
 }
 

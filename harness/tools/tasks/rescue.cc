@@ -159,7 +159,7 @@ class FileRescue {
   Ending RescueStan(rescue::OutFolder& out, rescue::LostAndFound& lost) {
     if (task_.output.key || !task_.configurations.empty() || task_.output.cipher) {
       return Status(Code::kInvalid,
-                    "--seal-with, --cipher and --stream-config apply only to JetStream; use "
+                    "--new-key-file, --cipher and --stream-config apply only to JetStream; use "
                     "`atrest reseal` to change the key of a NATS Streaming store");
     }
     if (!task_.rewinds.empty()) return Status(Code::kInvalid, "--rewind applies only to JetStream");
@@ -215,9 +215,10 @@ Ending Rescue(const RescueTask& task, const Console& console) {
     return RescueSqlStore(sources.named.front(), task, console);
   ATREST_TRY(CheckHasNoSqlSettings(task.output));
   if (!task.selection.is_active() && !task.selection.streams.empty()) {
-    return Status(Code::kInvalid,
-                  "--stream only limits a selection, such as --sequence 17 --drop. Every stream is "
-                  "rescued");
+    return Status(
+        Code::kInvalid,
+        "--in-stream only limits a selection, such as --sequence 17 --drop. Every stream is "
+        "rescued");
   }
   return FileRescue(task, console).Run(sources);
 }

@@ -16,6 +16,7 @@ namespace atrest::tasks {
 // Of several outcomes, the later one in this list prevails.
 enum class Outcome {
   kComplete,    // The store is safe, or the output has everything.
+  kUndecided,   // The answer is unknown, and the caller wants to tell that from kIncomplete.
   kIncomplete,  // Something is lost, at risk or unknown.
   kUndecided,   // An audit can neither prove nor refute encryption.
   kNoStart,     // The server does not start.

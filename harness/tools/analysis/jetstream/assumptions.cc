@@ -92,7 +92,7 @@ void StateAssumptions(const Premises& premises, Analysis& analysis) {
       std::ranges::count_if(premises.keys, &stores::NamedKey::is_exact) > 1;
   if (premises.server.config == nullptr && key != nullptr && analysis.answer() == Answer::kSafe &&
       (is_choice_of_keys || !NextStepOf(analysis.findings)))
-    analysis.next = ConfirmKey(key->name, question.commands, "-c CONFIG_FILE");
+    analysis.next = ConfirmKey(key->name, question.commands);
 }
 
 }  // namespace atrest::analysis::jetstream

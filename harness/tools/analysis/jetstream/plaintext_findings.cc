@@ -27,7 +27,7 @@ Findings PlaintextFindings(stores::Tree& tree, const js::StoreLayout& layout,
     finding.advice =
         "Write a copy in which everything is encrypted, start the server on it, and delete this "
         "store. You may keep the same key.";
-    finding.command = commands.Of("reseal", "--seal-with KEY_FILE --out NEW_DIR");
+    finding.command = commands.Of("reseal", "--new-key-file KEY_FILE --out NEW_DIR");
     return finding;
   };
   for (size_t i = 0; i < layout.folders.size(); ++i) {

@@ -100,7 +100,7 @@ void Recommend(Step step, const Commands& commands, Finding& finding) {
           commands.Rescue());
     case Step::kReseal:
       return set("Change the encryption without a server, and start the server on the result.",
-                 commands.Of("reseal", "--seal-with NEW_KEY_FILE --out NEW_DIR"));
+                 commands.Of("reseal", "--new-key-file NEW_KEY_FILE --out NEW_DIR"));
     case Step::kFindKey:
       return set("Do not start a server on this store until you have found the missing key.",
                  commands.Of("inspect", "--key-file KEY_FILE"));

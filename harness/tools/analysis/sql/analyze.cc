@@ -174,7 +174,7 @@ Result<Analysis> Analyze(stores::sql::Rows& rows, env::FileSystem& files, const 
   AddKeyResults(keys, totals, server_key, result);
   if (totals.encrypted > 0 && server_key.key != nullptr && !request.server &&
       result.answer() == Answer::kSafe)
-    result.next = ConfirmKey(server_key.key->name, request.question.commands, "-sc CONFIG_FILE");
+    result.next = ConfirmKey(server_key.key->name, request.question.commands);
   if (!PreventsStart(result.findings)) return result;
   for (StreamOutcome& stream : result.streams)
     stream.served_at_first_start = stream.served_at_second_start = 0;

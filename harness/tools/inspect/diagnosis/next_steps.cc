@@ -109,8 +109,7 @@ NextStep NextStepFor(const Diagnosis& diagnosis) {
   if (found.answer() == analysis::Answer::kSafe) {
     const bool is_key_assumed = diagnosis.summary.sealed() > 0 && diagnosis.used_key &&
                                 !diagnosis.has_key_in_arguments && !diagnosis.has_arguments;
-    if (is_key_assumed)
-      return analysis::ConfirmKey(diagnosis.NameOfUsedKey(), diagnosis.commands, "-sc CONFIG_FILE");
+    if (is_key_assumed) return analysis::ConfirmKey(diagnosis.NameOfUsedKey(), diagnosis.commands);
     return analysis::NextStepOf(found);
   }
   // The step for a node's Raft log also repairs its store.

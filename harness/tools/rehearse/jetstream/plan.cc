@@ -102,7 +102,7 @@ int64_t DefaultMaxFileStore(const std::string& store) {
 
 std::string ResealOptionsFor(const EncryptionConfig& planned) {
   if (!planned.has_key()) return "--decrypt";
-  return std::string("--seal-with PLANNED-KEY-FILE --cipher ") +
+  return std::string("--new-key-file PLANNED-KEY-FILE --cipher ") +
          (planned.cipher == "aes" ? "AES" : "CHACHA");
 }
 

@@ -23,7 +23,7 @@ namespace {
 constexpr std::chrono::milliseconds kEndMax(2'000);
 constexpr uint64_t kRowsOfPatience = 200'000;
 constexpr char kOwnKey[] = "the planned key";
-constexpr char kWithPlannedKey[] = "--seal-with PLANNED-KEY-FILE";
+constexpr char kWithPlannedKey[] = "--new-key-file PLANNED-KEY-FILE";
 constexpr char kOwnChannel[] = "atrest.rehearsal";
 
 driver::TargetFile StanTarget(const std::string& program) {

@@ -454,7 +454,7 @@ void JetstreamRescue::SayNext() {
   if (is_encrypted && !HasOpened(*standing_)) {
     report_.next.push_back(
         "That key is new: it decrypted nothing in the input. If the server is configured with a "
-        "different key, run the command again and pass that key with --seal-with.");
+        "different key, run the command again and pass that key with --new-key-file.");
   }
   if (is_metadata_unsafe_) return;
   if (is_single_server_) {

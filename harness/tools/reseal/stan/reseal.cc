@@ -117,7 +117,7 @@ class StanReseal {
         "An encrypted message counts 29 bytes more toward max_bytes than a plaintext one. If a "
         "channel is at that limit, encrypting it makes the server remove the oldest messages, and "
         "decrypting it can make removed messages reappear. To check this, give the server's "
-        "options after --.");
+        "configuration with --config.");
   }
 
   Work& work_;

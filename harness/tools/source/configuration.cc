@@ -1,0 +1,68 @@
+#include "harness/tools/source/configuration.h"
+
+#include <cstdlib>
+
+#include "harness/tools/analysis/jetstream/config/server_config.h"
+#include "reference/base/assign.h"
+
+namespace atrest::source {
+namespace {
+
+constexpr char kStanKeyVariable[] = "NATS_STREAMING_ENCRYPTION_KEY";
+
+void AddConfiguredKey(const std::string& key, const std::string& file, Request& request) {
+  if (!key.empty()) request.keys.push_back({stores::Secret(AsBytes(key)), "--config " + file});
+}
+
+Status KeyVariableIsUnset(const std::string& name) {
+  return {Code::kInvalid, "the key is in the environment variable " + name +
+                              ", which is not set here; set it, or add --key-file"};
+}
+
+Status ApplyJetStreamFile(const analysis::ServerConfig& config, Request& request) {
+  const bool has_own_keys = !request.keys.empty();
+  if (config.has_tpm_key && !has_own_keys)
+    return {Code::kInvalid, "the server gets its key from a TPM; add --key-file"};
+  if (!config.refusal.empty() && !config.encryption.has_key())
+    return {Code::kInvalid, config.refusal};
+  const std::string current = config.encryption.key.value_or("");
+  std::string previous = config.encryption.previous_key.value_or("");
+  for (const analysis::UnsetVariable& unset : config.unset_variables) {
+    if (current != unset.placeholder && previous != unset.placeholder) continue;
+    if (!has_own_keys) return KeyVariableIsUnset(unset.name);
+    // The previous key must not become the last one, with which a new store is encrypted.
+    if (current == unset.placeholder) return Status();
+    previous.clear();
+  }
+  AddConfiguredKey(previous, config.file, request);
+  AddConfiguredKey(current, config.file, request);
+  return Status();
+}
+
+Status ApplyStanFile(const std::string& file, Request& request) {
+  const forecast::Choice choice = forecast::ChooseServer(".", StartedHere({"-sc", file}));
+  if (!choice.refusal.empty()) return {Code::kInvalid, choice.refusal};
+  if (request.crc_polynomial == stores::Checksum::kIeee)
+    request.crc_polynomial = static_cast<uint32_t>(choice.options.file_crc_polynomial);
+  std::string key = choice.options.config_key.value_or("");
+  if (key.empty() && !choice.options.encrypt) return Status();
+  // As in the server, the variable takes precedence over the file.
+  const char* const variable = std::getenv(kStanKeyVariable);
+  if (variable != nullptr && *variable != '\0') key = variable;
+  if (key.empty() && request.keys.empty()) return KeyVariableIsUnset(kStanKeyVariable);
+  AddConfiguredKey(key, file, request);
+  return Status();
+}
+
+}  // namespace
+
+Result<Configured> ApplyConfiguration(const std::string& file, Request& request) {
+  ATREST_ASSIGN(const auto config, analysis::ReadServerConfig({}, file));
+  const bool is_jetstream = config.has_jetstream || config.encryption.has_key();
+  const Status applied =
+      is_jetstream ? ApplyJetStreamFile(config, request) : ApplyStanFile(file, request);
+  if (!applied.ok()) return applied.WithPrefix(file + ": ");
+  return Configured{is_jetstream, config.is_operator_mode};
+}
+
+}  // namespace atrest::source

@@ -1,0 +1,21 @@
+// What a tool that reads messages takes from a server's configuration file, which may be one of
+// nats-server or of NATS Streaming.
+// Errors: a Status, which never contains a key. Threads: none may change the environment meanwhile.
+#pragma once
+
+#include <string>
+
+#include "harness/tools/source/request.h"
+
+namespace atrest::source {
+
+struct Configured {
+  bool is_jetstream = false;
+  bool is_operator_mode = false;
+};
+
+// Appends the keys of FILE to those of REQUEST, with the current key last, and sets the CRC
+// polynomial. A key that is not available here is an error only if REQUEST has no key of its own.
+Result<Configured> ApplyConfiguration(const std::string& file, Request& request);
+
+}  // namespace atrest::source
