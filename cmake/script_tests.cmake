@@ -84,6 +84,8 @@ atrest_python_test(continued_clusters SCRIPT harness/conformance/sim/continued_t
 atrest_python_test(database_instance SCRIPT harness/drivers/database/instance_test.py
   ARGS "$<TARGET_FILE:atrest-database>")
 atrest_python_test(option_spellings SCRIPT harness/cli/options_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(store_output SCRIPT harness/cli/store_output_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 set(store_option_test SCRIPT harness/cli/store_option_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(store_option ${store_option_test} StoreOptionTest)
 atrest_python_test(suite_on_postgres ${store_option_test} SuiteTest.test_postgres LABELS long)

@@ -13,8 +13,10 @@ class Paragraphs {
   // TEXT is wrapped at 80 columns, each line behind the blanks that it begins with. The label is
   // printed with the first one of a row of equals.
   void Add(const std::string& label, const std::string& text);
-  // A line of its own that is never wrapped: a command, a path.
+  // A line of its own that is never wrapped.
   void AddLine(const std::string& label, const std::string& line);
+  // An indented shell command. A long one is continued with backslashes, so that it can be pasted.
+  void AddCommand(const std::string& label, const std::string& command);
   const std::string& text() const { return text_; }
 
  private:

@@ -23,8 +23,14 @@ class Table {
   bool empty() const { return rows_.empty(); }
   // The title and the rows, a line each, INDENT spaces in front; no spaces at the ends of lines.
   std::string Print(size_t indent) const;
+  // The same within 80 columns. If a text is too long for its column, the row continues on the next
+  // line. Nothing is cut off.
+  std::string PrintFitted(size_t indent) const;
 
  private:
+  std::vector<size_t> Widths() const;
+  std::string PrintRows(size_t indent, const std::vector<size_t>& widths) const;
+
   std::vector<Column> columns_;
   std::vector<std::vector<std::string>> rows_;
 };

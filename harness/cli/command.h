@@ -32,7 +32,7 @@ T ValueOr(Result<T> result, verdict::ExitCode code = verdict::ExitCode::kUsage) 
   return std::move(result).value();
 }
 
-// The help of --exit-code, in the commands whose default exit codes differ from those of the others.
+// The help of --exit-code, in the commands whose default exit codes differ from the usual ones.
 inline constexpr char kExitCodeHelp[] =
     "Exit with 0 if all is well, 1 if it is not, and 2 if that is unknown, as `atrest run` does";
 

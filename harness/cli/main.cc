@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/base/printable.h"
+#include "harness/base/terminal.h"
 #include "harness/base/tool_worker_argument.h"
 #include "harness/cli/command.h"
 #include "harness/cli/parser.h"
@@ -48,11 +49,19 @@ int Main(int argc, char** argv) {
   return static_cast<int>(code);
 }
 
+// In a log, an error stays on one line.
+void PrintError(const std::string& message) {
+  std::string text = "atrest: " + atrest::report::Printable(message, true);
+  if (::isatty(STDERR_FILENO) == 1 && text.find('\n') == std::string::npos)
+    text = atrest::terminal::Wrap(text, 0, 2);
+  std::fprintf(stderr, "%s\n", text.c_str());
+}
+
 int MainOrError(int argc, char** argv) {
   try {
     return Main(argc, argv);
   } catch (const atrest::cli::CommandError& error) {
-    std::fprintf(stderr, "atrest: %s\n", atrest::report::Printable(error.message, true).c_str());
+    PrintError(error.message);
     return static_cast<int>(error.code);
   } catch (const std::bad_alloc&) {
     std::fputs(
@@ -61,7 +70,7 @@ int MainOrError(int argc, char** argv) {
         stderr);
     return static_cast<int>(ExitCode::kHarnessFailed);
   } catch (const std::exception& error) {
-    std::fprintf(stderr, "atrest: %s\n", atrest::report::Printable(error.what(), true).c_str());
+    PrintError(error.what());
     return static_cast<int>(ExitCode::kHarnessFailed);
   }
 }

@@ -229,7 +229,7 @@ class MoveTest(program.ProgramTest):
         self.serve()
         said = self.move(1, node / "store", "--key", "snapshot key", "--raft-log",
                          node / "raft/gold")
-        self.assertIn("NOT MOVED: Channel foo stopped at message 1", said)
+        self.assertIn("NOT MOVED Channel foo stopped at message 1", said)
 
     def test_the_messages_of_a_node_without_its_raft_log(self):
         store = CLUSTERS / "three-nodes-snapshot/b/store"

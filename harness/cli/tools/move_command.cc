@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "harness/base/printable.h"
-#include "harness/base/table.h"
 #include "harness/base/text_parts.h"
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
@@ -17,16 +16,15 @@
 #include "harness/cli/tools/run_task.h"
 #include "harness/cli/tools/source_options.h"
 #include "harness/stores/archive/mounts.h"
-#include "harness/tools/analysis/report.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/move/move.h"
+#include "harness/tools/tasks/move_report.h"
 #include "harness/tools/tasks/move_source.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
 namespace {
 
-using inspect::Align;
 using verdict::ExitCode;
 
 constexpr char kMoveUsage[] =
@@ -127,115 +125,6 @@ class MoveProgress : public moving::MoveWatcher {
   size_t width_ = 0;
 };
 
-std::string ChannelTable(const std::vector<moving::MovedChannel>& channels) {
-  inspect::Table table({{"channel"},
-                        {"stream"},
-                        {"first", Align::kRight},
-                        {"last", Align::kRight},
-                        {"messages", Align::kRight},
-                        {"new", Align::kRight}});
-  for (const moving::MovedChannel& channel : channels) {
-    table.Add({report::Printable(channel.name), report::Printable(channel.stream),
-               std::to_string(channel.first), std::to_string(channel.last),
-               std::to_string(channel.messages), std::to_string(channel.brought)});
-  }
-  return table.Print(0);
-}
-
-std::string DurableTable(const std::vector<moving::MovedDurable>& durables) {
-  inspect::Table table({{"channel"},
-                        {"durable"},
-                        {"consumer"},
-                        {"unacknowledged", Align::kRight},
-                        {"continues at", Align::kRight}});
-  for (const moving::MovedDurable& one : durables) {
-    const std::string who =
-        one.durable.name + (one.durable.group.empty() ? " of client " + one.durable.client
-                                                      : " of group " + one.durable.group);
-    table.Add({report::Printable(one.channel), report::Printable(who),
-               report::Printable(one.consumer), one.is_in_use ? "in use" : std::to_string(one.owed),
-               one.is_in_use ? "in use" : std::to_string(one.durable.last_sent + 1)});
-  }
-  return table.Print(0);
-}
-
-// What is not in the streams, and what to do about it.
-void PrintMissing(const moving::MovedChannel& channel) {
-  const std::string about = "NOT MOVED: Channel " + report::Printable(channel.name);
-  if (!channel.stopped_why.empty()) {
-    const std::string where = channel.stopped_at == 0
-                                  ? "a damaged part of the store"
-                                  : "message " + std::to_string(channel.stopped_at);
-    std::cout
-        << about << " stopped at " << where << ": " << report::Printable(channel.stopped_why)
-        << ".\n"
-        << (channel.is_locked
-                ? "  Add the missing key with another --key-file and run the command again; the\n"
-                  "  move resumes there. If the store was never encrypted, add --as-stored.\n"
-                : "  Use `atrest rescue` to write a repaired copy of the store, or add\n"
-                  "  --skip-unreadable to continue without the unreadable messages.\n");
-  } else if (channel.is_interrupted) {
-    std::cout << about << " is incomplete, because the move ended with the error below.\n";
-  } else if (channel.missing > 0) {
-    std::cout << about << " is missing " << Counted(channel.missing, "message", "messages")
-              << " in JetStream: " << inspect::Joined(channel.first_missing)
-              << (channel.missing > channel.first_missing.size() ? ",...\n" : ".\n")
-              << (channel.skipped > 0
-                      ? "  Messages that could not be read were skipped.\n"
-                      : "  Either an earlier run skipped them, or they were deleted from stream " +
-                            report::Printable(channel.stream) +
-                            ",\n  for example by its limits.\n");
-  }
-}
-
-void PrintMove(const moving::MoveSummary& summary) {
-  if (summary.channels.empty()) return;
-  std::cout << ChannelTable(summary.channels);
-  if (!summary.durables.empty()) std::cout << "\n" << DurableTable(summary.durables);
-  for (const auto& [name, count] : summary.opened_by) {
-    std::cout << "\nDecrypted " << Counted(count, "message", "messages") << " with "
-              << report::Printable(name) << ".";
-  }
-  std::cout << (summary.opened_by.empty() ? "\n" : "\n\n");
-  for (const moving::MovedChannel& channel : summary.channels) {
-    PrintMissing(channel);
-    if (channel.is_in_use) {
-      std::cout << "Stream " << report::Printable(channel.stream)
-                << " is in use: other clients publish to it, so nothing was added.\n";
-    }
-  }
-}
-
-// NODE is empty for a store that is not of a cluster. RAFT_LOGS counts the node's own too.
-std::string VerifiedLine(const std::string& node, size_t raft_logs) {
-  const std::string verified = "Verified that JetStream has every message from ";
-  if (node.empty()) return verified + "the store.\n";
-  return verified + "node " + report::Printable(node) +
-         (raft_logs < 2 ? "; the other nodes were not checked.\n"
-                        : ", which was compared with " +
-                              Counted(raft_logs - 1, "other node", "other nodes") + ".\n");
-}
-
-// Prints what the analysis says about the source. Returns whether the source had everything.
-bool ReportSource(const source::Source& store, const MoveArguments& arguments,
-                  const std::string& node) {
-  const moving::SourceOptions& source = arguments.options.source;
-  const analysis::Findings losses =
-      ValueOr(tasks::UnnoticedLosses(store, arguments.source, arguments.options.channels));
-  if (!losses.empty())
-    std::cout << "NOT MOVED: The source is incomplete.\n" << analysis::FindingsText(losses);
-  if (node.empty()) return losses.empty();
-  if (source.without_raft_log)
-    std::cout << "Without the Raft log, no durable subscription was moved, and no message "
-                 "that\nonly the log held.\n";
-  if (store.raft_logs.size() < 2) {
-    std::cout << "Only node " << report::Printable(node)
-              << " was read. A node that was down lacks the newest messages.\n"
-              << "To compare it with other nodes, add their Raft directories with --raft-log.\n";
-  }
-  return losses.empty();
-}
-
 ExitCode MoveStore(MoveArguments& arguments) {
   ProgressLine line;
   arguments.words.SplitInto(arguments.source);
@@ -255,7 +144,15 @@ ExitCode MoveStore(MoveArguments& arguments) {
       store.ok() ? moving::Move({files, clock, entropy}, *store.value(), options, progress, summary)
                  : store.status();
   progress.End();
-  PrintMove(summary);
+  Result<analysis::Findings> losses = analysis::Findings();
+  if (moved.ok()) losses = tasks::UnnoticedLosses(opened, arguments.source, options.channels);
+  const tasks::MoveReport result{.summary = summary,
+                                 .is_finished = moved.ok() && losses.ok(),
+                                 .losses = losses.ok() ? losses.value() : analysis::Findings(),
+                                 .node = store.ok() ? store.value()->ClusterNodeId() : "",
+                                 .raft_logs = opened.raft_logs.size()};
+  if (result.is_finished || !summary.channels.empty())
+    StandardConsole().Print(tasks::MoveReportText(result));
   std::cout.flush();
   if (!moved.ok()) {
     const bool is_refused = moved.code() == Code::kInvalid || moved.code() == Code::kCorrupt;
@@ -267,10 +164,8 @@ ExitCode MoveStore(MoveArguments& arguments) {
     throw CommandError{is_refused ? ExitCode::kUsage : ExitCode::kHarnessFailed,
                        report::Printable(moved.message()) + next};
   }
-  const bool has_all = ReportSource(opened, arguments, store.value()->ClusterNodeId());
-  if (!has_all || !summary.is_complete()) return ExitCodeOf(tasks::Outcome::kIncomplete);
-  std::cout << VerifiedLine(store.value()->ClusterNodeId(), opened.raft_logs.size());
-  return ExitCodeOf(tasks::Outcome::kComplete);
+  Must(losses.status());
+  return ExitCodeOf(tasks::CompleteIf(result.is_complete()));
 }
 
 }  // namespace

@@ -147,9 +147,12 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
   restore::RestoreReport report{options.server.Shown(), source.report()};
   const Status restored = restorer.Run(source.streams(), report.streams);
   report.error = restored.message();
-  std::cout << (arguments.json ? restore::RestoreReportJson(report)
-                               : report::Printable(restore::RestoreReportText(report), true))
-            << std::flush;
+  if (arguments.json) {
+    std::cout << restore::RestoreReportJson(report);
+  } else {
+    StandardConsole().Print(restore::RestoreReportText(report));
+  }
+  std::cout.flush();
   if (!restored.ok()) throw CommandError{exit_code(restored), report.error + ". " + kRestoreAgain};
   return ExitCodeOf(report.streams.empty() ? tasks::Outcome::kNothing
                                            : tasks::CompleteIf(report.is_complete()));

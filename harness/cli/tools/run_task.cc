@@ -18,7 +18,6 @@ constexpr std::array<std::pair<tasks::Outcome, ExitCode>, 7> kExitCodes = {{
     {tasks::Outcome::kComplete, ExitCode::kAsExpected},
     {tasks::Outcome::kUndecided, ExitCode::kUndecided},
     {tasks::Outcome::kIncomplete, ExitCode::kConformanceFailed},
-    {tasks::Outcome::kUndecided, ExitCode::kUndecided},
     {tasks::Outcome::kNoStart, ExitCode::kUndecided},
     {tasks::Outcome::kNothing, ExitCode::kNothingRun},
     {tasks::Outcome::kBadInput, ExitCode::kUsage},
@@ -44,10 +43,17 @@ source::Progress ProgressOn(ProgressLine& line, bool is_streamed) {
   };
 }
 
+tasks::Console StandardConsole() {
+  tasks::Console console{std::cout, std::cerr};
+  console.has_colour = terminal::HasColour(STDOUT_FILENO);
+  console.has_colour_on_err = terminal::HasColour(STDERR_FILENO);
+  return console;
+}
+
 ExitCode RunTask(source::Request& request, bool is_streamed, const Task& task) {
   ProgressLine line;
   request.progress = ProgressOn(line, is_streamed);
-  return ExitCodeOf(task({std::cout, std::cerr}));
+  return ExitCodeOf(task(StandardConsole()));
 }
 
 ExitCode RunWritingTask(source::Request& request, bool is_streamed, const Task& task) {

@@ -18,6 +18,9 @@ verdict::ExitCode ExitCodeOf(const tasks::Ending& ending);
 // that they take the place of the line on a terminal.
 source::Progress ProgressOn(ProgressLine& line, bool is_streamed = false);
 
+// The standard streams, with colour where it is wanted.
+tasks::Console StandardConsole();
+
 using Task = std::function<tasks::Ending(const tasks::Console&)>;
 
 // Runs TASK, which reads REQUEST, on the standard streams.

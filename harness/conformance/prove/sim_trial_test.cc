@@ -46,7 +46,7 @@ TEST_F(SimTrialTest, NoticesAFaultForItsReason) {
   EXPECT_EQ(digest.first->check, "sim/nonce-reuse");
   EXPECT_EQ(digest.first->eye, Eye::kNonces);
   EXPECT_EQ(ReplayOf(tried, *digest.first),
-            "atrest simulate --seed 1 --ops 300 --faults swarm --fault "
+            "atrest simulate --seed 1 --ops 300 --inject swarm --fault "
             "raftlog/nonce-one-for-a-write");
 }
 

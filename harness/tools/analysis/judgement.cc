@@ -45,7 +45,8 @@ std::string Judgement::Text() const {
   if (!is_safe()) head.Add("CHECK", "The new store does not settle these findings:");
   // The commands that findings suggest are about the input.
   const std::string text = head.text() + FindingsText(RemainingFindings(*this), false);
-  return output && output->answer() != Answer::kSafe ? text + AnswerText(*output) : text;
+  if (!output || output->answer() == Answer::kSafe) return text;
+  return text + AnswerText(*output, "New store") + AssumptionsText(output->assumptions);
 }
 
 void Judgement::AddTo(nlohmann::ordered_json& report) const {

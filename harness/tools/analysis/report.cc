@@ -60,7 +60,7 @@ void AddGroup(const FindingGroup& group, diagnosis::Paragraphs& out) {
   out.Add(label, report::Printable(group[0]->cause));
   for (size_t i = 0; i < std::min(group.size(), kPlacesShownMax); ++i) {
     const std::string place = PlaceText(*group[i]);
-    if (!place.empty()) out.AddLine(label, "- " + report::Printable(place));
+    if (!place.empty()) out.Add(label, "- " + report::Printable(place));
   }
   if (group.size() > kPlacesShownMax) {
     out.AddLine(label, "- and " + std::to_string(group.size() - kPlacesShownMax) + " more");
@@ -101,7 +101,7 @@ std::string FindingsText(const Findings& findings, bool with_next) {
 std::string NextStepText(const NextStep& step) {
   diagnosis::Paragraphs out;
   if (!step.advice.empty()) out.Add("Next", report::Printable(step.advice));
-  if (!step.command.empty()) out.AddLine("Next", "  " + report::Printable(step.command));
+  if (!step.command.empty()) out.AddCommand("Next", report::Printable(step.command));
   return out.text();
 }
 
@@ -113,7 +113,7 @@ std::string AssumptionsText(const Assumptions& assumed) {
   return out.text();
 }
 
-std::string AnswerText(const Analysis& analysis) {
+std::string AnswerText(const Analysis& analysis, const char* label) {
   const std::string server =
       analysis.server + (analysis.releases == Releases() ? "" : " " + ToText(analysis.releases));
   const bool has_expired = std::ranges::any_of(
@@ -131,13 +131,13 @@ std::string AnswerText(const Analysis& analysis) {
     case Answer::kUnknown:
       text = "UNKNOWN. It is not certain that " + server + " serves everything.";
       if (std::ranges::any_of(analysis.findings, &Finding::depends_on_release)) {
-        text += " It depends on the release; name yours with --server-version.";
+        text += " It depends on the release (--server-version).";
       }
       break;
   }
   diagnosis::Paragraphs out;
-  out.Add("Answer", text);
-  return out.text() + AssumptionsText(analysis.assumptions);
+  out.Add(label, text);
+  return out.text();
 }
 
 std::string WorstFindingText(const Findings& findings) {

@@ -12,8 +12,8 @@ namespace atrest::analysis {
 // Labelled paragraphs, the worst first, followed by the next step unless WITH_NEXT is false.
 // Findings that differ only in their place are printed as one. Control characters are escaped.
 std::string FindingsText(const Findings& findings, bool with_next = true);
-// The paragraph "Answer", which says safe, not safe or unknown, followed by its assumptions.
-std::string AnswerText(const Analysis& analysis);
+// The paragraph that says safe, not safe or unknown.
+std::string AnswerText(const Analysis& analysis, const char* label = "Answer");
 std::string AssumptionsText(const Assumptions& assumed);
 std::string NextStepText(const NextStep& step);
 // One sentence for an error message: the place and cause of the worst finding, and the number of

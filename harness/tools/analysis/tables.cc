@@ -9,6 +9,11 @@ namespace {
 
 using inspect::Align;
 
+// Such as "2026-11-21 19:09". --messages has the exact times.
+std::string MinuteText(int64_t ns) {
+  return ns == 0 ? "" : inspect::Utc(ns).substr(0, 16).replace(10, 1, " ");
+}
+
 std::string ServedText(const StreamOutcome& stream) {
   const auto text = [](const std::optional<uint64_t>& count) {
     return count ? std::to_string(*count) : "?";
@@ -28,18 +33,16 @@ std::string StreamsTable(const Analysis& analysis) {
                         {"served", Align::kRight},
                         {"bytes", Align::kRight},
                         {"sequences"},
-                        {"from"},
-                        {"to"}});
+                        {"newest (UTC)"}});
   for (const StreamOutcome& it : analysis.streams) {
     const bool has_any = it.held > 0;
     const bool is_unknown = it.is_locked && !has_any && it.removed == 0;
-    const auto time = [](int64_t ns) { return ns == 0 ? "" : inspect::Utc(ns); };
     table.Add({report::Printable(it.name), is_unknown ? "?" : to_string(it.held),
                is_unknown ? "?" : to_string(it.removed), ServedText(it), to_string(it.stored_bytes),
                has_any ? to_string(it.first_sequence) + " to " + to_string(it.last_held) : "",
-               time(it.first_ns), time(it.last_ns)});
+               MinuteText(it.last_ns)});
   }
-  return table.Print(2);
+  return table.PrintFitted(0);
 }
 
 std::string ConsumersTable(const Analysis& analysis) {
@@ -58,7 +61,7 @@ std::string ConsumersTable(const Analysis& analysis) {
                  known(it.delivered), known(it.pending), it.remark});
     }
   }
-  return table.empty() ? "" : "Consumers:\n" + table.Print(2);
+  return table.empty() ? "" : "\nConsumers:\n" + table.PrintFitted(0);
 }
 
 }  // namespace atrest::analysis

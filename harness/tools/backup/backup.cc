@@ -82,17 +82,17 @@ Status WriteBackup(const std::vector<RecoveredStream>& streams, const stores::Wo
 std::string BackupReportText(const rescue::Report& report, const std::string& out) {
   diagnosis::Paragraphs head;
   if (!report.has_any()) {
-    head.Add("Backup", "Nothing could be recovered, and nothing was written.");
+    head.Add("Answer", VerdictOf(report) + "Nothing could be recovered, and nothing was written.");
     return head.text() + rescue::PrintDetails(report);
   }
   const auto written = std::ranges::count_if(report.streams, &rescue::Rescued::is_written);
-  head.AddLine("Backup", out);
   head.Add(
-      "Backup",
-      "Wrote and verified " + Counted(report.messages(), "message") + " in " +
+      "Answer",
+      VerdictOf(report) + "Wrote and verified " + Counted(report.messages(), "message") + " in " +
           Counted(static_cast<uint64_t>(written), "stream") + " from " + report.what + "." +
           (report.is_all() ? ""
                            : " Something was lost or needs checking; see LOST and CHECK below."));
+  head.Add("Answer", "Backup: " + out);
   return head.text() + rescue::PrintDetails(report);
 }
 

@@ -1,5 +1,5 @@
 atrest_library(harness_tools_export
-  SOURCES export.cc file_names.cc output.cc sinks.cc jetstream/bucket_output.cc
+  SOURCES export.cc file_names.cc output.cc sinks.cc summary_text.cc jetstream/bucket_output.cc
           jetstream/buckets.cc jetstream/merged_replicas.cc
   TESTS export_test.cc file_names_test.cc jetstream/export_test.cc
   DEPS harness_base harness_stores harness_stores_jetstream harness_tools_common reference_base

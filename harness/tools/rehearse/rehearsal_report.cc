@@ -85,17 +85,17 @@ void AddDifferences(const Outcome& outcome, Paragraphs& text) {
       say(difference, add);
     }
   };
-  each("Lost", [](const Difference& difference, const auto& add) {
+  each("LOST", [](const Difference& difference, const auto& add) {
     if (difference.HasLoss()) add(WhatIsLost(difference));
     if (difference.stalls_at > 0) {
       add("a subscriber that starts at the beginning would stall at message " +
           to_string(difference.stalls_at) + " and receive nothing after it");
     }
   });
-  each("Unknown", [](const Difference& difference, const auto& add) {
+  each("UNKNOWN", [](const Difference& difference, const auto& add) {
     if (difference.is_unanswered) add("the server did not answer requests about it in time");
   });
-  each("Wrong", [](const Difference& difference, const auto& add) {
+  each("WRONG", [](const Difference& difference, const auto& add) {
     if (difference.returned.count > 0) {
       add(Counted(difference.returned.count, "deleted message") + " (" +
           difference.returned.Text() + ") would be delivered again");
@@ -117,7 +117,7 @@ void AddDifferences(const Outcome& outcome, Paragraphs& text) {
 }
 
 void AddUse(const Use& use, Paragraphs& text) {
-  Lines lines(text, "Plaintext");
+  Lines lines(text, "PLAINTEXT");
   for (const std::string& what : use.in_clear)
     lines.Add("Readable on disk without a key: " + what + ".");
 }
@@ -168,7 +168,7 @@ std::string PreservedText(const Rehearsal& rehearsal) {
 std::string ResultOf(const Rehearsal& rehearsal) {
   const Outcome& outcome = rehearsal.outcome;
   if (!outcome.refusal.empty()) {
-    return "THE SERVER DOES NOT START" +
+    return "NOT SAFE: THE SERVER DOES NOT START" +
            (outcome.refused_at < 2 ? std::string()
                                    : " the " + Ordinal(outcome.refused_at) + " time") +
            ": " + outcome.refusal;
@@ -180,15 +180,17 @@ std::string ResultOf(const Rehearsal& rehearsal) {
   const analysis::Answer found = analysis::AnswerOf(rehearsal.findings);
   if (found == analysis::Answer::kNotSafe)
     return "NOT SAFE: data is missing from the store or at risk, as described below.";
-  if (rehearsal.unread() > 0) {
+  if (rehearsal.unread() > 0 && rehearsal.use.in_clear.empty()) {
     return "UNKNOWN: parts of the store could not be read before the rehearsal, so atrest cannot "
            "tell whether all messages are preserved.";
   }
+  if (rehearsal.unread() > 0) return "NOT SAFE: some data would be stored in PLAINTEXT.";
   if (!rehearsal.use.in_clear.empty())
-    return PreservedText(rehearsal) + ", but some data would be stored in PLAINTEXT.";
+    return "NOT SAFE. " + PreservedText(rehearsal) +
+           ", but some data would be stored in PLAINTEXT.";
   if (!rehearsal.IsSafe())
     return "UNKNOWN: the rehearsal could not test everything that matters, as described below.";
-  return PreservedText(rehearsal) + ".";
+  return "SAFE. " + PreservedText(rehearsal) + ".";
 }
 
 // Harmless leftovers are of no interest here; `inspect` lists them.
@@ -214,9 +216,9 @@ analysis::NextStep StepAfter(const Rehearsal& rehearsal, const analysis::Command
 
 analysis::Assumptions AssumptionsOf(const Rehearsal& rehearsal, const Context& context) {
   return {
-      "The real server gets the same key as in this rehearsal, from its configuration, options "
+      "Your server gets the same key as in this rehearsal, from its configuration, options "
       "and environment.",
-      "The real server is also " + rehearsal.server + ".",
+      "Your server is also " + rehearsal.server + ".",
       context.stores == 1 ? "Only this store was seen. If it belongs to a cluster, no other "
                             "node is ahead of it."
                           : "The cluster consists of the " + Counted(context.stores, "node") +
@@ -273,24 +275,24 @@ nlohmann::ordered_json DifferenceJson(const Difference& difference, size_t since
 
 std::string PrintReport(const Rehearsal& rehearsal, const Context& context) {
   Paragraphs text;
-  text.Add(
-      "Rehearsed",
-      rehearsal.was_started
-          ? rehearsal.server + " was tested on a copy of the store. The original was not modified."
-          : rehearsal.server + " was not started, because the plan cannot be reproduced.");
-  text.Add("Result", ResultOf(rehearsal));
+  text.Add("Answer", ResultOf(rehearsal));
   AddDifferences(rehearsal.outcome, text);
   for (const std::string& stream : rehearsal.use.destroyed) {
-    text.Add("Lost", stream +
+    text.Add("LOST", stream +
                          ": if a client creates this stream, as many applications do at startup, "
                          "the server DELETES its messages from disk.");
   }
   AddUse(rehearsal.use, text);
   if (rehearsal.cause) AddCause(rehearsal, text);
   Paragraphs rest;
+  rest.Add(
+      "Rehearsed",
+      rehearsal.was_started
+          ? rehearsal.server + " was tested on a copy of the store. The original was not modified."
+          : rehearsal.server + " was not started, because the plan cannot be reproduced.");
   AddNotes(rehearsal, rest);
-  return text.text() + analysis::FindingsText(FindingsToShow(rehearsal), false) + rest.text() +
-         analysis::AssumptionsText(AssumptionsOf(rehearsal, context)) +
+  return text.text() + analysis::FindingsText(FindingsToShow(rehearsal), false) +
+         analysis::AssumptionsText(AssumptionsOf(rehearsal, context)) + rest.text() +
          analysis::NextStepText(StepAfter(rehearsal, context.commands));
 }
 

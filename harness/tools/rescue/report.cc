@@ -24,6 +24,18 @@ void AddLines(diagnosis::Paragraphs& text, const std::string& label,
   }
 }
 
+void AddProblems(diagnosis::Paragraphs& text, const char* label, const Rescued& stream,
+                 const std::vector<std::string>& problems) {
+  if (problems.empty()) return;
+  text.Add(label, stream.name + ":");
+  AddLines(text, "", problems);
+}
+
+bool HasLoss(const Report& report) {
+  return report.locked > 0 ||
+         std::ranges::any_of(report.streams, [](const Rescued& it) { return !it.lost.empty(); });
+}
+
 std::string Position(const stores::FoundConsumer& consumer) {
   if (consumer.remark == kStartsOver)
     return consumer.name + ": starts again from its initial position";
@@ -40,8 +52,6 @@ void AddStream(diagnosis::Paragraphs& text, const Rescued& stream) {
   if (stream.dropped > 0)
     AddLines(text, "dropped: ", {Counted(stream.dropped, "message") + ", by the selection"});
   AddLines(text, "repaired: ", stream.mended);
-  AddLines(text, "CHECK: ", stream.to_check);
-  AddLines(text, "LOST: ", stream.lost);
   AddLines(text, "note: ", stream.notes);
   std::vector<std::string> consumers;
   for (const stores::FoundConsumer& consumer : stream.consumers)
@@ -89,31 +99,39 @@ std::vector<KeyUse> UsesOf(const stores::NamedKeys& keys,
   return uses;
 }
 
+std::string VerdictOf(const Report& report) {
+  if (!report.has_any()) return "FAILED. ";
+  if (report.is_all()) return "COMPLETE. ";
+  return HasLoss(report) ? "INCOMPLETE. " : "NEEDS CHECKING. ";
+}
+
 std::string PrintReport(const Report& report, const std::string& out) {
   diagnosis::Paragraphs text;
-  text.AddLine("Rescued", report.has_any()
-                              ? "New store: " + out
-                              : "Nothing could be recovered, and nothing was written.");
-  if (report.has_any()) {
-    const bool has_dropped =
-        std::ranges::any_of(report.streams, [](const Rescued& it) { return it.dropped > 0; });
-    const char* const all = has_dropped ? " Only what the selection leaves out is missing."
-                                        : " All data in the store's files was recovered.";
-    const bool has_lost =
-        report.locked > 0 ||
-        std::ranges::any_of(report.streams, [](const Rescued& it) { return !it.lost.empty(); });
-    const char* const rest = has_lost ? " Something was lost; see LOST and CHECK below."
-                                      : " Something needs checking; see CHECK below.";
-    text.Add(
-        "Rescued",
-        "Recovered " + Counted(report.messages(), "message", "messages") + " in " +
-            Counted(report.streams.size(), "stream", "streams") + " from " + report.what + "." +
-            (report.is_all() ? all : rest));
+  if (!report.has_any()) {
+    text.Add("Answer", VerdictOf(report) + "Nothing could be recovered, and nothing was written.");
+    return text.text() + PrintDetails(report);
   }
+  const bool has_dropped =
+      std::ranges::any_of(report.streams, [](const Rescued& it) { return it.dropped > 0; });
+  const char* const all = has_dropped ? "Only what the selection leaves out is missing."
+                                      : "All data in the store's files was recovered.";
+  const char* const rest =
+      HasLoss(report) ? "Something was lost; see LOST and CHECK below." : "See CHECK below.";
+  text.Add("Answer", VerdictOf(report) + (report.is_all() ? all : rest));
+  text.Add("Answer", "Recovered " + Counted(report.messages(), "message") + " in " +
+                         Counted(report.streams.size(), "stream") + " from " + report.what + ".");
+  text.Add("Answer", "New store: " + out);
   return text.text() + PrintDetails(report);
 }
 
 std::string PrintDetails(const Report& report) {
+  diagnosis::Paragraphs problems;
+  for (const std::string& doubt : report.to_check) problems.Add("CHECK", doubt);
+  for (const Rescued& stream : report.streams) AddProblems(problems, "LOST", stream, stream.lost);
+  for (const Rescued& stream : report.streams)
+    AddProblems(problems, "CHECK", stream, stream.to_check);
+  for (const std::string& problem : report.cluster.to_check)
+    problems.Add("CHECK", "The cluster: " + problem + ".");
   diagnosis::Paragraphs text;
   const auto opened = [&](uint64_t count) {
     return Counted(count, report.opened, report.opened + "s");
@@ -129,16 +147,12 @@ std::string PrintDetails(const Report& report) {
     text.Add("Keys", opened(report.locked) + " could not be decrypted with any of the given keys.");
   }
   for (const std::string& cause : report.causes) text.Add("Before", cause);
-  for (const std::string& doubt : report.to_check) text.Add("CHECK", doubt);
   for (const Rescued& stream : report.streams) AddStream(text, stream);
   for (const std::string& repair : report.cluster.repaired)
     text.Add("Cluster", "repaired: " + repair + ".");
-  for (const std::string& problem : report.cluster.to_check)
-    text.Add("Cluster", "CHECK: " + problem + ".");
-  diagnosis::Paragraphs end;
-  for (const std::string& note : report.notes) end.Add("Note", note);
-  for (const std::string& next : report.next) end.Add("Next", next);
-  return text.text() + report.judgement.Text() + end.text();
+  for (const std::string& note : report.notes) text.Add("Note", note);
+  for (const std::string& next : report.next) text.Add("Next", next);
+  return problems.text() + report.judgement.Text() + text.text();
 }
 
 std::string ReportJson(const Report& report, const std::string& out) {

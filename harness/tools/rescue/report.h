@@ -67,7 +67,9 @@ struct Report {
 std::vector<KeyUse> UsesOf(const stores::NamedKeys& keys,
                            const std::map<std::string, uint64_t>& opened);
 
-// The paragraphs on keys, streams and what to do next, which follow the head of a report.
+// The words with which the answer begins, such as "COMPLETE. ".
+std::string VerdictOf(const Report& report);
+// The paragraphs that follow the answer: problems, streams, keys and what to do next.
 std::string PrintDetails(const Report& report);
 // OUT: where the new store is.
 std::string PrintReport(const Report& report, const std::string& out);

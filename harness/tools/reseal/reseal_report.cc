@@ -25,12 +25,9 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
   if (!summary.log_entries.empty())
     what += " and " + Counted(Total(summary.log_entries), "Raft entry", "Raft entries");
   diagnosis::Paragraphs text;
-  text.AddLine("Resealed", "New store: " + out);
-  text.Add("Resealed", "Copied " + what + " and verified the copy against the original.");
-  for (const std::string& key : summary.opened_by)
-    text.Add("Before", "Encrypted with " + key + ".");
-  if (summary.opened_by.empty()) text.Add("Before", "Not encrypted.");
-  text.Add("After", request.key ? "Encrypted with " + request.key->name + "." : "Not encrypted.");
+  const std::string verdict = summary.is_complete() ? "COMPLETE. " : "NEEDS CHECKING. ";
+  text.Add("Answer", verdict + "Copied " + what + " and verified the copy against the original.");
+  text.Add("Answer", "New store: " + out);
   for (size_t i = 0; i < std::min(summary.to_check.size(), kChecksMax); ++i)
     text.Add("CHECK", summary.to_check[i]);
   if (summary.to_check.size() > kChecksMax)
@@ -38,6 +35,10 @@ std::string PrintSummary(const Request& request, const Summary& summary, const s
                           " more; use --json to list them all.");
   const std::string head = text.text() + summary.judgement.Text();
   text = {};
+  for (const std::string& key : summary.opened_by)
+    text.Add("Before", "Encrypted with " + key + ".");
+  if (summary.opened_by.empty()) text.Add("Before", "Not encrypted.");
+  text.Add("After", request.key ? "Encrypted with " + request.key->name + "." : "Not encrypted.");
   for (const std::string& note : summary.notes) text.Add("Note", note);
   if (!summary.next.empty()) {
     text.Add("Next", summary.next);

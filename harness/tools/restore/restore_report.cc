@@ -49,13 +49,14 @@ std::string OutcomeTable(const std::vector<StreamOutcome>& streams) {
                cell(stream.verified_consumers), cell(stream.replicas),
                WordsFor(stream.result).text});
   }
-  return table.empty() ? "" : table.Print(0) + "\n";
+  return table.empty() ? "" : "\n" + table.PrintFitted(2);
 }
 
 // The table has all that there is to say about a stream without remarks.
 rescue::Report OnlyRemarks(rescue::Report source) {
   // What a server would do with the source is of interest only as the reason for a loss.
   if (source.is_all()) source.causes.clear();
+  source.next.clear();
   for (rescue::Rescued& stream : source.streams) stream.consumers.clear();
   std::erase_if(source.streams, [](const rescue::Rescued& stream) {
     return stream.mended.empty() && stream.to_check.empty() && stream.lost.empty() &&
@@ -65,7 +66,8 @@ rescue::Report OnlyRemarks(rescue::Report source) {
 }
 
 std::string Conclusion(const RestoreReport& report) {
-  if (report.streams.empty()) return "Nothing could be recovered, and the server was not changed.";
+  if (report.streams.empty())
+    return "FAILED. Nothing could be recovered, and the server was not changed.";
   uint64_t streams = 0;
   uint64_t messages = 0;
   uint64_t consumers = 0;
@@ -77,25 +79,18 @@ std::string Conclusion(const RestoreReport& report) {
     consumers += stream.verified_consumers;
     expired += stream.expired_messages;
   }
-  std::string text;
+  const bool has_all = report.error.empty() && streams == report.streams.size();
+  std::string text = has_all ? VerdictOf(report.source) : "INCOMPLETE. ";
   if (streams > 0) {
-    text = "Verified " + Counted(streams, "stream") + " with " + Counted(messages, "message") +
-           " and " + Counted(consumers, "consumer") + " on " + report.server + ". ";
+    text += "Verified " + Counted(streams, "stream") + " with " + Counted(messages, "message") +
+            " and " + Counted(consumers, "consumer") + " on " + report.server + ". ";
   }
   if (expired > 0) text += Counted(expired, "message") + " had expired. ";
   if (streams < report.streams.size())
     text +=
         Counted(report.streams.size() - streams, "stream") + " could not be restored or verified. ";
-  const auto is_refused = [](const StreamOutcome& stream) {
-    return stream.result == StreamOutcome::Result::kRefused;
-  };
-  if (report.error.empty() && std::ranges::any_of(report.streams, is_refused)) {
-    text +=
-        "The source is unchanged. Fix what CHECK names and run the command again; it skips "
-        "finished streams. ";
-  }
   if (!report.source.is_all())
-    text += "The source had lost something or needs checking; see LOST and CHECK above. ";
+    text += "The source had lost something or needs checking; see LOST and CHECK below. ";
   text.pop_back();
   return text;
 }
@@ -108,17 +103,24 @@ bool RestoreReport::is_complete() const {
 }
 
 std::string RestoreReportText(const RestoreReport& report) {
-  diagnosis::Paragraphs text;
-  for (const StreamOutcome& stream : report.streams) {
-    for (const std::string& note : stream.notes) text.Add("Note", stream.name + ": " + note + ".");
-  }
+  diagnosis::Paragraphs head;
+  head.Add("Answer", Conclusion(report));
+  diagnosis::Paragraphs notes;
   for (const StreamOutcome& stream : report.streams) {
     for (const std::string& problem : stream.problems)
-      text.Add("CHECK", stream.name + ": " + problem + ".");
+      head.Add("CHECK", stream.name + ": " + problem + ".");
+    for (const std::string& note : stream.notes) notes.Add("Note", stream.name + ": " + note + ".");
   }
-  text.Add("Result", Conclusion(report));
-  return OutcomeTable(report.streams) + rescue::PrintDetails(OnlyRemarks(report.source)) +
-         text.text();
+  diagnosis::Paragraphs next;
+  for (const std::string& step : report.source.next) next.Add("Next", step);
+  if (report.error.empty() && std::ranges::count(report.streams, StreamOutcome::Result::kRefused,
+                                                 &StreamOutcome::result) > 0) {
+    next.Add("Next",
+             "The source is unchanged. Fix what CHECK names and run the command again; it skips "
+             "finished streams.");
+  }
+  return head.text() + rescue::PrintDetails(OnlyRemarks(report.source)) + notes.text() +
+         OutcomeTable(report.streams) + (next.text().empty() ? "" : "\n") + next.text();
 }
 
 std::string RestoreReportJson(const RestoreReport& report) {

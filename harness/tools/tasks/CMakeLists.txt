@@ -1,6 +1,6 @@
 atrest_library(harness_tools_tasks
-  SOURCES audit.cc audit_advice.cc
-          backup.cc export.cc export_buckets.cc inspect.cc move_source.cc new_store.cc
+  SOURCES audit.cc audit_advice.cc backup.cc export.cc export_buckets.cc inspect.cc
+          move_report.cc move_source.cc new_store.cc
           raft_inspection.cc recovered_source.cc rehearse.cc rescue.cc reseal.cc
           sql/copy.cc sql/inspection.cc
   TESTS inspect_test.cc

@@ -7,14 +7,15 @@
 #include <utility>
 
 #include "harness/base/shell_word.h"
-#include "harness/base/text_parts.h"
 #include "harness/stores/archive/mounts.h"
 #include "harness/tools/analysis/finding_kinds.h"
+#include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/report.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/common/out_folder.h"
 #include "harness/tools/export/jetstream/merged_replicas.h"
 #include "harness/tools/export/sinks.h"
+#include "harness/tools/export/summary_text.h"
 #include "harness/tools/source/analysis.h"
 #include "harness/tools/source/sql/input.h"
 #include "harness/tools/source/store_access.h"
@@ -59,58 +60,15 @@ Result<std::unique_ptr<exporting::Sink>> MakeSink(env::FileSystem& files, const 
   return exporting::MakeJsonLines(std::move(output), source::FileWorkers(task.source));
 }
 
-void Say(const Console& console, const std::string& line) {
-  console.err << report::Printable(line, true) + "\n";
-}
-
-void PrintExported(const exporting::ExportSummary& summary, const std::string& where,
-                   const Console& console) {
-  Say(console, "Exported " + Counted(summary.written, "message", "messages") + " from " +
-                   Counted(summary.channels, "channel", "channels") +
-                   (where.empty() ? "." : " to " + where + "."));
-  for (const auto& [name, count] : summary.opened_by)
-    Say(console, "  Decrypted " + Counted(count, "message", "messages") + " with " + name + ".");
-  if (summary.sealed > 0) {
-    Say(console, "  Wrote " + Counted(summary.sealed, "message", "messages") +
-                     " as ciphertext, marked with \"sealed\".");
+std::string ExportStepText(const exporting::ExportSummary& summary,
+                           const analysis::Findings& findings) {
+  if (summary.locked + summary.locked_files > 0) {
+    return analysis::NextStepText(
+        {std::string("Add the missing key with --key-file") +
+         (summary.locked > 0 ? ", or use --as-stored to export the ciphertext." : ".")});
   }
-  if (summary.doubtful > 0) {
-    Say(console, "  Wrote " + Counted(summary.doubtful, "message", "messages") +
-                     " with an invalid checksum, marked with \"doubt\".");
-  }
-  for (const auto& [reason, count] : summary.not_served) {
-    Say(console,
-        "  Marked " + Counted(count, "message", "messages") + " with \"doubt\": " + reason + ".");
-  }
-  if (summary.unselected > 0)
-    Say(console,
-        "The selection left out " + Counted(summary.unselected, "message", "messages") + ".");
-  if (summary.replaced > 0) {
-    Say(console, "Skipped " + Counted(summary.replaced, "old record", "old records") +
-                     " that the server later replaced.");
-  }
-}
-
-void PrintNotExported(const exporting::ExportSummary& summary, const Console& console) {
-  if (summary.unreadable > 0)
-    Say(console,
-        "NOT READ: " + Counted(summary.unreadable, "message", "messages") + " could not be read.");
-  if (summary.locked > 0) {
-    Say(console, "  The key is missing for " +
-                     Counted(summary.locked, "encrypted message", "encrypted messages") +
-                     ". Add it with --key-file, or use\n  --as-stored to export the ciphertext.");
-  }
-  if (summary.locked_files > 0) {
-    Say(console, "LOCKED: The key is missing for " +
-                     Counted(summary.locked_files, "encrypted file", "encrypted files") +
-                     ". Add it with --key-file.");
-  }
-  if (summary.damaged > 0) {
-    Say(console, "DAMAGED: " + Counted(summary.damaged, "part", "parts") +
-                     " of the store could not be read and may have held messages.");
-  }
-  if (summary.unreadable + summary.locked_files + summary.damaged > 0)
-    Say(console, "For details, see the exported lines that have an \"error\" member.");
+  const auto step = analysis::NextStepOf(findings);
+  return step ? analysis::NextStepText(*step) : "";
 }
 
 // Returns the findings that concern the messages of the exported streams, or the store as a whole.
@@ -214,7 +172,7 @@ class ExportRun {
     auto exported = exporting::Export(*store_, task_.options, *sink);
     if (!exported.ok()) return FailedExport(exported.status());
     summary_ = std::move(exported).value();
-    PrintExported(summary_, task_.out + task_.folder, console_);
+    written_ = exporting::ExportedSentences(summary_, task_.out + task_.folder);
     return Outcome::kComplete;
   }
 
@@ -231,7 +189,7 @@ class ExportRun {
     }
     const auto exported = ExportBucket(task_.bucket, *store_, task_.options, *output);
     if (!exported.ok()) return FailedExport(exported.status());
-    Say(console_, BucketSummaryText(task_.bucket, exported.value(), output_));
+    written_ = BucketSentences(task_.bucket, exported.value(), output_);
     summary_ = exported.value().read;
     summary_.written = exported.value().written + exported.value().links;
     summary_.unreadable += summary_.doubtful;
@@ -240,21 +198,27 @@ class ExportRun {
   }
 
   Ending Report() {
-    PrintNotExported(summary_, console_);
     std::vector<std::string> links;
     // The readers of JetStream follow links, as its server does.
     if (source_.kind != source::Kind::kJetStream) ATREST_TRY(AddSkippedLinks(source_.name, links));
-    for (const std::string& link : links) Say(console_, "NOT READ: " + link);
     ATREST_ASSIGN(const auto streams, store_->ListStreams());
     const analysis::Findings findings =
         FindingsOfExport(analyzed_, streams, task_.options.channels);
-    console_.err << analysis::FindingsText(findings);
     const uint64_t unread =
         summary_.unreadable + summary_.damaged + summary_.locked_files + summary_.doubtful;
-    if (unread > 0 || !links.empty() ||
-        analysis::AnswerAboutFiles(findings) != analysis::Answer::kSafe)
-      return Outcome::kIncomplete;
-    return summary_.written == 0 ? Outcome::kNothing : Outcome::kComplete;
+    const bool has_all = unread == 0 && links.empty() &&
+                         analysis::AnswerAboutFiles(findings) == analysis::Answer::kSafe;
+    const bool is_empty = has_all && summary_.written == 0;
+    const char* const verdict = has_all ? "COMPLETE. " : "INCOMPLETE. ";
+    diagnosis::Paragraphs head;
+    head.Add("Answer", (is_empty ? "NOTHING. " : verdict) + written_.front());
+    exporting::AddNotExported(summary_, head);
+    for (const std::string& link : links) head.Add("NOT READ", link);
+    diagnosis::Paragraphs details;
+    for (size_t i = 1; i < written_.size(); ++i) details.Add("Output", written_[i]);
+    console_.OnErr().Print(head.text() + analysis::FindingsText(findings, false) + details.text() +
+                           ExportStepText(summary_, findings));
+    return is_empty ? Outcome::kNothing : CompleteIf(has_all);
   }
 
   ExportTask task_;
@@ -266,6 +230,7 @@ class ExportRun {
   std::unique_ptr<stores::Store> store_;
   std::vector<std::string> channels_;
   exporting::ExportSummary summary_;
+  std::vector<std::string> written_;  // Sentences for the report; the first sums up.
 };
 
 }  // namespace

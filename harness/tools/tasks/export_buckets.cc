@@ -56,23 +56,25 @@ Result<exporting::BucketSummary> ExportBucket(const BucketArguments& arguments,
                                   : exporting::ExportValues(store, options, bucket, output);
 }
 
-std::string BucketSummaryText(const BucketArguments& arguments,
-                              const exporting::BucketSummary& summary, const std::string& where) {
+std::vector<std::string> BucketSentences(const BucketArguments& arguments,
+                                         const exporting::BucketSummary& summary,
+                                         const std::string& where) {
   const bool has_objects = arguments.values.empty();
   const char* const thing = has_objects ? "object" : "key";
   std::string text = (has_objects ? "Checked the digests of " : "Exported the values of ") +
                      Counted(summary.written, thing) +
                      (where.empty() ? "." : "; the output is in " + where + ".");
+  std::vector<std::string> sentences = {text};
   const auto add = [&](uint64_t count, const char* before, const char* noun, const char* after) {
-    if (count > 0) text += std::string("\n") + before + Counted(count, noun) + after;
+    if (count > 0) sentences.push_back(before + Counted(count, noun) + after);
   };
-  add(summary.deleted, "  Left out ", thing, " that had been deleted.");
-  add(summary.expired, "  Left out ", thing, " that had expired.");
-  add(summary.links, "  Listed ", "link", ", without a file; see the member \"link\".");
-  add(summary.renamed, "  Escaped the name of ", "file", "; see the member \"file\".");
-  add(summary.doubtful, "  Marked ", thing, " with \"doubt\".");
+  add(summary.deleted, "Left out ", thing, " that had been deleted.");
+  add(summary.expired, "Left out ", thing, " that had expired.");
+  add(summary.links, "Listed ", "link", ", without a file; see the member \"link\".");
+  add(summary.renamed, "Escaped the name of ", "file", "; see the member \"file\".");
+  add(summary.doubtful, "Marked ", thing, " with \"doubt\".");
   add(summary.failed, "DAMAGED: The check failed for ", thing, "; see the member \"error\".");
-  return text;
+  return sentences;
 }
 
 }  // namespace atrest::tasks

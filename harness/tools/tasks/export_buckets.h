@@ -30,7 +30,8 @@ Result<exporting::BucketSummary> ExportBucket(const BucketArguments& arguments,
                                               exporting::BucketOutput& output);
 
 // WHERE is the output file or directory, or empty.
-std::string BucketSummaryText(const BucketArguments& arguments,
-                              const exporting::BucketSummary& summary, const std::string& where);
+std::vector<std::string> BucketSentences(const BucketArguments& arguments,
+                                         const exporting::BucketSummary& summary,
+                                         const std::string& where);
 
 }  // namespace atrest::tasks

@@ -49,16 +49,15 @@ Ending EndingOfInspection(const Inspection& inspection, const analysis::Analysis
 void PrintAnalysis(const std::string& what, const analysis::Analysis& found, bool says_intact,
                    const Console& console) {
   diagnosis::Paragraphs head;
-  head.AddLine("Store", report::Printable(what));
+  head.Add("Store", report::Printable(what));
   for (const analysis::Remark& remark : found.remarks)
     head.Add(remark.label, report::Printable(remark.text));
-  console.out << head.text() << analysis::AnswerText(found)
-              << analysis::FindingsText(found.findings, false) << "\n"
-              << analysis::StreamsTable(found);
   if (says_intact && found.answer() == analysis::Answer::kSafe &&
       !AnyHas(found.findings, analysis::kDamage))
-    console.out << "No damage found.\n";
-  console.out << analysis::ConsumersTable(found);
+    head.Add("Damage", "No damage found.");
+  console.Print(analysis::AnswerText(found) + analysis::FindingsText(found.findings, false) +
+                analysis::AssumptionsText(found.assumptions) + head.text());
+  console.out << "\n" << analysis::StreamsTable(found) << analysis::ConsumersTable(found);
 }
 
 Status PrintJetStream(const Source& store, const analysis::Analysis& found,
@@ -149,7 +148,7 @@ Ending InspectStore(const Source& store, const Inspection& inspection, const Con
     const auto print = store.kind == Kind::kStanSql ? PrintSql : PrintJetStream;
     ATREST_TRY(print(store, found.analysis, inspection, console));
   }
-  if (!inspection.json) console.out << "\n" << NextStepText(NextStepOf(found.analysis));
+  if (!inspection.json) console.Print("\n" + NextStepText(NextStepOf(found.analysis)));
   console.out.flush();
   if (!is_store) return store.Refusal();
   Ending ending = found.diagnosis ? EndingOfStanFiles(store, *found.diagnosis, inspection, console)

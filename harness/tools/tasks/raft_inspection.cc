@@ -1,11 +1,13 @@
 #include "harness/tools/tasks/raft_inspection.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "harness/base/paragraphs.h"
 #include "harness/stores/archive/mounts.h"
 #include "harness/stores/keys/key_readings.h"
 #include "harness/stores/raftlog/inspect.h"
+#include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/report.h"
 #include "harness/tools/inspect/raftlog/json.h"
 #include "harness/tools/inspect/raftlog/text.h"
@@ -30,6 +32,24 @@ std::string RaftHead(const inspect::NamedLog& node, bool has_keys, uint64_t decr
                               : "No key was given. Use --key-file FILE to decrypt the entries.");
   }
   return head.text() + "\n";
+}
+
+// The answer, which ends with SCOPE, and the findings. A log alone is never called safe.
+std::string RaftAnswerText(const analysis::Findings& findings, bool is_intact, bool is_locked,
+                           const char* scope) {
+  const analysis::Answer answer = analysis::AnswerOf(findings);
+  std::string verdict = answer == analysis::Answer::kSafe ? "INTACT. " : "UNKNOWN. ";
+  if (is_locked) verdict = "UNKNOWN. Some entries were not decrypted. ";
+  if (!is_intact || answer == analysis::Answer::kNotSafe) verdict = "NOT SAFE. ";
+  diagnosis::Paragraphs text;
+  text.Add("Answer", verdict + scope);
+  return text.text() + analysis::FindingsText(findings, false);
+}
+
+std::string RaftStepText(const analysis::Findings& findings) {
+  const analysis::NextStep whole_node = {
+      "To see what a server would do, inspect the node's store and add --raft-log."};
+  return "\n" + analysis::NextStepText(analysis::NextStepOf(findings).value_or(whole_node));
 }
 
 // The error for keys that decrypt no entry of a Raft log.
@@ -74,10 +94,11 @@ Ending InspectRaftLogs(const std::vector<std::string>& directories, const Inspec
   }
   if (nodes.size() > 1) {
     const std::string differences = inspect::RaftDifferences(nodes);
-    console.Print((differences.empty() ? "The nodes' logs agree on the entries that they share.\n"
-                                       : "The nodes' logs DIFFER:\n") +
-                  differences);
-    console.out << analysis::FindingsText(findings);
+    console.Print(RaftAnswerText(findings, differences.empty(), false,
+                                 differences.empty()
+                                     ? "The nodes' logs agree on the entries that they share."
+                                     : "The nodes' logs DIFFER.") +
+                  differences + RaftStepText(findings));
     return outcome(differences.empty());
   }
   inspect::RaftReader& log = nodes[0].log;
@@ -85,15 +106,20 @@ Ending InspectRaftLogs(const std::vector<std::string>& directories, const Inspec
   if (inspection.json) {
     inspect::PrintRaftJson(log, console.out);
   } else {
-    console.Print(RaftHead(nodes[0], !keys.empty(), decrypted));
-    console.out << analysis::FindingsText(findings) << (findings.empty() ? "" : "\n");
+    console.Print(RaftAnswerText(findings, log.summary().damage.empty(),
+                                 decrypted < log.encrypted_count(),
+                                 "Only the Raft log was checked, without its store.") +
+                  RaftHead(nodes[0], !keys.empty(), decrypted));
     inspect::PrintRaftText(log, console.out);
+    console.Print(RaftStepText(findings));
   }
   ATREST_TRY(log.status());
   if (!keys.empty() && log.encrypted_count() > 0 && decrypted == 0)
     return {inspection.exits_with_answer ? Outcome::kUndecided : Outcome::kBadInput,
             RaftKeyComplaint(inspection.source.keys, nodes[0])};
-  return outcome(log.summary().damage.empty());
+  const Outcome checked = outcome(log.summary().damage.empty());
+  const bool is_locked = inspection.exits_with_answer && decrypted < log.encrypted_count();
+  return is_locked ? std::max(checked, Outcome::kUndecided) : checked;
 }
 
 }  // namespace atrest::tasks

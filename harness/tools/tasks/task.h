@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/base/printable.h"
+#include "harness/base/terminal.h"
 #include "reference/base/status.h"
 
 namespace atrest::tasks {
@@ -18,7 +19,6 @@ enum class Outcome {
   kComplete,    // The store is safe, or the output has everything.
   kUndecided,   // The answer is unknown, and the caller wants to tell that from kIncomplete.
   kIncomplete,  // Something is lost, at risk or unknown.
-  kUndecided,   // An audit can neither prove nor refute encryption.
   kNoStart,     // The server does not start.
   kNothing,     // There was nothing to work on.
   kBadInput,
@@ -47,9 +47,17 @@ struct Console {
   std::ostream& err;
   // It is told where an output lies while it is incomplete. The path need not exist yet.
   std::function<void(const std::string& path)> on_output = [](const std::string&) {};
+  bool has_colour = false;  // On the stream to which Print writes.
+  bool has_colour_on_err = false;
 
-  // Prints TEXT, whose control characters other than line ends are escaped.
-  void Print(const std::string& text) const { out << report::Printable(text, true); }
+  // Prints a report, whose control characters other than line ends are escaped. Every report has
+  // the same order: the answer, the problems, the assumptions, the details, and the next step.
+  void Print(const std::string& text) const {
+    const std::string printable = report::Printable(text, true);
+    out << (has_colour ? terminal::Highlighted(printable) : printable);
+  }
+  // For a task whose standard output is data.
+  Console OnErr() const { return {err, err, on_output, has_colour_on_err, has_colour_on_err}; }
 };
 
 }  // namespace atrest::tasks

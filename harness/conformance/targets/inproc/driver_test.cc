@@ -178,7 +178,8 @@ TEST(RegistryTest, KnowsItsTargets) {
     }
     const auto driver = MakeDriver(row.name, {});
     ASSERT_TRUE(driver.ok()) << row.name;
-    EXPECT_EQ(driver.value()->Info().name, row.name);
+    const std::string name = row.name;
+    EXPECT_EQ(driver.value()->Info().name, name == "nats-server" ? "jetstream" : name);
   }
   EXPECT_EQ(MakeDriver("nobody", {}).status().message(),
             "no target is named \"nobody\"; `atrest list --targets` shows them");

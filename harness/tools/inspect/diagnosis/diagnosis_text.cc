@@ -225,7 +225,7 @@ std::string ChannelsText(const Diagnosis& diagnosis) {
                to_string(it.opened), starts ? to_string(given[it.name]) : "-",
                to_string(it.subscriptions)});
   }
-  return table.empty() ? "" : "\n" + table.Print(0);
+  return table.empty() ? "" : "\n" + table.PrintFitted(0);
 }
 
 }  // namespace
@@ -234,13 +234,16 @@ std::string PrintDiagnosis(const Diagnosis& diagnosis) {
   Paragraphs out;
   PrintHead(diagnosis, out);
   PrintMessages(diagnosis, out);
-  for (const std::string& line : DamageLines(diagnosis.summary)) out.Add("Damage", line);
   PrintKeys(diagnosis, out);
-  if (!FailsAsNode(diagnosis)) PrintServer(diagnosis, out);
+  Paragraphs causes;
+  for (const std::string& line : DamageLines(diagnosis.summary)) causes.Add("Damage", line);
+  if (!FailsAsNode(diagnosis)) PrintServer(diagnosis, causes);
   const std::string remedy = LesserRemedyText(diagnosis);
-  if (!remedy.empty()) out.Add("Remedy", remedy);
-  return out.text() + analysis::FindingsText(FurtherFindings(diagnosis), false) +
-         analysis::AnswerText(diagnosis.analysis) + ChannelsText(diagnosis);
+  if (!remedy.empty()) causes.Add("Remedy", remedy);
+  return analysis::AnswerText(diagnosis.analysis) + causes.text() +
+         analysis::FindingsText(FurtherFindings(diagnosis), false) +
+         analysis::AssumptionsText(diagnosis.analysis.assumptions) + out.text() +
+         ChannelsText(diagnosis);
 }
 
 }  // namespace atrest::diagnosis

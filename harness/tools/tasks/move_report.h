@@ -1,0 +1,23 @@
+// The report of `atrest move`. Ownership: the summary is borrowed. Threads: pure functions.
+#pragma once
+
+#include <string>
+
+#include "harness/tools/analysis/finding.h"
+#include "harness/tools/move/move.h"
+
+namespace atrest::tasks {
+
+struct MoveReport {
+  const moving::MoveSummary& summary;
+  bool is_finished = false;   // Otherwise an error follows the report.
+  analysis::Findings losses;  // What the source itself lacks.
+  std::string node;           // Empty unless the store is that of a cluster node.
+  size_t raft_logs = 0;       // Including the node's own.
+
+  bool is_complete() const { return is_finished && losses.empty() && summary.is_complete(); }
+};
+
+std::string MoveReportText(const MoveReport& result);
+
+}  // namespace atrest::tasks
