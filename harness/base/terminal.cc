@@ -9,7 +9,7 @@ namespace atrest::terminal {
 namespace {
 
 constexpr std::string_view kCapitalsAndSpace = "ABCDEFGHIJKLMNOPQRSTUVWXYZ ";
-constexpr std::string_view kGoodWords[] = {"COMPLETE", "ENCRYPTED", "INTACT", "SAFE"};
+constexpr std::string_view kGoodWords[] = {"COMPLETE", "INTACT", "PASS", "SAFE"};
 constexpr std::string_view kDoubtfulWords[] = {"CHECK", "NEEDS CHECKING", "NOTHING", "UNKNOWN"};
 
 std::string_view VariableOrEmpty(const char* name) {
@@ -30,8 +30,8 @@ std::string Painted(std::string_view words) {
 }
 
 std::string HighlightedLine(std::string_view line) {
-  const bool is_labelled = line.size() > kLabelWidth && line[0] >= 'A' && line[0] <= 'Z' &&
-                           (line[kLabelWidth - 1] == ' ' || line[kLabelWidth] == ' ');
+  const bool is_labelled =
+      line.size() > kLabelWidth && line[0] >= 'A' && line[0] <= 'Z' && line[kLabelWidth - 1] == ' ';
   if (!is_labelled) return std::string(line);
   const std::string_view label = WithoutPadding(line.substr(0, kLabelWidth));
   std::string text = Painted(label).append(kLabelWidth - label.size(), ' ');

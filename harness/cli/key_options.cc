@@ -72,7 +72,11 @@ std::optional<std::string> DoubtAboutNewKey(const std::string& file) {
 }
 
 void AddKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& keys) {
-  AddKeySources(verb, "--key", "an encryption key", ". Repeat it to supply several keys", keys);
+  AddKeySources(
+      verb, "--key", "an encryption key",
+      ". Repeat it to supply several keys. If its exact bytes do not fit, it is also tried without "
+      "a trailing newline or quotes, and the report names the form that a server needs",
+      keys);
 }
 
 void AddAuditKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& current,

@@ -20,7 +20,6 @@ constexpr OptionSet kValueNames[] = {
      "--markdown --new-key-file --retired-key-file --stream-config --tls-ca --tls-cert --tls-key"},
     {"I/N", "--shard"},
     {"K/N", "--confirm"},
-    {"KEY", "--key"},
     {"NAME",
      "--account --as --channel --context --domain --fault --format --in-stream --model --platform "
      "--stream --suite"},
@@ -31,7 +30,6 @@ constexpr OptionSet kValueNames[] = {
     {"PROGRAM", "--older-server --server --server-a --server-b"},
     {"TARGET", "--target"},
     {"URL", "--to"},
-    {"VARIABLE", "--key-env --retired-key-env"},
     {"VERSION", "--suite-version"},
 };
 
@@ -42,7 +40,7 @@ constexpr OptionSet kHeadings[] = {
      "--against --against-server --fault --no-recording --platform --server --server-a --server-b "
      "--target"},
     {"Key options",
-     "--cipher --decrypt --key --key-env --key-file --new-key-file --retired-key-env "
+     "--retired-key --cipher --decrypt --key --key-env --key-file --new-key-file --retired-key-env "
      "--retired-key-file"},
     {"Connection options",
      "--context --creds --domain --tls-ca --tls-cert --tls-first --tls-key --to --wait"},

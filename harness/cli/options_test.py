@@ -89,7 +89,8 @@ class ConfigTest(ProgramTest):
         for store, key, config in ((JETSTREAM, JETSTREAM_KEY, self.jetstream("key: $THE_KEY")),
                                    (STAN, STAN_KEY, stan)):
             out = self.folder / config.stem
-            for words in (["inspect", "--exit-code"], ["export"], ["rescue", "--out", f"{out}1"],
+            for words in (["inspect", "--exit-code"], ["audit"], ["export"],
+                          ["rescue", "--out", f"{out}1"],
                           ["reseal", "--decrypt", "--out", f"{out}2"]):
                 done = self.ended(0, *words, store, "--config", config, THE_KEY=key)
                 self.assertNotIn(key, done.stdout + done.stderr)

@@ -52,13 +52,14 @@ class OutputTest(ProgramTest):
             order = ["Answer", "Assumes", "Store", "Next"]
             self.assertEqual([label for label in dict.fromkeys(labels) if label in order], order)
         else:
-            self.assertEqual(text.startswith("Answer    COMPLETE"), done.returncode == 0, text)
+            self.assertEqual(text.split()[1] in ("COMPLETE.", "PASS."), done.returncode == 0, text)
 
     def test_every_format_has_the_same_layout(self):
         for name, (_, right) in SOURCES.items():
             self.check_layout("reseal", name, "--key", right, "--decrypt", "--out", f"plain-{name}")
             for number, key in enumerate((right, "wrong")):
                 self.check_layout("inspect", name, "--key", key)
+                self.check_layout("audit", name, "--key", key)
                 for verb in ("export", "rescue", *(["backup"] if name == "js" else [])):
                     self.check_layout(verb, name, "--key", key, "--out", f"{verb}{number}{name}")
 

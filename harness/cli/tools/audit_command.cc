@@ -35,6 +35,7 @@ void AddAuditCommand(options::Verb program, RunVerb& chosen) {
       .Required();
   verb.Take("server-options", arguments->words.unfilled,
             "After --: the command-line options of your server, from which its keys are taken");
+  AddConfigOption(verb, task.source, ConfigUse::kServer);
   AddAuditKeyOptions(verb, task.source.keys, task.retired_keys);
   verb.Take("--cipher", arguments->cipher, "Require this cipher: AES or CHACHA").Called("NAME");
   verb.Flag("--strict", task.policy.is_strict, "Also fail on plaintext metadata and reused nonces");

@@ -191,7 +191,11 @@ Ending Audit(AuditTask task, const Console& console) {
   report.sources = std::move(names);
   report.time_ns = env::SystemClock().NowNs();
 
-  console.out << (task.json ? AsJson(report) : AsConsoleText(report));
+  if (task.json) {
+    console.out << AsJson(report);
+  } else {
+    console.Print(AsConsoleText(report));
+  }
   if (page.is_open() && !(page << AsHtml(report) << std::flush))
     return {Outcome::kFailed, "cannot write " + task.html_file};
   return OutcomeOfAudit(report.answer);

@@ -59,11 +59,11 @@ std::string ClassTables(const Report& audit) {
     AddClassRows("(total)", audit.total, tables.begin()->second);
   std::string text;
   for (const auto& [store, table] : tables)
-    text += "\n" + (has_one_store ? "" : report::Printable(store) + "\n") + table.Print(2);
+    text += "\n" + (has_one_store ? "" : report::Printable(store) + "\n") + table.PrintFitted(2);
   if (!has_one_store) {
     inspect::Table total = empty;
     AddClassRows("(total)", audit.total, total);
-    text += "\nAll stores\n" + total.Print(2);
+    text += "\nAll stores\n" + total.PrintFitted(2);
   }
   if (rows.size() < audit.rows.size()) {
     text += "  The total includes " + std::to_string(audit.rows.size() - rows.size()) +
@@ -93,19 +93,21 @@ std::string ExposureText(const Exposure& exposure) {
 std::string AsConsoleText(const Report& report) {
   diagnosis::Paragraphs head;
   head.Add("Answer", NamesOf(report.answer).title + (". " + report.summary));
-  head.Add("Store", report::Printable(Join(report.sources)) + ": " +
-                        SizeText(report.total.Sum().bytes) + " in " +
-                        Counted(report.files, "file") + ".");
-  for (const std::string& sentence : KeySentences(report))
-    head.Add("Keys", report::Printable(sentence));
-  std::string text = head.text() + ClassTables(report) + "\n";
+  std::string text = head.text();
   for (const Exposure& exposure : report.exposures) text += ExposureText(exposure);
+  diagnosis::Paragraphs details;
+  details.Add("Not seen", report::Printable(Join(report.limits, " ")));
+  details.Add("Store", report::Printable(Join(report.sources)) + ": " +
+                           SizeText(report.total.Sum().bytes) + " in " +
+                           Counted(report.files, "file") + ".");
+  for (const std::string& sentence : KeySentences(report))
+    details.Add("Keys", report::Printable(sentence));
+  text += details.text() + ClassTables(report) + (report.steps.empty() ? "" : "\n");
   diagnosis::Paragraphs foot;
-  foot.Add("Not seen", report::Printable(Join(report.limits, " ")));
   for (const Step& step : report.steps) {
     foot.Add("Next", step.advice);
     for (const std::string& command : step.commands)
-      foot.AddLine("Next", "  " + report::Printable(command));
+      foot.AddCommand("Next", report::Printable(command));
   }
   return text + foot.text();
 }
