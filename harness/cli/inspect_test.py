@@ -169,7 +169,7 @@ class ExportTest(ProgramTest):
         self.atrest("export", store, "--key", "first key", "--key", "second key")
         self.assertEqual(len(self.stdout.splitlines()), 4)
         output = self.atrest("export", store, "--key", "first key", code=1)
-        self.assertIn("NOT READ  2 messages", output)
+        self.assertIn("NOT READ 2 messages", output)
         self.assertIn("The key is missing for 2 encrypted messages", output)
         self.atrest("export", store, "--key", "first key", "--files", "out", code=1)
         self.assertEqual(len((self.folder / "out/messages.jsonl").read_text().splitlines()), 4)

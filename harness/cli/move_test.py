@@ -179,17 +179,17 @@ class MoveTest(program.ProgramTest):
         said = self.move(0, node / "store", "--key-file", key, "--raft-log", node / "raft/gold")
         consumer = self.client.ask("CONSUMER.NAMES.foo")["consumers"][0]
         self.assertIn(consumer, said)
-        self.assertRegex(said, "Verified .* node b; the other nodes were not checked")
+        self.assertRegex(said, r"Verified .* node b; the\s+other nodes were not checked")
         pulled = self.client.pull("foo", consumer, 100)
         self.assertTrue([it for it in pulled if it[1] > 1])
         self.assertEqual(self.last("foo"), pulled[-1][0])
 
-    def test_the_last_line_counts_the_nodes_that_were_compared(self):
+    def test_the_answer_counts_the_nodes_that_were_compared(self):
         nodes = CLUSTERS / "three-nodes-aes"
         logs = [word for node in "abc" for word in ("--raft-log", nodes / node / "raft/gold")]
         self.serve()
-        self.assertIn("node a, which was compared with 2 other nodes.",
-                      self.move(0, nodes / "a/store", "--key", "cluster key", *logs))
+        said = self.move(0, nodes / "a/store", "--key", "cluster key", *logs)
+        self.assertIn("node a, which was compared with 2 other nodes.", " ".join(said.split()))
 
     def test_control_characters_in_names_are_escaped(self):
         channel = "a\x1b[2K\x9b"

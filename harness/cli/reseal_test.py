@@ -192,7 +192,7 @@ class JetstreamTest(ResealTest):
         config = self.write("new.conf", f'jetstream {{ key: "{NEW_KEY}" }}')
         done = self.ended(0, "rehearse", self.out, "--server", NATS_SERVER, "--config", config)
         self.assertIn("All messages and consumers are preserved (13 messages in 2 streams)",
-                      done.stdout)
+                      " ".join(done.stdout.split()))
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 
+#include "harness/base/text.h"
 #include "harness/tools/analysis/jetstream/config/server_config.h"
 #include "reference/base/assign.h"
 
@@ -25,17 +26,18 @@ Status ApplyJetStreamFile(const analysis::ServerConfig& config, Request& request
     return {Code::kInvalid, "the server gets its key from a TPM; add --key-file"};
   if (!config.refusal.empty() && !config.encryption.has_key())
     return {Code::kInvalid, config.refusal};
-  const std::string current = config.encryption.key.value_or("");
-  std::string previous = config.encryption.previous_key.value_or("");
-  for (const analysis::UnsetVariable& unset : config.unset_variables) {
-    if (current != unset.placeholder && previous != unset.placeholder) continue;
-    if (!has_own_keys) return KeyVariableIsUnset(unset.name);
-    // The previous key must not become the last one, with which a new store is encrypted.
-    if (current == unset.placeholder) return Status();
-    previous.clear();
+  std::vector<std::string> unset;
+  for (const analysis::UnsetVariable& variable : config.unset_variables) {
+    if (variable.reach == analysis::UnsetVariable::Reach::kSettings) unset.push_back(variable.name);
   }
-  AddConfiguredKey(previous, config.file, request);
-  AddConfiguredKey(current, config.file, request);
+  // A key whose variable is not set reads as an empty one.
+  const analysis::EncryptionConfig& it = config.encryption;
+  if (!has_own_keys && !unset.empty() && (it.key == "" || it.previous_key == ""))
+    return KeyVariableIsUnset(Join(unset, " or "));
+  // The previous key must not become the last one, with which a new store is encrypted.
+  if (!it.has_key()) return Status();
+  AddConfiguredKey(it.previous_key.value_or(""), config.file, request);
+  AddConfiguredKey(it.key.value_or(""), config.file, request);
   return Status();
 }
 

@@ -110,7 +110,7 @@ Ending InspectRaftLogs(const std::vector<std::string>& directories, const Inspec
                                  decrypted < log.encrypted_count(),
                                  "Only the Raft log was checked, without its store.") +
                   RaftHead(nodes[0], !keys.empty(), decrypted));
-    inspect::PrintRaftText(log, console.out);
+    inspect::PrintRaftText(log, console.out, inspection.messages);
     console.Print(RaftStepText(findings));
   }
   ATREST_TRY(log.status());

@@ -102,7 +102,7 @@ void Recommend(Step step, const Commands& commands, Finding& finding) {
       return set("Change the encryption without a server, and start the server on the result.",
                  commands.Of("reseal", "--new-key-file NEW_KEY_FILE --out NEW_DIR"));
     case Step::kFindKey:
-      return set("Find the missing key before any server opens this store. To try a key, run:",
+      return set("Find the missing key before any server opens this store.",
                  commands.Of("inspect", "--key-file KEY_FILE"));
     case Step::kExport:
       return set("If you need these messages, export them before a server opens the store.",

@@ -156,7 +156,7 @@ std::string StableText(const RaftInspection& inspection) {
 }
 
 // What lingers: entries, in free pages, that no longer count.
-void PrintFreePages(RaftReader& log, std::ostream& out) {
+void PrintFreePages(RaftReader& log, std::ostream& out, bool lists_entries) {
   bool has_entries = false;
   NumberRuns plain;
   NumberRuns sealed;
@@ -173,6 +173,7 @@ void PrintFreePages(RaftReader& log, std::ostream& out) {
   }
   out << "Free pages hold " << Counted(CountOf(UnionOf(plain)), "command", "commands")
       << " in PLAINTEXT and " << CountOf(UnionOf(sealed)) << " encrypted.\n";
+  if (!lists_entries) return;
   PagedTable table = EntryTable(out);
   log.ForEachFreePage([&](const RaftFreePage& page) {
     out << "Free page " << page.page << ":\n";
@@ -274,17 +275,20 @@ bool CompareNextEntries(const std::vector<NamedLog>& nodes, std::vector<EntryCur
 
 }  // namespace
 
-void PrintRaftText(RaftReader& log, std::ostream& out) {
+void PrintRaftText(RaftReader& log, std::ostream& out, bool lists_entries) {
   const RaftInspection& inspection = log.summary();
   out << DamageText(inspection) << ReuseText(inspection.nonce_reuse) << "\n"
       << MetasText(inspection) << StableText(inspection) << "\n"
-      << Counted(log.entry_count(), "entry", "entries") << ".\n";
-  PagedTable table = EntryTable(out);
-  log.ForEachEntry(
-      [&](const StoredEntry& entry) { table.Add(EntryRow(entry, inspection.payloads_kept)); });
-  table.Flush();
+      << Counted(log.entry_count(), "entry", "entries")
+      << (lists_entries ? ".\n" : ". Add --messages to list them.\n");
+  if (lists_entries) {
+    PagedTable table = EntryTable(out);
+    log.ForEachEntry(
+        [&](const StoredEntry& entry) { table.Add(EntryRow(entry, inspection.payloads_kept)); });
+    table.Flush();
+  }
   out << "\n";
-  PrintFreePages(log, out);
+  PrintFreePages(log, out, lists_entries);
   for (const StoredSnapshot& snapshot : inspection.snapshots) out << SnapshotText(snapshot);
 }
 

@@ -11,7 +11,8 @@
 namespace atrest::inspect {
 
 // With a newline at the end.
-void PrintRaftText(RaftReader& log, std::ostream& out);
+// Unless LISTS_ENTRIES, the entries are only counted.
+void PrintRaftText(RaftReader& log, std::ostream& out, bool lists_entries = true);
 
 struct NamedLog {
   std::string name;
