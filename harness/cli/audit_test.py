@@ -228,6 +228,7 @@ class AuditTest(program.ProgramTest):
     def test_bad_input(self):
         store = self.copy("2.15.1/aes")
         (self.folder / "empty").mkdir()
+        config = self.write("nats.conf", f'jetstream {{ key: "{KEY}", prev_key: $UNSET_KEY }}')
         before = program.contents(self.folder)
         for cause, *arguments in (
                 ("no such file", store, self.folder / "missing"),
@@ -236,6 +237,7 @@ class AuditTest(program.ProgramTest):
                 ("one current key", store, "--key", "other"),
                 ("same key", store, "--retired-key", KEY + "\n"),
                 ("is empty", store, "--retired-key", "\n"),
+                ("UNSET_KEY", store, "--config", config),
                 ("AES or CHACHA", store, "--cipher", "rot13"),
                 ("is inside", store, "--html", store / "page.html"),
                 ("not an HTML page", store, "--html", self.key[1])):

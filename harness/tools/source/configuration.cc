@@ -26,14 +26,9 @@ Status ApplyJetStreamFile(const analysis::ServerConfig& config, Request& request
     return {Code::kInvalid, "the server gets its key from a TPM; add --key-file"};
   if (!config.refusal.empty() && !config.encryption.has_key())
     return {Code::kInvalid, config.refusal};
-  std::vector<std::string> unset;
-  for (const analysis::UnsetVariable& variable : config.unset_variables) {
-    if (variable.reach == analysis::UnsetVariable::Reach::kSettings) unset.push_back(variable.name);
-  }
-  // A key whose variable is not set reads as an empty one.
+  const std::string unset = UnsetKeyVariables(config);
+  if (!has_own_keys && !unset.empty()) return KeyVariableIsUnset(unset);
   const analysis::EncryptionConfig& it = config.encryption;
-  if (!has_own_keys && !unset.empty() && (it.key == "" || it.previous_key == ""))
-    return KeyVariableIsUnset(Join(unset, " or "));
   // The previous key must not become the last one, with which a new store is encrypted.
   if (!it.has_key()) return Status();
   AddConfiguredKey(it.previous_key.value_or(""), config.file, request);
@@ -46,17 +41,32 @@ Status ApplyStanFile(const std::string& file, Request& request) {
   if (!choice.refusal.empty()) return {Code::kInvalid, choice.refusal};
   if (request.crc_polynomial == stores::Checksum::kIeee)
     request.crc_polynomial = static_cast<uint32_t>(choice.options.file_crc_polynomial);
-  std::string key = choice.options.config_key.value_or("");
-  if (key.empty() && !choice.options.encrypt) return Status();
-  // As in the server, the variable takes precedence over the file.
-  const char* const variable = std::getenv(kStanKeyVariable);
-  if (variable != nullptr && *variable != '\0') key = variable;
-  if (key.empty() && request.keys.empty()) return KeyVariableIsUnset(kStanKeyVariable);
+  const std::string key = StanKeyOf(choice);
+  if (key.empty() && choice.options.encrypt && request.keys.empty())
+    return KeyVariableIsUnset(kStanKeyVariable);
   AddConfiguredKey(key, file, request);
   return Status();
 }
 
 }  // namespace
+
+std::string UnsetKeyVariables(const analysis::ServerConfig& config) {
+  // A key whose variable is not set reads as an empty one.
+  if (config.encryption.key != "" && config.encryption.previous_key != "") return "";
+  std::vector<std::string> unset;
+  for (const analysis::UnsetVariable& variable : config.unset_variables) {
+    if (variable.reach == analysis::UnsetVariable::Reach::kSettings) unset.push_back(variable.name);
+  }
+  return Join(unset, " or ");
+}
+
+std::string StanKeyOf(const forecast::Choice& server) {
+  const std::string key = server.options.config_key.value_or(server.options.command_line_key);
+  if (key.empty() && !server.options.encrypt) return "";
+  // As in the server, the variable takes precedence over the options.
+  const char* const variable = std::getenv(kStanKeyVariable);
+  return variable != nullptr && *variable != '\0' ? variable : key;
+}
 
 Result<Configured> ApplyConfiguration(const std::string& file, Request& request) {
   ATREST_ASSIGN(const auto config, analysis::ReadServerConfig({}, file));

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "harness/tools/analysis/jetstream/config/server_config.h"
 #include "harness/tools/source/request.h"
 
 namespace atrest::source {
@@ -17,5 +18,10 @@ struct Configured {
 // Appends the keys of FILE to those of REQUEST, with the current key last, and sets the CRC
 // polynomial. A key that is not available here is an error only if REQUEST has no key of its own.
 Result<Configured> ApplyConfiguration(const std::string& file, Request& request);
+
+// Returns "A or B" if a key is missing because one of these variables is not set, and otherwise "".
+std::string UnsetKeyVariables(const analysis::ServerConfig& config);
+// Returns the key that NATS Streaming would use in this environment, or "".
+std::string StanKeyOf(const forecast::Choice& server);
 
 }  // namespace atrest::source

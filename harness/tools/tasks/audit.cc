@@ -14,6 +14,7 @@
 #include "harness/tools/audit/report/formats.h"
 #include "harness/tools/audit/sql/audit.h"
 #include "harness/tools/common/opener.h"
+#include "harness/tools/source/configuration.h"
 #include "harness/tools/tasks/audit_advice.h"
 #include "harness/tools/tasks/new_store.h"
 #include "reference/base/assign.h"
@@ -49,19 +50,16 @@ Status AddConfiguredKeys(const Source& store, const std::vector<std::string>& op
     const forecast::Choice server =
         forecast::ChooseServer(store.name, source::StartedHere(options));
     if (!server.refusal.empty()) return {Code::kInvalid, server.refusal};
-    const stores::Secret key(
-        AsBytes(server.options.config_key.value_or(server.options.command_line_key)));
-    if (!key.empty()) current.push_back({key, kConfiguredKey});
+    const std::string key = source::StanKeyOf(server);
+    if (!key.empty()) current.push_back({stores::Secret(AsBytes(key)), kConfiguredKey});
     return Status();
   }
   ATREST_ASSIGN(const analysis::ServerConfig config, analysis::ReadServerConfig(options));
   if (!config.refusal.empty()) return {Code::kInvalid, config.refusal};
   const analysis::EncryptionConfig& it = config.encryption;
-  for (const analysis::UnsetVariable& unset : config.unset_variables) {
-    if (it.key == unset.placeholder || it.previous_key == unset.placeholder)
-      return {Code::kInvalid,
-              "the configuration takes a key from $" + unset.name + ", which is not set"};
-  }
+  if (const std::string unset = source::UnsetKeyVariables(config); !unset.empty())
+    return {Code::kInvalid, "the configuration takes a key from the environment variable " + unset +
+                                ", which is not set here"};
   if (it.has_key()) current.push_back({stores::Secret(AsBytes(*it.key)), kConfiguredKey});
   if (it.previous_key && !it.previous_key->empty() && it.previous_key != it.key)
     retired.push_back({stores::Secret(AsBytes(*it.previous_key)), kConfiguredPreviousKey});
