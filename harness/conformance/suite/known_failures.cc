@@ -77,7 +77,7 @@ constexpr std::array<std::string_view, 7> kSpecification = {
 
 // The documents that the project has had: a list that cites one stays valid where it moved, and
 // where the programs are installed without any.
-constexpr std::array<std::string_view, 33> kDocuments = {
+constexpr std::array<std::string_view, 35> kDocuments = {
     "CHANGELOG.md",
     "CONTRIBUTING.md",
     "README.md",
@@ -85,10 +85,12 @@ constexpr std::array<std::string_view, 33> kDocuments = {
     "docs/clusters.md",
     "docs/formats.md",
     "docs/inspect-json.md",
+    "docs/jetstream-scenarios.md",
     "docs/jetstream-versions.md",
     "docs/reference-server.md",
     "docs/scenarios.md",
     "docs/server-defects.md",
+    "docs/speed.md",
     "docs/store-does-not-open.md",
     "docs/test-a-server.md",
     "fixtures/README.md",
