@@ -20,14 +20,14 @@ FOLDERS_OF_BARE_NAMES = (SPECIFICATION, "docs", "docs/reference")
 # those releases accepted, and tests that invent pages.
 EXEMPT = re.compile(
     r"fixtures/promises/.*|harness/.*/known_(failures|findings)(_test)?\.cc"
-    r"|ci/(citations|scenarios_tree|tidy)_test\.py|ci/manual/links_test\.py"
-    r"|docs/reference/moved\.md")
+    r"|ci/(citations|printed_links|scenarios_tree|tidy)_test\.py|docs/reference/moved\.md")
 # Pages that a job writes among its reports.
 GENERATED = {"kill_matrix.md"}
 
 # A name that follows a slash is the end of a URL or of a path that is computed.
 PAGE = re.compile(r"(?<![\w./-])(?:\.\./)*\w[\w./-]*\.md\b")
 ANCHOR = re.compile(r"#([\w-]+)")
+LINK_WITHIN_PAGE = re.compile(r"\]\(#([\w-]+)\)")
 NUMBER = r"\d\d?(?:\.\d+|[a-z])?\b"
 # A list of sections may continue on the next line of a comment.
 GAP = r"(?: +|\n *(?:(?://|#) +)?)"
@@ -62,6 +62,11 @@ def anchors_of(page: str) -> set[str]:
 def errors_in(tree: Mapping[str, str]) -> Iterator[tuple[str, int, str]]:
     """(file, line number, why) of every citation of a missing page, heading or section."""
     for name, text in tree.items():
+        if name.endswith(".md"):
+            for link in LINK_WITHIN_PAGE.finditer(text):
+                if link[1] not in anchors_of(text):
+                    line = text.count("\n", 0, link.start()) + 1
+                    yield name, line, f"{name} has no heading for #{link[1]}"
         if ".md" not in text or EXEMPT.fullmatch(name):
             continue
         for match in PAGE.finditer(text):

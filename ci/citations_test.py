@@ -42,6 +42,10 @@ class PageTest(unittest.TestCase):
         self.assertEqual(errors("[log](docs/formats.md#log)"),
                          [(1, "docs/formats.md has no heading for #log")])
 
+    def test_a_link_within_a_page_needs_its_heading(self):
+        self.assertEqual(errors("# Keys\n[a](#keys) [b](#log)", "README.md"),
+                         [(2, "README.md has no heading for #log")])
+
     def test_ignores_urls_and_computed_paths(self):
         self.assertEqual(errors("https://host.example/a/gone.md {folder}/gone.md"), [])
 

@@ -64,6 +64,13 @@ class Installed(unittest.TestCase):
         listed = run(self.atrest, "list", cwd=self.folder)
         self.assertIn("crypto/", listed)
 
+    def test_the_manual_is_installed_with_the_pages_and_jobs_that_it_links_to(self):
+        top = self.prefix / "share/doc/atrest"
+        self.assertTrue((top / "docs/reference/formats.md").exists())
+        for page in [top / "README.md", *top.glob("docs/**/*.md")]:
+            for link in re.findall(r"\]\(([\w./-]+\.(?:md|png|yml))[#)]", page.read_text()):
+                self.assertTrue((page.parent / link).exists(), f"{page.name} links to {link}")
+
     def page(self, program):
         with gzip.open(self.prefix / f"share/man/man1/{program}.1.gz", "rt") as file:
             return file.read().replace("\\-", "-")

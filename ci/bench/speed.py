@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 """Measures atrest, the reference server and the NATS servers, and writes docs/reference/speed.md.
 
-It needs an otherwise idle machine, about eight minutes, and room in TMPDIR for the largest store.
+It needs an otherwise idle machine and up to eight minutes.
 """
 import argparse
-import contextlib
 import json
 import os
 import pathlib
@@ -13,12 +12,10 @@ import re
 import shutil
 import subprocess
 import sys
-import tempfile
 import time
-from statistics import median
-from typing import Any, Callable, Iterator
+from typing import Any, Callable
 
-from server_process import Server, free_port, temporary_folder
+from server_process import free_port, temporary_folder
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAMS = ROOT / "build/release/bin"
@@ -28,8 +25,6 @@ STARTS = 21
 SIZES = {128: "128 B", 1024: "1 KiB", 16384: "16 KiB", 262144: "256 KiB"}
 CIPHERS = {"off": "none", "AES": "AES-GCM", "CHACHA": "ChaCha20"}
 RATIOS = ("publish_per_s", "replay_per_s", "both_per_s", "cpu_us_per_message")
-CACHED_STORES = ((16384, 57_600), (100, 3_000_000))  # payload size and number of messages
-SMALL_ON_DISK = 200  # approximate size of an encrypted 100-byte message and its index record
 JETSTREAM_SIZES = (128, 1024, 16384)
 JETSTREAM_MESSAGES = 20_000
 # The metrics in the JetStream table, each with its number of decimals.
@@ -41,13 +36,13 @@ KEPT_HEADING = "## Restore and SQL stores"  # From this heading on, the page is 
 PAGE = """\
 # Speed
 
-This page shows how fast the reference server, `atrest inspect` and `atrest run` are, and what
+This page shows how fast the reference server, `atrest run` and the store tools are, and what
 encryption costs JetStream. To measure your own server, use `atrest bench`. To see where a test run
 spends its time, use `atrest run --profile`.
 
-All figures were measured on {date} on one machine:
+The first three sections were measured on {date} on one machine:
 {machine}.
-The following command measures them and writes this page. PROGRAM is
+The following command measures and writes them. PROGRAM is
 NATS Streaming 0.25.6{real_go}.
 
     ci/run.py speed --against PROGRAM --server NATS_SERVER
@@ -80,17 +75,6 @@ median of {rounds} rounds. The ratio to plaintext is in parentheses.
 |---|---|---:|---:|---:|---:|
 {jetstream}
 
-## Reading stores
-
-These figures are for `atrest inspect --check` on an AES-encrypted NATS Streaming store with two
-channels. It has the key, so it decrypts every message and verifies every checksum, using all cores.
-The first two stores fit in the page cache, and their figures are medians of {rounds} runs. Larger
-stores are read once.
-
-| Messages | Payload | Store size | Messages per second | Payload per second | Peak memory |
-|---:|---:|---:|---:|---:|---:|
-{reading}
-
 ## Test runs
 
 Each figure is the elapsed time of one `atrest run` with the default number of parallel jobs. The
@@ -106,16 +90,14 @@ def run(*command: object, **options: Any) -> str:
     return str(subprocess.check_output(list(map(str, command)), text=True, **options))
 
 
-def timed(*command: object) -> tuple[float, float]:
-    """Runs a command and returns its elapsed seconds and its peak memory in megabytes."""
+def timed(*command: object) -> float:
+    """Runs a command and returns its elapsed seconds."""
     words = list(map(str, command))
     began = time.perf_counter()
-    with subprocess.Popen(words, stdout=subprocess.DEVNULL) as process:
-        _, status, usage = os.wait4(process.pid, 0)
-    if status != 0:
-        sys.exit(f"speed.py: `{' '.join(words[:5])}` ended with exit code "
-                 f"{os.waitstatus_to_exitcode(status)}")
-    return time.perf_counter() - began, usage.ru_maxrss * 1024 / 1e6
+    code = subprocess.call(words, stdout=subprocess.DEVNULL)
+    if code != 0:
+        sys.exit(f"speed.py: `{' '.join(words[:5])}` ended with exit code {code}")
+    return time.perf_counter() - began
 
 
 def row(*cells: str) -> str:
@@ -123,36 +105,6 @@ def row(*cells: str) -> str:
     line = f"| {' | '.join(cells)} |"
     print(line, flush=True)
     return line
-
-
-@contextlib.contextmanager
-def filled_store(size: int, count: int) -> Iterator[pathlib.Path]:
-    """An encrypted store with an even COUNT of messages, written by the reference server."""
-    with tempfile.TemporaryDirectory() as store:
-        with Server(SERVER, ["-st", "file", "-dir", store, "-file_sync=false", *UNLIMITED,
-                             "-encryption_cipher", "AES", "-encryption_key", KEY]) as server:
-            # Two of the three phases publish, each to a channel of its own.
-            run(LOAD, "--port", server.port, "--throughput", "--size", size,
-                "--messages", count // 2)
-            server.stop()
-        os.sync()
-        yield pathlib.Path(store)
-
-
-def reading_row(size: int, count: int, rounds: int) -> str:
-    with filled_store(size, count) as store:
-        on_disk = sum(path.stat().st_size for path in store.rglob("*") if path.is_file())
-        runs = [timed(ATREST, "inspect", store, "--key", KEY, "--check", "--", "-encrypt",
-                      *UNLIMITED) for _ in range(rounds)]
-    seconds, memory = median(it[0] for it in runs), median(it[1] for it in runs)
-    return row(f"{count:,}", f"{size:,} B", f"{on_disk / 1e9:.1f} GB", f"{count / seconds:,.0f}",
-               f"{size * count / seconds / 1e6:,.0f} MB", f"{memory:.0f} MB")
-
-
-def measure_reading(options: argparse.Namespace) -> dict[str, object]:
-    rows = [reading_row(size, count, ROUNDS) for size, count in CACHED_STORES]
-    rows += [reading_row(100, size * 10**9 // SMALL_ON_DISK, 1) for size in options.gigabytes]
-    return {"reading": "\n".join(rows)}
 
 
 def measure_test_runs(options: argparse.Namespace) -> dict[str, object]:
@@ -165,7 +117,7 @@ def measure_test_runs(options: argparse.Namespace) -> dict[str, object]:
                          ("`reference --quick`", ["reference", "--quick"]),
                          ("NATS Streaming", ["nats-streaming-server", "--server", options.real])):
         command = [ATREST, "run", "--target", *target]
-        whole, without_clusters = timed(*command)[0], timed(*command, *single)[0]
+        whole, without_clusters = timed(*command), timed(*command, *single)
         rows.append(row(name, f"{whole:.1f} s", f"{without_clusters:.1f} s"))
     return {"runs": "\n".join(rows)}
 
@@ -236,13 +188,11 @@ def measure_server(options: argparse.Namespace) -> dict[str, object]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("real", type=pathlib.Path, help="the program nats-streaming-server")
-    parser.add_argument("--gigabytes", type=int, nargs="*", default=[4],
-                        help="sizes of the large stores to read (default: 4)")
     parser.add_argument("--jetstream", type=pathlib.Path, default="/usr/sbin/nats-server",
                         help="the program nats-server (default: Debian's)")
     options = parser.parse_args()
     parts: list[Callable[[argparse.Namespace], dict[str, object]]] = [
-        measure_jetstream, measure_server, measure_reading, measure_test_runs]
+        measure_jetstream, measure_server, measure_test_runs]
     figures: dict[str, object] = {"rounds": ROUNDS, "starts": STARTS}
     for measure in parts:
         began = time.monotonic()
