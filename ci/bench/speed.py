@@ -67,7 +67,7 @@ The reference server is ready {start_ms:.1f} ms after it is started (median of {
 
 ## Encryption in JetStream
 
-`atrest bench --target jetstream` runs the same three phases, here on {jetstream_version}.
+`atrest bench --target nats-server` runs the same three phases, here on {jetstream_version}.
 The stream has one replica, and a durable consumer acknowledges every message. Each figure is the
 median of {rounds} rounds. The ratio to plaintext is in parentheses.
 

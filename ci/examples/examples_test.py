@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """The example jobs, as far as a machine without their systems can: examples_test.py ATREST SERVER.
 
-The shell does what each job says in the checkout of a project whose server is SERVER, with
-stand-ins for apt-get, git and the build of the portable archive. Then all that the job hands on has
-to be there, and the JUnit report readable. A second run, given only the cache, must build nothing.
+The shell does what each job says in the checkout of a project whose server is SERVER (for GitHub,
+Debian's nats-server), with stand-ins for apt-get, git, go and the build of the portable archive.
+Then all that the job hands on has to be there, and the JUnit report readable. A second run, given
+only the cache, must build nothing.
 """
 import os
 import pathlib
@@ -21,6 +22,7 @@ import yaml
 FOLDER = pathlib.Path(__file__).resolve().parent
 ROOT = FOLDER.parent.parent
 ATREST, SERVER = sys.argv[1:3] if len(sys.argv) > 2 else ("", "")
+NATS_SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/usr/sbin")
 TIMEOUT_S = 500
 
 
@@ -28,7 +30,7 @@ def github():
     """The commands of the job, its variables, the files that it hands on, and what it caches."""
     job = yaml.safe_load((FOLDER / "github.yml").read_text())["jobs"]["atrest"]
     paths = {step["uses"].partition("@")[0]: step["with"]["path"].split()
-             for step in job["steps"] if "with" in step}
+             for step in job["steps"] if "path" in step.get("with", {})}
     return ([step["run"] for step in job["steps"] if "run" in step], job["env"],
             paths["actions/upload-artifact"],
             set(paths["actions/cache/save"]) & set(paths["actions/cache/restore"]))
@@ -55,10 +57,11 @@ class ExamplesTest(unittest.TestCase):
         self.home = pathlib.Path(folder.name)
         # Installed, it finds the scenarios by itself; a few will do.
         self.write(self.home / "atrest",
-                   f"exec '{ATREST}' \"$@\" --root '{ROOT}' crypto/round_trip")
+                   f"exec '{ATREST}' \"$@\" --root '{ROOT}' crypto/round_trip jetstream/XX")
         with tarfile.open(self.home / "archive", "w:gz") as archive:
             archive.add(self.home / "atrest", "atrest-1.0.0-amd64/bin/atrest")
         self.write(self.home / "apt-get", "")
+        self.write(self.home / "go", f"cp '{NATS_SERVER}' \"$4\"")
         self.write(self.home / "git",
                    '[ "$1" != clone ] || install -D "$HOME/run.py" "$4/ci/run.py"')
         self.write(self.home / "run.py", 'echo "$1" >> "$HOME/builds"\n'
@@ -82,6 +85,7 @@ class ExamplesTest(unittest.TestCase):
     def run_job(self, project, commands, variables, files):
         self.write(project / "build.sh", f"cp '{SERVER}' nats-streaming-server")
         environment = {**os.environ, **variables, "HOME": str(self.home), "TMPDIR": str(self.home),
+                       "GITHUB_STEP_SUMMARY": str(project / "summary"),
                        "PATH": f"{self.home}:{os.environ['PATH']}"}
         for command in commands:
             done = subprocess.run(["/bin/sh", "-e", "-c", command], cwd=project, check=False,
@@ -94,8 +98,12 @@ class ExamplesTest(unittest.TestCase):
         cases = ElementTree.parse(project / "atrest.xml").findall("testsuite/testcase")
         self.assertGreater(len(cases), 3)
 
+    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
     def test_github(self):
         self.check(*github())
+        summary = (self.home / "second/summary").read_text()
+        self.assertIn("nats-server", summary)
+        self.assertRegex(summary, r"(?i)\|.*payloads encrypted.*holds")
 
     def test_gitlab(self):
         self.check(*gitlab())

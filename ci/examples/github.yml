@@ -1,5 +1,6 @@
-# Judges a server's encryption at rest on every push. Copy it to .github/workflows/atrest.yml and
-# change what is marked. What fails is annotated on the run's page; the report is among its artifacts.
+# Tests the encryption at rest of a fork of nats-server on every push. Copy it to
+# .github/workflows/atrest.yml and change what is marked. The scorecard is in the job's summary,
+# failures are annotated, and the full report is among the artifacts.
 # atrest is built once for each revision. Later runs take its portable archive from the cache.
 name: encryption at rest
 on: [push, pull_request]
@@ -10,11 +11,18 @@ jobs:
     container: debian:13
     env:
       ATREST_REPOSITORY: https://example.org/atrest.git # yours
-      ATREST_REVISION: d8a27dd6 # yours: a commit or a tag, but not a branch
+      ATREST_REVISION: COMMIT # yours: a commit or a tag after release 0.3, but not a branch
     steps:
       - uses: actions/checkout@v4
+      - name: Install packages
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates git python3
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
       - name: Build the server
-        run: ./build.sh # yours: it leaves ./nats-streaming-server
+        run: go build -buildvcs=false -o nats-server . # yours
       - uses: actions/cache/restore@v4
         id: cache
         with:
@@ -23,8 +31,6 @@ jobs:
       - name: Build atrest, unless it is cached
         run: |
           if [ ! -x .atrest/bin/atrest ]; then
-            apt-get update
-            apt-get install -y --no-install-recommends ca-certificates git python3
             source=$(mktemp -d)
             git clone --no-checkout "$ATREST_REPOSITORY" "$source"
             git -C "$source" checkout "$ATREST_REVISION"
@@ -38,10 +44,10 @@ jobs:
         with:
           path: .atrest
           key: ${{ steps.cache.outputs.cache-primary-key }}
-      - name: Judge the server
+      - name: Test the server
         run: |
-          .atrest/bin/atrest run --target nats-streaming-server --server ./nats-streaming-server \
-            --jobs 2 --junit atrest.xml --html atrest.html
+          .atrest/bin/atrest run --target nats-server --server ./nats-server \
+            --jobs 2 --junit atrest.xml --html atrest.html --markdown "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v4
         if: always()
         with:
