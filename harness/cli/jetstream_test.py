@@ -5,11 +5,19 @@ Only the quick part: `ci/run.py jetstream` runs all scenarios on all versions.
 """
 import json
 import os
+import re
+import shlex
 import shutil
 import subprocess
 import unittest
 
+import manual_examples
 from program import ROOT, ProgramTest, atrest
+
+
+def without_defect_counts(scorecard):
+    """Some known defects depend on timing, and so does the number of scenarios that show none."""
+    return re.sub(r"\d+ known defects?(.*?) +\d+/", r"known defects\1 /", scorecard)
 
 
 class JetstreamTest(ProgramTest):
@@ -19,10 +27,18 @@ class JetstreamTest(ProgramTest):
                                  text=True).stdout.split()[-1].removeprefix("v")
         if not (ROOT / f"scenarios/known_failures/jetstream-{version}.txt").exists():
             self.skipTest(f"what nats-server {version} is known to fail was not measured")
-        code, document = self.report("run", "jetstream/*", "--quick", "--target", "jetstream",
-                                     "--jobs", "4")
-        self.assertEqual((code, document["departures"]), (0, []))
+        report = self.folder / "report.json"
+        done = self.ended(0, *shlex.split(manual_examples.DEMO)[1:], "--jobs", "4",
+                          "--json-file", report)
+        document = json.loads(report.read_text())
+        self.assertEqual((done.stderr, document["departures"]), ("", []))
         self.assertGreaterEqual(document["counts"]["passed"], 5)
+        if version == manual_examples.SHOWN_RELEASE:
+            shown = manual_examples.commands_in((ROOT / "README.md").read_text())[0]
+            self.assertEqual(shown.text, manual_examples.DEMO)
+            shown.output = list(map(without_defect_counts, shown.output))
+            self.assertTrue(shown.shows(without_defect_counts(done.stdout)),
+                            f"The scorecard in the README is out of date:\n{done.stdout}")
 
     def test_generated_histories_hold(self):
         path = self.folder / "campaign.json"

@@ -10,6 +10,9 @@ import shlex
 from collections.abc import Iterator
 from typing import Any
 
+# The examples show Debian 12's nats-server. The output of another release is not compared.
+SHOWN_RELEASE = "2.9.10"
+DEMO = "atrest run --target nats-server --quick 'jetstream/*'"
 SESSION = re.compile(r"^    \$ .*\n(?:\n*    .*\n)*", re.MULTILINE)
 CALL = re.compile(r"^    (?:\$ )?atrest +([a-z](?:.*\\\n)*.*)|`atrest\s+([a-z][^`]*)`",
                   re.MULTILINE)

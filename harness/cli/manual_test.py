@@ -7,7 +7,6 @@ import json
 import os
 import pathlib
 import re
-import shutil
 import subprocess
 import sys
 import unittest
@@ -19,14 +18,12 @@ import program
 COMPILER = sys.argv.pop(1) if len(sys.argv) > 1 else "c++"
 PAGES = {str(path.relative_to(program.ROOT)): path.read_text(encoding="utf-8")
          for path in [program.ROOT / "README.md", *sorted(program.ROOT.glob("docs/**/*.md"))]}
-# The examples show this release, which Debian 12 has. The output of another one is not compared.
-SHOWN_RELEASE = "v2.9.10"
 STARTS_A_SERVER = re.compile(r"atrest (run|crash|rehearse|smoke)\b")
 # A server of the test takes the place of this one.
 SHOWN_ADDRESS = "127.0.0.1:4222"
-# Options that the text mentions, of atrest-server, CMake and mysqldump.
+# Options that the text mentions, of the NATS Streaming servers and mysqldump.
 OTHER_OPTIONS = {"--clock", "--control", "--fault_trace", "--record-events", "--compact",
-                 "--hex-blob"}
+                 "--encrypt", "--hex-blob"}
 
 
 class NotationTest(unittest.TestCase):
@@ -84,15 +81,18 @@ class SessionsTest(program.ProgramTest):
 
     def check_page(self, commands, folder):
         folder.mkdir(parents=True)
-        for path in set(re.findall(r"\bfixtures/[\w./-]+", " ".join(it.text for it in commands))):
-            shutil.copytree(program.ROOT / path, folder / path, dirs_exist_ok=True)
-        is_shown_release = SHOWN_RELEASE in self.shell("nats-server -v", folder).stdout.split()
+        for name in ("fixtures", "harness", "scenarios"):
+            (folder / name).symlink_to(program.ROOT / name)
+        release = self.shell("nats-server -v", folder).stdout.split()[-1].removeprefix("v")
+        is_shown_release = release == manual_examples.SHOWN_RELEASE
         address = SHOWN_ADDRESS
         if any(SHOWN_ADDRESS in command.text for command in commands):
             server = jetstream_client.Server(folder)
             self.addCleanup(server.stop)
             address = f"127.0.0.1:{server.port}"
         for command in commands:
+            if command.text == manual_examples.DEMO:
+                continue  # jetstream_test.py makes this long run anyway, and compares its output.
             with self.subTest(command.text):
                 done = self.shell(command.text.replace(SHOWN_ADDRESS, address), folder)
                 output = done.stdout.replace(address, SHOWN_ADDRESS)
