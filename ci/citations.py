@@ -21,8 +21,8 @@ FOLDERS_OF_BARE_NAMES = (SPECIFICATION, "docs", "docs/reference")
 EXEMPT = re.compile(
     r"fixtures/promises/.*|harness/.*/known_(failures|findings)(_test)?\.cc"
     r"|ci/(citations|printed_links|scenarios_tree|tidy)_test\.py|docs/reference/moved\.md")
-# Pages that a job writes among its reports.
-GENERATED = {"kill_matrix.md"}
+# Pages that a job or a program writes among its reports.
+GENERATED = {"kill_matrix.md", "REPORT.md"}
 
 # A name that follows a slash is the end of a URL or of a path that is computed.
 PAGE = re.compile(r"(?<![\w./-])(?:\.\./)*\w[\w./-]*\.md\b")
