@@ -325,7 +325,7 @@ TEST_F(CampaignReportTest, NothingRunAndNothingDecidedAreSaid) {
 
 TEST_F(CampaignReportTest, AFailureIsShownWithItsCommands) {
   Fail(Suite::kHardening, "H-swap");
-  report_.reduced[0] = {true, "DIR/one.json", 6, 40, true, ""};
+  report_.reduced[0] = {true, "DIR/one.json", 6, 40, true, "", ""};
   std::ostringstream text;
   PrintReport(report_, text);
   EXPECT_NE(text.str().find("hardening: fail H-swap (ideal): 1 case, first seed 4 of "
