@@ -148,6 +148,11 @@ class AuditTest(program.ProgramTest):
             self.assertEqual(len(report["next_steps"][-1]["commands"]), count)
             self.follow_advice(report)
 
+    def test_says_if_nodes_are_left_out(self):
+        nodes = self.copy("2.15.1/cluster-aes")
+        self.assertIn("1 of the cluster's 3", self.audit(PASS, nodes / "n2", *self.key)["summary"])
+        self.assertNotIn("nodes", self.audit(PASS, nodes, *self.key)["summary"])
+
     def test_only_one_key_of_a_file_is_current(self):
         store = self.copy("2.15.1/rotated")
         new = key_of("2.15.1/rotated")

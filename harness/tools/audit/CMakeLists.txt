@@ -14,4 +14,5 @@ atrest_library(harness_tools_audit
 atrest_fuzzer(harness_tools_audit_fuzz
   SOURCES directories_fuzz.cc
   DEPS harness_tools_audit
-  SEEDS fixtures/jetstream/2.15.1/features-plain/store fixtures/stores/aes/store)
+  SEEDS fixtures/jetstream/2.15.1/features-plain/store fixtures/stores/aes/store
+        fixtures/cluster/three-nodes-aes/a/raft)

@@ -11,7 +11,7 @@ namespace atrest::audit {
 
 // PATHS are on the disk or in mounted archives. One that lies within another is audited only once.
 Status AuditDirectories(const std::vector<std::string>& paths, const Settings& settings);
-// The same for a single tree.
+// The same for one tree, which may be in memory if it has no files of NATS Streaming.
 Status AuditDirectory(const Directory& directory, const Settings& settings);
 
 }  // namespace atrest::audit

@@ -1,6 +1,9 @@
 // Audits the input under the name of each kind of file. The classes must always add up.
 #include <cstddef>
 #include <cstdint>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
 
 #include "harness/tools/audit/directories.h"
 #include "reference/base/check.h"
@@ -30,11 +33,18 @@ constexpr const char* kFuzzedPaths[] = {"$G/streams/S/msgs/1.blk",
                                         "stray"};
 
 void AuditUnderEachName(ByteView bytes) {
-  stores::MemoryTree tree;
-  for (const char* path : kFuzzedPaths) tree.Put(path, Bytes(bytes.begin(), bytes.end()));
+  // The files of NATS Streaming are mapped into memory, so they must be on a disk.
+  std::string folder = std::filesystem::temp_directory_path() / "atrest-audit-XXXXXX";
+  ATREST_CHECK(mkdtemp(folder.data()) != nullptr);
+  for (const char* name : kFuzzedPaths) {
+    const std::filesystem::path path = folder + "/" + name;
+    std::filesystem::create_directories(path.parent_path());
+    std::ofstream(path, std::ios::binary) << AsText(bytes);
+  }
   const Keys keys(stores::NamedKeys{{"key", stores::Secret(AsBytes("k"))}});
   Ledger ledger;
-  ATREST_CHECK(AuditDirectory({tree, "fuzzed", "fuzzed"}, {keys, ledger}).ok());
+  ATREST_CHECK(AuditDirectories({folder}, {keys, ledger}).ok());
+  std::filesystem::remove_all(folder);
   uint64_t total = 0;
   for (const auto& [part, account] : ledger.parts()) total += account.classes.Sum().bytes;
   ATREST_CHECK(total == bytes.size() * std::size(kFuzzedPaths));

@@ -1,5 +1,6 @@
 #include "harness/tools/audit/ledger.h"
 
+#include <algorithm>
 #include <iterator>
 
 namespace atrest::audit {
@@ -47,8 +48,17 @@ void Tally::AddDecrypted(const Keys& keys, const stores::NamedKey& key, stores::
 void Occurrence::Add(const Occurrence& other) {
   amount += other.amount;
   files += other.files;
-  examples.insert(other.examples.begin(), other.examples.end());
+  for (const std::string& file : other.examples) {
+    if (!examples.insert(file).second) --files;
+  }
   while (examples.size() > kExamplesMax) examples.erase(std::prev(examples.end()));
+}
+
+// A dump is entered once for each of its channels, but it is one file.
+PartAccount& Ledger::AccountFor(const Part& part, const std::string& file) {
+  PartAccount& account = parts_[part];
+  if (std::exchange(last_file_, file) != file) ++account.files;
+  return account;
 }
 
 void Ledger::Enter(const Part& part, const std::string& file, uint64_t size, Tally tally,
@@ -56,9 +66,8 @@ void Ledger::Enter(const Part& part, const std::string& file, uint64_t size, Tal
   if (tally.bytes() > size) return EnterUnread(part, file, size, kUnrecognized);
   tally.Add(rest, {size - tally.bytes()});
   const std::lock_guard lock(mutex_);
-  PartAccount& account = parts_[part];
+  PartAccount& account = AccountFor(part, file);
   account.classes += tally.classes_;
-  ++account.files;
   for (const auto& [cause, amount] : tally.causes_) account.causes[cause].Add({amount, 1, {file}});
   for (const auto& [cipher, amount] : tally.ciphers_)
     account.ciphers[cipher].Add({amount, 1, {file}});
@@ -68,9 +77,8 @@ void Ledger::Enter(const Part& part, const std::string& file, uint64_t size, Tal
 void Ledger::EnterUnread(const Part& part, const std::string& file, uint64_t size,
                          const Cause& cause) {
   const std::lock_guard lock(mutex_);
-  PartAccount& account = parts_[part];
+  PartAccount& account = AccountFor(part, file);
   account.classes[cause.byte_class].bytes += size;
-  ++account.files;
   account.causes[&cause].Add({{size}, 1, {file}});
 }
 
@@ -84,6 +92,12 @@ void Ledger::NoteReusedNonces(const Part& part, const std::string& file, uint64_
 void Ledger::NoteLimit(std::string sentence) {
   const std::lock_guard lock(mutex_);
   limits_.insert(std::move(sentence));
+}
+
+void Ledger::NoteClusterNode(uint64_t cluster_size) {
+  const std::lock_guard lock(mutex_);
+  ++nodes_;
+  cluster_size_ = std::max(cluster_size_, cluster_size);
 }
 
 Amount Ledger::DecryptedBy(const stores::NamedKey& key) const {

@@ -11,8 +11,8 @@ struct Inspection {
   source::Request source = {};
   bool json = false;
   bool messages = false;
-  bool payloads = false;  // This needs `messages`.
-  bool check = false;     // Without it, every report counts as complete.
+  bool payloads = false;           // This needs `messages`.
+  bool check = false;              // Without it, every report counts as complete.
   bool exits_with_answer = false;  // See OutcomeOfAnswer.
 };
 

@@ -20,9 +20,10 @@ bool IsMessageOperation(ByteView operation) {
          (operation.front() > kLastKnownCode || std::ranges::count(kCodes, operation.front()) > 0);
 }
 
-// A record of a Raft log that cannot be decoded counts as a message.
+// Empty messages are not counted. A record of a Raft log that cannot be decoded counts as one.
 uint64_t MessagesIn(const stores::FoundMessage& record, const js::StreamFolder& folder) {
-  if (record.payload.empty() && record.header.empty() && record.subject.empty()) return 0;
+  if (record.payload.empty() && record.header.empty()) return 0;
+  if (record.kind == stores::FoundKind::kErased) return 0;
   if (!folder.is_raft) return 1;
   const auto entry = js::ReadAppendEntry(record.payload);
   if (!entry) return 1;
@@ -95,7 +96,7 @@ class BlockAuditor {
     intact_ += {size, messages};
     if (seed_ != nullptr) return;
     metadata_bytes_ += record.subject.size() + (messages == 0 ? contents : 0);
-    if (messages > 0 && contents > 0) payloads_ += {contents, messages};
+    if (messages > 0) payloads_ += {contents, messages};
   }
 
   void AddDecrypted(Amount amount) { audit_.AddDecrypted(*seed_, seed_->seed.nonce, amount); }

@@ -62,7 +62,8 @@ std::string BarHtml(const std::string& title, const ByClass& classes) {
 }
 
 std::string BarsHtml(const Report& audit) {
-  std::string html = "<h2>Bytes and messages by stream</h2>\n" + BarHtml("Total", audit.total);
+  std::string html = "<h2>Bytes and messages by stream</h2>\n" +
+                     HtmlElement("p", kMeaningOfCounts) + BarHtml("Total", audit.total);
   const std::string* store = nullptr;
   for (const Row& row : audit.rows) {
     if (store == nullptr || *store != row.part.store) html += HtmlElement("h4", row.part.store);

@@ -217,6 +217,10 @@ Report Conclude(const Ledger& ledger, const Keys& keys, const Policy& policy,
   report.summary = report.answer == Answer::kFail      ? SummaryOfFailure(report)
                    : report.answer == Answer::kUnknown ? SummaryOfDoubt(report, keys)
                                                        : SummaryOfPass(report, keys);
+  if (ledger.nodes() < ledger.cluster_size()) {
+    report.summary += " This covers only " + std::to_string(ledger.nodes()) + " of the cluster's " +
+                      Counted(ledger.cluster_size(), "node") + ".";
+  }
   report.steps = StepsOf(report, keys);
   report.limits.assign(std::begin(kGeneralLimits), std::end(kGeneralLimits));
   report.limits.insert(report.limits.end(), ledger.limits().begin(), ledger.limits().end());

@@ -15,14 +15,15 @@ namespace {
 constexpr size_t kConsoleRowsMax = 12;
 constexpr size_t kConsoleExamplesMax = 3;
 
-// The rows with the most exposed bytes, and then the largest, in their original order.
+// The rows with the most exposed bytes, and then the largest streams, in their original order.
 std::vector<const Row*> RowsToShow(const Report& audit) {
   std::vector<size_t> chosen(audit.rows.size());
   for (size_t i = 0; i < chosen.size(); ++i) chosen[i] = i;
   std::ranges::stable_sort(chosen, std::greater(), [&](size_t i) {
     const ByClass& it = audit.rows[i].classes;
     return std::tuple(it[ByteClass::kPlaintextPayload].bytes, it[ByteClass::kRetiredKey].bytes,
-                      it[ByteClass::kUnknown].bytes, it.Sum().bytes);
+                      it[ByteClass::kUnknown].bytes, audit.rows[i].part.kind == Part::Kind::kStream,
+                      it.Sum().bytes);
   });
   chosen.resize(std::min(chosen.size(), kConsoleRowsMax));
   std::ranges::sort(chosen);
@@ -66,10 +67,12 @@ std::string ClassTables(const Report& audit) {
     text += "\nAll stores\n" + total.PrintFitted(2);
   }
   if (rows.size() < audit.rows.size()) {
-    text += "  The total includes " + std::to_string(audit.rows.size() - rows.size()) +
-            " more, which --json and --html list.\n";
+    text +=
+        "  Only --json and --html list the other " +
+        Counted(audit.rows.size() - rows.size(), "stream or Raft log", "streams and Raft logs") +
+        ".\n";
   }
-  return text;
+  return rows.empty() ? text : text + "  " + kMeaningOfCounts + "\n";
 }
 
 std::string ExposureText(const Exposure& exposure) {

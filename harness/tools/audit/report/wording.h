@@ -9,6 +9,9 @@
 
 namespace atrest::audit {
 
+inline constexpr char kMeaningOfCounts[] =
+    "The counts include deleted messages and every replica, but no empty messages.";
+
 struct Names {
   const char* id;     // For JSON and CSS.
   const char* title;  // For people.
