@@ -19,7 +19,7 @@ INTRODUCTION = """\
 # Results by release
 
 The tables show where releases of `nats-server` lose or expose encrypted data. Each row links to a
-short test scenario, which `atrest run SCENARIO --target jetstream --known-failures none` repeats.
+short test scenario, which `atrest run SCENARIO --target nats-server --known-failures none` repeats.
 "yes" means that the statement is true for that release, "–" means that the release lacks the
 feature, and bold text says what went wrong. {others} more scenarios pass on every release and are
 not shown. Each cell is from one run, and some defects depend on timing; the

@@ -93,7 +93,7 @@ class ExamplesTest(unittest.TestCase):
                                   capture_output=True, text=True, timeout=TIMEOUT_S,
                                   env=environment)
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertEqual(sorted(files), ["atrest.html", "atrest.xml"])
+        self.assertLessEqual({"atrest.html", "atrest.xml"}, set(files))
         for name in files:
             self.assertGreater((project / name).stat().st_size, 0, name)
         cases = ElementTree.parse(project / "atrest.xml").findall("testsuite/testcase")

@@ -1,6 +1,6 @@
 # Tests the encryption at rest of a fork of nats-server on every push. Copy it to
 # .github/workflows/atrest.yml and change what is marked. The scorecard is in the job's summary,
-# failures are annotated, and the full report is among the artifacts.
+# failures are annotated, and the artifacts hold the full report and the files of each failure.
 # atrest is built once for each revision. Later runs take its portable archive from the cache.
 name: encryption at rest
 on: [push, pull_request]
@@ -12,6 +12,7 @@ jobs:
     env:
       ATREST_REPOSITORY: https://example.org/atrest.git # yours
       ATREST_REVISION: COMMIT # yours: a commit or a tag after release 0.3, but not a branch
+      ATREST_DOCS_URL: https://example.org/atrest/docs # yours; without it, defects have no links
     steps:
       - uses: actions/checkout@v4
       - name: Install packages
@@ -46,7 +47,7 @@ jobs:
           key: ${{ steps.cache.outputs.cache-primary-key }}
       - name: Test the server
         run: |
-          .atrest/bin/atrest run --target nats-server --server ./nats-server \
+          .atrest/bin/atrest run --target nats-server --server ./nats-server --keep atrest-run \
             --jobs 2 --junit atrest.xml --html atrest.html --markdown "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v4
         if: always()
@@ -55,3 +56,4 @@ jobs:
           path: |
             atrest.html
             atrest.xml
+            atrest-run

@@ -279,6 +279,11 @@ class JetStreamTest(ProgramTest):
             self.atrest("inspect", crashes / store / "store", "--key", "crash-key-one", "--check",
                         "--server-version", release, code=code)
 
+    def test_several_nodes_are_refused_with_advice(self):
+        nodes = ROOT / "fixtures/jetstream/2.9.10/cluster-aes/store"
+        self.assertIn("name the directory that contains the stores of all nodes",
+                      self.atrest("inspect", nodes / "n1", nodes / "n2", code=64))
+
     def test_a_block_that_cannot_be_read(self):
         if os.geteuid() == 0:
             self.skipTest("root reads every file")

@@ -139,6 +139,11 @@ class RestoreTest(program.ProgramTest):
                 self.assert_serves(name, stream)
         self.assertEqual(before, contents(stores[0]))
 
+    def test_an_encrypted_source_is_followed_by_advice_to_audit_the_target(self):
+        stores, key, _ = self.golden("aes")
+        done = self.ended(0, "restore", *stores, *key, "--to", self.url)
+        self.assertRegex(done.stdout, r"(?s)\nNext .*plaintext.*`atrest\s+audit`")
+
     def test_the_nodes_of_a_cluster_go_into_a_single_server(self):
         stores, key, expected = self.golden("cluster-aes")
         report = self.restore(0, *stores, *key)

@@ -120,7 +120,7 @@ class InterruptionTest(RunTest):
         printed, errors = run.communicate(timeout=TIMEOUT_S)
         self.assertEqual((run.returncode, errors), (-how, ""))
         document = json.loads(report.read_text())
-        done = document["counts"]["scenarios"]
+        done = sum(not one.get("for_other_server") for one in document["scenarios"])
         self.assertGreater(done, 0)
         self.assertEqual(document["exit"], 128 + how)
         self.assertEqual(document["counts"]["errors"], 0)
@@ -209,7 +209,7 @@ class ChoiceTest(RunTest):
 
     def test_the_calibration_is_told(self):
         self.assertRegex(self.report("crypto/round_trip/aes_restart", "--target", "inproc")[1]
-                         ["calibration"], r"^a start or stop takes up to \d+ ms, 10000 ms are")
+                         ["calibration"], r"^a start or stop takes up to \d+ ms; .* is 10000 ms$")
 
 
 class KnownFailuresTest(RunTest):

@@ -40,6 +40,7 @@ class SavedFailureTest(ProgramTest):
         report = pathlib.Path(crash["report"])
         self.assertRegex(report.read_text(), r"(?s)Release:\*\* nats-server: v2.*Cause:\*\* A kill"
                                              r".*## Expected.*ORDERS: messages 1.*## Seen")
+        self.assertIn("**Known defect:** js-2 ", report.read_text())
         self.assertIn('"the key of the crash test"', (report.parent / "server.conf").read_text())
         self.reproduce(REPRODUCED, report.parent)
         self.reproduce(UNKNOWN, report.parent, "true")

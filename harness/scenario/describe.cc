@@ -13,7 +13,7 @@ std::string Describe(const Settings& settings) {
     const auto value = ValueOf(settings, setting);
     switch (setting.form) {
       case Setting::Form::kKey: {
-        const std::string how = setting.has_option   ? "key as an option"
+        const std::string how = setting.has_option   ? "key"
                                 : *setting.need != 0 ? "previous key"
                                                      : "key in the environment";
         if (value) add(how + "=<" + TextOf(*value) + ">");

@@ -233,6 +233,22 @@ class CrashCommand {
   }
 
   // A saved state is replayed to see its defect, so it has no list unless the user names one.
+  // A state's report is written before its failure is compared with the list of known defects.
+  void NameDefectInReport(const verdict::CrashExample* example, const std::string& known,
+                          const suite::ScorecardRules& rules) {
+    if (known.empty() || example == nullptr || example->is_comparison || example->report.empty())
+      return;
+    const suite::Defect* const defect = rules.DefectOf(known);
+    if (defect == nullptr) return;
+    const Bytes saved = ValueOr(env::ReadWhole(files_, example->report, kWorkloadFileMax),
+                                ExitCode::kHarnessFailed);
+    std::string page(AsText(saved));
+    page.insert(
+        std::min(page.find("\n## "), page.size()),
+        "- **Known defect:** " + defect->id + " in atrest's list. " + defect->summary + "\n");
+    Must(env::WriteWhole(files_, example->report, AsBytes(page)), ExitCode::kHarnessFailed);
+  }
+
   ExitCode Report(const Workloads& workloads, runner::RunOptions options) {
     const bool has_list = arguments_.replay.empty() || !arguments_.known.empty();
     RunLists lists(
@@ -240,12 +256,18 @@ class CrashCommand {
         arguments_.update, RunLists::Of::kCrashes);
     options.settle = [&](verdict::Verdict& verdict) { lists.Settle(verdict); };
     const runner::Interruption interruption;
-    RunReporters reporters(arguments_.reports, DefectRulesOf(suite_));
+    const suite::ScorecardRules rules = DefectRulesOf(suite_);
+    RunReporters reporters(arguments_.reports, rules);
     env::SystemClock clock;
     auto summary =
         ValueOr(runner::Run(suite_, workloads, options, reporters.Events(), files_, clock));
     const auto changes = arguments_.update ? lists.Update(summary) : std::vector<std::string>();
     lists.Conclude(summary);
+    for (const verdict::Verdict& verdict : summary.verdicts) {
+      NameDefectInReport(verdict.crash.get(), verdict.known, rules);
+      for (const verdict::Finding& finding : verdict.findings)
+        NameDefectInReport(finding.crash.get(), finding.known, rules);
+    }
     reporters.Finish(summary);
     std::cout.flush();
     if (summary.interrupted != 0) runner::Interruption::EndBy(summary.interrupted);

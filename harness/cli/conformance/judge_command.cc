@@ -10,6 +10,7 @@
 #include "harness/conformance/runner/kept_judge.h"
 #include "harness/conformance/runner/kept_run.h"
 #include "harness/conformance/runner/summary.h"
+#include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
 #include "reference/env/posix_env.h"
 
@@ -50,7 +51,14 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
   options.configuration = {{"judged again from", arguments.directory}};
   const int64_t began = clock.NowNs();
   verdict::RunSummary summary = runner::BeginSummary(options, head.info, clock);
-  summary.planned = head.scenarios.size();
+  // A scenario that cannot be read is reported when its turn comes.
+  const auto is_applicable = [&](const std::string& id) {
+    const auto kept = runner::KeptScenario::Read(files, arguments.directory, id, suite);
+    return !kept.ok() ||
+           scenario::IsForKindOfServer(kept.value().scenario(), head.info.capabilities);
+  };
+  summary.planned = static_cast<size_t>(std::ranges::count_if(head.scenarios, is_applicable));
+  size_t done = 0;
   events.starting(summary);
   const RunLists lists(
       suite, ListNameOf(head.target, store), [&] { return head.info; }, arguments.known);
@@ -74,8 +82,8 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
     lists.Settle(verdict);
     events.ended(verdict);
     summary.verdicts.push_back(std::move(verdict));
-    events.progress(
-        {summary.verdicts.size(), summary.planned, runner::SecondsOf(clock.NowNs() - began)});
+    if (!scenario::IsForKindOfServer(kept.scenario(), head.info.capabilities)) continue;
+    events.progress({++done, summary.planned, runner::SecondsOf(clock.NowNs() - began)});
   }
   runner::AddBrokenClaims(suite, summary);
   lists.Conclude(summary);

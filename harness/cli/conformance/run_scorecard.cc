@@ -17,6 +17,11 @@ void LocateDefectPage(const std::filesystem::path& root, suite::ScorecardRules& 
     rules.page = rules.page_url = folder + (folder.ends_with('/') ? "" : "/") + name;
     return;
   }
+  // The reports of a GitHub job are read on another machine, where a local path leads nowhere.
+  if (const char* const job = std::getenv("GITHUB_ACTIONS"); job != nullptr && *job != '\0') {
+    rules.page_url.clear();
+    return;
+  }
   for (const char* const folder : {"docs", "../doc/atrest/docs"}) {
     std::error_code error;
     const auto page = std::filesystem::canonical(root / folder / name, error);

@@ -465,10 +465,14 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
   const std::string& target = arguments.target.name;
   const auto make = FactoryFor(arguments.target, FindRoot(arguments.root));
   const auto driver = ValueOr(make({}));
+  const auto can = driver->Info().capabilities;
+  if (std::ranges::find(can, "jetstream") != can.end()) {
+    std::cout << "`atrest smoke` is for NATS Streaming servers and adapters, so checks below will\n"
+                 "fail. Check a JetStream target with `atrest run --quick` instead.\n\n";
+  }
   Checks checks;
   try {
     Smoke(*driver, checks).All();
-    const auto can = driver->Info().capabilities;
     if (std::ranges::find(can, "nodes") != can.end()) Smoke(*ValueOr(make({})), checks).Nodes();
     if (target.starts_with(kStdio))
       SmokeProtocol(target.substr(sizeof kStdio - 1), arguments.target.answer_ms, checks);

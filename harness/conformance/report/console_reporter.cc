@@ -119,7 +119,7 @@ class CausePrinter {
         Line(i == 0 ? section.label : "", Shortened(section.lines[i], kStepColumnsMax));
     }
     if (verdict.crash->is_comparison) return;
-    Line("in a list", verdict.message);
+    Line("message", verdict.message);
     if (!verdict.replay.empty()) out_ << Label("again") << Printable(verdict.replay) << '\n';
   }
   void Head(const Verdict& verdict, const std::string& text) const {

@@ -111,8 +111,9 @@ Headline HeadlineOf(const RunSummary& summary) {
     case ExitCode::kInterrupted:
     case ExitCode::kTerminated:
       return {Mood::kBad, "INTERRUPTED",
-              std::to_string(summary.verdicts.size()) + " of " +
-                  Counted(summary.planned, "scenario") + " completed, " +
+              std::to_string(std::ranges::count(summary.verdicts, false,
+                                                &verdict::Verdict::is_for_other_server)) +
+                  " of " + Counted(summary.planned, "scenario") + " completed, " +
                   std::to_string(counts.failed) + " failed"};
     case ExitCode::kHarnessFailed:
       return {

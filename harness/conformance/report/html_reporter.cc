@@ -47,9 +47,10 @@ void AddRun(pugi::xml_node parent, const RunSummary& summary, const Scorecard& c
       headline.mood == Headline::Mood::kGood && !(card.defects.empty() && card.failures.empty());
   pugi::xml_node section = AddElement(
       parent, "section", std::string("run ") + (is_flawed ? "unsure" : MoodOf(headline)));
-  AddElement(section, "h2", "", Named(summary));
+  AddElement(section, "h2", "", card.target);
   pugi::xml_node line = AddElement(section, "p", "headline");
-  AddElement(line, "b", "", headline.word);
+  const bool has_defects = is_flawed && !card.defects.empty();
+  AddElement(line, "b", "", headline.word + (has_defects ? " with known defects" : ""));
   AddElement(line, "span", "", headline.text);
   AddElement(section, "p", "", CountsLine(summary));
   for (const std::string& notice : NoticesOf(summary)) AddElement(section, "p", "known", notice);

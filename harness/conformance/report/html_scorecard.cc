@@ -37,7 +37,7 @@ void AddKnownDefect(pugi::xml_node parent, const ScoredDefect& scored,
   AddDefectParagraph(body, "", defect.details);
   AddDefectParagraph(body, "To avoid it", defect.avoid);
   AddDefectParagraph(body, "To recover", defect.recover);
-  if (!defect.id.empty()) {
+  if (!defect.id.empty() && !rules.page_url.empty()) {
     AddLink(AddElement(body, "p", "", "In the manual: "), rules.page + '#' + defect.id,
             rules.page_url + '#' + defect.id);
   }

@@ -53,6 +53,11 @@ void WriteMarkdownRows(const std::vector<Scorecard>& cards, const ScorecardRules
   if (const std::string note = SelectionNote(cards); !note.empty()) out << '\n' << note << '\n';
 }
 
+std::string MarkdownDefectLabel(const std::string& id, const ScorecardRules& rules) {
+  if (rules.page_url.empty()) return id;
+  return "[" + id + "](<" + MarkdownLiteral(rules.page) + "#" + id + ">)";
+}
+
 void WriteMarkdownDefects(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
                           std::ostream& out) {
   const std::vector<ScoredDefect> all = DefectsOf(cards);
@@ -61,8 +66,7 @@ void WriteMarkdownDefects(const std::vector<Scorecard>& cards, const ScorecardRu
     if (i == 0 || defect.cost != all[i - 1].defect.cost)
       out << "\n### " << HeadingOf(defect.cost) << "\n\n";
     out << "- ";
-    if (!defect.id.empty())
-      out << '[' << defect.id << "](<" << MarkdownLiteral(rules.page) << '#' << defect.id << ">): ";
+    if (!defect.id.empty()) out << MarkdownDefectLabel(defect.id, rules) << ": ";
     out << MarkdownLiteral(defect.summary);
     if (cards.size() > 1) out << " (" << MarkdownLiteral(TargetsText(all[i], cards)) << ')';
     out << '\n';
@@ -81,8 +85,10 @@ void WriteMarkdown(const std::vector<verdict::RunSummary>& runs, const Scorecard
   const auto where = [&](size_t i) { return runs.size() > 1 ? " (" + cards[i].target + ")" : ""; };
   out << "## Encryption at rest\n";
   for (size_t i = 0; i < runs.size(); ++i) {
-    out << "\n**" << HeadlineOf(runs[i]).word << "** on " << MarkdownLiteral(cards[i].target)
-        << ". " << CountsLine(runs[i]) << ".\n";
+    const Headline headline = HeadlineOf(runs[i]);
+    const bool has_defects = headline.mood == Headline::Mood::kGood && !cards[i].defects.empty();
+    out << "\n**" << headline.word << (has_defects ? " with known defects" : "") << "** on "
+        << MarkdownLiteral(cards[i].target) << ". " << CountsLine(runs[i]) << ".\n";
   }
   if (!rules.rows.empty()) WriteMarkdownRows(cards, rules, out);
   for (size_t i = 0; i < runs.size(); ++i) {

@@ -74,7 +74,7 @@ verdict::RunSummary Summary() {
                       Disputed("crypto/disputed")};
   summary.claims = {{"D-13", "What was acknowledged is delivered."}};
   summary.planned = summary.verdicts.size();
-  summary.calibration = "a start or stop takes up to 4 ms, 10000 ms are waited for an answer";
+  summary.calibration = "a start or stop takes up to 4 ms; the timeout for an answer is 10000 ms";
   summary.known_failures = "scenarios/known_failures/inproc.txt";
   summary.departures = {"crypto/failed: fail, but not listed: foo:1 is <lost>"};
   return summary;

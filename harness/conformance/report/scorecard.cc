@@ -60,6 +60,17 @@ std::string FailureSentence(const std::string& message) {
   return "Expected: " + contrast.expected + "; seen: " + contrast.seen;
 }
 
+// A name that the user chose stays in the title, because it tells several targets apart.
+std::string ScorecardTitle(const RunSummary& summary) {
+  constexpr std::string_view kBanner = "nats-server: v";
+  std::string version = summary.target_version;
+  if (version.starts_with(kBanner)) {
+    version = "nats-server " + version.substr(kBanner.size());
+    if (summary.target == "jetstream") return version;
+  }
+  return version.starts_with(summary.target + " ") ? version : summary.target + " " + version;
+}
+
 bool IsCompleteRun(const RunSummary& summary, const ScorecardRules& rules) {
   const auto is_jetstream = [](const std::string& id) { return id.starts_with("jetstream/"); };
   std::set<std::string_view> done;
@@ -129,8 +140,12 @@ class Scorer {
           {verdict.suite, verdict.oracle, verdict.requirement, verdict.message, verdict.known},
           true);
     }
-    for (const verdict::Finding& finding : verdict.findings)
+    for (const verdict::Finding& finding : verdict.findings) {
+      // The comparison with an unencrypted store restates another failure of the same workload.
+      // Lists give it one reason for all workloads, so only that other failure names the defect.
+      if (!finding.known.empty() && finding.crash && finding.crash->is_comparison) continue;
       AddViolation(verdict, own, finding, finding.suite == verdict::Suite::kConformance);
+    }
   }
 
   void Finish() {
@@ -241,8 +256,7 @@ class Scorer {
 
 Scorecard ScorecardOf(const RunSummary& summary, const ScorecardRules& rules) {
   Scorecard card;
-  const bool names_itself = summary.target_version.starts_with(summary.target + " ");
-  card.target = (names_itself ? "" : summary.target + " ") + summary.target_version;
+  card.target = ScorecardTitle(summary);
   card.is_complete = IsCompleteRun(summary, rules);
   Scorer scorer(rules, card);
   for (const Verdict* verdict : Applicable(summary)) scorer.Add(*verdict);

@@ -4,11 +4,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <sstream>
 
 #include "harness/conformance/report/console_scorecard.h"
 #include "harness/conformance/report/reporter.h"
 #include "harness/conformance/suite/known_failures.h"
+#include "harness/scenario/verdict/crash.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::report {
@@ -129,6 +131,33 @@ TEST_F(ScorecardTest, AllFormatsAgree) {
     for (const char* text : {"foreign", "D-14", "1 skipped", "tests=\"2\""})
       EXPECT_THAT(Rendered(format), Not(HasSubstr(text))) << format;
   }
+}
+
+TEST_F(ScorecardTest, TheComparisonWithAnUnencryptedStoreNamesNoDefect) {
+  const auto comparison = std::make_shared<verdict::CrashExample>();
+  comparison->is_comparison = true;
+  Add("crash/jetstream/new_block", "P2-safe", Kind::kFail, "server-defects.md#js-1").findings = {
+      {verdict::Suite::kHardening, "crash", "P3-like-unencrypted", "", "server-defects.md#js-2",
+       true, comparison}};
+  const Scorecard card = ScorecardOf(run, rules);
+  ASSERT_EQ(card.defects.size(), 1u);
+  EXPECT_EQ(card.defects[0].defect.id, "js-1");
+}
+
+TEST_F(ScorecardTest, TheHeadlineNamesTheReleaseAndMentionsKnownDefects) {
+  run.target = "jetstream";
+  run.target_version = "nats-server: v2.14.5";
+  Add("a", "J-kept");
+  EXPECT_THAT(Rendered("markdown"), HasSubstr("**passed** on nats-server 2.14.5."));
+  Add("b", "J-kept", Kind::kFail, "server-defects.md#js-1");
+  for (const char* format : {"html", "markdown"})
+    EXPECT_THAT(Rendered(format), HasSubstr("passed with known defects")) << format;
+}
+
+TEST_F(ScorecardTest, DefectsHavePlainLabelsIfTheirPageHasNoUrl) {
+  rules.page_url.clear();
+  Add("a", "J-kept", Kind::kFail, "server-defects.md#js-1");
+  EXPECT_THAT(Rendered("markdown"), HasSubstr("\n- js-1: "));
 }
 
 TEST_F(ScorecardTest, TextStaysTextInMarkdown) {

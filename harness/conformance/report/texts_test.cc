@@ -69,6 +69,7 @@ TEST(ExplanationTest, TheHeadlineSaysWhyTheRunFailed) {
   EXPECT_EQ(headline(summary), "FAILED: 1 result does not match the list of known defects");
   summary.verdicts.push_back(Of("b", Kind::kFail));
   EXPECT_EQ(headline(summary), "FAILED: 1 scenario failed a conformance check");
+  summary.verdicts.emplace_back(Of("c", Kind::kSkipped)).is_for_other_server = true;
   summary.planned = 7;
   summary.interrupted = 2;
   EXPECT_EQ(headline(summary), "INTERRUPTED: 2 of 7 scenarios completed, 1 failed");

@@ -62,8 +62,9 @@ Calibration Calibrate(driver::Driver& driver, int64_t answer_ms, env::Clock& clo
 std::string Describe(const Calibration& calibration, int64_t answer_ms) {
   if (calibration.rounds == 0) return "it could not be started and stopped";
   const int64_t slowest_ms = (calibration.slowest_ns + kNsPerMs - 1) / kNsPerMs;
-  return "a start or stop takes up to " + std::to_string(slowest_ms) + " ms, " +
-         std::to_string(answer_ms * calibration.patience) + " ms are waited for an answer";
+  return "a start or stop takes up to " + std::to_string(slowest_ms) +
+         " ms; the timeout for an answer is " + std::to_string(answer_ms * calibration.patience) +
+         " ms";
 }
 
 }  // namespace atrest::runner

@@ -46,7 +46,7 @@ TEST(CalibrateTest, AFastTargetGetsTheTimeThatWasAskedFor) {
   EXPECT_EQ(Of(40).patience, 1);
   EXPECT_EQ(Of(40).rounds, 3);
   EXPECT_EQ(Describe(Of(40), 10'000),
-            "a start or stop takes up to 40 ms, 10000 ms are waited for an answer");
+            "a start or stop takes up to 40 ms; the timeout for an answer is 10000 ms");
 }
 
 TEST(CalibrateTest, ASlowOneGetsMoreWithinALimit) {

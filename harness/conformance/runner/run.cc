@@ -409,7 +409,6 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
   const int64_t began = clock.NowNs();
   const driver::TargetInfo info = probe.value()->Info();
   verdict::RunSummary summary = BeginSummary(options, info, clock);
-  summary.planned = scenarios.size();
   for (const Scenario& scenario : scenarios) AddClaims(scenario, suite, summary);
   if (!options.keep.empty()) {
     ATREST_TRY(MayKeepIn(files, options.keep));
@@ -418,7 +417,8 @@ Result<verdict::RunSummary> Run(const Suite& suite, const std::vector<Scenario>&
   const auto applicable = std::ranges::count_if(scenarios, [&](const Scenario& each) {
     return scenario::IsForKindOfServer(each, info.capabilities);
   });
-  InOrder verdicts(scenarios.size(), static_cast<size_t>(applicable), options, events, clock);
+  summary.planned = static_cast<size_t>(applicable);
+  InOrder verdicts(scenarios.size(), summary.planned, options, events, clock);
   if (const auto trouble = probe.value()->Trouble()) {
     summary.trouble = WhyOf(*trouble);
     if (events.starting) events.starting(summary);

@@ -42,7 +42,7 @@ bool Judgement::is_safe() const { return AnswerOf(RemainingFindings(*this)) == A
 
 std::string Judgement::Text() const {
   diagnosis::Paragraphs head;
-  if (!is_safe()) head.Add("CHECK", "The new store does not settle these findings:");
+  if (!is_safe()) head.Add("CHECK", "These findings apply to the new store:");
   // The commands that findings suggest are about the input.
   const std::string text = head.text() + FindingsText(RemainingFindings(*this), false);
   if (!output || output->answer() == Answer::kSafe) return text;

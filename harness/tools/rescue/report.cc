@@ -31,6 +31,14 @@ void AddProblems(diagnosis::Paragraphs& text, const char* label, const Rescued& 
   AddLines(text, "", problems);
 }
 
+// Whether TEXT begins with the cause of a finding about the new store, which is printed anyway.
+bool RepeatsOutputFinding(const Report& report, const std::string& text) {
+  const auto& output = report.judgement.output;
+  return output && std::ranges::any_of(output->findings, [&](const analysis::Finding& it) {
+           return !IsSafe(it.effect) && !it.cause.empty() && text.starts_with(it.cause);
+         });
+}
+
 bool HasLoss(const Report& report) {
   return report.locked > 0 ||
          std::ranges::any_of(report.streams, [](const Rescued& it) { return !it.lost.empty(); });
@@ -130,8 +138,10 @@ std::string PrintDetails(const Report& report) {
   for (const Rescued& stream : report.streams) AddProblems(problems, "LOST", stream, stream.lost);
   for (const Rescued& stream : report.streams)
     AddProblems(problems, "CHECK", stream, stream.to_check);
-  for (const std::string& problem : report.cluster.to_check)
-    problems.Add("CHECK", "The cluster: " + problem + ".");
+  for (const std::string& problem : report.cluster.to_check) {
+    if (!RepeatsOutputFinding(report, problem + "."))
+      problems.Add("CHECK", "The cluster: " + problem + ".");
+  }
   diagnosis::Paragraphs text;
   const auto opened = [&](uint64_t count) {
     return Counted(count, report.opened, report.opened + "s");
@@ -146,7 +156,9 @@ std::string PrintDetails(const Report& report) {
   } else if (report.locked > 0) {
     text.Add("Keys", opened(report.locked) + " could not be decrypted with any of the given keys.");
   }
-  for (const std::string& cause : report.causes) text.Add("Before", cause);
+  for (const std::string& cause : report.causes) {
+    if (!RepeatsOutputFinding(report, cause)) text.Add("Before", cause);
+  }
   for (const Rescued& stream : report.streams) AddStream(text, stream);
   for (const std::string& repair : report.cluster.repaired)
     text.Add("Cluster", "repaired: " + repair + ".");

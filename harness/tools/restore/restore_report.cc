@@ -119,6 +119,13 @@ std::string RestoreReportText(const RestoreReport& report) {
              "The source is unchanged. Fix what CHECK names and run the command again; it skips "
              "finished streams.");
   }
+  const bool was_encrypted =
+      std::ranges::any_of(report.source.keys, [](const auto& key) { return key.opened > 0; });
+  if (was_encrypted && std::ranges::any_of(report.streams, &StreamOutcome::is_verified)) {
+    next.Add("Next",
+             "The source is encrypted, but a server without a key stores these streams in "
+             "plaintext. Check the target's store with `atrest audit`.");
+  }
   return head.text() + rescue::PrintDetails(OnlyRemarks(report.source)) + notes.text() +
          OutcomeTable(report.streams) + (next.text().empty() ? "" : "\n") + next.text();
 }

@@ -200,6 +200,12 @@ Ending Inspect(const Inspection& inspection, const Console& console) {
     for (const Source& named : sources.named) directories.push_back(named.name);
     return InspectRaftLogs(directories, inspection, console);
   }
+  const auto is_jetstream = [](const Source& it) { return it.kind == Kind::kJetStream; };
+  if (sources.named.size() > 1 && std::ranges::all_of(sources.named, is_jetstream)) {
+    return Status(Code::kInvalid,
+                  "only one store can be inspected at a time. For a JetStream cluster, name the "
+                  "directory that contains the stores of all nodes");
+  }
   if (sources.named.size() > 1) {
     return Status(Code::kInvalid,
                   "only one store can be inspected at a time, although several Raft directories "

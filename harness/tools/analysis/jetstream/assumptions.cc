@@ -76,10 +76,9 @@ void StateAssumptions(const Premises& premises, Analysis& analysis) {
   const Question& question = premises.request.question;
   analysis.assumptions = {
       KeyAssumption(premises),
-      question.releases
-          ? "The server is nats-server " + ToText(analysis.releases) + ", as was given."
-          : "The server is a release that can have written the store: " +
-                ToText(analysis.releases) + ".",
+      question.releases ? "The server is nats-server " + ToText(analysis.releases) + "."
+                        : "The server is a release that can have written the store: " +
+                              ToText(analysis.releases) + ".",
       NodesAssumption(premises.nodes), SettingsAssumption(premises.server.config)};
   if (const stores::NamedKey* missing = KeyMissingFromConfiguration(premises)) {
     analysis.next = {"Put " + missing->name +

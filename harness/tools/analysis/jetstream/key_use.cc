@@ -36,6 +36,7 @@ void DescribeKey(const KeyUse& use, const stores::NamedKey& key, Analysis& analy
   const uint64_t count = CountOf(use.opened, key);
   if (count == 0 && !key.is_exact) return;
   std::string name = key.name;
+  if (name.starts_with("key of ")) name = "The " + name;
   if (name.starts_with('k')) name[0] = 'K';
   const std::string part = count == 0 ? "none" : count == use.files ? "all" : std::to_string(count);
   analysis.remarks.push_back(

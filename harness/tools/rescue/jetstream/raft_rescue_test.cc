@@ -172,6 +172,14 @@ TEST_P(RescuedNode, WarnsIfAllRaftGroupsAreMissing) {
   ExpectWarning("(_js_/_meta_) is missing");
 }
 
+TEST_P(RescuedNode, PrintsTheWarningAboutMissingMetadataOnce) {
+  RemoveAll("/_meta_");
+  const std::string text = PrintDetails(Rescue());
+  const std::string warning = "The stream belongs to a cluster node";
+  EXPECT_THAT(text, HasSubstr(warning));
+  EXPECT_EQ(text.find(warning), text.rfind(warning)) << text;
+}
+
 TEST_P(RescuedNode, WarnsOfAStreamThatTheMetadataDoesNotList) {
   stores::PosixTree disk("fixtures/jetstream/2.10.27/plain/store");
   for (const auto& entry : disk.List().value()) {
