@@ -290,7 +290,7 @@ constexpr VerbExitCode kExitCodes[] = {
      {"1", "With --exit-code: the answer is NOT SAFE. With --check: it is NOT SAFE or UNKNOWN."}},
     {"inspect",
      {"2",
-      "With --exit-code: the answer is UNKNOWN, for example because no key fits. With --check: a "
+      "With --exit-code: the answer is UNKNOWN, or only the right key is missing. With --check: a "
       "server would not start."}},
     {"inspect",
      {"64",

@@ -112,9 +112,54 @@ class ConfigTest(ProgramTest):
         self.ended(0, *words, "--key", JETSTREAM_KEY)
         self.ended(0, "export", out, "--key", JETSTREAM_KEY)
 
+    def test_the_configured_key_is_used_exactly(self):
+        for number, key in enumerate(("prod-key:2026abcdef", JETSTREAM_KEY + "\n")):
+            config = self.jetstream(f'key: {json.dumps(key)}, prev_key: "{JETSTREAM_KEY}"')
+            out = self.folder / str(number)
+            self.ended(0, "rescue", JETSTREAM, "--config", config, "--out", out)
+            self.ended(0, "inspect", "--exit-code", out, "--key", key)
+        config = self.write("stan.conf", f'encrypt: true\nencryption_key: "{STAN_KEY} "\n')
+        self.ended(0, "rescue", STAN, "--config", config, "--out", self.folder / "stan")
+        self.ended(0, "inspect", "--exit-code", self.folder / "stan", "--config", config)
+
+    def test_the_previous_key_is_used_if_the_current_one_is_unset(self):
+        config = self.jetstream(f'key: $UNSET_KEY, prev_key: "{JETSTREAM_KEY}"')
+        out = self.folder / "out"
+        self.ended(0, "rescue", JETSTREAM, "--config", config, "--key", "new key", "--out", out)
+        self.ended(0, "export", out, "--key", "new key")
+
+    def test_the_variable_of_nats_streaming_takes_precedence(self):
+        for code, configured, variable in ((1, STAN_KEY, "wrong"), (0, "wrong", STAN_KEY),
+                                           (0, "", STAN_KEY)):
+            setting = f'encryption_key: "{configured}"' if configured else ""
+            config = self.write("stan.conf", f"encrypt: true\n{setting}\n")
+            self.ended(code, "inspect", "--exit-code", STAN, "--config", config,
+                       NATS_STREAMING_ENCRYPTION_KEY=variable)
+
+    def test_a_new_store_has_the_configured_cipher(self):
+        config = self.write("js.conf", f'jetstream {{key: "{JETSTREAM_KEY}", cipher: chacha}}')
+        for words in (["rescue"], ["reseal", "--new-key-file", self.write("key", JETSTREAM_KEY)]):
+            out = self.folder / words[0]
+            self.ended(0, *words, JETSTREAM, "--config", config, "--out", out)
+            self.assertIn("ChaCha", self.ended(0, "inspect", out, "--key", JETSTREAM_KEY).stdout)
+
+    def test_rescue_says_that_it_has_not_encrypted_a_plaintext_store(self):
+        done = self.ended(0, "rescue", JETSTREAM.parents[1] / "plain/store", "--config",
+                          self.jetstream("key: unused"), "--out", self.folder / "out")
+        self.assertIn("is NOT encrypted", " ".join(done.stdout.split()))
+
+    def test_suggested_commands_name_the_configuration(self):
+        copy = shutil.copytree(JETSTREAM, self.folder / "copy")
+        next(copy.glob("**/ORDERS/meta.sum")).unlink()
+        config = self.jetstream(f'key: "{JETSTREAM_KEY}"')
+        done = self.ended(0, "inspect", copy, "--config", config, "--key", "other", "--json")
+        self.assertIn(f"rescue {copy} --key KEY --config {config} --out", done.stdout)
+        self.assertIn(f"inspect {copy} --key KEY --config {config} -- -sd ", done.stdout)
+
     def test_mistakes_are_refused(self):
         for verb in ("inspect", "export"):
             self.assertIn("no.conf", self.ended(64, verb, STAN, "--config", "no.conf").stderr)
+            self.ended(64, verb, STAN, "--config", self.folder)
         broken = self.write("broken.conf", "jetstream { key: [")
         self.assertIn("broken.conf", self.ended(64, "export", JETSTREAM, "--config", broken).stderr)
         done = self.ended(64, "inspect", STAN, "--config", broken, "--", "-sc", broken)
@@ -125,6 +170,9 @@ class ExitCodeTest(ProgramTest):
     def test_it_is_the_answer_if_asked(self):
         for words, checked, answered in (((STAN, "--key", STAN_KEY), 0, 0),
                                          ((STAN, "--key", STAN_KEY, "--", "-no_such"), 2, 1),
+                                         ((STAN,), 1, 2),
+                                         ((STAN, "--key", "wrong"), 64, 2),
+                                         ((STAN, "--key", "wrong", "--", "-encrypt"), 64, 1),
                                          ((JETSTREAM,), 1, 2),
                                          ((JETSTREAM, "--key", "wrong"), 64, 2),
                                          ((self.folder / "missing",), 64, 64)):

@@ -42,6 +42,7 @@ struct RehearseArguments {
 verdict::ExitCode RehearseStart(RehearseArguments& arguments) {
   tasks::RehearseTask& task = arguments.task;
   arguments.words.SplitInto(task.source);
+  for (const std::string& config : arguments.task.configs) CheckIsNoDirectory(config);
   return RunTask(task.source, false,
                  [&](const tasks::Console& console) { return tasks::Rehearse(task, console); });
 }

@@ -85,10 +85,12 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
   AddConfigOption(verb, source, ConfigUse::kKeys);
   AddKeyOptions(verb, source.keys);
   verb.Take("--new-key-file,--seal-with", arguments->output.key_file,
-            "Encrypt the new JetStream store with the key in this file. A trailing newline is "
-            "ignored. The default is the key of --config, or else the last key given");
+            "Re-encrypt an encrypted JetStream store with the key in this file. A trailing newline "
+            "is ignored. The default is the key of --config, or else the last key given. A "
+            "plaintext JetStream store stays in plaintext; use `atrest reseal` to encrypt it");
   verb.Take("--cipher", arguments->output.cipher,
-            "Cipher of the new JetStream store: AES or CHACHA (default: the cipher of the input)")
+            "Cipher of the new JetStream store: AES or CHACHA (default: the cipher of --config, "
+            "or else that of the input)")
       .Called("NAME");
   verb.Take("--stream-config", arguments->task.configurations,
             "Restore a lost stream configuration from this file, which holds the saved output of "

@@ -70,9 +70,10 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
             "file holds a setting such as JS_KEY=value, only the value is used")
       .Called("FILE")
       .Excludes(decrypt);
-  verb.Take("--cipher", arguments->output.cipher,
-            "Cipher of the copy: AES or CHACHA (default: the store's current cipher, or the "
-            "server's default if the store is not encrypted)")
+  verb.Take(
+          "--cipher", arguments->output.cipher,
+          "Cipher of the copy: AES or CHACHA (default: the JetStream cipher of --config, or "
+          "else the store's current cipher, or the server's default if the store is not encrypted)")
       .Called("NAME")
       .Excludes(decrypt);
   verb.Take("--out", arguments->output.store.path,

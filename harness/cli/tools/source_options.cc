@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
+#include <filesystem>
+#include <system_error>
 
 #include "harness/cli/command.h"
 #include "harness/cli/key_options.h"
@@ -77,15 +79,23 @@ void AddServerVersionOption(options::Verb verb, source::Request& request) {
       .Called("VERSION");
 }
 
+void CheckIsNoDirectory(const std::string& config) {
+  std::error_code error;
+  if (std::filesystem::is_directory(config, error))
+    throw CommandError{verdict::ExitCode::kUsage, "--config: " + config + " is a directory"};
+}
+
 void AddConfigOption(options::Verb verb, source::Request& request, ConfigUse use,
                      std::string* resolver) {
   const auto take = [&request, use, resolver](const std::string& file) {
     if (file.empty()) throw CommandError{verdict::ExitCode::kUsage, "--config: the value is empty"};
+    CheckIsNoDirectory(file);
     if (use == ConfigUse::kServer) {
       // NATS Streaming would refuse to start, which is no answer to a mistyped path.
       if (::access(file.c_str(), R_OK) != 0)
         throw CommandError{verdict::ExitCode::kUsage, "--config: cannot read " + file};
       request.server_options = {"-c", file};  // Both servers have this option.
+      request.config_file = file;
       return;
     }
     const source::Configured server = ValueOr(source::ApplyConfiguration(file, request));

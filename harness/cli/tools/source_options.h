@@ -20,6 +20,9 @@ void AddArchiveOptions(options::Verb verb);
 void AddSqlOptions(options::Verb verb, source::Request& request);
 void AddServerVersionOption(options::Verb verb, source::Request& request);
 
+// Refuses a directory as the value of --config.
+void CheckIsNoDirectory(const std::string& config);
+
 // What a command does with the file of --config.
 enum class ConfigUse {
   kServer,         // It passes the file to the analysis, as one of the server's options.

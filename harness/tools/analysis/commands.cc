@@ -30,12 +30,16 @@ std::string PathWord(const std::string& path) {
 Commands::Commands(const std::string& store, const std::vector<keys::GivenKey>& keys)
     : store_(store) {
   while (store_.size() > 1 && store_.ends_with('/')) store_.pop_back();
+  std::string config;  // One file can supply two keys. It is named once, and last.
   for (const keys::GivenKey& key : keys) {
     const std::string option = " " + KeyOption(key.source);
-    // One configuration file can supply two keys, which come last.
-    if (!option.starts_with(kConfigOption) || !key_options_.ends_with(option))
+    if (option.starts_with(kConfigOption)) {
+      config = option;
+    } else {
       key_options_ += option;
+    }
   }
+  key_options_ += config;
 }
 
 std::string Commands::Of(std::string_view verb, std::string_view more) const {

@@ -7,6 +7,7 @@
 #include "harness/tools/analysis/jetstream/analyze.h"
 #include "harness/tools/analysis/sql/analyze.h"
 #include "harness/tools/common/opener.h"
+#include "harness/tools/source/configuration.h"
 #include "harness/tools/source/stan/analysis.h"
 #include "harness/tools/source/store_access.h"
 #include "reference/base/assign.h"
@@ -48,7 +49,9 @@ Result<Analysis> AnalyzeSql(const Source& source, const Request& request, Purpos
   asked.keys = exporting::AllReadings(request.keys);
   const bool has_server = purpose == Purpose::kServer || purpose == Purpose::kMessages;
   if (has_server && !request.server_options.empty()) {
-    ATREST_ASSIGN(asked.server, forecast::SqlServerOf(StartedHere(request.server_options)));
+    ATREST_ASSIGN(auto server, forecast::SqlServerOf(StartedHere(request.server_options)));
+    if (const auto own = ConfiguredStanKey(request)) server.key = AsText(own->key.view());
+    asked.server = std::move(server);
   }
   asked.has_same_limits = purpose == Purpose::kServer && request.has_same_limits;
   asked.predicts_delivery = purpose == Purpose::kServer || purpose == Purpose::kStoreAlone;
@@ -84,6 +87,10 @@ Result<Analyzed> WithoutDiagnosis(Result<Analysis> found) {
 analysis::Question QuestionAbout(const Source& source, const Request& request) {
   // The suggested commands get their keys from where this one did.
   std::vector<keys::GivenKey> keys = request.keys;
+  if (!request.config_file.empty()) {
+    Request configured = request;
+    if (ApplyConfiguration(request.config_file, configured).ok()) keys = std::move(configured.keys);
+  }
   const std::vector<std::string>& options = request.server_options;
   if (keys.empty() && options.size() >= 2 && options[0] == "-c")
     keys.push_back({stores::Secret(), "--config " + options[1]});

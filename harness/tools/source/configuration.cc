@@ -11,8 +11,14 @@ namespace {
 
 constexpr char kStanKeyVariable[] = "NATS_STREAMING_ENCRYPTION_KEY";
 
+keys::GivenKey KeyOfConfigFile(const std::string& key, const std::string& file) {
+  return {stores::Secret(AsBytes(key)), "--config " + file};
+}
+
 void AddConfiguredKey(const std::string& key, const std::string& file, Request& request) {
-  if (!key.empty()) request.keys.push_back({stores::Secret(AsBytes(key)), "--config " + file});
+  if (key.empty()) return;
+  request.keys.push_back(KeyOfConfigFile(key, file));
+  request.has_configured_key = true;
 }
 
 Status KeyVariableIsUnset(const std::string& name) {
@@ -29,9 +35,14 @@ Status ApplyJetStreamFile(const analysis::ServerConfig& config, Request& request
   const std::string unset = UnsetKeyVariables(config);
   if (!has_own_keys && !unset.empty()) return KeyVariableIsUnset(unset);
   const analysis::EncryptionConfig& it = config.encryption;
+  if (it.key || it.cipher)
+    request.jetstream_cipher = it.cipher == "aes" ? stores::Cipher::kAes : stores::Cipher::kChaCha;
   // The previous key must not become the last one, with which a new store is encrypted.
-  if (!it.has_key()) return Status();
-  AddConfiguredKey(it.previous_key.value_or(""), config.file, request);
+  const std::string previous = it.previous_key.value_or("");
+  if (!previous.empty() && (it.has_key() || has_own_keys)) {
+    request.keys.insert(it.has_key() ? request.keys.end() : request.keys.begin(),
+                        KeyOfConfigFile(previous, config.file));
+  }
   AddConfiguredKey(it.key.value_or(""), config.file, request);
   return Status();
 }
@@ -66,6 +77,17 @@ std::string StanKeyOf(const forecast::Choice& server) {
   // As in the server, the variable takes precedence over the options.
   const char* const variable = std::getenv(kStanKeyVariable);
   return variable != nullptr && *variable != '\0' ? variable : key;
+}
+
+std::optional<keys::GivenKey> ConfiguredStanKey(const Request& request) {
+  if (request.config_file.empty()) return std::nullopt;
+  const forecast::Choice server = forecast::ChooseServer(".", StartedHere(request.server_options));
+  const std::string key = StanKeyOf(server);
+  if (key.empty()) return std::nullopt;
+  if (key == server.options.config_key) return KeyOfConfigFile(key, request.config_file);
+  const bool is_option = key == server.options.command_line_key;
+  return keys::GivenKey{stores::Secret(AsBytes(key)),
+                        is_option ? "--key" : std::string("--key-env ") + kStanKeyVariable};
 }
 
 Result<Configured> ApplyConfiguration(const std::string& file, Request& request) {

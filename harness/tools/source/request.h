@@ -31,6 +31,10 @@ struct Request {
   std::string schema = {};         // Of an SQL store.
 
   std::vector<std::string> server_options = {};
+  std::string config_file = {};  // The file of --config, if its keys have not been added to KEYS.
+  // The last of KEYS is the server's configured key. No other form of it may encrypt a new store.
+  bool has_configured_key = false;
+  std::optional<stores::Cipher> jetstream_cipher = {};  // From the server's configuration.
   std::optional<analysis::Releases> releases = {};
   bool has_same_limits = false;           // The server has already run with its planned limits.
   forecast::LimitsByChannel limits = {};  // If set, they replace the limits in an SQL store.

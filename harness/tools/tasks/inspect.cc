@@ -127,6 +127,22 @@ Ending EndingOfStanFiles(const Source& store, const diagnosis::Diagnosis& found,
   return CheckedOutcome(inspection, found.analysis.findings);
 }
 
+// Without the server's options, a forgotten or wrong key proves nothing about the server.
+analysis::Answer AnswerForExitCode(const source::Analyzed& found, const source::Request& request) {
+  if (!request.server_options.empty()) return found.analysis.answer();
+  const auto decrypts = [](const auto& key) { return key.best_opens() > 0; };
+  const bool has_wrong_keys = found.diagnosis && found.diagnosis->no_key_fits() &&
+                              !found.diagnosis->is_damaged() &&
+                              std::ranges::none_of(found.diagnosis->keys, decrypts);
+  analysis::Findings findings = found.analysis.findings;
+  for (analysis::Finding& finding : findings) {
+    if ((request.keys.empty() && finding.id == "delivered-as-ciphertext") ||
+        (has_wrong_keys && finding.id == "undeliverable-messages"))
+      finding.effect = analysis::Effect::kUnpredictable;
+  }
+  return analysis::AnswerOf(findings);
+}
+
 Ending InspectStore(const Source& store, const Inspection& inspection, const Console& console) {
   // What a server would do with an empty directory is a question that can be meant.
   const bool is_store = store.kind == Kind::kEmpty
@@ -154,7 +170,7 @@ Ending InspectStore(const Source& store, const Inspection& inspection, const Con
   Ending ending = found.diagnosis ? EndingOfStanFiles(store, *found.diagnosis, inspection, console)
                                   : EndingOfInspection(inspection, found.analysis);
   if (inspection.exits_with_answer)
-    ending.outcome = OutcomeOfAnswer(found.analysis.answer(), ending.outcome);
+    ending.outcome = OutcomeOfAnswer(AnswerForExitCode(found, inspection.source), ending.outcome);
   return ending;
 }
 

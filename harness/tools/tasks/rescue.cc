@@ -129,7 +129,7 @@ class FileRescue {
     source::Request given = task_.source;
     rescue::JetstreamRequest request;
     request.question = QuestionAbout(stores_.front(), given);
-    request.cipher = task_.output.cipher;
+    request.cipher = task_.output.cipher ? task_.output.cipher : given.jetstream_cipher;
     request.for_single_server = task_.for_single_server;
     request.selection = task_.selection;
     for (const std::string& text : task_.rewinds) {
@@ -149,6 +149,8 @@ class FileRescue {
                   ReadStreamConfigurations(task_.configurations, given.releases));
     if (!given.keys.empty())
       request.standing = exporting::ReadingsOf(given.keys, given.keys.size() - 1);
+    if (given.has_configured_key && !task_.output.key)
+      std::erase_if(request.standing, [](const stores::NamedKey& key) { return !key.is_exact; });
     env::SystemEntropy entropy;
     rescue::JetstreamRescue work(request, out, entropy);
     Ending ending = TakeReport(work.Run());
@@ -167,6 +169,11 @@ class FileRescue {
     rescue::StanRequest request{
         {}, exporting::AllReadings(given.keys), given.crc_polynomial, source::FileWorkers(given)};
     for (const source::Source& store : stores_) request.directories.push_back(store.name);
+    if (given.has_configured_key) {
+      const auto own = std::ranges::find_if(
+          request.keys, [&](const auto& it) { return it.key == given.keys.back().key; });
+      request.configured_key = static_cast<stores::KeyNumber>(own - request.keys.begin() + 1);
+    }
     request.cluster = cluster_;
     request.selection = task_.selection;
     rescue::StanRescue work(request, files_, out);

@@ -73,6 +73,8 @@ Ending ResealFiles(const source::Source& store, const ResealTask& task, const Co
   request.as_stored = task.as_stored;
   request.crc_polynomial = given.crc_polynomial;
   request.is_jetstream = store.kind == Kind::kJetStream;
+  if (request.is_jetstream && request.key && !request.cipher)
+    request.cipher = given.jetstream_cipher;
   ATREST_TRY(CheckIsResealable(store, task, request));
   return WriteResealed(store, task, request, console);
 }

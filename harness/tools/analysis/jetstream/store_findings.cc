@@ -159,8 +159,13 @@ void CheckStoreDir(const std::set<std::string>& store_dirs, const Request& reque
                             : "The configuration's store_dir is " + config.store_dir) +
                   ", and this store lies in " + store_dir +
                   ". A server that does not find the store in its directory starts empty.";
-  finding.advice = "Correct store_dir. If this is a copy of the server's store, add `-sd " +
-                   report::ShellWord(store_dir) + "` to the options after `--`.";
+  finding.advice =
+      "Correct store_dir. If this is a copy of the server's store, run this command instead, "
+      "followed by any other options of the server:";
+  const std::string server =
+      config.file.empty() ? "-- -js" : "--config " + report::ShellWord(config.file) + " --";
+  finding.command =
+      request.question.commands.Of("inspect", server + " -sd " + report::ShellWord(store_dir));
   findings.push_back(std::move(finding));
 }
 

@@ -149,8 +149,10 @@ analysis::NodeRequest NodeRequestFor(env::FileSystem& files, const Request& requ
   node.needs_log = !request.is_store_alone;
   node.proceeds_on_restore_failure = choice.proceeds_on_restore_failure;
   node.all_keys = AllFormsOf(KeysOf(request));
-  if (diagnosis.used_key && (diagnosis.forecast.decrypts || !diagnosis.forecast.starts))
-    node.server_key = diagnosis.keys[*diagnosis.used_key].best;
+  if (diagnosis.used_key && (diagnosis.forecast.decrypts || !diagnosis.forecast.starts)) {
+    const size_t used = *diagnosis.used_key;
+    node.server_key = request.server_key ? request.keys[used].key : diagnosis.keys[used].best;
+  }
   if (!node.raft_logs.empty() || !choice.is_clustered) return node;
   const std::string& cluster = choice.options.cluster_id;
   const auto& server = diagnosis.summary.found.server;
@@ -256,7 +258,11 @@ Result<Diagnosis> Diagnose(env::FileSystem& files, const Request& request) {
   diagnosis.has_arguments = !request.server.arguments.empty();
   diagnosis.arguments = ArgumentsFor(request, diagnosis.summary);
   question.settings.arguments = diagnosis.arguments;
-  if (const KeyFinding* best = BestOf(diagnosis.keys)) {
+  if (request.server_key) {
+    diagnosis.used_key = request.server_key;
+    diagnosis.has_key_in_arguments = true;
+    question.settings.key = crypto::Secret(keys[*request.server_key].view());
+  } else if (const KeyFinding* best = BestOf(diagnosis.keys)) {
     diagnosis.used_key = static_cast<size_t>(best - diagnosis.keys.data());
     diagnosis.has_key_in_arguments = request.keys.empty();
     if (!diagnosis.has_key_in_arguments) question.settings.key = crypto::Secret(best->best.view());

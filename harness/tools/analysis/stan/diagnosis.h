@@ -39,6 +39,8 @@ struct Request {
   // The user confirms that the server has run with the limits of these options. The files keep
   // discarded messages, and do not record a limit (standalone.md 1.6).
   bool has_same_limits = false;
+  // The index in KEYS of the server's exact key. By default, the server has the one that fits best.
+  std::optional<size_t> server_key = {};
 };
 
 struct Diagnosis {

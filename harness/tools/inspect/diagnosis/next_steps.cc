@@ -55,6 +55,11 @@ std::optional<NextStep> StepForKeys(const Diagnosis& diagnosis) {
   }
   const KeyFinding& best = diagnosis.keys[*diagnosis.used_key];
   if (best.best_opens() == 0) {
+    for (const KeyFinding& other : diagnosis.keys) {
+      if (other.best_opens() == 0) continue;
+      return NextStep{"Configure the server with the key that decrypts the messages (" +
+                      other.source + "), and run this command again."};
+    }
     return NextStep{
         std::string("Find the key that the server used when it wrote this store. Look in its "
                     "systemd unit, its container settings or a backup. You can try several keys at "

@@ -514,6 +514,11 @@ Result<Report> JetstreamRescue::Run() {
   if (report_.has_any()) {
     ATREST_TRY(HandleOtherFiles());
     ATREST_TRY(Verify());
+    if (standing_ != nullptr && settings_->sealer == nullptr) {
+      report_.notes.emplace_back(
+          "The new store is NOT encrypted, although a key was given, because the input is not "
+          "encrypted. To encrypt it, run `atrest reseal` on it with --new-key-file.");
+    }
     WarnOfDeletedConsumers();
   }
   ReportFindingsOfInput();

@@ -85,7 +85,7 @@ Status StanRescue::ReadCopy(const std::string& directory) {
     if (runs.newest_key != 0 && (newest == nullptr || runs.newest_rank >= newest->newest_rank))
       newest = &runs;
   }
-  if (newest != nullptr) copy.key = newest->newest_key;
+  if (newest != nullptr) copy.key = request_.configured_key.value_or(newest->newest_key);
   if (standing_ == 0) standing_ = copy.key;
   if (!server_) server_ = copy.found.server;
   return Status();
@@ -325,13 +325,13 @@ void StanRescue::AddAdvice() {
         "key and options.");
   }
   if (!std::ranges::any_of(slices_, &NewSlice::is_sealed_anew)) return;
+  const char* const reason = request_.configured_key ? "" : ", which decrypts the newest message";
   for (const Target& target : targets_) {
     const std::string& key = request_.keys[target.key - 1].name;
     report_.next.push_back(writes_cluster()
                                ? "The key of node " + target.node + " is " + key + "."
-                               : "The key to use is " + key +
-                                     ", which decrypts the newest message. Messages that had other "
-                                     "keys were re-encrypted with it.");
+                               : "The key to use is " + key + reason +
+                                     ". Messages that had other keys were re-encrypted with it.");
   }
 }
 

@@ -50,6 +50,8 @@ struct StanRequest {
   // Without it, the new store of a node still needs the node's old Raft directory.
   std::optional<StanClusterRequest> cluster = {};
   selection::MessageSelection selection = {};
+  // The key for the new store. By default, it is the one that decrypts the newest message.
+  std::optional<stores::KeyNumber> configured_key = {};
 };
 
 class LostAndFound;

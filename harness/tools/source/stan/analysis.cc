@@ -8,6 +8,7 @@
 #include "harness/stores/stan/frames.h"
 #include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/inspect/diagnosis/next_steps.h"
+#include "harness/tools/source/configuration.h"
 #include "harness/tools/source/store_access.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
@@ -142,6 +143,12 @@ Result<Analyzed> AnalyzeStanFiles(const Source& source, const Request& request, 
       break;
   }
   asked.server = StartedHere(request.server_options);
+  if (const auto own = ConfiguredStanKey(request)) {
+    const auto same =
+        std::ranges::find_if(asked.keys, [&](const auto& it) { return it.key == own->key; });
+    asked.server_key = static_cast<size_t>(same - asked.keys.begin());
+    if (same == asked.keys.end()) asked.keys.push_back(*own);
+  }
   asked.has_same_limits = request.has_same_limits;
   return AnalyzeStanServer(files, asked);
 }

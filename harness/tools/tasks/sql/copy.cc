@@ -229,10 +229,11 @@ class KeyCounter : public stores::MessageVisitor {
   std::map<std::string, uint64_t> counts;
 };
 
-// Returns the last given key that decrypts a message, or else the last one.
+// Returns the configured key, or the last given key that decrypts a message, or else the last one.
 Result<stores::NamedKey> KeyToKeep(const source::Source& input, const source::Request& asked) {
   env::PosixFileSystem files;
   const std::vector<keys::GivenKey>& given = asked.keys;
+  if (asked.has_configured_key) return exporting::ReadingsOf(given, given.size() - 1).front();
   const stores::NamedKeys all = exporting::AllReadings(given);
   ATREST_ASSIGN(const auto store, OpenMessages(input, {files, all, source::RowWorkers(asked)}));
   stores::ReadRequest request{{}, stores::ReadMode::kServed};
