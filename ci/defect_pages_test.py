@@ -49,7 +49,8 @@ class DefectPagesTest(unittest.TestCase):
 
     def test_each_pattern_of_a_row_matches_something(self):
         register = json.loads((SCENARIOS / "requirements.json").read_text())
-        names = {"requirements": [one["id"] for one in register], "scenarios": IDS, "evidence": IDS}
+        names = {"requirements": [one["id"] for one in register], "scenarios": IDS, "evidence": IDS,
+                 "not_evidence": IDS}
         for row in json.loads((SCENARIOS / "scorecard.json").read_text()):
             for member, known in names.items():
                 for pattern in row.get(member, ()):

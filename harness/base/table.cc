@@ -4,21 +4,10 @@
 
 #include "harness/base/terminal.h"
 #include "reference/base/check.h"
-#include "reference/base/utf8.h"
 
 namespace atrest::inspect {
-namespace {
 
-// In characters, each taken to be one column wide.
-size_t Width(std::string_view text) {
-  size_t width = 0;
-  for (; !text.empty(); ++width) {
-    text.remove_prefix(std::max<size_t>(Utf8Length(text), 1));
-  }
-  return width;
-}
-
-}  // namespace
+using terminal::ColumnsOf;
 
 void Table::Add(std::vector<std::string> row) {
   ATREST_CHECK(row.size() == columns_.size());
@@ -28,8 +17,8 @@ void Table::Add(std::vector<std::string> row) {
 std::vector<size_t> Table::Widths() const {
   std::vector<size_t> widths;
   for (size_t i = 0; i < columns_.size(); ++i) {
-    widths.push_back(Width(columns_[i].title));
-    for (const auto& row : rows_) widths[i] = std::max(widths[i], Width(row[i]));
+    widths.push_back(ColumnsOf(columns_[i].title));
+    for (const auto& row : rows_) widths[i] = std::max(widths[i], ColumnsOf(row[i]));
   }
   return widths;
 }
@@ -45,7 +34,7 @@ std::string Table::PrintFitted(size_t indent) const {
     size_t* widest = nullptr;
     for (size_t i = 0; i < widths.size(); ++i) {
       const bool can_shrink =
-          columns_[i].align == Align::kLeft && widths[i] > Width(columns_[i].title);
+          columns_[i].align == Align::kLeft && widths[i] > ColumnsOf(columns_[i].title);
       if (can_shrink && (widest == nullptr || widths[i] > *widest)) widest = &widths[i];
     }
     if (widest == nullptr) break;
@@ -65,7 +54,7 @@ std::string Table::PrintRows(size_t indent, const std::vector<size_t>& widths) c
   const auto print_row = [&](const std::vector<std::string>& row) {
     std::string line(indent, ' ');
     for (size_t i = 0, at = indent; i < row.size(); at += widths[i++] + 2) {
-      const size_t width = Width(row[i]);
+      const size_t width = ColumnsOf(row[i]);
       if (width <= widths[i]) {
         const std::string fill(widths[i] - width, ' ');
         line += (columns_[i].align == Align::kRight ? fill + row[i] : row[i] + fill) + "  ";
@@ -75,7 +64,7 @@ std::string Table::PrintRows(size_t indent, const std::vector<size_t>& widths) c
         end_line(line);
         line.assign(indent + 4, ' ');
       }
-      line += terminal::Wrap(row[i], Width(line), indent + 4);
+      line += terminal::Wrap(row[i], ColumnsOf(line), indent + 4);
       end_line(line);
       line.assign(at + widths[i] + 2, ' ');
     }

@@ -62,6 +62,17 @@ class SavedFailureTest(ProgramTest):
         folder = self.saved("jetstream/disk/erased", "jetstream")
         self.assertIn("cannot check", self.reproduce(UNKNOWN, folder))
 
+    def test_ciphertext_with_a_new_nonce_is_the_same_failure(self):
+        folder = self.saved("crypto/tampering/detect_off", "reference")
+        self.reproduce(REPRODUCED, folder, REFERENCE)
+
+    def test_a_step_that_cannot_be_scripted_is_named_and_another_report_is_suggested(self):
+        _, document = self.report("run", "jetstream/backup/restore", "jetstream/disk/reload",
+                                  "--target", "jetstream", "--keep", self.folder / "run")
+        self.assertIn("disk/reload/REPORT.md", json.dumps(document))
+        self.assertRegex((self.folder / "run/jetstream/backup/restore/REPORT.md").read_text(),
+                         r"cannot perform .*step 7 \(restore ORDERS.* by hand")
+
     def test_a_scenario_that_passes_has_no_report(self):
         self.assertFalse((self.saved(ROUND_TRIP, "inproc") / "REPORT.md").exists())
 
@@ -79,8 +90,13 @@ class SavedFailureTest(ProgramTest):
         adapter = f"{sys.executable} -B {ROOT}/adapters/python/adapter.py"
         careless = self.write("careless.sh",
                               f"sed -u 's/\"encrypt\":true/\"encrypt\":false/' | {adapter}\n")
-        folder = self.saved(ROUND_TRIP, f"stdio:sh {careless}")
-        self.reproduce(REPRODUCED, folder)
+        folder = self.saved(ROUND_TRIP, f"stdio:PASSWORD=hunter2 sh {careless}",
+                            "--markdown", self.folder / "summary.md")
+        for path in (folder / "REPORT.md", folder / "reproduce.sh", self.folder / "summary.md"):
+            self.assertNotIn("hunter2", path.read_text())
+        self.assertIn("command is missing", self.reproduce(UNKNOWN, folder))
+        self.reproduce(REPRODUCED, folder, f"sh {careless}")
+        self.assertIn("\nnote_leaks ", (folder / "reproduce.sh").read_text())
         self.reproduce(NOT_REPRODUCED, folder, adapter)
 
     def test_the_texts_of_a_scenario_stay_text(self):
@@ -96,7 +112,8 @@ class SavedFailureTest(ProgramTest):
             "title": text, "requirement": ["J-acked-stored"], "suite": "conformance",
             "level": "MUST", "needs": ["file", "jetstream"], "keys": {"K": f"key {text}"},
             "steps": [{"start": {"key_option": "K"}}, {"make_stream": {"stream": "S"}},
-                      {"publish": {"channel": "S", "payloads": [text, "@a", "", "\0\n\u00e9\0"]}},
+                      {"publish": {"channel": "S",
+                                   "payloads": [text, "\0long" * 2000, "@a", "", "\0\n\u00e9\0"]}},
                       {"read": {"channel": "S", "from": "first"}, "as": "all"}],
             "expect": [{"step": "all", "receives": []}]}))
         folder = self.saved("own/texts", "jetstream", "--root", root)

@@ -22,6 +22,7 @@ verdict::RunSummary SummaryOf(const FileArguments& arguments, const shrink::Benc
   verdict::RunSummary summary;
   summary.target = runner::ShownTarget(arguments.target.name, probe->Info());
   summary.target_version = probe->Info().version;
+  summary.own_name = probe->Info().name;
   summary.harness_version = suite::kVersion;
   summary.configuration = {{"seed", std::to_string(arguments.seed)}};
   return summary;

@@ -10,6 +10,7 @@
 #include <set>
 #include <string_view>
 
+#include "harness/base/terminal.h"
 #include "harness/cli/number_values.h"
 #include "harness/conformance/report/console_reporter.h"
 #include "harness/conformance/report/github_reporter.h"
@@ -113,11 +114,13 @@ report::ConsoleStyle ConsoleStyleFor(const ReportArguments& arguments) {
   style.each = arguments.each;
   style.has_scorecard = arguments.has_scorecard;
   style.is_terminal = ::isatty(STDOUT_FILENO) == 1 && ValueOf("TERM") != "dumb";
-  style.has_colours = !IsSet("NO_COLOR") && (style.is_terminal || IsSet("FORCE_COLOR"));
+  style.has_colours = terminal::HasColour(STDOUT_FILENO);
   winsize size = {};
   if (style.is_terminal && ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 &&
-      size.ws_col >= kColumnsMin)
+      size.ws_col >= kColumnsMin) {
     style.width = size.ws_col;
+    style.height = size.ws_row;
+  }
   return style;
 }
 

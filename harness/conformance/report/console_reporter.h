@@ -16,6 +16,7 @@ struct ConsoleStyle {
   size_t width = 80;          // columns of the terminal
   bool each = false;          // a line for each scenario, however many there are
   bool has_scorecard = true;  // false if one scorecard for several targets follows
+  size_t height = 0;          // lines of the terminal; 0 if unknown
 };
 
 class ConsoleReporter : public Reporter {

@@ -1,13 +1,22 @@
 #include "harness/conformance/report/console_scorecard.h"
 
 #include <algorithm>
+#include <map>
+#include <sstream>
 #include <string>
 
 #include "harness/base/printable.h"
+#include "harness/base/terminal.h"
 #include "harness/conformance/report/console_text.h"
 
 namespace atrest::report {
 namespace {
+
+using suite::DefectCost;
+using terminal::ColumnsOf;
+
+// Each layout needs fewer lines below the top of the table than the one before it.
+enum class CardLayout { kFull, kOthersFolded, kExposureFolded, kFoldedAboveTable };
 
 class ScorecardPrinter {
  public:
@@ -15,8 +24,30 @@ class ScorecardPrinter {
                    std::ostream& out)
       : cards_(cards), style_(style), out_(out) {}
 
-  void Table() const {
+  void Print(const ScorecardRules& rules, CardLayout layout) const {
+    std::vector<ScoredDefect> listed;
+    std::vector<ScoredDefect> folded;
+    for (const ScoredDefect& one : DefectsOf(cards_)) {
+      const bool folds =
+          (one.defect.cost == DefectCost::kOther && layout >= CardLayout::kOthersFolded) ||
+          (one.defect.cost == DefectCost::kExposed && layout >= CardLayout::kExposureFolded);
+      (folds ? folded : listed).push_back(one);
+    }
+    if (rules.rows.empty() && listed.empty() && folded.empty()) return;
+    const bool names_page = !listed.empty() && !listed.front().defect.id.empty();
+    const std::string aside = names_page ? "" : " (" + rules.page + ")";
     out_ << '\n';
+    if (layout == CardLayout::kFoldedAboveTable) Anchors(folded, aside);
+    if (!rules.rows.empty()) {
+      Table();
+      for (size_t target = 0; target < cards_.size(); ++target) Failures(target);
+    }
+    Defects(listed, rules.page);
+    if (layout != CardLayout::kFoldedAboveTable) Anchors(folded, aside);
+  }
+
+ private:
+  void Table() const {
     if (cards_.size() == 1) {
       OneTarget(cards_[0]);
     } else {
@@ -41,8 +72,14 @@ class ScorecardPrinter {
     More(failures.size() - shown);
   }
 
-  void Defects(const std::string& page) const {
-    const std::vector<ScoredDefect> all = DefectsOf(cards_);
+  void Anchors(const std::vector<ScoredDefect>& defects, const std::string& aside) const {
+    std::map<DefectCost, std::string> anchors;
+    for (const ScoredDefect& one : defects)
+      anchors[one.defect.cost] += " #" + one.defect.id + Marks(one);
+    for (const auto& [cost, text] : anchors) Item("", HeadingOf(cost) + aside + ":" + text);
+  }
+
+  void Defects(const std::vector<ScoredDefect>& all, const std::string& page) const {
     size_t id_width = 0;
     for (const ScoredDefect& one : all) id_width = std::max(id_width, one.defect.id.size());
     for (size_t first = 0, end = 0; first < all.size(); first = end) {
@@ -56,7 +93,6 @@ class ScorecardPrinter {
     }
   }
 
- private:
   static constexpr size_t kTitleWidth = 28;
   static constexpr size_t kResultWidth = 34;
   static constexpr size_t kShortResultWidth = 16;
@@ -120,18 +156,21 @@ class ScorecardPrinter {
     }
   }
 
-  void Defect(const ScoredDefect& one, size_t id_width) const {
+  std::string Marks(const ScoredDefect& one) const {
+    if (cards_.size() == 1) return "";
     std::string marks;
-    if (cards_.size() > 1) {
-      for (const size_t target : one.targets) marks += Mark(target);
-      marks += ' ';
-    }
+    for (const size_t target : one.targets) marks += Mark(target);
+    return marks;
+  }
+
+  void Defect(const ScoredDefect& one, size_t id_width) const {
+    const std::string marks = cards_.size() == 1 ? "" : Marks(one) + " ";
     Item(one.defect.id.empty() ? "  - " : "  #" + Left(one.defect.id, id_width + 1),
          marks + one.defect.summary);
   }
 
   void Heading(const std::string& text, const std::string& page = "") const {
-    out_ << '\n' << Paint(text, Colour::kBold);
+    out_ << Paint(text, Colour::kBold);
     if (!page.empty()) {
       const std::string aside = "(" + Printable(page) + ")";
       out_ << (ColumnsOf(text + aside) < style_.width ? ' ' : '\n') << aside;
@@ -155,12 +194,24 @@ class ScorecardPrinter {
 
 void PrintScorecards(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
                      const ConsoleStyle& style, std::ostream& out) {
-  const ScorecardPrinter printer(cards, style, out);
-  if (!rules.rows.empty()) {
-    printer.Table();
-    for (size_t target = 0; target < cards.size(); ++target) printer.Failures(target);
+  const auto text_of = [&](CardLayout layout) {
+    std::ostringstream text;
+    ScorecardPrinter(cards, style, text).Print(rules, layout);
+    return text.str();
+  };
+  if (style.each || rules.rows.empty()) {
+    out << text_of(CardLayout::kFull);
+    return;
   }
-  printer.Defects(rules.page);
+  constexpr size_t kLinesAfter = 3;  // The totals, the exit code and the shell's prompt.
+  std::string text;
+  for (const CardLayout layout :
+       {CardLayout::kOthersFolded, CardLayout::kExposureFolded, CardLayout::kFoldedAboveTable}) {
+    text = text_of(layout);
+    const auto lines = static_cast<size_t>(std::ranges::count(text, '\n'));
+    if (style.height == 0 || lines + kLinesAfter <= style.height) break;
+  }
+  out << text;
 }
 
 }  // namespace atrest::report

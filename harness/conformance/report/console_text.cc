@@ -4,8 +4,12 @@
 #include <cmath>
 #include <sstream>
 
+#include "harness/base/terminal.h"
+
 namespace atrest::report {
 namespace {
+
+using terminal::ColumnsOf;
 
 constexpr const char* kCodes[] = {"31", "33", "32", "1", "2"};
 constexpr double kSecondsInMinute = 60;
@@ -15,11 +19,6 @@ constexpr double kSecondsInMinute = 60;
 std::string Painted(const std::string& text, Colour colour, bool is_on) {
   if (!is_on) return text;
   return std::string("\x1b[") + kCodes[static_cast<size_t>(colour)] + "m" + text + "\x1b[0m";
-}
-
-size_t ColumnsOf(const std::string& text) {
-  return static_cast<size_t>(std::ranges::count_if(
-      text, [](char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }));
 }
 
 std::string Paragraph(const std::string& head, const std::string& text, size_t indent,

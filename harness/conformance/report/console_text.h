@@ -12,9 +12,6 @@ enum class Colour { kRed, kYellow, kGreen, kBold, kFaint };
 // TEXT in COLOUR where IS_ON; else as it is.
 std::string Painted(const std::string& text, Colour colour, bool is_on);
 
-// How many columns UTF-8 text takes, where no character takes two.
-size_t ColumnsOf(const std::string& text);
-
 // TEXT behind a HEAD of INDENT columns; further lines, which begin with as many blanks, where it is
 // wider than WIDTH (0: never). Ends with a line end.
 std::string Paragraph(const std::string& head, const std::string& text, size_t indent,

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <string>
-#include <string_view>
 
+#include "harness/base/markdown.h"
 #include "harness/base/printable.h"
 #include "harness/conformance/report/console_text.h"
 #include "harness/conformance/report/explanation.h"
@@ -16,22 +16,16 @@ namespace {
 constexpr size_t kMarkdownItemsMax = 50;
 constexpr size_t kMarkdownTextMax = 500;
 
-std::string MarkdownLiteral(const std::string& text) {
-  constexpr std::string_view kMarkup = "\\`*_[]<>|&~#$!@";
-  std::string escaped;
-  for (const char c : Shortened(Printable(text), kMarkdownTextMax)) {
-    if (kMarkup.find(c) != std::string_view::npos) escaped += '\\';
-    escaped += c;
-  }
-  return escaped;
+std::string ShortMarkdown(const std::string& text) {
+  return EscapedMarkdown(Shortened(Printable(text), kMarkdownTextMax));
 }
 
 void WriteMarkdownList(const std::string& heading, const std::vector<std::string>& items,
                        std::ostream& out) {
   if (items.empty()) return;
-  out << "\n### " << MarkdownLiteral(heading) << "\n\n";
+  out << "\n### " << ShortMarkdown(heading) << "\n\n";
   for (size_t i = 0; i < std::min(items.size(), kMarkdownItemsMax); ++i)
-    out << "- " << MarkdownLiteral(items[i]) << '\n';
+    out << "- " << ShortMarkdown(items[i]) << '\n';
   if (items.size() > kMarkdownItemsMax)
     out << "- and " << items.size() - kMarkdownItemsMax << " more\n";
 }
@@ -39,11 +33,11 @@ void WriteMarkdownList(const std::string& heading, const std::vector<std::string
 void WriteMarkdownRows(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
                        std::ostream& out) {
   out << "\n| Question |";
-  for (const Scorecard& card : cards) out << ' ' << MarkdownLiteral(card.target) << " |";
+  for (const Scorecard& card : cards) out << ' ' << ShortMarkdown(card.target) << " |";
   out << "\n|---|";
   for (size_t i = 0; i < cards.size(); ++i) out << "---|";
   for (size_t row = 0; row < rules.rows.size(); ++row) {
-    out << "\n| " << MarkdownLiteral(rules.rows[row].title) << " |";
+    out << "\n| " << ShortMarkdown(rules.rows[row].title) << " |";
     for (const Scorecard& card : cards) {
       const std::string counts = CountsText(card.rows[row].counts);
       out << " **" << card.rows[row].text << "**" << (counts.empty() ? "" : "; ") << counts << " |";
@@ -55,7 +49,7 @@ void WriteMarkdownRows(const std::vector<Scorecard>& cards, const ScorecardRules
 
 std::string MarkdownDefectLabel(const std::string& id, const ScorecardRules& rules) {
   if (rules.page_url.empty()) return id;
-  return "[" + id + "](<" + MarkdownLiteral(rules.page) + "#" + id + ">)";
+  return "[" + id + "](<" + ShortMarkdown(rules.page) + "#" + id + ">)";
 }
 
 void WriteMarkdownDefects(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
@@ -67,8 +61,8 @@ void WriteMarkdownDefects(const std::vector<Scorecard>& cards, const ScorecardRu
       out << "\n### " << HeadingOf(defect.cost) << "\n\n";
     out << "- ";
     if (!defect.id.empty()) out << MarkdownDefectLabel(defect.id, rules) << ": ";
-    out << MarkdownLiteral(defect.summary);
-    if (cards.size() > 1) out << " (" << MarkdownLiteral(TargetsText(all[i], cards)) << ')';
+    out << ShortMarkdown(defect.summary);
+    if (cards.size() > 1) out << " (" << ShortMarkdown(TargetsText(all[i], cards)) << ')';
     out << '\n';
   }
 }
@@ -88,7 +82,7 @@ void WriteMarkdown(const std::vector<verdict::RunSummary>& runs, const Scorecard
     const Headline headline = HeadlineOf(runs[i]);
     const bool has_defects = headline.mood == Headline::Mood::kGood && !cards[i].defects.empty();
     out << "\n**" << headline.word << (has_defects ? " with known defects" : "") << "** on "
-        << MarkdownLiteral(cards[i].target) << ". " << CountsLine(runs[i]) << ".\n";
+        << ShortMarkdown(cards[i].target) << ". " << CountsLine(runs[i]) << ".\n";
   }
   if (!rules.rows.empty()) WriteMarkdownRows(cards, rules, out);
   for (size_t i = 0; i < runs.size(); ++i) {

@@ -62,6 +62,8 @@ std::string FailureSentence(const std::string& message) {
 
 // A name that the user chose stays in the title, because it tells several targets apart.
 std::string ScorecardTitle(const RunSummary& summary) {
+  // An adapter's command may contain the user's secrets.
+  if (summary.target.starts_with("stdio:")) return summary.own_name + " " + summary.target_version;
   constexpr std::string_view kBanner = "nats-server: v";
   std::string version = summary.target_version;
   if (version.starts_with(kBanner)) {
@@ -162,6 +164,7 @@ class Scorer {
     const auto& patterns = rules_.rows[row].evidence;
     const auto matches = [&](const auto& it) { return suite::MatchesGlob(it, verdict.scenario); };
     if (verdict.suite != verdict::Suite::kCompatibility && verdict.kind != Kind::kSkipped &&
+        std::ranges::none_of(rules_.rows[row].not_evidence, matches) &&
         (patterns.empty() || std::ranges::any_of(patterns, matches)))
       (HasPassed(verdict) ? evidence_[row].is_shown : evidence_[row].is_contradicted) = true;
     return row;
@@ -277,7 +280,11 @@ std::vector<Scorecard> ScorecardsOf(const std::vector<RunSummary>& runs,
                                     const ScorecardRules& rules) {
   std::vector<Scorecard> cards;
   cards.reserve(runs.size());
-  for (const RunSummary& run : runs) cards.push_back(ScorecardOf(run, rules));
+  std::map<std::string, size_t> uses;
+  for (const RunSummary& run : runs) ++uses[cards.emplace_back(ScorecardOf(run, rules)).target];
+  for (size_t i = 0; i < cards.size(); ++i) {
+    if (uses[cards[i].target] > 1) cards[i].target += " (target " + std::to_string(i + 1) + ")";
+  }
   return cards;
 }
 

@@ -66,6 +66,38 @@ TEST_F(ScorecardTest, ARowHoldsOnlyIfAScenarioHasShownIt) {
   EXPECT_EQ(TextOf("wrong-key"), "FAILS in 1 scenario");
 }
 
+TEST_F(ScorecardTest, NoRowHoldsOnScenariosThatDoNotTestItsQuestion) {
+  Add("crypto/tampering/detect_lookalike_lost", "H-loss-reported");
+  Add("crypto/tampering/detect_off", "H-off-noticed");
+  Add("crypto/ideal/head_of_line", "H-head-of-line");
+  EXPECT_EQ(TextOf("tampering"), "not tested");
+  EXPECT_EQ(TextOf("plaintext-store"), "partly tested");
+  EXPECT_EQ(TextOf("wrong-key"), "partly tested");
+}
+
+TEST_F(ScorecardTest, AdaptersAreNamedWithoutTheirCommands) {
+  run.target = "stdio:PASSWORD=secret ./adapter";
+  run.own_name = "queue";
+  run.target_version = "1";
+  EXPECT_EQ(ScorecardOf(run, rules).target, "queue 1");
+  EXPECT_EQ(ScorecardsOf({run, run}, rules).at(1).target, "queue 1 (target 2)");
+}
+
+TEST_F(ScorecardTest, LesserDefectsAreFoldedToFitTheTerminal) {
+  for (const char* id : {"js-1", "js-25", "js-26", "js-27"})
+    Add(id, "J-kept", Kind::kFail, std::string("server-defects.md#") + id);
+  const auto printed = [&](const ConsoleStyle& style) {
+    std::ostringstream out;
+    PrintScorecards({ScorecardOf(run, rules)}, rules, style, out);
+    return out.str();
+  };
+  EXPECT_THAT(printed({.each = true, .height = 10}), HasSubstr("#js-25 Raft logs"));
+  EXPECT_THAT(printed({}), HasSubstr("in plaintext.\nOther known defects: #js-25\n"));
+  EXPECT_EQ(printed({.height = 21}), printed({}));
+  EXPECT_THAT(printed({.height = 20}), HasSubstr("or keys: #js-26 #js-27\n"));
+  EXPECT_THAT(printed({.height = 17}), testing::EndsWith("deletes the whole stream.\n"));
+}
+
 TEST_F(ScorecardTest, PayloadsAreEncryptedOnlyIfTheDiskWasSearched) {
   Add("in_memory", "J-encrypted");
   EXPECT_EQ(TextOf("payloads"), "partly tested");

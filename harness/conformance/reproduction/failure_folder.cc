@@ -33,6 +33,12 @@ Status WriteFailure(const Failure& failure, const Launcher& launcher, env::FileS
   return {};
 }
 
+bool HasDecidingScript(env::FileSystem& files, const std::string& folder) {
+  constexpr uint64_t kScriptMax = uint64_t{64} << 20;
+  const auto script = env::ReadWhole(files, folder + "/" + kScriptFile, kScriptMax);
+  return script.ok() && AsText(script.value()).ends_with(kDecidingEnd);
+}
+
 Status RemoveFailure(env::FileSystem& files, const std::string& folder) {
   for (const char* name : {kReportFile, kScriptFile, kFunctionsFile, kPayloadFolder})
     ATREST_TRY(files.RemoveAll(folder + "/" + name));

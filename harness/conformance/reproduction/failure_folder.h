@@ -63,6 +63,9 @@ bool IsScriptable(const scenario::Action& action, const Launcher& launcher);
 Status WriteFailure(const Failure& failure, const Launcher& launcher, env::FileSystem& files,
                     const std::string& folder);
 
+// Whether `folder` has a script that can tell if the failure is reproduced.
+bool HasDecidingScript(env::FileSystem& files, const std::string& folder);
+
 // Removes what WriteFailure has written, and nothing else.
 Status RemoveFailure(env::FileSystem& files, const std::string& folder);
 

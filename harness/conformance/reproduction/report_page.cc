@@ -1,9 +1,8 @@
 #include "harness/conformance/reproduction/report_page.h"
 
 #include <algorithm>
-#include <cctype>
-#include <string_view>
 
+#include "harness/base/markdown.h"
 #include "harness/base/printable.h"
 #include "harness/base/version.h"
 #include "harness/drivers/server/fill_in.h"
@@ -11,18 +10,7 @@
 namespace atrest::reproduction {
 namespace {
 
-std::string EscapedMarkdown(const std::string& text) {
-  constexpr std::string_view kSpecial = "\\`*_[]<>&#|~$@";
-  std::string escaped;
-  for (const char c : report::Printable(text)) {
-    // An underscore within a word cannot begin an emphasis.
-    const bool is_in_word = c == '_' && !escaped.empty() &&
-                            std::isalnum(static_cast<unsigned char>(escaped.back())) != 0;
-    if (kSpecial.find(c) != std::string_view::npos && !is_in_word) escaped += '\\';
-    escaped += c;
-  }
-  return escaped;
-}
+using report::EscapedMarkdown;
 
 // The last lines, as an indented block, which no contents can end.
 std::string CodeBlock(const std::vector<std::string>& lines) {

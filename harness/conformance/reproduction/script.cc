@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <utility>
 
 #include "harness/base/print_json.h"
@@ -29,6 +30,11 @@ constexpr char kScriptHead[] = R"sh(#!/usr/bin/env bash
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd) && source "$here/functions.sh" || exit 2
 )sh";
 
+constexpr char kByHand[] =
+    " To see the failure, perform all of the report's steps by hand on an empty store, and look "
+    "for what it lists under \"Seen\". Running the server under strace -f -y -s 4096 also shows "
+    "what it writes to temporary files.";
+
 std::string CommandWith(const std::string& name, std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), name);
   return BashCommand(std::move(arguments));
@@ -48,7 +54,8 @@ class ScriptWriter {
     for (size_t i = 0; i < failure_.transcript.size() && script_.limit.empty(); ++i)
       steps += Step(i);
     steps += Ending();
-    const std::string setup = launcher_.program ? ServerSetup() : AdapterSetup();
+    const std::string setup =
+        launcher_.program ? PublishedHashes() + ServerSetup() : AdapterSetup();
     script_.files[kScriptFile] = kScriptHead + HiddenKeys() + setup + steps;
     script_.files.merge(payloads_);
     return std::move(script_);
@@ -65,11 +72,56 @@ class ScriptWriter {
     return "keys=(" + Join(words, " ") + ")  # They are hidden in the output.\n";
   }
 
+  // Without this list, all payloads come from the saved store, and their hashes do not vary.
+  std::string PublishedHashes() const {
+    std::set<std::string> hashes;
+    bool publishes = false;
+    for (size_t i = 0; i < failure_.transcript.size(); ++i) {
+      const auto* step = scenario::As<scenario::Publish>(failure_.transcript[i].action);
+      if (step == nullptr) continue;
+      publishes = i >= failure_.first_step;
+      for (const std::string& payload : step->payloads) hashes.insert(ShownHashOf(payload));
+    }
+    hashes.erase("");
+    return publishes ? CommandWith("published_hashes", {hashes.begin(), hashes.end()}) : "";
+  }
+
+  // A later start may remove the plaintext. If any start lacks a key, only the final store counts.
+  std::string SearchAfterStop() const {
+    const auto lacks_key = [](const Exchange& step) {
+      const auto* start = scenario::As<scenario::Start>(step.action);
+      return start != nullptr && !start->settings.key_option && !start->settings.key_variable;
+    };
+    const auto& leak = failure_.leak;
+    if (!leak || leak->path.empty() || std::ranges::any_of(failure_.transcript, lacks_key))
+      return "";
+    return BashCommand({"note_leaks", leak->text, leak->path});
+  }
+
+  std::string StepName(size_t index) const {
+    return "step " + std::to_string(index + 1) + " (" +
+           report::Printable(DescribeStep(failure_.transcript[index])) + ")";
+  }
+
+  std::string WhyUndecided() const {
+    std::vector<std::string> omitted;
+    for (size_t i = 0; i < failure_.first_step; ++i) {
+      if (!IsScriptable(failure_.transcript[i].action, launcher_)) omitted.push_back(StepName(i));
+    }
+    if (omitted.empty()) {
+      return "The script performs the steps, but cannot check this kind of failure. To see it, "
+             "look for what the report lists under \"Seen\" in the script's output, and in the "
+             "logs and the store that it leaves. Encrypted files must be decrypted first.";
+    }
+    return "The script cannot show this failure, because it cannot perform " +
+           Join(omitted, " or ") + ". It only repeats the later steps." + kByHand;
+  }
+
+  // The adapter's command is left out, because it may contain the user's secrets.
   std::string AdapterSetup() {
-    script_.usage = "bash reproduce.sh " + BashWord(launcher_.adapter);
+    script_.usage = "bash reproduce.sh 'COMMAND THAT STARTS THE ADAPTER'";
     script_.files[kFunctionsFile] = std::string(kStepFunctions) + kAdapterFunctions;
-    return "adapter=${1:-" + BashWord(launcher_.adapter) +
-           "}\nhello=" + BashWord(JsonText(driver::HelloRequest())) + "\n" +
+    return "use_adapter \"$1\"\nhello=" + BashWord(JsonText(driver::HelloRequest())) + "\n" +
            BashCommand({"begin", failure_.first_store});
   }
 
@@ -110,13 +162,14 @@ class ScriptWriter {
     if (IsScriptable(step.action, launcher_))
       commands = launcher_.program ? OnServer(step) : OnAdapter(step.action);
     if (!commands.ok()) {
-      script_.limit = "The script stops before step " + number + ", because " +
-                      commands.status().message() + ".";
+      script_.limit = "The script stops before " + StepName(index) + ", because " +
+                      commands.status().message() + "." + kByHand;
       return "";
     }
     const std::string text =
         "\n" + BashCommand({"step", number + ". " + report::Printable(DescribeStep(step))}) +
-        commands.value();
+        commands.value() +
+        (scenario::Is<scenario::Stop, scenario::Kill>(step.action) ? SearchAfterStop() : "");
     if (!launcher_.program) return text + CommandWith("reported", step.answer);
     can_decide_ = can_decide_ || step.shows_failure;
     return text + (step.has_ended ? "await_end\n" : "") +
@@ -180,11 +233,7 @@ class ScriptWriter {
   }
 
   std::string Ending() {
-    if (script_.limit.empty() && !can_decide_ && !failure_.leak) {
-      script_.limit =
-          "The script performs the steps, but cannot check this kind of failure. Compare the "
-          "answers, the log and the store with the report.";
-    }
+    if (script_.limit.empty() && !can_decide_ && !failure_.leak) script_.limit = WhyUndecided();
     if (!script_.limit.empty()) return "\n" + BashCommand({"hand_over", script_.limit});
     std::string text;
     if (const auto& leak = failure_.leak) {
@@ -192,10 +241,12 @@ class ScriptWriter {
               (leak->path.empty() ? BashCommand({"search_logs", leak->text})
                                   : BashCommand({"search", leak->text, leak->path})) +
               "failure found\n";
+      // The server writes its auxiliary files in the background, and may skip a short-lived state.
+      if (leak->path.starts_with("store/")) text += "depends_on_timing=yes\n";
     } else if (failure_.is_silent) {
       text += "\nstep 'Search the log for a warning'\ncheck_warnings\nfailure 'no warning'\n";
     }
-    return text + "\nconclude\n";
+    return text + kDecidingEnd;
   }
 
   const Failure& failure_;

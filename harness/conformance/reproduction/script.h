@@ -12,6 +12,7 @@ namespace atrest::reproduction {
 
 inline constexpr char kScriptFile[] = "reproduce.sh";
 inline constexpr char kFunctionsFile[] = "functions.sh";
+inline constexpr char kDecidingEnd[] = "\nconclude\n";  // Ends every script that can decide.
 
 struct Script {
   FolderFiles files = {};        // It is empty if there is no script.

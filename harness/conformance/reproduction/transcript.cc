@@ -10,14 +10,12 @@ namespace {
 
 // This must agree with `describe` in shell/server.sh.
 std::string DescribeDelivery(const verdict::Delivery& message) {
-  constexpr size_t kTextMax = 60;
-  constexpr size_t kHashDigits = 12;
   const std::string& payload = message.payload;
   const std::string head =
       "message " + std::to_string(message.sequence) + " on " + message.subject + ": ";
-  if (payload.size() <= kTextMax && IsPrintableAscii(payload)) return head + '"' + payload + '"';
-  return head + std::to_string(payload.size()) + " bytes, SHA-256 " +
-         ToHex(stores::Sha256({AsBytes(payload)})).substr(0, kHashDigits);
+  const std::string hash = ShownHashOf(payload);
+  if (hash.empty()) return head + '"' + payload + '"';
+  return head + std::to_string(payload.size()) + " bytes, SHA-256 " + hash;
 }
 
 std::vector<std::string> AnswerLines(const verdict::Outcome& outcome) {
@@ -50,6 +48,13 @@ std::vector<std::string> AnswerLines(const verdict::Outcome& outcome) {
 }
 
 }  // namespace
+
+std::string ShownHashOf(const std::string& payload) {
+  constexpr size_t kTextMax = 60;
+  constexpr size_t kHashDigits = 12;
+  if (payload.size() <= kTextMax && IsPrintableAscii(payload)) return "";
+  return ToHex(stores::Sha256({AsBytes(payload)})).substr(0, kHashDigits);
+}
 
 Exchange ExchangeOf(const scenario::Action& action, const std::vector<verdict::Observation>& seen) {
   Exchange exchange{action};

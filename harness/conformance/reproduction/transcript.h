@@ -24,6 +24,9 @@ using Transcript = std::vector<Exchange>;
 // `seen` has an observation for each node of the step. REQUIRES: it is not empty.
 Exchange ExchangeOf(const scenario::Action& action, const std::vector<verdict::Observation>& seen);
 
+// The short hash that stands for a payload in an answer, or "" if it appears as text.
+std::string ShownHashOf(const std::string& payload);
+
 // "stop, on node a".
 std::string DescribeStep(const Exchange& exchange);
 

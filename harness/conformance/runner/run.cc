@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -362,22 +363,24 @@ Status RunAll(const std::vector<Scenario>& scenarios, const Context& context, In
 }
 
 // Names the report of a new failure if there is one, and otherwise that of a known defect.
+// Among those, it prefers one whose script can decide.
 void NoteSavedReports(const RunOptions& options, env::FileSystem& files,
                       verdict::RunSummary& summary) {
-  std::vector<std::string> reports;
+  std::multimap<std::pair<bool, bool>, std::string> reports;
   for (const Verdict& verdict : summary.verdicts) {
     const auto findings = BlamedFindings(verdict);
-    const std::string path =
-        options.keep + "/" + verdict.scenario + "/" + reproduction::kReportFile;
-    if (!findings.empty() && files.Exists(path))
-      reports.insert(findings.front().known.empty() ? reports.begin() : reports.end(), path);
+    const std::string folder = options.keep + "/" + verdict.scenario;
+    const std::string path = folder + "/" + reproduction::kReportFile;
+    if (findings.empty() || !files.Exists(path)) continue;
+    const bool is_known = !findings.front().known.empty();
+    reports.emplace(std::pair(is_known, !reproduction::HasDecidingScript(files, folder)), path);
   }
   if (reports.empty()) return;
   summary.notices.push_back(
       (reports.size() == 1 ? "The report for the server's maintainers is "
                            : std::to_string(reports.size()) +
                                  " reports for the server's maintainers were saved, such as ") +
-      reports.front());
+      reports.begin()->second);
 }
 
 }  // namespace

@@ -65,6 +65,7 @@ verdict::RunSummary BeginSummary(const RunOptions& options, const driver::Target
   verdict::RunSummary summary;
   summary.target = ShownTarget(options.target, info);
   summary.target_version = info.version;
+  summary.own_name = info.name;
   summary.harness_version = suite::kVersion;
   summary.configuration = options.configuration;
   summary.configuration["seed"] = std::to_string(options.seed);

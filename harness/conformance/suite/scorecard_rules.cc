@@ -50,7 +50,8 @@ void ParseScorecardRow(JsonCursor& object, ScorecardRules& rules) {
                         .requirements = OptionalTexts(object, "requirements"),
                         .scenarios = OptionalTexts(object, "scenarios"),
                         .evidence = OptionalTexts(object, "evidence"),
-                        .oracle = OptionalText(object, "oracle")});
+                        .oracle = OptionalText(object, "oracle"),
+                        .not_evidence = OptionalTexts(object, "not_evidence")});
 }
 
 void ParseDefect(JsonCursor& object, ScorecardRules& rules) {

@@ -26,6 +26,8 @@ struct ScorecardRow {
   std::vector<std::string> evidence = {};
   // If not empty, only this oracle can fail the row from a scenario of another row.
   std::string oracle = {};
+  // Scenarios that can fail the row, but can pass without answering its question.
+  std::vector<std::string> not_evidence = {};
 };
 
 // The worst comes first. A defect is unrated if only a user's list knows of it.

@@ -99,6 +99,7 @@ struct RunSummary {
   std::vector<Verdict> verdicts;  // in the order run
   // Sentences that every report shows, such as what the run could not check. They fail nothing.
   std::vector<std::string> notices = {};
+  std::string own_name = {};  // What the target calls itself.
 };
 
 // Whether a verdict is one that a list of known failures can hold.

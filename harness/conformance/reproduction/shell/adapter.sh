@@ -3,6 +3,11 @@
 
 requests=0
 
+use_adapter() {
+  adapter=$1
+  [[ $adapter ]] || give_up "The adapter's command is missing. Usage: bash reproduce.sh COMMAND"
+}
+
 launch() {
   rm -f "$work/requests" "$work/answers"
   mkfifo "$work/requests" "$work/answers"

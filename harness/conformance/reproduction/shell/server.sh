@@ -113,9 +113,15 @@ send() {
   cat "$work/out" && printf '\r\n'
 } 2>/dev/null >&3
 
-# read_bytes COUNT: copies bytes from the connection. A variable cannot hold zero bytes.
+# read_bytes COUNT: copies bytes from the connection. Bash reads one byte at a time, which is faster
+# than starting a process only for short messages. A variable cannot hold zero bytes.
 read_bytes() {
   local left=$1 part
+  if ((left > 4096)); then
+    timeout "$limit" head -c "$left" <&3 >"$work/part" &&
+      (($(wc -c <"$work/part") == left)) && cat "$work/part"
+    return
+  fi
   while ((left > 0)); do
     IFS= read -r -d '' -n "$left" -t "$limit" -u 3 part || return
     printf %s "$part"

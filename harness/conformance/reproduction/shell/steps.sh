@@ -8,7 +8,8 @@ fi
 export LC_ALL=C
 limit=${TIMEOUT:-30}  # The number of seconds to wait for a start or an answer.
 declare -A pids=()    # The running processes, by node.
-answer=() repeated=0 changed=0 doubts=0
+declare -A leaks=()   # The files in which plaintext was found.
+answer=() repeated=0 changed=0 doubts=0 published='' depends_on_timing=''
 
 give_up() {
   printf '\nUNKNOWN: %s\n' "$1"
@@ -64,6 +65,10 @@ step() {
 
 say() { answer+=("$1"); }
 
+# published_hashes HASH...: any other payload may be ciphertext with a random nonce, and is compared
+# only by its length.
+published_hashes() { published=" $* "; }
+
 # Texts contain paths and differ by release. An error is therefore compared by its code, and the
 # reason why a server has ended by its last word.
 comparable() {
@@ -73,6 +78,8 @@ comparable() {
       error:*\(1????\)) line="error ${line##* }" ;;
       error:*) line=error ;;
       refused:* | crashed:*) line=${line% \[recovered*} line="ended ${line##*[ /]}" ;;
+      message*' bytes, SHA-256 '*[0-9a-f])
+        [[ ! $published || $published == *" ${line##* } "* ]] || line=${line%,*} ;;
     esac
     printf '%s\n' "$line"
   done
@@ -100,12 +107,19 @@ failure() {
   fi
 }
 
-# search TEXT PATH...: looks for plaintext in the working directory.
+# note_leaks TEXT PATH...: looks for plaintext in the working directory.
+note_leaks() {
+  local file
+  while IFS= read -r file; do
+    leaks[$file]=yes
+  done < <(cd "$work" && grep -rlsF -e "$1" -- "${@:2}")
+}
+
+# search TEXT PATH...: answers whether plaintext is found now, or was found earlier.
 search() {
-  local files
-  mapfile -t files < <(cd "$work" && grep -rlsF -e "$1" -- "${@:2}")
-  show_lines 'in ' "${files[@]}"
-  if ((${#files[@]})); then say found; else say 'not found'; fi
+  note_leaks "$@"
+  show_lines 'in ' "${!leaks[@]}"
+  if ((${#leaks[@]})); then say found; else say 'not found'; fi
 }
 
 search_logs() { search "$1" "$work"/*.log; }
@@ -144,6 +158,7 @@ conclude() {
   fi
   ((doubts == 0)) || give_up 'The steps went differently, but the server may still be at fault.'
   ((${#nodes[@]} < 2)) || give_up 'The failure did not show, but it may depend on the leader.'
+  [[ ! $depends_on_timing ]] || give_up 'The failure did not show, but it may depend on timing.'
   printf '\nNOT REPRODUCED: The server behaves differently. Compare its answers with\n'
   printf '"Expected" in REPORT.md.\n'
   exit 0
