@@ -69,8 +69,8 @@ class SavedFailureTest(ProgramTest):
     def test_a_step_that_cannot_be_scripted_is_named_and_another_report_is_suggested(self):
         _, document = self.report("run", "jetstream/backup/restore", "jetstream/disk/reload",
                                   "--target", "jetstream", "--keep", self.folder / "run")
-        self.assertIn("disk/reload/REPORT.md", json.dumps(document))
-        self.assertRegex((self.folder / "run/jetstream/backup/restore/REPORT.md").read_text(),
+        self.assertIn("/disk/reload/REPORT.md", json.dumps(document))
+        self.assertRegex((self.folder / "run/jetstream/backup/restore" / "REPORT.md").read_text(),
                          r"cannot perform .*step 7 \(restore ORDERS.* by hand")
 
     def test_a_scenario_that_passes_has_no_report(self):
@@ -91,8 +91,8 @@ class SavedFailureTest(ProgramTest):
         careless = self.write("careless.sh",
                               f"sed -u 's/\"encrypt\":true/\"encrypt\":false/' | {adapter}\n")
         folder = self.saved(ROUND_TRIP, f"stdio:PASSWORD=hunter2 sh {careless}",
-                            "--markdown", self.folder / "summary.md")
-        for path in (folder / "REPORT.md", folder / "reproduce.sh", self.folder / "summary.md"):
+                            "--markdown", self.folder / "summary")
+        for path in (folder / "REPORT.md", folder / "reproduce.sh", self.folder / "summary"):
             self.assertNotIn("hunter2", path.read_text())
         self.assertIn("command is missing", self.reproduce(UNKNOWN, folder))
         self.reproduce(REPRODUCED, folder, f"sh {careless}")
