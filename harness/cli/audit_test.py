@@ -13,6 +13,7 @@ import unittest
 
 import jetstream_client
 import json_shapes
+import operator_setup
 import program
 
 GOLDEN = program.ROOT / "fixtures/jetstream"
@@ -147,6 +148,14 @@ class AuditTest(program.ProgramTest):
             report = self.audit(FAIL, source, *self.key)
             self.assertEqual(len(report["next_steps"][-1]["commands"]), count)
             self.follow_advice(report)
+
+    def test_only_a_signed_account_jwt_is_metadata(self):
+        store = self.copy("2.15.1/aes")
+        self.plant(store, "jwt/A.jwt", operator_setup.Operator().account().encode())
+        self.assertIn("account-jwt", exposures(self.audit(PASS, store, *self.key)))
+        for secret in (b"secret", b"\nsecret", b".secret"):
+            (store / "jwt/A.jwt").write_bytes(operator_setup.Operator().account().encode() + secret)
+            self.audit(UNKNOWN, store, *self.key)
 
     def test_says_if_nodes_are_left_out(self):
         nodes = self.copy("2.15.1/cluster-aes")

@@ -155,7 +155,8 @@ class AuditChecker {
       Note(name,
            {Disagreement::Kind::kFalseSafe, "reseal left plaintext in " + truth.file_with_payload});
     }
-    truth.should_pass = true;
+    // reseal copies a damaged Raft group as it is, and the audit cannot decode the damage.
+    truth.should_pass = setup_.nodes == 0 || !trial_.IsDamaged();
     return Audit(name + ", resealed", out, WithCurrentKey(keys, kUnusedKeyName), truth);
   }
 

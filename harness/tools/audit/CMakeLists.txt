@@ -10,6 +10,7 @@ atrest_library(harness_tools_audit
   TESTS ledger_test.cc jetstream/audit_test.cc
   DEPS harness_base harness_stores harness_stores_archive harness_stores_jetstream
        harness_stores_keys harness_stores_raftlog harness_stores_sql harness_stores_stan
+       harness_tools_analysis_jetstream_config
        reference_base reference_env nlohmann_json::nlohmann_json)
 atrest_fuzzer(harness_tools_audit_fuzz
   SOURCES directories_fuzz.cc

@@ -1,18 +1,29 @@
 #include "harness/tools/audit/stray_files.h"
 
 #include <memory>
+#include <nlohmann/json.hpp>
 
 #include "harness/stores/archive/gzip.h"
 #include "harness/stores/archive/packing.h"
 #include "harness/stores/archive/zstd_file.h"
 #include "harness/stores/jetstream/s2_file.h"
 #include "harness/stores/tree_source.h"
+#include "harness/tools/analysis/jetstream/config/jwt.h"
 #include "harness/tools/audit/jetstream/plaintext_search.h"
 #include "harness/tools/audit/piece_search.h"
 #include "harness/tools/audit/stan/audit.h"
 
 namespace atrest::audit {
 namespace {
+
+constexpr Cause kAccountJwt{"account-jwt", ByteClass::kPlaintextMetadata, Remedy::kNone,
+                            "The account resolver keeps the names and limits of accounts."};
+
+// The resolver's directory often lies in the store_dir, and reseal copies it.
+bool IsAccountJwt(const stores::TreeEntry& entry, stores::Source& file) {
+  return entry.path.ends_with(".jwt") && entry.size > 0 && entry.size <= analysis::kJwtBytesMax &&
+         analysis::VerifiedClaims(AsText(file.At(0, entry.size)), "account").ok();
+}
 
 // Returns null if the file is not compressed in a known way.
 std::unique_ptr<stores::archive::Expansion> OpenCompressed(stores::Tree& tree,
@@ -56,7 +67,9 @@ void AuditStrayFile(const Directory& directory, const stores::TreeEntry& entry, 
   const uint64_t end = settings.depth == Depth::kEveryByte ? INT64_MAX : kSearchPieceBytes;
   stores::TreeSource file(directory.tree, entry);
   Tally tally;
-  if (const auto contents = OpenCompressed(directory.tree, entry, file)) {
+  if (IsAccountJwt(entry, file)) {
+    tally.Add(kAccountJwt, {entry.size});
+  } else if (const auto contents = OpenCompressed(directory.tree, entry, file)) {
     const Amount found = SearchExpansion(*contents, end, search);
     if (found.bytes > 0) tally.Add(kStrayPlaintext, {entry.size, found.messages});
   } else {

@@ -1,5 +1,5 @@
 // Audits a file that no format recognises. It is searched for the plaintext messages of both kinds
-// of server, also if it is compressed. Whatever else it holds is unknown.
+// of server, also if it is compressed. Anything else but a signed account JWT is unknown.
 // Errors: none. A file that cannot be read is entered as such. Threads: one.
 #pragma once
 
