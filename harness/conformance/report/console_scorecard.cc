@@ -18,11 +18,13 @@ using terminal::ColumnsOf;
 // Each layout needs fewer lines below the top of the table than the one before it.
 enum class CardLayout { kFull, kOthersFolded, kExposureFolded, kFoldedAboveTable };
 
+constexpr size_t kCardItemsMax = 5;
+
 class ScorecardPrinter {
  public:
-  ScorecardPrinter(const std::vector<Scorecard>& cards, const ConsoleStyle& style,
+  ScorecardPrinter(const std::vector<Scorecard>& cards, const ConsoleStyle& style, size_t items_max,
                    std::ostream& out)
-      : cards_(cards), style_(style), out_(out) {}
+      : cards_(cards), style_(style), items_max_(items_max), out_(out) {}
 
   void Print(const ScorecardRules& rules, CardLayout layout) const {
     std::vector<ScoredDefect> listed;
@@ -98,7 +100,6 @@ class ScorecardPrinter {
   static constexpr size_t kShortResultWidth = 16;
   static constexpr size_t kCountWidth = 8;
   static constexpr size_t kColumnWidth = 2 + kShortResultWidth + kCountWidth;
-  static constexpr size_t kItemsMax = 5;
   static constexpr size_t kSummaryMax = 200;
 
   static std::string Padding(const std::string& text, size_t width) {
@@ -180,13 +181,14 @@ class ScorecardPrinter {
   void Item(const std::string& head, const std::string& text) const {
     out_ << Paragraph(head, Printable(text), head.size(), style_.is_terminal ? style_.width : 0);
   }
-  size_t Shown(size_t count) const { return style_.each ? count : std::min(count, kItemsMax); }
+  size_t Shown(size_t count) const { return style_.each ? count : std::min(count, items_max_); }
   void More(size_t count) const {
     if (count > 0) out_ << "  and " << count << " more; --verbose and --html show them\n";
   }
 
   const std::vector<Scorecard>& cards_;
   const ConsoleStyle& style_;
+  const size_t items_max_;  // Of the failures, and of the defects that only a list describes.
   std::ostream& out_;
 };
 
@@ -194,9 +196,9 @@ class ScorecardPrinter {
 
 void PrintScorecards(const std::vector<Scorecard>& cards, const ScorecardRules& rules,
                      const ConsoleStyle& style, std::ostream& out) {
-  const auto text_of = [&](CardLayout layout) {
+  const auto text_of = [&](CardLayout layout, size_t items_max = kCardItemsMax) {
     std::ostringstream text;
-    ScorecardPrinter(cards, style, text).Print(rules, layout);
+    ScorecardPrinter(cards, style, items_max, text).Print(rules, layout);
     return text.str();
   };
   if (style.each || rules.rows.empty()) {
@@ -205,12 +207,17 @@ void PrintScorecards(const std::vector<Scorecard>& cards, const ScorecardRules& 
   }
   constexpr size_t kLinesAfter = 3;  // The totals, the exit code and the shell's prompt.
   std::string text;
+  const auto fits = [&] {
+    const auto lines = static_cast<size_t>(std::ranges::count(text, '\n'));
+    return style.height == 0 || lines + kLinesAfter <= style.height;
+  };
   for (const CardLayout layout :
        {CardLayout::kOthersFolded, CardLayout::kExposureFolded, CardLayout::kFoldedAboveTable}) {
     text = text_of(layout);
-    const auto lines = static_cast<size_t>(std::ranges::count(text, '\n'));
-    if (style.height == 0 || lines + kLinesAfter <= style.height) break;
+    if (fits()) break;
   }
+  for (size_t items = kCardItemsMax - 1; items > 0 && !fits(); --items)
+    text = text_of(CardLayout::kFoldedAboveTable, items);
   out << text;
 }
 

@@ -98,6 +98,14 @@ TEST_F(ScorecardTest, LesserDefectsAreFoldedToFitTheTerminal) {
   EXPECT_THAT(printed({.height = 17}), testing::EndsWith("deletes the whole stream.\n"));
 }
 
+TEST_F(ScorecardTest, FailuresDoNotPushTheRowsOffTheScreen) {
+  for (const char* requirement : {"D-01", "D-14", "J-kept", "J-encrypted"})
+    Add(requirement, requirement, Kind::kFail).message = requirement;
+  std::ostringstream out;
+  PrintScorecards({ScorecardOf(run, rules)}, rules, {.height = 19}, out);
+  EXPECT_THAT(out.str(), HasSubstr("and 2 more"));
+}
+
 TEST_F(ScorecardTest, PayloadsAreEncryptedOnlyIfTheDiskWasSearched) {
   Add("in_memory", "J-encrypted");
   EXPECT_EQ(TextOf("payloads"), "partly tested");
