@@ -3,6 +3,7 @@ atrest_library(reference_server
     cluster_host.cc
     control_socket.cc
     event_log.cc
+    event_loop.cc
     fault_tolerance.cc
     heap.cc
     machine.cc

@@ -1,6 +1,6 @@
 // The control channel: a Unix socket on which a test tells a server to move its time or asks
 // whether it is done with what it got. One command a line, one answer a line; the commands are the
-// program's (program.h) and are described in docs/reference-server.md.
+// loop's (event_loop.h) and are described in docs/reference-server.md.
 // Bounds: kSessionsMax connections, kLineMax bytes a line; who breaks one is disconnected.
 // Ownership: borrows the io_context. The socket's file is removed at the end.
 // Errors: Status kIo. Threads: one.

@@ -106,7 +106,7 @@ class ProcessLogImpl : public ProcessLog, private Logger {
       : settings_(settings),
         clock_(clock),
         descriptor_(descriptor),
-        colored_(settings.file.empty() && IsCharacterDevice(descriptor)),
+        colored_(settings.file.empty() && !settings.sink && IsCharacterDevice(descriptor)),
         size_(settings.file.empty() ? 0 : SizeOf(descriptor)),
         nats_("", settings.nats_debug, settings.nats_trace, *this),
         streaming_("STREAM: ", settings.streaming_debug, settings.streaming_trace, *this) {
@@ -170,6 +170,8 @@ class ProcessLogImpl : public ProcessLog, private Logger {
   }
 
   void Write(const std::string& line) {
+    if (settings_.sink) settings_.sink(line);
+    if (settings_.sink && settings_.file.empty()) return;
     size_t done = 0;
     while (done < line.size()) {
       const ssize_t wrote = ::write(descriptor_, line.data() + done, line.size() - done);

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -26,6 +27,8 @@ struct LogSettings {
   bool nats_trace = false;       // and [TRC]
   bool streaming_debug = false;  // the streaming part's
   bool streaming_trace = false;
+  // If set, this receives every line, and nothing is written to stderr.
+  std::function<void(const std::string&)> sink = nullptr;
 };
 
 LogSettings LogSettingsOf(const Options& options);

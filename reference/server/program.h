@@ -1,5 +1,5 @@
-// A server process: the machine (machine.h) joined to sockets, signals, the clock, its log and pid
-// file; or a recorded session replayed. Not for reading options (options.h).
+// A server process: an event loop (event_loop.h) that signals control, or the replay of a recorded
+// session. Not for reading options (options.h).
 // Specification: options.md sections 4 to 6, wire.md 3.2.
 // Smaller differences from the real server than docs/reference-server.md names:
 //  - in a file, an integer out of range given as encryption key reads <hidden> in the error;
