@@ -133,6 +133,8 @@ atrest_python_test(server_monitoring SCRIPT reference/monitor/answers_test.py
   ARGS "$<TARGET_FILE:atrest-server>")
 atrest_python_test(server_cluster SCRIPT reference/server/cluster_test.py
   ARGS "$<TARGET_FILE:atrest-server>")
+atrest_python_test(server_partitions SCRIPT reference/server/partition_test.py
+  ARGS "$<TARGET_FILE:atrest-server>")
 atrest_python_test(server_sql SCRIPT reference/server/sql_test.py
   ARGS "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-database>")
 atrest_python_test(server_config SCRIPT reference/server/config_test.py

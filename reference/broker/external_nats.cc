@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -33,6 +34,7 @@ constexpr char kNoTls[] = "nats: secure connection not available";
 constexpr size_t kPendingMax = 64 << 20;
 
 struct ServerInfo {
+  std::set<std::string> connect_urls;
   size_t max_payload = 0;
   bool headers = false;
   bool tls_required = false;
@@ -49,6 +51,9 @@ Result<ServerInfo> ReadInfo(std::string_view json) {
   info.tls_required = text("tls_required") == "true";
   const std::string max_payload = text("max_payload");
   std::from_chars(max_payload.data(), max_payload.data() + max_payload.size(), info.max_payload);
+  if (const Json* const urls = document.Find("connect_urls")) {
+    for (const Json& url : urls->items) info.connect_urls.insert(url.text);
+  }
   return info;
 }
 
@@ -78,6 +83,7 @@ class ExternalImpl : public ExternalNats, public Link {
 
   Phase phase() const override { return phase_; }
   const Status& failure() const override { return failure_; }
+  uint64_t discovered_servers() const override { return discovered_servers_; }
   Status Start(int64_t now) override;
   std::optional<DialRequest> TakeDial() override;
   void Dialed(int64_t now, ConnectionId id) override;
@@ -140,6 +146,8 @@ class ExternalImpl : public ExternalNats, public Link {
   int64_t now_ = 0;
   std::map<std::string, std::string> auth_errors_;  // the last one, by URL
   std::map<uint64_t, std::string> subscriptions_;   // subject by handle
+  std::set<std::string> connect_urls_;
+  uint64_t discovered_servers_ = 0;
   LocalQueue queue_;
   bool queue_is_full_ = false;
 };
@@ -258,6 +266,9 @@ void ExternalImpl::Received(int64_t now, ConnectionId id, ByteView bytes) {
 void ExternalImpl::Handle(const wire::NatsServerInfo& info) {
   const Result<ServerInfo> read = ReadInfo(info.json);
   if (!read.ok()) return Drop(read.status().message());
+  for (const std::string& url : read.value().connect_urls)
+    discovered_servers_ += connect_urls_.contains(url) ? 0 : 1;
+  connect_urls_ = read.value().connect_urls;
   session_->info = read.value();
   if (std::exchange(session_->has_info, true)) return;
   if (session_->info.tls_required) return Drop(kNoTls);

@@ -56,6 +56,8 @@ class ExternalNats : public NatsSide {
   virtual Phase phase() const = 0;
   // REQUIRES: kFailed. The text behind "Failed to start: ".
   virtual const Status& failure() const = 0;
+  // Counts the addresses that have been added to `connect_urls` in the server's INFO so far.
+  virtual uint64_t discovered_servers() const = 0;
 
   // What is to be dialed now, if anything; asked again after every event and Tick. One of Dialed
   // and DialFailed must follow, within dial_timeout_ns of the options.

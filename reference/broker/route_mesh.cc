@@ -394,6 +394,7 @@ void RouteMesh::Register(Route& route, const RouteServer& server, const std::str
   }
   if (FindServer(server.id) != nullptr) return Close(route, "");  // there is one already
   route.server = server;
+  ++discovered_servers_;
   for (const auto& [interest, count] : own_) Put(route, InterestLine("RS+ ", interest));
   // A server that listens on all addresses names its host 0.0.0.0, which others cannot dial.
   const std::string& host = route.peer_ip.empty() ? server.host : route.peer_ip;

@@ -66,6 +66,8 @@ class RouteMesh {
   // Others reach this server on PORT of HOST from now on.
   void Start(int64_t now, const std::string& host, uint32_t port);
   const std::string& cluster_name() const { return name_; }
+  // Counts the routes that have been established so far.
+  uint64_t discovered_servers() const { return discovered_servers_; }
 
   // PEER_IP is the address at the other end of the connection, or empty if it is not known.
   void Accepted(int64_t now, ConnectionId id, std::string_view peer_ip = {});
@@ -125,6 +127,7 @@ class RouteMesh {
   bool is_dynamic_ = false;  // nobody has chosen the name
   bool is_started_ = false;
   int64_t now_ = 0;
+  uint64_t discovered_servers_ = 0;
   std::map<ConnectionId, std::unique_ptr<Route>> routes_;
   std::vector<std::unique_ptr<Target>> targets_;
   Target* dialing_ = nullptr;

@@ -161,7 +161,7 @@ constexpr OptionRow kRows[] = {
     {"cluster_advertise", kNone, "", kString, kNowhere, kRefused, kClustering},
     {"no_advertise", kNone, "", kBool, kNowhere, kRefused, kClustering},
     {"connect_retries", kNone, "", kInt, kNowhere, kRefused, kClustering},
-    {"", kStreaming, "partitioning", kBool, kNowhere, kRefused, "partitioning"},
+    {"", kStreaming, "partitioning", kBool, &O::partitioning},
     {"ft_group", kStreaming, "ft_group ft_group_name", kString, &O::ft_group},
     {"", kStreaming, "sql sql_options", kMap, kNowhere, kFull, "SQL options"},
     {"sql_driver", kSql, "driver", kString, &O::sql_driver},

@@ -348,6 +348,9 @@ Status ValidateFileOptions(const Options& o) {
 }  // namespace
 
 Status Validate(const Options& options) {
+  if (options.partitioning && options.clustered) {
+    return {Code::kInvalid, "stan: channels partitioning in clustering mode is not supported"};
+  }
   if (options.store_type == "SQL") return ValidateLimits(options);
   if (options.store_type != "FILE" && options.store_type != "MEMORY") {
     return Status(Code::kInvalid, "unsupported store type: " + options.store_type);

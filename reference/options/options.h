@@ -97,6 +97,7 @@ struct Options {
   int64_t max_age_ns = 0;
   int64_t max_inactivity_ns = 0;
   std::map<std::string, ChannelOverrides> per_channel;
+  bool partitioning = false;  // The server serves only the channels that per_channel covers.
 
   // File store.
   bool file_compact = true;

@@ -7,9 +7,11 @@ atrest_library(reference_server
     fault_tolerance.cc
     heap.cc
     machine.cc
+    machine_partition.cc
     machine_store.cc
     monitoring.cc
     part_options.cc
+    partition_check.cc
     process_files.cc
     process_log.cc
     program.cc

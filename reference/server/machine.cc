@@ -23,6 +23,7 @@ constexpr size_t kDeliveriesMax = 65'536;
 // The machine's own subscriptions, beside those of the streaming server, which count from 1.
 constexpr uint64_t kEchoHandle = UINT64_MAX;
 constexpr uint64_t kFtHandle = UINT64_MAX - 1;
+constexpr PartitionCheck::Handles kPartitionHandles{UINT64_MAX - 2, UINT64_MAX - 3};
 
 constexpr int kPanicExitCode = 2;
 constexpr int64_t kLargePayload = 8 << 20;
@@ -266,6 +267,8 @@ void Machine::CheckFt() {
 
 Status Machine::StartStreaming() {
   if (!options_.ft_group.empty() && !ft_) return StandBy();
+  if (options_.partitioning && !partition_) return StartPartition(kPartitionHandles);
+  if (partition_ && !partition_->has_passed()) return Status();
   stan::StreamingOptions streaming = StreamingOptionsOf(options_);
   streaming.server_id = server_id_;
   streaming.limits = limits_;
@@ -339,7 +342,7 @@ void Machine::Flush() {
 
 void Machine::Deliver() {
   if (!streaming_ && !cluster_) {
-    work_left_ = ft_ && DeliverLocal();
+    work_left_ = (ft_ || partition_) && DeliverLocal();
     return;
   }
   work_left_ = true;
@@ -358,6 +361,7 @@ void Machine::Deliver() {
 void Machine::Tick() {
   if (has_nats()) OnEachNats([this](auto& side) { side.Tick(now_ns_); });
   if (ft_) ft_->Tick(now_ns_);
+  if (partition_) TickPartition();
   if (!streaming_ && !cluster_) return;
   if (cluster_) {
     cluster_->Tick(now_ns_);
@@ -386,6 +390,8 @@ void Machine::CheckPhases() {
   }
   if (ft_) {
     CheckFt();
+  } else if (partition_ && !streaming_) {
+    if (failure_.ok()) failure_ = StartStreaming();
   } else if (external_ && !streaming_) {
     for (const auto* side : {external_.get(), between_nodes_.get()}) {
       if (side == nullptr || side->phase() != broker::ExternalNats::Phase::kFailed) continue;
@@ -454,6 +460,7 @@ std::optional<int64_t> Machine::NextDeadlineNs() const {
   if (streaming_) take(streaming_->NextDeadlineNs());
   if (sql_) take(sql_->NextDeadlineNs());
   if (ft_) take(ft_->NextDeadlineNs());
+  if (partition_) take(partition_->NextDeadlineNs());
   if (cluster_) take(cluster_->NextDeadlineNs());
   return next;
 }
@@ -529,7 +536,9 @@ void Machine::OnMessage(const broker::LinkMessage& message) {
   }
   const stan::Incoming incoming{message.handle, message.subject, message.reply, message.payload,
                                 message.no_responders};
-  if (cluster_) {
+  if (message.handle == kPartitionHandles.requests || message.handle == kPartitionHandles.replies) {
+    partition_->OnMessage(now_ns_, incoming);
+  } else if (cluster_) {
     cluster_->OnMessage(now_ns_, incoming);
   } else if (streaming_) {
     streaming_->OnMessage(now_ns_, incoming);

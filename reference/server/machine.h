@@ -26,6 +26,7 @@
 #include "reference/server/event.h"
 #include "reference/server/fault_tolerance.h"
 #include "reference/server/link_bus.h"
+#include "reference/server/partition_check.h"
 #include "reference/sql/sql_store.h"
 #include "reference/stan/bus.h"
 #include "reference/stan/streaming_server.h"
@@ -67,8 +68,8 @@ class Machine : private stan::Bus, private broker::LinkHandler {
   const Status& failure() const { return failure_; }
   // With which code the process ends after it, where that is not a matter of when it happened.
   std::optional<int> exit_code() const { return exit_code_; }
-  // Whether a node of a cluster ends after its start.
-  bool has_started() const { return cluster_ != nullptr && cluster_->has_started(); }
+  // Whether a node of a cluster, or a partition, ends after its start.
+  bool has_started() const { return cluster_ ? cluster_->has_started() : partition_ && ready_; }
   // When the next kRound is due; now or before if there is work left.
   std::optional<int64_t> NextDeadlineNs() const;
 
@@ -104,6 +105,9 @@ class Machine : private stan::Bus, private broker::LinkHandler {
   Status StartStreaming();
   Status StandBy();
   void CheckFt();
+  Status StartPartition(PartitionCheck::Handles handles);
+  void TickPartition();
+  uint64_t DiscoveredServers() const;
   Status StartNode(const stan::StreamingOptions& streaming);
   void Part(size_t messages);
   void Round();
@@ -150,6 +154,7 @@ class Machine : private stan::Bus, private broker::LinkHandler {
   std::unique_ptr<stan::StreamingServer> streaming_;  // or
   std::unique_ptr<ClusterHost> cluster_;              // with -clustered
   std::unique_ptr<FaultTolerance> ft_;                // with -ft_group
+  std::unique_ptr<PartitionCheck> partition_;         // with partitioning
   bool is_open_ = false;
   bool was_connected_ = false;
   bool work_left_ = false;

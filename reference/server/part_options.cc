@@ -73,6 +73,9 @@ stan::StreamingOptions StreamingOptionsOf(const Options& options) {
   streaming.io_batch_messages = options.io_batch_messages;
   streaming.debug = options.stan_debug;
   streaming.trace = options.stan_trace;
+  if (options.partitioning) {
+    for (const auto& [pattern, limits] : options.per_channel) streaming.partition.push_back(pattern);
+  }
   return streaming;
 }
 

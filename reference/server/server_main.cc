@@ -85,6 +85,10 @@ int Run(Options& options, const CommandLine& line, const std::vector<std::string
   if (!supported.ok()) return Fail(supported.message());
   const atrest::Status routes = atrest::server::CheckRoutes(options);
   if (!routes.ok()) return Fail(routes.message());
+  if (options.clustered && options.partitioning) {
+    Print(atrest::server::Validate(options).message() + "\n");
+    return 1;
+  }
   if (options.clustered && options.store_type == "MEMORY") {
     Print("stan: clustering mode not supported with MEMORY store type\n");
     return 1;

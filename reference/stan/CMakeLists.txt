@@ -15,6 +15,7 @@ atrest_library(reference_stan
     message_serving.cc
     names.cc
     nuid.cc
+    partition.cc
     proposals.cc
     publish_queue.cc
     publisher.cc

@@ -24,6 +24,7 @@
 namespace atrest::stan {
 
 struct ClusterRole;
+class Partition;
 
 inline constexpr int64_t kMillisecondNs = 1'000'000;
 inline constexpr int64_t kSecondNs = 1'000'000'000;
@@ -56,6 +57,7 @@ struct Context {
   int64_t now_ns = 0;              // of the current call
   Status fatal;                    // once not ok, the server ends
   ClusterRole* cluster = nullptr;  // borrowed; null for a server on its own
+  Partition* partition = nullptr;  // Borrowed; null without partitioning.
 
   std::string NewInbox() {
     return (fault::On(Fault::kOtherInboxes) ? "_INBOX.server." : "_INBOX.") + nuid.Next();

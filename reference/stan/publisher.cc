@@ -8,6 +8,7 @@
 #include "reference/stan/cluster_role.h"
 #include "reference/stan/log_text.h"
 #include "reference/stan/names.h"
+#include "reference/stan/partition.h"
 
 namespace atrest::stan {
 namespace {
@@ -42,6 +43,13 @@ void Publisher::OnPublish(const Incoming& incoming) {
                    std::string(message.subject) + " guid=" + std::string(message.guid));
   }
   if (!is_valid || clients_.FindPublisher(message.client_id, message.conn_id) == nullptr) {
+    if (is_valid && context_.partition != nullptr &&
+        context_.partition->Hold(incoming, message.client_id, message.conn_id)) {
+      // The message is counted when it is retried.
+      --context_.traffic.in_messages;
+      context_.traffic.in_bytes -= incoming.payload.size();
+      return;
+    }
     context_.Error("Received invalid client publish message " + PubMsgText(message));
     return Refuse(incoming.reply, message.guid, kInvalidPublish);
   }

@@ -46,8 +46,10 @@ Status ServerParts::SubscribeSubjects() {
   };
   ATREST_TRY(
       Route("discover", info.discovery, request([this](const Incoming& in) { OnConnect(in); })));
-  ATREST_TRY(Route("publish", info.publish + ".>",
-                   [this](const Incoming& in) { publisher.OnPublish(in); }));
+  const Action publish = [this](const Incoming& in) { publisher.OnPublish(in); };
+  if (options.partition.empty()) ATREST_TRY(Route("publish", info.publish + ".>", publish));
+  for (const std::string& pattern : options.partition)
+    ATREST_TRY(Route("publish", info.publish + "." + pattern, publish));
   ATREST_TRY(Route("subscribe request", info.subscribe,
                    request([this](const Incoming& in) { OnSubscribe(in); })));
   ATREST_TRY(Route(
@@ -76,7 +78,8 @@ bool ServerParts::OnRequest(const Incoming& incoming) {
 void ServerParts::LogSubjects() const {
   const store::ServerInfo& info = context.info;
   context.Debug("Discover subject:           " + info.discovery);
-  context.Debug("Publish subject:            " + info.publish + ".>");
+  context.Debug(options.partition.empty() ? "Publish subject:            " + info.publish + ".>"
+                                          : "Publish subjects root:      " + info.publish);
   context.Debug("Subscribe subject:          " + info.subscribe);
   context.Debug("Subscription Close subject: " + info.sub_close);
   context.Debug("Unsubscribe subject:        " + info.unsubscribe);

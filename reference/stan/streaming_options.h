@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "reference/store/limits.h"
 
@@ -24,6 +25,8 @@ struct StreamingOptions {
   bool trace = false;                 // whether lines of level kTrace are made
   // Of these only max_inactivity_ns is acted on here; the others are the store's affair.
   store::StoreLimits limits;
+  // The channel names and wildcards that a partition owns. Empty without partitioning.
+  std::vector<std::string> partition;
 };
 
 }  // namespace atrest::stan

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "reference/base/go_quote.h"
+#include "reference/stan/partition.h"
 #include "reference/stan/server_parts.h"
 #include "reference/stan/view_of.h"
 
@@ -28,13 +29,19 @@ struct StreamingServer::Parts : ServerParts {
 
   Phase phase = Phase::kStarting;
   Status failure;
+  Partition partition{context, clients, [this](const Incoming& held) { OnRequest(held); }};
 };
 
 Status StreamingServer::Parts::Start() {
   ATREST_TRY(requests.Open());
   ATREST_TRY(recovery.Run());
   StartStoreTicks();
-  Detect();
+  if (options.partition.empty()) {
+    Detect();
+  } else {
+    context.partition = &partition;
+    BecomeReady();  // Partitions share their cluster ID.
+  }
   return failure;
 }
 
@@ -133,6 +140,7 @@ void StreamingServer::OnMessage(int64_t now_ns, const Incoming& incoming) {
   } else if (!parts.OnRequest(incoming)) {
     parts.subscribing.OnAck(incoming);
   }
+  if (parts.context.partition != nullptr) parts.partition.ReleaseRegistered();
   parts.EndIfFatal();
 }
 
@@ -153,6 +161,7 @@ void StreamingServer::Tick(int64_t now_ns) {
   if (!parts_->IsRunning()) return;
   parts_->context.now_ns = now_ns;
   parts_->context.timers.RunDue(now_ns);
+  parts_->partition.ReleaseRegistered();
   parts_->EndIfFatal();
 }
 

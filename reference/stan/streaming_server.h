@@ -2,7 +2,7 @@
 // delivery, redelivery and what of it is written to the store. It is told what happened and what
 // time it is, says what it has to say on a Bus, and does nothing in between.
 // For the server program and the simulator. Not for NATS itself (bus.h), for files and encryption
-// (reference/store), nor for clusters, fault tolerance or partitioning.
+// (reference/store), nor for clusters, fault tolerance or conflicts between partitions.
 // Specification: wire.md part 2, standalone.md section 3. Where the real server follows the order
 // of a map, this one takes ascending order.
 // Ownership: borrows Store, Bus and Logger, which must outlive it. Destroying it without Stop

@@ -8,6 +8,7 @@
 #include "reference/stan/cluster_role.h"
 #include "reference/stan/log_text.h"
 #include "reference/stan/names.h"
+#include "reference/stan/partition.h"
 #include "reference/stan/start_position.h"
 
 namespace atrest::stan {
@@ -55,7 +56,6 @@ Status Subscribing::Check(const wire::StanSubscriptionRequest& request,
     context_.Error(client + "Invalid channel " + GoQuote(request.subject) + from);
     return Invalid("stan: invalid subject");
   }
-  if (parts_.clients.Find(request.client_id) == nullptr) return Invalid("stan: unknown clientID");
   return Status();
 }
 
@@ -69,6 +69,15 @@ void Subscribing::OnSubscribe(const Incoming& incoming) {
   }
   const Status checked = Check(request.value(), incoming.subject);
   if (!checked.ok()) return Respond(incoming.reply, "", checked.message());
+  Partition* const partition = context_.partition;
+  if (partition != nullptr && !partition->Owns(request.value().subject)) return;
+  if (const std::string& id = request.value().client_id; parts_.clients.Find(id) == nullptr) {
+    if (partition == nullptr) return Respond(incoming.reply, "", "stan: unknown clientID");
+    if (partition->Hold(incoming, id, {})) return;
+    context_.Error(OfClient(id) + "Rejecting subscription on " + GoQuote(request.value().subject) +
+                   ": connection not created yet");
+    return Respond(incoming.reply, "", "stan: invalid subscription request");
+  }
   if (context_.cluster != nullptr) {
     return SubscribeInCluster(request.value(), std::string(incoming.reply));
   }
@@ -321,6 +330,7 @@ void Subscribing::OnUnsubscribe(const Incoming& incoming, Leave leave) {
                    std::string(incoming.subject));
     return Respond(incoming.reply, "", "stan: invalid unsubscribe request");
   }
+  if (context_.partition != nullptr && !context_.partition->Owns(request.value().subject)) return;
   const Result<SubscriptionPtr> found = FindLeaving(request.value(), leave);
   if (!found.ok()) return Respond(incoming.reply, "", found.status().message());
   const std::string& channel = request.value().subject;
