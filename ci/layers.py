@@ -28,9 +28,9 @@ REFERENCE: dict[str, set[str]] = {
     "reference/stan": reference("base wire store raftlog raft"),
     "reference/node": reference("base env crypto store raftlog raft stan"),
     "reference/transport": reference("base env wire raftlog raft stan"),
-    "reference/broker": reference("base env wire tls"),
+    "reference/broker": reference("base env crypto wire tls"),
     "reference/monitor": reference("base store stan broker"),
-    "reference/options": reference("base env crypto wire store"),
+    "reference/options": reference("base env crypto wire store tls"),
     "reference/server": reference("base env wire crypto store raftlog raft stan node transport "
                                   "broker tls monitor options database sql"),
 }

@@ -139,10 +139,15 @@ atrest_python_test(server_sql SCRIPT reference/server/sql_test.py
   ARGS "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-database>")
 atrest_python_test(server_config SCRIPT reference/server/config_test.py
   ARGS "$<TARGET_FILE:atrest-server>")
+atrest_python_test(server_tls SCRIPT reference/server/tls_test.py
+  ARGS "$<TARGET_FILE:atrest-server>")
+atrest_python_test(server_users SCRIPT reference/server/users_test.py
+  ARGS "$<TARGET_FILE:atrest-server>")
 find_program(NODE node)
 if(NODE)
   add_test(NAME node_client
     COMMAND ${NODE} reference/server/node_client/node_client_test.js $<TARGET_FILE:atrest-server>
+      ${ATREST_PYTHON}
     WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(node_client PROPERTIES
     TIMEOUT ${ATREST_TEST_TIMEOUT_S} SKIP_RETURN_CODE 77

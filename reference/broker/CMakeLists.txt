@@ -7,6 +7,7 @@ atrest_library(reference_broker
     external_nats.cc
     listener.cc
     local_queue.cc
+    login.cc
     nats_url.cc
     own_clients.cc
     password.cc
@@ -14,6 +15,7 @@ atrest_library(reference_broker
     route_parser.cc
     subject_index.cc
     tcp_host.cc
+    tls_layer.cc
   TESTS
     broker_limits_test.cc
     broker_local_test.cc
@@ -25,7 +27,8 @@ atrest_library(reference_broker
     route_mesh_test.cc
     subject_index_test.cc
     tcp_host_test.cc
-  DEPS reference_base reference_wire Boost::headers Threads::Threads crypt)
+  DEPS reference_base reference_crypto reference_tls reference_wire
+       Boost::headers Threads::Threads crypt)
 
 atrest_fuzzer(reference_broker_fuzz
   SOURCES broker_fuzz.cc

@@ -5,6 +5,7 @@
 
 #include "reference/broker/broker_impl.h"
 #include "reference/broker/password.h"
+#include "reference/tls/session.h"
 #include "reference/wire/nats_writer.h"
 
 namespace atrest::broker {
@@ -41,7 +42,7 @@ BrokerImpl::BrokerImpl(const BrokerOptions& given, Logger& logger, uint64_t seed
     : options_(given),
       logger_(logger),
       random_(seed),
-      auth_required_(!given.user.empty() || !given.token.empty()),
+      auth_required_(RequiresLogin(given)),
       next_cid_(given.first_client_id +
                 static_cast<uint64_t>(std::max<int64_t>(given.own_connections, 0))),
       index_(random_.Next()),
@@ -78,6 +79,7 @@ void BrokerImpl::Accepted(int64_t now, ConnectionId id, std::string ip, uint16_t
   const auto others = static_cast<int64_t>(connections_++);
   if (shut_down_) return Close(client, "Server Shutdown", false);
   Debug(client, "Client connection created");
+  if (HasNkeyUsers(options_)) client.evidence.nonce = options_.secrets->NewNonce();
   SendInfo(client);
   if (options_.max_connections > 0 &&
       others + options_.own_connections >= options_.max_connections) {
@@ -85,6 +87,36 @@ void BrokerImpl::Accepted(int64_t now, ConnectionId id, std::string ip, uint16_t
     Log(LogLevel::kError, client, wire::kMaximumConnectionsExceeded);
     return Close(client, "Maximum Connections Exceeded");
   }
+  if (options_.tls == TlsMode::kRequired) return AwaitHandshake(client);
+  AwaitConnect(client);
+}
+
+void BrokerImpl::AwaitHandshake(Client& client) {
+  Debug(client, "Starting TLS client connection handshake");
+  SetTimer(client, Client::kAuth, std::nullopt);
+  SetTimer(client, Client::kPing, std::nullopt);
+  SetTimer(client, Client::kHandshake, now_ + options_.tls_timeout_ns);
+}
+
+void BrokerImpl::FailHandshake(Client& client, const std::string& reason) {
+  Log(LogLevel::kError, client, "TLS handshake error: " + reason);
+  Close(client, "TLS Handshake Failure");
+}
+
+void BrokerImpl::OnHandshake(int64_t now, ConnectionId id, const Handshake& handshake) {
+  now_ = now;
+  Client* const client = Find(id);
+  if (client == nullptr && routes_) routes_->OnHandshake(now, id, handshake);
+  if (client == nullptr || client->closed) return;
+  if (handshake.stage == Handshake::Stage::kBegun) return AwaitHandshake(*client);
+  if (handshake.stage != Handshake::Stage::kComplete) return FailHandshake(*client, handshake.text);
+  Debug(*client, "TLS handshake complete");
+  client->evidence.certified_user = handshake.text;
+  SetTimer(*client, Client::kHandshake, std::nullopt);
+  AwaitConnect(*client);
+}
+
+void BrokerImpl::AwaitConnect(Client& client) {
   if (auth_required_) SetTimer(client, Client::kAuth, now_ + options_.auth_timeout_ns);
   if (options_.ping_interval_ns > 0)
     SetTimer(client, Client::kPing, now_ + options_.ping_interval_ns);
@@ -98,6 +130,7 @@ void BrokerImpl::Received(int64_t now, ConnectionId id, ByteView bytes) {
     retired_.clear();
   }
   if (client == nullptr || client->closed) return;
+  if (client->timers[Client::kHandshake]) return FailHandshake(*client, tls::kNotAHandshake);
   client->active = false;
   while (!client->closed) {
     if (const auto publish = client->parser.NextWholePublish(&bytes)) {
@@ -129,6 +162,7 @@ void BrokerImpl::Closed(int64_t now, ConnectionId id) {
   Client* const client = Find(id);
   if (client == nullptr && routes_) routes_->Closed(now, id);
   if (client == nullptr) return;
+  if (client->timers[Client::kHandshake]) FailHandshake(*client, "EOF");
   Close(*client, "Client Closed", false);
   retired_.clear();
   clients_.erase(id);
@@ -167,6 +201,8 @@ void BrokerImpl::OnTimer(Client& client, Client::Timer timer) {
       return OnPingTimer(client);
     case Client::kWrite:
       return OnWriteTimer(client);
+    case Client::kHandshake:
+      return FailHandshake(client, kHandshakeTimeout);
     case Client::kAuth:
       SendErr(client, wire::kAuthenticationTimeout);
       Debug(client, wire::kAuthenticationTimeout);
@@ -263,7 +299,7 @@ void BrokerImpl::Close(Client& client, std::string_view reason, bool flush) {
   client.closed = true;
   congested_.erase(client.id);
   Debug(client, "Client connection closed: " + std::string(reason));
-  for (const auto timer : {Client::kPing, Client::kAuth, Client::kWrite}) {
+  for (const auto timer : {Client::kPing, Client::kAuth, Client::kWrite, Client::kHandshake}) {
     SetTimer(client, timer, std::nullopt);
   }
   while (!client.subscriptions.empty()) Remove(*client.subscriptions.begin()->second);
@@ -287,7 +323,11 @@ void BrokerImpl::SendInfo(Client& client) {
   info.go = kGo;
   info.host = options_.host;
   info.port = options_.port;
-  info.auth_required = auth_required_;
+  info.auth_required = auth_required_ && options_.no_auth_user.empty();
+  info.tls_required = options_.tls == TlsMode::kRequired;
+  info.tls_available = options_.tls == TlsMode::kAvailable;
+  info.tls_verify = options_.tls_verify;
+  info.nonce = client.evidence.nonce;
   info.max_payload = options_.max_payload_bytes;
   info.client_id = client.cid;
   info.client_ip = client.ip;
@@ -325,6 +365,11 @@ std::unique_ptr<Broker> Broker::Make(const BrokerOptions& options, Logger& logge
 }
 
 bool BrokerImpl::has_plain_password() const {
+  for (const wire::User& user : options_.users) {
+    const bool needs_none =
+        !user.nkey.empty() || (options_.tls_maps_users && user.password.empty());
+    if (!needs_none && !IsBcrypt(user.password)) return true;
+  }
   return !options_.password.empty() && !IsBcrypt(options_.password);
 }
 

@@ -1,7 +1,7 @@
 // The embedded NATS server as a pure state machine: connections come in as events with bytes, and
 // what is to be sent is taken out; clients of the local side (the streaming server) use a Link. Not
-// for sockets (tcp_host.h), TLS, accounts, users lists or permissions, and not for STAN.
-// Specification: wire.md part 1 and 3.1.
+// for sockets (tcp_host.h), encryption (tls_layer.h) or accounts, and not for STAN.
+// Specification: wire.md part 1 and 3.1, secured.md 2 and 3.
 // Ownership: the Logger outlives the Broker. Time is the caller's monotonic clock in nanoseconds
 // and never goes back. All choices come from the seed, so the same calls give the same bytes.
 // Bounds: a connection's output by max_pending_bytes, its input by a control line and a payload,
@@ -15,13 +15,18 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "reference/base/logger.h"
 #include "reference/broker/nats_side.h"
 #include "reference/broker/route_mesh.h"
+#include "reference/broker/secrets.h"
+#include "reference/wire/permissions.h"
 #include "reference/wire/subject_mapping.h"
 
 namespace atrest::broker {
+
+enum class TlsMode { kOff, kAvailable, kRequired };
 
 struct BrokerOptions {
   std::string host = "0.0.0.0";  // as INFO shows it
@@ -31,6 +36,13 @@ struct BrokerOptions {
   std::string user;
   std::string password;
   std::string token;
+  std::vector<wire::User> users;
+  std::string no_auth_user;
+  Secrets* secrets = nullptr;  // This is borrowed, and is required if a user has an NKey.
+  TlsMode tls = TlsMode::kOff;
+  bool tls_verify = false;
+  bool tls_maps_users = false;
+  int64_t tls_timeout_ns = 2'000'000'000;
   int64_t auth_timeout_ns = 2'000'000'000;
   size_t max_control_line_bytes = 4096;
   size_t max_payload_bytes = 1'048'576;
@@ -76,6 +88,8 @@ class Broker : public NatsSide {
   virtual bool has_plain_password() const = 0;
   // Where INFO says that the server is, when that is known only once it listens.
   virtual void set_address(std::string host, uint32_t port) = 0;
+  // Gives the local side the permissions of USER. This must precede its first subscription.
+  virtual void set_local_user(wire::User user) = 0;
 
   virtual void Accepted(int64_t now, ConnectionId id, std::string ip, uint16_t port) = 0;
 

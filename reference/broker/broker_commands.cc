@@ -4,7 +4,6 @@
 #include "reference/base/go_quote.h"
 #include "reference/broker/broker_impl.h"
 #include "reference/broker/own_clients.h"
-#include "reference/broker/password.h"
 #include "reference/wire/nats_subject.h"
 #include "reference/wire/nats_writer.h"
 
@@ -60,6 +59,13 @@ std::string UserText(const ConnectOptions& options) {
   return "User " + GoQuote(options.user.empty() ? "N/A" : options.user);
 }
 
+// This uses up one response if SUBJECT is allowed only as a reply.
+bool PermitsPublish(Client& client, std::string_view subject, int64_t now_ns) {
+  const wire::Permissions& permissions = *client.permissions;
+  return permissions.MayPublish(subject) ||
+         (permissions.responses && client.grants.Use(subject, now_ns, *permissions.responses));
+}
+
 // Arguments of a control line, with one blank between them.
 std::string Join(std::initializer_list<std::string_view> words) {
   std::string line;
@@ -107,13 +113,23 @@ void BrokerImpl::SendOk(Client& client) {
   CheckPending(client);
 }
 
-bool BrokerImpl::IsAuthorized(const Client& client) const {
-  return MayEnter({options_.user, options_.password, options_.token},
-                  {client.options.user, client.options.pass, client.options.auth_token});
+bool BrokerImpl::LogIn(Client& client) {
+  const auto accepted = Authenticate(options_, client.evidence, client.options);
+  if (!accepted) return false;
+  const wire::User* const user = *accepted;
+  client.permissions = user != nullptr && user->permissions ? &*user->permissions : nullptr;
+  client.grants = {};
+  return true;
 }
 
 void BrokerImpl::RefuseAuthorization(Client& client) {
-  Log(LogLevel::kError, client, kAuthenticationError);
+  std::string text = kAuthenticationError;
+  if (HasNkeyUsers(options_)) {
+    text += " - Nkey " + GoQuote(client.options.nkey);
+  } else if (!options_.users.empty()) {
+    text += " - User " + GoQuote(client.options.user);
+  }
+  Log(LogLevel::kError, client, text);
   SendErr(client, wire::kAuthorizationViolation);
   Close(client, "Authentication Failure");
 }
@@ -141,7 +157,7 @@ void BrokerImpl::Handle(Client& client, const wire::NatsConnect& connect) {
   }
   client.headers = client.options.headers;
   client.parser.set_headers(client.headers);
-  if (!IsAuthorized(client) || client.options.new_account || !client.options.account.empty()) {
+  if (!LogIn(client) || client.options.new_account || !client.options.account.empty()) {
     return RefuseAuthorization(client);
   }
   client.parser.set_connect_required(false);
@@ -182,7 +198,8 @@ void BrokerImpl::TracePayload(const Client& client, ByteView payload) {
 
 bool BrokerImpl::MayPublish(Client& client, std::string_view subject, std::string_view reply) {
   const auto who = [&] { return "Publish Violation - " + UserText(client.options); };
-  if (IsBehind(kRoutedPrefix, subject)) {
+  if (IsBehind(kRoutedPrefix, subject) ||
+      (client.permissions != nullptr && !PermitsPublish(client, subject, now_))) {
     SendErr(client, "Permissions Violation for Publish to " + GoQuote(subject));
     Log(LogLevel::kError, client, who() + ", Subject " + GoQuote(subject));
     return false;
@@ -212,8 +229,9 @@ void BrokerImpl::Handle(Client& client, const wire::NatsMessageView& publish) {
   if (options_.trace) TracePayload(client, publish.body);
   ++counters_.in_messages;
   counters_.in_bytes += publish.body.size();
-  const bool may_be_reserved = subject.starts_with('_') || !publish.reply.empty();
-  if (may_be_reserved && !MayPublish(client, subject, publish.reply)) return;
+  const bool may_be_denied =
+      subject.starts_with('_') || !publish.reply.empty() || client.permissions != nullptr;
+  if (may_be_denied && !MayPublish(client, subject, publish.reply)) return;
   SendOk(client);
   wire::NatsMessageView message = publish;
   message.subject = subject;
@@ -226,13 +244,17 @@ void BrokerImpl::Handle(Client& client, const wire::NatsMessageView& publish) {
 }
 
 bool BrokerImpl::MaySubscribe(Client& client, const wire::NatsSubscribe& subscribe) {
-  if (subscribe.queue == kSystemQueue) {
+  if (subscribe.queue == kSystemQueue ||
+      (client.permissions != nullptr &&
+       !client.permissions->MaySubscribe(subscribe.subject, subscribe.queue))) {
+    const auto queue = [&](const char* label) {
+      return subscribe.queue.empty() ? "" : label + GoQuote(subscribe.queue);
+    };
     SendErr(client, "Permissions Violation for Subscription to " + GoQuote(subscribe.subject) +
-                        " using queue " + GoQuote(subscribe.queue));
+                        queue(" using queue "));
     Log(LogLevel::kError, client,
         "Subscription Violation - " + UserText(client.options) + ", Subject " +
-            GoQuote(subscribe.subject) + ", Queue: " + GoQuote(subscribe.queue) + ", SID " +
-            subscribe.sid);
+            GoQuote(subscribe.subject) + queue(", Queue: ") + ", SID " + subscribe.sid);
     return false;
   }
   if (!FitsSubjectTokens(options_, subscribe.subject)) {
@@ -261,6 +283,9 @@ void BrokerImpl::Handle(Client& client, const wire::NatsSubscribe& subscribe) {
   if (client.subscriptions.find(subscribe.sid) == client.subscriptions.end()) {
     if (!wire::IsValidSubscription(subscribe.subject)) {
       return SendErr(client, wire::kInvalidSubject);
+    }
+    if (client.permissions != nullptr && client.permissions->StartsFilter(subscribe.subject)) {
+      client.is_filtered = true;
     }
     auto subscription = std::make_unique<Subscription>();
     subscription->client = &client;

@@ -1,5 +1,6 @@
 // Several connections and the local side of a broker, driven by any bytes: nothing breaks, what is
 // counted is right, the same input makes the same output, and when all are gone nothing is left.
+// With users, no denied message is delivered, and nobody logs in with an NKey.
 // Input: instructions of a byte each (what in the upper half, which connection in the lower), some
 // with a length and bytes behind them.
 #include <algorithm>
@@ -21,23 +22,51 @@ using atrest::broker::LinkMessage;
 
 constexpr size_t kPendingMax = 4'096;
 
+// The key of this user is not known, and only this user may publish to kGuarded.
+constexpr char kUserNkey[] = "UDXU4RCSJNZOIQHZNWXHXORDPRTGNJAHAHFRGZNEEJCPQTT2M7NLCNF4";
+constexpr char kGuarded[] = "b.guarded";
+
+class FixedNonces : public atrest::broker::Secrets {
+ public:
+  std::string NewNonce() override { return "nonce"; }
+  atrest::Result<std::string> PrepareClient() override { return std::string(); }
+  atrest::Result<std::string> ProveKey(const std::string&) override { return std::string(); }
+};
+
+std::vector<atrest::wire::User> Users() {
+  atrest::wire::Permissions plain;
+  plain.publish.deny = plain.subscribe.deny = {{kGuarded, ""}, {"a", "q.*"}};
+  atrest::wire::Permissions responder = plain;
+  responder.publish.allow.emplace();
+  // Requests reach this user only from the local side, whose reply subject is not kGuarded.
+  plain.publish.deny.push_back({"ask", ""});
+  responder.subscribe.allow.emplace().push_back({"ask", ""});
+  responder.responses.emplace();
+  return {{"u", "", "", plain}, {"r", "p", "", responder}, {"", "", kUserNkey, std::nullopt}};
+}
+
 // Every third message of the local side is answered.
 class Answering : public LinkHandler {
  public:
-  explicit Answering(Broker& broker) : broker_(broker) {}
+  Answering(Broker& broker, bool has_users) : broker_(broker), has_users_(has_users) {}
   void OnMessage(const LinkMessage& message) override {
+    if (has_users_) ATREST_CHECK(message.subject != kGuarded);
+    if (message.reply == kGuarded) return;
     if (++count_ % 3 != 0 || message.reply.empty()) return;
     (void)broker_.local().Publish(message.reply, "", message.payload);
   }
 
  private:
   Broker& broker_;
+  const bool has_users_;
   size_t count_ = 0;
 };
 
 class Driver {
  public:
-  explicit Driver(uint8_t flags) : made_(Broker::Make(Options(flags), log_, 7)) {
+  explicit Driver(uint8_t flags)
+      : made_(Broker::Make(Options(flags, nonces_), log_, 7)),
+        handler_(broker_, (flags & 17) == 16) {
     for (uint64_t handle = 1; handle <= 3; ++handle) {
       const std::string subjects[] = {"a", "b.>", "*"};
       ATREST_CHECK(broker_.local().Subscribe(handle, subjects[handle - 1]).ok());
@@ -51,15 +80,20 @@ class Driver {
   }
 
  private:
-  static BrokerOptions Options(uint8_t flags) {
+  static BrokerOptions Options(uint8_t flags, FixedNonces& nonces) {
     BrokerOptions options;
     if ((flags & 1) != 0) options.token = "t";
     if ((flags & 2) != 0) options.max_subscriptions = 3;
     if ((flags & 4) != 0) options.debug = options.trace = true;
     if ((flags & 8) != 0) options.max_connections = 6;
+    if ((flags & 16) != 0) options.users = Users();
+    if ((flags & 32) != 0) options.no_auth_user = "u";
+    if ((flags & 64) != 0) options.tls = atrest::broker::TlsMode::kRequired;
+    options.tls_maps_users = (flags & 128) != 0;
+    options.secrets = &nonces;
     options.max_pending_bytes = kPendingMax;
     options.max_payload_bytes = 256;
-    options.max_control_line_bytes = 64;
+    options.max_control_line_bytes = options.users.empty() ? 64 : 200;
     options.local_queue_bytes = 65'536;
     return options;
   }
@@ -90,6 +124,10 @@ class Driver {
         const ByteView subject = Take(id, input);
         (void)broker_.local().Publish(AsText(subject), "b.reply", input.first(input.size() / 2));
         return;
+      }
+      case 15: {
+        const auto stage = static_cast<atrest::broker::Handshake::Stage>(byte / 8 % 2 + 2);
+        return broker_.OnHandshake(now_, id, {stage, std::string(AsText(Take(1, input)))});
       }
       default: {
         const ByteView length = Take(1, input);
@@ -124,9 +162,10 @@ class Driver {
   }
 
   LogBuffer log_;
+  FixedNonces nonces_;
   const std::unique_ptr<Broker> made_;
   Broker& broker_ = *made_;
-  Answering handler_{broker_};
+  Answering handler_;
   int64_t now_ = 1;
   Bytes transcript_;
 };

@@ -15,19 +15,21 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "reference/base/random.h"
 #include "reference/broker/broker.h"
 #include "reference/broker/connect_options.h"
 #include "reference/broker/local_queue.h"
+#include "reference/broker/login.h"
 #include "reference/broker/subject_index.h"
 #include "reference/wire/nats_parser.h"
 
 namespace atrest::broker {
 
 struct Client {
-  enum Timer : uint8_t { kPing, kAuth, kWrite };
+  enum Timer : uint8_t { kPing, kAuth, kWrite, kHandshake };
 
   ConnectionId id = 0;
   uint64_t cid = 0;
@@ -35,6 +37,10 @@ struct Client {
   std::string label;  // what its log lines begin with
   wire::NatsParser parser;
   ConnectOptions options;
+  LoginEvidence evidence;
+  const wire::Permissions* permissions = nullptr;  // Null allows everything.
+  ResponseGrants grants;
+  bool is_filtered = false;  // See Permissions::StartsFilter.
   bool headers = false;  // both sides want them
   bool closed = false;   // nothing is read any more
   std::map<std::string, std::unique_ptr<Subscription>, std::less<>> subscriptions;  // by sid
@@ -44,7 +50,7 @@ struct Client {
   size_t unwritten = 0;   // taken, and not known to be written
   bool dirty = false;
 
-  std::array<std::optional<int64_t>, 3> timers;  // by Timer
+  std::array<std::optional<int64_t>, 4> timers;  // by Timer
   int64_t last_progress_ns = 0;                  // of writing
   int64_t pings_out = 0;
   std::optional<int64_t> ping_sent_ns;
@@ -61,6 +67,7 @@ class BrokerImpl : public Broker, public Link, private RouteUser {
   const std::string& server_name() const override { return options_.server_name; }
   bool has_plain_password() const override;
   void set_address(std::string host, uint32_t port) override;
+  void set_local_user(wire::User user) override { local_user_ = std::move(user); }
   void Accepted(int64_t now, ConnectionId id, std::string ip, uint16_t port) override;
   RouteMesh* routes() override { return routes_.get(); }
   size_t connections() const override { return connections_; }
@@ -70,6 +77,7 @@ class BrokerImpl : public Broker, public Link, private RouteUser {
   void Received(int64_t now, ConnectionId id, ByteView bytes) override;
   void Written(int64_t now, ConnectionId id, size_t size) override;
   void Closed(int64_t now, ConnectionId id) override;
+  void OnHandshake(int64_t now, ConnectionId id, const Handshake& handshake) override;
   void Tick(int64_t now) override;
   std::optional<int64_t> NextDeadlineNs() const override;
   std::vector<ConnectionId> TakeDirty() override;
@@ -91,6 +99,9 @@ class BrokerImpl : public Broker, public Link, private RouteUser {
 
   // broker.cc
   void SetTimer(Client& client, Client::Timer timer, std::optional<int64_t> at);
+  void AwaitHandshake(Client& client);
+  void FailHandshake(Client& client, const std::string& reason);
+  void AwaitConnect(Client& client);
   void OnTimer(Client& client, Client::Timer timer);
   void OnPingTimer(Client& client);
   void OnWriteTimer(Client& client);
@@ -112,7 +123,7 @@ class BrokerImpl : public Broker, public Link, private RouteUser {
   void Handle(Client& client, const wire::NatsUnsubscribe& unsubscribe);
   void Handle(Client& client, const wire::NatsPing&);
   void Handle(Client& client, const wire::NatsPong&);
-  bool IsAuthorized(const Client& client) const;
+  bool LogIn(Client& client);
   void RefuseAuthorization(Client& client);
   void RefuseConnect(Client& client, const char* text, std::string_view reason);
   // The subject that a message to SUBJECT goes to; STORAGE holds it if it is another.
@@ -134,6 +145,8 @@ class BrokerImpl : public Broker, public Link, private RouteUser {
                       const wire::NatsMessageView& message);
   void OnRouted(const wire::NatsMessageView& message,
                 const std::vector<std::string>& queues) override;
+  // Logs that the local side lacks a permission. ACTION is "Publish" or "Subscription".
+  Status DenyLocal(const std::string& action, std::string_view subject);
   void NoResponders(Client* to, std::string_view reply);
   // Into the index, and out of it.
   void Insert(Subscription& subscription);
@@ -147,6 +160,8 @@ class BrokerImpl : public Broker, public Link, private RouteUser {
   Logger& logger_;
   Random random_;
   bool auth_required_ = false;
+  wire::User local_user_;
+  bool local_is_filtered_ = false;
   bool shut_down_ = false;
   int64_t now_ = 0;
   std::string server_id_;

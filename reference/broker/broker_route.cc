@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "reference/base/check.h"
+#include "reference/base/go_quote.h"
 #include "reference/broker/broker_impl.h"
 #include "reference/broker/own_clients.h"
 #include "reference/wire/nats_subject.h"
@@ -32,11 +33,22 @@ Status BrokerImpl::Publish(std::string_view subject, std::string_view reply, Byt
   std::string storage;
   wire::NatsMessageView message;
   message.subject = Mapped(subject, storage);
+  if (local_user_.permissions && !local_user_.permissions->MayPublish(message.subject)) {
+    return DenyLocal("Publish", message.subject);
+  }
   message.reply = reply;
   message.body = payload;
   if (!Route(nullptr, message) && !reply.empty()) NoResponders(nullptr, reply);
   retired_.clear();
   return Status();
+}
+
+Status BrokerImpl::DenyLocal(const std::string& action, std::string_view subject) {
+  const std::string who = local_user_.nkey.empty() ? "User " + GoQuote(local_user_.name)
+                                                   : "Nkey " + GoQuote(local_user_.nkey);
+  logger_.Log(LogLevel::kError, action + " Violation - " + who + ", Subject " + GoQuote(subject));
+  return Status(Code::kUnsupported,
+                "nats: Permissions Violation for " + action + " to " + GoQuote(subject));
 }
 
 bool BrokerImpl::IsCongested(std::string_view subject) {
@@ -60,6 +72,10 @@ std::string_view BrokerImpl::Mapped(std::string_view subject, std::string& stora
 Status BrokerImpl::Subscribe(uint64_t handle, const std::string& subject) {
   if (!FitsInALine(subject) || !wire::IsValidSubscription(subject)) {
     return Status(Code::kInvalid, kInvalidSubject);
+  }
+  if (const auto& permissions = local_user_.permissions) {
+    if (!permissions->MaySubscribe(subject)) return DenyLocal("Subscription", subject);
+    if (permissions->StartsFilter(subject)) local_is_filtered_ = true;
   }
   if (!FitsSubjectTokens(options_, subject)) {
     return Status(Code::kUnsupported, "nats: " + TooManyTokens(subject));
@@ -168,6 +184,12 @@ bool BrokerImpl::Deliver(const Client* from, Subscription& subscription,
   Client* const client = subscription.client;
   if (client == nullptr) return DeliverToLocal(subscription, message);
   if (client == from && !from->options.echo) return false;
+  if (const wire::Permissions* const permissions = client->permissions) {
+    if (client->is_filtered && !permissions->MayReceive(message.subject)) return false;
+    if (permissions->responses && !message.reply.empty()) {
+      client->grants.Grant(message.reply, now_, *permissions->responses);
+    }
+  }
   ++subscription.delivered;
   DeliverToClient(subscription, message);
   if (subscription.delivered == subscription.max && !subscription.closed) {
@@ -200,6 +222,7 @@ void BrokerImpl::DeliverToClient(const Subscription& subscription,
 
 bool BrokerImpl::DeliverToLocal(const Subscription& subscription,
                                 const wire::NatsMessageView& message) {
+  if (local_is_filtered_ && !local_user_.permissions->MayReceive(message.subject)) return false;
   const ByteView payload = message.body.subspan(message.header_size);
   ++counters_.out_messages;
   counters_.out_bytes += payload.size();

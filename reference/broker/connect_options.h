@@ -28,9 +28,8 @@ struct ConnectOptions {
   std::string name;
   std::string lang;
   std::string version;
-  // Accepted and not used: there are neither nkeys nor JWTs here.
   std::string nkey;
-  std::string jwt;
+  std::string jwt;  // This is ignored, as in any server without an operator.
   std::string sig;
 };
 

@@ -15,6 +15,7 @@
 #include "reference/base/utf8.h"
 #include "reference/broker/local_queue.h"
 #include "reference/broker/nats_url.h"
+#include "reference/tls/session.h"
 #include "reference/wire/json_text.h"
 #include "reference/wire/nats_server_parser.h"
 #include "reference/wire/nats_subject.h"
@@ -29,7 +30,6 @@ constexpr char kNoBuffer[] = "nats: outbound buffer limit exceeded";
 constexpr char kClosed[] = "nats: connection closed";
 constexpr char kNoServers[] = "nats: no servers available for connection";
 constexpr char kNoInfo[] = "nats: protocol exception, INFO not received";
-constexpr char kNoTls[] = "nats: secure connection not available";
 // More than this and the server is as good as gone.
 constexpr size_t kPendingMax = 64 << 20;
 
@@ -38,6 +38,8 @@ struct ServerInfo {
   size_t max_payload = 0;
   bool headers = false;
   bool tls_required = false;
+  bool tls_available = false;
+  std::string nonce;
 };
 
 Result<ServerInfo> ReadInfo(std::string_view json) {
@@ -49,6 +51,8 @@ Result<ServerInfo> ReadInfo(std::string_view json) {
   };
   info.headers = text("headers") == "true";
   info.tls_required = text("tls_required") == "true";
+  info.tls_available = text("tls_available") == "true";
+  info.nonce = text("nonce");
   const std::string max_payload = text("max_payload");
   std::from_chars(max_payload.data(), max_payload.data() + max_payload.size(), info.max_payload);
   if (const Json* const urls = document.Find("connect_urls")) {
@@ -64,6 +68,8 @@ struct Session {
   Bytes output;
   size_t unwritten = 0;
   bool has_info = false;
+  bool awaits_tls = false;
+  bool has_requested_tls = false;
   bool greeted = false;  // the first PONG came
   bool ended = false;    // nothing is read any more
   ServerInfo info;
@@ -88,6 +94,8 @@ class ExternalImpl : public ExternalNats, public Link {
   std::optional<DialRequest> TakeDial() override;
   void Dialed(int64_t now, ConnectionId id) override;
   void DialFailed(int64_t now, const std::string& text) override;
+  std::optional<TlsRequest> TakeTlsRequest() override;
+  void OnHandshake(int64_t now, ConnectionId id, const Handshake& handshake) override;
   void Received(int64_t now, ConnectionId id, ByteView bytes) override;
   void Written(int64_t now, ConnectionId id, size_t size) override;
   void Closed(int64_t now, ConnectionId id) override;
@@ -136,6 +144,8 @@ class ExternalImpl : public ExternalNats, public Link {
   const std::string name_;
   std::vector<NatsUrl> pool_;  // the current one in front
   size_t tried_ = 0;           // of the pool, since the last wait or the start
+  // Once a server has asked for TLS, no later connection goes without it.
+  bool requires_tls_ = options_.requires_tls;
   bool dial_wanted_ = false;
   bool dialing_ = false;
   Phase phase_ = Phase::kConnecting;
@@ -155,6 +165,11 @@ class ExternalImpl : public ExternalNats, public Link {
 Status ExternalImpl::Start(int64_t now) {
   now_ = now;
   Result<std::vector<NatsUrl>> urls = ParseNatsUrls(options_.urls);
+  const auto has_scheme = [&](std::string_view scheme) {
+    return urls.ok() && std::ranges::count(urls.value(), scheme, &NatsUrl::scheme) > 0;
+  };
+  if (has_scheme("tls")) requires_tls_ = true;
+  if (has_scheme("wss")) urls = Status(Code::kUnsupported, "wss:// is not supported here");
   if (!urls.ok()) {
     phase_ = Phase::kFailed;
     failure_ = urls.status();
@@ -251,6 +266,8 @@ void ExternalImpl::LogAsync(const std::string& text) {
 void ExternalImpl::Received(int64_t now, ConnectionId id, ByteView bytes) {
   now_ = now;
   while (Find(id) != nullptr) {
+    // Whatever follows INFO in plaintext could have been inserted by anybody.
+    if (session_->awaits_tls && !bytes.empty()) return Drop(tls::kNotAHandshake);
     auto event = session_->parser.Next(&bytes);
     if (!event) break;
     const bool is_info = std::holds_alternative<wire::NatsServerInfo>(*event);
@@ -271,7 +288,24 @@ void ExternalImpl::Handle(const wire::NatsServerInfo& info) {
   connect_urls_ = read.value().connect_urls;
   session_->info = read.value();
   if (std::exchange(session_->has_info, true)) return;
-  if (session_->info.tls_required) return Drop(kNoTls);
+  if (session_->info.tls_required) requires_tls_ = true;
+  if (!requires_tls_) return SendConnect();
+  if (!session_->info.tls_required && !session_->info.tls_available) return Drop(kTlsUnavailable);
+  session_->awaits_tls = true;
+}
+
+std::optional<TlsRequest> ExternalImpl::TakeTlsRequest() {
+  if (!session_ || !session_->awaits_tls || std::exchange(session_->has_requested_tls, true)) {
+    return std::nullopt;
+  }
+  return TlsRequest{session_->id, current().host};
+}
+
+void ExternalImpl::OnHandshake(int64_t now, ConnectionId id, const Handshake& handshake) {
+  now_ = now;
+  if (Find(id) == nullptr) return;
+  if (handshake.stage != Handshake::Stage::kComplete) return Drop(handshake.text);
+  session_->awaits_tls = false;
   SendConnect();
 }
 
@@ -283,10 +317,15 @@ void ExternalImpl::SendConnect() {
   const auto text = [](const char* name, const std::string& value) {
     return value.empty() ? "" : "\"" + std::string(name) + "\":" + wire::JsonString(value) + ",";
   };
+  Result<std::string> proof = std::string();
+  if (options_.key != nullptr) proof = options_.key->ProveKey(session_->info.nonce);
+  if (!proof.ok()) return Drop(proof.status().message());
+  // A login in the URL replaces an NKey, but not a JWT.
+  if (url.has_credentials && proof.value().starts_with("\"nkey\"")) proof.value().clear();
   const std::string headers = session_->info.headers ? "true" : "false";
-  Put("CONNECT {\"verbose\":false,\"pedantic\":false," + text("user", user) +
-      text("pass", password) + text("auth_token", token) + "\"tls_required\":false," +
-      text("name", name_) +
+  Put("CONNECT {\"verbose\":false,\"pedantic\":false," + proof.value() + text("user", user) +
+      text("pass", password) + text("auth_token", token) + "\"tls_required\":" +
+      (requires_tls_ ? "true," : "false,") + text("name", name_) +
       "\"lang\":\"c++\",\"version\":\"0.25.6\",\"protocol\":1,\"echo\":true,\"headers\":" +
       headers + ",\"no_responders\":" + headers + "}\r\nPING\r\n");
 }

@@ -19,6 +19,7 @@
 #include "reference/base/logger.h"
 #include "reference/base/status.h"
 #include "reference/broker/nats_side.h"
+#include "reference/broker/secrets.h"
 
 namespace atrest::broker {
 
@@ -30,6 +31,8 @@ struct ExternalOptions {
   std::string user;
   std::string password;
   std::string token;
+  Secrets* key = nullptr;  // This is borrowed. It is set if the login uses an NKey or a JWT.
+  bool requires_tls = false;
   bool debug = false;  // whether debug lines are made at all
   int64_t dial_timeout_ns = 2'000'000'000;
   int64_t reconnect_wait_ns = 250'000'000;
@@ -42,6 +45,11 @@ struct DialRequest {
   std::string host;  // a name or an address without brackets
   uint16_t port = 0;
   friend bool operator==(const DialRequest&, const DialRequest&) = default;
+};
+
+struct TlsRequest {
+  ConnectionId id = 0;
+  std::string host;
 };
 
 class ExternalNats : public NatsSide {
@@ -64,6 +72,8 @@ class ExternalNats : public NatsSide {
   virtual std::optional<DialRequest> TakeDial() = 0;
   virtual void Dialed(int64_t now, ConnectionId id) = 0;
   virtual void DialFailed(int64_t now, const std::string& text) = 0;
+  // Returns the connection that must now start TLS, if any. OnHandshake reports the outcome.
+  virtual std::optional<TlsRequest> TakeTlsRequest() = 0;
 };
 
 }  // namespace atrest::broker

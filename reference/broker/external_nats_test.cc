@@ -151,7 +151,8 @@ TEST_F(ExternalNatsTest, FirstConnectionFails) {
   };
   const Case cases[] = {
       {"PING\r\n", "nats: protocol exception, INFO not received"},
-      {"INFO {\"tls_required\":true}\r\n", "nats: secure connection not available"},
+      {"INFO {\"tls_required\":true}\r\nPONG\r\n",
+       "tls: first record does not look like a TLS handshake"},
       {"INFO {\"auth_required\":true}\r\n-ERR 'Authorization Violation'\r\n",
        "nats: Authorization Violation"},
       {"INFO {}\r\n-ERR 'maximum connections exceeded'\r\n", "nats: maximum connections exceeded"},

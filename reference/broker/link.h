@@ -43,7 +43,7 @@ class Link {
   // kInvalid "nats: invalid subject" if SUBJECT is empty, or it or REPLY does not fit in a line,
   // and "nats: maximum payload exceeded" if PAYLOAD is larger than the server takes. kIo "nats:
   // outbound buffer limit exceeded" while an outside server is away, and "nats: connection closed"
-  // after the end.
+  // after the end. kUnsupported if the embedded server denies the subject.
   virtual Status Publish(std::string_view subject, std::string_view reply, ByteView payload) = 0;
   // Whether a connection that gets what is published to SUBJECT has half of what closes it as a
   // slow consumer waiting. That changes with Written and Closed.

@@ -12,6 +12,7 @@
 
 #include "reference/base/bytes.h"
 #include "reference/broker/connection_id.h"
+#include "reference/broker/handshake.h"
 #include "reference/broker/link.h"
 
 namespace atrest::broker {
@@ -24,6 +25,7 @@ class NatsSide {
   virtual void Received(int64_t now, ConnectionId id, ByteView bytes) = 0;
   virtual void Written(int64_t now, ConnectionId id, size_t size) = 0;  // of what TakeOutput gave
   virtual void Closed(int64_t now, ConnectionId id) = 0;  // by the peer or by an error
+  virtual void OnHandshake(int64_t now, ConnectionId id, const Handshake& handshake) = 0;
   // Everything that is due.
   virtual void Tick(int64_t now) = 0;
   virtual std::optional<int64_t> NextDeadlineNs() const = 0;

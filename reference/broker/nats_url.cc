@@ -7,6 +7,7 @@
 #include "reference/base/bytes.h"
 #include "reference/base/go_quote.h"
 #include "reference/base/host_port.h"
+#include "reference/base/utf8.h"
 
 namespace atrest::broker {
 namespace {
@@ -49,6 +50,7 @@ Status TakeCredentials(std::string_view credentials, const std::string& text, Na
 Result<NatsUrl> ParseUrl(const std::string& text) {
   NatsUrl url;
   const size_t begin = text.find(kSchemeEnd) + kSchemeEnd.size();
+  url.scheme = ToLower(text.substr(0, text.find(kSchemeEnd)));
   std::string_view authority = std::string_view(text).substr(begin);
   authority = authority.substr(0, authority.find_first_of("/?#"));
   const size_t at = authority.rfind('@');

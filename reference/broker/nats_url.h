@@ -1,5 +1,5 @@
-// Where an outside NATS server is: the value of -ns as its parts. Not for other kinds of URL; TLS
-// and websocket schemes are taken as plain ones. Specification: options.md, row -ns.
+// Where an outside NATS server is: the value of -ns as its parts. Not for other kinds of URL.
+// Specification: options.md, row -ns.
 // Errors: kInvalid with the real server's text, which follows "Failed to start: ".
 // Threads: values and pure functions.
 #pragma once
@@ -16,6 +16,7 @@ namespace atrest::broker {
 
 struct NatsUrl {
   std::string text;  // with its port, as log lines show it but for the credentials
+  std::string scheme;  // in lower case
   std::string host;  // without brackets
   uint16_t port = 0;
   // Of the URL; a user without a password is a token.

@@ -16,12 +16,13 @@ constexpr int64_t kGeneralSubscriptions = 8;
 Status Refused(const std::string& text) { return Status(Code::kInvalid, text); }
 
 // What a NATS client sends behind "CONNECT ".
-std::string Introduction(const std::string& cluster_id, const Credentials& login,
+std::string Introduction(const std::string& cluster_id, const OwnLogin& own,
                          const char* connection) {
+  const Credentials& login = own.credentials;
   const auto text = [](const char* name, const std::string& value) {
     return value.empty() ? "" : "\"" + std::string(name) + "\":" + wire::JsonString(value) + ",";
   };
-  return "{\"verbose\":false,\"pedantic\":false," + text("user", login.user) +
+  return "{\"verbose\":false,\"pedantic\":false," + own.key_proof + text("user", login.user) +
          text("pass", login.password) + text("auth_token", login.token) +
          "\"tls_required\":false," + text("name", "_NSS-" + cluster_id + "-" + connection) +
          R"("lang":"go","version":"1.31.0","protocol":1,"echo":true,"headers":true,)"
@@ -44,9 +45,11 @@ std::string TooManyTokens(std::string_view subject) {
   return "Permissions Violation for Subscription to " + GoQuote(subject) + ", too many tokens";
 }
 
-Status AdmitOwnClients(const BrokerOptions& server, const std::string& cluster_id,
-                       const Credentials& login) {
-  const Credentials wanted{server.user, server.password, server.token};
+Result<wire::User> AdmitOwnClients(const BrokerOptions& server, const std::string& cluster_id,
+                                   const OwnLogin& login) {
+  ConnectOptions connect;
+  ATREST_TRY(MergeConnect(Introduction(cluster_id, login, kConnections[0]), connect));
+  const auto user = Authenticate(server, login.evidence, connect);
   int64_t connections = 0;
   for (const char* connection : kConnections) {
     if (server.write_deadline_ns < 0) return Refused("EOF");
@@ -58,18 +61,17 @@ Status AdmitOwnClients(const BrokerOptions& server, const std::string& cluster_i
     if (Introduction(cluster_id, login, connection).size() > server.max_control_line_bytes) {
       return Refused(std::string("nats: ") + wire::kMaximumControlLineExceeded);
     }
-    const bool asks = !server.user.empty() || !server.token.empty();
-    if (asks && server.auth_timeout_ns < 0) {
+    if (RequiresLogin(server) && server.auth_timeout_ns < 0) {
       return Refused(std::string("nats: ") + wire::kAuthenticationTimeout);
     }
-    if (!MayEnter(wanted, login)) {
+    if (!user) {
       return Refused(std::string("nats: ") + wire::kAuthorizationViolation);
     }
   }
   if (!FitsSubscriptions(server, kGeneralSubscriptions - 1)) {
     return Refused("could not flush the subscriptions, nats: connection closed");
   }
-  return Status();
+  return *user != nullptr ? **user : wire::User();
 }
 
 }  // namespace atrest::broker

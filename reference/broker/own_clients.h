@@ -13,14 +13,21 @@
 
 #include "reference/base/status.h"
 #include "reference/broker/broker.h"
+#include "reference/broker/login.h"
 #include "reference/broker/password.h"
 
 namespace atrest::broker {
 
+struct OwnLogin {
+  Credentials credentials;     // These are as the configuration has them.
+  std::string key_proof = {};  // This comes from Secrets::ProveKey.
+  LoginEvidence evidence = {};
+};
+
 // The connections "send", "general", "acks" and "hb", one after the other, and the subscriptions
-// that "general" needs. LOGIN: the credentials of the configuration, as they stand there.
-Status AdmitOwnClients(const BrokerOptions& server, const std::string& cluster_id,
-                       const Credentials& login);
+// that "general" needs. Returns their user, which is empty if it is not a listed one.
+Result<wire::User> AdmitOwnClients(const BrokerOptions& server, const std::string& cluster_id,
+                                   const OwnLogin& login);
 
 // Whether one more subscription fits a connection that has COUNT: 0 and -1 are unlimited.
 bool FitsSubscriptions(const BrokerOptions& server, int64_t count);

@@ -12,7 +12,7 @@ namespace {
 constexpr char kHash[] = "$2a$04$3fgRgZNJPYm5dsWXCtuLF.2Zw1rPbh6Fd2qyzFm8xRfXs0yXQh1xC";
 
 std::string Outcome(const BrokerOptions& server, const Credentials& login = {}) {
-  return AdmitOwnClients(server, "test-cluster", login).message();
+  return AdmitOwnClients(server, "test-cluster", {login}).status().message();
 }
 
 TEST(OwnClients, LimitsHoldForThemToo) {

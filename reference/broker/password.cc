@@ -5,6 +5,8 @@
 #include <memory>
 #include <string_view>
 
+#include "reference/crypto/secret.h"
+
 namespace atrest::broker {
 
 bool IsBcrypt(const std::string& configured) {
@@ -16,7 +18,10 @@ bool IsBcrypt(const std::string& configured) {
 }
 
 bool PasswordMatches(const std::string& configured, const std::string& given) {
-  if (!IsBcrypt(configured)) return configured == given;
+  if (!IsBcrypt(configured)) {
+    // Secrets are compared in constant time.
+    return crypto::Secret(AsBytes(configured)) == crypto::Secret(AsBytes(given));
+  }
   if (given.find('\0') != std::string::npos) return false;
   const auto data = std::make_unique<crypt_data>();
   const char* const hash = crypt_r(given.c_str(), configured.c_str(), data.get());

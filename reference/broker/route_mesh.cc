@@ -7,6 +7,8 @@
 #include "reference/base/go_quote.h"
 #include "reference/base/host_port.h"
 #include "reference/base/json.h"
+#include "reference/broker/password.h"
+#include "reference/tls/session.h"
 #include "reference/wire/json_text.h"
 #include "reference/wire/nats_subject.h"
 
@@ -63,6 +65,9 @@ struct RouteMesh::Route {
   bool closed = false;
   bool is_welcome = false;  // it need not present credentials any more
   RouteServer server;       // the id is "" until its INFO came
+  bool awaits_tls = false;
+  bool is_certified = false;       // Its certificate has a name that may log in.
+  int64_t give_up_at = INT64_MAX;  // The handshake or the login must be complete by then.
   int64_t ping_at = 0;
   int pings_out = 0;
   std::map<Interest, std::unique_ptr<Subscription>> interests;
@@ -161,17 +166,41 @@ void RouteMesh::Open(ConnectionId id, Target* target, std::string_view peer_ip) 
   route.id = id;
   route.target = target;
   route.peer_ip = peer_ip;
-  route.is_welcome = target != nullptr || options_.user.empty();
+  route.is_welcome = target != nullptr || (options_.user.empty() && !options_.certificate_is_login);
   route.opened_at = now_;
+  if (target != nullptr) target->has_route = true;
+  if (!options_.tls) return Greet(route);
+  route.awaits_tls = true;
+  route.ping_at = INT64_MAX;
+  route.give_up_at = now_ + options_.tls_timeout_ns;
+}
+
+void RouteMesh::OnHandshake(int64_t now, ConnectionId id, const Handshake& handshake) {
+  now_ = now;
+  Route* const route = Find(id);
+  if (route == nullptr || route->closed) return;
+  if (handshake.stage != Handshake::Stage::kComplete) return FailHandshake(*route, handshake.text);
+  route->awaits_tls = false;
+  route->is_certified = !handshake.text.empty();
+  Greet(*route);
+}
+
+void RouteMesh::FailHandshake(Route& route, const std::string& reason) {
+  if (!route.closed) logger_.Log(LogLevel::kError, "TLS route handshake error: " + reason);
+  Close(route, "");
+}
+
+void RouteMesh::Greet(Route& route) {
   route.ping_at = now_ + kPingNs;
-  if (target != nullptr) {
-    target->has_route = true;
-    const NatsUrl& url = target->url;
+  route.give_up_at = route.is_welcome ? INT64_MAX : now_ + options_.auth_timeout_ns;
+  if (route.target != nullptr) {
+    const NatsUrl& url = route.target->url;
     const std::string login = url.has_credentials && url.token.empty()
                                   ? Member("user", url.user) + Member("pass", url.password)
                                   : "";
     Put(route, "CONNECT {\"echo\":true,\"verbose\":false,\"pedantic\":false," + login +
-                   "\"tls_required\":false,\"headers\":true," + Member("name", self_.id) +
+                   "\"tls_required\":" + (options_.tls ? "true" : "false") +
+                   ",\"headers\":true," + Member("name", self_.id) +
                    Member("cluster", name_) + (is_dynamic_ ? "\"cluster_dynamic\":true," : "") +
                    "\"lnoc\":true}\r\n");
   }
@@ -184,6 +213,7 @@ std::string RouteMesh::InfoText(const RouteServer& server, const std::string& ur
          Member("host", server.host) + "\"port\":" + std::to_string(server.port) +
          ",\"headers\":true,\"max_payload\":" + std::to_string(server.max_payload) + "," +
          (server.needs_login ? "\"auth_required\":true," : "") +
+         (options_.tls ? "\"tls_required\":true,\"tls_verify\":true," : "") +
          (url.empty() ? "" : Member("ip", url)) + Member("cluster", name_) +
          (is_dynamic_ ? "\"cluster_dynamic\":true," : "") + "\"lnoc\":true}\r\n";
 }
@@ -208,6 +238,7 @@ bool RouteMesh::Received(int64_t now, ConnectionId id, ByteView bytes) {
   now_ = now;
   Route* const route = Find(id);
   if (route == nullptr) return false;
+  if (route->awaits_tls) FailHandshake(*route, tls::kNotAHandshake);
   route->parser.Add(bytes);
   while (!route->closed) {
     const auto line = route->parser.Next();
@@ -228,6 +259,7 @@ bool RouteMesh::Closed(int64_t now, ConnectionId id) {
   now_ = now;
   Route* const route = Find(id);
   if (route == nullptr) return false;
+  if (route->awaits_tls) FailHandshake(*route, "EOF");
   Close(*route, "");
   routes_.erase(id);
   return true;
@@ -236,6 +268,11 @@ bool RouteMesh::Closed(int64_t now, ConnectionId id) {
 void RouteMesh::Tick(int64_t now) {
   now_ = now;
   for (const auto& [id, route] : routes_) {
+    if (route->give_up_at <= now && route->awaits_tls) {
+      FailHandshake(*route, kHandshakeTimeout);
+    } else if (route->give_up_at <= now) {
+      Refuse(*route, wire::kAuthenticationTimeout);
+    }
     if (route->closed || route->ping_at > now) continue;
     if (++route->pings_out > kPingsMax) {
       Close(*route, "it does not answer");
@@ -249,7 +286,7 @@ void RouteMesh::Tick(int64_t now) {
 int64_t RouteMesh::deadline_ns() const {
   int64_t next = INT64_MAX;
   for (const auto& [id, route] : routes_) {
-    if (!route->closed) next = std::min(next, route->ping_at);
+    if (!route->closed) next = std::min({next, route->ping_at, route->give_up_at});
   }
   if (dialing_ != nullptr) return next;
   for (const auto& target : targets_) {
@@ -336,8 +373,11 @@ void RouteMesh::Refuse(Route& route, const std::string& why) {
 void RouteMesh::OnConnect(Route& route, const std::string& text) {
   const auto json = ReadJson(text);
   if (!json.ok()) return Close(route, json.status().message());
-  route.is_welcome = options_.user.empty() || (Text(json.value(), "user") == options_.user &&
-                                               Text(json.value(), "pass") == options_.password);
+  const Credentials given{Text(json.value(), "user"), Text(json.value(), "pass"), ""};
+  route.is_welcome = options_.certificate_is_login
+                         ? route.is_certified
+                         : MayEnter({options_.user, options_.password, ""}, given);
+  route.give_up_at = INT64_MAX;
   if (!route.is_welcome) return Refuse(route, kNotAuthorized);
   const std::string name = Text(json.value(), "cluster");
   const bool is_dynamic = Text(json.value(), "cluster_dynamic") == "true";

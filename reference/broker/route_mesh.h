@@ -3,7 +3,7 @@
 // route never goes on to another one, so that every server has a route to every other.
 // Specification: raft-transport.md 3.4. Not for clients, nor for deciding who of them gets what:
 // the broker is RouteUser.
-// What it does otherwise than the real server: TLS, accounts and permissions are missing, and of
+// What it does otherwise than the real server: accounts and permissions are missing, and of
 // the system account nothing is said or heeded.
 // Ownership: borrows its user and the logger. Time is as in nats_side.h.
 // Errors: what is wrong with a route ends it, with a log line; whoever dialed it tries again, after
@@ -23,6 +23,7 @@
 #include "reference/base/logger.h"
 #include "reference/base/random.h"
 #include "reference/broker/connection_id.h"
+#include "reference/broker/handshake.h"
 #include "reference/broker/nats_url.h"
 #include "reference/broker/route_parser.h"
 #include "reference/broker/subject_index.h"
@@ -36,6 +37,10 @@ struct RouteOptions {
   // Which they have to present; "" for none.
   std::string user;
   std::string password;
+  int64_t auth_timeout_ns = 2'000'000'000;
+  bool tls = false;
+  bool certificate_is_login = false;  // The name in a certificate replaces the password.
+  int64_t tls_timeout_ns = 2'000'000'000;
 };
 
 // A server as others are told of it.
@@ -74,6 +79,7 @@ class RouteMesh {
   std::optional<NatsUrl> TakeDial();
   void Dialed(int64_t now, ConnectionId id, std::string_view peer_ip = {});
   void DialFailed(int64_t now);
+  void OnHandshake(int64_t now, ConnectionId id, const Handshake& handshake);
 
   // As in nats_side.h. False of an id that is no route.
   bool Received(int64_t now, ConnectionId id, ByteView bytes);
@@ -102,6 +108,8 @@ class RouteMesh {
   Route* Find(ConnectionId id) const;
   Route* FindServer(const std::string& server_id) const;
   void Open(ConnectionId id, Target* target, std::string_view peer_ip);
+  void Greet(Route& route);
+  void FailHandshake(Route& route, const std::string& reason);
   void Handle(Route& route, const RouteLine& line);
   void OnConnect(Route& route, const std::string& json);
   void OnInfo(Route& route, const std::string& json);

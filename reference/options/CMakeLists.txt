@@ -8,10 +8,13 @@ atrest_library(reference_options
     go_flags.cc
     go_values.cc
     nats_config.cc
+    nats_config_reader.cc
     option_table.cc
     options.cc
     store_setup.cc
-  DEPS reference_base reference_env reference_crypto reference_wire reference_store
+    tls_config.cc
+    users_config.cc
+  DEPS reference_base reference_env reference_crypto reference_wire reference_store reference_tls
   TESTS
     apply_nats_config_test.cc
     channel_limits_test.cc

@@ -201,9 +201,7 @@ Status Applier::Map(const OptionRow& row, const ConfigMember& member) {
   }
   const auto map = AsMap(member.value, row.subject);
   if (!map.ok()) return map.status();
-  if (row.support == OptionSupport::kRefused) {
-    return map.value()->empty() ? Status() : Refused(member);  // an empty section sets nothing
-  }
+  if (row.subject == "TLS") return Section(OptionSection::kClientTls, *map.value());
   if (row.subject == "cluster") {
     options_.clustered = true;  // even if it is empty
     return Section(OptionSection::kCluster, *map.value());

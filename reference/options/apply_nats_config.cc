@@ -12,6 +12,7 @@
 #include "reference/base/utf8.h"
 #include "reference/options/config_value.h"
 #include "reference/options/go_values.h"
+#include "reference/options/nats_config_reader.h"
 #include "reference/options/option_table.h"
 #include "reference/options/options.h"
 #include "reference/wire/nats_subject.h"
@@ -22,32 +23,6 @@ namespace {
 constexpr int64_t kNsPerSecond = 1'000'000'000;
 constexpr int64_t kMinLameDuckNs = 30 * kNsPerSecond;
 constexpr int64_t kSubjectTokensMax = 255;
-
-std::string GoTypeOf(const ConfigValue& value) {
-  const std::string type(ConfigTypeName(value));
-  if (type == "slice") return "[]interface {}";
-  if (type == "map") return "map[string]interface {}";
-  return type == "struct" ? "time.Time" : type;
-}
-
-template <typename T>
-const char* GoTypeName();
-template <>
-const char* GoTypeName<bool>() {
-  return "bool";
-}
-template <>
-const char* GoTypeName<int64_t>() {
-  return "int64";
-}
-template <>
-const char* GoTypeName<std::string>() {
-  return "string";
-}
-template <>
-const char* GoTypeName<ConfigMap>() {
-  return "map[string]interface {}";
-}
 
 bool IsEmptyMap(const ConfigValue& value) {
   const auto* map = std::get_if<ConfigMap>(&value.data);
@@ -98,9 +73,8 @@ constexpr RefusedKeys kRefused[] = {
     {"accounts", IsEmpty},
     {"default_js_domain gateway leaf leafnodes mqtt resolver_preload websocket ws", IsEmptyMap},
     {"resolver_pinned_accounts trusted trusted_keys", IsEmptyList},
-    {"no_auth_user", IsEmptyText},
     {"operator operators root roots root_operator root_operators", IsNever},
-    {"resolver account_resolver accounts_resolver resolver_tls tls", IsNever},
+    {"resolver account_resolver accounts_resolver resolver_tls", IsNever},
     {"jetstream", IsNoJetStream},
     {"no_header_support", IsFalse},
 };
@@ -110,7 +84,7 @@ constexpr RefusedKeys kRefusedInCluster[] = {
     {"advertise cluster_advertise", IsEmptyText},
     {"accounts permissions", IsEmpty},
     {"no_advertise", IsFalse},
-    {"connect_retries tls", IsNever},
+    {"connect_retries", IsNever},
 };
 
 // TEXT as it stands in a URL.
@@ -138,9 +112,10 @@ constexpr int64_t Options::*kZeroIsDefault[] = {
     &Options::lame_duck_grace_ns,
 };
 
-class Reader {
+class Reader : private NatsConfigReader {
  public:
-  Reader(std::string file, Options& options) : file_(std::move(file)), options_(options) {}
+  Reader(std::string file, Options& options)
+      : NatsConfigReader(std::move(file)), options_(options) {}
 
   NatsConfigFindings Read(const ConfigMap& config);
 
@@ -162,6 +137,9 @@ class Reader {
   void Address(const ConfigMember& member, std::string& host, int64_t& port);
   void Cluster(const ConfigMember& section);
   void ClusterKey(const ConfigMember& member, Options& given);
+  void ClusterAuthorization(const ConfigMember& section, Options& given);
+  void Tls(const ConfigMember& block);
+  void Ocsp(const ConfigMember& member);
   void Routes(const ConfigMember& member);
   void Authorization(const ConfigMember& section);
   void CheckUsers(const ConfigMember& section, const ConfigValue& users, const Options& given);
@@ -180,23 +158,9 @@ class Reader {
   void AnyText(const ConfigMember& member) { (void)As<std::string>(member); }
   void Anything(const ConfigMember&) {}
 
-  // The value of MEMBER; nullptr, and an error is noted, if it is of another type.
-  template <typename T>
-  const T* As(const ConfigMember& member);
-  std::string At(const ConfigMember& member) const {
-    return file_ + ":" + std::to_string(member.at.line) + ":" + std::to_string(member.at.column) +
-           ": ";
-  }
-  void Fail(const ConfigMember& member, const std::string& text) {
-    findings_.errors.push_back(At(member) + text);
-  }
-  void Refuse(const ConfigMember& member) { Fail(member, member.key + " is not supported here"); }
-
   static const HandledKeys kHandled[];
 
-  const std::string file_;
   Options& options_;
-  NatsConfigFindings findings_;
 };
 
 const Reader::HandledKeys Reader::kHandled[] = {
@@ -204,6 +168,8 @@ const Reader::HandledKeys Reader::kHandled[] = {
     {"http", &Reader::Http},
     {"https", &Reader::Https},
     {"authorization", &Reader::Authorization},
+    {"tls", &Reader::Tls},
+    {"ocsp", &Reader::Ocsp},
     {"cluster", &Reader::Cluster},
     {"mappings maps", &Reader::Mappings},
     {"max_sub_tokens max_subscription_tokens", &Reader::SubjectTokens},
@@ -212,21 +178,11 @@ const Reader::HandledKeys Reader::kHandled[] = {
     {"system_account system", &Reader::SystemAccount},
     {"no_system_account no_system no_sys_acc", &Reader::NoSystemAccount},
     // These change nothing that is there.
-    {"disable_sublist_cache no_sublist_cache allow_non_tls", &Reader::AnyBool},
+    {"disable_sublist_cache no_sublist_cache", &Reader::AnyBool},
     {"connect_error_reports reconnect_error_reports", &Reader::AnyNumber},
     {"http_base_path store_dir storedir", &Reader::AnyText},
-    {"server_tags ocsp ocsp_cache", &Reader::Anything},
+    {"server_tags ocsp_cache", &Reader::Anything},
 };
-
-template <typename T>
-const T* Reader::As(const ConfigMember& member) {
-  const T* value = std::get_if<T>(&member.value.data);
-  if (value == nullptr) {
-    Fail(member, "interface conversion: interface {} is " + GoTypeOf(member.value) + ", not " +
-                     GoTypeName<T>());
-  }
-  return value;
-}
 
 NatsConfigFindings Reader::Read(const ConfigMap& config) {
   if (config.empty()) findings_.warnings.push_back(file_ + ": config has no values or is empty");
@@ -309,14 +265,15 @@ void Reader::Address(const ConfigMember& member, std::string& host, int64_t& por
   port = *number;
 }
 
-// In seconds; what is no number is one second.
-int64_t AuthTimeout(const ConfigValue& value) {
-  double seconds = 1;
-  if (const auto* whole = std::get_if<int64_t>(&value.data)) seconds = static_cast<double>(*whole);
-  if (const auto* real = std::get_if<double>(&value.data)) seconds = *real;
-  constexpr double kSecondsMax = 1e9;
-  return static_cast<int64_t>(std::clamp(seconds, -kSecondsMax, kSecondsMax) *
-                              static_cast<double>(kNsPerSecond));
+void Reader::Tls(const ConfigMember& block) {
+  options_.tls = ReadTlsBlock(block, *this);
+  if (options_.tls->checks_known_urls) {
+    Fail(block, "verify_cert_and_check_known_urls not supported in this context");
+  }
+}
+
+void Reader::Ocsp(const ConfigMember& member) {
+  options_.ocsp = !IsFalse(member.value) && ToLower(GoText(member.value)) != "map[mode:never]";
 }
 
 // The section gives all credentials, those that it does not name as none. Flags come later.
@@ -326,15 +283,18 @@ void Reader::Authorization(const ConfigMember& section) {
   Options given;
   given.auth_timeout_ns = 0;
   const ConfigValue* users = nullptr;
+  std::optional<wire::Permissions> defaults;
+  const ConfigMember* restricting = nullptr;
   for (const ConfigMember& member : *map) {
     const std::string key = ToLower(member.key);
     if (key == "users") {
       users = &member.value;
-      if (!IsEmptyList(member.value)) Refuse(member);
+      given.users = ReadUsers(member, *this);
     } else if (HasWord("default_permission default_permissions permissions", key)) {
-      if (!IsEmptyMap(member.value)) Refuse(member);
+      defaults = ReadPermissions(member, *this);
+      if (!IsEmptyMap(member.value)) restricting = &member;
     } else if (key == "timeout") {
-      given.auth_timeout_ns = AuthTimeout(member.value);
+      given.auth_timeout_ns = SecondsIn(member.value).value_or(kNsPerSecond);
     } else if (const OptionRow* row = FindKey(OptionSection::kAuthorization, key)) {
       const auto* text = As<std::string>(member);
       if (text != nullptr) given.*std::get<std::string Options::*>(row->target) = *text;
@@ -342,6 +302,15 @@ void Reader::Authorization(const ConfigMember& section) {
       Fail(member, "unknown field " + GoQuote(member.key));
     }
   }
+  // The real server applies them to listed users only, or, within `cluster`, to routes.
+  if (restricting != nullptr && given.users.empty()) {
+    Fail(*restricting, restricting->key + " is not supported here without a list of users");
+  }
+  for (wire::User& user : given.users) {
+    if (!user.permissions) user.permissions = defaults;
+    options_.users.push_back(std::move(user));
+  }
+  options_.has_auth_timeout = given.auth_timeout_ns != 0;
   options_.user = given.user;
   options_.password = given.password;
   options_.token = given.token;
@@ -392,12 +361,23 @@ void Reader::ClusterKey(const ConfigMember& member, Options& given) {
   } else if (key == "routes") {
     Routes(member);
   } else if (key == "authorization") {
-    Reader login(file_, given);
-    login.Authorization(member);
-    std::ranges::move(login.findings_.errors, std::back_inserter(findings_.errors));
-    if (!given.token.empty()) Refuse(member);
+    ClusterAuthorization(member, given);
+  } else if (key == "tls") {
+    options_.cluster_tls = ReadTlsBlock(member, *this);
   } else if (!member.is_variable) {
     Fail(member, "unknown field " + GoQuote(member.key));
+  }
+}
+
+void Reader::ClusterAuthorization(const ConfigMember& section, Options& given) {
+  Reader login(file_, given);
+  login.Authorization(section);
+  std::ranges::move(login.findings_.errors, std::back_inserter(findings_.errors));
+  options_.cluster_auth_timeout_ns = given.auth_timeout_ns;
+  if (!given.users.empty()) Fail(section, "Cluster authorization does not allow multiple users");
+  if (!given.token.empty()) Fail(section, "Cluster authorization does not support tokens");
+  if (given.user.empty() && !given.password.empty()) {
+    Fail(section, "a password without a user is not supported here: it would lock nobody out");
   }
 }
 

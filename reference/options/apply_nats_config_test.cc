@@ -87,7 +87,6 @@ TEST(ApplyNatsConfigTest, WhatLocksAndIsNotThereIsRefusedByName) {
       {"leaf", "{ port: 1 }"},
       {"leafnodes", "{ port: 1 }"},
       {"mqtt", "{ port: 1 }"},
-      {"no_auth_user", "a"},
       {"no_header_support", "true"},
       {"operator", "a.jwt"},
       {"operators", "[]"},
@@ -99,7 +98,6 @@ TEST(ApplyNatsConfigTest, WhatLocksAndIsNotThereIsRefusedByName) {
       {"root_operator", "a.jwt"},
       {"root_operators", "a.jwt"},
       {"roots", "a.jwt"},
-      {"tls", "{}"},
       {"trusted", "\"\""},
       {"trusted", "OA2RL6255S2Z5OIK7RBLIX5KGFIR7DQA6UFVGMJ4GT5LG4ZQ3SCPWD6S"},
       {"Trusted_Keys", "[ OA2RL6255S2Z5OIK7RBLIX5KGFIR7DQA6UFVGMJ4GT5LG4ZQ3SCPWD6S ]"},
@@ -110,8 +108,7 @@ TEST(ApplyNatsConfigTest, WhatLocksAndIsNotThereIsRefusedByName) {
     const std::string text = key + ": " + value;
     EXPECT_EQ(Read(text).found.errors, Lines{"f:1:0: " + key + " is not supported here"}) << text;
   }
-  for (const char* member : {"users: [ { user: a, password: b } ]", "permissions { publish: a }",
-                             "default_permissions { publish: a }"}) {
+  for (const char* member : {"permissions { publish: a }", "default_permissions { publish: a }"}) {
     const std::string text = std::string("authorization { ") + member + " }";
     EXPECT_NE(Read(text).found.errors.at(0).find(" is not supported here"), std::string::npos);
   }
@@ -133,9 +130,8 @@ TEST(ApplyNatsConfigTest, ClusterSaysWhatTheFlagsSay) {
   const Cases wrong = {
       {"routes: a", "interface conversion: interface {} is string, not []interface {}"},
       {"zz: 1", "unknown field \"zz\""},
-      {"tls {}", "tls is not supported here"},
       {"permissions { import: a }", "permissions is not supported here"},
-      {"authorization { token: t }", "authorization is not supported here"},
+      {"authorization { token: t }", "Cluster authorization does not support tokens"},
   };
   for (const auto& [member, error] : wrong) {
     EXPECT_EQ(Read("cluster { " + member + " }").found.errors, Lines{"f:1:10: " + error});

@@ -7,6 +7,7 @@
 
 #include "reference/base/check.h"
 #include "reference/options/nats_config.h"
+#include "reference/options/options.h"
 
 namespace atrest::server {
 namespace {
@@ -31,5 +32,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string text(data, data + size);
   const auto parsed = atrest::server::ParseConfig(text, atrest::server::SourceOf(text));
   if (!parsed.ok()) ATREST_CHECK(!parsed.status().message().empty());
+  atrest::server::Options options;
+  if (parsed.ok()) (void)atrest::server::ApplyNatsConfig(parsed.value(), "x.conf", options);
   return 0;
 }

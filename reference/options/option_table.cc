@@ -27,8 +27,8 @@ constexpr OptionRow kRows[] = {
     {"", kStreaming, "username user", kString, &O::nats_user},
     {"", kStreaming, "password pass", kString, &O::nats_password},
     {"", kStreaming, "token", kString, &O::nats_token},
-    {"", kStreaming, "credentials", kString, kNowhere, kRefused, "credentials files"},
-    {"", kStreaming, "nkey_seed_file", kString, kNowhere, kRefused, "NKeys"},
+    {"", kStreaming, "credentials", kString, &O::credentials_file},
+    {"", kStreaming, "nkey_seed_file", kString, &O::nkey_seed_file},
     {"sc stan_config", kNone, "", kString, &O::stan_config_file},
     {"hbi hb_interval", kStreaming, "hbi hb_interval server_to_client_hb_interval", kDuration,
      &O::heartbeat_interval_ns},
@@ -169,11 +169,20 @@ constexpr OptionRow kRows[] = {
     {"sql_no_caching", kSql, "no_caching", kBool, &O::sql_no_caching},
     {"sql_max_open_conns", kSql, "max_open_conns max_conns", kInt, &O::sql_max_open_conns},
     {"sql_bulk_insert_limit", kSql, "bulk_insert_limit", kInt, &O::sql_bulk_insert_limit},
-    {"", kStreaming, "tls", kMap, kNowhere, kRefused, kTls},
-    {"secure", kStreaming, "secure", kBool, kNowhere, kRefused, kTls},
-    {"tls_client_cert tls_client_key tls_client_cacert tlscert tlskey tlscacert", kNone, "",
-     kString, kNowhere, kRefused, kTls},
-    {"tls tlsverify", kNone, "", kBool, kNowhere, kRefused, kTls},
+    {"", kStreaming, "tls", kMap, kNowhere, kFull, kTls},
+    {"secure", kStreaming, "secure", kBool, &O::secure},
+    {"tls_client_cert", kClientTls, "client_cert", kString, &O::client_cert},
+    {"tls_client_key", kClientTls, "client_key", kString, &O::client_key},
+    {"tls_client_cacert", kClientTls, "client_ca client_cacert", kString, &O::client_ca},
+    {"", kClientTls, "server_name server_hostname", kString, &O::tls_server_name},
+    {"", kClientTls, "skip_verify insecure", kBool, &O::tls_skip_verify},
+    {"tls", kNone, "", kBool, &O::tls_switch},
+    {"tlsverify", kNone, "", kBool, &O::tls_verify},
+    {"tlscert", kNone, "", kString, &O::tls_cert},
+    {"tlskey", kNone, "", kString, &O::tls_key},
+    {"tlscacert", kNone, "", kString, &O::tls_ca},
+    {"", kNats, "allow_non_tls", kBool, &O::allow_non_tls},
+    {"", kNats, "no_auth_user", kString, &O::no_auth_user},
     {"js jetstream", kNone, "", kBool, kNowhere, kRefused, kJetStream},
     {"sd store_dir", kNone, "", kString, kNowhere, kRefused, kJetStream},
 };
@@ -205,6 +214,11 @@ void SetBool(const OptionTarget& target, bool value, Options& options) {
 bool IsForClusters(const OptionRow& row) {
   return row.section == OptionSection::kCluster || row.flags == "clustered" ||
          row.subject == "cluster";
+}
+
+bool IsForSecurity(const OptionRow& row) {
+  return row.section == OptionSection::kClientTls || row.flags.starts_with("tls") ||
+         HasWord("tls secure credentials nkey_seed_file", row.keys);
 }
 
 const OptionRow* FindFlag(std::string_view name) {

@@ -37,6 +37,7 @@ enum class OptionSection {
   kCluster,
   kNats,
   kAuthorization,
+  kClientTls,
 };
 
 enum class OptionSupport { kFull, kRefused };
@@ -63,6 +64,8 @@ bool HasWord(std::string_view words, std::string_view word);
 void SetBool(const OptionTarget& target, bool value, Options& options);
 // Whether only nodes of a cluster have this option.
 bool IsForClusters(const OptionRow& row);
+// Returns whether the option is about TLS or a key with which the streaming part logs in.
+bool IsForSecurity(const OptionRow& row);
 // nullptr if there is none.
 const OptionRow* FindFlag(std::string_view name);
 const OptionRow* FindKey(OptionSection section, std::string_view lower_case_key);

@@ -110,6 +110,7 @@ Status Reading::Set(std::string_view name, const GoValue& value) {
   const bool* truth = std::get_if<bool>(&value);
   const std::string text = "option -" + std::string(name) + " is ";
   const std::string why = ": there is no " + std::string(row.subject) + " here";
+  if (name.starts_with("tls")) options_.has_tls_flag = true;
   switch (row.support) {
     case OptionSupport::kFull:
       return SetSupported(row, name, value);
@@ -199,6 +200,21 @@ Status ApplyFiles(const ConfigSource& outside, uint64_t seed, Options& options,
   return applied;
 }
 
+Status CheckTlsFlags(const Options& options, std::vector<std::string>& notices) {
+  if (!options.has_tls_flag || !options.tls_switch) return Status();
+  if (options.tls_cert.empty()) {
+    return Status(Code::kInvalid, "TLS Server certificate must be present and valid");
+  }
+  if (options.tls_key.empty()) {
+    return Status(Code::kInvalid, "TLS Server private key must be present and valid");
+  }
+  if (options.tls) {
+    notices.push_back(options.tls->origin +
+                      "the TLS flags replace this block's files, algorithms and \"verify\"");
+  }
+  return Status();
+}
+
 }  // namespace
 
 CommandLine ParseCommandLine(std::span<const std::string> args, Options& options) {
@@ -219,6 +235,8 @@ CommandLine Configure(std::span<const std::string> args, const ConfigSource& out
   const std::string of_file = options.cipher;
   CommandLine line = ParseCommandLine(args, options);
   if (options.cipher != of_file && fault::On(Fault::kFileCipherWins)) options.cipher = of_file;
+  const Status flags = CheckTlsFlags(options, notices);
+  if (!flags.ok()) return Failure(flags);
   line.notices = std::move(notices);
   return line;
 }
@@ -244,13 +262,17 @@ Status CheckSupported(const Options& options) {
                                           " is not supported: there is no " + what + " here");
   };
   // The real server starts, and is open to everybody.
-  if (!options.password.empty() && (options.user + options.token).empty()) {
+  if (!options.password.empty() && (options.user + options.token).empty() &&
+      options.users.empty()) {
     return Status(Code::kUnsupported, "a password without a user would lock nobody out");
   }
   if (options.clustered && !options.ft_group.empty()) {
     return Status(Code::kUnsupported,
                   "a node of a cluster stands by for nobody: -clustered and "
                   "-ft_group exclude each other");
+  }
+  if (options.https_port != 0 && ServerTlsOf(options)) {
+    return refuse("https_port", "monitoring over HTTPS");
   }
   if (options.profile_port != 0) return refuse("profile", "profiling");
   if (options.syslog || !options.remote_syslog.empty()) return refuse("syslog", "syslog");

@@ -3,7 +3,7 @@
 // environment make them. Not for acting on them, and not for files, environment or clocks: their
 // contents come in as arguments.
 // Section: options.md 1 and 2, standalone.md 3.6. Which flag and key belongs to which member is one
-// row in option_table.cc. What concerns JetStream and TLS is known and refused.
+// row in option_table.cc. What concerns JetStream is known and refused.
 // Errors: Status with the real server's text; kUnsupported where the refusal is ours. No text holds
 // a key.
 // Threads: values and pure functions.
@@ -21,6 +21,8 @@
 #include "reference/base/status.h"
 #include "reference/options/nats_config.h"
 #include "reference/store/crypto_store.h"
+#include "reference/tls/settings.h"
+#include "reference/wire/permissions.h"
 #include "reference/wire/subject_mapping.h"
 
 namespace atrest::server {
@@ -55,6 +57,16 @@ struct Options {
   int64_t io_sleep_us = 0;
   std::string syslog_name;
 
+  // How the streaming part secures its connections to NATS.
+  bool secure = false;
+  std::string client_cert;
+  std::string client_key;
+  std::string client_ca;
+  std::string tls_server_name;
+  bool tls_skip_verify = false;
+  std::string nkey_seed_file;
+  std::string credentials_file;
+
   // Encryption, as given: Resolve says what it comes to.
   bool encrypt = false;
   std::string cipher;
@@ -88,6 +100,8 @@ struct Options {
   std::string cluster_url;   // where others reach this one: nats://[user:password@]host:port
   std::string routes;        // URLs of others, separated by commas
   std::string cluster_name;  // "" makes one
+  std::optional<tls::Settings> cluster_tls;
+  int64_t cluster_auth_timeout_ns = 0;  // 0 is the default
 
   // Limits; 0 is unlimited. Negative ones pass until Validate.
   int64_t max_channels = 100;
@@ -153,6 +167,20 @@ struct Options {
   int64_t lame_duck_ns = 120'000'000'000;
   int64_t lame_duck_grace_ns = 10'000'000'000;
   int64_t profile_port = 0;
+
+  // The embedded server's users and TLS. ServerTlsOf combines the block `tls` with the flags.
+  std::vector<wire::User> users;
+  std::string no_auth_user;
+  bool has_auth_timeout = false;  // The default depends on TLS.
+  std::optional<tls::Settings> tls;
+  bool allow_non_tls = false;
+  bool ocsp = false;
+  bool has_tls_flag = false;  // Any flag whose name begins with "tls" sets this.
+  bool tls_switch = true;     // Only -tls=false clears this.
+  bool tls_verify = false;
+  std::string tls_cert;
+  std::string tls_key;
+  std::string tls_ca;
 
   // The process.
   std::string config_file;       // -c
@@ -226,6 +254,9 @@ Status Validate(const Options& options);
 
 // The ids in Options::cluster_peers without blanks around them, and without OWN.
 std::vector<std::string> ClusterPeers(const Options& options, std::string_view own);
+
+// Returns the TLS settings for the embedded server's clients, if it has any.
+std::optional<tls::Settings> ServerTlsOf(const Options& options);
 
 // kUnsupported for options that are known and mean something that there is not here.
 Status CheckSupported(const Options& options);

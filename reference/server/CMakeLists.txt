@@ -18,18 +18,20 @@ atrest_library(reference_server
     replay.cc
     round_parts.cc
     route_setup.cc
+    security.cc
     server_clock.cc
     signal_command.cc
     usage.cc
   DEPS reference_base reference_env reference_crypto reference_wire reference_store reference_stan
        reference_raft reference_node reference_transport reference_database reference_sql
-       reference_broker reference_options reference_monitor
+       reference_broker reference_options reference_monitor reference_tls
   TESTS
     event_log_test.cc
     fault_tolerance_test.cc
     machine_test.cc
     process_log_test.cc
     round_parts_test.cc
+    security_test.cc
     server_clock_test.cc
   TEST_DEPS nlohmann_json::nlohmann_json)
 atrest_executable(atrest-server SOURCES server_main.cc DEPS reference_server)

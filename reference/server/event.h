@@ -27,6 +27,8 @@ struct Event {
     kStop = 12,             // an orderly end
     kRoutesListening = 16,  // for other servers, on port `number`
     kRouteAccepted = 17,    // a connection from one of them; `bytes` may hold its IP
+    kHandshake = 19,        // `number` and `bytes` are the stage and text of a broker::Handshake
+    kSecretsAnswer = 20,    // recorded only: `bytes`, or an error if `number` is not 0
     kEntropy = 13,          // recorded only: `bytes` were drawn
     kOutput = 14,           // recorded only: `bytes` were sent
     kCloseOutput = 15,      // recorded only: the connection was to be closed

@@ -16,8 +16,14 @@ constexpr size_t kHeaderSize = 1 + 8 + 8 + 8 + 4;
 
 Result<std::unique_ptr<EventWriter>> EventWriter::Create(env::FileSystem& files,
                                                          const std::string& path) {
-  auto file = files.Open(path, env::FileSystem::Mode::kCreateExclusive);
+  ATREST_TRY(files.Open(path, env::FileSystem::Mode::kCreateExclusive).status());
+  // A recording holds payloads and passwords, so a private file replaces the one just claimed.
+  const size_t slash = path.rfind('/');
+  const std::string folder = slash == std::string::npos ? "." : path.substr(0, slash + 1);
+  std::string temporary;
+  auto file = files.CreateTemporary(folder, "recording", &temporary);
   if (!file.ok()) return file.status();
+  ATREST_TRY(files.Rename(temporary, path));
   std::unique_ptr<EventWriter> writer(new EventWriter(std::move(file).value()));
   Append(writer->buffer_, AsBytes(kMagic));
   ATREST_TRY(writer->Flush());

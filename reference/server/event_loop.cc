@@ -10,6 +10,7 @@
 #include "reference/base/go_quote.h"
 #include "reference/base/host_port.h"
 #include "reference/broker/tcp_host.h"
+#include "reference/broker/tls_layer.h"
 #include "reference/env/posix_env.h"
 #include "reference/options/go_values.h"
 #include "reference/server/control_socket.h"
@@ -20,12 +21,14 @@
 #include "reference/server/recording.h"
 #include "reference/server/round_parts.h"
 #include "reference/server/route_setup.h"
+#include "reference/server/security.h"
 #include "reference/server/server_clock.h"
 
 namespace atrest::server {
 namespace {
 
 using Kind = Event::Kind;
+using TlsStart = broker::TlsLayer::Start;
 
 constexpr int kDefaultPort = 4222;
 constexpr int64_t kNsPerMs = 1'000'000;
@@ -49,7 +52,21 @@ broker::TcpLimits LimitsFor(const Options& options) {
   return limits;
 }
 
-class Server : public EventLoop, private broker::TcpEvents {
+ConfigSource ProcessConfigSource() {
+  const auto variable = [](const std::string& name) {
+    const char* value = std::getenv(name.c_str());
+    return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+  };
+  const auto read = [](const std::string& path) -> Result<std::string> {
+    env::PosixFileSystem files;
+    const auto bytes = env::ReadWhole(files, path, 64 << 20);
+    if (!bytes.ok()) return bytes.status();
+    return std::string(AsText(bytes.value()));
+  };
+  return {"", variable, read};
+}
+
+class Server : public EventLoop, private broker::TcpEvents, private broker::TlsLayerUser {
  public:
   explicit Server(Setup setup)
       : options_(std::move(setup.options)),
@@ -74,23 +91,45 @@ class Server : public EventLoop, private broker::TcpEvents {
 
  private:
   void OnAccepted(broker::ConnectionId id, const std::string& ip, uint16_t port) override {
+    if (const auto& context = security_.for_clients()) {
+      tls_.Secure(id, context->Accept(),
+                  options_.allow_non_tls ? TlsStart::kIfPeerWants : TlsStart::kAfterGreeting);
+    }
     Happen({.kind = Kind::kAccepted, .connection = id, .number = port, .bytes = AsBytes(ip)});
   }
   void OnRouteAccepted(broker::ConnectionId id) override {
     const std::string ip = host_.PeerAddress(id);
+    if (const auto& context = security_.for_routes()) {
+      tls_.Secure(id, context->Accept(), TlsStart::kAtOnce);
+    }
     Happen({.kind = Kind::kRouteAccepted, .connection = id, .bytes = AsBytes(ip)});
   }
-  void OnReceived(broker::ConnectionId id, ByteView bytes) override {
+  void OnReceived(broker::ConnectionId id, ByteView bytes) override { tls_.Received(id, bytes); }
+  void WriteToSocket(broker::ConnectionId id, Bytes bytes) override {
+    host_.Write(id, std::move(bytes));
+  }
+  void CloseSocket(broker::ConnectionId id) override { host_.CloseWhenWritten(id); }
+  void OnHandshake(broker::ConnectionId id, const broker::Handshake& handshake) override {
+    Happen({.kind = Kind::kHandshake,
+            .connection = id,
+            .number = static_cast<uint64_t>(handshake.stage),
+            .bytes = AsBytes(handshake.text)});
+  }
+  void OnPlaintext(broker::ConnectionId id, ByteView bytes) override {
     Happen({.kind = Kind::kReceived, .connection = id, .bytes = bytes});
   }
   void OnWritten(broker::ConnectionId id, size_t size) override {
-    Happen({.kind = Kind::kWritten, .connection = id, .number = size});
+    Happen({.kind = Kind::kWritten, .connection = id, .number = tls_.Written(id, size)});
   }
   void OnClosed(broker::ConnectionId id) override {
+    tls_.Closed(id);
     Happen({.kind = Kind::kClosed, .connection = id});
   }
   void OnDialed(broker::ConnectionId id) override {
     const std::string ip = host_.PeerAddress(id);
+    if (options_.nats_url.empty() && security_.for_routes()) {
+      tls_.Secure(id, security_.for_routes()->Connect(dialed_host_), TlsStart::kAtOnce);
+    }
     Happen({.kind = Kind::kDialed, .connection = id, .bytes = AsBytes(ip)});
   }
   void OnDialFailed(broker::ConnectionId id, const std::string& text) override {
@@ -137,6 +176,10 @@ class Server : public EventLoop, private broker::TcpEvents {
   std::unique_ptr<ProcessLog> log_;
   std::unique_ptr<EventWriter> recorder_;
   std::unique_ptr<RecordingEntropy> entropy_;
+  Security security_{options_, ProcessConfigSource()};
+  std::optional<RecordingSecrets> secrets_;
+  broker::TlsLayer tls_{*this};
+  std::string dialed_host_;  // The machine dials one host at a time.
   broker::TcpHost host_;
   std::unique_ptr<ControlSocket> control_;
   std::unique_ptr<Machine> machine_;
@@ -161,6 +204,7 @@ void Server::Start() {
 }
 
 Status Server::Prepare(const LogSettings& log_settings) {
+  ATREST_TRY(security_.Load());
   auto clock = ServerClock::Parse(options_.clock);
   if (!clock.ok()) return clock.status();
   clock_.emplace(std::move(clock).value());
@@ -188,13 +232,15 @@ Status Server::Record() {
     if (!recorder.ok()) return recorder.status();
     recorder_ = std::move(recorder).value();
   }
+  secrets_.emplace(security_, recorder_.get());
   entropy_ = std::make_unique<RecordingEntropy>(*source_, recorder_.get());
   return Status();
 }
 
 Status Server::StartMachine() {
-  machine_ = std::make_unique<Machine>(options_, std::string(AsText(environment_key_.view())),
-                                       files_, *entropy_, log_->nats(), log_->streaming());
+  machine_ =
+      std::make_unique<Machine>(options_, std::string(AsText(environment_key_.view())), files_,
+                                *entropy_, log_->nats(), log_->streaming(), &*secrets_);
   ATREST_TRY(Apply({.kind = Kind::kOpen}));
   ATREST_TRY(Apply({.kind = Kind::kStartNats}));
   ATREST_TRY(options_.nats_url.empty() ? ListenForClients() : ListenForMonitoring());
@@ -243,7 +289,8 @@ Status Server::ListenForRoutes() {
 }
 
 void Server::WritePortsFile(const std::string& host, uint16_t port) {
-  std::vector<PortsFile::Listener> listeners = {{"nats", "nats", host, port}};
+  const char* const scheme = security_.for_clients() ? "tls" : "nats";
+  std::vector<PortsFile::Listener> listeners = {{"nats", scheme, host, port}};
   if (monitoring_) {
     listeners.push_back({"monitoring", "http", MonitoringHost(options_), monitoring_->port()});
   }
@@ -374,7 +421,13 @@ void Server::Round() {
   }
   Act({.kind = Kind::kRound});
   happened_ = false;
-  if (const auto dial = machine_->TakeDial()) host_.Dial(dial->host, dial->port);
+  if (const auto dial = machine_->TakeDial()) {
+    dialed_host_ = dial->host;
+    host_.Dial(dial->host, dial->port);
+  }
+  while (const auto request = machine_->TakeTlsRequest()) {
+    tls_.Secure(request->id, security_.as_client().Connect(request->host), TlsStart::kAtOnce);
+  }
   FlushRecord();
 }
 
@@ -398,13 +451,13 @@ void Server::Write(std::vector<Output> outputs) {
         recorder_->Write(
             {.kind = Kind::kOutput, .connection = output.connection, .bytes = output.bytes});
       }
-      host_.Write(output.connection, std::move(output.bytes));
+      tls_.Write(output.connection, std::move(output.bytes));
     }
     if (output.close) {
       if (recorder_) {
         recorder_->Write({.kind = Kind::kCloseOutput, .connection = output.connection});
       }
-      host_.CloseWhenWritten(output.connection);
+      tls_.Close(output.connection);
     }
   }
 }

@@ -4,9 +4,9 @@
 #include <span>
 #include <utility>
 
+#include "reference/base/assign.h"
 #include "reference/base/go_quote.h"
 #include "reference/base/host_port.h"
-#include "reference/broker/own_clients.h"
 #include "reference/options/channel_limits.h"
 #include "reference/options/go_values.h"
 #include "reference/server/part_options.h"
@@ -34,6 +34,10 @@ uint64_t DrawSeed(env::Entropy& entropy) {
   return LoadLe64(bytes);
 }
 
+broker::Handshake HandshakeIn(const Event& event) {
+  return {static_cast<broker::Handshake::Stage>(event.number), std::string(AsText(event.bytes))};
+}
+
 // Where clients are told that the server is: ADVERTISED, whose port may be missing, or else where
 // it listens.
 Result<std::pair<std::string, uint32_t>> AdvertisedAddress(const std::string& advertised,
@@ -59,13 +63,14 @@ Result<std::pair<std::string, uint32_t>> AdvertisedAddress(const std::string& ad
 }  // namespace
 
 Machine::Machine(const Options& options, const std::string& environment_key, env::FileSystem& files,
-                 env::Entropy& entropy, Logger& nats_log, Logger& log)
+                 env::Entropy& entropy, Logger& nats_log, Logger& log, broker::Secrets* secrets)
     : options_(options),
       environment_key_(environment_key),
       files_(files),
       entropy_(entropy),
       nats_log_(nats_log),
-      log_(log) {}
+      log_(log),
+      secrets_(secrets) {}
 
 Machine::~Machine() = default;
 
@@ -98,6 +103,9 @@ Status Machine::Apply(const Event& event) {
     case Event::Kind::kClosed:
       OnEachNats([&](auto& side) { side.Closed(now, event.connection); });
       return Status();
+    case Event::Kind::kHandshake:
+      OnEachNats([&](auto& side) { side.OnHandshake(now, event.connection, HandshakeIn(event)); });
+      return Status();
     case Event::Kind::kDialed:
     case Event::Kind::kDialFailed:
       Dialed(event);
@@ -117,6 +125,7 @@ Status Machine::Apply(const Event& event) {
       Stop();
       return Status();
     case Event::Kind::kEntropy:
+    case Event::Kind::kSecretsAnswer:
     case Event::Kind::kOutput:
     case Event::Kind::kCloseOutput:
       break;
@@ -152,6 +161,7 @@ bool Machine::CanBe(Event::Kind kind) const {
     case Event::Kind::kReceived:
     case Event::Kind::kWritten:
     case Event::Kind::kClosed:
+    case Event::Kind::kHandshake:
       return has_nats();
     case Event::Kind::kDialed:
     case Event::Kind::kDialFailed:
@@ -166,13 +176,9 @@ bool Machine::CanBe(Event::Kind kind) const {
 
 Status Machine::StartNats() {
   if (external()) return Status();
-  // There is one account, that of all clients, which can be the system's as well.
-  const std::string& system = options_.system_account;
-  if (options_.max_payload_bytes > options_.max_pending_bytes ||
-      options_.lame_duck_grace_ns >= options_.lame_duck_ns || (!system.empty() && system != "$G")) {
-    return Status(Code::kInvalid, "no NATS Server object returned");
-  }
-  broker_ = broker::Broker::Make(BrokerOptionsOf(options_), nats_log_, DrawSeed(entropy_));
+  ATREST_TRY(CheckEmbeddedServer(options_));
+  broker_ =
+      broker::Broker::Make(BrokerOptionsOf(options_, secrets_), nats_log_, DrawSeed(entropy_));
   const auto note = [this](const std::string& text) { nats_log_.Log(LogLevel::kInfo, text); };
   note("Starting nats-server");
   note(std::string("  Version:  ") + kNatsVersion);
@@ -191,7 +197,7 @@ Status Machine::StartNats() {
                   "Maximum payloads over 8.00 MB are generally discouraged and could lead to poor "
                   "performance");
   }
-  if (!options_.no_system_account && system.empty()) {
+  if (!options_.no_system_account && options_.system_account.empty()) {
     nats_log_.Log(LogLevel::kDebug, "Created system account: \"$SYS\"");
   }
   return Status();
@@ -204,6 +210,7 @@ std::string Machine::ListenHost() const {
 Status Machine::Listening(uint16_t port) {
   nats_log_.Log(LogLevel::kInfo,
                 "Listening for client connections on " + JoinHostPort(ListenHost(), port));
+  if (ServerTlsOf(options_)) nats_log_.Log(LogLevel::kInfo, "TLS required for client connections");
   const auto shown = AdvertisedAddress(options_.client_advertise, ListenHost(), port);
   if (!shown.ok()) return shown.status();
   broker_->set_address(shown.value().first, shown.value().second);
@@ -220,17 +227,26 @@ Status Machine::StartRoutes(uint16_t port) {
   }
   const std::string host = RouteHostOf(options_);
   nats_log_.Log(LogLevel::kInfo, "Listening for route connections on " + JoinHostPort(host, port));
+  if (options_.cluster_tls && options_.cluster_tls->insecure) {
+    nats_log_.Log(LogLevel::kWarning,
+                  "TLS certificate chain and hostname of solicited routes will not be verified. "
+                  "DO NOT USE IN PRODUCTION!");
+  }
   routes.Start(now_ns_, host, port);
   return Status();
 }
 
 Status Machine::Start() {
+  ATREST_ASSIGN(wire::User user, LogInStreaming(options_, secrets_));
+  if (options_.tls_skip_verify) {
+    log_.Log(LogLevel::kWarning,
+             "TLS certificate chain and hostname will not be verified. DO NOT USE IN PRODUCTION!");
+  }
   if (!external()) {
-    ATREST_TRY(
-        broker::AdmitOwnClients(BrokerOptionsOf(options_), options_.cluster_id, LoginOf(options_)));
+    broker_->set_local_user(std::move(user));
     return StartStreaming();
   }
-  broker::ExternalOptions there = ExternalOptionsOf(options_);
+  broker::ExternalOptions there = ExternalOptionsOf(options_, secrets_);
   external_ = broker::ExternalNats::Make(there, log_, DrawSeed(entropy_));
   if (!options_.clustered) return external_->Start(now_ns_);
   there.use = "raft";
@@ -506,22 +522,32 @@ std::optional<broker::DialRequest> Machine::TakeDial() {
   return url ? std::optional(broker::DialRequest{url->host, url->port}) : std::nullopt;
 }
 
+std::optional<broker::TlsRequest> Machine::TakeTlsRequest() {
+  auto request = external_ ? external_->TakeTlsRequest() : std::nullopt;
+  return request || !between_nodes_ ? request : between_nodes_->TakeTlsRequest();
+}
+
 broker::NatsSide& Machine::nats() const {
   if (external_) return *external_;
   return *broker_;
 }
 
 Status Machine::Publish(std::string_view subject, std::string_view reply, ByteView payload) {
-  return nats().local().Publish(subject, reply, payload);
+  const Status published = nats().local().Publish(subject, reply, payload);
+  return published.ok() ? Status() : LogIfDenied(published);
 }
 
 bool Machine::IsCongested(std::string_view subject) { return nats().local().IsCongested(subject); }
 
 Status Machine::Subscribe(uint64_t handle, const std::string& subject) {
-  const Status subscribed = nats().local().Subscribe(handle, subject);
-  if (subscribed.code() != Code::kUnsupported) return subscribed;
+  return LogIfDenied(nats().local().Subscribe(handle, subject));
+}
+
+// A real client learns of a denial only later, so its call succeeds.
+Status Machine::LogIfDenied(const Status& status) {
+  if (status.code() != Code::kUnsupported) return status;
   log_.Log(LogLevel::kError, "Asynchronous error on connection _NSS-" + options_.cluster_id +
-                                 "-general: " + subscribed.message());
+                                 "-general: " + status.message());
   return Status();
 }
 

@@ -49,8 +49,9 @@ struct Output {
 class Machine : private stan::Bus, private broker::LinkHandler {
  public:
   // OPTIONS as Configure made them. ENVIRONMENT_KEY: the value of the key's variable, or "".
+  // SECRETS is required if the options call for TLS or NKeys.
   Machine(const Options& options, const std::string& environment_key, env::FileSystem& files,
-          env::Entropy& entropy, Logger& nats_log, Logger& log);
+          env::Entropy& entropy, Logger& nats_log, Logger& log, broker::Secrets* secrets = nullptr);
   ~Machine() override;
   Machine(const Machine&) = delete;
   Machine& operator=(const Machine&) = delete;
@@ -84,6 +85,7 @@ class Machine : private stan::Bus, private broker::LinkHandler {
   // To be asked after kPart, kRound and kStop, and nowhere else.
   std::vector<Output> TakeOutputs();
   std::optional<broker::DialRequest> TakeDial();
+  std::optional<broker::TlsRequest> TakeTlsRequest();
 
  private:
   Status Publish(std::string_view subject, std::string_view reply, ByteView payload) override;
@@ -92,6 +94,7 @@ class Machine : private stan::Bus, private broker::LinkHandler {
   void Unsubscribe(uint64_t handle) override;
   void OnMessage(const broker::LinkMessage& message) override;
 
+  Status LogIfDenied(const Status& status);
   bool CanBe(Event::Kind kind) const;
   Status OpenStore();
   void SayHowSealed();
@@ -139,6 +142,7 @@ class Machine : private stan::Bus, private broker::LinkHandler {
   env::Entropy& entropy_;
   Logger& nats_log_;
   Logger& log_;
+  broker::Secrets* const secrets_;
   int64_t now_ns_ = 0;
   env::FixedClock clock_;  // shows the same, to the store
   store::StoreLimits limits_;

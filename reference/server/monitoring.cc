@@ -17,7 +17,7 @@ Result<std::unique_ptr<monitor::HttpServer>> OpenMonitoring(const Options& optio
                                       ") and HTTPs (" + std::to_string(options.https_port) +
                                       ") ports");
   }
-  // Certificates are refused with the options that name them.
+  // CheckSupported has refused HTTPS if there is a certificate.
   if (options.https_port != 0) {
     return Status(Code::kInvalid, "TLS cert and key required for HTTPS");
   }

@@ -69,7 +69,8 @@ class Nats:
         self.messages = {}
         self.next_sid = 1
         self.info = self.line()
-        self.send(b"CONNECT " + connect.encode() + b"\r\n")
+        if connect is not None:
+            self.send(b"CONNECT " + connect.encode() + b"\r\n")
 
     def close(self):
         self.socket.close()
@@ -151,9 +152,9 @@ class Nats:
 class Stan:
     """A STAN client named NAME on its own connection."""
 
-    def __init__(self, port, name, cluster="test-cluster"):
+    def __init__(self, port, name, cluster="test-cluster", nats=None):
         self.name = name
-        self.nats = Nats(port)
+        self.nats = nats or Nats(port)
         heartbeats = self.nats.subscribe(f"_INBOX.hb.{name}")
         self.nats.handlers[heartbeats] = lambda heard: self.nats.publish(heard[1], b"")
         request = encode({1: name, 2: f"_INBOX.hb.{name}", 3: 1, 4: f"conn-{name}", 5: 5, 6: 3})

@@ -92,7 +92,9 @@ int ReplayServer(const Options& options, const std::string& environment_key) {
   if (!log.ok()) return Fail(log.status().message());
   const std::unique_ptr<ProcessLog> lines = std::move(log).value();
   ReplayedEntropy entropy(events);
-  Machine machine(options, environment_key, files, entropy, lines->nats(), lines->streaming());
+  ReplayedSecrets secrets(events);
+  Machine machine(options, environment_key, files, entropy, lines->nats(), lines->streaming(),
+                  &secrets);
   const std::string difference = Replay(events, entropy, machine).Run();
   return difference.empty() ? 0 : Fail(difference);
 }

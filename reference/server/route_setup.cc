@@ -76,6 +76,15 @@ broker::RouteOptions RouteOptionsOf(const Options& options) {
   routes.name = options.cluster_name;
   routes.user = url.user;
   routes.password = url.password;
+  if (const auto& tls = options.cluster_tls) {
+    routes.tls = true;
+    routes.certificate_is_login = tls->maps_users || tls->checks_known_urls;
+    routes.tls_timeout_ns = tls->timeout_ns;
+    routes.auth_timeout_ns = tls->default_login_timeout_ns();
+  }
+  if (options.cluster_auth_timeout_ns != 0) {
+    routes.auth_timeout_ns = options.cluster_auth_timeout_ns;
+  }
   if (!options.routes.empty()) routes.urls = broker::ParseNatsUrls(options.routes).value();
   return routes;
 }

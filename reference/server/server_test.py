@@ -179,7 +179,7 @@ class CommandLineTest(Case):
                                        "file syntax")
 
     def test_what_there_is_not_is_refused(self):
-        for words in (["-js"], ["-tls"]):
+        for words in (["-js"], ["-no_advertise"]):
             done = run(*words)
             self.assertEqual(done.returncode, 1, words)
             self.assertIn(f"option {words[0]}", done.stderr)

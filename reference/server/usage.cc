@@ -112,6 +112,17 @@ Authorization Options:
     -pass STRING                    Password that clients must present
     -auth TOKEN                     Token that clients must present
 
+TLS Options:
+    -tls                            Require TLS from clients; -tls=false overrides a file
+    -tlscert FILE                   Certificate chain of the embedded server
+    -tlskey FILE                    Private key of that certificate
+    -tlsverify                      Require a certificate from each client
+    -tlscacert FILE                 Authorities that issue the clients' certificates
+    -secure                         Make the streaming server insist on TLS to its NATS server
+    -tls_client_cacert FILE         Authorities that the streaming server trusts
+    -tls_client_cert FILE           Certificate chain of the streaming server
+    -tls_client_key FILE            Private key of that certificate
+
 Options of the reference server:
     -cluster_snapshot_entries INT   Take a snapshot after this many new Raft log entries
     -seed INT                       Derive IDs, nonces and all other random choices from this seed
@@ -129,7 +140,26 @@ Common Options:
 )";
 }
 
-std::string TlsHelpText() { return "\nThe reference server does not support TLS.\n"; }
+std::string TlsHelpText() {
+  return R"(
+The streaming server is a TLS client of its NATS server, even of the embedded one. It must trust
+that server's certificate, which must be valid for the address of -a (by default 127.0.0.1).
+
+    tls {
+        cert_file: "server.pem"
+        key_file: "server.key"
+        ca_file: "ca.pem"
+        verify: true
+    }
+    streaming {
+        tls { client_ca: "ca.pem", client_cert: "client.pem", client_key: "client.key" }
+    }
+
+The first block also takes verify_and_map, timeout, pinned_certs, cipher_suites and
+curve_preferences. Within cluster {}, it secures routes. The second block also takes server_name
+and skip_verify. The reference server speaks TLS 1.2, with RSA or ECDSA certificates.
+)";
+}
 
 std::string VersionText() {
   return std::string("nats-streaming-server version ") + kServerVersion + ", nats-server: v" +

@@ -22,6 +22,7 @@ atrest_library(reference_wire
     nats_server_parser.cc
     nats_subject.cc
     nats_writer.cc
+    permissions.cc
     proto.cc
     stan_protocol.cc
     subject_mapping.cc

@@ -1,8 +1,8 @@
 // atrest-server through the public Node client of NATS Streaming:
-//   NODE_PATH=.../node_modules node node_client_test.js PATH-TO-ATREST-SERVER
+//   NODE_PATH=.../node_modules node node_client_test.js PATH-TO-ATREST-SERVER PATH-TO-PYTHON
 // Leaves with 77 where the client is not installed, which CTest takes as skipped.
 'use strict'
-const { spawn } = require('child_process')
+const { execFileSync, spawn } = require('child_process')
 const assert = require('assert')
 const fs = require('fs')
 const os = require('os')
@@ -56,9 +56,9 @@ function stop (server) {
   }), 'the end')
 }
 
-function connect (server, name) {
+function connect (server, name, more) {
   return bounded(new Promise((resolve, reject) => {
-    const client = stan.connect('test-cluster', name, { url: server.url, reconnect: false })
+    const client = stan.connect('test-cluster', name, { url: server.url, reconnect: false, ...more })
     client.on('connect', () => resolve(client))
     client.on('error', reject)
   }), 'connecting ' + name)
@@ -147,7 +147,27 @@ async function main () {
   assert.strictEqual(await stop(second), 143)
 }
 
-main().then(() => 0, error => {
+async function overTls () {
+  execFileSync(process.argv[3] || 'python3', [path.join(__dirname, '../../tls/testing/pki.py'), folder])
+  const file = name => path.join(folder, name)
+  const read = name => fs.readFileSync(file(name))
+  fs.writeFileSync(file('tls.conf'), `
+    tls { cert_file: "${file('server.pem')}", key_file: "${file('server.key')}"
+          ca_file: "${file('ca.pem')}", verify: true, timeout: 60 }
+    authorization { user: app, password: secret }
+    streaming { tls { client_ca: "${file('ca.pem')}", client_cert: "${file('client.pem')}"
+                      client_key: "${file('client.key')}" } }`)
+  const server = await start('-c', file('tls.conf'))
+  const tls = { ca: [read('ca.pem')], cert: read('client.pem'), key: read('client.key') }
+  await assert.rejects(connect(server, 'a', { tls, user: 'app', pass: 'wrong' }), /Authorization/)
+  const client = await connect(server, 'a', { tls, user: 'app', pass: 'secret' })
+  const news = await subscribe(client, 'foo')
+  await publish(client, 'foo', 'x'.repeat(100000))
+  assert.strictEqual((await news.next()).getData(), 'x'.repeat(100000))
+  await close(client)
+}
+
+main().then(overTls).then(() => 0, error => {
   console.error(error)
   return 1
 }).then(code => {

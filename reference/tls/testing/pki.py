@@ -1,4 +1,7 @@
-"""Certificates, NKeys and bcrypt hashes for tests. It shares no code with the reference server."""
+"""Certificates, NKeys and bcrypt hashes for tests. It shares no code with the reference server.
+
+`pki.py FOLDER` writes the files of a Pki, for tests in other languages.
+"""
 import base64
 import binascii
 import dataclasses
@@ -8,6 +11,7 @@ import os
 import pathlib
 import ssl
 import struct
+import sys
 from typing import Any, Sequence
 
 from cryptography import x509
@@ -152,3 +156,7 @@ class Nkey:
         """Returns the text of a credentials file."""
         return (f"-----BEGIN NATS USER JWT-----\n{jwt}\n------END NATS USER JWT------\n\n"
                 f"-----BEGIN USER NKEY SEED-----\n{self.seed}\n------END USER NKEY SEED------\n")
+
+
+if __name__ == "__main__":
+    Pki(sys.argv[1])

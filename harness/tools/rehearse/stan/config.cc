@@ -30,9 +30,10 @@ bool HasAnyWord(std::string_view words, const std::vector<std::string_view>& wan
 // What a rehearsal has its own of, what would reach others, and what would run a program or write
 // outside the copy.
 bool IsLeftOut(const OptionRow& row) {
-  const bool is_of_others =
-      row.section == OptionSection::kNats || row.section == OptionSection::kAuthorization ||
-      server::IsForClusters(row) || row.support == server::OptionSupport::kRefused;
+  const bool is_of_others = row.section == OptionSection::kNats ||
+                            row.section == OptionSection::kAuthorization ||
+                            server::IsForClusters(row) || server::IsForSecurity(row) ||
+                            row.support == server::OptionSupport::kRefused;
   return is_of_others ||
          HasAnyWord(row.flags,
                     {"st", "dir", "ns", "c", "sc", "routes", "cluster", "cluster_name", "ft_group",

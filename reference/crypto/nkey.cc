@@ -1,0 +1,131 @@
+#include "reference/crypto/nkey.h"
+
+#include <botan/base32.h>
+#include <botan/base64.h>
+#include <botan/ed25519.h>
+#include <botan/pubkey.h>
+#include <botan/rng.h>
+
+#include <algorithm>
+#include <exception>
+#include <vector>
+
+#include "reference/base/saved_text.h"
+
+namespace atrest::crypto {
+namespace {
+
+using NkeyBytes = Botan::secure_vector<uint8_t>;
+
+constexpr size_t kNkeyBytes = 32;
+constexpr uint8_t kUserPrefix[] = {0xA0};
+constexpr uint8_t kUserSeedPrefix[] = {0x95, 0x00};
+
+// Appends a CRC-16/XMODEM, and encodes the whole in base32.
+std::string EncodeNkey(ByteView prefix, ByteView key) {
+  NkeyBytes bytes(prefix.size() + key.size());
+  std::ranges::copy(key, std::ranges::copy(prefix, bytes.begin()).out);
+  uint32_t crc = 0;
+  for (const uint8_t byte : bytes) {
+    crc ^= uint32_t{byte} << 8;
+    for (int bit = 0; bit < 8; ++bit) crc = (crc << 1) ^ ((crc & 0x8000) != 0 ? 0x1021 : 0);
+  }
+  bytes.push_back(static_cast<uint8_t>(crc));
+  bytes.push_back(static_cast<uint8_t>(crc >> 8));
+  std::string text = Botan::base32_encode(bytes);
+  std::erase(text, '=');
+  return text;
+}
+
+// Returns no bytes unless TEXT is the encoding of a key with PREFIX.
+NkeyBytes DecodeNkey(ByteView prefix, std::string_view text) try {
+  if (text.size() != ((prefix.size() + kNkeyBytes + 2) * 8 + 4) / 5) return {};
+  // Zero digits complete the last group of eight.
+  const NkeyBytes bytes =
+      Botan::base32_decode(std::string(text) + std::string((8 - text.size() % 8) % 8, 'A'));
+  if (bytes.size() < prefix.size() + kNkeyBytes) return {};
+  const ByteView key = ByteView(bytes).subspan(prefix.size(), kNkeyBytes);
+  return EncodeNkey(prefix, key) == text ? NkeyBytes(key.begin(), key.end()) : NkeyBytes();
+} catch (const std::exception&) {
+  return {};
+}
+
+// Returns the lines that are not blank, without the spaces around them.
+std::vector<std::string> TrimmedLines(std::string_view file) {
+  const Result<std::string> clean = SavedText(file);
+  const std::string_view text = clean.ok() ? std::string_view(clean.value()) : file;
+  std::vector<std::string> lines;
+  for (size_t at = text.find_first_not_of(" \t\n"); at != std::string_view::npos;) {
+    const std::string_view line = text.substr(at, text.find('\n', at) - at);
+    lines.emplace_back(line.substr(0, line.find_last_not_of(" \t") + 1));
+    at = text.find_first_not_of(" \t\n", at + line.size());
+  }
+  return lines;
+}
+
+Botan::Ed25519_PrivateKey KeyOfSeed(const Secret& seed) {
+  return Botan::Ed25519_PrivateKey(NkeyBytes(seed.view().begin(), seed.view().end()));
+}
+
+}  // namespace
+
+bool IsUserNkey(std::string_view text) { return !DecodeNkey(kUserPrefix, text).empty(); }
+
+bool VerifyNkey(std::string_view public_key, std::string_view nonce,
+                std::string_view signature) try {
+  constexpr size_t kSignatureDigits = 86;
+  if (signature.ends_with("==")) signature.remove_suffix(2);
+  const NkeyBytes key = DecodeNkey(kUserPrefix, public_key);
+  if (key.empty() || signature.size() != kSignatureDigits) return false;
+  std::string standard = std::string(signature) + "==";
+  std::ranges::replace(standard, '-', '+');
+  std::ranges::replace(standard, '_', '/');
+  const NkeyBytes bytes = Botan::base64_decode(standard);
+  const Botan::Ed25519_PublicKey verifying(key.data(), key.size());
+  return Botan::PK_Verifier(verifying, "Pure")
+      .verify_message(AsBytes(nonce).data(), nonce.size(), bytes.data(), bytes.size());
+} catch (const std::exception&) {
+  return false;
+}
+
+Result<Secret> ReadNkeySeed(std::string_view file) {
+  for (const std::string& line : TrimmedLines(file)) {
+    if (line.starts_with("SO") || line.starts_with("SA")) {
+      return Status(Code::kInvalid, "nats: Not a valid nkey user seed");
+    }
+    if (!line.starts_with("SU")) continue;
+    const NkeyBytes seed = DecodeNkey(kUserSeedPrefix, line);
+    if (seed.empty()) return Status(Code::kInvalid, "nkeys: invalid checksum");
+    return Secret(seed);
+  }
+  return Status(Code::kInvalid, "nkeys: no nkey seed found");
+}
+
+std::string ReadUserJwt(std::string_view file) {
+  // Every JWT begins with the base64 of `{"`, so a seed is never mistaken for one and sent.
+  for (const std::string& line : TrimmedLines(file)) {
+    if (line.starts_with("ey")) return line;
+  }
+  return "";
+}
+
+std::string PublicNkey(const Secret& seed) {
+  return EncodeNkey(kUserPrefix, KeyOfSeed(seed).public_key_bits());
+}
+
+std::string SignNonce(const Secret& seed, std::string_view nonce) {
+  Botan::Null_RNG unused;
+  const Botan::Ed25519_PrivateKey key = KeyOfSeed(seed);
+  return Base64Url(Botan::PK_Signer(key, unused, "Pure")
+                       .sign_message(AsBytes(nonce).data(), nonce.size(), unused));
+}
+
+std::string Base64Url(ByteView bytes) {
+  std::string text = Botan::base64_encode(bytes.data(), bytes.size());
+  std::ranges::replace(text, '+', '-');
+  std::ranges::replace(text, '/', '_');
+  std::erase(text, '=');
+  return text;
+}
+
+}  // namespace atrest::crypto
