@@ -90,6 +90,8 @@ class ExternalImpl : public ExternalNats, public Link {
   Phase phase() const override { return phase_; }
   const Status& failure() const override { return failure_; }
   uint64_t discovered_servers() const override { return discovered_servers_; }
+  void Watch(const std::string& subject) override { watched_ = subject; }
+  bool was_denied() const override { return was_denied_; }
   Status Start(int64_t now) override;
   std::optional<DialRequest> TakeDial() override;
   void Dialed(int64_t now, ConnectionId id) override;
@@ -150,6 +152,8 @@ class ExternalImpl : public ExternalNats, public Link {
   bool dialing_ = false;
   Phase phase_ = Phase::kConnecting;
   Status failure_;
+  std::string watched_;
+  bool was_denied_ = false;
   std::optional<Session> session_;
   std::map<ConnectionId, Bytes> leftovers_;  // what sessions that ended have to say
   std::optional<int64_t> deadline_ns_;       // of the handshake, the next dial or the next ping
@@ -401,8 +405,9 @@ void ExternalImpl::Handle(const wire::NatsServerErr& error) {
       lower == "maximum connections exceeded") {
     return Drop(text);
   }
-  if (lower.starts_with("permissions violation")) return LogAsync(text);
-  EndForGood(text);
+  if (!lower.starts_with("permissions violation")) return EndForGood(text);
+  if (text.ends_with(GoQuote(watched_))) was_denied_ = true;
+  LogAsync(text);
 }
 
 void ExternalImpl::Written(int64_t, ConnectionId id, size_t size) {

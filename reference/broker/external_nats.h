@@ -67,6 +67,10 @@ class ExternalNats : public NatsSide {
   // Counts the addresses that have been added to `connect_urls` in the server's INFO so far.
   virtual uint64_t discovered_servers() const = 0;
 
+  // After Watch, was_denied tells whether the server has denied an operation on SUBJECT.
+  virtual void Watch(const std::string& subject) = 0;
+  virtual bool was_denied() const = 0;
+
   // What is to be dialed now, if anything; asked again after every event and Tick. One of Dialed
   // and DialFailed must follow, within dial_timeout_ns of the options.
   virtual std::optional<DialRequest> TakeDial() = 0;

@@ -421,7 +421,7 @@ void Machine::CheckPhases() {
     failure_ = streaming_->failure();
   }
   if (ready_ || streaming_->phase() != stan::StreamingServer::Phase::kReady) return;
-  if (!external()) {
+  if (!external() || external_->was_denied()) {
     LogReady();
   } else if (!echo_sent_) {
     SendEcho();
@@ -429,9 +429,10 @@ void Machine::CheckPhases() {
 }
 
 // Nothing is ready before an outside server knows our subscriptions: it does when a message that
-// was sent behind them comes back.
+// was sent behind them comes back, or is denied.
 void Machine::SendEcho() {
   const std::string inbox = "_INBOX." + server_id_ + ".ready";
+  external_->Watch(inbox);
   nats().local().Unsubscribe(kEchoHandle);
   failure_ = nats().local().Subscribe(kEchoHandle, inbox);
   // Where the connection is away, a later round tries again.

@@ -174,6 +174,11 @@ class PermissionsTest(SecuredCase):
         self.assertEqual(self.connect(server, **APP).request("_STAN.discover.test-cluster", b""),
                          nobody)
 
+    def test_too_few_permissions_on_an_external_server_do_not_stall_the_start(self):
+        hub = self.serve(users(OWN, app("pub: x, sub: x")), OWN + ", id: hub")
+        server = self.start("-ns", f"nats://app:app-password-1@127.0.0.1:{hub.port}")
+        server.wait_for("Permissions Violation")
+
     def test_messages_from_a_route_are_filtered(self):
         server = self.serve(users(OWN, app('sub { deny: "news.secret" }')) +
                             'cluster { name: c, listen: "127.0.0.1:-1" }', OWN)
