@@ -22,7 +22,8 @@ using atrest::broker::LinkMessage;
 
 constexpr size_t kPendingMax = 4'096;
 
-// The key of this user is not known, and only this user may publish to kGuarded.
+// The key of this user is not known, and only this user may publish to kGuarded, unless there is
+// a token or responses are allowed.
 constexpr char kUserNkey[] = "UDXU4RCSJNZOIQHZNWXHXORDPRTGNJAHAHFRGZNEEJCPQTT2M7NLCNF4";
 constexpr char kGuarded[] = "b.guarded";
 
@@ -33,24 +34,21 @@ class FixedNonces : public atrest::broker::Secrets {
   atrest::Result<std::string> ProveKey(const std::string&) override { return std::string(); }
 };
 
-std::vector<atrest::wire::User> Users() {
+std::vector<atrest::wire::User> Users(bool allows_responses) {
   atrest::wire::Permissions plain;
   plain.publish.deny = plain.subscribe.deny = {{kGuarded, ""}, {"a", "q.*"}};
   atrest::wire::Permissions responder = plain;
   responder.publish.allow.emplace();
-  // Requests reach this user only from the local side, whose reply subject is not kGuarded.
-  plain.publish.deny.push_back({"ask", ""});
-  responder.subscribe.allow.emplace().push_back({"ask", ""});
-  responder.responses.emplace();
+  if (allows_responses) responder.responses.emplace();
   return {{"u", "", "", plain}, {"r", "p", "", responder}, {"", "", kUserNkey, std::nullopt}};
 }
 
 // Every third message of the local side is answered.
 class Answering : public LinkHandler {
  public:
-  Answering(Broker& broker, bool has_users) : broker_(broker), has_users_(has_users) {}
+  Answering(Broker& broker, bool is_guarded) : broker_(broker), is_guarded_(is_guarded) {}
   void OnMessage(const LinkMessage& message) override {
-    if (has_users_) ATREST_CHECK(message.subject != kGuarded);
+    if (is_guarded_) ATREST_CHECK(message.subject != kGuarded);
     if (message.reply == kGuarded) return;
     if (++count_ % 3 != 0 || message.reply.empty()) return;
     (void)broker_.local().Publish(message.reply, "", message.payload);
@@ -58,7 +56,7 @@ class Answering : public LinkHandler {
 
  private:
   Broker& broker_;
-  const bool has_users_;
+  const bool is_guarded_;
   size_t count_ = 0;
 };
 
@@ -66,7 +64,7 @@ class Driver {
  public:
   explicit Driver(uint8_t flags)
       : made_(Broker::Make(Options(flags, nonces_), log_, 7)),
-        handler_(broker_, (flags & 17) == 16) {
+        handler_(broker_, (flags & (16 | 2 | 1)) == 16) {
     for (uint64_t handle = 1; handle <= 3; ++handle) {
       const std::string subjects[] = {"a", "b.>", "*"};
       ATREST_CHECK(broker_.local().Subscribe(handle, subjects[handle - 1]).ok());
@@ -86,7 +84,7 @@ class Driver {
     if ((flags & 2) != 0) options.max_subscriptions = 3;
     if ((flags & 4) != 0) options.debug = options.trace = true;
     if ((flags & 8) != 0) options.max_connections = 6;
-    if ((flags & 16) != 0) options.users = Users();
+    if ((flags & 16) != 0) options.users = Users((flags & 2) != 0);
     if ((flags & 32) != 0) options.no_auth_user = "u";
     if ((flags & 64) != 0) options.tls = atrest::broker::TlsMode::kRequired;
     options.tls_maps_users = (flags & 128) != 0;

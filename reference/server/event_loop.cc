@@ -1,6 +1,7 @@
 #include "reference/server/event_loop.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <optional>
 #include <string_view>
 #include <utility>
