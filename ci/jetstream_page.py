@@ -84,7 +84,10 @@ LABELS = {
 }
 # What a verdict's message begins with, and what it means for data. In the order of its weight.
 OUTCOMES = {
-    r"acked and lost": "messages lost",
+    r"acked and lost|messages lost on every node": "messages lost",
+    r"messages lost on some nodes": "gap in a replica",
+    r"unavailable on every node": "stream unavailable",
+    r"unavailable on some nodes": "replica unavailable",
     r"the stream \S+ is lost": "stream lost",
     r"the consumer \S+ of \S+ is lost": "consumer lost",
     r"removed and back": "deleted messages return",

@@ -119,6 +119,7 @@ class Judge:
         report = self.options.reports / f"{name}.json"
         command = [self.options.atrest, "run", *patterns, "--target", "jetstream", "--server",
                    self.servers[version], "--jobs", self.options.jobs, "--json", report, "--quiet"]
+        command += ["--slow"]
         command += ["--older-server", self.servers[older]] if older else []
         command += ["--strict"] if is_listed else ["--known-failures", "none"]
         command += ["--update"] if is_listed and self.options.update else []

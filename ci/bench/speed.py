@@ -111,7 +111,9 @@ def measure_test_runs(options: argparse.Namespace) -> dict[str, object]:
     scenarios = ROOT / "scenarios"
     ids = [str(path.relative_to(scenarios).with_suffix(""))
            for path in scenarios.glob("*/**/*.json")]
-    single = [it for it in ids if not it.startswith(("cluster/nodes/", "suites/"))]
+    single = [it for it in ids
+              if "/slow/" not in it
+              and not it.startswith(("cluster/nodes/", "cluster/faults/", "suites/"))]
     rows = []
     for name, target in (("`reference`", ["reference"]),
                          ("`reference --quick`", ["reference", "--quick"]),

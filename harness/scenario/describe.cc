@@ -98,13 +98,20 @@ struct Describer {
     const std::string at = s.at == Interrupt::At::kWrite ? "write" : "sync";
     const std::string how = s.how == Interrupt::How::kKill ? "kill at " : "disk full at ";
     const std::string room = s.writes == 0 ? "" : " for " + std::to_string(s.writes) + " writes";
-    return how + at + " " + std::to_string(s.count) + room;
+    return how + at + " " + std::to_string(s.count) + (s.file.empty() ? "" : " of " + s.file) +
+           room;
   }
   std::string operator()(const Tamper& s) const {
     return "tamper with the files (" + std::to_string(s.operations.size()) + " changes)";
   }
   std::string operator()(const Inspect&) const { return "inspect the disk"; }
   std::string operator()(const Elect&) const { return "make lead"; }
+  std::string operator()(const Pause&) const { return "pause"; }
+  std::string operator()(const Resume&) const { return "resume"; }
+  std::string operator()(const CheckReplicas& s) const {
+    return "read through each node as leader" +
+           (s.starts == 1 ? "" : ", at " + std::to_string(s.starts) + " starts");
+  }
   std::string operator()(const Await& await) const {
     return std::string("wait for what the leader has") + (await.snapshot ? ", and a snapshot" : "");
   }

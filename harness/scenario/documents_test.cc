@@ -62,8 +62,9 @@ TEST(DocumentsTest, TheSchemaHasEachStepAndItsMembers) {
     const Json& step = Schema().at("$defs").at("step_" + name);
     Form around;
     const bool of_nodes = kind->on == StepKind::On::kNode || kind->on == StepKind::On::kNodes;
+    const bool needs_node = of_nodes && std::string(kind->need).starts_with("node");
     ExpectMembers(step, around, name, of_nodes ? Names{"as", "node", name} : Names{"as", name},
-                  std::string(kind->need) == "nodes" ? Names{"node", name} : Names{name});
+                  needs_node ? Names{"node", name} : Names{name});
     Action action = kind->make();
     Form form;
     Members(action, form);
@@ -117,7 +118,7 @@ TEST(DocumentsTest, ThePageOfAdaptersHasWhatTheyAreAskedFor) {
   const std::string page = Contents("docs/reference/adapter-protocol.md");
   for (const StepKind* kind : StepKinds()) {
     const std::string name = kind->name;
-    const bool is_asked = std::string(kind->need) != "jetstream" &&
+    const bool is_asked = std::string(kind->need) != "jetstream" && name != "check_replicas" &&
                           (kind->on == StepKind::On::kService || name == "start" || name == "stop");
     EXPECT_TRUE(!is_asked || page.find("`" + name + "`") != std::string::npos) << name;
   }

@@ -82,6 +82,8 @@ void CheckSteps(const JsonCursor& cursor, const Scenario& scenario) {
     for (const std::string& capability : NeedsOf(step.action)) {
       if (!HasNeeded(scenario, capability)) items[i].Fail("this step needs \"" + capability + "\"");
     }
+    if (scenario.cluster && Is<Interrupt>(step.action) && !HasNeeded(scenario, kNeedsNodeFaults))
+      items[i].Fail("this step needs \"node_faults\"");
     const auto* start = std::get_if<Start>(&step.action);
     const std::string unknown =
         start != nullptr && IsOfJetstream(scenario) ? UnknownToJetstream(start->settings) : "";

@@ -127,6 +127,7 @@ void Say(Interrupt& s, Form& form) {
   form.Refuse(writes && !is_full, "writes", "only a full disk has room again");
   form.Refuse(writes == 0, "writes", "at least one write fails");
   s.writes = writes.value_or(0);
+  form.May("file", s.file, kText);
 }
 
 void Say(Tamper& s, Form& form) {
@@ -156,6 +157,15 @@ void Say(Inspect& s, Form& form) {
 }
 
 void Say(Elect&, Form& form) { SayNothing(form); }
+
+void Say(Pause&, Form& form) { SayNothing(form); }
+void Say(Resume&, Form& form) { SayNothing(form); }
+
+void Say(CheckReplicas& s, Form& form) {
+  constexpr uint64_t kStartsMax = 5;
+  form.May("starts", s.starts, kNumber, CheckReplicas().starts);
+  form.Refuse(s.starts < 1 || s.starts > kStartsMax, "starts", "1 to 5 starts are expected");
+}
 
 void Say(Await& s, Form& form) {
   form.May("ms", s.ms, kTime, Await().ms);
@@ -223,6 +233,7 @@ void Say(AppendBytes& s, Form& form) { form.Need("hex", s.bytes, kHex); }
 void Say(RemoveFile&, Form&) {}
 void Say(RenameFile& s, Form& form) { SayPath("to", s.to, form); }
 void Say(MakeDirectory&, Form&) {}
+void Say(AddNextBlock&, Form&) {}
 void Say(ChangeRecord& s, Form& form) {
   form.Need("record", s.record, kNumber);
   form.May("from", s.from_data, kOnly<kData>);
@@ -278,6 +289,7 @@ const std::vector<OperationKind>& OperationKinds() {  // in the order of TamperO
       {"save", SaveCopy{}},
       {"restore", RestoreCopy{}},
       {"sql", ChangeRows{}},
+      {"nextBlock", AddNextBlock{}},
   };
   return all;
 }

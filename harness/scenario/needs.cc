@@ -26,7 +26,7 @@ const std::vector<std::string>& Capabilities() {
       "file",      "memory", "kill",      "format:stan-file-1", "client",  "raw",
       "program",   "clock",  "interrupt", "explicit_empty",     "cluster", "nodes",
       "snapshots", "power",  "jetstream", "older_server",       kNeedsSql, kPostgres,
-      kMysql};
+      kMysql,      kNeedsNodeFaults};
   return names;
 }
 
@@ -83,6 +83,7 @@ std::set<std::string> NeedsOf(const std::vector<Step>& steps) {
   std::set<std::string> needed;
   for (const Step& step : steps) {
     for (std::string& name : NeedsOf(step.action)) needed.insert(std::move(name));
+    if (!step.node.empty() && Is<Interrupt>(step.action)) needed.insert(kNeedsNodeFaults);
   }
   // What changes its files and looks at them is asked of it as JetStream's, too.
   if (needed.contains(kNeedsJetstream)) needed.erase(kNeedsStanFiles);

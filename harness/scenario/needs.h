@@ -13,6 +13,7 @@
 namespace atrest::scenario {
 
 inline constexpr char kNeedsJetstream[] = "jetstream";
+inline constexpr char kNeedsNodeFaults[] = "node_faults";
 inline constexpr char kNeedsStanFiles[] = "format:stan-file-1";
 
 // All names that a scenario can need and a target can declare.

@@ -88,6 +88,8 @@ struct Interrupt {
   uint64_t count = 1;
   How how = How::kKill;
   uint64_t writes = 0;  // of a kFull: so many fail, then there is room again; 0: all, to the end
+  // In a cluster, only files whose path matches this pattern count. A "*" also matches slashes.
+  std::string file = {};
 };
 
 // One change to the files of a stopped target. Positions below 0 count from the end.
@@ -179,10 +181,15 @@ struct ChangeRows {
   std::string statement;
   std::string file = ".";  // It may concern the whole store.
 };
+// Adds an empty block after the last one in a directory of JetStream blocks, as a kill does that
+// comes just after the server has created the file.
+struct AddNextBlock {
+  std::string file;
+};
 using TamperOperation =
     std::variant<FlipByte, Truncate, AppendBytes, RemoveFile, RenameFile, MakeDirectory,
                  ChangeRecord, SwapData, CopyData, FillData, RemoveRecord, SwapRecords, EmptyBucket,
-                 SaveCopy, RestoreCopy, ChangeRows>;
+                 SaveCopy, RestoreCopy, ChangeRows, AddNextBlock>;
 struct Tamper {
   std::vector<TamperOperation> operations;
 };
@@ -267,6 +274,16 @@ struct Await {
   bool snapshot = false;  // and have taken the snapshot that is due
 };
 
+// Suspends the process of a node, whose connections stay open, and lets it continue.
+struct Pause {};
+struct Resume {};
+
+// Lets a cluster heal, and reads all messages and consumer positions through each node as leader.
+// It then restarts all nodes and reads again, until it has done so for `starts` starts.
+struct CheckReplicas {
+  uint64_t starts = 2;
+};
+
 // What an administrator or an outage does to the database of an SQL store. kStart also ends a
 // freeze. The statement of kExecute must leave the store's contents as they are.
 struct Database {
@@ -277,7 +294,7 @@ struct Database {
 
 using ActionVariant =
     std::variant<UseGolden, Start, Publish, Read, Stop, Kill, Wait, Interrupt, Tamper, Inspect,
-                 Elect, Await, Database, JetstreamStep, ClientStep>;
+                 Elect, Await, Database, Pause, Resume, CheckReplicas, JetstreamStep, ClientStep>;
 
 // One of them; what is true of it by its kind alone says kinds.h. Its copying is compiled once, in
 // scenario.cc, as is that of Scenario: in each file that holds one it would cost seconds.
@@ -399,6 +416,7 @@ inline constexpr const char* kRoles[] = {
     "follower",  // runs and does not lead; the first
     "other",     // likewise, the last
     "stopped",   // all that do not run
+    "paused",    // all that are paused
     "all",
 };
 

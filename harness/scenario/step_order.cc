@@ -31,6 +31,9 @@ std::string Order::WhyNotInCluster(const Step& step) const {
   if (kind.on == On::kService) return step.node.empty() ? "" : "this step is done to no node";
   if (step.node.empty() && kind.on == On::kNode) return "this step is done to a \"node\"";
   if (!step.node.empty() && !IsNode(*scenario_->cluster, step.node)) return "no such node or role";
+  const auto* interrupt = std::get_if<Interrupt>(&step.action);
+  if (interrupt != nullptr && interrupt->how != Interrupt::How::kKill)
+    return "an interrupt of a node must be a kill";
   return start != nullptr && start->settings.store != "file" ? "nodes have a file store" : "";
 }
 
@@ -38,8 +41,11 @@ std::string Order::WhyNot(const Step& step) const {
   if (scenario_ != nullptr && scenario_->cluster) return WhyNotInCluster(step);
   const Action& action = step.action;
   const StepKind::Server server = KindOf(action).server;
-  if (!step.node.empty() || std::string_view(KindOf(action).need) == "nodes")
+  if (!step.node.empty() || std::string_view(KindOf(action).need) == "nodes" ||
+      Is<Pause, Resume, CheckReplicas>(action))
     return "only a \"cluster\" has nodes";
+  if (const auto* interrupt = As<Interrupt>(action); interrupt && !interrupt->file.empty())
+    return "only an interrupt of a node can select a \"file\"";
   if (std::holds_alternative<UseGolden>(action) && has_begun_)
     return "\"golden\" is only the first step";
   if (std::holds_alternative<Interrupt>(action) && is_interrupted_)
@@ -80,7 +86,7 @@ void Order::Take(const Step& step) {
   const Action& action = step.action;
   if (const auto* interrupt = std::get_if<Interrupt>(&action)) {
     is_interrupted_ = true;
-    is_killed_ = interrupt->how == Interrupt::How::kKill;
+    is_killed_ = interrupt->how == Interrupt::How::kKill && step.node.empty();
   } else if (std::holds_alternative<Start>(action)) {
     is_running_ = scenario_ == nullptr || !IsRefused(*scenario_, step);
   } else if (Is<Stop, Kill>(action)) {

@@ -207,7 +207,11 @@ ExitCode Fuzz(FuzzArguments arguments) {
   options.generate.capabilities = {info.capabilities.begin(), info.capabilities.end()};
   options.properties = campaign::PropertiesFor(arguments.patterns, options.generate.capabilities);
   // Each step on a cluster that has lost a stream waits for a leader that never comes.
-  if (options.generate.capabilities.contains("jetstream") && !arguments.has_case_time)
+  const bool has_node_faults = std::ranges::any_of(options.properties, [](size_t index) {
+    return generate::Properties()[index].node_faults != generate::NodeFaults::kNone;
+  });
+  if ((has_node_faults || options.generate.capabilities.contains("jetstream")) &&
+      !arguments.has_case_time)
     arguments.jobs.case_ms *= kJetstreamCaseFactor;
   if (!info.is_reference && options.oracles) {
     TargetArguments reference;
@@ -292,7 +296,8 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault();
   verb.Take("--property", arguments->patterns,
             "Test only the properties whose ID matches PATTERN, in which * matches any text; may "
-            "be repeated");
+            "be repeated. Faults of cluster nodes are tested only if PATTERN begins with "
+            "property/replicas");
   verb.Take("--keep", arguments->keep,
             "For each kind of failure, save a reduced scenario in DIR, together with a copy of "
             "the store from before the failure");
@@ -302,8 +307,8 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault()
       .Within(0, 1'000'000);
   verb.Take("--case-time", arguments->jobs.case_ms,
-            "Time limit for one case. JetStream targets get ten times the default unless you set "
-            "this option")
+            "Time limit for one case. JetStream targets and faults of cluster nodes get ten times "
+            "the default unless you set this option")
       .Called(kMilliseconds)
       .ShowDefault()
       .Within(1, 10'000'000);

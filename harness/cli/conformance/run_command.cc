@@ -35,6 +35,7 @@ struct RunArguments {
   std::vector<std::string> patterns;
   std::vector<std::string> suites;
   bool quick = false;
+  bool slow = false;
   std::optional<uint64_t> shuffle;
   std::string version;
   std::string known;
@@ -146,6 +147,11 @@ Scenarios Chosen(const RunArguments& arguments, const suite::Suite& suite, Scena
              arguments.suites.end();
     });
   }
+  // A list that is rewritten needs the verdicts of all scenarios.
+  std::erase_if(all, [&](const scenario::Scenario& scenario) {
+    return suite::IsSlow(scenario.id) && !arguments.slow && !arguments.update &&
+           std::ranges::none_of(arguments.patterns, suite::IsSlow);
+  });
   if (arguments.quick) {
     const auto also = ValueOr(suite.LoadQuick(), ExitCode::kHarnessFailed);
     const bool is_simulated = std::ranges::all_of(arguments.targets, [](const std::string& target) {
@@ -249,6 +255,9 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
   verb.Flag("--quick", arguments->quick,
             "Run a small subset of the selected scenarios that covers all of their folders and "
             "requirements. On server programs, only a sample of the cluster scenarios runs");
+  verb.Flag("--slow", arguments->slow,
+            "Also run the scenarios in directories named slow, which take minutes. Otherwise they "
+            "run only if you name such a directory, or with --update");
   verb.Take("--shuffle", arguments->shuffle,
             "Run the scenarios in random order, with N as the seed");
   verb.Take("--jobs", arguments->jobs,

@@ -5,6 +5,7 @@
 
 #include "harness/cli/command.h"
 #include "harness/conformance/report/html_detail.h"
+#include "harness/conformance/suite/choose.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -40,6 +41,7 @@ suite::ScorecardRules ScorecardRulesOf(const suite::Suite& suite) {
   auto rules =
       ValueOr(suite::ScorecardRules::Load(files, suite.root()), verdict::ExitCode::kHarnessFailed);
   rules.scenario_ids = ValueOr(suite.Ids(), verdict::ExitCode::kHarnessFailed);
+  std::erase_if(rules.scenario_ids, suite::IsSlow);  // A run is complete without them.
   LocateDefectPage(suite.root(), rules);
   return rules;
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/conformance/judge/model/expectation.h"
+#include "harness/conformance/judge/replica_oracle.h"
 #include "harness/conformance/judge/trace.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
@@ -235,6 +236,7 @@ bool Judge::IsAskedFor(const oracle::Finding& finding) const {
 
 bool Judge::Counts(const Found& found) const {
   const oracle::Finding& finding = found.finding;
+  if (finding.oracle == kReplicaOracle) return true;  // A step has asked for it.
   const verdict::Asked asked{scenario_.suite, Contains(scenario_.requirements, finding.requirement),
                              JudgesItself(scenario_)};
   return IsOnDisk(found) ? verdict::CountsOnDisk(finding.requirement, finding.level, asked)
@@ -359,6 +361,8 @@ void Judge::ConcludeWhatPassed() {
   } else if (missed_kill_) {
     End(Kind::kSkipped,
         "the target does not do as many writes or syncs as the interrupt waits for");
+  } else if (const std::string why = oracles_.WhyUndecided(); !why.empty()) {
+    End(Kind::kUndecided, why);
   } else if (JudgesItself(scenario_) && oracles_.has_missed()) {
     End(Kind::kUndecided,
         "what clients saw behind steps that name a node was judged by nobody: a list in \"expect\" "

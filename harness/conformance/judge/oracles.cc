@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/conformance/judge/model/jetstream/model.h"
+#include "harness/conformance/judge/replica_oracle.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
@@ -14,11 +15,35 @@ namespace atrest::judge {
 
 using verdict::Observation;
 
+namespace {
+
+// The other checks of the disk assume that all nodes have the same history.
+bool HoldsUnderNodeFaults(const oracle::Finding& finding) {
+  constexpr const char* kOfSecrets[] = {"D-01", "D-10", "J-encrypted", "H-key-on-disk",
+                                        "H-secret-in-log"};
+  return finding.oracle == oracle::kUnchecked ||
+         std::ranges::find(kOfSecrets, finding.requirement) != std::end(kOfSecrets);
+}
+
+// Whether a later check_replicas judges the effect of the step.
+bool IsLeftToReplicaCheck(const scenario::Scenario& scenario, size_t index) {
+  const auto step = scenario.steps.begin() + static_cast<std::ptrdiff_t>(index);
+  return !scenario::Is<scenario::Read>(step->action) &&
+         std::any_of(step, scenario.steps.end(), [](const scenario::Step& later) {
+           return scenario::Is<scenario::CheckReplicas>(later.action);
+         });
+}
+
+}  // namespace
+
 Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, bool disk,
                  OnReference on_reference)
     : model_(scenario.keys, target.Info().platform),
       ideal_(scenario.keys),
-      is_clustered_(scenario.cluster) {
+      is_clustered_(scenario.cluster),
+      scenario_(scenario) {
+  if (scenario.cluster && scenario::HasNeeded(scenario, scenario::kNeedsNodeFaults))
+    replicas_ = std::make_unique<ReplicaOracle>(scenario);
   const std::string database = scenario::DatabaseAmong(target.Info().capabilities);
   if (!database.empty())
     model_.UseSqlStore(database == scenario::kMysql && !scenario::NeedsWideColumn(scenario));
@@ -50,6 +75,7 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
                                             const std::vector<Observation>& seen, bool is_ending) {
   std::vector<Found> found;
   const scenario::StepKind& kind = scenario::KindOf(step.action);
+  if (replicas_ && !is_ending) AskReplicas(index, step, seen, found);
   if (!step.node.empty()) {
     if (jetstream_ && !kind.changes_files) {
       const auto refused = std::ranges::find_if(seen, [](const Observation& one) {
@@ -68,10 +94,20 @@ Result<std::vector<Found>> Oracles::Observe(size_t index, const scenario::Step& 
   }
   const bool is_of_clients = kind.on == scenario::StepKind::On::kService &&
                              kind.server == scenario::StepKind::Server::kRunning;
-  has_missed_ = has_missed_ || (is_lost_ && is_of_clients);
+  has_missed_ = has_missed_ ||
+                (is_lost_ && is_of_clients && !IsLeftToReplicaCheck(scenario_, index));
   if (!is_lost_ && !is_ending) ATREST_TRY(AskClients(index, step.action, seen.front(), found));
   if (disk_) ATREST_TRY(AskDisk(index, step, seen, found));
   return found;
+}
+
+std::string Oracles::WhyUndecided() const { return replicas_ ? replicas_->WhyUndecided() : ""; }
+
+void Oracles::AskReplicas(size_t index, const scenario::Step& step,
+                          const std::vector<Observation>& seen, std::vector<Found>& found) {
+  is_lost_ = is_lost_ || !step.node.empty() || scenario::Is<scenario::CheckReplicas>(step.action);
+  if (auto finding = replicas_->Observe(step, seen))
+    found.push_back({index, scenario_.suite, *std::move(finding)});
 }
 
 void Oracles::AskJetstream(size_t index, const scenario::Action& action, const Observation& seen,
@@ -123,6 +159,7 @@ Status Oracles::AskDisk(size_t index, const scenario::Step& step,
   }
   tampered_ = tampered_ || std::holds_alternative<scenario::Tamper>(step.action);
   for (oracle::Finding& finding : on_disk) {
+    if (replicas_ && !HoldsUnderNodeFaults(finding)) continue;
     // What is lost behind damage is for those who ask what damage may do.
     const bool is_loss =
         finding.level == verdict::Level::kMust &&

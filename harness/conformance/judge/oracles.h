@@ -4,6 +4,7 @@
 // treated alike; once a step is done to single nodes they are silent, except for the model of
 // JetStream. The disk oracle goes on: it asks of the files of all nodes what holds whichever node
 // has written them.
+// In a scenario with check_replicas, the replica oracle takes over from the models at that point.
 // Ownership: everything given is borrowed.
 // Threads: none shared.
 #pragma once
@@ -26,6 +27,8 @@ class JetstreamModel;
 
 namespace atrest::judge {
 
+class ReplicaOracle;
+
 class Oracles {
  public:
   // DISK: whether the disk oracle speaks. Without ON_REFERENCE there is nothing to compare with.
@@ -47,8 +50,12 @@ class Oracles {
   bool FoundReasonToRefuse() const;
   // Whether clients did something that they were silent about.
   bool has_missed() const { return has_missed_; }
+  // Why the replica oracle cannot let the scenario pass; empty if it can.
+  std::string WhyUndecided() const;
 
  private:
+  void AskReplicas(size_t index, const scenario::Step& step,
+                   const std::vector<verdict::Observation>& seen, std::vector<Found>& found);
   void AskJetstream(size_t index, const scenario::Action& action, const verdict::Observation& seen,
                     const std::string& node, std::vector<Found>& found);
   Status AskClients(size_t index, const scenario::Action& action, const verdict::Observation& seen,
@@ -69,6 +76,8 @@ class Oracles {
   // A node seals its log as well, also while it holds no message: what it was started with before
   // is a reason to refuse.
   const bool is_clustered_;
+  const scenario::Scenario& scenario_;
+  std::unique_ptr<ReplicaOracle> replicas_;  // Null unless the scenario needs "node_faults".
   std::vector<scenario::Settings> starts_;  // of a cluster, so far
 };
 

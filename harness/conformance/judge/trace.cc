@@ -50,6 +50,14 @@ struct Summariser {
     return std::to_string(d.messages.size()) + " messages, " + std::to_string(d.damage.size()) +
            " damaged places, " + std::to_string(d.nonce_reuse.size()) + " nonces used twice";
   }
+  std::string operator()(const verdict::Replicas& replicas) const {
+    std::string text;
+    for (size_t i = 0; i < replicas.starts.size(); ++i) {
+      text += (i == 0 ? "start " : "; start ") + std::to_string(i + 1);
+      for (const verdict::ReplicaReading& each : replicas.starts[i]) text += ", " + Describe(each);
+    }
+    return text;
+  }
   std::string operator()(const verdict::Crashed& c) const { return "the target ended: " + c.how; }
   std::string operator()(const verdict::Answered& a) const {
     return a.error.empty() ? "accepted" : "refused: " + a.error;

@@ -36,6 +36,11 @@ std::vector<std::string> AnswerLines(const verdict::Outcome& outcome) {
     if (lines.empty() && error.empty()) return {"no messages"};
   } else if (const auto* answered = std::get_if<verdict::Answered>(&outcome)) {
     error = answered->error;
+  } else if (const auto* replicas = std::get_if<verdict::Replicas>(&outcome)) {
+    for (size_t i = 0; i < replicas->starts.size(); ++i) {
+      for (const verdict::ReplicaReading& each : replicas->starts[i])
+        lines.push_back("start " + std::to_string(i + 1) + ": " + verdict::Describe(each));
+    }
   } else if (const auto* reply = std::get_if<verdict::Reply>(&outcome)) {
     return {reply->answered ? "reply: " + reply->bytes : "no answer"};
   } else if (!std::holds_alternative<verdict::Done>(outcome) &&

@@ -36,6 +36,7 @@ std::string CircumstancesOf(const reproduction::Transcript& transcript) {
     if (scenario::Is<scenario::UseGolden>(step.action)) add("a start on an existing store");
     if (scenario::Is<scenario::Kill>(step.action)) add("a kill");
     if (scenario::Is<scenario::Tamper>(step.action)) add("a change to the store's files");
+    if (scenario::Is<scenario::Pause>(step.action)) add("a pause of a node");
     if (scenario::Is<scenario::Reload>(step.action)) add("a reload");
     if (scenario::Is<scenario::Database>(step.action)) add("an action on the database");
     if (const auto* interrupt = scenario::As<scenario::Interrupt>(step.action))

@@ -68,6 +68,7 @@ class KeptDriver : public driver::Driver {
   Result<Observation> Interrupt(const scenario::Interrupt&) override { return Replay(); }
   Result<Observation> Act(const scenario::ClientStep&) override { return Replay(); }
   Result<Observation> ActOnStream(const scenario::JetstreamStep&) override { return Replay(); }
+  Result<Observation> CheckReplicas(const scenario::CheckReplicas&) override { return Replay(); }
   Result<Observation> ActOnDatabase(const scenario::Database&) override { return Replay(); }
   // What a change made of the rows is known only from the files that were saved after it.
   Status ChangeRows(const std::string& node, const scenario::Tamper&) override {

@@ -44,6 +44,20 @@ struct Shower {
     }
     return {{"kind", "read"}, {"deliveries", deliveries}, {"error", BytesToJson(r.error)}};
   }
+  Json operator()(const verdict::Replicas& replicas) const {
+    Json starts = Json::array();
+    for (const auto& readings : replicas.starts) {
+      Json& start = starts.emplace_back(Json::array());
+      for (const verdict::ReplicaReading& each : readings) {
+        start.push_back({{"node", each.node},
+                         {"channel", BytesToJson(each.channel)},
+                         {"consumer", BytesToJson(each.consumer)},
+                         {"read", (*this)(verdict::Read{each.messages, each.error})},
+                         {"ack_floor", each.ack_floor}});
+      }
+    }
+    return {{"kind", "replicas"}, {"starts", starts}};
+  }
   Json operator()(const verdict::Disk&) const { return {{"kind", "disk"}}; }
   Json operator()(const verdict::Crashed& c) const { return Because("crashed", c.how); }
   Json operator()(const verdict::Answered& a) const {
@@ -77,6 +91,20 @@ verdict::Read ReadFrom(const Json& json) {
   return read;
 }
 
+verdict::Replicas ReplicasFrom(const Json& json) {
+  verdict::Replicas replicas;
+  for (const Json& start : json.at("starts")) {
+    auto& readings = replicas.starts.emplace_back();
+    for (const Json& item : start) {
+      verdict::Read read = ReadFrom(item.at("read"));
+      readings.push_back({item.at("node"), BytesFrom(item.at("channel")),
+                          BytesFrom(item.at("consumer")), std::move(read.error),
+                          std::move(read.deliveries), item.at("ack_floor")});
+    }
+  }
+  return replicas;
+}
+
 verdict::Started StartedFrom(const Json& json) {
   verdict::Started started{json.at("ok"), BytesFrom(json.at("refusal"))};
   if (json.contains("exit")) started.exit_code = json.at("exit").get<int>();
@@ -94,6 +122,7 @@ verdict::Outcome OutcomeFrom(const Json& json) {
   if (kind == "started") return StartedFrom(json);
   if (kind == "published") return PublishedFrom(json);
   if (kind == "read") return ReadFrom(json);
+  if (kind == "replicas") return ReplicasFrom(json);
   if (kind == "answered") return verdict::Answered{BytesFrom(json.at("error"))};
   if (kind == "reply")
     return verdict::Reply{BytesFrom(json.at("bytes")), json.at("answered"), json.at("closed")};

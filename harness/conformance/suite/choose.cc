@@ -38,6 +38,9 @@ uint64_t ClusterCostOf(const Scenario& scenario) {
     if (std::holds_alternative<scenario::Start>(step.action))
       cost += step.node.empty() || step.node == "all" ? election : election / 2;
     if (std::holds_alternative<scenario::Elect>(step.action)) cost += 1'000;
+    if (std::holds_alternative<scenario::Pause>(step.action)) cost += election;
+    if (const auto* check = std::get_if<scenario::CheckReplicas>(&step.action))
+      cost += 2 * check->starts * election;
     if (const auto* await = std::get_if<scenario::Await>(&step.action))
       cost += static_cast<uint64_t>(std::clamp<int64_t>(await->ms, 0, 10'000)) / 10;
   }
@@ -96,6 +99,8 @@ uint64_t CountNew(const Scenario& scenario, const std::set<std::string>& missing
 }
 
 }  // namespace
+
+bool IsSlow(const std::string& path) { return (path + "/").find("/slow/") != std::string::npos; }
 
 std::vector<Scenario> QuickOf(const std::vector<Scenario>& scenarios,
                               const std::set<std::string>& also) {

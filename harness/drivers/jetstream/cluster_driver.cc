@@ -284,6 +284,7 @@ verdict::Outcome JetstreamClusterDriver::Elect(size_t node) {
 }
 
 Status JetstreamClusterDriver::BeginAgain(size_t node) {
+  leaderless_.clear();
   started_at_[node] = std::chrono::steady_clock::now();
   return ServerNodes::BeginAgain(node);
 }
@@ -350,7 +351,7 @@ verdict::Observation JetstreamClusterDriver::AtRest(const Step& step) {
     return !LacksPeers(answer.outcome) || !AllRun() || ReplicasOf(step) > size();
   };
   for (int i = 0; !Await(kPeersMax, is_placed) && i < kFollowerRestartsMax; ++i) RestartFollowers();
-  if (was_at_rest && IsSlowAnswer(answer.trouble))
+  if (was_at_rest && !HasActiveFault() && IsSlowAnswer(answer.trouble))
     return Seen(NoAnswerWithin(target_.answer_max * patience_));
   const std::string error = ErrorIn(answer.outcome);
   // A leader answers before it hands over.
@@ -377,7 +378,13 @@ Result<verdict::Observation> JetstreamClusterDriver::ActOnStream(
   const bool is_for_servers = std::holds_alternative<scenario::Reload>(step) ||
                               std::holds_alternative<scenario::Monitor>(step);
   if (is_for_servers) return ActOnEachServer(std::get_if<scenario::Reload>(&step));
-  return AtRest(step);
+  verdict::Observation seen = AtRest(step);
+  if (!ErrorIn(seen.outcome).empty()) return seen;
+  if (const auto* made = std::get_if<scenario::MakeStream>(&step))
+    created_.emplace(made->stream, "");
+  if (const auto* made = std::get_if<scenario::MakeConsumer>(&step))
+    created_.emplace(made->stream, made->consumer);
+  return seen;
 }
 
 verdict::Observation JetstreamClusterDriver::MoveMetadataLeader() {

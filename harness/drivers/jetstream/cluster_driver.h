@@ -17,6 +17,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/drivers/jetstream/clients.h"
@@ -63,6 +64,13 @@ class JetstreamClusterDriver : public ServerNodes {
   void Learn(Member& member, verdict::LogLine& line) override;
   verdict::Outcome Told(const Member& member, verdict::Outcome outcome) override;
 
+  // These are in cluster_replicas.cc.
+  Readings ReadThrough(size_t node) override;
+  // Asks the leaders of all groups to hand over to the node, and waits briefly for that.
+  void HandGroupsTo(const std::string& node);
+  // Fills in the reading or its error, if the last poll shows that its node leads.
+  void ReadReplica(verdict::ReplicaReading& reading);
+
   // What makes NODE one of the cluster, in its configuration.
   std::string RoutesOf(size_t node);
   bool AllRun();
@@ -91,6 +99,9 @@ class JetstreamClusterDriver : public ServerNodes {
   ClusterPoller poller_;
   ClusterState state_;              // by the last poll
   std::set<std::string> given_up_;  // what did not settle in time since the last start
+  // The streams and consumers that steps have created. For a stream, the second name is empty.
+  std::set<std::pair<std::string, std::string>> created_;
+  std::set<std::pair<std::string, std::string>> leaderless_;  // Those that no node could read.
   std::chrono::steady_clock::time_point polled_at_;
   std::map<size_t, std::chrono::steady_clock::time_point> started_at_;
   std::vector<ReservedPort> routes_;  // of each node the port that others connect to

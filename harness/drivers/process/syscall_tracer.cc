@@ -1,6 +1,7 @@
 #include "harness/drivers/process/syscall_tracer.h"
 
 #include <dirent.h>
+#include <fnmatch.h>
 #include <linux/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -241,14 +242,18 @@ class Tracer : public SyscallTracer {
     return left_ > 0 || is_full_;
   }
 
-  bool IsWatched(pid_t thread, uint64_t descriptor) const {
+  bool IsWatched(pid_t thread, uint64_t descriptor) {
     const std::string link = "/proc/" + std::to_string(thread) + "/fd/" +
                              std::to_string(static_cast<int32_t>(descriptor));
     std::array<char, PATH_MAX> path;
     const ssize_t size = ::readlink(link.c_str(), path.data(), path.size());
     if (size <= 0) return false;
     const std::string_view text(path.data(), static_cast<size_t>(size));
-    return text.starts_with(directory_) && (except_.empty() || !text.starts_with(except_));
+    if (!text.starts_with(directory_) || (!except_.empty() && text.starts_with(except_)))
+      return false;
+    const std::string file(text.substr(directory_.size()));
+    const std::lock_guard lock(mutex_);
+    return order_.file.empty() || ::fnmatch(order_.file.c_str(), file.c_str(), 0) == 0;
   }
 
   Injected Fault(pid_t thread, Interrupt::At at) {

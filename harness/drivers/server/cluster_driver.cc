@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/scenario/kinds.h"
+
 namespace atrest::driver {
 namespace {
 
@@ -85,7 +87,8 @@ Result<std::vector<std::string>> ClusterDriver::NodesOf(const std::string& role)
   for (size_t node = 0; node < size(); ++node) {
     const bool follows = IsUp(node) && !Leads(node);
     const bool has = role == "all" || role == NameOf(node) || (role == "leader" && Leads(node)) ||
-                     (role == "stopped" && !IsUp(node)) ||
+                     (role == "stopped" && !IsUp(node) && !IsPaused(node)) ||
+                     (role == "paused" && IsPaused(node)) ||
                      (role == "follower" && follows && names.empty()) ||
                      (role == "other" && follows);
     if (has && role == "other") names.clear();
@@ -117,9 +120,19 @@ Result<std::vector<verdict::Observation>> ClusterDriver::ActOn(
     const auto outcome = Elect(numbers.front());
     return Observed(numbers, outcome);
   }
+  if (scenario::Is<scenario::Interrupt, scenario::Pause, scenario::Resume>(action)) {
+    if (HasCrashed()) return Observed(numbers, verdict::Done{});
+    for (const size_t node : numbers) ATREST_TRY(InjectFault(node, action));
+    if (!scenario::Is<scenario::Interrupt>(action)) AwaitRest(kElectionMax);
+    return Observed(numbers, verdict::Done{});
+  }
   const auto* start = std::get_if<scenario::Start>(&action);
+  const bool ends = scenario::Is<scenario::Stop, scenario::Kill>(action);
   for (const size_t node : numbers) {
-    if (IsUp(node) == (start == nullptr)) continue;
+    if (IsPaused(node) && !ends)
+      return Status(Code::kInvalid, "node " + NameOf(node) + " is paused");
+    if (ends ? CanEnd(node) : IsUp(node) == (start == nullptr)) continue;
+    if (HasCrashed()) return Observed(numbers, verdict::Done{});
     return Status(Code::kInvalid,
                   "node " + NameOf(node) + (start == nullptr ? " does not run" : " runs already"));
   }
@@ -134,6 +147,7 @@ Result<std::vector<verdict::Observation>> ClusterDriver::ActOn(
     ended.push_back(End(node, std::get_if<scenario::Kill>(&action)));
   auto seen = Observed(numbers, verdict::Done{});
   for (size_t i = 0; i < seen.size(); ++i) {
+    if (std::holds_alternative<verdict::Done>(seen[i].outcome)) seen[i].outcome = EndOf(numbers[i]);
     if (!ended[i].ok()) seen[i].outcome = verdict::TimedOut{ended[i].message()};
   }
   return seen;
@@ -193,7 +207,7 @@ std::vector<verdict::Observation> ClusterDriver::Observed(
 ClusterDriver::Numbers ClusterDriver::Which(bool are_up) {
   Numbers numbers;
   for (size_t node = 0; node < size(); ++node) {
-    if (IsUp(node) == are_up) numbers.push_back(node);
+    if (IsUp(node) == are_up && !IsPaused(node)) numbers.push_back(node);
   }
   return numbers;
 }
@@ -220,8 +234,9 @@ Result<verdict::Observation> ClusterDriver::Start(const scenario::Settings& sett
 
 Result<verdict::Observation> ClusterDriver::EndAll(const scenario::Kill* kill) {
   verdict::Outcome outcome = verdict::Done{};
-  for (const size_t node : Which(/*are_up=*/true)) {
-    const Status ended = End(node, kill);
+  for (size_t node = 0; node < size(); ++node) {
+    const Status ended = CanEnd(node) ? End(node, kill) : Status();
+    if (std::holds_alternative<verdict::Done>(outcome)) outcome = EndOf(node);
     if (!ended.ok()) outcome = verdict::TimedOut{"node " + NameOf(node) + ": " + ended.message()};
   }
   return Seen(std::move(outcome));

@@ -68,6 +68,16 @@ class ClusterDriver : public Driver {
 
   virtual size_t size() const = 0;
   virtual bool IsUp(size_t node) = 0;
+  // A paused node is not up, but it is not stopped either.
+  virtual bool IsPaused(size_t /*node*/) { return false; }
+  // Whether a stop or a kill applies to the node.
+  virtual bool CanEnd(size_t node) { return IsUp(node); }
+  // The outcome of a stop or a kill that has succeeded.
+  virtual verdict::Outcome EndOf(size_t /*node*/) { return verdict::Done{}; }
+  // Performs an Interrupt, a Pause or a Resume.
+  virtual Status InjectFault(size_t /*node*/, const scenario::Action& /*action*/) {
+    return {Code::kInvalid, "the nodes of this target cannot be paused or interrupted"};
+  }
   virtual bool Leads(size_t node) = 0;
   // Whether NODE has applied all that LEADER has written.
   virtual bool HasAllOf(size_t leader, size_t node) = 0;
@@ -124,6 +134,7 @@ class ClusterDriver : public Driver {
   bool HaveSnapshots(const Numbers& nodes);
   // Those that have not what STEP waits for when its time is over time out.
   std::vector<verdict::Observation> AwaitNodes(const Numbers& nodes, const scenario::Await& step);
+  // Paused nodes are in neither group.
   Numbers Which(bool are_up);
   // OUTCOME is that of all, nullopt for a start.
   std::vector<verdict::Observation> Observed(const Numbers& nodes,

@@ -29,6 +29,7 @@ Seen Act(Driver& d, const scenario::Interrupt& s, const Keys&) { return d.Interr
 Seen Act(Driver& d, const scenario::ClientStep& s, const Keys&) { return d.Act(s); }
 Seen Act(Driver& d, const scenario::JetstreamStep& s, const Keys&) { return d.ActOnStream(s); }
 Seen Act(Driver& d, const scenario::Database& s, const Keys&) { return d.ActOnDatabase(s); }
+Seen Act(Driver& d, const scenario::CheckReplicas& s, const Keys&) { return d.CheckReplicas(s); }
 template <typename Other>
 Seen Act(Driver&, const Other&, const Keys&) {
   return Status(Code::kInvalid, "that is nothing for a target as a whole");

@@ -35,7 +35,8 @@ struct TargetInfo {
   // "nodes": it is a cluster of nodes; "snapshots": of nodes that take snapshots when asked for;
   // "power": what was not synced can be lost; "jetstream": it is a JetStream server, for which no
   // other scenarios are; "older_server": a start can be of an older program; "sql", and
-  // "postgres" or "mysql": its persistent store is in such a database.
+  // "postgres" or "mysql": its persistent store is in such a database; "node_faults": its nodes
+  // are processes that can be paused, interrupted and read one by one.
   std::vector<std::string> capabilities;
   bool is_reference = false;  // built from reference/: agreement with it is no evidence
   std::map<std::string, std::string> lacks = {};  // a capability that it could have -> why not
@@ -101,10 +102,14 @@ class Driver {
   virtual Result<std::vector<std::string>> NodesOf(const std::string&) { return NoNodes(); }
   // Does a Start, Stop, Kill, Elect or Await to NODES at once; one observation for each, of what
   // that node did and logged. A start is done when the cluster has come to rest or cannot. kInvalid
-  // where a node is in no state for it.
+  // where a node is in no state for it. With "node_faults" it does Interrupt, Pause and Resume.
   virtual Result<std::vector<verdict::Observation>> ActOn(
       const std::vector<std::string>&, const scenario::Action&,
       const std::map<std::string, std::string>&) {
+    return NoNodes();
+  }
+  // The outcome is Replicas. REQUIRES: the capability "node_faults".
+  virtual Result<verdict::Observation> CheckReplicas(const scenario::CheckReplicas&) {
     return NoNodes();
   }
   // Where a node keeps its files: store/ and raft/CLUSTER-ID/. Of a target that is no cluster, its

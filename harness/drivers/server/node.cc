@@ -63,7 +63,7 @@ verdict::Observation Node::Refused(const ProcessEnd& end) {
 
 std::optional<verdict::Observation> Node::RefusedByNow() {
   const auto end = server_ ? server_->End() : std::nullopt;
-  if (!end) return std::nullopt;
+  if (!end || server_->WasInterrupted()) return std::nullopt;
   return Refused(*end);
 }
 
@@ -83,7 +83,7 @@ verdict::Observation Node::Stop() {
 }
 
 verdict::Observation Node::Kill() {
-  if (EndInterruptedRun()) return {};
+  if (EndInterruptedRun() || !server_) return {};
   server_->Kill();
   verdict::Observation seen;
   seen.log = TakeLog();
@@ -111,6 +111,8 @@ verdict::Observation Node::Seen(verdict::Outcome outcome, const Status& status) 
   const auto limit = status.ok() ? ChildProcess::Duration(0) : kEndMax * place_.patience;
   const auto end = server_ ? server_->End(limit) : std::nullopt;
   if (server_) seen.log = TakeLog();
+  // A node of a cluster writes at any time, so the kill may have come just now.
+  if (end && server_->WasInterrupted()) why_gone_ = kInterrupted;
   if (end && disk_is_full_ && why_gone_.empty()) why_gone_ = kGaveUp + (": " + Describe(*end));
   if (end && has_lost_database_ && why_gone_.empty()) why_gone_ = kLostDatabase;
   if (!why_gone_.empty()) {

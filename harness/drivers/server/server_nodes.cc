@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "harness/drivers/process/call_log.h"
+#include "harness/drivers/process/suspension.h"
 #include "harness/drivers/server/fill_in.h"
 
 namespace atrest::driver {
@@ -70,6 +71,8 @@ bool ServerNodes::Await(Duration bound, const std::function<bool()>& done) {
 
 Status ServerNodes::BeginAgain(size_t node) {
   Member& member = *members_[node];
+  if (member.node->InterruptCame()) ATREST_TRY(End(node, nullptr));
+  member.has_refused = false;
   member.leads = false;
   member.output.clear();
   auto seen = member.node->Start(member.settings, member.keys);
@@ -81,11 +84,62 @@ Status ServerNodes::BeginAgain(size_t node) {
 
 Status ServerNodes::End(size_t node, const scenario::Kill* kill) {
   Member& member = *members_[node];
+  if (member.is_paused && kill == nullptr) Resume(node);
+  member.is_paused = member.has_refused = false;
+  if (member.node->InterruptCame()) member.is_armed = false;
   auto seen = kill == nullptr ? member.node->Stop() : member.node->Kill();
   Hear(member, std::move(seen.log));
   member.leads = false;
   const auto* late = std::get_if<verdict::TimedOut>(&seen.outcome);
   return late == nullptr ? Status() : Status(Code::kIo, late->why);
+}
+
+// A scenario cannot always know whether a node will refuse to start, or when it will be killed.
+bool ServerNodes::CanEnd(size_t node) {
+  const Member& member = *members_[node];
+  return IsUp(node) || member.is_paused || member.has_refused || member.node->InterruptCame();
+}
+
+verdict::Outcome ServerNodes::EndOf(size_t node) {
+  if (!members_[node]->is_armed) return verdict::Done{};
+  return verdict::Unimplemented{"the node did not reach the write or sync of its interrupt"};
+}
+
+Status ServerNodes::InjectFault(size_t node, const scenario::Action& action) {
+  Member& member = *members_[node];
+  const auto refuse = [&](const char* why) {
+    return Status(Code::kInvalid, "node " + NameOf(node) + why);
+  };
+  if (std::holds_alternative<scenario::Resume>(action)) {
+    if (!member.is_paused) return refuse(" is not paused");
+    Resume(node);
+    return {};
+  }
+  if (member.is_paused) return refuse(" is paused");
+  if (member.is_armed) return refuse(" has an interrupt, which a kill must end first");
+  if (const auto* interrupt = std::get_if<scenario::Interrupt>(&action)) {
+    member.is_armed = true;
+    return member.node->Interrupt(*interrupt);
+  }
+  const auto process = IsUp(node) ? member.node->server().process() : std::nullopt;
+  if (!process) return refuse(" does not run");
+  ATREST_TRY(SuspendGroup(*process, kRestMax * patience_));
+  member.is_paused = true;
+  return {};
+}
+
+void ServerNodes::Resume(size_t node) {
+  Member& member = *members_[node];
+  // A former leader needs a moment to learn of its successor.
+  if (Leader()) member.leads = false;
+  member.is_paused = false;
+  const auto process = IsUp(node) ? member.node->server().process() : std::nullopt;
+  if (process) ContinueGroup(*process);
+}
+
+bool ServerNodes::HasActiveFault() const {
+  return std::ranges::any_of(
+      members_, [](const auto& member) { return member->is_armed || member->is_paused; });
 }
 
 verdict::Outcome ServerNodes::StartOf(size_t node) {
@@ -95,6 +149,8 @@ verdict::Outcome ServerNodes::StartOf(size_t node) {
     member.started = std::move(refused->outcome);
   }
   member.started = Told(member, std::move(member.started));
+  const auto* started = std::get_if<verdict::Started>(&member.started);
+  member.has_refused = started != nullptr && !started->ok;
   return member.started;
 }
 
@@ -106,7 +162,7 @@ verdict::Observation ServerNodes::SeenOf(size_t node, verdict::Outcome outcome) 
 
 bool ServerNodes::HasCrashed() {
   return std::ranges::any_of(members_, [](const auto& member) {
-    return member->node->runs() && member->node->HasEnded();
+    return member->node->runs() && member->node->HasEnded() && !member->node->InterruptCame();
   });
 }
 

@@ -21,6 +21,7 @@ namespace atrest::driver {
 class ServerNodes : public ClusterDriver {
  public:
   Result<verdict::Observation> Wait(const scenario::Wait& wait) override;
+  Result<verdict::Observation> CheckReplicas(const scenario::CheckReplicas& step) override;
   env::FileSystem& files() override { return files_; }
   std::string TakeOutput() override { return std::exchange(output_, {}); }
   void StartRecording() override;
@@ -39,7 +40,13 @@ class ServerNodes : public ClusterDriver {
     std::map<std::string, std::string> keys = {};
     verdict::Outcome started = {};
     std::string output = {};
+    bool has_refused = false;  // Its last start was refused, and no step has ended it since.
+    bool is_paused = false;
+    bool is_armed = false;  // It has an interrupt whose kill has not been confirmed.
   };
+  using Readings = std::vector<verdict::ReplicaReading>;
+  // How long a node may take to become the leader and to answer, before it counts as unavailable.
+  static constexpr Duration kReplicaMax{30'000};
 
   ServerNodes(Duration alone, Duration stuck, std::string directory, int patience)
       : ClusterDriver(alone, stuck), directory_(std::move(directory)), patience_(patience) {}
@@ -49,6 +56,12 @@ class ServerNodes : public ClusterDriver {
   // OUTCOME, of a start or a crash of MEMBER, in words that do not depend on where it runs.
   virtual verdict::Outcome Told(const Member& member, verdict::Outcome outcome) = 0;
 
+  // Makes a running node the leader, and reads every channel and consumer that steps have created.
+  // A reading without an error is certain to come from that node's replica, if it has one.
+  virtual Readings ReadThrough(size_t node) = 0;
+  // Whether a node is paused or has an interrupt, so that a client may get no answer.
+  bool HasActiveFault() const;
+
   // The member of NODE, with the folders that it needs and nothing else.
   std::unique_ptr<Member> MakeMember(size_t node, const std::string& scratch,
                                      const TargetFile& target);
@@ -57,7 +70,11 @@ class ServerNodes : public ClusterDriver {
 
   std::string root() const override { return directory_; }
   size_t size() const override { return members_.size(); }
-  bool IsUp(size_t node) override { return !members_[node]->node->HasEnded(); }
+  bool IsUp(size_t node) override { return !IsPaused(node) && !members_[node]->node->HasEnded(); }
+  bool IsPaused(size_t node) override { return members_[node]->is_paused; }
+  bool CanEnd(size_t node) override;
+  verdict::Outcome EndOf(size_t node) override;
+  Status InjectFault(size_t node, const scenario::Action& action) override;
   bool Leads(size_t node) override;
   bool Await(Duration bound, const std::function<bool()>& done) override;
   Status BeginAgain(size_t node) override;
@@ -73,6 +90,11 @@ class ServerNodes : public ClusterDriver {
   std::vector<std::unique_ptr<Member>> members_;
 
  private:
+  void Resume(size_t node);
+  // These are in server_nodes_replicas.cc.
+  Result<verdict::Outcome> Heal(bool restarts_all);
+  Readings ReadThroughEach();
+
   std::string output_;  // of all, since it was taken
   std::shared_ptr<CallLog> calls_;
 };

@@ -58,6 +58,9 @@ class ServerOrCluster : public Driver {
                                                   const Keys& keys) override {
     return now_->ActOn(nodes, action, keys);
   }
+  Seen CheckReplicas(const scenario::CheckReplicas& step) override {
+    return now_->CheckReplicas(step);
+  }
   void PrepareFor(const scenario::Scenario& scenario) override { now_->PrepareFor(scenario); }
   Status ShowRows(bool with_files) override { return now_->ShowRows(with_files); }
   Status ChangeRows(const std::string& node, const scenario::Tamper& tamper) override {

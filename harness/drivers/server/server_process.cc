@@ -71,7 +71,7 @@ Result<std::unique_ptr<Server>> ServerProcess::Start(const TargetFile& target, c
     }
     ChildProcess::Command command{target.program, std::move(start.arguments),
                                   EnvironmentOf(target, settings, keys)};
-    command.files = {place.store, place.uncounted};
+    command.files = place.counted.value_or(SyscallTracer::Files{place.store, place.uncounted});
     command.interrupt = place.interrupt;
     command.calls = place.calls;
     auto child = ChildProcess::Start(command);

@@ -49,6 +49,8 @@ struct Place {
   std::shared_ptr<CallLog> calls = {};  // If it is set, file system calls are recorded there.
   std::string log_file = {};            // If it exists, it is read like the standard error.
   std::string data_source = {};         // That of the database, if the target has an SQL store.
+  // The files whose writes an interrupt counts, if they are not just those of the store.
+  std::optional<SyscallTracer::Files> counted = {};
 };
 
 // A server after its start, or after it refused to.

@@ -164,6 +164,7 @@ std::unique_ptr<ServerNodes::Member> ProcessClusterDriver::MakeNode(
   Place place{directory + "/store", member->scratch, seed_ + kSeedStep * node};
   place.uncounted = WireClients::kBarrierChannel;
   place.keeps_uncounted = true;  // logs and snapshots speak of it, and nodes would want it back
+  place.counted = {directory, "store/" + place.uncounted};
   place.patience = patience_;
   member->node = std::make_unique<Node>(member->target, std::move(place), ServerProcess::Start);
   return member;
@@ -288,6 +289,8 @@ Result<verdict::Observation> ProcessClusterDriver::Publish(const scenario::Publi
   // That no answer comes is what a client sees of a cluster where nobody leads.
   AwaitLeader();
   auto answer = clients_.Publish(publish);
+  const auto* published = std::get_if<verdict::Published>(&answer.outcome);
+  if (published != nullptr && published->acked > 0) channels_.insert(publish.channel);
   if (IsSlowAnswer(answer.trouble)) NoteDisturbance(answer.trouble.message());
   return AtRest({std::move(answer.outcome)});
 }
@@ -299,7 +302,14 @@ Result<verdict::Observation> ProcessClusterDriver::Read(const scenario::Read& re
 
 Result<verdict::Observation> ProcessClusterDriver::Act(const scenario::ClientStep& step) {
   AwaitLeader();
-  return AtRest(clients_.Act(step));
+  verdict::Observation seen = AtRest(clients_.Act(step));
+  const auto* made = std::get_if<scenario::Subscribe>(&step);
+  const auto* answered = std::get_if<verdict::Answered>(&seen.outcome);
+  if (made != nullptr && !made->durable.empty() && answered != nullptr && answered->error.empty()) {
+    channels_.insert(made->channel);
+    durables_.emplace(made->channel, made->client, made->durable);
+  }
+  return seen;
 }
 
 }  // namespace atrest::driver

@@ -12,7 +12,9 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "harness/drivers/database/target_store.h"
@@ -59,6 +61,11 @@ class ProcessClusterDriver : public ServerNodes {
   void Learn(Member& member, verdict::LogLine& line) override;
   verdict::Outcome Told(const Member& member, verdict::Outcome outcome) override;
 
+  // These are in process_cluster_replicas.cc. The last returns nothing if a request fails.
+  Readings ReadThrough(size_t node) override;
+  bool LeadsAlone(size_t node);
+  std::optional<Readings> ReadFromLeader(const std::string& node);
+
   // Who leads, and how far each log is that is not as far as the leader's; "" where there is none.
   std::string LogsBehind();
   // How far each channel of a node's store has got, in a unit that all nodes share.
@@ -76,6 +83,8 @@ class ProcessClusterDriver : public ServerNodes {
   std::string given_up_;     // the LogsBehind that were waited for in vain since the last start
   size_t leaders_lost_ = 0;  // while they, and most nodes, ran
   size_t takeovers_asked_ = 0;
+  std::set<std::string> channels_;  // Those that steps have published or subscribed to.
+  std::set<std::tuple<std::string, std::string, std::string>> durables_;  // Channel, client, name.
   ReservedPort nats_port_;
   std::unique_ptr<ChildProcess> nats_;
 };

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/drivers/server/slow_answer.h"
+#include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 
@@ -51,6 +52,11 @@ TargetInfo InfoOf(const TargetFile& target) {
     info.lacks["interrupt"] = traceable.message();
   if (!target.database.empty())
     info.lacks["interrupt"] = "the database writes the files of an SQL store";
+  const auto has = [&](const char* name) {
+    return std::ranges::count(info.capabilities, name) > 0;
+  };
+  if (has("nodes") && !has(scenario::kNeedsNodeFaults))
+    info.capabilities.emplace_back(scenario::kNeedsNodeFaults);
   return info;
 }
 

@@ -1,7 +1,12 @@
 #include "harness/drivers/tamper/tamper.h"
 
+#include <fnmatch.h>
+
 #include <algorithm>
 #include <cstddef>
+#include <cstdlib>
+#include <sstream>
+#include <utility>
 
 #include "harness/drivers/tamper/log_bytes.h"
 #include "harness/drivers/tamper/record_bytes.h"
@@ -66,7 +71,27 @@ class Operator {
     });
   }
 
-  Status operator()(const scenario::RemoveFile& op) const { return files_.Remove(Path(op.file)); }
+  Status operator()(const scenario::RemoveFile& op) const {
+    ATREST_ASSIGN(const auto paths, PathsOf(op.file));
+    for (const std::string& path : paths) ATREST_TRY(files_.Remove(path));
+    return Status();
+  }
+
+  Status operator()(const scenario::AddNextBlock& op) const {
+    ATREST_ASSIGN(const auto directories, PathsOf(op.file, /*wants_directories=*/true));
+    for (const std::string& directory : directories) {
+      ATREST_ASSIGN(const auto entries, files_.List(directory));
+      uint64_t last = 0;
+      for (const env::DirectoryEntry& entry : entries) {
+        if (entry.name.ends_with(".blk"))
+          last = std::max<uint64_t>(last, std::strtoull(entry.name.c_str(), nullptr, 10));
+      }
+      if (last == 0) return Refuse(op.file, "it holds no block");
+      ATREST_TRY(env::WriteWhole(files_, directory + "/" + std::to_string(last + 1) + ".blk", {}));
+    }
+    return Status();
+  }
+
   Status operator()(const scenario::RenameFile& op) const {
     return files_.Rename(Path(op.file), Path(op.to));
   }
@@ -191,14 +216,24 @@ class Operator {
     return Status();
   }
 
-  // A name "*" is each file of its directory: snapshots have names that no scenario can know.
-  Result<std::vector<std::string>> PathsOf(const std::string& file) const {
-    if (!file.ends_with("/*") || files_.Exists(Path(file))) return std::vector{Path(file)};
-    const std::string directory = Path(file.substr(0, file.size() - 2));
-    ATREST_ASSIGN(const auto entries, files_.List(directory));
-    std::vector<std::string> paths;
-    for (const env::DirectoryEntry& entry : entries) {
-      if (entry.is_regular) paths.push_back(directory + "/" + entry.name);
+  // Expands each "*" within a name, because no scenario can know the names of snapshots and Raft
+  // groups. The results are regular files, or with `wants_directories` directories.
+  Result<std::vector<std::string>> PathsOf(const std::string& file,
+                                           bool wants_directories = false) const {
+    if (file.find('*') == std::string::npos || files_.Exists(Path(file)))
+      return std::vector{Path(file)};
+    std::vector<std::string> paths = {directory_};
+    std::istringstream names(file);
+    for (std::string name; std::getline(names, name, '/');) {
+      const bool is_directory = wants_directories || !names.eof();
+      for (const std::string& parent : std::exchange(paths, {})) {
+        ATREST_ASSIGN(const auto entries, files_.List(parent));
+        for (const env::DirectoryEntry& entry : entries) {
+          if ((is_directory ? entry.is_directory : entry.is_regular) &&
+              (name == entry.name || ::fnmatch(name.c_str(), entry.name.c_str(), 0) == 0))
+            paths.push_back(parent + "/" + entry.name);
+        }
+      }
     }
     if (paths.empty()) return Refuse(file, "no such file");
     return paths;

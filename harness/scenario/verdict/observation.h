@@ -52,6 +52,24 @@ struct Read {
   std::string error;  // of the subscription request; "" when it was accepted
 };
 
+// What one node served, as leader, of a channel or stream, or of one of its consumers.
+struct ReplicaReading {
+  std::string node;
+  std::string channel;        // Empty if the node as a whole could not be read.
+  std::string consumer = {};  // Empty for the messages. A durable subscription is CLIENT/NAME.
+  std::string error = {};     // Why nothing could be read, as in "has no leader".
+  std::vector<Delivery> messages = {};
+  uint64_t ack_floor = 0;  // The consumer counts all messages up to this one as acknowledged.
+};
+
+// An example is "ORDERS on node a has 12 messages".
+std::string Describe(const ReplicaReading& reading);
+
+// The readings of all nodes, for each start. They end early if they already show a failure.
+struct Replicas {
+  std::vector<std::vector<ReplicaReading>> starts;
+};
+
 // One stored message as the disk shows it.
 struct DiskMessage {
   std::string channel;
@@ -142,7 +160,7 @@ struct Unimplemented {
 };
 
 using OutcomeVariant = std::variant<Done, Started, Published, Read, Disk, Crashed, Answered, Reply,
-                                    Undecided, TimedOut, Violated, Unimplemented>;
+                                    Undecided, TimedOut, Violated, Unimplemented, Replicas>;
 
 // One of them. Its copying is compiled once, in observation.cc: in each file that holds one it
 // would cost more than a second.

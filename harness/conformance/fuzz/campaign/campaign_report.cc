@@ -72,6 +72,16 @@ Json PropertiesOf(const Tally& tally) {
   return json;
 }
 
+// The coverage is about options and features, which the properties with node faults do not vary.
+bool HasOnlyNodeFaults(const Tally& tally) {
+  const auto& all = generate::Properties();
+  uint64_t cases = 0;
+  for (size_t i = 0; i < all.size(); ++i) {
+    if (all[i].node_faults != generate::NodeFaults::kNone) cases += tally.properties[i].cases;
+  }
+  return cases > 0 && cases == tally.cases;
+}
+
 Json CoverageOf(const Report& report) {
   Json unseen = Json::array();
   size_t seen = 0;
@@ -161,7 +171,7 @@ void PrintReport(const Report& report, std::ostream& out) {
   for (const size_t index : InOrder(tally)) PrintFailure(report, index, out);
   PrintProperties(tally, out);
   const auto pairs = tally.coverage.Pairs(report.capabilities, report.features);
-  if (!pairs.empty()) out << generate::CoverageText(pairs);
+  if (!pairs.empty() && !HasOnlyNodeFaults(tally)) out << generate::CoverageText(pairs);
   out << tally.cases << " cases, " << tally.steps << " steps in " << std::fixed
       << std::setprecision(1) << outcome.seconds << " s (" << std::setprecision(0)
       << CasesPerSecond(outcome) << " cases a second); " << tally.failure_count()

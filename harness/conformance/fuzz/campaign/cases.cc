@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/conformance/judge/replica_oracle.h"
 #include "reference/base/assign.h"
 
 namespace atrest::campaign {
@@ -33,6 +34,14 @@ bool Breaks(const generate::Property& property, const runner::Found& found) {
              property.requirements.end();
 }
 
+// Whether a busy machine could be the cause of what a case with node faults has shown.
+bool RestsOnTimeLimit(const runner::Executed& executed) {
+  return executed.verdict.kind == Kind::kTimeout ||
+         std::ranges::any_of(executed.findings, [](const runner::Found& found) {
+           return found.by_model || found.finding.message.starts_with(judge::kReplicaUnavailable);
+         });
+}
+
 }  // namespace
 
 std::vector<size_t> PropertiesFor(const std::vector<std::string>& patterns,
@@ -40,10 +49,12 @@ std::vector<size_t> PropertiesFor(const std::vector<std::string>& patterns,
   const auto& all = generate::Properties();
   std::vector<size_t> chosen;
   for (size_t i = 0; i < all.size(); ++i) {
-    const bool asked =
-        patterns.empty() || std::ranges::any_of(patterns, [&](const std::string& pattern) {
-          return suite::MatchesPattern(pattern, all[i].id);
-        });
+    const bool is_default = all[i].node_faults == generate::NodeFaults::kNone;
+    const auto selects = [&](const std::string& pattern) {
+      return suite::MatchesPattern(pattern, all[i].id) &&
+             (is_default || pattern.starts_with(generate::kReplicaProperties));
+    };
+    const bool asked = patterns.empty() ? is_default : std::ranges::any_of(patterns, selects);
     if (asked && generate::IsFor(all[i], capabilities)) chosen.push_back(i);
   }
   return generate::Turns(chosen);
@@ -58,9 +69,10 @@ bool Cases::HasReference(const scenario::Scenario& scenario) const {
   return options_.make_reference && !scenario.cluster;
 }
 
-Result<runner::Executed> Cases::Execute(const scenario::Scenario& scenario) const {
+Result<runner::Executed> Cases::Execute(const scenario::Scenario& scenario, int patience) const {
   driver::DriverOptions made;
   made.seed = options_.driver_seed;
+  made.patience = patience;
   auto driver = options_.make_driver(made);
   if (!driver.ok()) return driver.status();
   runner::ExecuteOptions how;
@@ -84,6 +96,14 @@ Status Cases::Run(uint64_t seed, scenario::Scenario scenario, Tally& tally) cons
   if (!HasReference(scenario) && scenario.suite == verdict::Suite::kCompatibility)
     scenario.suite = verdict::Suite::kHardening;
   ATREST_ASSIGN(auto executed, Execute(scenario));
+  if (judge::ChecksReplicas(scenario) && RestsOnTimeLimit(executed)) {
+    ATREST_ASSIGN(executed, Execute(scenario, /*patience=*/2));
+    // The first result may have been a race in the server, so the case does not count as passed.
+    if (executed.verdict.kind == Kind::kPass && executed.findings.empty()) {
+      executed.verdict.kind = Kind::kUndecided;
+      executed.verdict.message = "the cluster was unavailable in only one of two attempts";
+    }
+  }
   verdict::Verdict& verdict = executed.verdict;
   // Only an oracle can tell that it was right to refuse a start.
   if (!options_.oracles && verdict.kind == Kind::kRejectedAsExpected &&

@@ -63,7 +63,7 @@ class Cases {
   const suite::Suite& suite() const { return suite_; }
 
  private:
-  Result<runner::Executed> Execute(const scenario::Scenario& scenario) const;
+  Result<runner::Executed> Execute(const scenario::Scenario& scenario, int patience = 1) const;
   bool HasReference(const scenario::Scenario& scenario) const;
 
   const suite::Suite& suite_;

@@ -28,6 +28,13 @@ class Teller {
     }
     Say("outcome", std::to_string(number) + " delivered");
   }
+  void operator()(const verdict::Replicas& seen) {
+    size_t number = 0;
+    for (const auto& readings : seen.starts) {
+      for (const verdict::ReplicaReading& each : readings)
+        Say("reading " + std::to_string(++number), verdict::Describe(each));
+    }
+  }
   // The files are compared whenever both targets are stopped.
   void operator()(const verdict::Disk&) { Say("outcome", "inspected"); }
   void operator()(const verdict::Crashed& seen) { Say("outcome", "crashed: " + seen.how); }

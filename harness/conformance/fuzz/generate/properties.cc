@@ -101,6 +101,10 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
   scenario.level =
       property.suite == verdict::Suite::kHardening ? verdict::Level::kShould : property.level;
   if (is_history) return scenario;
+  if (property.node_faults != NodeFaults::kNone) {
+    GenerateNodeFaults(property.node_faults, seed, options.steps, options.capabilities, scenario);
+    return scenario;
+  }
   Random random(seed);
   std::set<std::string> capabilities = options.capabilities;
   const bool is_either = capabilities.contains(kFile);

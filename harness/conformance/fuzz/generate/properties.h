@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "harness/conformance/fuzz/generate/jetstream/history.h"
+#include "harness/conformance/fuzz/generate/node_faults.h"
 #include "harness/conformance/fuzz/generate/story.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/verdict.h"
@@ -33,7 +34,12 @@ struct Property {
   // If this is not kNone, the scenarios come from GenerateHistory() and `tell` is null.
   enum class History { kNone, kAvoidsKnownDefects, kMeetsKnownDefects };
   History history = History::kNone;
+  // If this is not kNone, the scenarios come from GenerateNodeFaults() and `tell` is null.
+  NodeFaults node_faults = NodeFaults::kNone;
 };
+
+// The properties with node faults are slow, so only a pattern that begins like this selects them.
+inline constexpr char kReplicaProperties[] = "property/replicas";
 
 const std::vector<Property>& Properties();
 

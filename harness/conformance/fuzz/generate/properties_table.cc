@@ -39,6 +39,13 @@ Property OfHistories(const char* id, Property::History history, const char* sent
   return property;
 }
 
+Property OfReplicas(const char* id, const char* requirement, NodeFaults faults,
+                    const char* sentence, const char* needs) {
+  Property property = Of(id, requirement, nullptr, sentence, needs);
+  property.node_faults = faults;
+  return property;
+}
+
 }  // namespace
 
 const std::vector<Property>& Properties() {
@@ -216,6 +223,31 @@ const std::vector<Property>& Properties() {
       // Of everything.
       Wide(Mixed(Of("property/everything", "D-01", focus::Everything,
                     "Everything at once, within one key lifecycle"))),
+      // Faults of single nodes.
+      OfReplicas("property/replicas/jetstream/kills", "J-kept", NodeFaults::kKills,
+                 "Every replica survives the kill of a node at any write",
+                 "jetstream interrupt kill node_faults"),
+      OfReplicas("property/replicas/jetstream/damage", "H-replicas", NodeFaults::kDamage,
+                 "A node with a damaged store or Raft log serves everything or nothing",
+                 "jetstream kill node_faults"),
+      OfReplicas("property/replicas/jetstream/pauses", "J-kept", NodeFaults::kPauses,
+                 "Every replica survives the pause of a node",
+                 "jetstream kill node_faults"),
+      OfReplicas("property/replicas/jetstream/rolling", "J-kept", NodeFaults::kRollingChanges,
+                 "Every replica survives a rolling change that is interrupted or undone",
+                 "jetstream kill node_faults"),
+      OfReplicas("property/replicas/stan/kills", "H-replicas", NodeFaults::kKills,
+                 "Every replica survives the kill of a node at any write",
+                 "client interrupt kill node_faults"),
+      OfReplicas("property/replicas/stan/damage", "H-replicas", NodeFaults::kDamage,
+                 "A node with a damaged store or Raft log serves everything or nothing",
+                 "client format:stan-file-1 kill node_faults"),
+      OfReplicas("property/replicas/stan/pauses", "H-replicas", NodeFaults::kPauses,
+                 "Every replica survives the pause of a node",
+                 "client kill node_faults"),
+      OfReplicas("property/replicas/stan/rolling", "H-replicas", NodeFaults::kRollingChanges,
+                 "Every replica survives a rolling change that is interrupted or undone",
+                 "client format:stan-file-1 kill node_faults"),
   };
   return kProperties;
 }

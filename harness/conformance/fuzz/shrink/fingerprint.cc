@@ -1,5 +1,7 @@
 #include "harness/conformance/fuzz/shrink/fingerprint.h"
 
+#include "harness/conformance/judge/replica_oracle.h"
+
 namespace atrest::shrink {
 namespace {
 
@@ -18,6 +20,7 @@ constexpr const char* kOfJetstream[] = {
 
 std::string AboutWhat(const std::string& oracle, const std::string& requirement,
                       const std::string& message) {
+  if (oracle == judge::kReplicaOracle) return message.substr(0, message.find(':'));
   if (oracle != "model" && oracle != "disk") return "";
   if (oracle == "model" && requirement.starts_with("J-")) {
     for (const char* phrase : kOfJetstream) {

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "harness/conformance/fuzz/shrink/shared_names.h"
+#include "harness/conformance/judge/replica_oracle.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::shrink {
@@ -155,6 +156,7 @@ std::vector<std::string> RequirementsWithIngredients() {
 
 bool CanFail(const Scenario& scenario, const Fingerprint& failure) {
   if (scenario.steps.empty()) return false;
+  if (failure.oracle == judge::kReplicaOracle) return judge::ChecksReplicas(scenario);
   const bool of_expectation = failure.oracle == "expectation" || failure.oracle == "tampering";
   // An expectation may speak for any requirement; without one nobody does.
   if (of_expectation) return !scenario.expectations.empty();

@@ -5,6 +5,7 @@
 #include "harness/conformance/fuzz/shrink/canonical.h"
 #include "harness/conformance/fuzz/shrink/jetstream/history_drops.h"
 #include "harness/conformance/fuzz/shrink/jetstream/simpler_options.h"
+#include "harness/conformance/fuzz/shrink/node_faults.h"
 #include "harness/conformance/fuzz/shrink/reduce.h"
 #include "harness/conformance/fuzz/shrink/search.h"
 #include "harness/scenario/needs.h"
@@ -43,6 +44,7 @@ Minimum Minimise(const Scenario& scenario, const Fingerprint& failure, const Run
   std::string before;
   do {
     before = scenario::PrintScenario(search.best());
+    if (scenario::HasNeeded(search.best(), scenario::kNeedsNodeFaults)) DropNodeFaults(search);
     if (is_jetstream) DropGroupsOfSteps(search);
     DropSteps(search);
     if (search.best().cluster) search.TryMost(NodeChanges());

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/conformance/fuzz/shrink/jetstream/history_drops.h"
+#include "harness/conformance/fuzz/shrink/node_faults.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/step_order.h"
@@ -32,7 +33,7 @@ class Majority {
   bool Take(const Step& step) {
     if (nodes_ == 0) return true;
     const bool is_of_one = !step.node.empty() && step.node != "all" && step.node != "stopped";
-    if (std::holds_alternative<scenario::Start>(step.action)) {
+    if (scenario::Is<scenario::Start, scenario::CheckReplicas>(step.action)) {
       running_ = is_of_one ? std::min(running_ + 1, nodes_) : nodes_;
       return true;
     }
@@ -86,6 +87,7 @@ void NeedOnlyWhatIsUsed(Scenario& scenario) {
 }  // namespace
 
 void Repair(Scenario& scenario) {
+  if (scenario::HasNeeded(scenario, scenario::kNeedsNodeFaults)) DropImpossibleNodeSteps(scenario);
   scenario::Order order(scenario);
   Majority majority(scenario);
   std::vector<Step> steps;

@@ -78,6 +78,7 @@ std::vector<DamageTo> DamageOf(const scenario::TamperOperation& operation) {
             return List{OfFile(op.file, kind), OfFile(op.to, kind)};
           },
           [](const scenario::MakeDirectory& op) { return List{OfFile(op.file, Kind::kOther)}; },
+          [](const scenario::AddNextBlock& op) { return List{OfFile(op.file, Kind::kOther)}; },
           [](const scenario::ChangeRecord& op) {
             return List{OfRecords(op.file, {KindOf(op), op.record})};
           },

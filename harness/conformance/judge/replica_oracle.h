@@ -1,0 +1,49 @@
+// Judges the step check_replicas. Through every node and at every start, a cluster must serve each
+// acknowledged message unchanged and in order, nothing that was not published, and each consumer's
+// position. All nodes must also agree on the messages whose publish got no answer.
+// In the hardening suite, a node with damaged files may be unavailable instead.
+// Ownership: the scenario is borrowed.
+// Errors: what cannot be judged is named by WhyUndecided().
+// Threads: one.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/judge/model/finding.h"
+#include "harness/conformance/judge/replica_ledger.h"
+
+namespace atrest::judge {
+
+inline constexpr char kReplicaOracle[] = "replicas";
+// The one kind of finding that rests on a time limit begins with this.
+inline constexpr char kReplicaUnavailable[] = "unavailable";
+
+bool ChecksReplicas(const scenario::Scenario& scenario);
+
+class ReplicaOracle {
+ public:
+  explicit ReplicaOracle(const scenario::Scenario& scenario);
+
+  // Takes every step that was completed. A finding's message begins with its kind, up to a colon.
+  std::optional<oracle::Finding> Observe(const scenario::Step& step,
+                                         const std::vector<verdict::Observation>& seen);
+  // Why the scenario must not pass if it ends now; empty if it may.
+  std::string WhyUndecided() const;
+
+ private:
+  // Returns the gravest failure among the readings of one start, or "".
+  std::string JudgeStart(const std::vector<verdict::ReplicaReading>& readings, size_t start) const;
+  bool IsComplete(const std::vector<verdict::ReplicaReading>& readings) const;
+
+  const scenario::Scenario& scenario_;
+  const uint64_t nodes_;
+  ReplicaLedger ledger_;
+  std::set<std::string> armed_;    // The nodes with an interrupt that no step has ended.
+  std::set<std::string> damaged_;  // The nodes that may be unavailable.
+  std::string why_undecided_;
+};
+
+}  // namespace atrest::judge
