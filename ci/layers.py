@@ -60,7 +60,8 @@ RESTRICTED = {
     "harness/conformance/report":
         reference("base env") | harness("base conformance/suite scenario/verdict"),
     # The load generator is a client of any server.
-    "harness/conformance/bench/load": reference("base wire") | harness("base drivers/process"),
+    "harness/conformance/bench/load": (reference("base wire")
+                                       | harness("base drivers/client drivers/process")),
 }
 
 # The harness may use only these libraries of the reference, so that no oracle shares a parser or a

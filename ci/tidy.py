@@ -26,7 +26,7 @@ LAUNCHER = r"harness/drivers/process/launcher\.cc"
 # (what is included, the files that may, why)
 LIBRARIES = [
     (r"botan/", r"reference/(crypto|tls)/.*", "Botan stays in reference/crypto and reference/tls"),
-    (r"openssl/", r"harness/stores/.*|harness/drivers/client/(nkey|tls_tunnel)\.cc",
+    (r"openssl/", r"harness/stores/.*|harness/drivers/client/(nkey|transport)\.cc",
      "OpenSSL serves the store readers and the client's logins, and nothing that is judged"),
     (r"highwayhash/", r"harness/stores/jetstream/.*",
      "HighwayHash stays in harness/stores/jetstream"),

@@ -107,6 +107,8 @@ atrest_python_test(findings_program SCRIPT harness/cli/findings_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(ci_examples SCRIPT ci/examples/examples_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
+atrest_python_test(secured_target SCRIPT harness/cli/secured_target_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>")
 atrest_python_test(cluster_target SCRIPT harness/conformance/targets/cluster_target_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(cluster_faults SCRIPT harness/cli/cluster_faults_test.py

@@ -17,6 +17,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/parser.h"
 #include "harness/drivers/process/scratch_folder.h"
+#include "harness/drivers/process/setup_error.h"
 
 namespace {
 
@@ -39,7 +40,10 @@ int Main(int argc, char** argv) {
   atrest::cli::Chosen chosen;
   if (const std::optional<int> done = atrest::cli::Parse(argc, argv, chosen)) return *done;
   std::optional<atrest::cli::ScratchFolder> scratch;
-  if (chosen.starts_targets) scratch.emplace();
+  if (chosen.starts_targets) {
+    scratch.emplace();
+    atrest::driver::ExitOnSetupError("atrest", static_cast<int>(ExitCode::kUsage));
+  }
   const ExitCode code = chosen.run();
   std::cout.flush();
   if (!std::cout) {

@@ -4,6 +4,7 @@
 #include "harness/base/threads.h"
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/connection_options.h"
 #include "harness/cli/output_file.h"
 #include "harness/cli/progress_line.h"
 #include "harness/conformance/bench/bench_report.h"
@@ -39,8 +40,8 @@ driver::TargetFile ServerToMeasure(const TargetArguments& given, const std::stri
   options.executables = OwnDirectory();
   options.server = given.server;
   options.store = given.store;
-  RequireTarget(given.name, options);
-  driver::TargetFile target = ValueOr(driver::ProgramOf(given.name, options));
+  RequireTarget(given.name, options, given.login);
+  driver::TargetFile target = ValueOr(driver::ProgramOf(given.name, options, given.login));
   target.control.clear();  // it runs by the machine's clock
   return target;
 }
@@ -82,7 +83,9 @@ std::string CommandOf(const BenchArguments& arguments, const bench::Plan& plan) 
   for (const uint32_t size : plan.sizes) add("--size", std::to_string(size));
   add("--rounds", std::to_string(plan.rounds));
   add("--message-count", std::to_string(plan.messages));
-  return command;
+  TargetArguments login;
+  login.login = arguments.target.login;
+  return command + DetailsOf(login);
 }
 
 ExitCode RunBench(const BenchArguments& arguments) {
@@ -93,6 +96,7 @@ ExitCode RunBench(const BenchArguments& arguments) {
   if (arguments.messages > 0) plan.messages = arguments.messages;
   plan.targets.push_back(ServerToMeasure(arguments.target, root));
   TargetArguments against = arguments.against;
+  against.login = arguments.target.login;
   against.store = arguments.target.store;
   if (against.name.empty() && !against.server.empty()) against.name = arguments.target.name;
   if (!against.name.empty()) {
@@ -126,15 +130,18 @@ void AddBenchCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--target", arguments->target.name,
             "The server to measure: nats-server, nats-streaming-server, reference (the server "
             "included in atrest) or FILE.json (a target file, which says how to start a server)")
-      .Required();
+      .Required()
+      .Converted(NameWithoutLogin);
   verb.Take("--server", arguments->target.server,
             "Server executable to run instead of the target's default");
   verb.Take("--against", arguments->against.name, "A second target to compare with the first")
-      .Called("TARGET");
+      .Called("TARGET")
+      .Converted(NameWithoutLogin);
   verb.Take("--against-server", arguments->against.server,
             "Server executable for the second target")
       .Called("PROGRAM");
   AddStoreOption(verb, arguments->target.store);
+  AddConnectionOptions(verb, arguments->target.login);
   verb.Take("--size", arguments->sizes,
             "Measure with payloads of N bytes instead of the default sizes 128, 1024 and 16384; "
             "may be repeated")

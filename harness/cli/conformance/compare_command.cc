@@ -235,8 +235,10 @@ void AddCompareCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
       program.Add("compare", "Run the same random steps on two servers and show any difference");
   auto arguments = std::make_shared<CompareArguments>();
-  verb.Take("left", arguments->left, "The first target (see `atrest list --targets`)").Required();
-  verb.Take("right", arguments->right, "The second target").Required();
+  verb.Take("left", arguments->left, "The first target (see `atrest list --targets`)")
+      .Required()
+      .Converted(NameWithoutLogin);
+  verb.Take("right", arguments->right, "The second target").Required().Converted(NameWithoutLogin);
   verb.Take("--seed", arguments->seed, "Seed of the first case; each later case adds 1")
       .ShowDefault();
   verb.Take("--cases", arguments->cases, "Number of cases to run").ShowDefault();

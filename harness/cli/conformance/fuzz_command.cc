@@ -12,6 +12,7 @@
 #include "harness/conformance/fuzz/campaign/campaign_report.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/drivers/process/interruption.h"
+#include "harness/scenario/verdict/own_users.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -166,6 +167,11 @@ generate::HistoryOptions HistoryOptionsFor(const FuzzArguments& arguments,
   history.messages = arguments.messages;
   history.swarm = arguments.features.empty();
   if (!history.swarm) history.features = ParseFeatures(arguments.features);
+  if (info.lacks.contains(verdict::kOwnAccounts)) {
+    history.features.erase(generate::Feature::kAccounts);
+    history.features.erase(generate::Feature::kSettings);  // Monitoring needs a system account.
+  }
+  if (info.lacks.contains(verdict::kMqttLogin)) history.features.erase(generate::Feature::kMqtt);
   history.server = generate::ReleaseIn(info.version);
   if (!arguments.target.older_server.empty()) {
     TargetArguments older = arguments.target;

@@ -6,6 +6,7 @@
 #include <iostream>
 #include <system_error>
 
+#include "harness/base/parse_json.h"
 #include "harness/base/printable.h"
 #include "harness/conformance/suite/release.h"
 #include "harness/conformance/targets/registry.h"
@@ -80,6 +81,25 @@ std::string ShippedTargetOf(const std::string& target, const driver::TargetInfo&
                     scenario::DatabaseAmong(info.capabilities));
 }
 
+// A target file that extends a supplied target has that target's lists. TARGET and the result are
+// as ListNameOf gives them.
+std::string ExtendedTargetOf(const std::string& target) {
+  if (!driver::IsTargetFile(target)) return target;
+  env::PosixFileSystem files;
+  for (const std::string store : {"", scenario::kPostgres, scenario::kMysql}) {
+    std::string path = target;
+    const size_t suffix = store.empty() ? std::string::npos : path.rfind("-" + store);
+    if (suffix != std::string::npos) path.erase(suffix, store.size() + 1);
+    const auto text = env::ReadWhole(files, path, kListMax);
+    if (!text.ok()) continue;
+    const auto file = ParseJsonFile(path, AsText(text.value()));
+    if (!file.ok() || !file.value().contains("extends")) break;
+    const auto& base = file.value().at("extends");
+    if (base.is_string()) return ListNameOf(base.get<std::string>(), store);
+  }
+  return target;
+}
+
 suite::KnownFailures ReadList(const suite::Suite& suite, const std::string& file,
                               const std::string& shown, Origin origin) {
   env::PosixFileSystem files;
@@ -106,10 +126,11 @@ RunLists::RunLists(const suite::Suite& suite, const std::string& target, const D
     : of_(of), disputes_(ValueOr(suite.LoadDisputes(), ExitCode::kHarnessFailed)) {
   env::PosixFileSystem files;
   if (known == kNone) return;
-  const ReleaseLists lists = known.empty() || needed
-                                 ? ListsByRelease(FileOf(target, of), suite.root(), describe)
-                                 : ReleaseLists();
-  shown_ = !known.empty() ? known : lists.own.empty() ? FileOf(target, of) : lists.own;
+  // An inherited list is never updated.
+  const std::string own = FileOf(needed ? target : ExtendedTargetOf(target), of);
+  const ReleaseLists lists =
+      known.empty() || needed ? ListsByRelease(own, suite.root(), describe) : ReleaseLists();
+  shown_ = !known.empty() ? known : lists.own.empty() ? own : lists.own;
   file_ = known.empty() && !shown_.empty() ? suite.root() + "/" + shown_ : shown_;
   const bool is_there = !file_.empty() && files.Exists(file_);
   // Nobody expects a list of their own file among those that come with atrest.

@@ -11,12 +11,14 @@
 #include <string_view>
 
 #include "harness/base/terminal.h"
+#include "harness/cli/connection_options.h"
 #include "harness/cli/number_values.h"
 #include "harness/conformance/report/console_reporter.h"
 #include "harness/conformance/report/github_reporter.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/jobs.h"
+#include "harness/drivers/stan/attach_server.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/bytes.h"
 #include "reference/base/nearest.h"
@@ -70,6 +72,31 @@ void AddDetailOptions(options::Verb verb, TargetArguments& target) {
       .Called(kMilliseconds)
       .ShowDefault()
       .Within(1, kAnswerMsMax);
+  AddConnectionOptions(verb, target.login);
+  verb.Of("--target").Converted([&target](const std::string& given) -> Result<std::string> {
+    std::string name = driver::WithoutUrlLogin(given);
+    if (name != given && given.starts_with(driver::kAttachPrefix))
+      target.urls[name] = given.substr(driver::kAttachPrefix.size());
+    return name;
+  });
+}
+
+client::LoginSettings GivenLoginOf(const TargetArguments& target) {
+  client::LoginSettings login = target.login;
+  if (target.urls.contains(target.name)) login.url = target.urls.at(target.name);
+  return login;
+}
+
+// Whoever repeats the command must set a variable for the login, so the hook can refer to that.
+std::string HookWithoutSecrets(const TargetArguments& target, const std::string& hook) {
+  if (hook.empty()) return hook;
+  const auto found = driver::AttachedAccess("localhost", GivenLoginOf(target));
+  const client::Access access = found.ok() ? found.value() : client::Access();
+  const bool is_token = !access.token.empty();
+  driver::Secrets login;
+  login.Add(is_token ? access.token : access.user.password);
+  return driver::AttachedSecrets(access, target.hooks)
+      .Hidden(login.Hidden(hook, is_token ? "${NATS_TOKEN}" : "${NATS_PASSWORD}"));
 }
 
 // Whether the environment has NAME, and more than nothing in it.
@@ -158,6 +185,10 @@ void RunReporters::Finish(const verdict::RunSummary& summary) {
   for (const auto& file : files_) file->Finish();
 }
 
+Result<std::string> NameWithoutLogin(const std::string& given) {
+  return driver::WithoutUrlLogin(given);
+}
+
 void AddTargetOptions(options::Verb verb, TargetArguments& target) {
   verb.Take("--target", target.name, kTargetHelp).Required();
   AddDetailOptions(verb, target);
@@ -199,10 +230,15 @@ std::string DetailsOf(const TargetArguments& target) {
   add("--older-server", target.older_server);
   add("--fault", target.fault);
   add("--platform", target.platform);
-  add("--start-hook", target.hooks.start);
-  add("--stop-hook", target.hooks.stop);
-  add("--kill-hook", target.hooks.kill);
+  add("--start-hook", HookWithoutSecrets(target, target.hooks.start));
+  add("--stop-hook", HookWithoutSecrets(target, target.hooks.stop));
+  add("--kill-hook", HookWithoutSecrets(target, target.hooks.kill));
   add("--dir", target.hooks.directory);
+  add("--creds", target.login.credentials);
+  add("--tls-ca", target.login.trusted);
+  add("--tls-cert", target.login.certificate);
+  add("--tls-key", target.login.private_key);
+  if (target.login.is_tls_first) details += " --tls-first";
   if (target.answer_ms != driver::DriverOptions().answer_ms)
     add("--answer-ms", std::to_string(target.answer_ms));
   if (target.no_recording) details += " --no-recording";
@@ -236,8 +272,9 @@ void AddReportOptions(options::Verb verb, ReportArguments& reports) {
   verb.Flag("--quiet", reports.quiet, "Print only errors");
 }
 
-void RequireTarget(const std::string& name, const driver::DriverOptions& options) {
-  const Status known = driver::CheckTarget(name, options);
+void RequireTarget(const std::string& name, const driver::DriverOptions& options,
+                   const client::LoginSettings& login) {
+  const Status known = driver::CheckTarget(name, options, login);
   if (known.ok()) return;
   throw CommandError{known.code() == Code::kIo ? ExitCode::kHarnessFailed : ExitCode::kUsage,
                      known.message()};
@@ -257,9 +294,10 @@ driver::DriverFactory FactoryFor(const TargetArguments& target, const std::strin
     made.hooks = target.hooks;
     return made;
   };
-  RequireTarget(target.name, filled({}));
-  return [filled, name = target.name](const driver::DriverOptions& made) {
-    return driver::MakeDriver(name, filled(made));
+  const client::LoginSettings login = GivenLoginOf(target);
+  RequireTarget(target.name, filled({}), login);
+  return [filled, login, name = target.name](const driver::DriverOptions& made) {
+    return driver::MakeDriver(name, filled(made), login);
   };
 }
 

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -14,6 +15,7 @@
 #include "harness/conformance/report/console_reporter.h"
 #include "harness/conformance/report/reporter.h"
 #include "harness/conformance/runner/run.h"
+#include "harness/drivers/client/login_settings.h"
 #include "harness/drivers/server/driver.h"
 
 namespace atrest::cli {
@@ -62,7 +64,12 @@ struct TargetArguments {
   bool no_recording = false;
   driver::DriverOptions::Hooks hooks;
   int64_t answer_ms = driver::DriverOptions().answer_ms;
+  client::LoginSettings login;
+  // A name never contains a login. This maps it to the URL as it was given.
+  std::map<std::string, std::string> urls;
 };
+// Converts the value of an option that names a target which atrest itself starts.
+Result<std::string> NameWithoutLogin(const std::string& given);
 void AddTargetOptions(options::Verb verb, TargetArguments& target);
 // The same for a verb that takes several; the names go to NAMES.
 void AddTargetOptions(options::Verb verb, TargetArguments& target, std::vector<std::string>& names);
@@ -74,7 +81,8 @@ void AddStoreOption(options::Verb verb, std::string& store);
 void AddJobsOption(options::Verb verb, uint64_t& jobs, const std::string& what);
 void AddReportOptions(options::Verb verb, ReportArguments& reports);
 // Throws CommandError for a target that nobody knows, or whose program cannot be run.
-void RequireTarget(const std::string& name, const driver::DriverOptions& options);
+void RequireTarget(const std::string& name, const driver::DriverOptions& options,
+                   const client::LoginSettings& login = {});
 // Fresh targets, with target files found below ROOT. Throws as RequireTarget does.
 driver::DriverFactory FactoryFor(const TargetArguments& target, const std::string& root);
 // Fresh references to compare with, in this process.

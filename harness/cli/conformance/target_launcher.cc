@@ -20,7 +20,7 @@ std::shared_ptr<const reproduction::Launcher> LauncherFor(const TargetArguments&
   options.targets = root + "/harness/targets";
   options.executables = OwnDirectory();
   options.server = target.server;
-  auto program = driver::ProgramOf(target.name, options);
+  auto program = driver::ProgramOf(target.name, options, target.login);
   if (!program.ok() || !target.store.empty()) return launcher;
   driver::TargetFile& file = launcher->program.emplace(std::move(program).value());
   file.control.clear();  // A script runs in real time.

@@ -4,6 +4,7 @@
 
 #include "harness/base/printable.h"
 #include "harness/cli/command.h"
+#include "harness/cli/connection_options.h"
 #include "harness/drivers/client/server_choice.h"
 
 namespace atrest::cli {
@@ -29,16 +30,8 @@ void AddLoginOptions(options::Verb verb, LoginArguments& arguments) {
             "Context of the `nats` command, by its name or as a .json file. By default, "
             "NATS_CONTEXT or the selected context, unless --to names another server")
       .Converted(NotEmpty);
-  verb.Take("--creds,--nkey", settings.credentials,
-            "Credentials file, or file with an NKey seed, for the JetStream server");
   verb.Take("--domain", settings.domain, "JetStream domain, if JetStream is behind a leaf node");
-  verb.Take("--tls-ca", settings.trusted, "File with the CA certificates to trust");
-  verb.Take("--tls-cert", settings.certificate, "File with the client certificate");
-  verb.Take("--tls-key", settings.private_key,
-            "File with the private key of the client certificate");
-  verb.Flag("--tls-first", settings.is_tls_first,
-            "Begin with the TLS handshake. Without this option, a server that has handshake_first "
-            "set is detected after a short delay");
+  AddConnectionOptions(verb, settings);
 }
 
 client::ServerAddress AddressFrom(const LoginArguments& arguments) {

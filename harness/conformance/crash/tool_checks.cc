@@ -32,7 +32,15 @@ class HeldCollector : public stores::MessageVisitor {
   }
   Status See(const stores::Unread& /*unread*/) override { return Status(); }
 
-  Held Take() { return std::move(held_); }
+  // The account of a target's own login stands for the global account.
+  Held Take() const {
+    Held held = held_;
+    for (const auto& [stream, digests] : held_) {
+      const size_t slash = stream.find('/');
+      if (slash != std::string::npos) held.try_emplace("$G" + stream.substr(slash), digests);
+    }
+    return held;
+  }
 
  private:
   std::map<std::string, std::string> served_as_;

@@ -3,12 +3,23 @@
 #include <algorithm>
 #include <string_view>
 
+#include "harness/scenario/verdict/own_users.h"
+
 namespace atrest::crash {
 namespace {
 
-std::string FolderOf(const OwedStream& stream) {
+std::string FolderOf(const Image& state, const OwedStream& stream) {
   if (stream.account.empty()) return stream.name + "/";
-  return "jetstream/" + stream.account + "/streams/" + stream.name + "/";
+  const std::string tail = "/streams/" + stream.name + "/";
+  const std::string named = "jetstream/" + stream.account + tail;
+  // The account of a target's own login stands for the global account.
+  std::string folder = named;
+  for (const auto& [path, bytes] : state.files) {
+    if (path.starts_with(named)) return path.substr(0, named.size());
+    if (verdict::WithDefaultAccounts(path).starts_with(named))
+      folder = path.substr(0, path.find(tail)) + tail;
+  }
+  return folder;
 }
 
 uint64_t KeyDigestOf(const Image& state, const std::string& block) {
@@ -18,7 +29,7 @@ uint64_t KeyDigestOf(const Image& state, const std::string& block) {
 
 // 0 if the consumer has no folder of its own.
 uint64_t ConsumerDigestOf(const Image& state, const OwedStream& stream, const std::string& name) {
-  const std::string folder = FolderOf(stream) + "obs/" + name + "/";
+  const std::string folder = FolderOf(state, stream) + "obs/" + name + "/";
   std::string all;
   for (const auto& [path, bytes] : state.files) {
     if (path.starts_with(folder) && !path.ends_with(".tmp"))
@@ -31,7 +42,7 @@ uint64_t ConsumerDigestOf(const Image& state, const OwedStream& stream, const st
 
 Witnesses::Blocks Witnesses::BlocksOf(const Image& state, const OwedStream& stream) {
   const bool is_stan = stream.account.empty();
-  const std::string prefix = FolderOf(stream) + (is_stan ? "msgs." : "msgs/");
+  const std::string prefix = FolderOf(state, stream) + (is_stan ? "msgs." : "msgs/");
   Blocks blocks;
   for (const auto& [path, bytes] : state.files) {
     if (path.starts_with(prefix) && path.ends_with(is_stan ? ".dat" : ".blk") && !bytes.empty())

@@ -15,6 +15,7 @@
 #include "harness/drivers/server/cluster_driver.h"
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/server_process.h"
+#include "harness/drivers/server/target_security.h"
 #include "harness/drivers/stdio/messages.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/settings.h"
@@ -45,7 +46,7 @@ class ScriptWriter {
   ScriptWriter(const Failure& failure, const Launcher& launcher)
       : failure_(failure),
         launcher_(launcher),
-        target_(launcher.program.value_or(driver::TargetFile())),
+        target_(driver::WithoutSecurity(launcher.program.value_or(driver::TargetFile()))),
         is_jetstream_(driver::IsJetstream(target_)),
         servers_(target_, failure, script_.files) {}
 
@@ -137,6 +138,9 @@ class ScriptWriter {
     // The values may be secrets of the user.
     for (const auto& [name, value] : target_.environment)
       text += BashCommand({"echo", "The reported run also set the variable " + name + "."});
+    if (driver::SecurityOf(target_).is_secured)
+      text +=
+          BashCommand({"echo", "The reported run used a login or TLS, which this script omits."});
     const bool has_broker = failure_.cluster && target_.cluster;
     const bool has_own_line = has_broker && !target_.cluster->ready_line.empty();
     text += "ready=" + BashWord(has_own_line ? target_.cluster->ready_line : target_.ready_line);

@@ -2,7 +2,8 @@ atrest_library(harness_conformance_runner
   SOURCES calibrate.cc disk.cc execute.cc kept_judge.cc kept_run.cc observation_json.cc perform.cc
           profile.cc record_evidence.cc recording_file.cc run.cc summary.cc verdict_json.cc
           failure_recorder.cc failure_text.cc
-          workspace.cc jetstream/disk.cc measured/measured.cc measured/measured_damage.cc
+          workspace.cc jetstream/account_paths.cc
+          jetstream/disk.cc measured/measured.cc measured/measured_damage.cc
           measured/measured_judge.cc measured/measured_stores.cc measured/measured_transcripts.cc
   TESTS calibrate_test.cc cluster_scenarios_test.cc execute_test.cc kept_run_test.cc
         kill_ladder_test.cc misbehaving_test.cc other_platform_test.cc own_format_test.cc

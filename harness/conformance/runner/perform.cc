@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/conformance/runner/disk.h"
+#include "harness/conformance/runner/jetstream/account_paths.h"
 #include "harness/conformance/runner/jetstream/disk.h"
 #include "harness/conformance/runner/workspace.h"
 #include "harness/drivers/tamper/tamper.h"
@@ -110,8 +111,8 @@ Result<Observation> Performer::ActOnFiles(const std::string& node, const scenari
   const auto stopped = node.empty() ? Nodes{node} : driver_.NodesOf("stopped");
   if (!stopped.ok() || std::ranges::find(stopped.value(), node) == stopped.value().end())
     return Status(Code::kInvalid, "files are changed only while node " + node + " is stopped");
-  const Status applied =
-      tamper::Apply(tamper.operations, driver_.DirectoryOf(node), driver_.files());
+  const Status applied = tamper::Apply(WithStoredPaths(driver_, node, tamper).operations,
+                                       driver_.DirectoryOf(node), driver_.files());
   const bool not_there = applied.code() == Code::kNotFound || applied.code() == Code::kInvalid;
   if (not_there) return Observation{verdict::Undecided{applied.message()}, {}};
   ATREST_TRY(applied);
@@ -128,7 +129,7 @@ Result<Observation> Performer::ActOnFiles(const std::string& node,
   if (scenario::IsOfJetstream(scenario_)) {
     ATREST_ASSIGN(auto streams,
                   LookAtJetstream(driver_.files(), directory, inspect.keys, scenario_.keys, texts));
-    return Observation{std::move(streams), {}};
+    return Observation{WithScenarioPaths(driver_, std::move(streams)), {}};
   }
   const std::string ignored = driver_.barrier_channel();
   ATREST_ASSIGN(auto disk, node.empty() ? LookAtDisk(driver_.files(), directory, inspect.keys,

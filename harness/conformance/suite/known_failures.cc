@@ -9,6 +9,7 @@
 #include "harness/base/printable.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/scenario/verdict/message_pattern.h"
+#include "harness/scenario/verdict/own_users.h"
 #include "reference/base/saved_text.h"
 #include "reference/base/utf8.h"
 
@@ -214,7 +215,8 @@ std::string KnownFailures::Listed(const std::string& message) {
 
 bool KnownFailures::IsUnasked(const verdict::Verdict& verdict) {
   return verdict.kind == verdict::Kind::kSkipped &&
-         (verdict.needs_older_server ||
+         (verdict.needs_older_server || verdict.message.ends_with(verdict::kWhyNoAccounts) ||
+          verdict.message.ends_with(verdict::kWhyNoMqtt) ||
           verdict.message.find("\"older_server\"") != std::string::npos);
 }
 

@@ -12,6 +12,7 @@
 #include "harness/conformance/targets/inproc/cluster_driver.h"
 #include "harness/conformance/targets/inproc/driver.h"
 #include "harness/conformance/targets/inproc/nothing_driver.h"
+#include "harness/conformance/targets/preflight.h"
 #include "harness/drivers/database/instance.h"
 #include "harness/drivers/jetstream/cluster_driver.h"
 #include "harness/drivers/jetstream/driver.h"
@@ -19,6 +20,7 @@
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/server_or_cluster.h"
 #include "harness/drivers/server/target_file.h"
+#include "harness/drivers/server/target_security.h"
 #include "harness/drivers/stan/attach_server.h"
 #include "harness/drivers/stan/process_cluster_driver.h"
 #include "harness/drivers/stan/process_driver.h"
@@ -127,15 +129,18 @@ Status AddFault(const DriverOptions& options, TargetFile& target) {
 }
 
 // The target file at PATH, with the program that OPTIONS ask for.
-Result<TargetFile> ReadTargetFile(const std::string& path, const DriverOptions& options) {
+Result<TargetFile> ReadTargetFile(const std::string& path, const DriverOptions& options,
+                                  const client::LoginSettings& login) {
   env::PosixFileSystem files;
   const auto json = env::ReadWhole(files, path, kTargetFileMax);
-  auto target = json.ok() ? ParseTargetFile(path, AsText(json.value())) : json.status();
+  auto target = json.ok() ? ParseDerivedTargetFile(path, AsText(json.value()), options.targets)
+                          : json.status();
   if (!target.ok() && !path.ends_with(".json") && CanRun(path).ok()) {
     return Status(Code::kInvalid,
                   path + " is a program, not a target file; an adapter is named with stdio:" +
                       path + ", a server with --target nats-streaming-server --server " + path);
   }
+  if (target.ok()) ATREST_TRY(ResolveSecurity(path, login, target.value()));
   if (target.ok()) FindPrograms(options, target.value());
   if (target.ok() && !options.store.empty()) UseSqlStore(options.store, target.value());
   return target;
@@ -153,9 +158,9 @@ Result<std::unique_ptr<Driver>> MakeJetstream(const TargetFile& target,
       }));
 }
 
-Result<std::unique_ptr<Driver>> MakeFromFile(const std::string& path,
-                                             const DriverOptions& options) {
-  auto target = ReadTargetFile(path, options);
+Result<std::unique_ptr<Driver>> MakeFromFile(const std::string& path, const DriverOptions& options,
+                                             const client::LoginSettings& login) {
+  auto target = ReadTargetFile(path, options, login);
   if (!target.ok()) return target.status();
   if (!options.platform.empty()) target.value().platform = options.platform;
   if (!options.may_record) target.value().why_unrecorded = CallLog::kSwitchedOff;
@@ -180,6 +185,12 @@ Result<std::unique_ptr<Driver>> MakeFromFile(const std::string& path,
   if (!has_nodes || !server.ok()) return server;
   return std::unique_ptr<Driver>(
       std::make_unique<ServerOrCluster>(std::move(server).value(), make_cluster));
+}
+
+Result<std::unique_ptr<Driver>> MakeAdapted(const std::string& command,
+                                            const DriverOptions& options,
+                                            const client::LoginSettings& /*login*/) {
+  return StdioDriver::Make(command, options);
 }
 
 // To add a target in this process: a row here. Server programs have a file each.
@@ -213,12 +224,13 @@ constexpr CanaryRow kCanaries[] = {
 struct SchemeRow {
   const char* prefix;
   TargetRow row;
-  Result<std::unique_ptr<Driver>> (*make)(const std::string&, const DriverOptions&);
+  Result<std::unique_ptr<Driver>> (*make)(const std::string&, const DriverOptions&,
+                                          const client::LoginSettings&);
 };
 constexpr SchemeRow kSchemes[] = {
     {"stdio:",
      {"stdio:COMMAND", "any system, through an adapter program (see docs/adapters.md)"},
-     StdioDriver::Make},
+     MakeAdapted},
     {"attach:",
      {"attach:HOST:PORT",
       "a server that your own commands start and stop (see docs/test-a-server.md)"},
@@ -276,9 +288,10 @@ Status CheckNatsServer(const TargetFile& target) {
 }
 
 // Also prepares the database, so that the processes of a run's jobs need not.
-Status CheckSqlStore(const std::string& target, const DriverOptions& options) {
+Status CheckSqlStore(const std::string& target, const DriverOptions& options,
+                     const client::LoginSettings& login) {
   const auto driver = database::DriverNamed(options.store);
-  const auto file = ProgramOf(target, options);
+  const auto file = ProgramOf(target, options, login);
   if (!driver || !file.ok() || IsJetstream(file.value())) {
     return {Code::kInvalid, "--backend " + options.store +
                                 " needs a NATS Streaming server program " +
@@ -295,6 +308,16 @@ bool IsTargetFile(const std::string& target) {
   return target.find('/') != std::string::npos || target.ends_with(".json");
 }
 
+std::string WithoutUrlLogin(const std::string& target) {
+  const size_t login_end = target.rfind('@');
+  if (login_end == std::string::npos) return target;
+  size_t begin = target.starts_with(kAttachPrefix) ? kAttachPrefix.size() : 0;
+  for (const std::string_view scheme : {"nats://", "tls://"}) {
+    if (target.compare(begin, scheme.size(), scheme) == 0) begin += scheme.size();
+  }
+  return begin == 0 ? target : target.substr(0, begin) + target.substr(login_end + 1);
+}
+
 std::vector<TargetRow> Targets() {
   std::vector<TargetRow> targets;
   for (const Row& row : kRows) targets.push_back(row.row);
@@ -306,8 +329,8 @@ std::vector<TargetRow> Targets() {
   return targets;
 }
 
-Result<std::unique_ptr<Driver>> MakeDriver(const std::string& target,
-                                           const DriverOptions& options) {
+Result<std::unique_ptr<Driver>> MakeDriver(const std::string& target, const DriverOptions& options,
+                                           const client::LoginSettings& login) {
   if (!options.fault.empty() && target == kInproc) return MakeFaulty(options);
   const std::string file = TargetFileOf(target, options);
   if (!options.fault.empty() && file.empty()) return NoFaults(target);
@@ -318,14 +341,15 @@ Result<std::unique_ptr<Driver>> MakeDriver(const std::string& target,
     if (target == row.row.name) return MakeCanary(options, row.row.name, row.defect);
   }
   if (const SchemeRow* const scheme = SchemeOf(target))
-    return scheme->make(target.substr(std::string_view(scheme->prefix).size()), options);
-  return file.empty() ? NoSuchTarget(target) : MakeFromFile(file, options);
+    return scheme->make(target.substr(std::string_view(scheme->prefix).size()), options, login);
+  return file.empty() ? NoSuchTarget(target) : MakeFromFile(file, options, login);
 }
 
-Result<TargetFile> ProgramOf(const std::string& target, const DriverOptions& options) {
+Result<TargetFile> ProgramOf(const std::string& target, const DriverOptions& options,
+                             const client::LoginSettings& login) {
   const std::string path = TargetFileOf(target, options);
   if (path.empty()) return Status(Code::kInvalid, "the target " + target + " is no server program");
-  return ReadTargetFile(path, options);
+  return ReadTargetFile(path, options, login);
 }
 
 // Scenarios on a server mostly wait for it. What users describe themselves may have a port or a
@@ -339,16 +363,22 @@ uint64_t DefaultJobs(const std::string& target) {
              : 1;
 }
 
-Status CheckTarget(const std::string& target, const DriverOptions& options) {
+Status CheckTarget(const std::string& target, const DriverOptions& options,
+                   const client::LoginSettings& login) {
   const std::string path = TargetFileOf(target, options);
   if (path.empty()) {
     const auto rows = Targets();
     const auto is_it = [&](const TargetRow& row) { return target == row.name; };
     const bool is_there = SchemeOf(target) != nullptr || std::ranges::any_of(rows, is_it);
     if (!is_there) return NoSuchTarget(target);
-    return options.store.empty() ? Status() : CheckSqlStore(target, options);
+    if (target.starts_with(kAttachPrefix) && target != kAttachPrefix) {
+      ATREST_TRY(AttachedAccess(target.substr(kAttachPrefix.size()), login).status());
+    } else if (login != client::LoginSettings()) {
+      return Status(Code::kInvalid, "--creds and the TLS options need a target that is a server");
+    }
+    return options.store.empty() ? Status() : CheckSqlStore(target, options, login);
   }
-  const auto file = ReadTargetFile(path, options);
+  const auto file = ReadTargetFile(path, options, login);
   if (!file.ok()) return Status(Code::kInvalid, file.status().message());
   if (!options.older_server.empty()) {
     if (!IsJetstream(file.value()))
@@ -360,8 +390,9 @@ Status CheckTarget(const std::string& target, const DriverOptions& options) {
     ATREST_TRY(CheckNatsServer(WithProgram(file.value(), options.older_server)));
   }
   const Status can = CanRun(file.value().program);
-  if (can.ok() && !options.store.empty()) return CheckSqlStore(target, options);
-  if (can.ok()) return IsJetstream(file.value()) ? CheckNatsServer(file.value()) : can;
+  if (can.ok() && !options.store.empty()) ATREST_TRY(CheckSqlStore(target, options, login));
+  if (can.ok() && IsJetstream(file.value())) ATREST_TRY(CheckNatsServer(file.value()));
+  if (can.ok()) return CheckSecuredStart(file.value());
   return Status(Code::kIo, "the target " + target + " cannot be started: " + file.value().program +
                                ": " + can.message() + "; name its program with --server");
 }

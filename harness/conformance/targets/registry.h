@@ -12,12 +12,16 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "harness/drivers/client/login_settings.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/drivers/server/target_file.h"
 
 namespace atrest::driver {
+
+inline constexpr std::string_view kAttachPrefix = "attach:";
 
 struct TargetRow {
   const char* name;
@@ -28,18 +32,25 @@ std::vector<TargetRow> Targets();
 // Whether TARGET is the path of a target file: with a '/', or ending in .json.
 bool IsTargetFile(const std::string& target);
 
-// Whether MakeDriver would know the target and find its program; nothing is started. kNotFound if
+// Returns TARGET without the user, password or token that it has if it is a URL.
+std::string WithoutUrlLogin(const std::string& target);
+
+// Whether MakeDriver would know the target and find its program. kNotFound if
 // there is no such target, kInvalid for a malformed target file, kIo if its program cannot be run.
-Status CheckTarget(const std::string& target, const DriverOptions& options);
+// Only a secured target is started, to try its login. LOGIN comes from the command line.
+Status CheckTarget(const std::string& target, const DriverOptions& options,
+                   const client::LoginSettings& login = {});
 
 // How the server program of TARGET is started. kInvalid for a target that has none.
-Result<TargetFile> ProgramOf(const std::string& target, const DriverOptions& options);
+Result<TargetFile> ProgramOf(const std::string& target, const DriverOptions& options,
+                             const client::LoginSettings& login = {});
 
 // How many scenarios TARGET is given at a time where nobody says it.
 uint64_t DefaultJobs(const std::string& target);
 
 // A fresh target with an empty store. TARGET is a name of Targets(), or the path of a target file.
 // kNotFound if there is no such target.
-Result<std::unique_ptr<Driver>> MakeDriver(const std::string& target, const DriverOptions& options);
+Result<std::unique_ptr<Driver>> MakeDriver(const std::string& target, const DriverOptions& options,
+                                           const client::LoginSettings& login = {});
 
 }  // namespace atrest::driver

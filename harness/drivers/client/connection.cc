@@ -7,6 +7,7 @@
 #include <cstring>
 #include <utility>
 
+#include "harness/drivers/client/library_route.h"
 #include "harness/drivers/client/server_url.h"
 #include "harness/drivers/client/tls_tunnel.h"
 #include "reference/base/assign.h"
@@ -183,6 +184,7 @@ struct Attempt {
   ServerUrl url;
   std::string client_name = {};
   bool is_tls_first = false;
+  uint16_t local_port = 0;  // Set for a server that this program has started.
 };
 
 class LibraryConnection : public Connection {
@@ -199,7 +201,10 @@ class LibraryConnection : public Connection {
     const Options options(made);
     const ServerUrl& url = attempt.url;
     std::string endpoint = url.scheme + url.endpoint;
-    if (attempt.is_tls_first) {
+    if (attempt.local_port != 0) {
+      ATREST_TRY(route_.Open(url.host(), attempt.local_port, answer_max_, made));
+      endpoint = route_.url();
+    } else if (attempt.is_tls_first) {
       ATREST_ASSIGN(tunnel_, TlsTunnel::Open(url, address_, answer_max_));
       endpoint = "nats://127.0.0.1:" + std::to_string(tunnel_->port());
     } else {
@@ -220,6 +225,7 @@ class LibraryConnection : public Connection {
     natsOptions_SetIgnoreDiscoveredServers(made, true);
     if (rejected_ == Code::kInvalid) natsOptions_SetErrorHandler(made, CloseIfDenied, nullptr);
     connected_ = natsConnection_Connect(&connection_, made);
+    if (attempt.local_port != 0 && url.user.empty()) route_.Diagnose(connected_);
     return rejected_ == Code::kInvalid ? DetailedFailure(connected_) : StatusOf(connected_);
   }
 
@@ -296,6 +302,7 @@ class LibraryConnection : public Connection {
   const Duration answer_max_;
   const Code rejected_;
   std::unique_ptr<TlsTunnel> tunnel_;
+  LibraryRoute route_;
   natsStatus connected_ = NATS_OK;
   natsConnection* connection_ = nullptr;
 };
@@ -385,7 +392,7 @@ Result<std::unique_ptr<Connection>> Connection::OpenLocal(uint16_t port, Duratio
   url.user = login.user;
   if (!login.user.empty()) url.password = login.password;
   auto connection = std::make_unique<LibraryConnection>(ServerAddress(), answer_max, Code::kIo);
-  ATREST_TRY(connection->Connect({url}));
+  ATREST_TRY(connection->Connect({.url = url, .local_port = port}));
   return std::unique_ptr<Connection>(std::move(connection));
 }
 

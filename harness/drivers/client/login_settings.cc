@@ -223,6 +223,25 @@ LoginSettings Overlay(LoginSettings upper, const LoginSettings& lower) {
   return upper;
 }
 
+LoginSettings RelativeTo(const std::string& directory, LoginSettings settings) {
+  const auto resolved = [&](const std::string& value) {
+    const std::string path =
+        value.starts_with(kFileReference) ? PathIn(value) : ExpandedPath(value);
+    return (std::filesystem::path(directory) / path).string();
+  };
+  for (std::string* secret : {&settings.password, &settings.token}) {
+    if (secret->starts_with(kFileReference))
+      *secret = std::string(kFileReference) + resolved(*secret);
+  }
+  for (std::string* path :
+       {&settings.credentials, &settings.trusted, &settings.certificate, &settings.private_key}) {
+    // A seed in place of a path stays as it is, so that it is refused without being printed.
+    if (!path->empty() && !path->starts_with(kVariableReference) && !ParseCredentials(*path).ok())
+      *path = resolved(*path);
+  }
+  return settings;
+}
+
 Result<ServerAddress> AddressOf(const LoginSettings& settings) {
   if (!settings.unsupported.empty())
     return Status(Code::kInvalid, "atrest does not support " + settings.unsupported);

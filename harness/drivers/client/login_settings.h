@@ -41,6 +41,9 @@ Result<LoginSettings> ReadContext(const std::string& name);
 // Fills what UPPER leaves open from LOWER. A login of UPPER replaces logins of other kinds.
 LoginSettings Overlay(LoginSettings upper, const LoginSettings& lower);
 
+// Expands the paths in SETTINGS as in a context, and resolves the relative ones against DIRECTORY.
+LoginSettings RelativeTo(const std::string& directory, LoginSettings settings);
+
 // Reads the secrets. A user or a token becomes a part of each URL that has no login of its own.
 Result<ServerAddress> AddressOf(const LoginSettings& settings);
 

@@ -11,17 +11,16 @@
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
-#include <climits>
 #include <cstring>
 #include <string_view>
 #include <utility>
 
+#include "harness/drivers/client/access.h"
 #include "reference/base/assign.h"
 
 namespace atrest::driver {
 namespace {
 
-constexpr RawNats::Duration kInfoMax(5000);
 constexpr char kReplyTo[] = "_INBOX.atrest.raw";
 constexpr char kLineEnd[] = "\r\n";
 constexpr timeval kBlockedMax{10, 0};             // of a connect and a send
@@ -93,13 +92,29 @@ Result<std::unique_ptr<RawNats>> RawNats::Dial(uint16_t port, const std::string&
   return nats;
 }
 
-Result<std::unique_ptr<RawNats>> RawNats::Open(uint16_t port, const std::string& host) {
+Result<std::unique_ptr<RawNats>> RawNats::Open(uint16_t port, const std::string& host,
+                                               Duration limit) {
   ATREST_ASSIGN(auto nats, Dial(port, host));
-  const Received info = nats->ReadUntil(kLineEnd, kInfoMax);
+  const auto access = nats->link_.access = client::AccessAt(port);
+  const bool is_tls_first = access && access->address.is_tls_first;
+  if (is_tls_first) ATREST_TRY(nats->StartTls(limit));
+  const Received info = nats->ReadUntil(kLineEnd, limit);
   if (!info.bytes.starts_with("INFO ") || !info.bytes.ends_with(kLineEnd))
     return Status(Code::kIo, "the server sent no INFO");
-  nats->greeting_ = info.bytes;
+  nats->link_.greeting = info.bytes;
+  if (!access) return nats;
+  if (!is_tls_first) {
+    ATREST_ASSIGN(const bool needs_tls, access->NeedsTls(info.bytes));
+    if (needs_tls) ATREST_TRY(nats->StartTls(limit));
+  }
+  ATREST_ASSIGN(nats->link_.login, access->LoginMembers(info.bytes));
   return nats;
+}
+
+Status RawNats::StartTls(Duration limit) const {
+  Status started = link_.transport->StartTls(link_.access->tls, link_.access->host, limit);
+  ATREST_TRY(link_.access->CheckTls(*link_.transport));
+  return started;
 }
 
 // In HTTP 1.0 a body comes as it is, and ends with the connection.
@@ -123,32 +138,61 @@ Result<std::string> RawNats::Monitored(uint16_t port, const std::string& path, D
   return std::move(page.body);
 }
 
-RawNats::~RawNats() { ::close(fd_); }
-
 Status RawNats::Send(const std::string& bytes) {
-  size_t sent = 0;
-  while (sent < bytes.size()) {
-    const ssize_t n = ::send(fd_, bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return Status(Code::kIo, "cannot send: " + Reason());
-    sent += static_cast<size_t>(n);
+  if (std::exchange(has_sent_, true) || link_.login.empty()) return Write(bytes);
+  const std::string with_login = client::WithLogin(bytes, link_.login);
+  if (with_login != bytes) return Write(with_login);
+  // The caller sends no CONNECT. This one keeps all defaults, and its "+OK" is not passed on.
+  ATREST_TRY(Write("CONNECT {" + link_.login + "}\r\n"));
+  ReadUntil(kLineEnd, std::chrono::seconds(kBlockedMax.tv_sec));
+  return Write(bytes);
+}
+
+Status RawNats::Write(const std::string& bytes) const {
+  client::Transport& transport = *link_.transport;
+  for (size_t sent = 0; sent < bytes.size();) {
+    const ssize_t n = transport.Write(bytes.data() + sent, bytes.size() - sent);
+    if (n >= 0) {
+      sent += static_cast<size_t>(n);
+      continue;
+    }
+    const bool may_retry = errno == EAGAIN || errno == EINTR;
+    const std::string reason = Reason();
+    const auto until = Clock::now() + std::chrono::seconds(kBlockedMax.tv_sec);
+    if (may_retry && transport.Await(POLLOUT, until)) continue;
+    if (link_.access) ATREST_TRY(link_.access->CheckTls(transport));
+    return Status(Code::kIo, "cannot send: " + reason);
   }
   return Status();
 }
 
+void RawNats::CheckErrors(const std::string& bytes, size_t from) const {
+  constexpr std::string_view kError = "-ERR ";
+  constexpr size_t kErrorLineMax = 1024;
+  size_t at = from - std::min(from, kErrorLineMax);
+  for (; (at = bytes.find(kError, at)) != std::string::npos; ++at) {
+    const size_t end = bytes.find(kLineEnd, at);
+    if (end == std::string::npos) return;
+    if (at > 0 && bytes[at - 1] != '\n') continue;
+    (void)link_.access->CheckServerError(
+        bytes.substr(at + kError.size(), end - at - kError.size()));
+  }
+}
+
 RawNats::Come RawNats::ReadMore(Clock::time_point until, std::string& bytes) {
   for (;;) {
-    const auto left = std::chrono::ceil<Duration>(until - Clock::now()).count();
-    pollfd readable{fd_, POLLIN, 0};
-    const int ready = ::poll(&readable, 1, static_cast<int>(std::clamp<int64_t>(left, 0, INT_MAX)));
-    if (ready < 0 && errno == EINTR) continue;
-    if (ready <= 0) return Come::kLate;
     char buffer[65536];
-    const ssize_t n = ::recv(fd_, buffer, sizeof buffer, 0);
-    if (n < 0 && errno == EINTR) continue;
+    const ssize_t n = link_.transport->Read(buffer, sizeof buffer);
+    if (n < 0 && (errno == EAGAIN || errno == EINTR)) {
+      if (link_.transport->Await(POLLIN, until)) continue;
+      return Come::kLate;
+    }
+    if (n <= 0 && link_.access) (void)link_.access->CheckTls(*link_.transport);
     // One that never ends is as good as closed.
     if (n <= 0 || bytes.size() > kUnreadMax) return Come::kEnd;
+    const size_t before = bytes.size();
     bytes.append(buffer, static_cast<size_t>(n));
+    if (link_.access) CheckErrors(bytes, before);
     return Come::kMore;
   }
 }

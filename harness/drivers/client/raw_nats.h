@@ -10,8 +10,24 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
+#include "harness/drivers/client/transport.h"
 #include "reference/base/status.h"
+
+namespace atrest::client {
+
+struct Access;
+
+// A connection after the server's INFO and any TLS handshake, but before the client's CONNECT.
+struct GreetedConnection {
+  std::unique_ptr<Transport> transport;
+  std::string greeting;
+  std::string login = {};  // The JSON members that the CONNECT must have.
+  std::shared_ptr<const Access> access = {};
+};
+
+}  // namespace atrest::client
 
 namespace atrest::driver {
 
@@ -19,9 +35,10 @@ class RawNats {
  public:
   using Duration = std::chrono::milliseconds;
   // Connects to PORT of HOST, a numeric address, and reads the server's INFO line. kNotFound if
-  // nobody listens there.
-  static Result<std::unique_ptr<RawNats>> Open(uint16_t port,
-                                               const std::string& host = "127.0.0.1");
+  // nobody listens there. The connection uses the TLS and the login that are entered under the
+  // port (access.h).
+  static Result<std::unique_ptr<RawNats>> Open(uint16_t port, const std::string& host = "127.0.0.1",
+                                               Duration limit = std::chrono::seconds(5));
   // Like Open, but expects no greeting, for a port that speaks another protocol.
   static Result<std::unique_ptr<RawNats>> Dial(uint16_t port,
                                                const std::string& host = "127.0.0.1");
@@ -33,12 +50,14 @@ class RawNats {
   static Result<Page> Get(uint16_t port, const std::string& path, Duration limit);
   // The body of the page at PATH of a server's monitoring, on PORT of this machine.
   static Result<std::string> Monitored(uint16_t port, const std::string& path, Duration limit);
-  ~RawNats();
+  ~RawNats() = default;
   RawNats(const RawNats&) = delete;
   RawNats& operator=(const RawNats&) = delete;
 
   // The INFO line that Open has read.
-  const std::string& greeting() const { return greeting_; }
+  const std::string& greeting() const { return link_.greeting; }
+  // Hands the connection over before anything was sent. This object must not be used afterwards.
+  client::GreetedConnection Release() { return std::move(link_); }
 
   Status Send(const std::string& bytes);
   // What the server sent until TEXT stood in it, it closed the connection, or LIMIT was over.
@@ -62,14 +81,18 @@ class RawNats {
   using Clock = std::chrono::steady_clock;
   enum class Come { kMore, kLate, kEnd };
 
-  explicit RawNats(int fd) : fd_(fd) {}
+  explicit RawNats(int fd) : link_{std::make_unique<client::Transport>(fd), ""} {}
+  Status StartTls(Duration limit) const;
+  Status Write(const std::string& bytes) const;
+  // Reports a refused login or permission among the lines of BYTES that end after FROM.
+  void CheckErrors(const std::string& bytes, size_t from) const;
   // Appends what comes next to BYTES.
   Come ReadMore(Clock::time_point until, std::string& bytes);
   // What comes behind LINE, which announces a reply.
   Result<std::optional<std::string>> ReplyOf(const std::string& line, Clock::time_point until);
 
-  int fd_;
-  std::string greeting_;
+  client::GreetedConnection link_;
+  bool has_sent_ = false;
   std::string unread_;
 };
 

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <nlohmann/json.hpp>
 
+#include "harness/drivers/client/access.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/client/mqtt.h"
 #include "harness/drivers/jetstream/clients.h"
@@ -15,6 +16,7 @@ namespace {
 constexpr JetstreamFeature kMqttQos2 = {"MQTT with QoS 2", 10};
 constexpr client::Duration kMqttQuietTime(40);
 constexpr client::Duration kMqttAckPollInterval(5);
+constexpr char kMqttNotAuthorized[] = "with code 5";
 constexpr int kMqttAckPollsMax = 200;
 constexpr int kMqttConnectsMax = 3;
 
@@ -24,9 +26,17 @@ constexpr int kMqttConnectsMax = 3;
 Result<std::unique_ptr<client::MqttClient>> JetstreamClients::ConnectMqtt(
     const std::string& session, bool acks) {
   if (mqtt_port_ == 0) return Status(Code::kIo, "the server was not started with \"mqtt\"");
+  const auto access = client::AccessAt(port_);
+  client::Login login = LoginOf(account_);
+  const bool uses_access = login.user.empty() && access && access->has_login();
+  // MQTT carries a token as the password of any user.
+  if (uses_access)
+    login = access->token.empty() ? access->user : client::Login{"token", access->token};
   for (int attempt = 1;; ++attempt) {
-    auto connected =
-        client::MqttClient::Connect(mqtt_port_, {session, LoginOf(account_), acks}, answer_max_);
+    auto connected = client::MqttClient::Connect(mqtt_port_, {session, login, acks}, answer_max_);
+    if (uses_access && connected.status().message().ends_with(kMqttNotAuthorized))
+      return access->Refuse(
+          "the server refused the login over MQTT; check the user's \"allowed_connection_types\"");
     if (!IsAnswer(connected.status()) || attempt == kMqttConnectsMax) return connected;
     client::Pause(kMqttQuietTime);
   }

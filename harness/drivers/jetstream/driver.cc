@@ -8,8 +8,10 @@
 #include "harness/drivers/jetstream/start.h"
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/slow_answer.h"
+#include "harness/drivers/server/target_security.h"
 #include "harness/drivers/stan/process_driver.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/verdict/own_users.h"
 
 namespace atrest::driver {
 namespace {
@@ -46,6 +48,9 @@ TargetFile WithProgram(TargetFile target, const std::string& program) {
 TargetInfo JetstreamInfoOf(const TargetFile& target, const std::string& older) {
   TargetInfo info = InfoOf(target);
   info.capabilities.emplace_back("format:jetstream");
+  const TargetSecurity& security = SecurityOf(target);
+  if (security.has_users) info.lacks[verdict::kOwnAccounts] = verdict::kWhyNoAccounts;
+  if (!security.AdmitsMqtt()) info.lacks[verdict::kMqttLogin] = verdict::kWhyNoMqtt;
   if (older.empty()) {
     info.lacks[kOlderServer] = "no --older-server is given";
   } else {

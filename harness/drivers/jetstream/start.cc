@@ -12,6 +12,7 @@
 #include "harness/drivers/jetstream/monitoring.h"
 #include "harness/drivers/process/reserved_port.h"
 #include "harness/drivers/server/fill_in.h"
+#include "harness/drivers/server/target_security.h"
 #include "harness/scenario/settings.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
@@ -63,6 +64,8 @@ class JetstreamServer : public Server {
       settings.key_source = settings.previous_key_source = std::nullopt;
       ATREST_ASSIGN(configuration, Configure(settings));
     }
+    settings.config = configuration.text;
+    ATREST_TRY(AccessFor(target_, settings).status());
     return Write(configuration);
   }
 
@@ -127,7 +130,7 @@ class JetstreamServer : public Server {
     for (const auto& [name, text] : configuration.included)
       ATREST_TRY(env::WriteWhole(files_, place_.scratch + "/" + name, AsBytes(text)));
     return env::WriteWhole(files_, place_.scratch + "/" + kConfigFile,
-                           AsBytes(configuration.text + more_));
+                           AsBytes(SecuredConfig(target_, configuration.text + more_)));
   }
 
   TargetFile target_;  // With the keys in its environment. The process borrows it.
@@ -182,7 +185,10 @@ Result<verdict::Observation> ReloadServer(Node& node, const scenario::Reload& re
   if (node.HasEnded()) return node.Seen(verdict::Answered{""});
   auto& server = dynamic_cast<JetstreamServer&>(node.server());
   scenario::Settings settings = scenario::Reloaded(server.settings(), reload);
-  ATREST_TRY(server.Reconfigure(settings));
+  const Status written = server.Reconfigure(settings);
+  if (written.code() == Code::kUnsupported)
+    return node.Seen(verdict::Unimplemented{written.message()});
+  ATREST_TRY(written);
   ::kill(*server.process(), SIGHUP);
   const auto until = std::chrono::steady_clock::now() + server.answer_max();
   std::vector<verdict::LogLine> log;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "harness/drivers/server/fill_in.h"
+#include "harness/drivers/server/target_security.h"
 #include "harness/scenario/settings.h"
 #include "reference/base/assign.h"
 
@@ -63,13 +64,15 @@ std::string ConfigOf(const std::map<std::string, scenario::ChannelLimits>& chann
 
 Status AddConfig(const scenario::Settings& settings, const Keys& keys, StartCommand& command,
                  CommandLine& line, const TargetFile& target) {
-  if (!settings.config && settings.channels.empty()) return Status();
+  if (!settings.config && settings.channels.empty() && SecurityOf(target).config.empty())
+    return Status();
   if (settings.config && !settings.channels.empty())
     return Status(Code::kInvalid, "limits of channels beside a configuration: write them there");
   if (target.config.empty())
     return Status(Code::kUnsupported, "the target takes no configuration file");
   command.configuration =
-      settings.config ? WithKeys(*settings.config, keys) : ConfigOf(settings.channels);
+      SecuredConfig(target, settings.channels.empty() ? WithKeys(settings.config.value_or(""), keys)
+                                                      : ConfigOf(settings.channels));
   line.Add(target.config);
   return Status();
 }

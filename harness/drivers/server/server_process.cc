@@ -8,6 +8,8 @@
 #include <utility>
 
 #include "harness/drivers/server/command_line.h"
+#include "harness/drivers/server/secured_server.h"
+#include "harness/drivers/server/target_security.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -56,10 +58,13 @@ uint16_t FreePort() {
 Result<std::unique_ptr<Server>> ServerProcess::Start(const TargetFile& target, const Place& place,
                                                      const scenario::Settings& settings,
                                                      const Keys& keys) {
+  ATREST_ASSIGN(const auto access, AccessFor(target, settings));
+  const Secrets secrets = SecurityOf(target).secrets.Except(keys);
   for (int attempt = 1;; ++attempt) {
     auto port = ReservedPort::Reserve();
     if (!port.ok()) return port.status();
     std::unique_ptr<ServerProcess> server(new ServerProcess(target, std::move(port).value()));
+    server->secured_ = std::make_unique<SecuredServer>(server->port(), access, secrets);
     server->patience_ = place.patience;
     server->control_path_ = target.control.empty() ? "" : ControlIn(place.scratch);
     ATREST_ASSIGN(StartCommand start, StartCommandOf(target, place, std::to_string(server->port()),
@@ -114,8 +119,10 @@ std::string ServerProcess::TakeLogFileLines() {
 }
 
 void ServerProcess::ReadOutput() {
+  const bool has_ended = child_->WaitFor(Duration(0)).has_value();
   ChildProcess::Output output = child_->TakeOutput();
   output.err.insert(0, TakeLogFileLines());
+  output = secured_->Filtered(std::move(output), has_ended);
   log_.Append(output.err);
   if (!refusal_ && out_.size() < kOutMax) out_ += output.out;
   raw_ += output.err;
@@ -129,7 +136,7 @@ Status ServerProcess::WaitUntilReady(Duration poll_interval) {
     ReadOutput();
     if (end) {
       refusal_ = end;
-      return Status();
+      return secured_->CheckFailedStart(RefusalText());
     }
     if (log_.Saw(target_.ready_line)) return Status();
     child_->WaitForOutput(poll_interval);
@@ -167,7 +174,7 @@ std::string VersionOf(const TargetFile& target) {
   if (!child.ok()) return child.status().message();
   if (!child.value()->WaitFor(kVersionMax)) return kUnknownVersion;
   const auto output = child.value()->TakeOutput();
-  return FirstLine(output.out.empty() ? output.err : output.out);
+  return SecurityOf(target).secrets.Hidden(FirstLine(output.out.empty() ? output.err : output.out));
 }
 
 }  // namespace atrest::driver

@@ -89,6 +89,8 @@ using ServerStarter = std::function<Result<std::unique_ptr<Server>>(
     const TargetFile& target, const Place& place, const scenario::Settings& settings,
     const std::map<std::string, std::string>& keys)>;
 
+class SecuredServer;
+
 class ServerProcess : public Server {
  public:
   static Result<std::unique_ptr<Server>> Start(const TargetFile& target, const Place& place,
@@ -124,13 +126,14 @@ class ServerProcess : public Server {
   const TargetFile& target_;
   const std::string host_ = "127.0.0.1";
   ReservedPort port_;
+  std::unique_ptr<SecuredServer> secured_;
   std::string control_path_;
   std::unique_ptr<ChildProcess> child_;
   ServerLog log_;
   std::string log_file_;
   uint64_t log_file_taken_ = 0;  // The number of bytes that have been read.
-  std::string out_;  // the beginning of what it wrote to its standard output
-  std::string raw_;  // of both streams, since it was taken
+  std::string out_;              // the beginning of what it wrote to its standard output
+  std::string raw_;              // of both streams, since it was taken
   std::optional<ProcessEnd> refusal_;
 };
 

@@ -1,13 +1,16 @@
 #include "harness/drivers/server/target_file.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "harness/drivers/process/platform.h"
+#include "harness/drivers/server/target_security.h"
 #include "harness/scenario/json_cursor.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/settings.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/nearest.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::driver {
 namespace {
@@ -68,6 +71,71 @@ ClusterFile TakenCluster(JsonCursor cursor) {
   return cluster;
 }
 
+// A string, or a list of lines.
+std::string ConfigLines(const JsonCursor& member) {
+  if (!member.is_array()) return member.Text() + "\n";
+  std::string text;
+  for (const std::string& line : Texts(member)) text += line + "\n";
+  return text;
+}
+
+client::LoginSettings TakenLogin(JsonCursor cursor) {
+  client::LoginSettings login{.user = TextIn(cursor, "user"),
+                              .password = TextIn(cursor, "password"),
+                              .token = TextIn(cursor, "token"),
+                              .credentials = TextIn(cursor, "creds"),
+                              .trusted = TextIn(cursor, "tls_ca"),
+                              .certificate = TextIn(cursor, "tls_cert"),
+                              .private_key = TextIn(cursor, "tls_key")};
+  const std::string nkey = TextIn(cursor, "nkey");
+  if (const auto name = cursor.Find("tls_name")) login.url = "tls://" + name->Text();
+  if (const auto first = cursor.Find("tls_first")) login.is_tls_first = first->Bool();
+  cursor.Finish();
+  std::vector<std::string> logins = {login.user, login.token, login.credentials, nkey};
+  std::erase(logins, "");
+  if (logins.size() > 1) cursor.Fail(R"(give only one of "user", "token", "nkey" and "creds")");
+  if (login.user.empty() && !login.password.empty()) cursor.Fail(R"("password" needs "user")");
+  if (!nkey.empty()) login.credentials = nkey;
+  return login;
+}
+
+TargetSecurity TakenSecurity(JsonCursor& cursor, const TargetFile& target) {
+  TargetSecurity security;
+  if (const auto login = cursor.Find("login")) security.login = TakenLogin(*login);
+  auto server = cursor.Find("security");
+  if (!server) return security;
+  security.config = ConfigLines(server->Need("config"));
+  if (const auto streaming = server->Find("streaming"))
+    security.streaming = ConfigLines(*streaming);
+  server->Finish();
+  if (target.config.empty())
+    server->Fail("the target needs \"config\", the arguments that name a configuration file");
+  return security;
+}
+
+// Applies `document` as a JSON merge patch (RFC 7386) to the file that it extends.
+JsonCursor::Json Extended(const std::string& file, JsonCursor::Json document,
+                          const std::string& supplied) {
+  constexpr uint64_t kSuppliedFileMax = 1U << 20;
+  const auto extends = JsonCursor(file, document).Find("extends");
+  if (!extends) return document;
+  const std::string name = extends->Text() == "nats-server" ? "jetstream" : extends->Text();
+  const std::string path = supplied + "/" + name + ".json";
+  env::PosixFileSystem files;
+  const auto text = env::ReadWhole(files, path, kSuppliedFileMax);
+  if (!text.ok()) extends->Fail("nats-server, nats-streaming-server or reference is expected");
+  JsonCursor::Json base = scenario::ParseJson(path, AsText(text.value()));
+  document.erase("extends");
+  base.merge_patch(document);
+  const bool drops_cluster = document.contains("cluster") && document["cluster"].is_null();
+  if (drops_cluster && !document.contains("capabilities")) {
+    auto& capabilities = base["capabilities"].get_ref<JsonCursor::Json::array_t&>();
+    for (const char* need : {"cluster", "nodes", "snapshots"})
+      std::erase(capabilities, JsonCursor::Json(need));
+  }
+  return base;
+}
+
 TargetFile Taken(JsonCursor cursor) {
   TargetFile target;
   target.name = TextIn(cursor, "name");
@@ -103,6 +171,7 @@ TargetFile Taken(JsonCursor cursor) {
       target.environment[name] = variables->Need(name).Text();
   }
   target.options = OptionsIn(cursor);
+  target.security = std::make_shared<TargetSecurity>(TakenSecurity(cursor, target));
   cursor.Finish();
   if (target.name.empty() || target.program.empty())
     cursor.Fail("\"name\" and \"program\" are needed");
@@ -136,11 +205,18 @@ void UseSqlStore(const std::string& database, TargetFile& target) {
 }
 
 Result<TargetFile> ParseTargetFile(const std::string& file, std::string_view json) {
+  return ParseDerivedTargetFile(file, json, "");
+}
+
+Result<TargetFile> ParseDerivedTargetFile(const std::string& file, std::string_view json,
+                                          const std::string& supplied) {
   try {
-    const auto document = scenario::ParseJson(file, json);
+    auto document = scenario::ParseJson(file, json);
+    if (!supplied.empty()) document = Extended(file, std::move(document), supplied);
     return Taken(JsonCursor(file, document));
   } catch (const scenario::LoadError& error) {
-    return Status(Code::kInvalid, error.message);
+    // The text that the parser has read last may be a password.
+    return Status(Code::kInvalid, error.message.substr(0, error.message.find("; last read")));
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,6 +31,8 @@ struct ClusterFile {
   std::string leads;       // found in a node's log line when it has come to lead
   std::string follows;     // and when it does no more
 };
+
+struct TargetSecurity;
 
 struct TargetFile {
   std::string name;
@@ -56,6 +59,7 @@ struct TargetFile {
   std::vector<std::string> fault;
   std::vector<std::string> config;  // arguments that name a configuration file, {config}
   std::optional<ClusterFile> cluster;
+  std::shared_ptr<const TargetSecurity> security;  // It may be null; see target_security.h.
   // The time limit for an answer, before it is extended for a slow machine. No file sets it.
   std::chrono::milliseconds answer_max{10'000};
   std::chrono::milliseconds ready_max{30'000};  // The same for a start.
@@ -72,5 +76,8 @@ bool IsJetstream(const TargetFile& target);
 void UseSqlStore(const std::string& database, TargetFile& target);
 
 Result<TargetFile> ParseTargetFile(const std::string& file, std::string_view json);
+// Also accepts a file that extends one of the target files in the directory `supplied`.
+Result<TargetFile> ParseDerivedTargetFile(const std::string& file, std::string_view json,
+                                          const std::string& supplied);
 
 }  // namespace atrest::driver

@@ -10,12 +10,15 @@
 #include <thread>
 
 #include "harness/base/print_json.h"
+#include "harness/drivers/client/login_check.h"
 #include "harness/drivers/client/raw_nats.h"
 #include "harness/drivers/client/stan/client.h"
 #include "harness/drivers/process/temporary_folder.h"
+#include "harness/drivers/server/secured_server.h"
 #include "harness/drivers/server/server_process.h"
 #include "harness/drivers/stan/process_driver.h"
 #include "harness/drivers/stdio/messages.h"
+#include "reference/base/assign.h"
 
 namespace atrest::driver {
 namespace {
@@ -67,14 +70,15 @@ struct HookEnd {
 
 // COMMAND run by the shell, ENVIRONMENT added to ours. What it leaves behind in its own process
 // group is killed: a server that is to stay needs a session of its own.
-Result<HookEnd> RunHook(const std::string& command, const Environment& environment) {
+Result<HookEnd> RunHook(const std::string& command, const Environment& environment,
+                        const Secrets& secrets = {}) {
   ChildProcess::Command shell{"/bin/sh", {"-c", command}, EnvironmentWithout({})};
   shell.environment.insert(shell.environment.end(), environment.begin(), environment.end());
   const auto child = ChildProcess::Start(shell);
   if (!child.ok()) return child.status();
   const auto end = child.value()->WaitFor(kHookMax);
-  if (!end) return Status(Code::kIo, "the hook does not end: " + command);
-  return HookEnd{*end, child.value()->TakeOutput().err};
+  if (!end) return Status(Code::kIo, "the hook does not end: " + secrets.Hidden(command));
+  return HookEnd{*end, secrets.Hidden(child.value()->TakeOutput().err)};
 }
 
 std::string LogIn(const Place& place) { return place.scratch + "/server.log"; }
@@ -90,13 +94,16 @@ Environment ToldTo(const Address& address, const Place& place) {
 
 class AttachedServer : public Server {
  public:
-  AttachedServer(Address address, DriverOptions::Hooks hooks, const Place& place)
+  AttachedServer(Address address, DriverOptions::Hooks hooks, const Place& place,
+                 client::Access access, Secrets secrets)
       : address_(std::move(address)),
         hooks_(std::move(hooks)),
         told_(ToldTo(address_, place)),
         log_path_(LogIn(place)),
         settings_path_(SettingsIn(place)),
-        patience_(place.patience) {}
+        patience_(place.patience),
+        secrets_(std::move(secrets)),
+        secured_(address_.port, WithStopHook(std::move(access)), secrets_) {}
 
   // SETTINGS: for the hook.
   Status Start(const TargetFile& target, const std::string& settings,
@@ -104,7 +111,7 @@ class AttachedServer : public Server {
     env::PosixFileSystem files;
     ATREST_TRY(env::WriteWhole(files, log_path_, {}));
     ATREST_TRY(env::WriteWhole(files, settings_path_, AsBytes(settings)));
-    const auto hook = RunHook(hooks_.start, told_);
+    const auto hook = RunHook(hooks_.start, told_, secrets_);
     if (!hook.ok()) return hook.status();
     if (hook.value().end == ProcessEnd{0, {}}) {
       ATREST_TRY(WaitUntilReady(target.name, cluster_id));
@@ -117,7 +124,7 @@ class AttachedServer : public Server {
     refusal_text_ = log_.Complaint();
     if (refusal_text_.starts_with(target.refusal_prefix))
       refusal_text_.erase(0, target.refusal_prefix.size());
-    return Status();
+    return secured_.CheckFailedStart(refusal_text_);
   }
 
   const std::optional<ProcessEnd>& refusal() const override { return refusal_; }
@@ -138,6 +145,11 @@ class AttachedServer : public Server {
   void Kill() override { (void)RunHook(hooks_.kill.empty() ? hooks_.stop : hooks_.kill, told_); }
 
  private:
+  std::shared_ptr<const client::Access> WithStopHook(client::Access access) const {
+    access.stop_server = [stop = hooks_.stop, told = told_] { (void)RunHook(stop, told); };
+    return std::make_shared<client::Access>(std::move(access));
+  }
+
   // A streaming server opens its port before it recovers its store, and may refuse to start after
   // that: then the port is closed again.
   Status WaitUntilReady(const std::string& name, const std::string& cluster_id) {
@@ -147,6 +159,7 @@ class AttachedServer : public Server {
     while (Clock::now() < until) {
       const auto nats = RawNats::Open(address_.port, address_.host);
       status = nats.status();
+      if (status.code() == Code::kIo) (void)client::CheckLogin(address_.port, address_.host);
       was_open = was_open || nats.ok();
       if (nats.ok() && Serves(*nats.value(), cluster_id)) return Status();
       ReadLog();
@@ -176,9 +189,11 @@ class AttachedServer : public Server {
   void ReadLog() {
     env::PosixFileSystem files;
     const auto all = env::ReadWhole(files, log_path_, kLogMax);
-    if (!all.ok() || all.value().size() <= log_read_) return;
-    log_.Append(std::string(AsText(all.value()).substr(log_read_)));
-    log_read_ = all.value().size();
+    ChildProcess::Output added;
+    if (all.ok() && all.value().size() > log_read_)
+      added.err = AsText(all.value()).substr(log_read_);
+    log_read_ += added.err.size();
+    log_.Append(secured_.Filtered(std::move(added), refusal_.has_value()).err);
   }
 
   const Address address_;
@@ -187,6 +202,8 @@ class AttachedServer : public Server {
   const std::string log_path_;
   const std::string settings_path_;
   const int patience_;
+  const Secrets secrets_;
+  SecuredServer secured_;
   const std::string no_control_;
   size_t log_read_ = 0;
   ServerLog log_;
@@ -216,10 +233,25 @@ TargetFile Described(const std::string& address, const std::string& host,
 
 }  // namespace
 
+Result<client::Access> AttachedAccess(const std::string& address, client::LoginSettings login) {
+  if (login.url.empty()) login.url = address;
+  return client::Access::WithEnvironment(login, "");
+}
+
+Secrets AttachedSecrets(const client::Access& access, const DriverOptions::Hooks& hooks) {
+  Secrets secrets;
+  secrets.AddLogin(access);
+  secrets.AddFoundIn(std::vector<std::string>{hooks.start, hooks.stop, hooks.kill});
+  return secrets;
+}
+
 Result<std::unique_ptr<Driver>> MakeAttached(const std::string& address,
-                                             const DriverOptions& options) {
-  auto resolved = Resolve(address);
+                                             const DriverOptions& options,
+                                             const client::LoginSettings& login) {
+  const bool has_scheme = address.starts_with("nats://") || address.starts_with("tls://");
+  auto resolved = Resolve(has_scheme ? address.substr(address.find("//") + 2) : address);
   if (!resolved.ok()) return resolved.status();
+  ATREST_ASSIGN(const client::Access access, AttachedAccess(address, login));
   std::string store = options.directory;
   const auto parent = std::make_shared<TemporaryFolder>();  // of one scenario's store
   if (store.empty() && !options.hooks.directory.empty()) {
@@ -229,10 +261,11 @@ Result<std::unique_ptr<Driver>> MakeAttached(const std::string& address,
     store = parent->path() + "/store";
   }
   const auto start =
-      [parent, address = resolved.value(), hooks = options.hooks](
+      [parent, access, address = resolved.value(), hooks = options.hooks](
           const TargetFile& target, const Place& place, const scenario::Settings& settings,
           const std::map<std::string, std::string>& keys) -> Result<std::unique_ptr<Server>> {
-    auto server = std::make_unique<AttachedServer>(address, hooks, place);
+    auto server = std::make_unique<AttachedServer>(address, hooks, place, access,
+                                                   AttachedSecrets(access, hooks).Except(keys));
     const auto request = StartRequest(settings, keys, place.store, place.seed);
     ATREST_TRY(server->Start(target, JsonText(request.at("settings")),
                              settings.cluster_id.value_or(kClusterId)));

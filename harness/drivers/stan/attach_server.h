@@ -14,12 +14,21 @@
 #include <memory>
 #include <string>
 
+#include "harness/drivers/client/access.h"
 #include "harness/drivers/server/driver.h"
+#include "harness/drivers/server/secrets.h"
 
 namespace atrest::driver {
 
-// ADDRESS is HOST:PORT. OPTIONS: hooks, directory and seed.
+// The login of the server at ADDRESS, which is [SCHEME://]HOST:PORT. The environment completes
+// LOGIN, whose URL is empty or ADDRESS with a user or a token.
+Result<client::Access> AttachedAccess(const std::string& address, client::LoginSettings login);
+// The secrets of the login and those in the hooks.
+Secrets AttachedSecrets(const client::Access& access, const DriverOptions::Hooks& hooks);
+
+// OPTIONS: hooks, directory and seed.
 Result<std::unique_ptr<Driver>> MakeAttached(const std::string& address,
-                                             const DriverOptions& options);
+                                             const DriverOptions& options,
+                                             const client::LoginSettings& login = {});
 
 }  // namespace atrest::driver

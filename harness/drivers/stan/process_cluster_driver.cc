@@ -11,6 +11,7 @@
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/slow_answer.h"
 #include "harness/drivers/stan/process_driver.h"
+#include "harness/drivers/stan/secured_hub.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 
@@ -127,6 +128,7 @@ Status ProcessClusterDriver::StartNats() {
     auto line = FillIn(target_.cluster->nats, {{"port", std::to_string(nats_port_.number())}});
     const std::string program = line.front();
     line.erase(line.begin());
+    ATREST_ASSIGN(nats_access_, SecureHub(target_, scratch_.path(), nats_port_.number(), line));
     auto child = ChildProcess::Start({program, std::move(line), EnvironmentWithout({})});
     if (!child.ok()) return child.status();
     nats_ = std::move(child).value();
@@ -136,6 +138,7 @@ Status ProcessClusterDriver::StartNats() {
       if (RawNats::Open(nats_port_.number()).ok()) return {};
     }
   }
+  ATREST_TRY(CheckFailedHub(target_, *nats_));
   return {Code::kIo,
           "the NATS server between the nodes does not start: " + target_.cluster->nats.front()};
 }

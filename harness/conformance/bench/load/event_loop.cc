@@ -15,6 +15,8 @@
 #include <ctime>
 #include <utility>
 
+#include "harness/drivers/client/access.h"
+#include "reference/base/assign.h"
 #include "reference/base/check.h"
 
 namespace atrest::load {
@@ -92,6 +94,31 @@ void EventLoop::Flush() {
 
 Status Connection::Open(const std::string& host, uint16_t port) {
   ATREST_CHECK(!open());
+  link_.access = client::AccessAt(port);
+  if (link_.access && !link_.access->is_empty()) {
+    ATREST_ASSIGN(const auto nats, driver::RawNats::Open(port, host));
+    link_ = nats->Release();
+    socket_ = link_.transport->fd();
+  } else {
+    ATREST_TRY(BeginToConnect(host, port));
+  }
+  epoll_event event{};
+  event.events = EPOLLIN | EPOLLOUT;
+  event.data.ptr = this;
+  ATREST_CHECK(::epoll_ctl(loop_.epoll_, EPOLL_CTL_ADD, socket_, &event) == 0);
+  watches_writing_ = true;
+  return Status();
+}
+
+std::string Connection::WithLogin(std::string connect) const {
+  return client::WithLogin(std::move(connect), link_.login);
+}
+
+void Connection::CheckServerError(std::string_view error) const {
+  if (link_.access) (void)link_.access->CheckServerError(error);
+}
+
+Status Connection::BeginToConnect(const std::string& host, uint16_t port) {
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_port = htons(port);
@@ -100,6 +127,7 @@ Status Connection::Open(const std::string& host, uint16_t port) {
   }
   socket_ = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   if (socket_ < 0) return SystemError("socket");
+  link_.transport = std::make_unique<client::Transport>(socket_);
   const int on = 1;
   ::setsockopt(socket_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   const auto* to = reinterpret_cast<const sockaddr*>(&address);
@@ -108,11 +136,6 @@ Status Connection::Open(const std::string& host, uint16_t port) {
     Close();
     return failed;
   }
-  epoll_event event{};
-  event.events = EPOLLIN | EPOLLOUT;
-  event.data.ptr = this;
-  ATREST_CHECK(::epoll_ctl(loop_.epoll_, EPOLL_CTL_ADD, socket_, &event) == 0);
-  watches_writing_ = true;
   return Status();
 }
 
@@ -126,15 +149,20 @@ Bytes& Connection::Output() {
 
 void Connection::Close() {
   if (dirty_) std::erase(loop_.dirty_, this);
-  if (open()) ::close(socket_);
+  link_ = {};
   socket_ = -1;
-  connected_ = watches_writing_ = dirty_ = false;
+  is_greeted_ = connected_ = watches_writing_ = dirty_ = false;
   output_.clear();
   written_ = 0;
 }
 
 void Connection::OnEvents(uint32_t events) {
   if (!open()) return;
+  if (!link_.greeting.empty()) {
+    is_greeted_ = connected_ = true;
+    handler_.OnBytes(AsBytes(std::exchange(link_.greeting, {})));
+    if (!open()) return;
+  }
   if (!connected_ && (events & (EPOLLOUT | EPOLLERR)) != 0) {
     int error = 0;
     socklen_t size = sizeof error;
@@ -152,22 +180,28 @@ void Connection::OnEvents(uint32_t events) {
 }
 
 void Connection::Read() {
-  for (int i = 0; i < kReadsARound && open(); ++i) {
-    const ssize_t got = ::recv(socket_, loop_.read_buffer_.data(), loop_.read_buffer_.size(), 0);
+  // epoll does not report what TLS has already taken from the socket.
+  for (int i = 0; open() && (i < kReadsARound || link_.transport->HasBufferedInput()); ++i) {
+    const ssize_t got = link_.transport->Read(loop_.read_buffer_.data(), loop_.read_buffer_.size());
     if (got == 0) return Break("closed by the server");
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) return;
     if (got < 0) return Break(std::strerror(errno));
     const auto size = static_cast<size_t>(got);
-    handler_.OnBytes(ByteView(loop_.read_buffer_.data(), size));
-    if (size < loop_.read_buffer_.size()) return;
+    const ByteView bytes(loop_.read_buffer_.data(), size);
+    if (!std::exchange(is_greeted_, true) && link_.access) {
+      const Status agreed = link_.access->NeedsTls(AsText(bytes)).status();
+      if (!agreed.ok()) return Break(agreed.message());
+    }
+    const bool has_more = size == loop_.read_buffer_.size() || link_.transport->HasBufferedInput();
+    handler_.OnBytes(bytes);
+    if (!has_more) return;
   }
 }
 
 void Connection::Write() {
   if (!open() || !connected_) return;
   while (unwritten() > 0) {
-    const ssize_t put =
-        ::send(socket_, output_.data() + written_, unwritten(), MSG_NOSIGNAL | MSG_DONTWAIT);
+    const ssize_t put = link_.transport->Write(output_.data() + written_, unwritten());
     if (put < 0 && errno == EINTR) continue;
     if (put < 0 && errno == EAGAIN) break;
     if (put < 0) return Break(std::strerror(errno));
@@ -191,6 +225,7 @@ void Connection::Watch(bool for_writing) {
 }
 
 void Connection::Break(const std::string& why) {
+  if (link_.access) (void)link_.access->CheckTls(*link_.transport);
   Close();
   handler_.OnClosed(why);
 }

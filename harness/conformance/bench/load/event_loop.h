@@ -1,5 +1,6 @@
 // Sockets and time of the load program, on Linux: one thread that waits with epoll, and a TCP
-// connection that reads when there is something and writes once a round. Knows no protocol.
+// connection that reads when there is something and writes once a round. Of the protocol it knows
+// only the TLS and the login that are entered under the port (harness/drivers/client/access.h).
 // Errors: kIo with the system's text. A connection that fails says so once, by OnClosed.
 // Threads: a loop and all that is in it belong to one thread. No connection dies in a handler.
 #pragma once
@@ -7,8 +8,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "harness/drivers/client/raw_nats.h"
 #include "reference/base/bytes.h"
 #include "reference/base/status.h"
 
@@ -63,16 +66,22 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  // Begins to connect. HOST is a number ("127.0.0.1").
+  // Begins to connect. HOST is a number ("127.0.0.1"). With TLS or a login, this waits for the
+  // handshake, and the handler gets the INFO line in the next round.
   Status Open(const std::string& host, uint16_t port);
   bool open() const { return socket_ >= 0; }
   // What is to be written, for the caller to append to; it goes out in the next round.
   Bytes& Output();
   size_t unwritten() const { return output_.size() - written_; }
   void Close();
+  // Adds the login to a CONNECT line.
+  std::string WithLogin(std::string connect) const;
+  // Raises a set-up error if the text of an -ERR is a refused login or permission.
+  void CheckServerError(std::string_view error) const;
 
  private:
   friend class EventLoop;
+  Status BeginToConnect(const std::string& host, uint16_t port);
   void OnEvents(uint32_t events);
   void Read();
   void Write();
@@ -81,7 +90,9 @@ class Connection {
 
   EventLoop& loop_;
   ConnectionHandler& handler_;
-  int socket_ = -1;
+  client::GreetedConnection link_;
+  int socket_ = -1;  // That of the link.
+  bool is_greeted_ = false;
   bool connected_ = false;
   bool watches_writing_ = false;
   bool dirty_ = false;

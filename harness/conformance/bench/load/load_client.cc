@@ -83,6 +83,7 @@ void StanClient::OnNatsEvent(const wire::NatsServerEvent& event) {
   if (const auto* delivery = std::get_if<wire::NatsDelivery>(&event)) {
     OnDelivery(delivery->View());
   } else if (const auto* error = std::get_if<wire::NatsServerErr>(&event)) {
+    connection_.CheckServerError(error->text);
     Trouble("-ERR '" + error->text + "'");
   } else if (std::holds_alternative<wire::NatsServerInfo>(event)) {
     OnInfo();
@@ -94,9 +95,10 @@ void StanClient::OnNatsEvent(const wire::NatsServerEvent& event) {
 void StanClient::OnInfo() {
   if (!publish_prefix_.empty()) return;  // news for a client that has long begun
   Append(connection_.Output(),
-         "CONNECT {\"verbose\":false,\"pedantic\":false,\"protocol\":1,\"headers\":true,"
-         "\"no_responders\":true,\"name\":\"" +
-             id_ + "\",\"lang\":\"atrest\",\"version\":\"1\"}\r\n");
+         connection_.WithLogin(
+             "CONNECT {\"verbose\":false,\"pedantic\":false,\"protocol\":1,\"headers\":true,"
+             "\"no_responders\":true,\"name\":\"" +
+             id_ + "\",\"lang\":\"atrest\",\"version\":\"1\"}\r\n"));
   NatsSubscribe("heartbeats", kHeartbeats);
   NatsSubscribe("acks", kAcks);
   NatsSubscribe("response.*", kResponses);

@@ -20,6 +20,8 @@
 #include "harness/conformance/bench/load/load_run.h"
 #include "harness/conformance/bench/load/start_stop.h"
 #include "harness/conformance/bench/load/throughput.h"
+#include "harness/drivers/client/access.h"
+#include "harness/drivers/process/setup_error.h"
 
 namespace {
 
@@ -37,6 +39,7 @@ message must be acknowledged and delivered unchanged and in order. With
 --throughput or --start-stop, the server is benchmarked instead.
 
 The result is printed as one line of JSON. Progress goes to standard error.
+A login is taken from NATS_USER and NATS_PASSWORD, NATS_TOKEN or --creds.
 )";
 
 constexpr char kFooter[] = R"(Examples:
@@ -48,7 +51,7 @@ constexpr char kFooter[] = R"(Examples:
 Exit codes:
   0   Nothing was lost, and nothing failed.
   1   A message was lost or changed, or a client or the server failed.
-  64  The command line is invalid.)";
+  64  The command line is invalid, or the login or the handshake was refused.)";
 
 volatile std::sig_atomic_t g_stopped = 0;
 
@@ -56,6 +59,7 @@ void OnSignal(int) { g_stopped = 1; }
 
 struct Options {
   LoadOptions load;
+  atrest::client::LoginSettings login;
   bool throughput = false;
   uint64_t messages = 200000;
   uint32_t starts = 0;
@@ -232,6 +236,17 @@ void AddOptions(CLI::App& app, Options& options) {
       ->needs(starts);
 }
 
+void AddLoginOptions(CLI::App& app, atrest::client::LoginSettings& login) {
+  const auto add = [&](const char* name, std::string& path, const char* help) {
+    app.add_option(name, path, help)->type_name("FILE");
+  };
+  add("--creds,--nkey", login.credentials, "Credentials file, or file with an NKey seed");
+  add("--tls-ca", login.trusted, "File with the CA certificates to trust");
+  add("--tls-cert", login.certificate, "File with the client certificate");
+  add("--tls-key", login.private_key, "File with the private key of the client certificate");
+  app.add_flag("--tls-first", login.is_tls_first, "Begin with the TLS handshake");
+}
+
 int Main(int argc, char** argv) {
   CLI::App app(kDescription, "atrest-load");
   app.formatter(std::make_shared<HelpFormatter>());
@@ -239,6 +254,7 @@ int Main(int argc, char** argv) {
   app.footer(kFooter);
   Options options;
   AddOptions(app, options);
+  AddLoginOptions(app, options.login);
   atrest::options::AddOptionsJson(app);
   try {
     app.parse(argc, argv);
@@ -253,6 +269,15 @@ int Main(int argc, char** argv) {
     std::fprintf(stderr, "atrest-load: --subscribers must not exceed --connections\n");
     return kUsage;
   }
+  options.login.url = options.load.target.host;
+  const auto access = atrest::client::Access::WithEnvironment(options.login, "");
+  if (!access.ok()) {
+    std::fprintf(stderr, "atrest-load: %s\n", access.status().message().c_str());
+    return kUsage;
+  }
+  const atrest::client::AccessEntry entry(options.load.target.port,
+                                          std::make_shared<atrest::client::Access>(access.value()));
+  atrest::driver::ExitOnSetupError("atrest-load", kUsage);
   if (options.starts > 0) return RunStartStop(options);
   return options.throughput ? RunThroughput(options) : RunLoad(options);
 }

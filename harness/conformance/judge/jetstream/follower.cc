@@ -6,6 +6,7 @@
 
 #include "harness/conformance/judge/jetstream/sent_texts.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/verdict/own_users.h"
 
 namespace atrest::judge {
 namespace {
@@ -61,6 +62,7 @@ bool IsOfAllNodes(const scenario::Step& step) { return step.node.empty() || step
 JetstreamFollower::JetstreamFollower(const scenario::Scenario& scenario, driver::Driver& driver)
     : scenario_(scenario), tree_(driver), history_follower_(scenario) {
   truth_.emplace(scenario.keys);
+  if (driver.Info().lacks.contains(verdict::kOwnAccounts)) truth_->AssumeOneAccount();
 }
 
 disktruth::JetstreamMode JetstreamFollower::ModeOf(const scenario::Settings& settings) const {

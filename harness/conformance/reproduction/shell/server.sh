@@ -97,6 +97,7 @@ connect() {
   done
   port=${ports[$node]}
   { exec 3<>"/dev/tcp/127.0.0.1/$port"; } 2>/dev/null && read -r -t "$limit" -u 3 || return
+  [[ $REPLY != *'"tls_required":true'* ]] || give_up 'The server requires TLS.'
   inbox=_INBOX.$RANDOM$RANDOM
   printf 'CONNECT {"verbose":false%s}\r\nSUB %s.> 1\r\n' "$features$login" "$inbox" >&3
 }
@@ -139,6 +140,9 @@ next_message() {
       PING) printf 'PONG\r\n' >&3; continue ;;
       MSG) count=5 header_size=0 ;;
       HMSG) count=6 header_size=${words[-2]} ;;
+      -ERR)
+        [[ $login || ${words[1]} != *Authorization ]] || give_up 'The server requires a login.'
+        continue ;;
       *) continue ;;
     esac
     [[ $header_size${words[-1]} != *[^0-9]* ]] || return

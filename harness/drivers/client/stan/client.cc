@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "harness/drivers/client/delivery_tap.h"
+#include "harness/drivers/client/library_route.h"
 #include "harness/drivers/process/open_descriptors.h"
 
 namespace atrest::driver {
@@ -238,7 +239,6 @@ class LibraryClient : public StanClient {
       return Status(Code::kIo, "the client library takes no cluster id of more than " +
                                    std::to_string(kClusterIdMax) + " bytes");
     }
-    server_port_ = address.port;
     answer_ms_ = address.answer_max.count();
     natsInbox* inbox = nullptr;
     ATREST_TRY(Failure(natsInbox_Create(&inbox)));
@@ -250,18 +250,20 @@ class LibraryClient : public StanClient {
     const NatsOptions nats(nats_options);
     stanConnOptions_Create(&stan_options);
     const StanOptions stan(stan_options);
-    const std::string url = "nats://" + address.host + ":" + std::to_string(address.port);
+    ATREST_TRY(route_.Open(address.host, address.port, address.answer_max, nats.get()));
     natsOptions_UseGlobalMessageDelivery(nats.get(), true);
     natsOptions_SetCustomInboxPrefix(nats.get(), inboxes_.c_str());
     natsOptions_SetFailRequestsOnDisconnect(nats.get(), true);
     natsOptions_SetWriteDeadline(nats.get(), answer_ms_);
     natsOptions_SetCustomReconnectDelay(nats.get(), NeverAgain, nullptr);
     stanConnOptions_SetNATSOptions(stan.get(), nats.get());
-    stanConnOptions_SetURL(stan.get(), url.c_str());
+    stanConnOptions_SetURL(stan.get(), route_.url().c_str());
     stanConnOptions_SetConnectionWait(stan.get(), answer_ms_);
     stanConnOptions_SetPubAckWait(stan.get(), kNeverMs);
-    ATREST_TRY(Failure(stanConnection_Connect(&connection_, address.cluster_id.c_str(),
-                                              client_id.c_str(), stan.get())));
+    const natsStatus connected = stanConnection_Connect(&connection_, address.cluster_id.c_str(),
+                                                        client_id.c_str(), stan.get());
+    route_.Diagnose(connected);
+    ATREST_TRY(Failure(connected));
     ATREST_TRY(Failure(stanConnection_GetNATSConnection(connection_, &nats_)));
     ATREST_TRY(Listen(echoes_, inboxes_ + "-echo", EchoCame, &echo_subscription_));
     return Listen(tap_, inboxes_ + ".>", HearMessage, &tap_subscription_);
@@ -345,7 +347,7 @@ class LibraryClient : public StanClient {
     int port = 0;
     if (natsConnection_GetLocalIPAndPort(nats_, &ip, &port) == NATS_OK) {
       free(ip);
-      Cut(port, server_port_);
+      Cut(port, route_.port());
       // Until it has noticed, it would send a close request and wait for the answer.
       for (int i = 0; i < kNoticeMs && natsConnection_Status(nats_) == NATS_CONN_STATUS_CONNECTED;
            ++i) {
@@ -437,9 +439,10 @@ class LibraryClient : public StanClient {
     tap_subscription_ = nullptr;
     nats_ = nullptr;
     connection_ = nullptr;
+    route_.Close();
   }
 
-  int server_port_ = 0;
+  client::LibraryRoute route_;
   int64_t answer_ms_ = 0;
   stanConnection* connection_ = nullptr;
   natsConnection* nats_ = nullptr;  // of connection_

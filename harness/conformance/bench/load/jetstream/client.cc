@@ -115,6 +115,7 @@ void JetstreamClient::OnEvent(const wire::NatsServerEvent& event) {
   if (const auto* delivery = std::get_if<wire::NatsDelivery>(&event)) {
     OnDelivery(delivery->View());
   } else if (const auto* error = std::get_if<wire::NatsServerErr>(&event)) {
+    connection_.CheckServerError(error->text);
     Fail("-ERR '" + error->text + "'");
   } else if (std::holds_alternative<wire::NatsServerInfo>(event)) {
     OnInfo();
@@ -136,7 +137,7 @@ void JetstreamClient::OnInfo() {
         std::pair("stream", kStreamSid), std::pair("consumer", kConsumerSid)}) {
     text += "SUB " + inbox_ + name + " " + std::string(sid) + "\r\n";
   }
-  Appender(connection_.Output()).Put(text + "PING\r\n");
+  Appender(connection_.Output()).Put(connection_.WithLogin(text) + "PING\r\n");
 }
 
 void JetstreamClient::OnDelivery(const wire::NatsDeliveryView& delivery) {

@@ -65,6 +65,11 @@ void CheckConsumers(const StoppedStore& store, const ExpectedConsumers& consumer
       configured.emplace(file.account, file.name, file.consumer);
     }
   }
+  // The account of a target's own login stands for the global account.
+  if (std::ranges::none_of(configured, [](const auto& id) { return std::get<0>(id) == "$G"; })) {
+    for (const auto& [account, stream, name] : std::set(configured))
+      configured.emplace("$G", stream, name);
+  }
   for (const ConsumerId& id : consumers) {
     const auto& [account, stream, name] = id;
     if (!configured.contains({account, stream, ""}) || configured.contains(id)) continue;

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "harness/conformance/judge/disk/jetstream/clear_check.h"
+#include "harness/scenario/verdict/own_users.h"
 #include "harness/stores/jetstream/streams.h"
 #include "harness/stores/source.h"
 #include "reference/base/assign.h"
@@ -215,8 +216,9 @@ Status JetstreamTruth::CheckStopped(const stores::StoreToRead& store, const Fold
       CheckClearSnapshots(folder, stores::jetstream::ReadRaftGroup(store.tree, folder), findings);
       continue;
     }
+    const std::string account = has_one_account_ ? "" : folder.account;
     JetstreamRecords& records =
-        copies[JetstreamHistory::NameOf(folder.account, folder.stream)].emplace_back();
+        copies[JetstreamHistory::NameOf(account, folder.stream)].emplace_back();
     RecordsOf visitor(records);
     ATREST_TRY(stores::jetstream::ReadFolder(store, folder, files, visitor));
   }
@@ -248,6 +250,7 @@ Status JetstreamTruth::CheckUnknownFiles(const stores::StoreToRead& store, const
 void JetstreamTruth::KeepUnsaid(const std::string& step, Findings& findings) {
   std::erase_if(findings, [&](Finding& finding) {
     finding.file = WithoutChance(finding.file);
+    if (has_one_account_) finding.file = verdict::WithDefaultAccounts(finding.file);
     // Which nodes show these known weaknesses differs from run to run.
     const size_t node_end = finding.file.find("/jetstream/");
     if (finding.requirement.starts_with("H-js-") && node_end != std::string::npos) {

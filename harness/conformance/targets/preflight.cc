@@ -1,0 +1,40 @@
+#include "harness/conformance/targets/preflight.h"
+
+#include <algorithm>
+
+#include "harness/drivers/client/login_check.h"
+#include "harness/drivers/jetstream/start.h"
+#include "harness/drivers/process/temporary_folder.h"
+#include "harness/drivers/server/target_security.h"
+#include "reference/base/assign.h"
+
+namespace atrest::driver {
+
+Status CheckSecuredStart(TargetFile target) {
+  const TargetSecurity& security = SecurityOf(target);
+  const auto has = [&](const char* store) {
+    return std::ranges::count(target.capabilities, store) > 0;
+  };
+  if (!security.is_secured || !(has("memory") || (has("file") && target.database.empty())))
+    return {};
+  scenario::Settings settings;
+  settings.store = has("memory") ? "memory" : "file";
+  target.control.clear();
+  ATREST_ASSIGN(const auto folder, TemporaryFolder::Make());
+  const TargetFile no_older_server;
+  const ServerStarter start = IsJetstream(target)
+                                  ? JetstreamStarter(no_older_server, [] { return std::string(); })
+                                  : ServerProcess::Start;
+  ATREST_ASSIGN(const auto server,
+                start(target, {folder.path() + "/store", folder.path()}, settings, {}));
+  if (server->refusal()) {
+    return security.access->Refuse("the server does not start (" + server->RefusalText() +
+                                   R"(); check "security" and "arguments")");
+  }
+  const Status entered = client::CheckLogin(server->port());
+  (void)server->TakeLog();  // It shows whether the streaming part was denied a permission.
+  if (entered.ok()) return {};
+  return security.access->Refuse(entered.message() + "; check \"login\"");
+}
+
+}  // namespace atrest::driver
