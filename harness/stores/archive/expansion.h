@@ -1,5 +1,5 @@
 // Random access to the decompressed contents of a file, without a temporary file. The first pass
-// notes where each piece of about a megabyte begins, so that it can be decompressed again.
+// notes where each piece of 64 KiB or more begins, so that it can be decompressed again.
 // Memory: all expansions of the process share one cache of 48 MiB.
 // Errors: damage is data, and is listed in flaws(). A Status comes from the disk, or is kInvalid if
 // the contents exceed the limit.

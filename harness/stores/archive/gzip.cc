@@ -1,8 +1,14 @@
 // Deflate can only be read from its beginning, so the first pass saves the state of zlib at regular
 // distances. A piece is decompressed again from the nearest saved state before it.
+//
+// Reads in random order waste most of that work on the pieces that they skip, especially in a
+// large file. Once the waste exceeds a budget, a read that would skip pieces moves the whole
+// interval between two saved states to a spool. The total work is therefore linear in the size of
+// the file and the number of pieces read. Without room for the spool, reads are only slower.
 #include "harness/stores/archive/gzip.h"
 
 #include <algorithm>
+#include <atomic>
 #include <deque>
 #include <iterator>
 #include <map>
@@ -11,6 +17,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/stores/archive/piece_spool.h"
 #include "harness/stores/inflater.h"
 #include "reference/base/assign.h"
 
@@ -35,7 +42,8 @@ class GzipFile : public PiecewiseExpansion {
 
   static constexpr size_t kSavedStatesMax = 1024;
   static constexpr size_t kRecentStatesMax = 32;
-  static constexpr uint64_t kInputBytes = 64 << 10;
+  // One read is enough for a piece, even if it is incompressible.
+  static constexpr uint64_t kInputBytes = kVolumePieceBytes + 1024;
 
   // Returns the number of bytes written to OUTPUT.
   static size_t InflateSome(const Bytes& input, std::span<uint8_t> output, GzipState& state) {
@@ -56,7 +64,7 @@ class GzipFile : public PiecewiseExpansion {
   }
 
   Result<Bytes> Inflate(GzipState& state) const {
-    Bytes piece(kPieceBytes);
+    Bytes piece(kVolumePieceBytes);
     size_t filled = 0;
     while (filled < piece.size() && !state.has_ended) {  // Each round uses input or output.
       ATREST_ASSIGN(const Bytes input, ReadFile(state.consumed, kInputBytes));
@@ -97,8 +105,32 @@ class GzipFile : public PiecewiseExpansion {
     return nearest;
   }
 
+  // Accounts for a read that skips COUNT pieces. Returns false if the budget does not allow it.
+  bool MaySkip(size_t count) {
+    const std::lock_guard lock(mutex_);
+    if (skipped_ + count > reread_ + first_pass_.piece / 4) return false;
+    skipped_ += count;
+    ++reread_;
+    return true;
+  }
+
+  Status SpoolIntervalOf(size_t number) {
+    const auto next = saved_.upper_bound(number);
+    const size_t end = next == saved_.end() ? first_pass_.piece : next->first;
+    GzipState state = *std::prev(next)->second;
+    while (state.piece < end && can_spool_) {
+      ATREST_ASSIGN(const Bytes piece, Inflate(state));
+      if (!spool_.Put(state.piece - 1, piece).ok()) can_spool_ = false;
+    }
+    return {};
+  }
+
   Result<Bytes> ExpandAgain(size_t number) override {
-    const auto state = std::make_shared<GzipState>(*NearestState(number));
+    const SavedState nearest = NearestState(number);
+    if (can_spool_ && !spool_.Has(number) && !MaySkip(number - nearest->piece))
+      ATREST_TRY(SpoolIntervalOf(number));
+    if (spool_.Has(number)) return spool_.Get(number);
+    const auto state = std::make_shared<GzipState>(*nearest);
     while (state->piece < number) {
       ATREST_ASSIGN(Bytes earlier, Inflate(*state));
       cache().Put(state->piece - 1, std::move(earlier));
@@ -106,16 +138,22 @@ class GzipFile : public PiecewiseExpansion {
     ATREST_ASSIGN(Bytes piece, Inflate(*state));
     // The next piece is usually wanted next.
     const std::lock_guard lock(mutex_);
+    std::erase(recent_, nearest);
     recent_.push_back(state);
     if (recent_.size() > kRecentStatesMax) recent_.pop_front();
     return piece;
   }
 
   GzipState first_pass_;
-  size_t distance_ = 1;  // Between the saved states, in pieces.
+  size_t distance_ = 16;  // Between the saved states, in pieces.
   std::map<size_t, SavedState> saved_;
-  std::mutex mutex_;  // Of recent_.
+  PieceSpool spool_{PieceSpool::Limit::kQuarterOfFreeSpace};
+  std::atomic<bool> can_spool_ = true;
+
+  std::mutex mutex_;  // Guards the members below.
   std::deque<SavedState> recent_;
+  size_t reread_ = 0;   // The pieces that were decompressed again for a reader.
+  size_t skipped_ = 0;  // The pieces that were decompressed again on the way to those.
 };
 
 }  // namespace

@@ -3,15 +3,14 @@
 #include "harness/stores/archive/zstd_file.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "harness/stores/archive/piece_spool.h"
 #include "harness/stores/zstd_decoder.h"
 #include "reference/base/assign.h"
-#include "reference/env/posix_env.h"
 
 namespace atrest::stores::archive {
 namespace {
@@ -21,43 +20,29 @@ class FrameShelf {
  public:
   Status Add(Bytes frame) {
     constexpr uint64_t kHeldBytesMax = 32 << 20;
-    if (file_ == nullptr && held_bytes_ + frame.size() <= kHeldBytesMax) {
+    if (spooled_ == 0 && held_bytes_ + frame.size() <= kHeldBytesMax) {
       held_bytes_ += frame.size();
       held_.push_back(std::move(frame));
       return {};
     }
-    return AddToFile(frame).WithPrefix(
-        "a large zstd archive needs a temporary file of about its own size in TMPDIR: ");
+    ATREST_TRY(
+        spool_.Put(spooled_, frame)
+            .WithPrefix(
+                "a large zstd archive needs a temporary file of about its own size in TMPDIR: "));
+    ++spooled_;
+    return {};
   }
 
   Result<Bytes> At(size_t number) const {
     if (number < held_.size()) return held_[number];
-    const uint64_t begin = bounds_[number - held_.size()];
-    Bytes frame(bounds_[number - held_.size() + 1] - begin);
-    ATREST_ASSIGN(const size_t size, file_->ReadAt(begin, frame));
-    frame.resize(size);
-    return frame;
+    return spool_.Get(number - held_.size());
   }
 
  private:
-  Status AddToFile(const Bytes& frame) {
-    if (file_ == nullptr) {
-      const char* given = std::getenv("TMPDIR");
-      const std::string directory = given != nullptr && *given != '\0' ? given : "/tmp";
-      std::string path;
-      ATREST_ASSIGN(file_, disk_.CreateTemporary(directory, "atrest-archive-", &path));
-      ATREST_TRY(disk_.Remove(path));
-    }
-    ATREST_TRY(file_->WriteAt(bounds_.back(), frame));
-    bounds_.push_back(bounds_.back() + frame.size());
-    return {};
-  }
-
   std::vector<Bytes> held_;
   uint64_t held_bytes_ = 0;
-  env::PosixFileSystem disk_;
-  std::unique_ptr<env::File> file_;
-  std::vector<uint64_t> bounds_ = {0};  // Of the frames in the file.
+  PieceSpool spool_{PieceSpool::Limit::kNone};
+  size_t spooled_ = 0;
 };
 
 class ZstdFile : public PiecewiseExpansion {
@@ -100,7 +85,7 @@ class ZstdFile : public PiecewiseExpansion {
   Result<Bytes> ExpandNext(uint64_t& consumed) override {
     // libzstd does not report the output of a step that fails, so steps are small.
     constexpr size_t kStepBytes = 16 << 10;
-    Bytes piece(has_ended_ ? 0 : kPieceBytes);
+    Bytes piece(has_ended_ ? 0 : kVolumePieceBytes);
     size_t filled = 0;
     while (filled < piece.size() && !has_ended_) {  // Each round uses input or output.
       const auto room =
@@ -117,7 +102,7 @@ class ZstdFile : public PiecewiseExpansion {
 
   Result<Bytes> ExpandAgain(size_t number) override {
     ATREST_ASSIGN(const Bytes frame, frames_.At(number));
-    Bytes piece(kPieceBytes);
+    Bytes piece(kVolumePieceBytes);
     piece.resize(ZstdDecoder().Inflate(frame, piece).produced);
     return piece;
   }
