@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "harness/stores/sealer.h"
 #include "reference/base/check.h"
 
 namespace atrest::stores {
@@ -92,22 +93,32 @@ const char* CipherOf(uint8_t code) {
   return "";
 }
 
-Bytes Sealed(Cipher cipher, const Digest32& key, ByteView nonce, ByteView plain) {
-  const CipherContext context(EVP_CIPHER_CTX_new());
-  MustWork(EVP_EncryptInit_ex(context.get(), CipherFor(cipher), nullptr, key.data(), nonce.data()));
-  Bytes out = {static_cast<uint8_t>(cipher)};
-  Append(out, nonce);
-  const size_t begin = out.size();
-  out.resize(begin + plain.size() + kTagBytes);
+Sealer::Sealer(Cipher cipher, const Digest32& key)
+    : cipher_(cipher), context_(EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free) {
+  MustWork(EVP_EncryptInit_ex(context_.get(), CipherFor(cipher), nullptr, key.data(), nullptr));
+}
+
+void Sealer::SealInto(ByteView nonce, ByteView plain, Bytes& sealed) {
+  EVP_CIPHER_CTX* const context = context_.get();
+  MustWork(EVP_EncryptInit_ex(context, nullptr, nullptr, nullptr, nonce.data()));
+  const size_t begin = 1 + nonce.size();
+  sealed.resize(begin + plain.size() + kTagBytes);
+  sealed[0] = static_cast<uint8_t>(cipher_);
+  std::ranges::copy(nonce, sealed.begin() + 1);
   int written = 0;
   if (!plain.empty()) {
-    MustWork(EVP_EncryptUpdate(context.get(), out.data() + begin, &written, plain.data(),
+    MustWork(EVP_EncryptUpdate(context, sealed.data() + begin, &written, plain.data(),
                                static_cast<int>(plain.size())));
   }
-  uint8_t* const tag = out.data() + begin + plain.size();
-  MustWork(EVP_EncryptFinal_ex(context.get(), tag, &written));
-  MustWork(EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_AEAD_GET_TAG, kTagBytes, tag));
-  return out;
+  uint8_t* const tag = sealed.data() + begin + plain.size();
+  MustWork(EVP_EncryptFinal_ex(context, tag, &written));
+  MustWork(EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_GET_TAG, kTagBytes, tag));
+}
+
+Bytes Sealed(Cipher cipher, const Digest32& key, ByteView nonce, ByteView plain) {
+  Bytes sealed;
+  Sealer(cipher, key).SealInto(nonce, plain, sealed);
+  return sealed;
 }
 
 struct Opener::Contexts {

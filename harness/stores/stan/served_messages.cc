@@ -10,7 +10,8 @@ namespace {
 
 // Of several for one sequence the one that was written last stays.
 void SortOnce(std::vector<ServedMessage>& messages) {
-  std::ranges::stable_sort(messages, {}, &ServedMessage::sequence);
+  if (!std::ranges::is_sorted(messages, {}, &ServedMessage::sequence))
+    std::ranges::stable_sort(messages, {}, &ServedMessage::sequence);
   size_t kept = 0;
   for (const ServedMessage& message : messages) {
     if (kept > 0 && messages[kept - 1].sequence == message.sequence) --kept;
@@ -70,10 +71,10 @@ void AddCutOff(Source& index, const Checksum& checksum, ServedSlice& slice) {
 }
 
 Result<Message> ReadServed(Source& data, const ServedMessage& message, const Checksum& checksum) {
-  std::string why = "its record is behind the end of the file";
-  const auto record = message.offset < data.size()
-                          ? FrameAt(data, message.offset, Framing::kUntyped, checksum, &why)
-                          : std::nullopt;
+  if (message.offset >= data.size())
+    return Status(Code::kCorrupt, "its record is behind the end of the file");
+  std::string why;
+  const auto record = FrameAt(data, message.offset, Framing::kUntyped, checksum, &why);
   if (!record) return Status(Code::kCorrupt, why);
   if (!record->is_right())
     return Status(Code::kCorrupt, WrongChecksum(record->stored, record->computed));

@@ -1,11 +1,14 @@
 #include "harness/tools/reseal/envelopes.h"
 
-#include <array>
+#include <span>
 #include <utility>
 
-#include "harness/stores/encode.h"
-
 namespace atrest::reseal {
+namespace {
+
+constexpr size_t kNoncePrefixBytes = 4;
+
+}  // namespace
 
 Envelopes::Envelopes(Work& work, stores::Derivation derivation, std::string name)
     : work_(work), derivation_(derivation), name_(std::move(name)) {
@@ -16,26 +19,23 @@ Envelopes::Envelopes(Work& work, stores::Derivation derivation, std::string name
   if (!work.request.key) return;
   new_key_ = derive(*work.request.key);
   new_opener_.emplace(new_key_);
-  std::array<uint8_t, sizeof nonce_prefix_> random{};
-  work.env.entropy.Fill(random);
-  nonce_prefix_ = LoadLe32(random.data());
+  work.env.entropy.Fill(std::span(nonce_).first(kNoncePrefixBytes));
 }
 
-Result<Bytes> Envelopes::Open(uint64_t number, ByteView stored) {
+Result<ByteView> Envelopes::Open(uint64_t number, ByteView stored) {
   const auto cipher = stores::SealedWith(stored);
-  if (!cipher) return Bytes(stored.begin(), stored.end());
+  if (!cipher) return stored;
   for (size_t i = 0; i < openers_.size(); ++i) {
-    const size_t tried = (last_opener_ + i) % openers_.size();
-    auto plain = openers_[tried].Open(stored);
-    if (!plain) continue;
+    const size_t tried = (last_opener_.value_or(0) + i) % openers_.size();
+    if (!openers_[tried].OpenInto(stored, plain_)) continue;
+    if (last_opener_ != tried) work_.summary.opened_by.insert(work_.request.store.keys[tried].name);
     last_opener_ = tried;
     last_cipher_ = *cipher;
-    work_.summary.opened_by.insert(work_.request.store.keys[tried].name);
-    return std::move(*plain);
+    return ByteView(plain_);
   }
   // No command of a Raft log in clear begins like a sealed one.
   const bool is_message = derivation_ == stores::Derivation::kChannel;
-  if (is_message && work_.request.as_stored) return Bytes(stored.begin(), stored.end());
+  if (is_message && work_.request.as_stored) return stored;
   return Status(Code::kInvalid,
                 "none of the given keys decrypts " +
                     std::string(is_message ? "message " : "entry ") + std::to_string(number) +
@@ -44,20 +44,22 @@ Result<Bytes> Envelopes::Open(uint64_t number, ByteView stored) {
                     (is_message ? ". If that message was never encrypted, add --as-stored" : ""));
 }
 
-Bytes Envelopes::Seal(uint64_t number, ByteView plain) const {
+ByteView Envelopes::Seal(uint64_t number, ByteView plain) {
   // Servers leave empty payloads as they are.
-  if (!new_opener_ || plain.empty()) return {plain.begin(), plain.end()};
-  return stores::Sealed(work_.request.cipher.value_or(last_cipher_), new_key_,
-                        stores::Nonce(nonce_prefix_, number), plain);
+  if (!new_opener_ || plain.empty()) return plain;
+  const stores::Cipher cipher = work_.request.cipher.value_or(last_cipher_);
+  if (!sealer_ || sealer_->cipher() != cipher) sealer_.emplace(cipher, new_key_);
+  StoreBe64(nonce_.data() + kNoncePrefixBytes, number);
+  sealer_->SealInto(nonce_, plain, sealed_);
+  return sealed_;
 }
 
-Result<Bytes> Envelopes::OpenWritten(ByteView stored) {
-  if (!new_opener_ || stored.empty()) return Bytes(stored.begin(), stored.end());
+Result<ByteView> Envelopes::OpenWritten(ByteView stored) {
+  if (!new_opener_ || stored.empty()) return stored;
   const auto cipher = stores::SealedWith(stored);
   const bool is_wanted = cipher && cipher == work_.request.cipher.value_or(*cipher);
-  auto plain = is_wanted ? new_opener_->Open(stored) : std::nullopt;
-  if (!plain) return NotAsWritten(name_);
-  return std::move(*plain);
+  if (!is_wanted || !new_opener_->OpenInto(stored, plain_)) return NotAsWritten(name_);
+  return ByteView(plain_);
 }
 
 }  // namespace atrest::reseal

@@ -31,9 +31,16 @@ void NameUnknownFiles(Work& work) {
 }  // namespace
 
 void Digest::Add(ByteView name, ByteView contents) {
-  std::array<uint8_t, sizeof(uint64_t)> size{};
-  StoreLe64(size.data(), name.size());
-  sum_ = stores::Sha256({sum_, size, name, contents});
+  constexpr size_t kPendingBytesMax = 16 << 10;
+  std::array<uint8_t, 2 * sizeof(uint64_t)> sizes{};
+  StoreLe64(sizes.data(), name.size());
+  StoreLe64(sizes.data() + sizeof(uint64_t), contents.size());
+  if (pending_.size() + name.size() + contents.size() < kPendingBytesMax) {
+    for (const ByteView part : {ByteView(sizes), name, contents}) Append(pending_, part);
+    return;
+  }
+  sum_ = stores::Sha256({sum_, pending_, sizes, name, contents});
+  pending_.clear();
 }
 
 Status Damaged(const std::string& file, const std::string& why) {

@@ -64,6 +64,7 @@ class Digest {
 
  private:
   stores::Digest32 sum_{};
+  Bytes pending_;  // Not yet in the sum, because hashing small parts one by one is slow.
 };
 
 Status Damaged(const std::string& file, const std::string& why);

@@ -47,7 +47,11 @@ void SliceWriter::Add(uint64_t sequence, int64_t timestamp_ns, ByteView record) 
   StoreLe32(entry.data() + 24, static_cast<uint32_t>(record.size()));
   StoreLe32(entry.data() + 28, checksum_(ByteView(entry).first(28)));
   Append(index_.buffer, entry);
-  Append(data_.buffer, stores::Framed(record, 0, checksum_));
+  std::array<uint8_t, stores::kFrameHeaderBytes> header{};
+  StoreLe32(header.data(), static_cast<uint32_t>(record.size()));
+  StoreLe32(header.data() + 4, checksum_(record));
+  Append(data_.buffer, header);
+  Append(data_.buffer, record);
   for (Output* output : {&data_, &index_}) {
     if (status_.ok() && output->buffer.size() >= kSliceBufferBytes) status_ = Flush(*output);
   }

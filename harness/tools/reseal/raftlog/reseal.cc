@@ -72,7 +72,7 @@ class RaftLogReseal {
  private:
   Status AddWritten(const std::string& bucket, const stores::BoltPair& pair, Digest& digest) {
     if (const auto command = CommandIn(bucket, pair)) {
-      ATREST_ASSIGN(const Bytes plain, envelopes_.OpenWritten(command->data));
+      ATREST_ASSIGN(const ByteView plain, envelopes_.OpenWritten(command->data));
       digest.Add(HeadOf(pair, *command), plain);
     } else {
       digest.Add(pair.key, pair.value);
@@ -158,9 +158,10 @@ class RaftLogReseal {
     // Two entries of one index would get one nonce.
     if (command->index <= last_index_) return Broken("its entries are out of order");
     last_index_ = command->index;
-    ATREST_ASSIGN(const Bytes plain, envelopes_.Open(command->index, command->data));
+    ATREST_ASSIGN(const ByteView plain, envelopes_.Open(command->index, command->data));
     digest_.Add(HeadOf(pair, *command), plain);
-    entry.value().data = envelopes_.Seal(command->index, plain);
+    const ByteView sealed = envelopes_.Seal(command->index, plain);
+    entry.value().data.assign(sealed.begin(), sealed.end());
     raftlog::EncodeEntry(entry.value(), value);
     return value;
   }

@@ -16,21 +16,28 @@ namespace {
 using stores::ServedMessage;
 
 constexpr unsigned kDataField = 4;
-constexpr size_t kBesideData = 64;  // bytes of a usual record
 
-// RECORD with DATA as its payload; without the field where that is empty.
-Bytes WithData(ByteView record, ByteView data) {
-  Bytes made;
-  made.reserve(data.size() + kBesideData);
+// The fields of a message before and after its payload.
+struct AroundData {
+  ByteView before;
+  ByteView after;
+
+  // Builds the record with DATA as its payload in BUFFER. An empty payload has no field.
+  ByteView With(ByteView data, Bytes& buffer) const {
+    buffer.assign(before.begin(), before.end());
+    if (!data.empty()) stores::AppendBytesField(buffer, kDataField, data);
+    Append(buffer, after);
+    return buffer;
+  }
+};
+
+AroundData SplitAtData(ByteView record) {
   stores::FieldWalk walk(record);
   while (const auto field = walk.Next()) {
-    if (field->number != kDataField) {
-      Append(made, record.subspan(field->begin, field->end - field->begin));
-    } else if (!data.empty()) {
-      stores::AppendBytesField(made, kDataField, data);
-    }
+    if (field->number == kDataField)
+      return {record.first(field->begin), record.subspan(field->end)};
   }
-  return made;
+  return {record, {}};
 }
 
 // PLACES as the slices of the copy have them.
@@ -110,16 +117,18 @@ Status SliceReseal::WritePart(stores::TreeSource& data, Places places, uint64_t 
   rescue::SliceWriter writer(checksum_, work_.out, folder_, number);
   Digest digest;
   RecordCleaner cleaner;
+  Bytes buffer;
   for (const ServedMessage& place : places) {
     const auto message = stores::ReadServed(data, place, checksum_);
     ATREST_TRY(data.status());
     if (!message.ok()) return Damaged(files_.data->path, message.status().message());
-    ATREST_ASSIGN(const Bytes plain,
+    ATREST_ASSIGN(const ByteView plain,
                   envelopes.Open(place.sequence, message.value().data.value_or(ByteView())));
-    const ByteView record = cleaner.Clean(RecordAt(data, place), stores::kMessageSchema);
-    digest.Add(WithData(record, {}), plain);
+    const AroundData fields =
+        SplitAtData(cleaner.Clean(RecordAt(data, place), stores::kMessageSchema));
+    digest.Add(fields.With({}, buffer), plain);
     writer.Add(place.sequence, message.value().timestamp_ns,
-               WithData(record, envelopes.Seal(place.sequence, plain)));
+               fields.With(envelopes.Seal(place.sequence, plain), buffer));
   }
   if (cleaner.has_removed()) NoteCleaned(work_, files_.data->path);
   ATREST_ASSIGN(const auto files, writer.Finish());
@@ -132,10 +141,11 @@ Result<Digest> SliceReseal::ReadBack(SliceEntries files, Envelopes& envelopes) c
   ATREST_ASSIGN(const auto places, PlacesIn(copy, files));
   stores::TreeSource data(copy, *files.data);
   Digest digest;
+  Bytes buffer;
   for (const ServedMessage& place : places) {
     ATREST_ASSIGN(const auto message, stores::ReadServed(data, place, checksum_));
-    ATREST_ASSIGN(const Bytes plain, envelopes.OpenWritten(message.data.value_or(ByteView())));
-    digest.Add(WithData(RecordAt(data, place), {}), plain);
+    ATREST_ASSIGN(const ByteView plain, envelopes.OpenWritten(message.data.value_or(ByteView())));
+    digest.Add(SplitAtData(RecordAt(data, place)).With({}, buffer), plain);
   }
   return digest;
 }
