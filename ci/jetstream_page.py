@@ -121,7 +121,7 @@ def cell(scenario: dict[str, str] | None) -> str:
     if scenario is None or scenario["verdict"] == "skipped":
         return "–"
     if scenario["verdict"] in ("pass", "rejected-as-expected"):
-        return "yes"
+        return "**not always**" if scenario.get("known") else "yes"
     for pattern, outcome in OUTCOMES.items():
         if re.match(pattern, scenario["message"]):
             return f"**{outcome}**"

@@ -120,8 +120,8 @@ def stale_entries(root, scenarios):
 def listed_as_failing(line, name, cited):
     """Whether a line of a known-failure list says that the scenario `name` fails."""
     subject = line.partition(" # ")[0].split()
-    if len(subject) != 2 or line.startswith("#"):
-        return subject == [name]
+    if len(subject) != 2 or line.startswith("#") or subject[1] == "may-pass":
+        return subject in ([name], [name, "may-pass"])
     return subject[0] != "*" and fnmatch.fnmatchcase(name, subject[0]) and subject[1] in cited
 
 

@@ -10,6 +10,7 @@
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/crash_summary.h"
 #include "harness/scenario/verdict/causes.h"
+#include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::report {
 namespace {
@@ -202,6 +203,13 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
   }
   std::vector<std::string> notices = summary.notices;
   for (const std::string& notice : CrashNotices(summary)) notices.push_back(notice);
+  std::vector<std::string> races;
+  for (const verdict::Verdict& verdict : summary.verdicts) {
+    if (verdict::PassedDespiteRace(verdict)) races.push_back(verdict.scenario);
+  }
+  if (!races.empty())
+    notices.push_back("Passed, but counted as a known defect that depends on a race: " +
+                      Join(races) + ".");
   for (const auto& [sentence, count] : MostFrequentFirst(counted))
     notices.push_back("Not checked in " + Counted(count, "scenario") + ": " + sentence);
   return notices;
@@ -219,6 +227,7 @@ std::vector<const verdict::Verdict*> Applicable(const RunSummary& summary) {
 }
 
 std::string VerdictLabel(const verdict::Verdict& verdict) {
+  if (verdict::PassedDespiteRace(verdict)) return "pass (known race)";
   if (!verdict.known.empty()) return "known defect";
   const std::string kind = verdict::NameOf(verdict.kind);
   if (verdict.kind != verdict::Kind::kFail || verdict.suite == verdict::Suite::kConformance)

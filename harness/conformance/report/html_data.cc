@@ -9,6 +9,7 @@
 #include "harness/base/print_json.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/html_detail.h"
+#include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::report {
 namespace {
@@ -36,7 +37,7 @@ class Names {
 };
 
 bool IsAsExpected(const Verdict& verdict) {
-  return verdict.kind == verdict::Kind::kPass || verdict.kind == verdict::Kind::kRejectedAsExpected;
+  return verdict::IsPass(verdict) && !verdict::PassedDespiteRace(verdict);
 }
 
 class Rows {

@@ -11,6 +11,7 @@
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/crash_summary.h"
 #include "harness/conformance/report/explanation.h"
+#include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::report {
 namespace {
@@ -137,6 +138,8 @@ void AddSearches(pugi::xml_node parent, const std::string& label,
 void AddDetail(pugi::xml_node parent, const Verdict& verdict, const RunSummary& summary) {
   AddElement(parent, "p", "title", verdict.title);
   if (!verdict.known.empty()) AddElement(parent, "p", "known", "Known defect: " + verdict.known);
+  if (verdict::PassedDespiteRace(verdict))
+    AddElement(parent, "p", "known", verdict::ShownMessage(verdict));
   if (!verdict.dispute.empty())
     AddElement(parent, "p", "known", "Documentation and server disagree: " + verdict.dispute);
   if (!verdict.message.empty()) AddContrast(parent, verdict, summary);

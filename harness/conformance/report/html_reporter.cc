@@ -14,6 +14,7 @@
 #include "harness/conformance/report/html_detail.h"
 #include "harness/conformance/report/html_scorecard.h"
 #include "harness/scenario/verdict/causes.h"
+#include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::report {
 namespace {
@@ -135,8 +136,11 @@ std::map<std::string, Tally> TalliesOf(const RunSummary& summary, Suite suite) {
     }
     for (const auto& [id, broken] : is_new) ++(broken ? tallies[id].broken : tallies[id].known);
     if (verdict.suite != suite) continue;
-    const bool is_right =
-        verdict.kind == verdict::Kind::kPass || verdict.kind == verdict::Kind::kRejectedAsExpected;
+    if (verdict::PassedDespiteRace(verdict)) {
+      for (const std::string& id : verdict.requirements) ++tallies[id].known;
+      continue;
+    }
+    const bool is_right = verdict::IsPass(verdict);
     const bool is_blamed = verdict.kind == verdict::Kind::kFail && !verdict.requirement.empty();
     for (const std::string& id : verdict.requirements) {
       if (is_blamed && id == verdict.requirement) continue;

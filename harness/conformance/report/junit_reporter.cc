@@ -9,6 +9,7 @@
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/scenario/verdict/causes.h"
+#include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/message_pattern.h"
 
 namespace atrest::report {
@@ -55,7 +56,7 @@ std::string Lines(const std::string& head, const std::vector<std::string>& lines
 
 // The reason and how it came about, for the text of an outcome: GitLab shows nothing else.
 std::string Reason(const verdict::Verdict& verdict) {
-  std::string text = verdict.message + '\n';
+  std::string text = verdict::ShownMessage(verdict) + '\n';
   if (verdict.kind == Kind::kSkipped) return Printable(text, true);
   if (!verdict.requirement.empty())
     text += "requirement " + verdict.requirement + ", says the oracle \"" + verdict.oracle + "\"\n";
@@ -89,7 +90,7 @@ void AddOutcome(pugi::xml_node test, const verdict::Verdict& verdict, Element el
   const bool was_run = element == Element::kSkipped && verdict.kind != Kind::kSkipped;
   node.append_attribute("message") =
       Printable((was_run ? "does not fail the run: " : "") +
-                (VerdictLabel(verdict) + about + ": " + verdict.message))
+                (VerdictLabel(verdict) + about + ": " + verdict::ShownMessage(verdict)))
           .c_str();
   node.append_attribute("type") = verdict::ShownKind(verdict);
   node.text() = Reason(verdict).c_str();

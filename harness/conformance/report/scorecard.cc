@@ -14,6 +14,7 @@
 #include "harness/conformance/suite/known_failures.h"
 #include "harness/scenario/verdict/causes.h"
 #include "harness/scenario/verdict/enum_names.h"
+#include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::report {
 namespace {
@@ -39,7 +40,7 @@ constexpr verdict::Named<DefectCost> kCostHeadings[] = {
 };
 
 bool HasPassed(const Verdict& verdict) {
-  return verdict.kind == Kind::kPass || verdict.kind == Kind::kRejectedAsExpected;
+  return verdict::IsPass(verdict) && !verdict::PassedDespiteRace(verdict);
 }
 
 bool HasFailed(const Verdict& verdict) {
@@ -137,10 +138,10 @@ class Scorer {
     std::optional<size_t> own;
     if (!rules_.rows.empty()) own = CountInRow(verdict);
     if (HasFailed(verdict) || !verdict.known.empty()) {
-      AddViolation(
-          verdict, own,
-          {verdict.suite, verdict.oracle, verdict.requirement, verdict.message, verdict.known},
-          true);
+      AddViolation(verdict, own,
+                   {verdict.suite, verdict.oracle, verdict.requirement,
+                    verdict::ShownMessage(verdict), verdict.known},
+                   true);
     }
     for (const verdict::Finding& finding : verdict.findings) {
       // The comparison with an unencrypted store restates another failure of the same workload.

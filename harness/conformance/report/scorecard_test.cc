@@ -66,6 +66,15 @@ TEST_F(ScorecardTest, ARowHoldsOnlyIfAScenarioHasShownIt) {
   EXPECT_EQ(TextOf("wrong-key"), "FAILS in 1 scenario");
 }
 
+TEST_F(ScorecardTest, APassDespiteAKnownRaceCountsAsTheDefect) {
+  Add("lucky", "D-14", Kind::kPass, "server-defects.md#js-1");
+  EXPECT_EQ(TextOf("wrong-key"), "1 known defect (data loss)");
+  EXPECT_EQ(ScorecardOf(run, rules).counts.passed, 0U);
+  for (const char* format : {"json", "junit", "html", "markdown"})
+    EXPECT_THAT(Rendered(format), HasSubstr("depends on a race: lucky")) << format;
+  EXPECT_THAT(Rendered("junit"), HasSubstr("pass (known race)"));
+}
+
 TEST_F(ScorecardTest, NoRowHoldsOnScenariosThatDoNotTestItsQuestion) {
   Add("crypto/tampering/detect_lookalike_lost", "H-loss-reported");
   Add("crypto/tampering/detect_off", "H-off-noticed");

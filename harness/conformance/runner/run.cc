@@ -186,6 +186,8 @@ bool IsKnownFailure(Verdict verdict, const RunOptions& options) {
 // In any suite, a new failure after a disturbance counts once it has been seen twice.
 Verdict TryUndisturbed(const Scenario& scenario, const Context& context, int patience) {
   constexpr size_t kRepeatsMax = 2;
+  // Test clusters have short Raft timeouts, so a busy machine can spoil several attempts in a row.
+  constexpr size_t kElectionRepeatsMax = 4;
   std::vector<std::string> earlier;
   std::set<std::string> messages;
   for (;;) {
@@ -195,13 +197,15 @@ Verdict TryUndisturbed(const Scenario& scenario, const Context& context, int pat
         verdict.kind == verdict::Kind::kFail || verdict.kind == verdict::Kind::kUndecided;
     const bool is_repeated = !messages.insert(verdict.message).second;
     std::string doubt;
+    size_t repeats_max = kRepeatsMax;
     if (fails && attempt.lost_leader && scenario.suite == verdict::Suite::kCompatibility) {
       doubt = "in an earlier attempt a leader lost its role unasked";
+      repeats_max = kElectionRepeatsMax;
     } else if (fails && !attempt.disturbance.empty() && !is_repeated &&
                !IsKnownFailure(verdict, context.options)) {
       doubt = "an earlier attempt was disturbed (" + attempt.disturbance + ")";
     }
-    if (doubt.empty() || earlier.size() == kRepeatsMax) {
+    if (doubt.empty() || earlier.size() >= repeats_max) {
       verdict.trace.insert(verdict.trace.begin(), earlier.begin(), earlier.end());
       return std::move(verdict);
     }

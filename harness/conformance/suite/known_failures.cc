@@ -8,6 +8,7 @@
 
 #include "harness/base/printable.h"
 #include "harness/conformance/suite/glob.h"
+#include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/message_pattern.h"
 #include "harness/scenario/verdict/own_users.h"
 #include "reference/base/saved_text.h"
@@ -203,9 +204,16 @@ Status KnownFailures::Add(const std::string& subject, const std::string& message
     is_new = entries_.emplace(subject, Entry{message, reason}).second;
   } else if (std::string more; words >> more) {
     return {Code::kInvalid, "an entry for a finding is \"SCENARIOS REQUIREMENT # PATTERN\""};
+  } else if (finding.requirement == kMayPass && subject.find_first_of("*?") != std::string::npos) {
+    return {Code::kInvalid, "a may-pass entry names one scenario, without * or ?"};
   } else {
     is_new = findings_.emplace(finding.Line(), finding).second;
   }
+  const std::string race = finding.scenarios + ' ' + kMayPass + kBetween;
+  const auto next = findings_.lower_bound(race);
+  if (entries_.contains(finding.scenarios) && next != findings_.end() &&
+      next->first.starts_with(race))
+    return {Code::kInvalid, finding.scenarios + " is listed both with and without may-pass"};
   return is_new ? Status() : Status(Code::kInvalid, subject + " is listed twice");
 }
 
@@ -239,6 +247,19 @@ bool KnownFailures::FindingEntry::Matches(const verdict::Verdict& verdict,
   return MatchesGlob(pattern, Listed(finding.message));
 }
 
+bool KnownFailures::FindingEntry::IsRaceOf(const verdict::Verdict& verdict) const {
+  if (requirement != kMayPass || scenarios != verdict.scenario) return false;
+  return verdict::IsPass(verdict) ||
+         (verdict::IsFailure(verdict) && MatchesGlob(pattern, Listed(verdict.message)));
+}
+
+const KnownFailures::FindingEntry* KnownFailures::FindRace(const verdict::Verdict& verdict) const {
+  for (const auto& [line, entry] : findings_) {
+    if (entry.IsRaceOf(verdict)) return &entry;
+  }
+  return nullptr;
+}
+
 const KnownFailures::Entry* KnownFailures::FindFailure(const std::string& scenario,
                                                        const std::string& message) const {
   const auto found = entries_.find(scenario);
@@ -262,8 +283,11 @@ const KnownFailures::FindingEntry* KnownFailures::FindFinding(
 void KnownFailures::Mark(verdict::Verdict& verdict) const {
   const Entry* listed =
       verdict::IsFailure(verdict) ? FindFailure(verdict.scenario, verdict.message) : nullptr;
+  const FindingEntry* race = FindRace(verdict);
   if (listed != nullptr) {
     verdict.known = InOneLine(listed->reason);
+  } else if (race != nullptr) {
+    verdict.known = InOneLine(race->reason);
   } else if (verdict.kind == verdict::Kind::kFail) {
     if (const auto* entry = FindFinding(verdict, OwnFinding(verdict)))
       verdict.known = InOneLine(entry->reason);
@@ -271,7 +295,8 @@ void KnownFailures::Mark(verdict::Verdict& verdict) const {
   for (verdict::Finding& finding : verdict.findings) {
     if (const auto* entry = FindFinding(verdict, finding)) finding.known = InOneLine(entry->reason);
     // It may be a consequence of the listed failure, which the list's author has accepted.
-    if (listed != nullptr) finding.needs_strict = true;
+    if (listed != nullptr || (race != nullptr && verdict::IsFailure(verdict)))
+      finding.needs_strict = true;
   }
 }
 

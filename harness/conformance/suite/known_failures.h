@@ -1,7 +1,8 @@
 // The list of a target's known failures (scenarios/known_failures/TARGET.txt,
-// docs/test-a-server.md). It has two kinds of entry:
+// docs/test-a-server.md). It has three kinds of entry:
 //
 //   ID # MESSAGE                       The scenario must fail with exactly this message.
+//   ID may-pass # PATTERN              Its failure depends on a race, so a pass proves nothing.
 //   SCENARIOS REQUIREMENT # PATTERN    These scenarios may show this finding, but need not.
 //
 // A comment "Suite version: X.Y" above the entries says which suite the list was written for.
@@ -34,6 +35,7 @@ class KnownFailures {
   static constexpr char kUnreviewed[] = "unreviewed";
   static constexpr char kNoSuchScenario[] = ": listed, but there is no such scenario";
   static constexpr char kAnyScenario[] = "*";
+  static constexpr char kMayPass[] = "may-pass";
 
   // HAS_DOCUMENT says whether a path that a reason names is there, below the root of the suite.
   using HasDocument = std::function<bool(const std::string&)>;
@@ -49,6 +51,7 @@ class KnownFailures {
   std::set<std::string> NamedScenarios() const;
 
   // Gives VERDICT, and each of its further findings, the reason of the entry that it matches.
+  // A scenario that may pass gets its reason even if it has passed.
   void Mark(verdict::Verdict& verdict) const;
 
   // A line for everything that is not as the list says. VERDICTS may be those of a part of the
@@ -85,12 +88,14 @@ class KnownFailures {
   };
   struct FindingEntry {
     std::string scenarios;  // a glob pattern
-    std::string requirement;
+    std::string requirement;  // or kMayPass
     std::string pattern;
     std::string reason;
 
     std::string Line() const;
     bool Matches(const verdict::Verdict& verdict, const verdict::Finding& finding) const;
+    // Whether this is a may-pass entry that accepts VERDICT, which may be a failure or a pass.
+    bool IsRaceOf(const verdict::Verdict& verdict) const;
   };
 
   // A message as an entry has it.
@@ -105,6 +110,7 @@ class KnownFailures {
   const Entry* FindFailure(const std::string& scenario, const std::string& message) const;
   const FindingEntry* FindFinding(const verdict::Verdict& verdict,
                                   const verdict::Finding& finding) const;
+  const FindingEntry* FindRace(const verdict::Verdict& verdict) const;
   bool MayPass(const verdict::Verdict& verdict) const;
 
   Origin origin_ = Origin::kUser;

@@ -59,9 +59,30 @@ class KnownFailures::Updater {
     }
   }
 
+  // One run cannot show that a failure is certain. A scenario therefore keeps its may-pass mark, or
+  // takes it from a related list. Returns whether VERDICT is a failure of such a scenario.
+  bool AddRace(const Verdict& verdict) {
+    if (!verdict::IsFailure(verdict) || before_.entries_.contains(verdict.scenario)) return false;
+    for (const KnownFailures* source : sources_) {
+      if (const FindingEntry* race = source->FindRace(verdict)) {
+        list_.findings_[race->Line()] = *race;
+        return true;
+      }
+    }
+    const bool may_pass = std::ranges::any_of(before_.findings_, [&](const auto& item) {
+      return item.second.requirement == kMayPass && item.second.scenarios == verdict.scenario;
+    });
+    if (!may_pass) return false;
+    const FindingEntry entry{verdict.scenario, kMayPass, Listed(verdict.message), kUnreviewed};
+    if (before_.FindFinding(verdict, OwnFinding(verdict)) == nullptr)
+      list_.findings_[entry.Line()] = entry;
+    return true;
+  }
+
   // A failure needs an exact entry if the scenario is about it. What another check or a newer one
   // found is listed as a finding, so that the list also fits a run of an earlier suite version.
   void AddFailure(const Verdict& verdict) {
+    if (AddRace(verdict)) return;
     const bool is_failure = verdict::IsFailure(verdict);
     const bool is_newer = is_failure && verdict.since != verdict::Since::kSuite02;
     const auto old = before_.entries_.find(verdict.scenario);
@@ -158,6 +179,7 @@ std::vector<std::string> KnownFailures::Unseen(const std::vector<Verdict>& verdi
       const auto matches = [&](const verdict::Finding& finding) {
         return item.second.Matches(verdict, finding);
       };
+      if (item.second.IsRaceOf(verdict)) return verdict::IsFailure(verdict);
       return matches(OwnFinding(verdict)) || std::ranges::any_of(verdict.findings, matches);
     };
     if (std::ranges::none_of(verdicts, shows_it)) lines.push_back(item.first);

@@ -173,5 +173,50 @@ TEST(KnownFindingsTest, OnlyNewFailuresDepartFromTheListOfAnotherRelease) {
               ElementsAre("c: fail otherwise than listed: in plaintext"));
 }
 
+constexpr char kRaceList[] = "# Why: x.md\na may-pass # lost *\n";
+
+TEST(KnownRaceTest, AcceptsAPassAndTheListedFailureOnly) {
+  const auto is_known = [](Verdict verdict, Kind kind) {
+    verdict.kind = kind;
+    List(kRaceList).Mark(verdict);
+    EXPECT_EQ(List(kRaceList).Departures({verdict}, {"a", "b"}).empty(),
+              !verdict.known.empty() || !verdict::IsFailure(verdict));
+    return !verdict.known.empty();
+  };
+  EXPECT_TRUE(is_known(Passing("a"), Kind::kPass));
+  EXPECT_TRUE(is_known(Failing("a", "lost 2"), Kind::kFail));
+  EXPECT_TRUE(is_known(Failing("a", "lost 2"), Kind::kCrashed));
+  EXPECT_FALSE(is_known(Failing("a", "other"), Kind::kFail));
+  EXPECT_FALSE(is_known(Failing("b", "lost 2"), Kind::kFail));
+  EXPECT_FALSE(is_known(Passing("a"), Kind::kSkipped));
+  EXPECT_FALSE(is_known(Passing("b"), Kind::kPass));
+}
+
+TEST(KnownRaceTest, APassExcusesNoFurtherFinding) {
+  Verdict verdict = With(Passing("a"), "J-kept", "lost 2");
+  verdict.findings[0].needs_strict = false;
+  List(kRaceList).Mark(verdict);
+  EXPECT_EQ(verdict.findings[0].known, "");
+  EXPECT_FALSE(verdict.findings[0].needs_strict);
+}
+
+TEST(KnownRaceTest, AnUpdateKeepsTheMarkAndTakesItFromARelatedList) {
+  const KnownFailures list = List(kRaceList);
+  EXPECT_EQ(list.Updated({Passing("a")}).Print(), kRaceList);
+  EXPECT_THAT(list.Unseen({Passing("a")}), ElementsAre("a may-pass # lost *"));
+  EXPECT_EQ(list.Updated({Failing("a", "lost 2")}).Print(), kRaceList);
+  EXPECT_THAT(list.Unseen({Failing("a", "lost 2")}), IsEmpty());
+  EXPECT_EQ(list.Updated({Failing("a", "other")}).Print(),
+            std::string(kRaceList) + "\n# unreviewed\na may-pass # other\n");
+  EXPECT_EQ(List("").Updated({Failing("a", "lost 2")}, {list}).Print(), kRaceList);
+  EXPECT_EQ(List("").Updated({Passing("a")}, {list}).Print(), "");
+}
+
+TEST(KnownRaceTest, RefusesAPatternAndAContradiction) {
+  EXPECT_THAT(Read("# x.md\na* may-pass # m\n").status().message(), HasSubstr("one scenario"));
+  for (const char* text : {"# x.md\na # m\na may-pass # m\n", "# x.md\na may-pass # m\na # m\n"})
+    EXPECT_EQ(Read(text).status().message(), "T.txt:3: a is listed both with and without may-pass");
+}
+
 }  // namespace
 }  // namespace atrest::suite

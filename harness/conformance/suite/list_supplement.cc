@@ -59,10 +59,12 @@ bool ListSupplement::Concerns(const verdict::Verdict& verdict) const {
 }
 
 void ListSupplement::Mark(verdict::Verdict& verdict) const {
-  if (!HasNewerFailure(verdict) && !HasNewerFindings(verdict)) return;
+  if (!IsNewer(verdict) && !HasNewerFailure(verdict) && !HasNewerFindings(verdict)) return;
   verdict::Verdict marked = verdict;
   shipped_.Mark(marked);
-  const bool takes_failure = HasNewerFailure(verdict) && verdict.known.empty();
+  // The shipped list also marks a newer scenario that has passed, if its failure depends on a race.
+  const bool takes_failure =
+      (IsNewer(verdict) || HasNewerFailure(verdict)) && verdict.known.empty();
   if (takes_failure) verdict.known = marked.known;
   if (!HasNewerFindings(verdict)) return;
   for (size_t i = 0; i < verdict.findings.size(); ++i) {

@@ -181,7 +181,10 @@ verdict::Outcome ClusterDriver::Elect(size_t node) {
     if (!leader) break;
     if (leader == node) return verdict::Done{};
     const auto has_taken_over = [&] { return Leads(node) && !Leads(*leader); };
-    if (i == 0 && AskToLead(node) && Await(kTakeOverMax, has_taken_over)) continue;
+    if (i == 0 && AskToLead(node)) {
+      if (Await(kTakeOverMax, has_taken_over)) continue;
+      NoteDisturbance("node " + NameOf(node) + " did not take over, so the leader was restarted");
+    }
     StepDown(*leader);
   }
   return verdict::Undecided{"node " + NameOf(node) + " does not come to lead"};

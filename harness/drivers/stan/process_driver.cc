@@ -126,7 +126,10 @@ Result<verdict::Observation> ProcessDriver::Read(const scenario::Read& read) {
 
 Result<verdict::Observation> ProcessDriver::Act(const scenario::ClientStep& step) {
   if (node_.WasInterrupted()) return Seen(OutcomeOfNobody(step));
+  const auto began = TimerLag::Clock::now();
   auto answer = clients_.Act(step);
+  lag_.NoteClientStep(began, TimerLag::Clock::now());
+  if (lag_.is_late()) disturbance_ = "the steps were too slow for the server's timers";
   return Seen(std::move(answer.outcome), answer.trouble);
 }
 
@@ -167,6 +170,7 @@ Result<verdict::Observation> ProcessDriver::Kill() { return Cut(node_.Kill()); }
 Result<verdict::Observation> ProcessDriver::Wait(const scenario::Wait& wait) {
   const milliseconds time(wait.ms);
   if (target_.control.empty()) {
+    lag_.NoteWait(time);
     std::this_thread::sleep_for(time);
     return Seen(verdict::Done{});
   }

@@ -16,6 +16,7 @@
 
 #include "harness/drivers/database/target_store.h"
 #include "harness/drivers/server/lone_server.h"
+#include "harness/drivers/stan/timer_lag.h"
 #include "harness/drivers/stan/wire_clients.h"
 
 namespace atrest::driver {
@@ -63,6 +64,7 @@ class ProcessDriver : public LoneServer {
   std::unique_ptr<SqlStore> sql_;  // It is null unless the target has an SQL store.
   WireClients clients_;
   std::string disturbance_;
+  TimerLag lag_;
   Node node_;  // goes before the clients, which a server then need not see off
 };
 
