@@ -146,7 +146,7 @@ class Checks {
         (is_of_stream && Shows<verdict::Answered>(action_)) ||
         Is<Connect, Disconnect, Subscribe, CloseSubscription, Unsubscribe>(action_);
     May(publishes, "published", e.published, kFlag);
-    May(answers || publishes, "answer", e.answer, kText);
+    May(answers || publishes || Is<Read>(action_), "answer", e.answer, kText);
     May(Is<Receive, Fetch, MqttReceive>(action_), "redelivered", e.redelivered,
         kListOf<uint64_t, kNumber>);
     May(Shows<verdict::Reply>(action_), "reply", e.reply, kBytes);

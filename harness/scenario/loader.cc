@@ -67,6 +67,8 @@ Cluster ParseCluster(JsonCursor cursor, const Scenario& scenario) {
       cursor.Fail("this cluster needs \"" + name + "\"");
   };
   need("nodes");
+  if (const auto partitions = cursor.Find("partitions")) cluster.partitions = partitions->Bool();
+  if (cluster.partitions) need("partitioning");
   if (cluster.snapshot_entries || cluster.trailing_entries) need("snapshots");
   cursor.Finish();
   return cluster;

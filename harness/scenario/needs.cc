@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/partition.h"
 #include "harness/scenario/settings.h"
 #include "harness/scenario/sql.h"
 
@@ -26,7 +27,7 @@ const std::vector<std::string>& Capabilities() {
       "file",      "memory", "kill",      "format:stan-file-1", "client",  "raw",
       "program",   "clock",  "interrupt", "explicit_empty",     "cluster", "nodes",
       "snapshots", "power",  "jetstream", "older_server",       kNeedsSql, kPostgres,
-      kMysql,      kNeedsNodeFaults};
+      kMysql,      kNeedsNodeFaults, kNeedsPartitioning};
   return names;
 }
 

@@ -27,6 +27,7 @@ Json ClusterJson(const Cluster& cluster) {
   Json json = {{"nodes", cluster.nodes}};
   if (cluster.snapshot_entries) json["snapshot_entries"] = *cluster.snapshot_entries;
   if (cluster.trailing_entries) json["trailing_entries"] = *cluster.trailing_entries;
+  if (cluster.partitions) json["partitions"] = true;
   return json;
 }
 

@@ -321,6 +321,7 @@ struct Cluster {
   // What no option of the real server sets; needs the capability "snapshots".
   std::optional<uint64_t> snapshot_entries;  // after so many a node takes a snapshot
   std::optional<uint64_t> trailing_entries;  // so many stay in the log behind it
+  bool partitions = false;  // The nodes are partitions on one NATS server, and replicate nothing.
 };
 
 // The expectations beside those of the model, each on one labelled step.

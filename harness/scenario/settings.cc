@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "harness/scenario/needs.h"
+#include "harness/scenario/partition.h"
 #include "harness/scenario/sql.h"
 
 namespace atrest::scenario {
@@ -40,6 +41,7 @@ constexpr Setting kSettings[] = {
     {"channels", kChannels, kProgram, false, false, &Settings::channels},
     {"arguments", kArguments, kProgram, false, false, &Settings::arguments},
     {"config", kTextWithKeys, kProgram, false, false, &Settings::config},
+    {"partition", kText, kNeedsPartitioning, false, false, &Settings::partition},
     {"cluster_sync", kSwitch, kNodes, false, false, &Settings::cluster_sync},
     {"cluster_peers", kSwitch, kNodes, false, false, &Settings::cluster_peers},
     {"sql_no_caching", kSwitch, kNeedsSql, true, false, &Settings::sql_no_caching},

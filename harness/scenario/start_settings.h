@@ -53,6 +53,7 @@ struct Settings {
   // the bytes of a key in both, so that reports can print them.
   std::vector<std::string> arguments;
   std::optional<std::string> config;
+  std::optional<std::string> partition;  // See partition.h.
   // What only a node of a cluster has; needs the capability "nodes".
   std::optional<bool> cluster_sync;
   std::optional<bool> cluster_peers;  // false: it names no peers, and joins where it has no log

@@ -90,10 +90,11 @@ void ServerCommands::ConfigureStanNode(const std::string& node,
                                                    {"nats_port", "{cluster_port}"}});
     settings.arguments.insert(settings.arguments.begin(), filled.begin(), filled.end());
   };
+  if (!settings.cluster_id) settings.cluster_id = driver::kClusterOfNodes;
+  if (failure_.cluster && failure_.cluster->partitions) return add(cluster.partition);
   if (settings.cluster_sync.value_or(false)) add(cluster.sync);
   if (settings.cluster_peers.value_or(true)) add(nodes.size() == 1 ? cluster.alone : cluster.peers);
   add(cluster.arguments);
-  if (!settings.cluster_id) settings.cluster_id = driver::kClusterOfNodes;
   if (!settings.config && settings.channels.empty() && !cluster.config.empty())
     settings.config = cluster.config;
 }

@@ -46,6 +46,7 @@ bool ClusterDriver::HaveCaughtUp(const Numbers& nodes) {
 }
 
 void ClusterDriver::AwaitRest(Duration bound) {
+  if (has_partitions()) return;
   const auto are_at_rest = [this] { return HaveCaughtUp(Which(/*are_up=*/true)); };
   if (!HasMajority()) {
     (void)Await(alone_, are_at_rest);
@@ -82,6 +83,7 @@ bool ClusterDriver::HaveSnapshots(const Numbers& nodes) {
 
 Result<std::vector<std::string>> ClusterDriver::NodesOf(const std::string& role) {
   const bool is_of_leader = role == "leader" || role == "follower" || role == "other";
+  if (is_of_leader && has_partitions()) return Status(Code::kInvalid, "partitions have no leader");
   if (is_of_leader) (void)Await(kElectionMax, [this] { return Leader().has_value(); });
   std::vector<std::string> names;
   for (size_t node = 0; node < size(); ++node) {

@@ -113,9 +113,11 @@ class ClusterDriver : public Driver {
   virtual verdict::Observation Seen(verdict::Outcome outcome) = 0;
 
   std::optional<size_t> Leader();
+  bool has_partitions() const { return cluster_.partitions; }
   bool HasMajority();
   // Until somebody leads, if somebody can.
   void AwaitLeader() {
+    if (has_partitions()) return;
     if (HasMajority()) (void)Await(kElectionMax, [this] { return Leader().has_value(); });
   }
   // Until all nodes that run have applied what one of them leads with, if there can be one and they

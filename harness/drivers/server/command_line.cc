@@ -4,6 +4,7 @@
 
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/target_security.h"
+#include "harness/scenario/partition.h"
 #include "harness/scenario/settings.h"
 #include "reference/base/assign.h"
 
@@ -46,9 +47,13 @@ class CommandLine {
   std::string missing_;
 };
 
-// The configuration file's section with the limits of channels.
-std::string ConfigOf(const std::map<std::string, scenario::ChannelLimits>& channels) {
-  std::string text = "streaming: {\n store_limits: {\n  channels: {\n";
+// The configuration file's section with the limits of channels, and with the partition.
+std::string ConfigOf(const scenario::Settings& settings) {
+  std::map<std::string, scenario::ChannelLimits> channels = settings.channels;
+  for (const std::string& pattern : scenario::PatternsOfPartition(settings.partition.value_or("")))
+    channels.try_emplace(pattern);
+  std::string text = settings.partition ? "streaming: {\n partitioning: true\n" : "streaming: {\n";
+  text += " store_limits: {\n  channels: {\n";
   for (const auto& [name, limits] : channels) {
     text += "   \"" + name + "\": {";
     for (const scenario::Limit& limit : scenario::AllLimits()) {
@@ -64,15 +69,17 @@ std::string ConfigOf(const std::map<std::string, scenario::ChannelLimits>& chann
 
 Status AddConfig(const scenario::Settings& settings, const Keys& keys, StartCommand& command,
                  CommandLine& line, const TargetFile& target) {
-  if (!settings.config && settings.channels.empty() && SecurityOf(target).config.empty())
-    return Status();
+  const bool lists_channels = !settings.channels.empty() || settings.partition;
+  if (!settings.config && !lists_channels && SecurityOf(target).config.empty()) return Status();
+  if (settings.partition && (settings.config || !settings.channels.empty()))
+    return Status(Code::kInvalid, "partition cannot be combined with config or channels");
   if (settings.config && !settings.channels.empty())
     return Status(Code::kInvalid, "limits of channels beside a configuration: write them there");
   if (target.config.empty())
     return Status(Code::kUnsupported, "the target takes no configuration file");
   command.configuration =
-      SecuredConfig(target, settings.channels.empty() ? WithKeys(settings.config.value_or(""), keys)
-                                                      : ConfigOf(settings.channels));
+      SecuredConfig(target, lists_channels ? ConfigOf(settings)
+                                           : WithKeys(settings.config.value_or(""), keys));
   line.Add(target.config);
   return Status();
 }

@@ -61,6 +61,7 @@ ClusterFile TakenCluster(JsonCursor cursor) {
   cluster.alone = TextsIn(cursor, "alone");
   cluster.sync = TextsIn(cursor, "sync");
   cluster.snapshots = TextsIn(cursor, "snapshots");
+  cluster.partition = TextsIn(cursor, "partition");
   cluster.ready_line = TextIn(cursor, "ready_line");
   cluster.config = TextIn(cursor, "config");
   cluster.leads = TextIn(cursor, "leads");

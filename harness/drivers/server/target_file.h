@@ -26,6 +26,7 @@ struct ClusterFile {
   // Likewise, to one that is to take snapshots early: when {entries} have come since the last one,
   // of which {trailing} stay in the log.
   std::vector<std::string> snapshots;
+  std::vector<std::string> partition;  // All that a partition is given besides, with {nats_port}.
   std::string ready_line;  // as the target's, of a node; "" for the same
   std::string config;      // the contents of its configuration file, where a scenario has none
   std::string leads;       // found in a node's log line when it has come to lead

@@ -105,6 +105,8 @@ TargetInfo ProcessClusterDriver::Info() const {
 }
 
 Status ProcessClusterDriver::Make(const scenario::Cluster& cluster) {
+  if (cluster.partitions && target_.cluster->partition.empty())
+    return {Code::kUnsupported, "the target file does not say how to start a partition"};
   ATREST_TRY(StartNats());
   for (size_t node = 0; node < cluster.nodes; ++node) members_.push_back(MakeNode(node, cluster));
   for (const auto& member : members_) {
@@ -155,6 +157,11 @@ std::unique_ptr<ServerNodes::Member> ProcessClusterDriver::MakeNode(
       {"nats_port", std::to_string(nats_port_.number())},
       {"entries", std::to_string(cluster.snapshot_entries.value_or(kSnapshotEntries))},
       {"trailing", std::to_string(cluster.trailing_entries.value_or(kTrailingEntries))}};
+  if (cluster.partitions) {
+    own.arguments = own.partition;
+    own.peers = own.alone = {};
+    own.ready_line = own.config = "";
+  }
   if (cluster.nodes == 1) own.peers = own.alone;
   if (cluster.snapshot_entries || cluster.trailing_entries)
     own.arguments.insert(own.arguments.end(), own.snapshots.begin(), own.snapshots.end());
@@ -165,8 +172,9 @@ std::unique_ptr<ServerNodes::Member> ProcessClusterDriver::MakeNode(
   if (!own.ready_line.empty()) member->target.ready_line = own.ready_line;
   member->target.control.clear();  // its clock is of one server
   Place place{directory + "/store", member->scratch, seed_ + kSeedStep * node};
-  place.uncounted = WireClients::kBarrierChannel;
-  place.keeps_uncounted = true;  // logs and snapshots speak of it, and nodes would want it back
+  place.uncounted = BarrierOf(node);
+  // Raft logs and snapshots refer to the barrier channel, so nodes would want it back.
+  place.keeps_uncounted = !cluster.partitions;
   place.counted = {directory, "store/" + place.uncounted};
   place.patience = patience_;
   member->node = std::make_unique<Node>(member->target, std::move(place), ServerProcess::Start);
@@ -235,11 +243,14 @@ bool ProcessClusterDriver::AskToLead(size_t node) {
 
 Status ProcessClusterDriver::Begin(const Numbers& nodes, const scenario::Settings& settings,
                                    const std::map<std::string, std::string>& keys) {
+  if (settings.partition && !has_partitions())
+    return {Code::kUnsupported, "a node of a Raft cluster cannot be a partition"};
+  if (has_partitions()) clients_.RenewOwn();
   given_up_.clear();
   for (const size_t node : nodes) {
     Member& member = *members_[node];
     const ClusterFile& cluster = *member.target.cluster;
-    member.settings = settings;
+    member.settings = WireClients::WithBarrier(settings, BarrierOf(node));
     member.settings.cluster_id = kClusterOfNodes;
     if (!settings.config && settings.channels.empty() && !cluster.config.empty())
       member.settings.config = cluster.config;
@@ -279,8 +290,23 @@ Status ProcessClusterDriver::ChangeRows(const std::string& node, const scenario:
 
 // Clients
 
+std::string ProcessClusterDriver::BarrierOf(size_t node) const {
+  return WireClients::kBarrierChannel + (has_partitions() ? "." + NameOf(node) : "");
+}
+
+void ProcessClusterDriver::PrepareClients() {
+  AwaitLeader();
+  std::vector<WireClients::Partition> running;
+  for (size_t node = 0; node < size(); ++node) {
+    const auto& channels = members_[node]->settings.partition;
+    if (channels && IsUp(node)) running.push_back({*channels, BarrierOf(node)});
+  }
+  clients_.SetPartitions(std::move(running));
+}
+
 verdict::Observation ProcessClusterDriver::AtRest(WireClients::Answer answer) {
-  clients_.DisconnectOwn();  // so that no node waits for it while others are stopped
+  // No node of a Raft cluster must wait for our client while others are stopped.
+  if (!has_partitions()) clients_.DisconnectOwn();
   AwaitRest(kRestMax);
   if (IsSlowAnswer(answer.trouble)) return Seen(NoAnswerWithin(target_.answer_max * patience_));
   if (!answer.trouble.ok()) return Seen(verdict::Undecided{answer.trouble.message()});
@@ -290,7 +316,7 @@ verdict::Observation ProcessClusterDriver::AtRest(WireClients::Answer answer) {
 
 Result<verdict::Observation> ProcessClusterDriver::Publish(const scenario::Publish& publish) {
   // That no answer comes is what a client sees of a cluster where nobody leads.
-  AwaitLeader();
+  PrepareClients();
   auto answer = clients_.Publish(publish);
   const auto* published = std::get_if<verdict::Published>(&answer.outcome);
   if (published != nullptr && published->acked > 0) channels_.insert(publish.channel);
@@ -299,12 +325,12 @@ Result<verdict::Observation> ProcessClusterDriver::Publish(const scenario::Publi
 }
 
 Result<verdict::Observation> ProcessClusterDriver::Read(const scenario::Read& read) {
-  AwaitLeader();
+  PrepareClients();
   return AtRest(clients_.Read(read, /*may_fail=*/true));
 }
 
 Result<verdict::Observation> ProcessClusterDriver::Act(const scenario::ClientStep& step) {
-  AwaitLeader();
+  PrepareClients();
   verdict::Observation seen = AtRest(clients_.Act(step));
   const auto* made = std::get_if<scenario::Subscribe>(&step);
   const auto* answered = std::get_if<verdict::Answered>(&seen.outcome);

@@ -72,6 +72,9 @@ class ProcessClusterDriver : public ServerNodes {
   // How far each channel of a node's store has got, in a unit that all nodes share.
   std::map<std::string, uint64_t> StoredIn(size_t node);
   Status StartNats();
+  // Waits for a leader, or tells the clients which partitions run.
+  void PrepareClients();
+  std::string BarrierOf(size_t node) const;
   std::unique_ptr<Member> MakeNode(size_t node, const scenario::Cluster& cluster);
   // What a client's step came to, when the cluster is at rest again.
   verdict::Observation AtRest(WireClients::Answer answer);

@@ -96,8 +96,10 @@ Result<verdict::Observation> ProcessDriver::Start(const scenario::Settings& sett
     node_.UseDatabase(std::move(source));
     node_.set_has_lost_database(sql_->is_away());
   }
-  auto seen = node_.Start(settings, keys);
+  auto seen = node_.Start(WireClients::WithBarrier(settings, WireClients::kBarrierChannel), keys);
   if (!seen.ok() || !node_.runs()) return seen;
+  if (settings.partition)
+    clients_.SetPartitions({{*settings.partition, WireClients::kBarrierChannel}});
   clients_.Meet({node_.server().port(), settings.cluster_id.value_or(kClusterId),
                  node_.server().host(), target_.answer_max},
                 node_.control());

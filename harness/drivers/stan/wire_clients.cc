@@ -16,7 +16,6 @@ using std::chrono::milliseconds;
 using verdict::Answered;
 using verdict::Outcome;
 
-constexpr char kOwnClient[] = "atrest";
 constexpr char kReadSubscription[] = "(read)";
 constexpr char kBarrierSubscription[] = "(barrier)";
 constexpr uint64_t kReadInFlight = 1024;
@@ -62,6 +61,7 @@ void WireClients::Forget() {
   subscriptions_.clear();
   clients_.clear();
   own_.reset();
+  partitions_.clear();
   control_ = nullptr;
 }
 
@@ -72,7 +72,7 @@ void WireClients::DisconnectOwn() {
 
 Result<StanClient*> WireClients::OwnClient() {
   if (!own_) {
-    auto client = StanClient::Connect(address_, kOwnClient);
+    auto client = StanClient::Connect(address_, OwnName());
     if (!client.ok()) return client.status();
     own_ = std::move(client).value();
   }
@@ -86,6 +86,7 @@ StanClient* WireClients::ClientNamed(const std::string& name) {
 
 Status WireClients::PublishOne(StanClient& client, const scenario::Publish& publish,
                                const std::string& payload) {
+  ATREST_TRY(RequireAnswer(publish.channel, /*is_publish=*/true));
   const bool is_explicit = publish.explicit_empty && payload.empty();
   return is_explicit ? PublishExplicitly(publish) : client.Publish(publish.channel, payload);
 }
@@ -93,7 +94,7 @@ Status WireClients::PublishOne(StanClient& client, const scenario::Publish& publ
 // With a data field that is there and empty: a message that no library makes.
 Status WireClients::PublishExplicitly(const scenario::Publish& publish) {
   const std::string id = "explicit-" + std::to_string(++explicit_publishes_);
-  const std::string client = publish.client.empty() ? kOwnClient : publish.client;
+  const std::string client = publish.client.empty() ? OwnName() : publish.client;
   auto nats = RawNats::Open(address_.port, address_.host);
   if (!nats.ok()) return nats.status();
   const auto reply =
@@ -145,8 +146,11 @@ WireClients::Answer WireClients::Read(const scenario::Read& read, bool may_fail)
   const auto own = OwnClient();
   if (!own.ok() && may_fail) return {verdict::Read{{}, own.status().message()}};
   if (!own.ok()) return {seen, own.status()};
-  const Status done = read.max == UINT64_MAX ? ReadAll(*own.value(), read, seen)
-                                             : ReadSome(*own.value(), read, seen);
+  Status done = RequireAnswer(read.channel, /*is_publish=*/false);
+  if (done.ok()) {
+    done = read.max == UINT64_MAX ? ReadAll(*own.value(), read, seen)
+                                  : ReadSome(*own.value(), read, seen);
+  }
   if (own.value()->Has(kReadSubscription)) {
     const Status closed = own.value()->Close(kReadSubscription);
     const bool may_refuse = may_fail && IsRefusal(closed);
@@ -198,21 +202,23 @@ Status WireClients::Settle() {
   ATREST_TRY(EchoAll());
   if (control_) {
     ATREST_TRY(control_->Barrier());
+  } else if (partitions_.empty()) {
+    ATREST_TRY(SettleBySubscription(kBarrierChannel));
   } else {
-    ATREST_TRY(SettleBySubscription());
+    for (const Partition& it : partitions_) ATREST_TRY(SettleBySubscription(it.barrier));
   }
   return EchoAll();
 }
 
-Status WireClients::SettleBySubscription() {
+Status WireClients::SettleBySubscription(const std::string& channel) {
   const auto own = OwnClient();
   if (!own.ok()) return own.status();
   StanClient& client = *own.value();
   Subscribe subscribe;
   subscribe.name = kBarrierSubscription;
-  subscribe.channel = kBarrierChannel;
+  subscribe.channel = channel;
   subscribe.from = Subscribe::From::kLast;
-  Status status = client.Publish(kBarrierChannel, "barrier");
+  Status status = client.Publish(channel, "barrier");
   if (status.ok()) status = client.Subscribe(subscribe);
   if (!status.ok()) {
     if (!IsRefusal(status)) return status;
@@ -263,7 +269,8 @@ Result<Outcome> WireClients::Perform(const scenario::Vanish& step) {
 Result<Outcome> WireClients::Perform(const scenario::Subscribe& step) {
   StanClient* const client = ClientNamed(step.client);
   if (client == nullptr || subscriptions_.contains(step.name)) return Outcome(Answered{kNotThere});
-  const Status subscribed = client->Subscribe(step);
+  Status subscribed = RequireAnswer(step.channel, /*is_publish=*/false);
+  if (subscribed.ok()) subscribed = client->Subscribe(step);
   if (subscribed.ok()) {
     subscriptions_[step.name] = {client, step.max_in_flight, step.manual_acks, !step.queue.empty()};
     ATREST_TRY(Settle());

@@ -64,7 +64,22 @@ class WireClients {
   // Returns when nothing more comes.
   Status Settle();
 
+  // Each partition must own a barrier channel, which WithBarrier adds to its settings.
+  struct Partition {
+    std::string channels;
+    std::string barrier;
+  };
+  static scenario::Settings WithBarrier(scenario::Settings settings, const std::string& barrier);
+  // The partitions that run now; none for a server without partitioning.
+  void SetPartitions(std::vector<Partition> partitions);
+  // Our own client connects again, so that a new partition knows it. It takes a new ID, because one
+  // partition may still be closing the old connection when another has answered.
+  void RenewOwn();
+
  private:
+  std::string OwnName() const { return "atrest" + own_suffix_; }
+  // kInvalid if no partition owns CHANNEL and a request for it is indeed ignored.
+  Status RequireAnswer(const std::string& channel, bool is_publish);
   Result<StanClient*> OwnClient();
   StanClient* ClientNamed(const std::string& name);
   Status PublishOne(StanClient& client, const scenario::Publish& publish,
@@ -75,7 +90,7 @@ class WireClients {
   // Whether a subscription does that acks without being told; IN_GROUP: one of a queue group.
   bool AcksByItself(bool in_group) const;
   void SettleAcks();
-  Status SettleBySubscription();
+  Status SettleBySubscription(const std::string& channel);
   Status EchoAll();
 
   Status ReadAll(StanClient& client, const scenario::Read& read, verdict::Read& seen);
@@ -98,6 +113,9 @@ class WireClients {
   const int patience_;
   StanClient::Address address_;
   ControlChannel* control_ = nullptr;
+  std::vector<Partition> partitions_;
+  uint64_t renewals_ = 0;
+  std::string own_suffix_;
   uint64_t explicit_publishes_ = 0;
   std::unique_ptr<StanClient> own_;
   std::map<std::string, std::unique_ptr<StanClient>> clients_;

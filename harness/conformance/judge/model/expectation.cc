@@ -394,6 +394,7 @@ std::vector<Finding> Judge(const scenario::Expectation& expectation, const scena
     }
     if (expectation.answer) JudgeAnswer(*expectation.answer, {published->error}, judgement);
   } else if (const auto* read = std::get_if<verdict::Read>(&seen.outcome)) {
+    if (expectation.answer) JudgeAnswer(*expectation.answer, {read->error}, judgement);
     if (expectation.receives) JudgeReceives(*expectation.receives, *read, past.history, judgement);
     if (expectation.redelivered) JudgeRedelivered(*expectation.redelivered, *read, judgement);
     if (expectation.tampering_detected) {

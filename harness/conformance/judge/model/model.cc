@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/partition.h"
 #include "harness/scenario/sql.h"
 
 namespace atrest::oracle {
@@ -212,12 +213,13 @@ void Model::Follow(const scenario::Start& start, const verdict::Started& started
   mode_ = ModeOf(start.settings);
   is_interrupted_ = is_interrupted_ || is_database_away_;
   history_ = start.settings.store == "memory" ? &in_memory_ : &on_disk_;
+  partition_ = start.settings.partition;
   max_messages_ = start.settings.max_messages;
   other_limits_ = start.settings.max_bytes || start.settings.max_age_ms ||
                   start.settings.max_inactivity_ms || !start.settings.channels.empty();
   may_refuse_ = start.settings.max_channels || start.settings.max_subscriptions ||
                 !start.settings.channels.empty() || !start.settings.arguments.empty() ||
-                start.settings.truncate_bad_eof.value_or(false);
+                start.settings.truncate_bad_eof.value_or(false) || partition_ == "";
   for (auto& [channel, messages] : *history_) Limit(channel, messages);
   is_of_others_ = !FollowMaking(start.settings);
   const bool may_refuse =
@@ -259,6 +261,11 @@ void Model::Follow(const scenario::ClientStep& step, const verdict::Observation&
 
 void Model::Follow(const scenario::Publish& publish, const verdict::Published& published,
                    Findings& findings) {
+  if (!scenario::OwnsChannel(partition_, publish.channel)) {
+    if (published.acked == 0) return;
+    findings.push_back({"model", "K-partition-channels", Level::kMust,
+                        publish.channel + " is outside the partition, but a message was acked"});
+  }
   Messages& messages = (*history_)[publish.channel];
   const bool failed = published.acked < publish.payloads.size();
   const bool is_kept = history_ == &on_disk_;

@@ -146,6 +146,7 @@ class Model {
   Mode mode_;
   std::optional<uint64_t> max_messages_;
   bool other_limits_ = false;
+  std::optional<std::string> partition_;
   bool may_refuse_ = false;  // channels, subscriptions, or a start with arguments of any kind
   std::optional<Making> making_;
   bool is_of_others_ = false;            // the store was not made for the settings of this start

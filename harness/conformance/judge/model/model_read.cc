@@ -1,6 +1,7 @@
 #include <set>
 
 #include "harness/conformance/judge/model/model.h"
+#include "harness/scenario/partition.h"
 
 namespace atrest::oracle {
 namespace {
@@ -16,6 +17,11 @@ std::string Where(const std::string& channel, uint64_t sequence) {
 void Model::JudgeRead(const scenario::Read& read, const verdict::Read& seen,
                       Findings& findings) const {
   if (!IsJudged(read.channel)) return;
+  if (!scenario::OwnsChannel(partition_, read.channel)) {
+    if (!seen.error.empty()) return;
+    findings.push_back({"model", "K-partition-channels", Level::kMust,
+                        read.channel + " is outside the partition, but it was served"});
+  }
   const bool may_refuse = may_refuse_ || is_interrupted_;
   if (!seen.error.empty() && !may_refuse && !SomethingCannotBeRead()) {
     findings.push_back({"model", "", Level::kMust,

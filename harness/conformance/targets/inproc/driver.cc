@@ -4,6 +4,7 @@
 
 #include "harness/base/version.h"
 #include "harness/conformance/targets/inproc/settings.h"
+#include "harness/scenario/partition.h"
 #include "reference/store/crypto_store.h"
 #include "reference/store/file_store.h"
 #include "reference/store/memory_store.h"
@@ -60,7 +61,8 @@ InprocDriver::~InprocDriver() {
 TargetInfo InprocDriver::Info() const {
   return {options_.name,
           std::string(suite::kVersion) + kModel,
-          {"file", "memory", "kill", "format:stan-file-1", "interrupt", "explicit_empty"},
+          {"file", "memory", "kill", "format:stan-file-1", "interrupt", "explicit_empty",
+           scenario::kNeedsPartitioning},
           options_.is_reference && !options_.never_encrypt && options_.fault == Fault::kNone};
 }
 
@@ -106,6 +108,8 @@ Result<verdict::Observation> InprocDriver::Start(const scenario::Settings& setti
   const fault::Scope scope(options_.fault);
   auto opened = OpenStore(settings, keys);
   Status status = opened.status();
+  partition_ = settings.partition;
+  if (status.ok() && partition_ == "") status = {Code::kInvalid, "stan: no configured channel"};
   if (status.ok()) {
     store_ = std::move(opened).value();
     status = Recover(settings.cluster_id.value_or("test-cluster"));
@@ -119,6 +123,8 @@ Result<verdict::Observation> InprocDriver::Start(const scenario::Settings& setti
 }
 
 Result<store::Channel*> InprocDriver::ChannelNamed(const std::string& name) {
+  if (!scenario::OwnsChannel(partition_, name))
+    return Status(Code::kInvalid, scenario::kNoPartitionAnswers);
   if (store::Channel* channel = store_->FindChannel(name)) return channel;
   return store_->CreateChannel(name);
 }

@@ -82,6 +82,7 @@ class InprocDriver : public Driver {
   LogBuffer log_;
   store::Store* unsealed_ = nullptr;  // what store_ seals for; null where it does not
   std::set<std::string> recovered_;
+  std::optional<std::string> partition_;
   std::unique_ptr<store::Store> store_;  // null while stopped, and once interrupted
 };
 

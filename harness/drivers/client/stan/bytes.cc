@@ -53,6 +53,18 @@ std::string ExplicitlyEmpty(std::string_view client, std::string_view id,
   return bytes;
 }
 
+std::string NewOnlySubscription(std::string_view client, std::string_view channel,
+                                std::string_view inbox) {
+  constexpr char kChannel = 0x12;
+  constexpr char kInbox = 0x22;
+  constexpr char kOneInFlightFor30Seconds[] = "\x28\x01\x30\x1e";
+  std::string bytes;
+  Append(bytes, kClientId, client);
+  Append(bytes, kChannel, channel);
+  Append(bytes, kInbox, inbox);
+  return bytes + kOneInFlightFor30Seconds;
+}
+
 std::optional<std::string> ErrorOfAck(std::string_view bytes) {
   bool has_id = false;
   std::string error;
