@@ -26,7 +26,8 @@ LAUNCHER = r"harness/drivers/process/launcher\.cc"
 # (what is included, the files that may, why)
 LIBRARIES = [
     (r"botan/", r"reference/(crypto|tls)/.*", "Botan stays in reference/crypto and reference/tls"),
-    (r"openssl/", r"harness/stores/.*|harness/drivers/client/(nkey|transport)\.cc",
+    (r"openssl/",
+     r"harness/stores/.*|harness/drivers/client/(certificate_files|nkey|transport)\.cc",
      "OpenSSL serves the store readers and the client's logins, and nothing that is judged"),
     (r"highwayhash/", r"harness/stores/jetstream/.*",
      "HighwayHash stays in harness/stores/jetstream"),

@@ -70,6 +70,8 @@ atrest_python_test(sql_tools SCRIPT harness/cli/sql_tools_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-database>")
 atrest_python_test(audit_stan SCRIPT harness/cli/audit_stan_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-database>")
+atrest_python_test(secured_plans SCRIPT harness/cli/secured_plans_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(rehearse_program SCRIPT harness/cli/rehearse_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(operator_mode SCRIPT harness/cli/operator_mode_test.py

@@ -35,7 +35,7 @@ atrest_begin_union(harness_tools)
 atrest_add_folders(tools/common tools/common/dry_run tools/analysis tools/analysis/stan
                    tools/analysis/sql tools/inspect/diagnosis tools/export tools/rescue tools/reseal
                    tools/rehearse tools/move tools/backup tools/restore)
-atrest_add_folders(tools/analysis/jetstream/config
+atrest_add_folders(tools/analysis/jetstream/config tools/analysis/stan/access
                    tools/analysis/jetstream tools/copies/jetstream)
 atrest_add_folders(tools/audit tools/source tools/tasks)
 atrest_end_union()

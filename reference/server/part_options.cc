@@ -93,7 +93,8 @@ stan::StreamingOptions StreamingOptionsOf(const Options& options) {
   streaming.debug = options.stan_debug;
   streaming.trace = options.stan_trace;
   if (options.partitioning) {
-    for (const auto& [pattern, limits] : options.per_channel) streaming.partition.push_back(pattern);
+    for (const auto& [pattern, limits] : options.per_channel)
+      streaming.partition.push_back(pattern);
   }
   return streaming;
 }

@@ -30,7 +30,9 @@ void WireClients::RenewOwn() {
 // A client library would wait for its timeout. A request on a raw connection, followed by a barrier
 // on every partition, proves the silence at once.
 Status WireClients::RequireAnswer(const std::string& channel, bool is_publish) {
-  const auto owns = [&](const Partition& it) { return scenario::OwnsChannel(it.channels, channel); };
+  const auto owns = [&](const Partition& it) {
+    return scenario::OwnsChannel(it.channels, channel);
+  };
   if (partitions_.empty() || std::ranges::any_of(partitions_, owns)) return Status();
   ATREST_TRY(ConnectOwn());
   const std::string inbox = "_INBOX.atrest.silence";

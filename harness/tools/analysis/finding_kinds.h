@@ -18,6 +18,8 @@ enum Trait : unsigned {
   kClusterMetadata = 1U << 6,    // It concerns the metadata of a JetStream cluster.
   kInStanReport = 1U << 7,       // The report on a NATS Streaming store has its own text for it.
   kAsksForInput = 1U << 8,       // The analysis needs more from the user, such as a key.
+  kHidesChannel = 1U << 9,       // The store has the channel, but clients may not reach it.
+  kNotRehearsed = 1U << 10,      // It concerns settings that a rehearsal server does not get.
 };
 
 bool Has(const Finding& finding, Trait trait);

@@ -13,7 +13,7 @@ atrest_library(harness_tools_rehearse
        harness_drivers_server harness_drivers_stan harness_stores
        harness_stores_formats harness_stores_jetstream harness_stores_stan
        harness_tools_analysis harness_tools_analysis_jetstream
-       harness_tools_analysis_jetstream_config
+       harness_tools_analysis_jetstream_config harness_tools_analysis_stan_access
        harness_tools_analysis_stan harness_stores_keys harness_tools_copies_jetstream
        harness_tools_common_dry_run reference_base reference_env reference_options
        nlohmann_json::nlohmann_json)

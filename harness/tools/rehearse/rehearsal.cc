@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "harness/tools/analysis/finding_kinds.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rehearse {
@@ -99,6 +100,12 @@ uint64_t Outcome::Weight() const {
   uint64_t weight = 0;
   for (const Difference& difference : differences) weight += difference.Weight();
   return weight;
+}
+
+bool Rehearsal::Starts() const {
+  return outcome.refusal.empty() && std::ranges::none_of(findings, [](const analysis::Finding& it) {
+           return it.effect == analysis::Effect::kNoStart && Has(it, analysis::kNotRehearsed);
+         });
 }
 
 uint64_t Rehearsal::messages() const { return CountMessages(stored); }

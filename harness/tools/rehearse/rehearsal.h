@@ -49,6 +49,8 @@ struct Rehearsal {
   analysis::Findings findings;
   bool was_started = true;
 
+  // False also if only the planned server, with the settings that were left out, fails to start.
+  bool Starts() const;
   uint64_t messages() const;
   // What nobody could read before, so that nobody can say whether it is lost.
   uint64_t unread() const;

@@ -6,6 +6,7 @@
 #include "harness/base/paragraphs.h"
 #include "harness/base/print_json.h"
 #include "harness/base/text.h"
+#include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/report.h"
 
@@ -173,11 +174,14 @@ std::string ResultOf(const Rehearsal& rehearsal) {
                                    : " the " + Ordinal(outcome.refused_at) + " time") +
            ": " + outcome.refusal;
   }
+  if (!rehearsal.Starts()) return "NOT SAFE: THE SERVER DOES NOT START, as described below.";
   const bool has_loss = std::ranges::any_of(outcome.differences, &Difference::HasLoss);
   if (has_loss) return "NOT SAFE: messages or consumers would be lost.";
   if (outcome.IsBad()) return "NOT SAFE: clients would receive the wrong messages.";
   if (!rehearsal.use.destroyed.empty()) return "NOT SAFE: the server could delete messages.";
   const analysis::Answer found = analysis::AnswerOf(rehearsal.findings);
+  if (found == analysis::Answer::kNotSafe && AnyHas(rehearsal.findings, analysis::kHidesChannel))
+    return "NOT SAFE: clients could not use all channels, as described below.";
   if (found == analysis::Answer::kNotSafe)
     return "NOT SAFE: data is missing from the store or at risk, as described below.";
   if (rehearsal.unread() > 0 && rehearsal.use.in_clear.empty()) {
@@ -297,12 +301,10 @@ std::string PrintReport(const Rehearsal& rehearsal, const Context& context) {
 }
 
 std::string ReportJson(const Rehearsal& rehearsal, const Context& context) {
-  nlohmann::ordered_json json = {{"server", rehearsal.server},
-                                 {"safe", rehearsal.IsSafe()},
-                                 {"starts", rehearsal.outcome.refusal.empty()},
-                                 {"refusal", rehearsal.outcome.refusal},
-                                 {"messages", rehearsal.messages()},
-                                 {"unread", rehearsal.unread()}};
+  nlohmann::ordered_json json = {
+      {"server", rehearsal.server},       {"safe", rehearsal.IsSafe()},
+      {"starts", rehearsal.Starts()},     {"refusal", rehearsal.outcome.refusal},
+      {"messages", rehearsal.messages()}, {"unread", rehearsal.unread()}};
   json["streams"] = nlohmann::ordered_json::array();
   for (size_t i = 0; i < rehearsal.outcome.differences.size(); ++i)
     json["streams"].push_back(

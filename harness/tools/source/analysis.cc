@@ -4,11 +4,14 @@
 #include <utility>
 
 #include "harness/stores/archive/mounts.h"
+#include "harness/stores/sql/channels.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
 #include "harness/tools/analysis/sql/analyze.h"
+#include "harness/tools/analysis/stan/access/access.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/source/configuration.h"
 #include "harness/tools/source/stan/analysis.h"
+#include "harness/tools/source/stan/wiped_keys.h"
 #include "harness/tools/source/store_access.h"
 #include "reference/base/assign.h"
 
@@ -62,6 +65,11 @@ Result<Analysis> AnalyzeSql(const Source& source, const Request& request, Purpos
   stores::archive::SourceFileSystem files;
   auto found = analysis::sql::Analyze(*source.rows, files, asked);
   if (!found.ok()) return found.status().WithPrefix(source.name + ": ");
+  if (purpose == Purpose::kServer) {
+    analysis::AddStanAccess(StartedHere(request.server_options),
+                            stores::sql::ServerInfoOf(source.rows->tables()), found.value());
+    AddWipedKeyFindings(source, request, found.value());
+  }
   if (purpose != Purpose::kUnnoticedLosses) return found;
   std::erase_if(found.value().findings, [](const Finding& finding) {
     // Such a dump may also lack some of the subscriptions.

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iomanip>
+#include <memory>
 #include <set>
 #include <utility>
 
@@ -15,6 +16,7 @@
 #include "harness/tools/audit/sql/audit.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/source/configuration.h"
+#include "harness/tools/source/stan/wiped_keys.h"
 #include "harness/tools/tasks/audit_advice.h"
 #include "harness/tools/tasks/new_store.h"
 #include "reference/base/assign.h"
@@ -33,7 +35,12 @@ constexpr audit::Cause kMixedKeyForms{
     "mixed-key-forms", audit::ByteClass::kUnknown, audit::Remedy::kReseal,
     "The data is encrypted under several forms of the given key. For a server these are different "
     "keys, and only one of them can be current."};
+constexpr audit::Cause kWipedCurrentKey{
+    "wiped-key", audit::ByteClass::kUnknown, audit::Remedy::kReseal,
+    "The current key consists only of `x` characters, so anybody can guess it. The Go library of "
+    "NATS Streaming leaves such a key in options that are used a second time."};
 
+constexpr char kWipedKeyName[] = "`x` characters, left by Go options that were used twice";
 constexpr char kConfiguredKey[] = "key of the configuration";
 constexpr char kConfiguredPreviousKey[] = "prev_key of the configuration";
 
@@ -123,6 +130,33 @@ void EnterMixedKeyForms(const Source& first, const audit::Keys& keys, audit::Led
     ledger.EnterUnread({first.name}, first.name, 0, kMixedKeyForms);
 }
 
+// Nobody has to be given a wiped key, so data under it counts as data under a retired key. Returns
+// whether TASK has gained such a key.
+bool RetireWipedKeys(const std::vector<Source>& stores, const audit::Ledger& ledger,
+                     AuditTask& task) {
+  const auto is_locked = [](const auto& it) { return it.second.causes.contains(&audit::kLocked); };
+  if (std::ranges::none_of(ledger.parts(), is_locked)) return false;
+  source::Request known = task.source;
+  known.keys.insert(known.keys.end(), task.retired_keys.begin(), task.retired_keys.end());
+  const size_t before = known.keys.size();
+  for (const Source& store : stores) {
+    for (const keys::GivenKey& found : source::FindWipedKeys(store, known)) {
+      const stores::NamedKeys forms = exporting::AllReadings(known.keys);
+      if (std::ranges::count(forms, found.key, &stores::NamedKey::key) > 0) continue;
+      known.keys.push_back(found);
+      task.retired_keys.push_back({found.key, kWipedKeyName});
+    }
+  }
+  return known.keys.size() > before;
+}
+
+void EnterWipedCurrentKey(const Source& store, const audit::Keys& keys, audit::Ledger& ledger) {
+  for (const stores::NamedKey& form : keys.all()) {
+    if (!keys.IsRetired(form) && source::IsWipedKey(form.key) && ledger.DecryptedBy(form).bytes > 0)
+      return ledger.EnterUnread({store.name}, store.name, 0, kWipedCurrentKey);
+  }
+}
+
 Outcome OutcomeOfAudit(audit::Answer answer) {
   return answer == audit::Answer::kUnknown ? Outcome::kUndecided
                                            : CompleteIf(answer == audit::Answer::kPass);
@@ -173,16 +207,24 @@ Ending Audit(AuditTask task, const Console& console) {
   const Source& first = sources.named.front();
   const bool is_sql = first.kind == Kind::kStanSql;
   ATREST_TRY(AddConfiguredKeys(first, request.server_options, task.source.keys, task.retired_keys));
-  ATREST_ASSIGN(const audit::Keys keys, audit::Keys::Of(request.keys, task.retired_keys));
+  ATREST_ASSIGN(audit::Keys keys, audit::Keys::Of(request.keys, task.retired_keys));
   const std::vector<std::string> directories = DirectoriesToAudit(sources, request);
   std::vector<std::string> names = directories;
   if (is_sql) names.insert(names.begin(), first.name);
   std::ofstream page;
   ATREST_TRY(OpenPage(task, names, page));
 
-  audit::Ledger ledger;
-  ATREST_TRY(FillLedger(first, directories, request, {keys, ledger}));
-  EnterMissingRaftLogs(is_sql ? sources.named : sources.nodes, request, ledger);
+  auto filled = std::make_unique<audit::Ledger>();
+  ATREST_TRY(FillLedger(first, directories, request, {keys, *filled}));
+  const std::vector<Source>& stan_stores = is_sql ? sources.named : sources.nodes;
+  if (RetireWipedKeys(stan_stores, *filled, task)) {
+    ATREST_ASSIGN(keys, audit::Keys::Of(request.keys, task.retired_keys));
+    filled = std::make_unique<audit::Ledger>();
+    ATREST_TRY(FillLedger(first, directories, request, {keys, *filled}));
+  }
+  audit::Ledger& ledger = *filled;
+  if (!stan_stores.empty()) EnterWipedCurrentKey(stan_stores.front(), keys, ledger);
+  EnterMissingRaftLogs(stan_stores, request, ledger);
   EnterMixedKeyForms(first, keys, ledger);
   audit::Report report =
       Conclude(ledger, keys, task.policy, RewriteCommandOf(task, first, keys, ledger));

@@ -10,6 +10,7 @@
 #include "harness/stores/keys/new_key.h"
 #include "harness/tools/analysis/commands.h"
 #include "harness/tools/audit/stan/causes.h"
+#include "harness/tools/source/stan/wiped_keys.h"
 
 namespace atrest::tasks {
 namespace {
@@ -19,6 +20,8 @@ std::string QuotedPath(const std::string& path) { return analysis::Commands(path
 // The other commands take all keys through the same options.
 keys::GivenKey AsKeyOption(keys::GivenKey key, const char* placeholder) {
   constexpr std::string_view kRetired = "--retired-";
+  if (source::IsWipedKey(key.key) && !key.source.starts_with("--"))
+    return {key.key, "--key " + std::string(AsText(key.key.view()))};
   if (key.source.starts_with(kRetired)) key.source.replace(0, kRetired.size(), "--");
   if (!key.source.starts_with("--key-")) key.source = std::string("--key-file ") + placeholder;
   return key;
@@ -35,6 +38,7 @@ std::string NewKeyFile(const AuditTask& task, const audit::Keys& forms,
   const std::string file = given.source.substr(kOption.size());
   const auto taken = keys::ReadNewKey(given.key);
   std::error_code error;
+  if (taken.ok() && source::IsWipedKey(taken.value().key)) return kPlaceholder;
   if (!taken.ok() || !std::filesystem::is_regular_file(file, error)) return kPlaceholder;
   const bool uses_other_form = std::ranges::any_of(forms.all(), [&](const stores::NamedKey& form) {
     return !forms.IsRetired(form) && ledger.DecryptedBy(form).bytes > 0 &&

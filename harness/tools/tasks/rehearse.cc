@@ -134,8 +134,7 @@ Ending PrintRehearsal(const Result<rehearse::Rehearsal>& done, const analysis::C
   } else {
     console.Print(rehearse::PrintReport(rehearsal, context));
   }
-  const Outcome checked =
-      rehearsal.outcome.refusal.empty() ? CompleteIf(rehearsal.IsSafe()) : Outcome::kNoStart;
+  const Outcome checked = rehearsal.Starts() ? CompleteIf(rehearsal.IsSafe()) : Outcome::kNoStart;
   return task.exits_with_answer ? OutcomeOfAnswer(rehearsal.answer(), checked) : checked;
 }
 
@@ -152,7 +151,7 @@ Ending RehearseSql(const source::Source& sql, const RehearseTask& task, const Co
     asked.server_options.insert(asked.server_options.end(), {"-sc", task.configs.front()});
   ATREST_ASSIGN(auto found, Analyze(sql, asked, source::Purpose::kMessages));
   planned.sql = {database::NameOf(stores::sql::DriverOf(tables.dialect)), tables.message_count,
-                 std::move(found.analysis.findings)};
+                 std::move(found.analysis.findings), server};
   ATREST_ASSIGN(const auto plan, rehearse::StanPlan::Make(std::move(planned)));
   rehearse::ForgetDatabaseEnvironment();
   rehearse::DatabaseCopy copy(*sql.rows, setup.progress);

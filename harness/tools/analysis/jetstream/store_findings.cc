@@ -13,6 +13,7 @@
 #include "harness/stores/jetstream/config_check.h"
 #include "harness/tools/analysis/jetstream/account_findings.h"
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
+#include "harness/tools/analysis/jetstream/config/security_settings.h"
 
 namespace atrest::analysis::jetstream {
 namespace {
@@ -324,6 +325,7 @@ Findings StartFindings(const ServerConfig& config, const Release& release) {
 void AddConfigurationDoubts(const ServerConfig& config, Findings& findings) {
   if (!config.refusal.empty()) return;
   AddVariableFindings(config, findings);
+  if (!config.security.ok()) findings.push_back(SecurityFinding(config.security));
   if (config.has_tpm_key) {
     Finding& finding = findings.emplace_back(Finding{"key-from-tpm", Effect::kUnpredictable});
     finding.cause =

@@ -88,10 +88,6 @@ Status ApplyWhatIsKnown(const Settings& settings, Choice& choice, server::Option
   return Status();
 }
 
-bool IsOurs(const std::string& refusal) {
-  return refusal.find(" is not supported") != std::string::npos;
-}
-
 // The text with which a server that runs nothing ends; "" for one that runs.
 std::string EndOf(const CommandLine& line) {
   switch (line.action) {
@@ -110,6 +106,10 @@ std::string EndOf(const CommandLine& line) {
 
 }  // namespace
 
+bool IsRefusalOfReference(const std::string& refusal) {
+  return refusal.find(" is not supported") != std::string::npos;
+}
+
 Choice ChooseServer(const std::string& directory, const Settings& settings) {
   Choice choice;
   std::vector<std::string> arguments = {"-store", "file", "-dir", directory};
@@ -119,7 +119,7 @@ Choice ChooseServer(const std::string& directory, const Settings& settings) {
                     std::back_inserter(arguments));
   const server::ConfigSource outside = {"", settings.environment, settings.read_file};
   choice.refusal = EndOf(server::Configure(arguments, outside, 0, choice.options));
-  if ((IsOurs(choice.refusal) || choice.options.clustered) && settings.read_file) {
+  if ((IsRefusalOfReference(choice.refusal) || choice.options.clustered) && settings.read_file) {
     choice.options = server::Options();
     choice.refusal = EndOf(server::ParseCommandLine(arguments, choice.options));
     const Status applied = ApplyWhatIsKnown(settings, choice, cluster);

@@ -1,7 +1,7 @@
 // What a server would be started with to open a folder: the options somebody gives it, read by the
 // real server's rules (reference/options/options.h), with the folder in the place of its own.
-// Options that do not concern the store and that the reference has no part for (clustering, TLS,
-// monitoring) are passed over and named: a command line can be pasted as it is.
+// Options that do not concern the store and that the reference has no part for (clustering,
+// accounts) are passed over and named: a command line can be pasted as it is.
 // Not for judging what is in the folder (forecast.h).
 // Errors: what the server would refuse before it looks at a file is data: Choice::refusal.
 // Threads: pure but for ConfigSource.
@@ -38,5 +38,8 @@ struct Choice {
 };
 
 Choice ChooseServer(const std::string& directory, const Settings& settings);
+
+// Whether REFUSAL is about something that the reference lacks and the real server has.
+bool IsRefusalOfReference(const std::string& refusal);
 
 }  // namespace atrest::forecast

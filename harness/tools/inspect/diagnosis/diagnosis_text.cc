@@ -201,8 +201,8 @@ analysis::Findings FurtherFindings(const Diagnosis& diagnosis) {
   return findings;
 }
 
-// Whether a cluster node fails to start although a single server would start on its store.
-bool FailsAsNode(const Diagnosis& diagnosis) {
+// Whether the store opens, but the Raft log or the connection to NATS prevents the start.
+bool FailsBeyondStore(const Diagnosis& diagnosis) {
   return diagnosis.forecast.starts && analysis::PreventsFirstStart(diagnosis.analysis.findings);
 }
 
@@ -210,7 +210,10 @@ std::string ChannelsText(const Diagnosis& diagnosis) {
   using inspect::Align;
   std::map<std::string, uint64_t> given;
   for (const auto& channel : diagnosis.forecast.channels) given[channel.name] = channel.given;
-  const bool starts = diagnosis.forecast.starts && !FailsAsNode(diagnosis);
+  for (const analysis::StreamOutcome& stream : diagnosis.analysis.streams) {
+    if (stream.served_at_first_start == 0U) given[stream.name] = 0;
+  }
+  const bool starts = diagnosis.forecast.starts && !FailsBeyondStore(diagnosis);
   inspect::Table table({{"channel"},
                         {"messages", Align::kRight},
                         {"sequences"},
@@ -237,7 +240,10 @@ std::string PrintDiagnosis(const Diagnosis& diagnosis) {
   PrintKeys(diagnosis, out);
   Paragraphs causes;
   for (const std::string& line : DamageLines(diagnosis.summary)) causes.Add("Damage", line);
-  if (!FailsAsNode(diagnosis)) PrintServer(diagnosis, causes);
+  // The dry run opens only the store, so its success says nothing about what clients reach.
+  const bool is_misleading =
+      diagnosis.gives_all() && AnyHas(diagnosis.analysis.findings, analysis::kHidesChannel);
+  if (!FailsBeyondStore(diagnosis) && !is_misleading) PrintServer(diagnosis, causes);
   const std::string remedy = LesserRemedyText(diagnosis);
   if (!remedy.empty()) causes.Add("Remedy", remedy);
   return analysis::AnswerText(diagnosis.analysis) + causes.text() +

@@ -39,7 +39,7 @@ bool IsLeftOut(const OptionRow& row) {
                     {"st", "dir", "ns", "c", "sc", "routes", "cluster", "cluster_name", "ft_group",
                      "P", "l", "t", "sl", "file_slice_archive_script", "sql_driver", "sql_source",
                      "control", "record-events", "replay-events"}) ||
-         HasAnyWord(row.keys, {"username", "password", "token", "syslog_name"});
+         HasAnyWord(row.keys, {"username", "password", "token", "syslog_name", "partitioning"});
 }
 
 // What is told of the user's options only where somebody might miss it.

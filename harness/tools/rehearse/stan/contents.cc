@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/stores/file_source.h"
 #include "harness/stores/formats/store_formats.h"
 #include "harness/stores/stan/store.h"
 #include "harness/tools/rehearse/sql/database_copy.h"
@@ -60,6 +61,13 @@ Result<StanStored> ReadStan(const std::vector<std::string>& stores, const stores
   }
   stored.opened = std::move(opened);
   return stored;
+}
+
+std::optional<stores::ServerInfo> ServerInfoIn(const std::string& directory) {
+  env::PosixFileSystem files;
+  inspect::FileSource file(files, directory + "/" + stores::kServerFile);
+  stores::DamageList damage;
+  return stores::ReadServer(file, stores::Checksum(stores::Checksum::kIeee), damage);
 }
 
 void AddDurables(const std::string& directory, Contents& seen) {

@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/stores/format.h"
+#include "harness/stores/stan/contents.h"
 #include "harness/tools/rehearse/store_contents.h"
 #include "reference/base/status.h"
 
@@ -29,6 +31,8 @@ struct StanStored {
 // Of several nodes, what any of them has.
 Result<StanStored> ReadStan(const std::vector<std::string>& stores, const stores::NamedKeys& keys,
                             const stores::Workers& workers);
+// Reads server.dat of the file store in DIRECTORY.
+std::optional<stores::ServerInfo> ServerInfoIn(const std::string& directory);
 // Gives each channel of SEEN the durable subscriptions that the store in DIRECTORY has now. A
 // client that asked the server for one would move it on.
 void AddDurables(const std::string& directory, Contents& seen);

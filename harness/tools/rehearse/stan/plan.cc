@@ -7,6 +7,8 @@
 
 #include "harness/drivers/client/connection.h"
 #include "harness/drivers/stan/wire_clients.h"
+#include "harness/tools/analysis/jetstream/config/config_text.h"
+#include "harness/tools/analysis/stan/access/access.h"
 #include "harness/tools/rehearse/canary.h"
 #include "harness/tools/rehearse/last_words.h"
 #include "harness/tools/rehearse/plan_findings.h"
@@ -121,8 +123,30 @@ Result<Contents> StanPlan::Read(const Folders& copies) {
     std::ranges::copy(UntestedSqlSettings(configs_.front(), stored_),
                       std::back_inserter(findings_));
   }
+  CheckAccess(copies);
   FindTrials();
   return stored_.contents;
+}
+
+void StanPlan::CheckAccess(const Folders& copies) {
+  std::vector<analysis::StreamOutcome> channels;
+  for (const auto& [name, stream] : stored_.contents)
+    channels.push_back({name, stream.messages.size()});
+  const server::ConfigSource outside = analysis::OutsideOf("");
+  std::set<std::pair<std::string, std::string>> reported;  // Nodes often share their mistakes.
+  for (size_t i = 0; i < configs_.size(); ++i) {
+    analysis::StanAccess access = analysis::CheckStanAccess(
+        {planned_.arguments[i], {}, outside.read_file, outside.environment},
+        planned_.sql ? planned_.sql->server : ServerInfoIn(copies[i]), channels);
+    if (!access.unchecked.empty()) access_notes_.insert(access.unchecked);
+    for (analysis::Finding& finding : access.findings) {
+      if (!reported.emplace(finding.stream, finding.cause).second) continue;
+      if (analysis::IsSafe(finding.effect))
+        access_notes_.insert(finding.stream + ": " + finding.cause);
+      if (cluster_) finding.cause += " This was found for node " + stored_.nodes[i] + ".";
+      findings_.push_back(std::move(finding));
+    }
+  }
 }
 
 bool StanPlan::HasAnyKey() const {
@@ -190,6 +214,12 @@ Evidence StanPlan::Look() const {
 
 std::vector<std::string> StanPlan::Notes() const {
   std::vector<std::string> notes = IsolationNotes(configs_.front().left_out);
+  if (!access_notes_.empty()) {
+    notes.emplace_back(
+        "Settings for TLS, logins and partitioning are judged by atrest's reference server, and "
+        "not by the rehearsal server.");
+    notes.insert(notes.end(), access_notes_.begin(), access_notes_.end());
+  }
   if (is_beyond_limits_) {
     notes.emplace_back(
         "The files keep messages that a limit has discarded. If the server already runs with the "

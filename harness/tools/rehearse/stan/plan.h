@@ -6,6 +6,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +14,7 @@
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/server_process.h"
 #include "harness/drivers/server/target_file.h"
+#include "harness/stores/stan/contents.h"
 #include "harness/tools/common/dry_run/forecast.h"
 #include "harness/tools/rehearse/plan.h"
 #include "harness/tools/rehearse/stan/cluster.h"
@@ -28,6 +30,7 @@ class StanPlan : public Plan {
     std::string driver;
     uint64_t messages = 0;
     analysis::Findings findings = {};  // Of the original.
+    std::optional<stores::ServerInfo> server = {};
   };
   struct Planned {
     Setup setup;
@@ -68,6 +71,8 @@ class StanPlan : public Plan {
   bool HasAnyKey() const;
   Variants AsPlanned() const;
   void FindTrials();
+  // The rehearsal server runs without TLS, logins and partitioning, so the reference judges these.
+  void CheckAccess(const Folders& copies);
   Result<Running> StartNodes(const Folders& copies, const Variants& variants);
   Result<std::unique_ptr<driver::Server>> StartServer(const std::string& store,
                                                       const Variant& variant,
@@ -85,6 +90,7 @@ class StanPlan : public Plan {
   stores::NamedKeys keys_;  // the planned one, and those given
   StanStored stored_;
   analysis::Findings findings_;
+  std::set<std::string> access_notes_;
   Status durables_read_;           // of a cluster
   bool is_beyond_limits_ = false;  // A start has served a channel without its oldest message.
   int patience_ = 1;

@@ -7,8 +7,10 @@
 #include "harness/stores/raftlog/log_file.h"
 #include "harness/stores/stan/frames.h"
 #include "harness/tools/analysis/finding_kinds.h"
+#include "harness/tools/analysis/stan/access/access.h"
 #include "harness/tools/inspect/diagnosis/next_steps.h"
 #include "harness/tools/source/configuration.h"
+#include "harness/tools/source/stan/wiped_keys.h"
 #include "harness/tools/source/store_access.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
@@ -119,6 +121,7 @@ Result<Analyzed> AnalyzeStanServer(env::FileSystem& files, const diagnosis::Requ
          .cause = "No key decrypts a message in the form that it was given in.",
          .advice = "Run this command again with the exact key that the server has."});
   }
+  analysis::AddStanAccess(request.server, diagnosed.summary.found.server, diagnosed.analysis);
   diagnosed.analysis.next = diagnosis::NextStepFor(diagnosed);
   Analyzed analyzed{diagnosed.analysis};
   analyzed.diagnosis = std::make_shared<diagnosis::Diagnosis>(std::move(diagnosed));
@@ -150,7 +153,11 @@ Result<Analyzed> AnalyzeStanFiles(const Source& source, const Request& request, 
     if (same == asked.keys.end()) asked.keys.push_back(*own);
   }
   asked.has_same_limits = request.has_same_limits;
-  return AnalyzeStanServer(files, asked);
+  ATREST_ASSIGN(Analyzed analyzed, AnalyzeStanServer(files, asked));
+  const diagnosis::StoreSummary& summary = analyzed.diagnosis->summary;
+  if (summary.sealed() > 0) AddWipedKeyFindings(source, request, analyzed.analysis);
+  analyzed.diagnosis->analysis = analyzed.analysis;
+  return analyzed;
 }
 
 analysis::Judgement JudgeResealedStan(const std::vector<stores::TreeEntry>& entries,

@@ -1,8 +1,8 @@
 atrest_library(harness_tools_analysis_jetstream_config
   SOURCES account_jwt.cc account_names.cc config_text.cc file_settings.cc jwt.cc operator_config.cc
-          server_config.cc
+          security_settings.cc server_config.cc
   TESTS server_config_test.cc
   DEPS harness_base harness_drivers_client harness_drivers_jetstream harness_stores
-       harness_stores_jetstream reference_base reference_env reference_options
-       nlohmann_json::nlohmann_json
+       harness_stores_jetstream harness_tools_analysis reference_base reference_env
+       reference_options nlohmann_json::nlohmann_json
   TEST_DEPS harness_drivers_process)

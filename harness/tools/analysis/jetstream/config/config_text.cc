@@ -94,7 +94,7 @@ Result<ConfigMap> ReadConfigFile(const std::string& file, std::vector<UnsetVaria
   source.environment = [&unset, real = source.environment](const std::string& name) {
     std::optional<std::string> value = real(name);
     if (value || !IsVariableName(name) || unset.size() == kUnsetMax) return value;
-    const std::string placeholder = "atrest-unset-" + name;
+    const std::string placeholder = kUnsetPrefix + name;
     if (std::ranges::find(unset, name, &UnsetVariable::name) == unset.end())
       unset.push_back({name, placeholder});
     return std::optional(placeholder);

@@ -14,6 +14,8 @@
 namespace atrest::analysis {
 
 inline constexpr uint64_t kConfigFileMax = 16u << 20;
+// The placeholder of an unset variable begins with this.
+inline constexpr char kUnsetPrefix[] = "atrest-unset-";
 
 // Of FILE, with what it includes and the variables that it names.
 Result<server::ConfigMap> ReadConfigFile(const std::string& file);

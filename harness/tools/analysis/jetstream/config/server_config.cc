@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -10,6 +11,7 @@
 #include "harness/base/input_file.h"
 #include "harness/tools/analysis/jetstream/config/config_text.h"
 #include "harness/tools/analysis/jetstream/config/file_settings.h"
+#include "harness/tools/analysis/jetstream/config/security_settings.h"
 #include "reference/base/assign.h"
 #include "reference/options/go_flags.h"
 #include "reference/options/option_table.h"
@@ -41,9 +43,13 @@ std::optional<GoKind> KindOfServerFlag(std::string_view name) {
 }
 
 Status ApplyServerFlags(const std::vector<std::string>& options, ServerConfig& config) {
+  std::map<std::string, std::string> tls;  // The value of each TLS flag; "" for a switch.
+  bool is_tls_off = false;
   const auto set = [&](std::string_view name, const server::GoValue& value) {
+    if (name == "tls") is_tls_off = !std::get<bool>(value);
     if (HasWord("js jetstream", name)) config.has_jetstream = std::get<bool>(value);
     const auto* text = std::get_if<std::string>(&value);
+    if (name.starts_with("tls")) tls[std::string(name)] = text ? *text : "";
     if (text == nullptr) return Status();
     if (HasWord("c config", name)) config.file = *text;
     if (HasWord("sd store_dir", name)) config.store_dir = *text;
@@ -53,6 +59,11 @@ Status ApplyServerFlags(const std::vector<std::string>& options, ServerConfig& c
     return Status();
   };
   ATREST_ASSIGN(const auto rest, server::ParseGoFlags(options, {KindOfServerFlag, set}));
+  if (!tls.empty() && !is_tls_off && config.security.ok()) {
+    config.security = tls["tlscert"].empty()
+                          ? Status(Code::kInvalid, "the TLS options lack -tlscert")
+                          : CheckTlsFiles(tls["tlscert"], tls["tlskey"], tls["tlscacert"]);
+  }
   // The word itself may be the value of a secret.
   return rest.empty() ? Status() : Status(Code::kInvalid, "an argument is not an option");
 }
@@ -158,6 +169,7 @@ Result<ServerConfig> ReadServerConfig(const std::vector<std::string>& options,
     ATREST_TRY(input::ReadFile(path, kConfigFileMax).status());
     const auto members = ReadConfigFile(path, config.unset_variables);
     if (members.ok()) operator_settings = ApplyFileSettings(members.value(), config);
+    if (members.ok()) config.security = CheckSecuritySettings(members.value());
     if (config.refusal.empty()) config.refusal = members.status().message();
   }
   if (parsed.ok()) ATREST_TRY(ApplyServerFlags(options, config));

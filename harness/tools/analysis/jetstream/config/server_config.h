@@ -67,6 +67,9 @@ struct ServerConfig {
   // Why no release starts with this configuration; "" if one does. If it is set, the members below
   // may be incomplete.
   std::string refusal = {};
+  // Why a server could not load its certificates or NKeys here (security_settings.h). Unlike a
+  // refusal, this does not hinder a tool that only needs the keys.
+  Status security = {};
   // The names of unknown settings, and of known ones whose effect on the store atrest cannot tell.
   std::vector<std::string> not_understood = {};
   std::vector<RecentSetting> recent_settings = {};

@@ -1,0 +1,15 @@
+// Checks of certificates and private keys in PEM form, without a connection.
+// Threads: pure functions, apart from the system's clock.
+#pragma once
+
+#include <string>
+
+namespace atrest::client {
+
+// All three look at the first certificate in the text.
+bool HasCertificate(const std::string& certificate);
+bool IsCertificateCurrent(const std::string& certificate);
+// False also if the key is malformed or needs a passphrase.
+bool IsKeyOfCertificate(const std::string& key, const std::string& certificate);
+
+}  // namespace atrest::client
