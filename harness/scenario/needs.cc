@@ -23,11 +23,27 @@ bool IsForKindOfServer(const Scenario& scenario, const std::vector<std::string>&
 }
 
 const std::vector<std::string>& Capabilities() {
-  static const std::vector<std::string> names = {
-      "file",      "memory", "kill",      "format:stan-file-1", "client",  "raw",
-      "program",   "clock",  "interrupt", "explicit_empty",     "cluster", "nodes",
-      "snapshots", "power",  "jetstream", "older_server",       kNeedsSql, kPostgres,
-      kMysql,      kNeedsNodeFaults, kNeedsPartitioning};
+  static const std::vector<std::string> names = {"file",
+                                                 "memory",
+                                                 "kill",
+                                                 "format:stan-file-1",
+                                                 "client",
+                                                 "raw",
+                                                 "program",
+                                                 "clock",
+                                                 "interrupt",
+                                                 "explicit_empty",
+                                                 "cluster",
+                                                 "nodes",
+                                                 "snapshots",
+                                                 "power",
+                                                 "jetstream",
+                                                 "older_server",
+                                                 kNeedsSql,
+                                                 kPostgres,
+                                                 kMysql,
+                                                 kNeedsNodeFaults,
+                                                 kNeedsPartitioning};
   return names;
 }
 

@@ -77,9 +77,8 @@ Status AddConfig(const scenario::Settings& settings, const Keys& keys, StartComm
     return Status(Code::kInvalid, "limits of channels beside a configuration: write them there");
   if (target.config.empty())
     return Status(Code::kUnsupported, "the target takes no configuration file");
-  command.configuration =
-      SecuredConfig(target, lists_channels ? ConfigOf(settings)
-                                           : WithKeys(settings.config.value_or(""), keys));
+  command.configuration = SecuredConfig(
+      target, lists_channels ? ConfigOf(settings) : WithKeys(settings.config.value_or(""), keys));
   line.Add(target.config);
   return Status();
 }

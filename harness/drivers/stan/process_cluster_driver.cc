@@ -245,7 +245,12 @@ Status ProcessClusterDriver::Begin(const Numbers& nodes, const scenario::Setting
                                    const std::map<std::string, std::string>& keys) {
   if (settings.partition && !has_partitions())
     return {Code::kUnsupported, "a node of a Raft cluster cannot be a partition"};
-  if (has_partitions()) clients_.RenewOwn();
+  if (has_partitions()) {
+    // If no partition runs, a request to disconnect would wait for its timeout.
+    if (std::ranges::none_of(members_, [](const auto& it) { return it->node->runs(); }))
+      clients_.Forget();
+    clients_.RenewOwn();
+  }
   given_up_.clear();
   for (const size_t node : nodes) {
     Member& member = *members_[node];
