@@ -42,7 +42,7 @@ class ReferenceTest(ProgramTest):
         self.run_all_of("crypto", "nats", "stan", "store", at_least=263)
 
     def test_every_scenario_of_nodes_is_as_expected(self):
-        self.run_all_of("cluster/nodes", at_least=97)
+        self.run_all_of("cluster/nodes", "cluster/faults", at_least=98)
 
     def test_everything_measured_comes_out_as_measured(self):
         self.check(*self.report("measured", "--target", "reference"), at_least=160)

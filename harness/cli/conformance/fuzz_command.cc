@@ -22,6 +22,7 @@ using verdict::ExitCode;
 
 constexpr int64_t kMsPerSecond = 1000;
 constexpr int64_t kJetstreamCaseFactor = 10;
+constexpr int64_t kNodeFaultCaseFactor = 30;  // Such a case may be repeated with doubled limits.
 constexpr char kReference[] = "inproc";
 
 struct FuzzArguments {
@@ -218,7 +219,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   });
   if ((has_node_faults || options.generate.capabilities.contains("jetstream")) &&
       !arguments.has_case_time)
-    arguments.jobs.case_ms *= kJetstreamCaseFactor;
+    arguments.jobs.case_ms *= has_node_faults ? kNodeFaultCaseFactor : kJetstreamCaseFactor;
   if (!info.is_reference && options.oracles) {
     TargetArguments reference;
     reference.store = arguments.target.store;
@@ -313,8 +314,8 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
       .ShowDefault()
       .Within(0, 1'000'000);
   verb.Take("--case-time", arguments->jobs.case_ms,
-            "Time limit for one case. JetStream targets and faults of cluster nodes get ten times "
-            "the default unless you set this option")
+            "Time limit for one case. Unless you set this option, JetStream targets get 10 times "
+            "the default, and faults of cluster nodes 30 times")
       .Called(kMilliseconds)
       .ShowDefault()
       .Within(1, 10'000'000);

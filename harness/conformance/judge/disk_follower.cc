@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 
@@ -126,8 +127,15 @@ disktruth::Mode DiskFollower::ModeOf(const scenario::Settings& settings) const {
 bool DiskFollower::MakesNodesDiffer(const scenario::Step& step) const {
   const auto* start = std::get_if<scenario::Start>(&step.action);
   if (step.node.empty() || start == nullptr) return false;
-  const disktruth::Mode mode = ModeOf(start->settings);
-  return !mode.encrypt || !mode.is_judged;
+  const auto may_store_plaintext = [this](const scenario::Step& each) {
+    const auto* one = std::get_if<scenario::Start>(&each.action);
+    if (one == nullptr) return false;
+    const disktruth::Mode mode = ModeOf(one->settings);
+    return !mode.encrypt || !mode.is_judged;
+  };
+  // While encryption is rolled out, the other nodes still run without it.
+  return may_store_plaintext(step) || (scenario::HasNeeded(scenario_, scenario::kNeedsNodeFaults) &&
+                                       std::ranges::any_of(scenario_.steps, may_store_plaintext));
 }
 
 Result<std::vector<oracle::Finding>> DiskFollower::Observe(const scenario::Step& step,

@@ -2,6 +2,7 @@
 // answers the requests used here, so the node must lead both before and after a reading.
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <utility>
 
 #include "harness/drivers/client/jetstream/api.h"
@@ -23,6 +24,50 @@ std::string WhyUnreachable(const ClusterState& state, const verdict::ReplicaRead
   return group->leader == reading.node || is_elsewhere ? "" : "does not catch up and take the lead";
 }
 
+// The leader of an idle group may go on reporting a lag, so a follower that responds gets a chance.
+bool MayTakeOver(const ReplicaGroup::Follower& follower) {
+  constexpr std::chrono::seconds kSilenceMax(2);
+  return follower.is_current || (follower.silence.count() > 0 && follower.silence < kSilenceMax);
+}
+
+// A node that could not open the stream may answer with an error before the leader does, so only
+// "no message found" counts as a gap. Returns whether every sequence got a definite answer.
+bool ReadEachSequence(JetstreamClients& clients, uint64_t last, verdict::ReplicaReading& reading) {
+  constexpr uint64_t kSequencesMax = 1'000'000;
+  constexpr int kErrorsMax = 50;
+  reading.messages.clear();
+  if (last > kSequencesMax) return false;
+  int errors = 0;
+  for (uint64_t sequence = 1; sequence <= last;) {
+    const auto answer = clients.Ask("STREAM.MSG.GET." + reading.channel, {{"seq", sequence}});
+    if (answer.ok()) {
+      auto message = client::MessageIn(answer.value());
+      if (!message) return false;
+      reading.messages.push_back(
+          {message->sequence, std::move(message->payload), std::move(message->subject)});
+    } else if (!client::HasErrorCode(answer.status(), client::kMessageNotFound)) {
+      if (answer.status().code() != Code::kInvalid || ++errors == kErrorsMax) return false;
+      continue;
+    }
+    errors = 0;
+    ++sequence;
+  }
+  return true;
+}
+
+// A node that has lost its replica counts as current while it still copies the messages from the
+// leader, and a handover during that time can stall the copy. Only the node's log shows this state.
+bool IsCopyingReplica(const std::string& output) {
+  bool is_copying = false;
+  std::istringstream lines(output);
+  for (std::string line; std::getline(lines, line);) {
+    const auto has = [&](const char* text) { return line.find(text) != std::string::npos; };
+    if (has("Error recreating stream") || has("Catchup for stream"))
+      is_copying = !has("' complete");
+  }
+  return is_copying;
+}
+
 }  // namespace
 
 void JetstreamClusterDriver::HandGroupsTo(const std::string& node) {
@@ -31,7 +76,7 @@ void JetstreamClusterDriver::HandGroupsTo(const std::string& node) {
   bool has_asked = false;
   for (const ReplicaGroup& group : before.groups) {
     const auto follower = std::ranges::find(group.followers, node, &ReplicaGroup::Follower::node);
-    if (group.leader.empty() || follower == group.followers.end() || !follower->is_current)
+    if (group.leader.empty() || follower == group.followers.end() || !MayTakeOver(*follower))
       continue;
     poller_.StepDown(group, node);
     has_asked = true;
@@ -42,29 +87,36 @@ void JetstreamClusterDriver::HandGroupsTo(const std::string& node) {
 void JetstreamClusterDriver::ReadReplica(verdict::ReplicaReading& reading) {
   reading.error = WhyUnreachable(state_, reading);
   if (!reading.error.empty()) return;
-  bool is_answered = false;
-  if (reading.consumer.empty()) {
-    auto answer = clients_.Do(scenario::Read{reading.channel});
-    auto* read = std::get_if<verdict::Read>(&answer.outcome);
-    is_answered = read != nullptr && read->error.empty();
-    if (is_answered) reading.messages = std::move(read->deliveries);
-  } else {
-    const auto info =
-        clients_.Ask("CONSUMER.INFO." + reading.channel + "." + reading.consumer, nullptr);
-    // A node that does not run the consumer yet may answer with an empty state and no leader.
-    is_answered =
-        info.ok() && !client::TextOf(client::PartOf(info.value(), "cluster"), "leader").empty();
-    if (is_answered)
-      reading.ack_floor = client::NumberOf(client::PartOf(info.value(), "ack_floor"), "stream_seq");
+  const bool is_stream = reading.consumer.empty();
+  const auto info =
+      clients_.Ask(is_stream ? "STREAM.INFO." + reading.channel
+                             : "CONSUMER.INFO." + reading.channel + "." + reading.consumer,
+                   nullptr);
+  // A node that does not run the group may answer with an empty state and no leader.
+  bool is_answered =
+      info.ok() && !client::TextOf(client::PartOf(info.value(), "cluster"), "leader").empty();
+  if (is_answered && is_stream) {
+    is_answered = ReadEachSequence(clients_, client::StateIn(info.value()).last, reading);
+  } else if (is_answered) {
+    reading.ack_floor = client::NumberOf(client::PartOf(info.value(), "ack_floor"), "stream_seq");
   }
   Refresh();
   reading.error = is_answered ? WhyUnreachable(state_, reading) : "cannot be read";
 }
 
 ServerNodes::Readings JetstreamClusterDriver::ReadThrough(size_t node) {
+  const auto has_healed = [this] {
+    const auto is_copying = [this](const auto& each) {
+      if (each->node->runs()) Hear(*each, each->node->TakeLog());
+      return IsCopyingReplica(each->output);
+    };
+    return std::ranges::none_of(members_, is_copying);
+  };
+  if (&member(node) == FirstRunning()) (void)Await(kReplicaMax, has_healed);
   Readings readings;
   for (const auto& [stream, consumer] : created_)
     readings.push_back({NameOf(node), stream, consumer, kGroupHasNoLeader});
+  if (!IsUp(node)) return readings;
   clients_.Meet(member(node).node->server().port());
   const auto is_final = [&](const verdict::ReplicaReading& reading) {
     return reading.error.empty() || (reading.error == kGroupHasNoLeader &&
