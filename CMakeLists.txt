@@ -1,10 +1,11 @@
 cmake_minimum_required(VERSION 3.25)
 project(atrest VERSION 0.3.0 LANGUAGES NONE)
 
-# A project that has this one as a part gets atrest_add_conformance_test and nothing else: no
-# target, option or test of ours. The programs are prebuilt, or are built apart.
+# A project that includes this one gets atrest_add_conformance_test and atrest::embedded, but none
+# of our options or tests. The programs and the library are prebuilt, or are built separately.
 if(NOT PROJECT_IS_TOP_LEVEL)
   include(packaging/prebuilt.cmake)
+  include(packaging/external_build.cmake)
   _atrest_find_prebuilt(package)
   if(package)
     include(${package})
@@ -12,6 +13,7 @@ if(NOT PROJECT_IS_TOP_LEVEL)
     include(packaging/conformance_test.cmake)
     include(packaging/programs.cmake)
   endif()
+  _atrest_offer_embedded()
   return()
 endif()
 enable_language(CXX)
@@ -77,6 +79,8 @@ if(ATREST_TESTS)
 endif()
 
 # Layer order: a folder may link only what stands above it. ci/tidy.py checks the edges.
+set(CMAKE_POSITION_INDEPENDENT_CODE ON)  # The reference is also part of a shared library.
+list(APPEND CMAKE_CXX_COMPILE_OPTIONS_PIC -fno-semantic-interposition)
 add_subdirectory(reference/base)
 add_subdirectory(reference/database)
 atrest_begin_union(reference_storing)
@@ -89,6 +93,7 @@ foreach(folder IN ITEMS sql tls broker stan node transport options monitor serve
   add_subdirectory(reference/${folder})
 endforeach()
 atrest_end_union()
+unset(CMAKE_POSITION_INDEPENDENT_CODE)
 add_subdirectory(harness)
 # The tests of codecs spend their time in these. Their preset has the rest compiled the quick way.
 if(ATREST_CODEC_FLAGS)

@@ -40,6 +40,7 @@ SHARED = harness("base stores scenario drivers")
 # tools, never use each other. The libraries within a layer may use each other, without cycles.
 HARNESS: dict[str, set[str]] = {
     "harness/base": set(),
+    "harness/embedded": set(),
     "harness/stores": harness("base"),
     "harness/scenario": harness("base"),
     "harness/drivers": harness("base stores scenario"),
@@ -73,6 +74,8 @@ EXCEPTIONS = [
     # These run the reference in the harness's own process.
     (r"harness/conformance/targets/inproc/.*", reference("crypto store raftlog stan")),
     (r"harness/conformance/sim/.*", reference("wire crypto store raftlog raft stan node")),
+    # This runs the reference in a user's process.
+    (r"harness/embedded/.*", reference("server")),
     # These predict what a server would do, or read configuration files as a server does.
     (r"harness/tools/common/dry_run/.*", reference("crypto wire store stan options")),
     (r"harness/(stores/keys|tools/(rehearse|analysis/jetstream/config))/.*", reference("options")),

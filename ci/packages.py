@@ -141,6 +141,18 @@ test "$(ctest --test-dir build -N | grep -c 'Test  *#')" = 2
     check_cluster_scenarios(root / REPORT[1:])
 
 
+def use_library(root: pathlib.Path, flags: str) -> None:
+    """Builds and runs the example of atrest::embedded, which gets the repository by git URL."""
+    in_root(root, f"""\
+apt-get -q install -y --no-install-recommends libgtest-dev
+cp -r {SOURCE}/harness/embedded/example /project/example
+cd /project/example
+cmake -S . -B build -DATREST_URL=file:///atrest.git '-DATREST_CMAKE_ARGS={flags}'
+cmake --build build
+ctest --test-dir build --output-on-failure --no-tests=error
+""")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=(__doc__ or "").split("\n", maxsplit=1)[0])
     parser.add_argument("suites", nargs="*", metavar="SUITE", default=["bookworm", "trixie"])
@@ -160,6 +172,8 @@ def main() -> None:
         print(f"\n{suite}: {package.name} installs, works and goes", flush=True)
         use_repository(builder, flags)
         print(f"\n{suite}: a project runs the conformance test of its server", flush=True)
+        use_library(builder, flags)
+        print(f"\n{suite}: a project embeds the reference server in its test", flush=True)
 
 
 if __name__ == "__main__":

@@ -23,6 +23,7 @@ SCRIPT_TESTS = "cmake/script_tests.cmake"
 TEST = r".*_test\.cc"
 HELPED = rf"{TEST}|reference/wire/any_message\.h"  # which is for tests alone
 LAUNCHER = r"harness/drivers/process/launcher\.cc"
+SERVER_THREAD = r"harness/embedded/server_thread\.(h|cc)"
 # (what is included, the files that may, why)
 LIBRARIES = [
     (r"botan/", r"reference/(crypto|tls)/.*", "Botan stays in reference/crypto and reference/tls"),
@@ -42,8 +43,8 @@ LIBRARIES = [
      "libpq and libmariadb stay in reference/database, which loads them on first use"),
     (r"boost/process", LAUNCHER,
      "Boost.Process stays in harness/drivers/process/launcher.cc"),
-    (r"boost/asio|boost/beast", rf"reference/(broker|monitor|server)/.*|{LAUNCHER}",
-     "Boost.Asio stays in the reference's broker, monitor and server, and in the launcher"),
+    (r"boost/asio|boost/beast", rf"reference/(broker|monitor|server)/.*|{LAUNCHER}|{SERVER_THREAD}",
+     "Boost.Asio stays in the reference's broker, monitor and server, and in their launchers"),
     (r"nlohmann/", r"harness/(?!scenario/verdict/|conformance/judge/model/).*"
                    rf"|reference/monitor/answers\.cc|{TEST}",
      "JSON stays in harness (not verdict, not model), in the answers of monitoring and in tests"),
@@ -51,7 +52,8 @@ LIBRARIES = [
      "CLI11 stays in the command lines of programs"),
     (r"pugixml", r"harness/conformance/report/.*", "pugixml stays in harness/conformance/report"),
     (r"google/protobuf|(.*/)?\w+\.pb\.h", HELPED, "protobuf is the independent check in tests"),
-    (r"(nats/)?nats\.h", r"harness/drivers/.*", "libnats stays in harness/drivers"),
+    (r"(nats/)?nats\.h", rf"harness/(drivers/.*|embedded/{TEST})",
+     "libnats stays in harness/drivers"),
     (r"rapidcheck", HELPED, "RapidCheck stays in tests"),
     (r"gtest/|gmock/", TEST, "GoogleTest stays in tests"),
 ]
@@ -68,7 +70,8 @@ BANNED_IN_CODE = [
      "reference/base/random.h: the library's differ between compilers"),
     (r"\bstd::unordered_", r"$^", "std::map or a sorted vector: iteration order leaks"),
     (r"\bstd::(jthread|thread|async)\b|\bstd::this_thread\b",
-     rf"reference/.*|harness/base/threads\.cc|{OUTSIDE_WORLD}|{TEST}", "events and ticks"),
+     rf"reference/.*|harness/base/threads\.cc|{SERVER_THREAD}|{OUTSIDE_WORLD}|{TEST}",
+     "events and ticks"),
     # The reference is single-threaded. Asio's asynchronous resolver starts a thread of its own.
     (r"\b(std|boost)::(j?thread|async|execution)\b|\b(pthread|thrd)_create\b|\basync_resolve\b"
      r"|\b(static_)?thread_(pool|group)\b|\bsystem_(executor|context)\b|\bgetaddrinfo_a\b",

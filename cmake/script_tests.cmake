@@ -16,7 +16,7 @@ atrest_python_test(citations SCRIPT ci/citations.py)
 atrest_python_test(citations_test SCRIPT ci/citations_test.py)
 atrest_python_test(printed_links SCRIPT ci/printed_links_test.py)
 atrest_python_test(manual SCRIPT harness/cli/manual_test.py
-  ARGS "$<TARGET_FILE:atrest>" ${CMAKE_CXX_COMPILER})
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(scenarios_tree SCRIPT ci/scenarios_tree.py)
 atrest_python_test(scenarios_tree_test SCRIPT ci/scenarios_tree_test.py)
 atrest_python_test(fixtures_manifest SCRIPT fixtures/verify.py)

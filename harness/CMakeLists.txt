@@ -47,4 +47,4 @@ if(ATREST_UNITY AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo)
   target_compile_options(harness_tools PRIVATE -O1)
 endif()
 
-atrest_add_folders(cli/conformance cli/tools cli)
+atrest_add_folders(cli/conformance cli/tools cli embedded)

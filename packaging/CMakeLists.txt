@@ -1,12 +1,17 @@
 # What is installed: the three programs, what they read (scenarios, fixtures, target files, lists of
-# known failures) in the one folder that they find from where they stand, manual pages, completions
-# and the CMake package. Tests and what only they read stay behind. The tree may be moved as one.
+# known failures) in the one folder that they find from where they stand, the embedded library,
+# manual pages, completions and the CMake package. Tests and what only they read stay behind. The
+# tree may be moved as one.
 
 set(data ${CMAKE_INSTALL_DATADIR}/atrest)
 set(package ${CMAKE_INSTALL_DATADIR}/cmake/atrest)
 
 # programs.cmake builds the same programs for a project that includes the source.
 install(TARGETS atrest atrest-server atrest-load RUNTIME)
+install(TARGETS atrest_embedded LIBRARY COMPONENT embedded)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/embedded/include/ TYPE INCLUDE COMPONENT embedded)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/embedded/example/
+        DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/embedded)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${data})
 foreach(fixture IN ITEMS cluster damage stores transcripts)
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/fixtures/${fixture} DESTINATION ${data}/fixtures)
@@ -67,7 +72,7 @@ endif()
 include(CMakePackageConfigHelpers)
 configure_package_config_file(atrestConfig.cmake.in atrestConfig.cmake
   INSTALL_DESTINATION ${package}
-  PATH_VARS CMAKE_INSTALL_BINDIR data
+  PATH_VARS CMAKE_INSTALL_BINDIR CMAKE_INSTALL_INCLUDEDIR CMAKE_INSTALL_LIBDIR data
   NO_CHECK_REQUIRED_COMPONENTS_MACRO)
 write_basic_package_version_file(atrestConfigVersion.cmake
   COMPATIBILITY SameMajorVersion ARCH_INDEPENDENT)

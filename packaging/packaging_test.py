@@ -183,6 +183,34 @@ class Installed(unittest.TestCase):
         _, said, _ = self.configure_with_prebuilt("mistyped", other / "nowhere", ok=1)
         self.assertIn("is neither an installed atrest nor a portable archive", said)
 
+    def test_the_embedded_example_passes_with_the_installed_library(self):
+        example, build = self.prefix / "share/doc/atrest/examples/embedded", self.folder / "example"
+        cache = (BUILD / "CMakeCache.txt").read_text()
+        compiler, sanitizers = (re.search(rf"^{name}:\w+=(.*)", cache, re.MULTILINE)[1]
+                                for name in ("CMAKE_CXX_COMPILER", "ATREST_SANITIZE"))
+        flags = "-Wall -Wextra -Werror" + (f" -fsanitize={sanitizers}" if sanitizers else "")
+        run(CMAKE, "-S", example, "-B", build, f"-DCMAKE_PREFIX_PATH={self.prefix}",
+            f"-DCMAKE_CXX_COMPILER={compiler}", f"-DCMAKE_CXX_FLAGS={flags}", cwd=self.folder)
+        run(CMAKE, "--build", build, cwd=self.folder)
+        self.assertIn("[  PASSED  ] 1 test", run(build / "wrong_key_test", cwd=self.folder))
+        self.assertIn((example / "wrong_key_test.cc").read_text(),
+                      (SOURCE / "docs/reference-server.md").read_text())
+
+    def test_the_embedded_library_exports_only_its_class(self):
+        library, = self.prefix.glob("lib*/**/libatrest_embedded.so")
+        symbols = run("nm", "--dynamic", "--defined-only", "--demangle", library, cwd=self.folder)
+        self.assertIn("atrest::EmbeddedServer::Start", symbols)
+        self.assertEqual([line for line in symbols.splitlines()
+                          if " atrest::EmbeddedServer::" not in line], [])
+
+    def test_a_project_with_the_source_that_links_the_library_builds_no_program(self):
+        build = self.folder / "links"
+        run(CMAKE, "-S", SOURCE / "harness/embedded/example", "-B", build, f"-DATREST_URL={SOURCE}",
+            f"-DFETCHCONTENT_SOURCE_DIR_ATREST={SOURCE}", cwd=self.folder)
+        commands = run("ninja", "-C", build, "-t", "commands", "all", cwd=self.folder)
+        targets, = re.findall(r" --build .* --target ([\w -]+)", commands)
+        self.assertEqual(targets.split(), ["atrest_embedded"])
+
     def test_wrong_calls_are_refused(self):
         wrong = {"": "one of SERVER and TARGET are needed",
                  "TARGET reference JOB 2": "unknown or without a value: JOB",

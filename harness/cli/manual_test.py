@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The manual's commands and output are those of the programs: manual_test.py ATREST COMPILER.
+"""The manual's commands and output are those of the programs: manual_test.py ATREST.
 
 manual_examples.py describes the notation. The sessions of a page run in order, in one directory.
 """
@@ -8,14 +8,12 @@ import os
 import pathlib
 import re
 import subprocess
-import sys
 import unittest
 
 import jetstream_client
 import manual_examples
 import program
 
-COMPILER = sys.argv.pop(1) if len(sys.argv) > 1 else "c++"
 PAGES = {str(path.relative_to(program.ROOT)): path.read_text(encoding="utf-8")
          for path in [program.ROOT / "README.md", *sorted(program.ROOT.glob("docs/**/*.md"))]}
 STARTS_A_SERVER = re.compile(r"atrest (run|crash|rehearse|smoke)\b")
@@ -109,14 +107,6 @@ class SessionsTest(program.ProgramTest):
             if commands:
                 with self.subTest(page=name):
                     self.check_page(commands, self.folder / pathlib.Path(name).with_suffix(""))
-
-    def test_the_googletest_fixture_passes(self):
-        page = PAGES["docs/reference-server.md"]
-        self.write("example.cc", re.search(r"```cpp\n(.*?)```", page, re.DOTALL)[1])
-        flags = re.search(r"`([^`]*-lgtest[^`]*)`", page)[1]
-        done = self.shell(f"'{COMPILER}' example.cc {flags} && ./a.out", self.folder)
-        self.assertEqual(done.returncode, 0, done.stdout)
-        self.assertIn("[  PASSED  ] 1 test", done.stdout)
 
 
 if __name__ == "__main__":

@@ -66,7 +66,8 @@ def copy_licences(libraries: set[pathlib.Path], folder: pathlib.Path) -> None:
 
 def assemble(cmake: str, build: pathlib.Path, top: pathlib.Path) -> None:
     """Installs the build in TOP and makes it independent of the system's libraries."""
-    output_of(cmake, "--install", build, "--prefix", top, "--strip")
+    # This leaves out the component "embedded", because a library cannot bring its own C library.
+    output_of(cmake, "--install", build, "--prefix", top, "--strip", "--component", "Unspecified")
     libraries, plugins = libraries_for([top / "bin" / name for name in PROGRAMS])
     loader, = (path.name for path in libraries if path.name.startswith("ld-linux"))
     lib = top / "lib"

@@ -37,6 +37,7 @@
 #include <vector>
 
 #include "reference/base/logger.h"
+#include "reference/crypto/secret.h"
 #include "reference/env/env.h"
 #include "reference/node/node_host.h"
 #include "reference/node/node_join.h"
@@ -70,7 +71,7 @@ struct ClusterNodeOptions {
   bool is_key_alone = false;  // what switched it on: a key, without -encrypt
   std::string cipher;
   std::string key;
-  std::string key_variable;      // the value of the key's environment variable
+  crypto::Secret key_variable;   // the value of the key's environment variable
   store::FileStoreOptions file;  // but for `sync` and `assume_adjacent`
   bool sync = false;             // -cluster_sync, which decides for the store as well
   raft::Options raft;            // timing; id and address are filled in

@@ -44,7 +44,7 @@ Status ClusterNode::OpenAll() {
 
 Result<std::optional<store::EncryptionOptions>> ClusterNode::Encryption() const {
   return store::ResolveEncryption(
-      {options_.encrypts, options_.cipher, options_.key, options_.key_variable});
+      {options_.encrypts, options_.cipher, options_.key, AsText(options_.key_variable.view())});
 }
 
 Status ClusterNode::OpenStore() {

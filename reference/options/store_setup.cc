@@ -46,7 +46,7 @@ store::FileStoreOptions FileOptionsOf(const Options& options) {
 
 Result<std::unique_ptr<store::Store>> OpenStoreFor(const Options& options,
                                                    const store::StoreLimits& limits,
-                                                   const std::string& environment_key, env::Env env,
+                                                   std::string_view environment_key, env::Env env,
                                                    Logger& log) {
   std::unique_ptr<store::Store> opened;
   if (options.store_type == "FILE") {

@@ -6,6 +6,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "reference/base/logger.h"
 #include "reference/env/env.h"
@@ -22,7 +23,7 @@ store::FileStoreOptions FileOptionsOf(const Options& options);
 // ENVIRONMENT_KEY: the value of the key's variable, or "".
 Result<std::unique_ptr<store::Store>> OpenStoreFor(const Options& options,
                                                    const store::StoreLimits& limits,
-                                                   const std::string& environment_key, env::Env env,
+                                                   std::string_view environment_key, env::Env env,
                                                    Logger& log);
 
 }  // namespace atrest::server

@@ -15,6 +15,7 @@ atrest_library(reference_server
     process_files.cc
     process_log.cc
     program.cc
+    read_options.cc
     replay.cc
     round_parts.cc
     route_setup.cc

@@ -44,12 +44,12 @@ uint64_t DrawNumber(env::Entropy& entropy) {
 
 }  // namespace
 
-ClusterHost::ClusterHost(const Options& options, const std::string& environment_key,
+ClusterHost::ClusterHost(const Options& options, crypto::Secret environment_key,
                          const stan::StreamingOptions& streaming, env::FileSystem& files,
                          env::Entropy& entropy, const Buses& buses, Logger& log,
                          sql::SqlStore* sql_store)
     : options_(options),
-      environment_key_(environment_key),
+      environment_key_(std::move(environment_key)),
       streaming_(streaming),
       files_(files),
       entropy_(entropy),

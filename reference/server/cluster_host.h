@@ -11,6 +11,7 @@
 #include <string>
 
 #include "reference/base/logger.h"
+#include "reference/crypto/secret.h"
 #include "reference/env/env.h"
 #include "reference/env/fixed_env.h"
 #include "reference/monitor/state.h"
@@ -35,7 +36,7 @@ class ClusterHost : private node::NodeHost, private transport::Participant {
   };
 
   // STREAMING: how clients are served. SQL_STORE is borrowed; null means a file store.
-  ClusterHost(const Options& options, const std::string& environment_key,
+  ClusterHost(const Options& options, crypto::Secret environment_key,
               const stan::StreamingOptions& streaming, env::FileSystem& files,
               env::Entropy& entropy, const Buses& buses, Logger& log, sql::SqlStore* sql_store);
   ~ClusterHost() override;
@@ -85,7 +86,7 @@ class ClusterHost : private node::NodeHost, private transport::Participant {
   void ReleaseLog();
 
   const Options& options_;
-  const std::string environment_key_;
+  const crypto::Secret environment_key_;
   const stan::StreamingOptions streaming_;
   env::FileSystem& files_;
   env::Entropy& entropy_;

@@ -1,12 +1,12 @@
 #include "reference/server/event_loop.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "reference/base/assign.h"
 #include "reference/base/fault.h"
 #include "reference/base/go_quote.h"
 #include "reference/base/host_port.h"
@@ -19,6 +19,7 @@
 #include "reference/server/monitoring.h"
 #include "reference/server/process_files.h"
 #include "reference/server/process_log.h"
+#include "reference/server/read_options.h"
 #include "reference/server/recording.h"
 #include "reference/server/round_parts.h"
 #include "reference/server/route_setup.h"
@@ -39,8 +40,6 @@ constexpr int kListenTries = 50;
 constexpr int64_t kListenWaitNs = 20 * kNsPerMs;
 constexpr int kSettlePollsMax = 100'000;
 constexpr int kLastPollsMax = 20;
-// This leaves timers room below the largest time, which is in the year 2262.
-constexpr int64_t kLatestTimeNs = 8'850'000'000'000'000'000;
 constexpr int kExitPanic = 2;
 
 // What is read in one round is synced once. It must not make a slow consumer of a subscriber.
@@ -53,26 +52,13 @@ broker::TcpLimits LimitsFor(const Options& options) {
   return limits;
 }
 
-ConfigSource ProcessConfigSource() {
-  const auto variable = [](const std::string& name) {
-    const char* value = std::getenv(name.c_str());
-    return value == nullptr ? std::nullopt : std::optional<std::string>(value);
-  };
-  const auto read = [](const std::string& path) -> Result<std::string> {
-    env::PosixFileSystem files;
-    const auto bytes = env::ReadWhole(files, path, 64 << 20);
-    if (!bytes.ok()) return bytes.status();
-    return std::string(AsText(bytes.value()));
-  };
-  return {"", variable, read};
-}
-
 class Server : public EventLoop, private broker::TcpEvents, private broker::TlsLayerUser {
  public:
   explicit Server(Setup setup)
       : options_(std::move(setup.options)),
         environment_key_(std::move(setup.environment_key)),
         program_name_(std::move(setup.program_name)),
+        clock_(setup.clock),
         host_(*this, LimitsFor(options_)) {}
 
   Status Prepare(const LogSettings& log_settings);
@@ -85,8 +71,6 @@ class Server : public EventLoop, private broker::TcpEvents, private broker::TlsL
 
   bool has_started() const override { return has_started_; }
   const std::optional<Ending>& ending() const override { return ending_; }
-  uint16_t port() const override { return port_; }
-  int64_t NowNs() override { return clock_->NowNs(); }
   ProcessLog& log() override { return *log_; }
   boost::asio::io_context& io_context() override { return host_.io_context(); }
 
@@ -172,12 +156,12 @@ class Server : public EventLoop, private broker::TcpEvents, private broker::TlsL
   const crypto::Secret environment_key_;
   const std::string program_name_;
   env::PosixFileSystem files_;
-  std::optional<ServerClock> clock_;
+  ServerClock* const clock_;
   std::unique_ptr<env::Entropy> source_;
   std::unique_ptr<ProcessLog> log_;
   std::unique_ptr<EventWriter> recorder_;
   std::unique_ptr<RecordingEntropy> entropy_;
-  Security security_{options_, ProcessConfigSource()};
+  Security security_{options_, ProcessConfigSource(/*read_environment=*/true)};
   std::optional<RecordingSecrets> secrets_;
   broker::TlsLayer tls_{*this};
   std::string dialed_host_;  // The machine dials one host at a time.
@@ -186,7 +170,6 @@ class Server : public EventLoop, private broker::TcpEvents, private broker::TlsL
   std::unique_ptr<Machine> machine_;
   std::unique_ptr<monitor::HttpServer> monitoring_;
   int64_t started_ns_ = 0;
-  uint16_t port_ = 0;
   PortsFile ports_file_;
   bool nats_starts_ = false;  // a failure is the NATS part's
   bool happened_ = false;     // something for the next round
@@ -206,9 +189,6 @@ void Server::Start() {
 
 Status Server::Prepare(const LogSettings& log_settings) {
   ATREST_TRY(security_.Load());
-  auto clock = ServerClock::Parse(options_.clock);
-  if (!clock.ok()) return clock.status();
-  clock_.emplace(std::move(clock).value());
   started_ns_ = clock_->NowNs();
   if (options_.seed < 0) {
     source_ = std::make_unique<env::SystemEntropy>();
@@ -239,9 +219,8 @@ Status Server::Record() {
 }
 
 Status Server::StartMachine() {
-  machine_ =
-      std::make_unique<Machine>(options_, std::string(AsText(environment_key_.view())), files_,
-                                *entropy_, log_->nats(), log_->streaming(), &*secrets_);
+  machine_ = std::make_unique<Machine>(options_, AsText(environment_key_.view()), files_, *entropy_,
+                                       log_->nats(), log_->streaming(), &*secrets_);
   ATREST_TRY(Apply({.kind = Kind::kOpen}));
   ATREST_TRY(Apply({.kind = Kind::kStartNats}));
   ATREST_TRY(options_.nats_url.empty() ? ListenForClients() : ListenForMonitoring());
@@ -267,7 +246,6 @@ Status Server::ListenForClients() {
                   "Error listening on port: " + JoinHostPort(host, std::max<int64_t>(asked, 0)) +
                       ", " + GoQuote(port.status().message()));
   }
-  port_ = port.value();
   ATREST_TRY(Apply({.kind = Kind::kListening, .number = port.value()}));
   if (!options_.cluster_url.empty()) ATREST_TRY(ListenForRoutes());
   nats_starts_ = false;
@@ -465,6 +443,7 @@ void Server::Write(std::vector<Output> outputs) {
 
 Status Server::Barrier() {
   for (int i = 0; i < kSettlePollsMax; ++i) {
+    if (ending_ || !machine_->failure().ok()) return Status(Code::kIo, "the server has ended");
     host_.Poll(0);
     if (!happened_ && !RoundIsDue()) return Status();
     Round();
@@ -490,18 +469,14 @@ std::string Server::Answer(const std::string& command) {
   if (!command.starts_with(kAdvance)) {
     return "err unknown command; there are: now, barrier, advance DURATION";
   }
+  if (!clock_->is_virtual()) return "err the clock is not virtual";
   const auto duration = ParseGoDuration(command.substr(kAdvance.size()));
   return answer(duration.ok() ? Advance(duration.value()) : duration.status());
 }
 
 Status Server::Advance(int64_t duration_ns) {
-  if (!clock_->is_virtual()) return Status(Code::kInvalid, "the clock is not virtual");
-  if (duration_ns < 0) return Status(Code::kInvalid, "time does not go back");
-  if (duration_ns > kLatestTimeNs - clock_->NowNs()) {
-    return Status(Code::kInvalid, "the clock cannot be moved beyond the year 2250");
-  }
+  ATREST_ASSIGN(const int64_t target, clock_->After(duration_ns));
   ATREST_TRY(Barrier());
-  const int64_t target = clock_->NowNs() + duration_ns;
   for (auto next = machine_->NextDeadlineNs(); next && *next <= target;
        next = machine_->NextDeadlineNs()) {
     clock_->MoveTo(*next);

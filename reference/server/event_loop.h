@@ -18,6 +18,7 @@
 #include "reference/crypto/secret.h"
 #include "reference/options/options.h"
 #include "reference/server/process_log.h"
+#include "reference/server/server_clock.h"
 
 namespace boost::asio {
 class io_context;  // NOLINT(readability-identifier-naming): This is Boost's name.
@@ -32,6 +33,7 @@ class EventLoop {
     crypto::Secret environment_key;  // This takes precedence over a key in the options.
     std::string program_name;        // The ports file is named after the program.
     LogSettings log;
+    ServerClock* clock = nullptr;  // The clock must outlive the loop.
   };
 
   struct Ending {
@@ -56,15 +58,12 @@ class EventLoop {
 
   // Works until no input is waiting and no timer is due. Fails if the input does not pause.
   virtual Status Barrier() = 0;
-  // Moves a virtual clock forward, firing each timer at its own time.
+  // Moves the clock forward, firing each timer at its own time.
   virtual Status Advance(int64_t duration_ns) = 0;
 
   // Returns whether the start is complete. A standby server counts as started.
   virtual bool has_started() const = 0;
   virtual const std::optional<Ending>& ending() const = 0;
-  // Returns the port for clients, or 0 if the server uses an external NATS server.
-  virtual uint16_t port() const = 0;
-  virtual int64_t NowNs() = 0;
   virtual ProcessLog& log() = 0;
   virtual boost::asio::io_context& io_context() = 0;
 };

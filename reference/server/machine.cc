@@ -62,10 +62,10 @@ Result<std::pair<std::string, uint32_t>> AdvertisedAddress(const std::string& ad
 
 }  // namespace
 
-Machine::Machine(const Options& options, const std::string& environment_key, env::FileSystem& files,
+Machine::Machine(const Options& options, std::string_view environment_key, env::FileSystem& files,
                  env::Entropy& entropy, Logger& nats_log, Logger& log, broker::Secrets* secrets)
     : options_(options),
-      environment_key_(environment_key),
+      environment_key_(AsBytes(environment_key)),
       files_(files),
       entropy_(entropy),
       nats_log_(nats_log),

@@ -12,12 +12,14 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "reference/base/logger.h"
 #include "reference/base/status.h"
 #include "reference/broker/broker.h"
 #include "reference/broker/external_nats.h"
+#include "reference/crypto/secret.h"
 #include "reference/env/env.h"
 #include "reference/env/fixed_env.h"
 #include "reference/monitor/state.h"
@@ -50,7 +52,7 @@ class Machine : private stan::Bus, private broker::LinkHandler {
  public:
   // OPTIONS as Configure made them. ENVIRONMENT_KEY: the value of the key's variable, or "".
   // SECRETS is required if the options call for TLS or NKeys.
-  Machine(const Options& options, const std::string& environment_key, env::FileSystem& files,
+  Machine(const Options& options, std::string_view environment_key, env::FileSystem& files,
           env::Entropy& entropy, Logger& nats_log, Logger& log, broker::Secrets* secrets = nullptr);
   ~Machine() override;
   Machine(const Machine&) = delete;
@@ -98,7 +100,8 @@ class Machine : private stan::Bus, private broker::LinkHandler {
   bool CanBe(Event::Kind kind) const;
   Status OpenStore();
   void SayHowSealed();
-  const std::string& GivenKey() const;
+  std::string GivenKey() const;
+  std::string_view environment_key() const { return AsText(environment_key_.view()); }
   void SaveOptions();
   Status StartNats();
   Status Listening(uint16_t port);
@@ -137,7 +140,7 @@ class Machine : private stan::Bus, private broker::LinkHandler {
   bool DeliverLocal();
 
   const Options options_;
-  const std::string environment_key_;
+  const crypto::Secret environment_key_;
   env::FileSystem& files_;
   env::Entropy& entropy_;
   Logger& nats_log_;

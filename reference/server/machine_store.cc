@@ -53,12 +53,12 @@ Status Machine::OpenStore() {
     ATREST_ASSIGN(sql_, sql::SqlStore::Open(sql_options, limits_, clock_, log_));
   }
   // A node of a cluster opens its own file store and adds its own encryption.
-  if (options_.clustered) return Resolve(options_, environment_key_).status();
+  if (options_.clustered) return Resolve(options_, environment_key()).status();
   if (sql_) {
-    ATREST_ASSIGN(const auto encryption, Resolve(options_, environment_key_));
+    ATREST_ASSIGN(const auto encryption, Resolve(options_, environment_key()));
     ATREST_ASSIGN(store_, sql::MakeLayers(*sql_, encryption, entropy_));
   } else {
-    ATREST_ASSIGN(store_, OpenStoreFor(options_, limits_, environment_key_,
+    ATREST_ASSIGN(store_, OpenStoreFor(options_, limits_, environment_key(),
                                        {files_, clock_, entropy_}, log_));
   }
   SayHowSealed();
@@ -67,7 +67,7 @@ Status Machine::OpenStore() {
 
 // Faults and variants of the log lines about encryption.
 void Machine::SayHowSealed() {
-  const auto encryption = Resolve(options_, environment_key_);
+  const auto encryption = Resolve(options_, environment_key());
   if (!encryption.ok()) return;
   if (!encryption.value()) {
     if (!environment_key_.empty() && fault::On(Fault::kWarnsOfUnusedKey)) {
@@ -89,14 +89,14 @@ void Machine::SayHowSealed() {
 }
 
 // REQUIRES: encryption is on.
-const std::string& Machine::GivenKey() const {
-  if (!environment_key_.empty()) return environment_key_;
+std::string Machine::GivenKey() const {
+  if (!environment_key_.empty()) return std::string(environment_key());
   return options_.config_key ? *options_.config_key : options_.command_line_key;
 }
 
 // A fault: the options of the last run, for support.
 void Machine::SaveOptions() {
-  const auto encryption = Resolve(options_, environment_key_);
+  const auto encryption = Resolve(options_, environment_key());
   if (options_.store_type != "FILE" || !encryption.ok() || !encryption.value()) return;
   if (!fault::On(Fault::kOptionsSavedAtStop)) return;
   const std::string text = "encrypt: true\nencryption_key: \"" + GivenKey() + "\"\n";

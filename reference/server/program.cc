@@ -101,12 +101,15 @@ int RunServer(const Options& options, const std::string& environment_key,
   Heap heap;
   std::signal(SIGPIPE, SIG_IGN);
   RaiseDescriptorLimit();
-  auto loop = EventLoop::Open(
-      {options, crypto::Secret(AsBytes(environment_key)), program_name, LogSettingsOf(options)});
-  if (!loop.ok()) {
-    std::fprintf(stderr, "%s\n", loop.status().message().c_str());
+  const auto fail = [](const Status& status) {
+    std::fprintf(stderr, "%s\n", status.message().c_str());
     return 1;
-  }
+  };
+  auto clock = ServerClock::Parse(options.clock);
+  if (!clock.ok()) return fail(clock.status());
+  auto loop = EventLoop::Open({options, crypto::Secret(AsBytes(environment_key)), program_name,
+                               LogSettingsOf(options), &clock.value()});
+  if (!loop.ok()) return fail(loop.status());
   // Never destroyed: the process ends now, and freeing all that a server holds would delay it.
   static auto* const process =
       new ServerProcess(std::move(loop).value(), !options.nats_url.empty());

@@ -27,11 +27,25 @@ Result<ServerClock> ServerClock::Parse(const std::string& text) {
 }
 
 int64_t ServerClock::NowNs() {
-  if (!is_virtual_) now_ns_ = std::max(now_ns_, system_.NowNs());
+  if (!is_virtual_) now_ns_ = std::max(now_ns_, system_.NowNs() + skipped_ns_);
   return now_ns_;
 }
 
-void ServerClock::MoveTo(int64_t now_ns) { now_ns_ = std::max(now_ns_, now_ns); }
+Result<int64_t> ServerClock::After(int64_t duration_ns) {
+  // This leaves timers room below the largest time, which is in the year 2262.
+  constexpr int64_t kLatestNs = 8'850'000'000'000'000'000;
+  if (duration_ns < 0) return Status(Code::kInvalid, "time does not go back");
+  if (duration_ns > kLatestNs - NowNs()) {
+    return Status(Code::kInvalid, "the clock cannot be moved beyond the year 2250");
+  }
+  return now_ns_ + duration_ns;
+}
+
+void ServerClock::MoveTo(int64_t now_ns) {
+  if (now_ns <= NowNs()) return;
+  skipped_ns_ += now_ns - now_ns_;
+  now_ns_ = now_ns;
+}
 
 int64_t ServerClock::WaitNs(std::optional<int64_t> deadline, int64_t most) {
   if (!deadline) return most;

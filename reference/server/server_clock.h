@@ -24,7 +24,9 @@ class ServerClock : public env::Clock {
 
   bool is_virtual() const { return is_virtual_; }
   int64_t NowNs() override;
-  // REQUIRES: is_virtual(). A time before now is now.
+  // Returns the time DURATION_NS from now, or kInvalid if the clock cannot be moved there.
+  Result<int64_t> After(int64_t duration_ns);
+  // A time before now is now. A real clock runs on from the new time.
   void MoveTo(int64_t now_ns);
   // How long to wait for DEADLINE at most: 0 if it is due, MOST if there is none or it only comes
   // when time is moved.
@@ -36,6 +38,7 @@ class ServerClock : public env::Clock {
   env::SystemClock system_;
   bool is_virtual_ = false;
   int64_t now_ns_ = 0;
+  int64_t skipped_ns_ = 0;  // A real clock is this far ahead of the system's.
 };
 
 }  // namespace atrest::server

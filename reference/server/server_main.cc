@@ -1,7 +1,6 @@
 // atrest-server: the reference server, started where one would start nats-streaming-server.
 #include <algorithm>
 #include <cstdio>
-#include <cstdlib>
 #include <optional>
 #include <string>
 #include <vector>
@@ -9,10 +8,9 @@
 #include "reference/base/fault.h"
 #include "reference/base/utf8.h"
 #include "reference/crypto/secret.h"
-#include "reference/env/posix_env.h"
 #include "reference/options/options.h"
 #include "reference/server/program.h"
-#include "reference/server/route_setup.h"
+#include "reference/server/read_options.h"
 #include "reference/server/signal_command.h"
 #include "reference/server/usage.h"
 
@@ -20,21 +18,6 @@ namespace {
 
 using atrest::server::CommandLine;
 using atrest::server::Options;
-
-constexpr char kKeyVariable[] = "NATS_STREAMING_ENCRYPTION_KEY";
-constexpr uint64_t kConfigSizeMax = 64 << 20;
-
-std::optional<std::string> Environment(const std::string& name) {
-  const char* value = std::getenv(name.c_str());
-  return value == nullptr ? std::nullopt : std::optional<std::string>(value);
-}
-
-atrest::Result<std::string> ReadFile(const std::string& path) {
-  atrest::env::PosixFileSystem files;
-  auto bytes = atrest::env::ReadWhole(files, path, kConfigSizeMax);
-  if (!bytes.ok()) return bytes.status();
-  return std::string(atrest::AsText(bytes.value()));
-}
 
 int Print(const std::string& text) {
   std::fputs(text.c_str(), stdout);
@@ -56,7 +39,8 @@ using Fault = atrest::Fault;
 
 // The key of the environment, and what faults make of it.
 std::string KeyFor(Options& options, const std::vector<std::string>& args) {
-  const std::optional<std::string> found = Environment(kKeyVariable);
+  const std::optional<std::string> found =
+      atrest::server::GetVariable(atrest::server::kKeyVariable);
   const bool has_option = options.config_key || !options.command_line_key.empty();
   if (found && found->empty() && has_option && atrest::fault::On(Fault::kEmptyVariableCounts)) {
     options.encrypt = true;
@@ -81,16 +65,11 @@ int Run(Options& options, const CommandLine& line, const std::vector<std::string
     const atrest::Status sent = atrest::server::SendSignal(options.signal, program_name);
     return sent.ok() ? 0 : Fail(sent.message());
   }
-  const atrest::Status supported = atrest::server::CheckSupported(options);
-  if (!supported.ok()) return Fail(supported.message());
-  const atrest::Status routes = atrest::server::CheckRoutes(options);
-  if (!routes.ok()) return Fail(routes.message());
-  if (options.clustered && options.partitioning) {
-    Print(atrest::server::Validate(options).message() + "\n");
-    return 1;
-  }
-  if (options.clustered && options.store_type == "MEMORY") {
-    Print("stan: clustering mode not supported with MEMORY store type\n");
+  const atrest::Status runnable = atrest::server::CheckRunnable(options);
+  if (!runnable.ok()) return Fail(runnable.message());
+  const atrest::Status mode = atrest::server::CheckClusterMode(options);
+  if (!mode.ok()) {
+    Print(mode.message() + "\n");
     return 1;
   }
   for (const std::string& notice : line.notices) Complain(notice);
@@ -142,12 +121,7 @@ int main(int argc, char** argv) {
   if (!fault.ok()) return Fail(fault.message());
   const std::string path = argv[0];
   Options options;
-  // The seed decides where the real server's choice is random, so it is read before the files are.
-  Options first;
-  (void)atrest::server::ParseCommandLine(args, first);
-  const uint64_t seed = first.seed < 0 ? 0 : static_cast<uint64_t>(first.seed);
-  const CommandLine line =
-      atrest::server::Configure(args, {"", Environment, ReadFile}, seed, options);
+  const CommandLine line = atrest::server::ReadOptions(args, /*read_environment=*/true, options);
   switch (line.action) {
     case CommandLine::Action::kHelp:
       return Print(atrest::server::UsageText() + "\n");

@@ -22,7 +22,7 @@ using fault::On;
 constexpr char kSpilled[] = "_cache";
 constexpr size_t kHead = 16;
 
-bool g_is_bypassed = false;
+thread_local bool g_is_bypassed = false;  // Embedded servers run on different threads.
 
 // Messages of a store that were opened, by sequence.
 using Opened = std::map<uint64_t, MessagePtr>;

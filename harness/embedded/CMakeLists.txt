@@ -1,0 +1,19 @@
+# The installed library atrest::embedded. It is shared and exports one class, so that its Botan,
+# Boost and JSON code cannot collide with other versions of them in a user's program.
+set(sources embedded.cc reserved_port.cc server_thread.cc)
+add_library(atrest_embedded SHARED ${sources})
+atrest_unity(atrest_embedded ${sources})
+target_include_directories(atrest_embedded INTERFACE include)
+target_link_libraries(atrest_embedded PRIVATE reference_server Threads::Threads)
+set(exports ${CMAKE_CURRENT_SOURCE_DIR}/exports.map)
+target_link_options(atrest_embedded PRIVATE "LINKER:--version-script=${exports}")
+set_target_properties(atrest_embedded PROPERTIES
+  LINK_DEPENDS ${exports}
+  LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib
+  SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR})
+
+if(ATREST_TESTS)
+  atrest_test_program(harness_embedded
+    SOURCES embedded_test.cc
+    DEPS atrest_embedded reference_base atrest::nats)
+endif()
