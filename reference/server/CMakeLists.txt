@@ -42,3 +42,7 @@ endif()
 if(ATREST_TESTS)
   atrest_executable(atrest-workloads SOURCES workloads_main.cc DEPS reference_server)
 endif()
+atrest_fuzzer(reference_peers_fuzz
+  SOURCES peers_fuzz.cc
+  DEPS reference_broker reference_transport
+  LABELS codec)

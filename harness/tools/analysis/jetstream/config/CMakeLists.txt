@@ -6,3 +6,8 @@ atrest_library(harness_tools_analysis_jetstream_config
        harness_stores_jetstream harness_tools_analysis reference_base reference_env
        reference_options nlohmann_json::nlohmann_json
   TEST_DEPS harness_drivers_process)
+
+atrest_fuzzer(harness_tools_config_fuzz
+  SOURCES server_config_fuzz.cc
+  DEPS harness_stores_keys harness_tools_analysis_jetstream_config
+  SEEDS fixtures/corpus/reference_options_fuzz)
