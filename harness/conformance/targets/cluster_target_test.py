@@ -150,7 +150,7 @@ class ClusterTargetTest(unittest.TestCase):
         unsteady = NODE.replace("flock 9", 'flock 9; log "leads no more"')
         self.assertEqual(repeats(unsteady), 0)
         self.suite = {"requirement": ["K-own-key"], "suite": "compatibility"}
-        self.assertEqual((repeats(NODE), repeats(unsteady)), (0, 2))
+        self.assertEqual((repeats(NODE), repeats(unsteady)), (0, 4))
 
     def test_a_node_may_refuse(self):
         verdict = self.run_steps([

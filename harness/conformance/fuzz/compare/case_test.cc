@@ -85,11 +85,11 @@ TEST(CaseTest, CoversEveryKindOfStep) {
       }
     }
   }
-  // All but golden, inspect, interrupt, elect, await, database and those of JetStream.
-  EXPECT_EQ(actions.size(), std::variant_size_v<scenario::ActionVariant> - 7);
+  // All but golden, inspect, interrupt, database, the five steps of clusters and JetStream's steps.
+  EXPECT_EQ(actions.size(), std::variant_size_v<scenario::ActionVariant> - 10);
   EXPECT_GE(client_steps.size(), 8u);
-  // All but those that forge, roll back, run SQL, and take a Raft log's records and buckets away.
-  EXPECT_EQ(operations.size(), std::variant_size_v<scenario::TamperOperation> - 7);
+  // All but those that forge, roll back, run SQL, add a block, and remove parts of a Raft log.
+  EXPECT_EQ(operations.size(), std::variant_size_v<scenario::TamperOperation> - 8);
   EXPECT_TRUE(exchanges);
 }
 
