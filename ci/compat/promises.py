@@ -107,6 +107,9 @@ def loss(promised: Any, found: Any, path: str = "$") -> str | None:
     if type(promised) is not type(found):
         return f"{path}: {found!r:.200}, it was {promised!r:.200}"
     if isinstance(promised, dict):
+        # The reason for a skip is text for people. No known-failure list holds it.
+        if promised.get("verdict") == "skipped" and "message" in promised:
+            promised = promised | {"message": ANY + "text"}
         gone = next((name for name in promised if name not in found), None)
         return f"{path}.{gone} is gone" if gone is not None else first_loss(
             path, ((name, value, found[name]) for name, value in promised.items()))

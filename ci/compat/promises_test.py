@@ -168,6 +168,12 @@ class LossTest(unittest.TestCase):
                         {"failures": [{"count": 4}, {}]}):
             self.assertIsNotNone(promises.loss(promised, found | changed), changed)
 
+    def test_only_the_message_of_a_skip_may_be_reworded(self):
+        skipped, failed = ({"verdict": one, "message": "old"} for one in ("skipped", "fail"))
+        self.assertIsNone(promises.loss(skipped, skipped | {"message": "new"}))
+        self.assertIsNotNone(promises.loss(failed, failed | {"message": "new"}))
+        self.assertIsNotNone(promises.loss(skipped, failed))
+
     def test_a_document_about_a_store_keeps_its_values_but_not_its_wording(self):
         found = {"messages": 3, "name": "a", "why": "text", "lost": ["a text"], "to_check": [],
                  "notes": []}
