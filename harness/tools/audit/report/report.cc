@@ -23,8 +23,8 @@ constexpr Cause kCipherOfRaftGroups{
 
 constexpr const char* kGeneralLimits[] = {
     "Free blocks of the disk may still hold what was deleted or overwritten.",
-    "Older copies, other nodes, a database's own logs, and the server's logs and memory were not "
-    "read.",
+    ("Older copies, other nodes, a database's own logs, and the server's logs and memory were not "
+     "read."),
     "The names, sizes and times of files are never encrypted."};
 
 ExposureKind KindOfClass(ByteClass which) {
