@@ -125,8 +125,8 @@ TEST(DocumentsTest, ThePageOfAdaptersHasWhatTheyAreAskedFor) {
   for (const Setting& setting : AllSettings()) {
     const std::string name = std::string(setting.name) == "key" ? "key_variable" : setting.name;
     const std::string need = setting.need;
-    const bool is_asked = need != "nodes" && need != "jetstream" && need != "older_server" &&
-                          need != "sql" && need != "partitioning";
+    const bool is_asked =
+        need != "nodes" && need != "jetstream" && need != "older_server" && need != "sql";
     EXPECT_TRUE(!is_asked || page.find("`" + name + "`") != std::string::npos) << name;
   }
 }
