@@ -28,6 +28,8 @@ std::string Order::WhyNotInCluster(const Step& step) const {
   const StepKind& kind = KindOf(step.action);
   const auto* start = std::get_if<Start>(&step.action);
   if (kind.on == On::kLoneServer) return "a cluster has no such step";
+  if (scenario_->cluster->partitions && Is<CheckReplicas, Elect, Await>(step.action))
+    return "partitions have no leader and no replicas";
   if (kind.on == On::kService) return step.node.empty() ? "" : "this step is done to no node";
   if (step.node.empty() && kind.on == On::kNode) return "this step is done to a \"node\"";
   if (!step.node.empty() && !IsNode(*scenario_->cluster, step.node)) return "no such node or role";

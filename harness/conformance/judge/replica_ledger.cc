@@ -37,7 +37,8 @@ void ReplicaLedger::Follow(const scenario::Action& action, const verdict::Outcom
   } else if (const auto* start = std::get_if<scenario::Start>(&action)) {
     const scenario::Settings& settings = start->settings;
     is_known = !settings.max_messages && !settings.max_bytes && !settings.max_age_ms &&
-               !settings.max_inactivity_ms && settings.channels.empty();
+               !settings.max_inactivity_ms && settings.channels.empty() &&
+               settings.arguments.empty() && !settings.config;
   } else if (const auto* client = std::get_if<scenario::ClientStep>(&action)) {
     is_known = FollowClient(*client, is_accepted);
   } else if (std::holds_alternative<scenario::JetstreamStep>(action)) {

@@ -121,6 +121,11 @@ ReplicaOracle::ReplicaOracle(const scenario::Scenario& scenario)
 std::optional<oracle::Finding> ReplicaOracle::Observe(
     const scenario::Step& step, const std::vector<verdict::Observation>& seen) {
   ledger_.Follow(step.action, seen.front().outcome, !armed_.empty());
+  // A cluster that refuses the workload during a fault has nothing to lose.
+  const auto* published = std::get_if<verdict::Published>(&seen.front().outcome);
+  if (published != nullptr && published->acked == 0 && !published->error.empty() &&
+      armed_.empty() && scenario_.expectations.empty())
+    why_undecided_ = "a publish was refused: " + published->error;
   // The driver skips the scenario at these steps if the kill of an interrupt has not come.
   const bool ends =
       scenario::Is<scenario::Stop, scenario::Kill, scenario::CheckReplicas>(step.action);

@@ -103,6 +103,21 @@ TEST_F(ReplicaOracleTest, AMissingReadingIsNoPass) {
   EXPECT_EQ(Check(), "not all replicas were read");
 }
 
+TEST_F(ReplicaOracleTest, ARefusedWorkloadIsNoPass) {
+  Take(scenario::Publish{"S", {"four"}}, verdict::Published{0, "no responders", {}});
+  EXPECT_EQ(Check(), "a publish was refused: no responders");
+  stream().messages.clear();
+  EXPECT_TRUE(Check().starts_with("messages lost"));
+}
+
+TEST_F(ReplicaOracleTest, ALimitInTheArgumentsIsNoLoss) {
+  scenario::Start start;
+  start.settings.arguments = {"-mm", "2"};
+  Take(start);
+  stream().messages.erase(stream().messages.begin());
+  EXPECT_TRUE(Check().starts_with("check_replicas does not support this step"));
+}
+
 TEST_F(ReplicaOracleTest, AMissingStartIsNoPass) {
   served_.starts.pop_back();
   EXPECT_EQ(Check(), "not all replicas were read");

@@ -53,8 +53,9 @@ std::vector<ArgumentList*> ArgumentListsOf(TargetFile& target) {
                                       &target.sql_store, &target.config,     &target.version};
   for (auto& option : target.options) lists.push_back(&option.second);
   if (auto& cluster = target.cluster) {
-    lists.insert(lists.end(), {&cluster->nats, &cluster->arguments, &cluster->peers,
-                               &cluster->alone, &cluster->sync, &cluster->snapshots});
+    lists.insert(lists.end(),
+                 {&cluster->nats, &cluster->arguments, &cluster->peers, &cluster->alone,
+                  &cluster->sync, &cluster->snapshots, &cluster->partition});
   }
   return lists;
 }
@@ -156,7 +157,8 @@ Result<std::shared_ptr<const client::Access>> AccessFor(const TargetFile& target
   const bool sets_tls = SetsTls(settings.arguments, settings.config.value_or(""));
   if (!security.is_secured && (sets_users || sets_tls))
     return std::shared_ptr<const client::Access>();
-  if (sets_users && security.has_users) return Status(Code::kUnsupported, verdict::kWhyNoAccounts);
+  if (sets_users && (security.has_users || !IsJetstream(target)))
+    return Status(Code::kUnsupported, verdict::kWhyNoAccounts);
   if (sets_tls) return Status(Code::kUnsupported, "the scenario must set its own TLS options");
   if (settings.mqtt.value_or(false) && !security.AdmitsMqtt())
     return Status(Code::kUnsupported, verdict::kWhyNoMqtt);

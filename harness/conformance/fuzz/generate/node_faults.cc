@@ -66,7 +66,7 @@ class NodeFaultBuilder {
     if (!will_change || Chance(random_, 60)) Encrypt(settings_);
     if (will_change && capabilities_.contains("older_server") && Chance(random_, 40))
       settings_.server = "older";
-    if (is_jetstream_) settings_.system_account = "SYS";
+    if (is_jetstream_ && !capabilities_.contains("own_users")) settings_.system_account = "SYS";
     if (!is_jetstream_) settings_.slice_max_messages = kMessagesPerFile;
     Add(scenario::Start{settings_});
     if (is_jetstream_) {
