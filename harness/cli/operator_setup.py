@@ -6,7 +6,7 @@ import os
 import pathlib
 import struct
 import time
-from typing import Any
+from typing import Any, Protocol
 
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
@@ -24,6 +24,10 @@ def from_now(seconds: int) -> int:
     return int(time.time()) + seconds
 
 
+class Subject(Protocol):
+    public: str
+
+
 class Nkey:
     """A new key pair. KIND is O for an operator, A for an account or U for a user."""
 
@@ -33,7 +37,7 @@ class Nkey:
             serialization.Encoding.Raw, serialization.PublicFormat.Raw)
         self.public = base64.b32encode(raw + struct.pack("<H", binascii.crc_hqx(raw, 0))).decode()
 
-    def issue(self, subject: "Nkey", nats: dict[str, Any], **claims: Any) -> str:
+    def issue(self, subject: Subject, nats: dict[str, Any], **claims: Any) -> str:
         """Returns a JWT. It has version 1 if CLAIMS include its type."""
         is_first_version = "type" in claims
         claims = {"jti": os.urandom(8).hex(), "iat": from_now(-HOUR_S), "iss": self.public,

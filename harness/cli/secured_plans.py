@@ -127,6 +127,8 @@ def login_plans(p: Any) -> Iterator[Plan]:
     yield Plan("import without export", UNKNOWN, accounts % ("", imports), LOGIN)
     yield Plan("no system account", BAD_CONFIGURATION, plain + "system_account: C", LOGIN)
     yield Plan("users in a map", UNKNOWN, f"accounts {{ A {{ users {{ {LOGIN} }} }} }}")
+    yield Plan("login for leaves", SAFE,
+               'leafnodes { listen: "127.0.0.1:-1", authorization { user: a, password: b } }')
     yield Plan("stray resolver", UNKNOWN, "resolver: other")
     yield Plan("only $SYS", SAFE, 'accounts { "$SYS" { users: [{user: s, password: p}] } }')
     yield Plan("only a system account", SAFE,
@@ -155,6 +157,9 @@ def permission_plans() -> Iterator[Plan]:
     check = {"deny": "_STAN.part.*"}
     yield Plan("no check", SAFE, rights(publish=check, subscribe=check), LOGIN + partition(">"))
     yield Plan("deaf check", NO_PARTITION, rights(subscribe=check), LOGIN + partition(">"))
+    yield Plan("standby", SAFE, rights(subscribe=both), LOGIN + "\nft_group: g")
+    yield Plan("deaf standby", NO_RIGHT, rights(subscribe={"deny": "_STAN.ft.>"}),
+               LOGIN + "\nft_group: g")
     yield Plan("mapping", UNKNOWN, 'mappings { "_STAN.sub.test-cluster": elsewhere }')
     yield Plan("partition", SAFE, "", partition("*", "foo.>"))
     yield Plan("small partition", HIDDEN, "", partition("foo.>"))

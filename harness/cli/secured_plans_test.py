@@ -64,15 +64,17 @@ class PlansTest(program.ProgramTest):
         key = secured_plans.pki.Nkey()
         for code, text, *flags in (
                 (0, self.pki.tls_block() + secured_plans.users(f"nkey: {key.public}")),
-                (2, self.pki.tls_block("cert_file: absent")),
+                (0, self.pki.tls_block("cert_file: absent")),
                 (2, self.pki.tls_block("key_file: client.key")),
                 (2, secured_plans.users(f"nkey: {key.seed}")),
                 (0, "", "--tls", "--tlscert", "server.pem", "--tlskey", "server.key"),
-                (2, "", "--tls", "--tlscert", "absent", "--tlskey", "server.key")):
+                (0, "", "--tls", "--tlscert", "absent", "--tlskey", "server.key")):
             config = self.write("nats.conf", "jetstream {}\n" + text)
             done = self.ended(code, "inspect", store, "--check", "--", "-c", config, *flags,
                               cwd=self.folder)
             self.assertNotIn(key.seed, done.stdout)
+            self.assertEqual("cannot be read here" in " ".join(done.stdout.split()),
+                             "absent" in text or "absent" in flags)
             self.ended(0, "export", store, "--config", config, cwd=self.folder)
 
 

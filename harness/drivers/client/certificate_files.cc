@@ -2,7 +2,7 @@
 
 #include <openssl/err.h>
 #include <openssl/pem.h>
-#include <openssl/x509.h>
+#include <openssl/x509v3.h>
 
 #include <memory>
 
@@ -32,6 +32,11 @@ bool IsCertificateCurrent(const std::string& certificate) {
   const auto parsed = ReadFromPem(certificate, PEM_read_bio_X509, X509_free);
   return parsed && X509_cmp_current_time(X509_get0_notBefore(parsed.get())) < 0 &&
          X509_cmp_current_time(X509_get0_notAfter(parsed.get())) > 0;
+}
+
+bool IsServerCertificate(const std::string& certificate) {
+  const auto parsed = ReadFromPem(certificate, PEM_read_bio_X509, X509_free);
+  return parsed && (X509_get_extended_key_usage(parsed.get()) & (XKU_SSL_SERVER | XKU_ANYEKU)) != 0;
 }
 
 bool IsKeyOfCertificate(const std::string& key, const std::string& certificate) {

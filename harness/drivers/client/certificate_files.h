@@ -6,9 +6,11 @@
 
 namespace atrest::client {
 
-// All three look at the first certificate in the text.
+// All of these look at the first certificate in the text.
 bool HasCertificate(const std::string& certificate);
 bool IsCertificateCurrent(const std::string& certificate);
+// Returns whether its extended key usage, if it has one, lets a TLS server use it.
+bool IsServerCertificate(const std::string& certificate);
 // False also if the key is malformed or needs a passphrase.
 bool IsKeyOfCertificate(const std::string& key, const std::string& certificate);
 

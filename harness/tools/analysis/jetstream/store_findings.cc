@@ -325,7 +325,11 @@ Findings StartFindings(const ServerConfig& config, const Release& release) {
 void AddConfigurationDoubts(const ServerConfig& config, Findings& findings) {
   if (!config.refusal.empty()) return;
   AddVariableFindings(config, findings);
-  if (!config.security.ok()) findings.push_back(SecurityFinding(config.security));
+  if (!config.security.ok()) {
+    Finding& finding = findings.emplace_back(SecurityFinding(config.security));
+    // A store is often copied with its configuration, but without the server's certificates.
+    if (config.security.code() != Code::kInvalid) finding.effect = Effect::kHarmless;
+  }
   if (config.has_tpm_key) {
     Finding& finding = findings.emplace_back(Finding{"key-from-tpm", Effect::kUnpredictable});
     finding.cause =

@@ -55,6 +55,13 @@ def expired_certificate_for_routes(bench: Bench) -> Arguments:
     return planned(bench, f"cluster {{ port: 6222\n{block} }}", "", "-clustered")
 
 
+@sample("routes-refused:unpredictable")
+def client_certificate_for_routes(bench: Bench) -> Arguments:
+    p = pki.Pki(bench.folder)
+    block = p.tls_block(server=p.issue("node", p.ca, pki.LOOPBACK, usages=[pki.CLIENT_AUTH]))
+    return planned(bench, f"cluster {{ port: 6222\n{block} }}", "", "-clustered")
+
+
 @sample("access-not-understood:unpredictable")
 def account_with_limits(bench: Bench) -> Arguments:
     return planned(bench, "accounts { A { limits { max_connections: 2 } } }")

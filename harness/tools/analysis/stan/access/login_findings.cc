@@ -101,7 +101,11 @@ void CheckRoutesOfNode(AccessPlan& plan) {
   };
   peer.tls_skip_verify = routes.urls.empty() || !std::ranges::all_of(routes.urls, is_here);
   if (!peer.tls_skip_verify) peer.tls_server_name = routes.urls.front().host;
-  const Status shaken = server::ForecastLogin(peer, plan.outside).status();
+  Status shaken = server::ForecastLogin(peer, plan.outside).status();
+  const Result<std::string> certificate = plan.outside.read_file(peer.client_cert);
+  if (shaken.ok() && certificate.ok() && !peer.tls->insecure &&
+      !client::IsServerCertificate(certificate.value()))
+    shaken = Status(Code::kInvalid, "it is not valid for servers");
   if (shaken.code() == Code::kUnsupported) return plan.Doubt(shaken.message());
   if (shaken.ok()) return;
   report("the certificate for routes is not accepted (" + shaken.message() + ")",

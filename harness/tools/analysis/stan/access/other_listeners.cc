@@ -22,7 +22,10 @@ bool IsCommonListener(const server::ConfigMember& section, const server::ConfigV
     return HasOnlySettings(it, address + "no_tls compress compression same_origin");
   if (IsSetting(section, "leaf leafnodes")) {
     // In operator mode a remote needs an account, and beside a gateway a system account is needed.
-    return HasOnlySettings(it, address + "no_advertise reconnect remotes") &&
+    const server::ConfigMember* login = SettingIn(it, "authorization");
+    if (login && (is_operator_mode || !HasOnlySettings(login->value, "user password timeout")))
+      return false;
+    return HasOnlySettings(it, address + "no_advertise reconnect remotes authorization") &&
            all_have_only("remotes", is_operator_mode ? "" : "url urls creds credentials tls") &&
            (!SettingIn(file, "gateway") || SettingIn(file, "system_account system"));
   }

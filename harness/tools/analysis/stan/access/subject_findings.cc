@@ -62,6 +62,12 @@ class PermissionCheck {
     Publishes("_STAN.acks.*");
     Report("Publishers that use this subject, such as stan.go, get no acknowledgements.");
     if (options_.clustered) CheckNode();
+    if (!options_.ft_group.empty()) {
+      const std::string heartbeats = "_STAN.ft." + options_.cluster_id + "." + options_.ft_group;
+      Subscribes(heartbeats);
+      Publishes(heartbeats);
+      Report("A standby server cannot tell that another server is active.");
+    }
     const std::string conflicts = "_STAN.part." + options_.cluster_id;
     if (options_.partitioning && permissions_.MayPublish(conflicts) &&
         !permissions_.MaySubscribe(conflicts)) {
