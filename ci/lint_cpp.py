@@ -18,6 +18,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 WORK = ROOT / "build" / "lint"
 FLAGS = ["-std=c++20", f"-I{ROOT}", "-DATREST_FAULTS", "-DNATS_HAS_STREAMING",
          "-isystem/usr/include/postgresql", "-isystem/usr/include/mariadb",
+         "-isystem/usr/include/botan-3", "-isystem/usr/include/botan-2",
          f"-I{ROOT}/harness/embedded/include"]
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 

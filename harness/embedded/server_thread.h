@@ -21,6 +21,7 @@ class ServerThread {
  public:
   using Task = std::function<Status(server::EventLoop&)>;
 
+  // NOLINTNEXTLINE(bugprone-exception-escape): waking the thread fails only without memory
   ~ServerThread() { Kill(); }
 
   // Opens and starts a loop, or records that SETUP is a failure. Returns once the server has
