@@ -104,6 +104,7 @@ Result<EventLoop::Setup> EmbeddedServer::State::NextSetup() {
 
 EmbeddedServer::EmbeddedServer() : state_(std::make_unique<State>()) {}
 
+// NOLINTNEXTLINE(bugprone-exception-escape): waking the thread fails only without memory
 EmbeddedServer::~EmbeddedServer() { Stop(); }
 
 EmbeddedServer::Started EmbeddedServer::Start(const Options& options) {

@@ -64,7 +64,7 @@ class __attribute__((visibility("default"))) EmbeddedServer {
   [[nodiscard]] static Started Start(const Options& options);
   [[nodiscard]] static Started Start();
   // Stops the server.
-  ~EmbeddedServer();
+  ~EmbeddedServer();  // NOLINT(bugprone-exception-escape)
 
   // Shuts the server down cleanly. Does nothing if it is not running.
   void Stop();
