@@ -6,8 +6,10 @@ import hashlib
 import os
 import pathlib
 import re
+import shutil
 import socket
 import ssl
+import subprocess
 import time
 import unittest
 import unittest.mock
@@ -68,12 +70,34 @@ class ClientsTest(TlsCase):
         self.assert_streams(self.connect(server, p.context(p.client)))
         self.assert_handshake_refused(server, p.context(), "didn't provide a certificate")
 
+    @unittest.skipUnless(shutil.which("openssl"), "only the openssl program signs with RSA-PSS")
+    def test_rsa_pss_needs_a_secure_hash(self):
+        p, server = self.pki, self.secured("verify: true")
+        issuer = p.authority("pss", p.ca, kind="rsa")
+
+        def signed_with(digest):
+            client = p.issue(digest, issuer)
+            p.write(client.cert, subprocess.check_output(
+                ["openssl", "x509", "-in", client.cert, "-CA", issuer.cert, "-CAkey", issuer.key,
+                 "-set_serial", "1", f"-{digest}", "-sigopt", "rsa_padding_mode:pss",
+                 "-sigopt", "rsa_pss_saltlen:digest"], timeout=60) + issuer.chain)
+            context = p.context()
+            context.set_ciphers("DEFAULT:@SECLEVEL=0")
+            context.load_cert_chain(client.cert, client.key)
+            return context
+        self.assert_streams(self.connect(server, signed_with("sha256")))
+        self.assert_handshake_refused(server, signed_with("sha1"), UNKNOWN)
+
     def test_bad_certificates_are_refused(self):
         p, server = self.pki, self.secured("verify: true")
         namesake = pki.Pki(self.folder / "other")
         short = p.authority("short", p.ca, path_length=0)
         limited = p.authority("limited", p.ca,
                               critical=[x509.NameConstraints([x509.DNSName("good.test")], None)])
+        mail, uri = (
+            p.authority(kind.__name__, p.ca,
+                        noncritical=[x509.NameConstraints([kind("good.test")], None)])
+            for kind in (x509.RFC822Name, x509.UniformResourceIdentifier))
         unknown = x509.UnrecognizedExtension(x509.ObjectIdentifier("1.2.3.4"), b"\x05\x00")
         for reason, identity in (
                 ("tls: client didn't provide a certificate", None),
@@ -85,6 +109,8 @@ class ClientsTest(TlsCase):
                 (EXPIRED, p.issue("by-expired", p.authority("old", p.ca, days=(-3, -1)))),
                 ("path length", p.issue("deep", p.authority("below", short))),
                 ("constraint", p.issue("outside", limited, ["bad.test"])),
+                ("constraint", p.issue("other-mail", mail, ["app@bad.test"])),
+                ("constraint", p.issue("other-uri", uri, ["spiffe://bad.test/app"])),
                 ("unhandled critical extension", p.issue("odd", p.ca, critical=[unknown])),
                 ("incompatible key usage", p.issue("web", p.ca, usages=[pki.SERVER_AUTH]))):
             with self.subTest(identity and identity.cert):

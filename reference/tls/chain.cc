@@ -19,11 +19,17 @@ constexpr int kSignatureChecksMax = 32;
 constexpr size_t kIssuerKeyBitsMax = 8192;
 
 constexpr char kNameConstraintsOid[] = "2.5.29.30";
-// RSA-PSS, RSA and ECDSA with SHA-2, and Ed25519.
-constexpr const char* kSecureSignatures[] = {"1.2.840.113549.1.1.10", "1.2.840.113549.1.1.11",
-                                             "1.2.840.113549.1.1.12", "1.2.840.113549.1.1.13",
-                                             "1.2.840.10045.4.3.2",   "1.2.840.10045.4.3.3",
-                                             "1.2.840.10045.4.3.4",   "1.3.101.112"};
+constexpr char kRsaPssOid[] = "1.2.840.113549.1.1.10";
+constexpr const char* kSha2Hashes[] = {"2.16.840.1.101.3.4.2.1", "2.16.840.1.101.3.4.2.2",
+                                       "2.16.840.1.101.3.4.2.3"};
+// RSA and ECDSA with SHA-2, and Ed25519.
+constexpr const char* kSecureSignatures[] = {"1.2.840.113549.1.1.11",
+                                             "1.2.840.113549.1.1.12",
+                                             "1.2.840.113549.1.1.13",
+                                             "1.2.840.10045.4.3.2",
+                                             "1.2.840.10045.4.3.3",
+                                             "1.2.840.10045.4.3.4",
+                                             "1.3.101.112"};
 // Key usage, alternative names, basic and name constraints, CRL locations, policies and extended
 // key usage are the extensions that may be critical.
 constexpr const char* kUnderstoodExtensions[] = {"2.5.29.15", "2.5.29.17", "2.5.29.19", "2.5.29.30",
@@ -48,9 +54,47 @@ std::string Rfc3339(const Botan::X509_Time& time) {
   return text.substr(0, 10) + "T" + text.substr(11, 8) + "Z";
 }
 
+std::vector<Botan::BER_Object> ElementsOf(const Botan::BER_Object& sequence) {
+  std::vector<Botan::BER_Object> elements;
+  Botan::BER_Decoder decoder(sequence.bits(), sequence.length());
+  while (decoder.more_items()) elements.push_back(decoder.get_next_object());
+  return elements;
+}
+
+std::vector<Botan::BER_Object> ElementsOf(const std::vector<uint8_t>& encoded) {
+  return ElementsOf(Botan::BER_Decoder(encoded).get_next_object());
+}
+
+bool IsSecureSignature(const Botan::AlgorithmIdentifier& algorithm) {
+  if (OidOf(algorithm) != Botan::OID(kRsaPssOid))
+    return IsAmong(OidOf(algorithm), kSecureSignatures);
+  // RSA-PSS names its hash in the parameter with the tag 0, and uses SHA-1 without it.
+  const auto parameters = ElementsOf(ElementsOf(algorithm.BER_encode()).at(1));
+  if (parameters.empty() || static_cast<int>(parameters[0].type()) != 0) return false;
+  Botan::AlgorithmIdentifier hash;
+  Botan::BER_Decoder(parameters[0].bits(), parameters[0].length()).decode(hash);
+  return IsAmong(OidOf(hash), kSha2Hashes);
+}
+
+// Botan ignores constraints on these names unless they are critical, but `verify_and_map` derives
+// users from them.
+bool ConstrainsEmailOrUri(const Certificate& issuer) {
+  constexpr int kEmailTag = 1;
+  constexpr int kUriTag = 6;
+  const Botan::OID oid(kNameConstraintsOid);
+  if (!issuer.v3_extensions().extension_set(oid)) return false;
+  for (const auto& subtrees : ElementsOf(issuer.v3_extensions().get_extension_bits(oid))) {
+    for (const auto& subtree : ElementsOf(subtrees)) {
+      const int tag = static_cast<int>(ElementsOf(subtree).at(0).type());
+      if (tag == kEmailTag || tag == kUriTag) return true;
+    }
+  }
+  return false;
+}
+
 bool IsSignedBy(const Certificate& certificate, const Certificate& issuer) try {
   const std::unique_ptr<Botan::Public_Key> key(issuer.subject_public_key());
-  return IsAmong(OidOf(certificate.signature_algorithm()), kSecureSignatures) &&
+  return IsSecureSignature(certificate.signature_algorithm()) &&
          key->key_length() <= kIssuerKeyBitsMax && certificate.check_signature(*key);
 } catch (const std::exception&) {
   return false;
@@ -115,12 +159,16 @@ class PathSearch {
     return BadChain("certificate specifies an incompatible key usage");
   }
 
-  // Name constraints are left to Botan's validator, which rejects more than Go's.
+  // Constraints on hosts are left to Botan's validator, which rejects more than Go's.
   Status CheckNameConstraints(const Certificates& path) const {
     const auto constrains = [](const Certificate& certificate) {
       return certificate.v3_extensions().extension_set(Botan::OID(kNameConstraintsOid));
     };
     if (std::none_of(path.begin() + 1, path.end(), constrains)) return Status();
+    if (std::any_of(path.begin() + 1, path.end(), ConstrainsEmailOrUri)) {
+      return Status(Code::kUnsupported,
+                    "x509: name constraints on email addresses and URIs are not supported here");
+    }
     const Botan::Certificate_Store_In_Memory root(path.back());
     const auto result = Botan::x509_path_validate(path, Botan::Path_Validation_Restrictions(), root,
                                                   "", Botan::Usage_Type::UNSPECIFIED, now_);

@@ -78,7 +78,7 @@ class Pki:
     def issue(self, name: str, issuer: Identity | None, names: Sequence[str] = (), *,
               kind: str = "p256", traditional: bool = False, days: tuple[int, int] = (-1, 30),
               usages: Sequence[Any] = (SERVER_AUTH, CLIENT_AUTH),
-              critical: Sequence[Any] = ()) -> Identity:
+              critical: Sequence[Any] = (), noncritical: Sequence[Any] = ()) -> Identity:
         """Writes NAME.pem and NAME.key for the subject "CN=NAME,O=Test".
 
         Without an issuer, the certificate signs itself. `days` is its validity, relative to today.
@@ -99,7 +99,7 @@ class Pki:
             others.append(x509.SubjectAlternativeName([alternative_name(n) for n in names]))
         if usages:
             others.append(x509.ExtendedKeyUsage(usages))
-        for extension in [*critical, *others]:
+        for extension in [*critical, *noncritical, *others]:
             builder = builder.add_extension(extension, extension in critical)
         certificate = builder.sign(
             signer, None if isinstance(signer, ed25519.Ed25519PrivateKey) else hashes.SHA256())
