@@ -76,7 +76,7 @@ class ClientsTest(TlsCase):
         issuer = p.authority("pss", p.ca, kind="rsa")
 
         def signed_with(digest):
-            client = p.issue(digest, issuer)
+            client = p.issue(digest, None)
             p.write(client.cert, subprocess.check_output(
                 ["openssl", "x509", "-in", client.cert, "-CA", issuer.cert, "-CAkey", issuer.key,
                  "-set_serial", "1", f"-{digest}", "-sigopt", "rsa_padding_mode:pss",
