@@ -146,7 +146,8 @@ TEST(StanRescue, IsCompleteAfterAFlippedBitOnlyIfNoMessageHasChanged) {
     // This covers the first record, for whose loss no gap in the sequences is evidence.
     for (size_t bit = 0; bit < 2 * original.size() / 9; ++bit) {
       Bytes bytes = original;
-      bytes.at(stores::kFirstOffset + bit / 2) ^= bit % 2 == 0 ? 0x02 : 0x80;
+      const uint8_t mask = bit % 2 == 0 ? 0x02 : 0x80;
+      bytes.at(stores::kFirstOffset + bit / 2) ^= mask;
       ASSERT_TRUE(env::WriteWhole(files, path, bytes).ok());
       const RescuedStore rescued = Rescue(files, {"store"}, keys);
       if (!rescued.report.is_all()) continue;
