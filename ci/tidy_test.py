@@ -150,7 +150,7 @@ class LibraryTest(TidyTest):
     def test_boost_asio(self):
         self.check("boost/asio.hpp", "reference/broker/listener.cc", "reference/stan/server.cc",
                    "Boost.Asio stays in the reference's broker, monitor and server, "
-                   "and in the launcher")
+                   "and in their launchers")
 
     def test_json(self):
         why = ("JSON stays in harness (not verdict, not model), in the answers of monitoring and "
