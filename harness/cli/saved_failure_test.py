@@ -47,7 +47,11 @@ class SavedFailureTest(ProgramTest):
         self.assertIn("was not found", self.reproduce(UNKNOWN, report.parent, "./missing"))
 
     def test_a_loss_is_reproduced_from_an_empty_store_and_not_without_its_cause(self):
-        folder = self.saved("jetstream/keys/no_key_and_bucket_opened", "jetstream")
+        # Release 2.9 loses the bucket without a key, and later releases under a wrong key.
+        server = shutil.which("nats-server") or "/usr/sbin/nats-server"
+        version = subprocess.check_output([server, "--version"], text=True, timeout=TIMEOUT_S)
+        key = "no_key" if "v2.9." in version else "wrong_key"
+        folder = self.saved(f"jetstream/keys/{key}_and_bucket_opened", "jetstream")
         self.reproduce(REPRODUCED, folder)
         shutil.copy(folder / "server.conf", folder / "server-2.conf")
         self.assertIn('"green"', self.reproduce(NOT_REPRODUCED, folder))
