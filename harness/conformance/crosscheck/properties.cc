@@ -91,6 +91,13 @@ bool IsBelowFirst(const Stream* stream, uint64_t sequence) {
          sequence < stream->messages.begin()->first;
 }
 
+// Returns whether the old server had passed this sequence, and served all that it had without it.
+bool WasRemovedBefore(const Truth& truth, const std::string& stream, uint64_t sequence) {
+  const Stream* const old = truth.before.Find(stream);
+  return old != nullptr && !truth.is_damaged && !old->appends && old->undelivered == 0 &&
+         sequence <= old->last && !old->messages.contains(sequence);
+}
+
 // Returns the messages of `served` that neither the old server nor one on a copy has served.
 Changes Returned(const Truth& truth, const Served& served) {
   const Changes source = truth.Since(truth.source.first);
@@ -289,6 +296,7 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
     if (HasGrown(truth, name)) continue;
     for (const auto& [sequence, message] : stream.messages) {
       if (given.contains({name, sequence}) || served.MayHaveExpired(message)) continue;
+      if (WasRemovedBefore(truth, name, sequence)) continue;
       // A server may serve a damaged record that the tool reports as unreadable.
       if (exported.exit_code != 0 && truth.is_damaged && !IsIntact(truth, name, sequence)) continue;
       judgement.Add(exported.exit_code == 0 ? Kind::kFalseSafe : Kind::kWrongMessage,
