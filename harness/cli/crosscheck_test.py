@@ -30,7 +30,7 @@ class CrosscheckTest(ProgramTest):
         return json.loads(report.read_text())
 
     def test_the_tools_agree_with_the_server(self):
-        report = self.crosscheck(0, ATREST, "--single", 6, "--seed", 4, "--steps", 40,
+        report = self.crosscheck(0, ATREST, "--single", 7, "--seed", 3, "--steps", 40,
                                  "--shrink", 0)
         self.assertEqual(report["commands"].keys(),
                          {"inspect", "export", "reseal", "rescue", "rehearse", "restore",
