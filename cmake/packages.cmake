@@ -69,9 +69,14 @@ if(NOT ATREST_PYTHON)
   message(FATAL_ERROR "No python3 here can import ${needed}: run ci/install.sh")
 endif()
 
-# A hundred programs are linked: mold takes a third of the time for each.
+# A hundred programs are linked: mold takes a third of the time for each. Version 1.10 aborts on
+# position-independent code that is instrumented for libFuzzer.
 include(CheckLinkerFlag)
-check_linker_flag(CXX -fuse-ld=mold ATREST_MOLD)
+if(ATREST_LIBFUZZER)
+  set(ATREST_MOLD OFF)
+else()
+  check_linker_flag(CXX -fuse-ld=mold ATREST_MOLD)
+endif()
 if(ATREST_MOLD)
   add_link_options(-fuse-ld=mold)
   # The first definition of an inline function is the one that is used. Tests are not optimised, so
