@@ -289,13 +289,11 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
       judgement.Add(Kind::kWrongMessage, where + " is not served, and not marked with doubt");
     }
   }
-  // A message that returns may be left out.
-  for (const Change& change : truth.ProvenReturns(served))
-    given.emplace(change.stream, change.sequence);
   for (const auto& [name, stream] : served.streams) {
     if (HasGrown(truth, name)) continue;
     for (const auto& [sequence, message] : stream.messages) {
       if (given.contains({name, sequence}) || served.MayHaveExpired(message)) continue;
+      // A message that returns may be left out.
       if (WasRemovedBefore(truth, name, sequence)) continue;
       // A server may serve a damaged record that the tool reports as unreadable.
       if (exported.exit_code != 0 && truth.is_damaged && !IsIntact(truth, name, sequence)) continue;

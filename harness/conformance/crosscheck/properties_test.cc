@@ -105,6 +105,19 @@ TEST(CrosscheckTest, InspectMustReportEveryLoss) {
     EXPECT_THAT(KindsOf(JudgeInspect(truth, {0})), ElementsAre("false_safe")) << truth.Loss();
 }
 
+TEST(CrosscheckTest, AnExportMayOmitOnlyAMessageThatWasCertainlyRemoved) {
+  const Truth returned = {WithoutOrder(2), {ThreeOrders()}};
+  EXPECT_THAT(JudgeExport(returned, ExportOf(WithoutOrder(2))), IsEmpty());
+  EXPECT_THAT(KindsOf(JudgeExport(returned, ExportOf(WithoutOrder(1)))), ElementsAre("false_safe"));
+
+  std::vector<Truth> uncertain(3, returned);
+  uncertain[0].is_damaged = true;
+  uncertain[1].before.streams[kOrders].undelivered = 1;
+  uncertain[2].before.streams[kOrders].last = 1;
+  for (const Truth& truth : uncertain)
+    EXPECT_THAT(KindsOf(JudgeExport(truth, ExportOf(WithoutOrder(2)))), ElementsAre("false_safe"));
+}
+
 TEST(CrosscheckTest, AnAlarmNeedsAReason) {
   Truth truth = HealthyStore();
   EXPECT_THAT(KindsOf(JudgeInspect(truth, {1})), ElementsAre("false_alarm"));
