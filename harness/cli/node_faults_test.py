@@ -5,7 +5,7 @@ import pathlib
 import shutil
 import unittest
 
-from program import ATREST, ROOT, ProgramTest, is_alive
+from program import ATREST, ROOT, ProgramTest, atrest, is_alive
 
 START = {"start": {"encrypt": True, "cipher": "AES", "key": "K", "slice_max_messages": 2}}
 PUBLISH = {"publish": {"channel": "foo", "payloads": [{"series": "order number", "count": 5}]}}
@@ -53,6 +53,31 @@ class NodeFaultsTest(ProgramTest):
         self.assertEqual(result, ("pass", ""))
         self.assertGreaterEqual(len(pids.read_text().split()), 3)
         self.assertEqual(list(filter(is_alive, pids.read_text().split())), [])
+
+    def wrapper(self, name):
+        """A server that notes each start as `name` and its node in the file "starts"."""
+        server = pathlib.Path(ATREST).with_name("atrest-server")
+        return self.write(name, f"""#!/bin/sh
+echo "$*" | sed -n 's/.*-cluster_node_id \\(.\\).*/{name}:\\1/p' >>"{self.folder}/starts"
+exec "{server}" "$@"
+""", is_program=True)
+
+    def test_a_rolling_upgrade_starts_each_node_with_the_chosen_release(self):
+        code, report = self.report(
+            "run", "cluster/faults/rolling_upgrade", "--target", "reference", "--strict",
+            "--server", self.wrapper("new"), "--older-server", self.wrapper("old"))
+        self.assertEqual((code, report["scenarios"][0]["verdict"]), (0, "pass"), report)
+        starts = (self.folder / "starts").read_text().split()
+        # The last start of each node is that of check_replicas.
+        self.assertEqual(starts[-11:-3], ["old:a", "old:b", "old:c", "new:a", "old:a", "new:b",
+                                          "new:c", "new:a"])
+        self.assertEqual(sorted(starts[-3:]), ["new:a", "new:b", "new:c"])
+
+    def test_the_older_server_must_be_of_the_same_kind(self):
+        older = self.write("older", "#!/bin/sh\necho nats-server: v2.9.10\n", is_program=True)
+        done = atrest("run", "cluster/faults", "--target", "reference", "--older-server", older)
+        self.assertEqual(done.returncode, 64)
+        self.assertIn("is a nats-server, but the target is a NATS Streaming server", done.stderr)
 
     def test_the_simulator_skips_with_a_reason(self):
         self.assertEqual(self.run_steps([PUBLISH, CHECK], target="sim"),

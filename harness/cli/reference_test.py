@@ -13,6 +13,7 @@ from program import ATREST, ROOT, TIMEOUT_S, ProgramTest, atrest, is_alive, wait
 
 # What the reference cannot do.
 LACKING = [f'the target lacks the capability "{name}"' for name in ("cluster", "power")]
+LACKING.append('the target lacks the capability "older_server": no --older-server is given')
 SLOW_SERVER = """#!/bin/sh
 echo $$ >> "$PIDS"
 sleep 1000 &

@@ -42,8 +42,8 @@ void AddDetailOptions(options::Verb verb, TargetArguments& target) {
   verb.Take("--server", target.server, "Server executable to run instead of the target's default");
   AddStoreOption(verb, target.store);
   verb.Take("--older-server", target.older_server,
-            "With the nats-server target: an older nats-server executable, for the upgrade and "
-            "downgrade scenarios");
+            "An older release of the target's server executable, for the upgrade and downgrade "
+            "scenarios");
   verb.Take("--fault", target.fault,
             "Switch on a deliberate bug in the reference server (see `atrest list --faults`)");
   verb.Take("--start-hook", target.hooks.start,

@@ -44,11 +44,9 @@ scenario::Settings SettingsFor(const driver::TargetFile& target, const Workload&
 Result<std::unique_ptr<driver::Server>> StartTimed(const driver::TargetFile& target,
                                                    const driver::Place& place,
                                                    const Workload& workload, double& ready_ms) {
-  const driver::TargetFile no_older_server;
-  const driver::ServerStarter start =
-      driver::IsJetstream(target)
-          ? driver::JetstreamStarter(no_older_server, [] { return std::string(); })
-          : driver::ServerProcess::Start;
+  const driver::ServerStarter start = driver::IsJetstream(target)
+                                          ? driver::JetstreamStarter([] { return std::string(); })
+                                          : driver::ServerProcess::Start;
   const int64_t began = load::MonotonicNs();
   ATREST_ASSIGN(auto server, start(target, place, SettingsFor(target, workload),
                                    {{"key", "the key of a benchmark"}}));

@@ -21,10 +21,8 @@ Status CheckSecuredStart(TargetFile target) {
   settings.store = has("memory") ? "memory" : "file";
   target.control.clear();
   ATREST_ASSIGN(const auto folder, TemporaryFolder::Make());
-  const TargetFile no_older_server;
-  const ServerStarter start = IsJetstream(target)
-                                  ? JetstreamStarter(no_older_server, [] { return std::string(); })
-                                  : ServerProcess::Start;
+  const ServerStarter start =
+      IsJetstream(target) ? JetstreamStarter([] { return std::string(); }) : ServerProcess::Start;
   ATREST_ASSIGN(const auto server,
                 start(target, {folder.path() + "/store", folder.path()}, settings, {}));
   if (server->refusal()) {

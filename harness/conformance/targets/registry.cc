@@ -173,7 +173,8 @@ Result<std::unique_ptr<Driver>> MakeFromFile(const std::string& path, const Driv
   }
   if (IsJetstream(target.value())) return MakeJetstream(target.value(), options);
   const auto make_cluster = [file = target.value(), options] {
-    return ProcessClusterDriver::Make(file, options.directory, options.seed, options.patience);
+    return ProcessClusterDriver::Make(file, options.directory, options.seed, options.patience,
+                                      options.older_server);
   };
   const auto& can = target.value().capabilities;
   const bool stands_alone =
@@ -181,7 +182,7 @@ Result<std::unique_ptr<Driver>> MakeFromFile(const std::string& path, const Driv
   if (target.value().cluster && !stands_alone) return make_cluster();
   const bool has_nodes = target.value().cluster.has_value();
   auto server = ProcessDriver::Make(std::move(target).value(), options.directory, options.seed,
-                                    options.patience);
+                                    options.patience, ServerProcess::Start, options.older_server);
   if (!has_nodes || !server.ok()) return server;
   return std::unique_ptr<Driver>(
       std::make_unique<ServerOrCluster>(std::move(server).value(), make_cluster));
@@ -287,6 +288,18 @@ Status CheckNatsServer(const TargetFile& target) {
                                " it does not print \"nats-server: vX\"");
 }
 
+Status CheckOlderServer(const TargetFile& older) {
+  const Status can = CanRun(older.program);
+  if (!can.ok()) {
+    return {Code::kIo,
+            "the older server cannot be started: " + older.program + ": " + can.message()};
+  }
+  if (IsJetstream(older)) return CheckNatsServer(older);
+  if (!VersionOf(older).starts_with("nats-server")) return {};
+  return {Code::kInvalid, "the older server " + older.program +
+                              " is a nats-server, but the target is a NATS Streaming server"};
+}
+
 // Also prepares the database, so that the processes of a run's jobs need not.
 Status CheckSqlStore(const std::string& target, const DriverOptions& options,
                      const client::LoginSettings& login) {
@@ -380,15 +393,8 @@ Status CheckTarget(const std::string& target, const DriverOptions& options,
   }
   const auto file = ReadTargetFile(path, options, login);
   if (!file.ok()) return Status(Code::kInvalid, file.status().message());
-  if (!options.older_server.empty()) {
-    if (!IsJetstream(file.value()))
-      return Status(Code::kInvalid, "only a JetStream server has an older one beside it");
-    const Status old = CanRun(options.older_server);
-    if (!old.ok())
-      return Status(Code::kIo, "the older server cannot be started: " + options.older_server +
-                                   ": " + old.message());
-    ATREST_TRY(CheckNatsServer(WithProgram(file.value(), options.older_server)));
-  }
+  if (!options.older_server.empty())
+    ATREST_TRY(CheckOlderServer(WithProgram(file.value(), options.older_server)));
   const Status can = CanRun(file.value().program);
   if (can.ok() && !options.store.empty()) ATREST_TRY(CheckSqlStore(target, options, login));
   if (can.ok() && IsJetstream(file.value())) ATREST_TRY(CheckNatsServer(file.value()));

@@ -82,6 +82,11 @@ TEST(RegistryTest, TellsWhetherATargetCanBeStarted) {
   EXPECT_TRUE(CheckTarget("jetstream", options).ok());
   options.older_server = "true";
   EXPECT_EQ(CheckTarget("jetstream", options).code(), Code::kIo);
+  options.server = "sh";
+  EXPECT_TRUE(CheckTarget("nats-streaming-server", options).ok());
+  options.older_server = "/nonexistent/server";
+  EXPECT_EQ(CheckTarget("nats-streaming-server", options).message(),
+            "the older server cannot be started: /nonexistent/server: No such file or directory");
 }
 
 TEST(TargetFileTest, PlaceholdersAreFilledInAndOtherBracesStay) {

@@ -125,9 +125,9 @@ Status JetstreamClusterDriver::Make(const scenario::Cluster& cluster) {
     routes_.push_back(std::move(route));
     Place place{directory_ + "/" + NameOf(node), member->scratch};
     place.patience = patience_;
-    member->node =
-        std::make_unique<Node>(target_, std::move(place),
-                               JetstreamStarter(older_, [this, node] { return RoutesOf(node); }));
+    member->node = std::make_unique<Node>(
+        target_, std::move(place),
+        WithOlderServer(older_, JetstreamStarter([this, node] { return RoutesOf(node); })));
     members_.push_back(std::move(member));
   }
   return {};

@@ -18,7 +18,6 @@ namespace {
 
 // Servers before 2.10.
 constexpr char kNoPreviousKey[] = "unknown field \"prev_key\"";
-constexpr char kOlderServer[] = "older_server";
 
 // The first line of the panic in OUTPUT, "" for none.
 std::string PanicIn(const std::string& output) {
@@ -40,22 +39,13 @@ verdict::Outcome UnansweredOutcomeOf(const scenario::JetstreamStep& step) {
 
 }  // namespace
 
-TargetFile WithProgram(TargetFile target, const std::string& program) {
-  target.program = program;
-  return target;
-}
-
 TargetInfo JetstreamInfoOf(const TargetFile& target, const std::string& older) {
   TargetInfo info = InfoOf(target);
   info.capabilities.emplace_back("format:jetstream");
   const TargetSecurity& security = SecurityOf(target);
   if (security.has_users) info.lacks[verdict::kOwnAccounts] = verdict::kWhyNoAccounts;
   if (!security.AdmitsMqtt()) info.lacks[verdict::kMqttLogin] = verdict::kWhyNoMqtt;
-  if (older.empty()) {
-    info.lacks[kOlderServer] = "no --older-server is given";
-  } else {
-    info.capabilities.emplace_back(kOlderServer);
-  }
+  NoteOlderServer(older, info);
   return info;
 }
 
@@ -88,11 +78,13 @@ Result<std::unique_ptr<Driver>> JetstreamDriver::Make(TargetFile target, const s
 JetstreamDriver::JetstreamDriver(TargetFile target, const std::string& older,
                                  TemporaryFolder scratch, Place place)
     : LoneServer(std::move(target), std::move(scratch)),
-      older_(WithProgram(target_, older)),
+      older_(older),
       clients_(target_.answer_max * place.patience),
-      node_(target_, place, JetstreamStarter(older_, [] { return std::string(); })) {}
+      node_(target_, place, WithOlderServer(WithProgram(target_, older), JetstreamStarter([] {
+                                              return std::string();
+                                            }))) {}
 
-TargetInfo JetstreamDriver::Info() const { return JetstreamInfoOf(target_, older_.program); }
+TargetInfo JetstreamDriver::Info() const { return JetstreamInfoOf(target_, older_); }
 
 std::string JetstreamDriver::TakeOutput() {
   output_ += node_.TakeOutput();

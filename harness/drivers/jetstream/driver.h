@@ -12,6 +12,7 @@
 
 #include "harness/drivers/jetstream/clients.h"
 #include "harness/drivers/server/lone_server.h"
+#include "harness/drivers/server/older_server.h"
 
 namespace atrest::driver {
 
@@ -49,14 +50,12 @@ class JetstreamDriver : public LoneServer {
   // SEEN, after which the server may be gone, with what its output tells.
   verdict::Observation Heard(verdict::Observation seen);
 
-  const TargetFile older_;
+  const std::string older_;
   JetstreamClients clients_;
   std::string output_;  // since it was taken
   std::string disturbance_;
   Node node_;
 };
-
-TargetFile WithProgram(TargetFile target, const std::string& program);
 
 // What TARGET's program can do, with OLDER beside it or "".
 TargetInfo JetstreamInfoOf(const TargetFile& target, const std::string& older);

@@ -153,19 +153,16 @@ bool HasLine(const std::vector<verdict::LogLine>& log, const char* beginning) {
 
 }  // namespace
 
-ServerStarter JetstreamStarter(const TargetFile& older, std::function<std::string()> more) {
-  return [&older, more = std::move(more)](const TargetFile& target, const Place& place,
-                                          const scenario::Settings& settings,
-                                          const Keys& keys) -> Result<std::unique_ptr<Server>> {
-    if (settings.server && older.program.empty())
-      return Status(Code::kUnsupported, "there is no older server");
-    const TargetFile& chosen = settings.server ? older : target;
+ServerStarter JetstreamStarter(std::function<std::string()> more) {
+  return [more = std::move(more)](const TargetFile& target, const Place& place,
+                                  const scenario::Settings& settings,
+                                  const Keys& keys) -> Result<std::unique_ptr<Server>> {
     for (int attempt = 1;; ++attempt) {
-      auto server = std::make_unique<JetstreamServer>(chosen, place, settings, keys, more());
+      auto server = std::make_unique<JetstreamServer>(target, place, settings, keys, more());
       ATREST_TRY(server->Start());
       const std::string refusal = server->refusal() ? server->RefusalText() : "";
       if (refusal.find("unknown field") != std::string::npos) {
-        const std::string option = OptionTooNewFor(VersionOf(chosen), refusal);
+        const std::string option = OptionTooNewFor(VersionOf(target), refusal);
         if (option.starts_with("prev_"))
           return Status(Code::kUnsupported, "the server knows no previous key");
         if (!option.empty())

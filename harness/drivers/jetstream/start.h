@@ -18,8 +18,7 @@
 namespace atrest::driver {
 
 // `more` returns text to append to the configuration; it is called for each attempt to start.
-// `older` is run if the settings ask for it, and must outlive the starter.
-ServerStarter JetstreamStarter(const TargetFile& older, std::function<std::string()> more);
+ServerStarter JetstreamStarter(std::function<std::string()> more);
 
 // The next three functions require a node that uses a JetstreamStarter.
 

@@ -22,7 +22,7 @@ class JetstreamStartTest : public testing::Test {
   void SetUp() override {
     target_ = ProgramOf("jetstream", {}).value();
     node_ = std::make_unique<Node>(target_, Place{folder_.path() + "/store", folder_.path()},
-                                   JetstreamStarter(no_older_, [] { return std::string(); }));
+                                   JetstreamStarter([] { return std::string(); }));
     settings_.key_option = "K";
   }
 
@@ -53,7 +53,6 @@ class JetstreamStartTest : public testing::Test {
   }
 
   const TemporaryFolder folder_ = TemporaryFolder::Make().value();
-  const TargetFile no_older_ = {};
   TargetFile target_;
   scenario::Settings settings_;
   std::unique_ptr<Node> node_;

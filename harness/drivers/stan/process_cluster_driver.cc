@@ -9,6 +9,7 @@
 #include "harness/drivers/client/raw_nats.h"
 #include "harness/drivers/client/timeout_now.h"
 #include "harness/drivers/server/fill_in.h"
+#include "harness/drivers/server/older_server.h"
 #include "harness/drivers/server/slow_answer.h"
 #include "harness/drivers/stan/process_driver.h"
 #include "harness/drivers/stan/secured_hub.h"
@@ -78,19 +79,21 @@ std::string NamesOf(size_t count) {
 
 Result<std::unique_ptr<Driver>> ProcessClusterDriver::Make(TargetFile target,
                                                            const std::string& directory,
-                                                           uint64_t seed, int patience) {
+                                                           uint64_t seed, int patience,
+                                                           const std::string& older) {
   auto scratch = TemporaryFolder::Make();
   if (!scratch.ok()) return scratch.status();
   return std::unique_ptr<Driver>(new ProcessClusterDriver(
-      std::move(target), std::move(scratch).value(), directory, seed, patience));
+      std::move(target), std::move(scratch).value(), directory, seed, patience, older));
 }
 
 ProcessClusterDriver::ProcessClusterDriver(TargetFile target, TemporaryFolder scratch,
                                            const std::string& directory, uint64_t seed,
-                                           int patience)
+                                           int patience, std::string older)
     : ServerNodes(kAlone, kStuck, directory.empty() ? scratch.path() + "/nodes" : directory,
                   patience),
       target_(std::move(target)),
+      older_(std::move(older)),
       scratch_(std::move(scratch)),
       seed_(seed),
       clients_(patience) {}
@@ -101,6 +104,7 @@ TargetInfo ProcessClusterDriver::Info() const {
   std::erase_if(info.capabilities, [](const std::string& name) {
     return name == "memory" || name == "clock" || name == "interrupt";
   });
+  NoteOlderServer(older_, info);
   return info;
 }
 
@@ -177,7 +181,9 @@ std::unique_ptr<ServerNodes::Member> ProcessClusterDriver::MakeNode(
   place.keeps_uncounted = !cluster.partitions;
   place.counted = {directory, "store/" + place.uncounted};
   place.patience = patience_;
-  member->node = std::make_unique<Node>(member->target, std::move(place), ServerProcess::Start);
+  member->node = std::make_unique<Node>(
+      member->target, std::move(place),
+      WithOlderServer(WithProgram(member->target, older_), ServerProcess::Start));
   return member;
 }
 

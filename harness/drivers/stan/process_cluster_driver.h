@@ -28,9 +28,11 @@ namespace atrest::driver {
 
 class ProcessClusterDriver : public ServerNodes {
  public:
-  // DIRECTORY: of the nodes; "" for one of our own, removed with the driver.
+  // DIRECTORY: of the nodes; "" for one of our own, removed with the driver. `older` is the program
+  // for starts that ask for an older server, or "" if there is none.
   static Result<std::unique_ptr<Driver>> Make(TargetFile target, const std::string& directory,
-                                              uint64_t seed, int patience);
+                                              uint64_t seed, int patience,
+                                              const std::string& older = "");
   ~ProcessClusterDriver() override { members_.clear(); }  // before what they use
   ProcessClusterDriver(const ProcessClusterDriver&) = delete;
   ProcessClusterDriver& operator=(const ProcessClusterDriver&) = delete;
@@ -49,7 +51,7 @@ class ProcessClusterDriver : public ServerNodes {
 
  private:
   ProcessClusterDriver(TargetFile target, TemporaryFolder scratch, const std::string& directory,
-                       uint64_t seed, int patience);
+                       uint64_t seed, int patience, std::string older);
 
   Status Make(const scenario::Cluster& cluster) override;
   bool HasAllOf(size_t leader, size_t node) override;
@@ -80,6 +82,7 @@ class ProcessClusterDriver : public ServerNodes {
   verdict::Observation AtRest(WireClients::Answer answer);
 
   const TargetFile target_;
+  const std::string older_;
   const TemporaryFolder scratch_;
   const uint64_t seed_;
   std::vector<std::unique_ptr<SqlStore>> sql_;  // Each node has one, or none has.

@@ -4,6 +4,7 @@
 #include <thread>
 #include <utility>
 
+#include "harness/drivers/server/older_server.h"
 #include "harness/drivers/server/slow_answer.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
@@ -68,7 +69,7 @@ std::unique_ptr<SqlStore> MakeSqlStore(const TargetFile& target, const std::stri
 
 Result<std::unique_ptr<Driver>> ProcessDriver::Make(TargetFile target, const std::string& directory,
                                                     uint64_t seed, int patience,
-                                                    ServerStarter start) {
+                                                    ServerStarter start, const std::string& older) {
   auto made = TemporaryFolder::Make();
   if (!made.ok()) return made.status();
   TemporaryFolder scratch = std::move(made).value();
@@ -76,18 +77,23 @@ Result<std::unique_ptr<Driver>> ProcessDriver::Make(TargetFile target, const std
   place.seed = seed;
   place.now_ns = kVirtualStartNs;
   place.uncounted = WireClients::kBarrierChannel;
-  return std::unique_ptr<Driver>(
-      new ProcessDriver(std::move(target), std::move(scratch), std::move(place), std::move(start)));
+  return std::unique_ptr<Driver>(new ProcessDriver(std::move(target), std::move(scratch),
+                                                   std::move(place), std::move(start), older));
 }
 
 ProcessDriver::ProcessDriver(TargetFile target, TemporaryFolder scratch, Place place,
-                             ServerStarter start)
+                             ServerStarter start, const std::string& older)
     : LoneServer(std::move(target), std::move(scratch)),
       sql_(MakeSqlStore(target_, place.store, WireClients::kBarrierChannel)),
       clients_(place.patience),
-      node_(target_, place, std::move(start)) {}
+      older_(older),
+      node_(target_, place, WithOlderServer(WithProgram(target_, older), std::move(start))) {}
 
-TargetInfo ProcessDriver::Info() const { return InfoOf(target_); }
+TargetInfo ProcessDriver::Info() const {
+  TargetInfo info = InfoOf(target_);
+  NoteOlderServer(older_, info);
+  return info;
+}
 
 Result<verdict::Observation> ProcessDriver::Start(const scenario::Settings& settings,
                                                   const std::map<std::string, std::string>& keys) {

@@ -23,10 +23,12 @@ namespace atrest::driver {
 
 class ProcessDriver : public LoneServer {
  public:
-  // DIRECTORY: of the store; "" for one of our own, removed with the driver.
+  // DIRECTORY: of the store; "" for one of our own, removed with the driver. `older` is the program
+  // for starts that ask for an older server, or "" if there is none.
   static Result<std::unique_ptr<Driver>> Make(TargetFile target, const std::string& directory,
                                               uint64_t seed, int patience,
-                                              ServerStarter start = ServerProcess::Start);
+                                              ServerStarter start = ServerProcess::Start,
+                                              const std::string& older = "");
 
   TargetInfo Info() const override;
   std::string Disturbance() const override { return disturbance_; }
@@ -52,7 +54,8 @@ class ProcessDriver : public LoneServer {
  private:
   const Node& node() const override { return node_; }
   Node& node() override { return node_; }
-  ProcessDriver(TargetFile target, TemporaryFolder scratch, Place place, ServerStarter start);
+  ProcessDriver(TargetFile target, TemporaryFolder scratch, Place place, ServerStarter start,
+                const std::string& older);
 
   Status AdvanceClock(std::chrono::milliseconds time);
   // SEEN; if the server is gone by now, the clients are cut.
@@ -63,6 +66,7 @@ class ProcessDriver : public LoneServer {
 
   std::unique_ptr<SqlStore> sql_;  // It is null unless the target has an SQL store.
   WireClients clients_;
+  const std::string older_;
   std::string disturbance_;
   TimerLag lag_;
   Node node_;  // goes before the clients, which a server then need not see off
