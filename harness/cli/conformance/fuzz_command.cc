@@ -212,7 +212,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   options.generate.steps = arguments.steps;
   options.generate.history = HistoryOptionsFor(arguments, info, root);
   options.generate.capabilities = {info.capabilities.begin(), info.capabilities.end()};
-  if (info.lacks.contains(verdict::kOwnAccounts)) options.generate.capabilities.insert("own_users");
+  options.generate.has_own_users = info.lacks.contains(verdict::kOwnAccounts);
   options.properties = campaign::PropertiesFor(arguments.patterns, options.generate.capabilities);
   // Each step on a cluster that has lost a stream waits for a leader that never comes.
   const bool has_node_faults = std::ranges::any_of(options.properties, [](size_t index) {

@@ -45,6 +45,32 @@ TEST(NodeFaultsTest, GeneratedScenariosLoadAndHaveOnlyPossibleSteps) {
   }
 }
 
+// Returns the rolling changes of 40 seeds, as JSON.
+std::string RollingChangesFor(const generate::GenerateOptions& options) {
+  const auto chosen = PropertiesFor({"property/replicas/*/rolling"}, options.capabilities);
+  const auto& property = generate::Properties().at(chosen.at(0));
+  std::string json;
+  for (uint64_t seed = 0; seed < 40; ++seed)
+    json += scenario::PrintScenario(generate::Generate(property, seed, options));
+  return json;
+}
+
+TEST(NodeFaultsTest, BothKindsOfServerAreUpgradedOnlyIfThereIsAnOlderOne) {
+  for (auto capabilities : TargetsWithNodeFaults()) {
+    capabilities.insert("older_server");
+    EXPECT_NE(RollingChangesFor({20, capabilities}).find("\"older\""), std::string::npos);
+    capabilities.erase("older_server");
+    EXPECT_EQ(RollingChangesFor({20, capabilities}).find("\"older\""), std::string::npos);
+  }
+}
+
+TEST(NodeFaultsTest, ATargetWithItsOwnUsersGetsNoSystemAccount) {
+  generate::GenerateOptions options{20, TargetsWithNodeFaults().front()};
+  EXPECT_NE(RollingChangesFor(options).find("system_account"), std::string::npos);
+  options.has_own_users = true;
+  EXPECT_EQ(RollingChangesFor(options).find("system_account"), std::string::npos);
+}
+
 TEST(NodeFaultsTest, RepairDropsStepsOnNodesInTheWrongState) {
   scenario::Scenario made;
   made.needs = {"nodes", "node_faults"};

@@ -1,10 +1,13 @@
 #include "harness/conformance/fuzz/generate/node_faults.h"
 
 #include <algorithm>
+#include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "harness/conformance/fuzz/generate/nasty.h"
+#include "harness/conformance/fuzz/generate/properties.h"
 #include "harness/conformance/fuzz/generate/story.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/series.h"
@@ -14,10 +17,11 @@ namespace {
 
 class NodeFaultBuilder {
  public:
-  NodeFaultBuilder(uint64_t seed, const std::set<std::string>& capabilities)
+  NodeFaultBuilder(uint64_t seed, const GenerateOptions& options)
       : random_(seed),
-        capabilities_(capabilities),
-        is_jetstream_(capabilities.contains(scenario::kNeedsJetstream)) {}
+        capabilities_(options.capabilities),
+        is_jetstream_(capabilities_.contains(scenario::kNeedsJetstream)),
+        has_own_users_(options.has_own_users) {}
 
   std::vector<scenario::Step> Build(NodeFaults faults, size_t steps) {
     Begin(faults == NodeFaults::kRollingChanges);
@@ -66,7 +70,7 @@ class NodeFaultBuilder {
     if (!will_change || Chance(random_, 60)) Encrypt(settings_);
     if (will_change && capabilities_.contains("older_server") && Chance(random_, 40))
       settings_.server = "older";
-    if (is_jetstream_ && !capabilities_.contains("own_users")) settings_.system_account = "SYS";
+    if (is_jetstream_ && !has_own_users_) settings_.system_account = "SYS";
     if (!is_jetstream_) settings_.slice_max_messages = kMessagesPerFile;
     Add(scenario::Start{settings_});
     if (is_jetstream_) {
@@ -244,6 +248,7 @@ class NodeFaultBuilder {
   Random random_;
   const std::set<std::string>& capabilities_;
   const bool is_jetstream_;
+  const bool has_own_users_;
   std::vector<scenario::Step> steps_;
   Settings settings_;
   uint64_t published_ = 0;
@@ -253,11 +258,12 @@ class NodeFaultBuilder {
 
 }  // namespace
 
-void GenerateNodeFaults(NodeFaults faults, uint64_t seed, size_t steps,
-                        const std::set<std::string>& capabilities, scenario::Scenario& scenario) {
+void GenerateNodeFaults(NodeFaults faults, uint64_t seed, const GenerateOptions& options,
+                        scenario::Scenario& scenario) {
   // A longer scenario would fill the stream, and exceed the time limit of a case.
   constexpr size_t kStepsMax = 100;
-  scenario.steps = NodeFaultBuilder(seed, capabilities).Build(faults, std::min(steps, kStepsMax));
+  const size_t steps = std::min(options.steps, kStepsMax);
+  scenario.steps = NodeFaultBuilder(seed, options).Build(faults, steps);
   scenario.cluster = scenario::Cluster{3, {}, {}};
   for (const char* name : {kKey, kOtherKey}) scenario.keys[name] = BytesOfKey(name);
   std::set<std::string> needs = scenario::NeedsOf(scenario.steps);

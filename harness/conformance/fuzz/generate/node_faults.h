@@ -4,19 +4,18 @@
 // Threads: pure functions.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
-#include <set>
-#include <string>
 
 #include "harness/scenario/scenario.h"
 
 namespace atrest::generate {
 
+struct GenerateOptions;
+
 enum class NodeFaults { kNone, kKills, kDamage, kPauses, kRollingChanges };
 
-// Sets the steps, keys, needs and cluster of `scenario`, for a target with these capabilities.
-void GenerateNodeFaults(NodeFaults faults, uint64_t seed, size_t steps,
-                        const std::set<std::string>& capabilities, scenario::Scenario& scenario);
+// Sets the steps, keys, needs and cluster of `scenario`.
+void GenerateNodeFaults(NodeFaults faults, uint64_t seed, const GenerateOptions& options,
+                        scenario::Scenario& scenario);
 
 }  // namespace atrest::generate

@@ -102,7 +102,7 @@ scenario::Scenario Generate(const Property& property, uint64_t seed,
       property.suite == verdict::Suite::kHardening ? verdict::Level::kShould : property.level;
   if (is_history) return scenario;
   if (property.node_faults != NodeFaults::kNone) {
-    GenerateNodeFaults(property.node_faults, seed, options.steps, options.capabilities, scenario);
+    GenerateNodeFaults(property.node_faults, seed, options, scenario);
     return scenario;
   }
   Random random(seed);

@@ -58,6 +58,7 @@ struct GenerateOptions {
   size_t steps = 20;  // about
   std::set<std::string> capabilities;
   HistoryOptions history = {};  // The property decides on the cluster and on known defects.
+  bool has_own_users = false;   // The target sets its users, so a scenario cannot set accounts.
 };
 
 // The options of the histories of `property`, which must have histories.
