@@ -60,7 +60,14 @@ endif()
 if(ATREST_SANITIZE)
   add_compile_options(-fsanitize=${ATREST_SANITIZE} -fno-sanitize-recover=all
                       -fno-omit-frame-pointer)
-  add_link_options(-fsanitize=${ATREST_SANITIZE})
+  # Only programs get the runtime. It is linked statically, because with the shared libraries of
+  # g++, UBSan ignores the log_path with which ci/run.py collects the reports of child processes.
+  string(APPEND CMAKE_EXE_LINKER_FLAGS " -fsanitize=${ATREST_SANITIZE}")
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    string(APPEND CMAKE_EXE_LINKER_FLAGS " -static-libasan -static-libubsan")
+  endif()
+  # UBSan adds millions of pointers, which a position-independent program relocates at every start.
+  string(APPEND CMAKE_EXE_LINKER_FLAGS " -no-pie")
   # Instrumented code makes g++ warn of uninitialised values that there are not, as its manual says.
   add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
   # Asio has fences, which the thread sanitizer does not follow and g++ warns of. Where we use it

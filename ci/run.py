@@ -8,7 +8,6 @@ code of atrest, and gives 70 (the harness itself failed) when there was nothing 
 
 Only Python's standard library is used.
 """
-import argparse
 import concurrent.futures
 import os
 import pathlib
@@ -19,12 +18,12 @@ import subprocess
 import sys
 import time
 
+import sanitizer_reports
 from machine import compilers, cores
+from run_options import NATS, USAGE, parse
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 REPORTS = ROOT / "build" / "reports"
-NATS = pathlib.Path("/usr/sbin/nats-server")
-USAGE = 64
 HARNESS_FAILED = 70
 INTERRUPTED = 128  # a higher exit code means that a signal ended the command
 # The targets of the demo, and the scenarios for each. The last two run as server processes.
@@ -32,6 +31,7 @@ DEMO_RUNS = {"inproc": [], "reference": ["--quick"], "jetstream": ["--quick", "j
 DEMO_REPORTS = {"--html": "html", "--junit": "xml", "--json": "json", "--markdown": "md"}
 # Properties draw the same cases in every run of a job; RC_PARAMS in the environment overrides it.
 RAPIDCHECK_PARAMS = "seed=20220601"
+SANITIZER_REPORTS_SHOWN = 5
 CTEST_CLOSING = re.compile(r"\d+% tests passed, \d+ tests failed out of \d+")
 
 
@@ -109,6 +109,20 @@ class Run:
         # Tests of servers and adapters wait more than they compute.
         self.step("ctest", "--preset", preset, "-j", cores() + 2, *only, watch=watch)
 
+    def test_sanitized(self, preset: str, *labels: str, tests: str = "all") -> None:
+        """Runs tests, and also fails if a sanitizer has reported anything in any process."""
+        folder = REPORTS / preset
+        try:
+            with sanitizer_reports.collected_in(folder):
+                self.test(preset, *labels, *(["long"] if tests == "long" else []),
+                          without=["long"] if tests == "regular" else [])
+        finally:
+            reports = sorted(folder.glob("*"))
+            for report in reports[:SANITIZER_REPORTS_SHOWN]:
+                say(f"\n{report.relative_to(ROOT)}:\n{report.read_text(errors='replace')}")
+        if reports:
+            raise Failed(f"sanitizer reports in {folder.relative_to(ROOT)}: {len(reports)}")
+
     def summary(self, name, outcome):
         say(f"\n== {name}: {outcome} after {time.monotonic() - self.began:.1f} s")
         for seconds, text in self.steps:
@@ -154,7 +168,7 @@ def job_codec(run):
     """Run the tests of parsers and codecs under asan and most of ubsan."""
     run.install()
     run.build("codec")
-    run.test("codec", "codec")
+    run.test_sanitized("codec", "codec")
 
 
 def job_long(run):
@@ -223,7 +237,7 @@ def job_asan(run):
     """Run all tests under the address, leak and undefined-behaviour sanitizers."""
     run.install()
     run.build("asan")
-    run.test("asan")
+    run.test_sanitized("asan", tests=run.options.tests)
 
 
 def job_ladder(run):
@@ -245,7 +259,7 @@ def job_tsan(run):
     """Run all tests under the thread sanitizer."""
     run.install()
     run.build("tsan")
-    run.test("tsan")
+    run.test_sanitized("tsan", tests=run.options.tests)
 
 
 def job_clang(run):
@@ -528,54 +542,8 @@ JOBS = {name.removeprefix("job_").replace("_", "-"): function
         for name, function in list(globals().items()) if name.startswith("job_")}
 
 
-class Parser(argparse.ArgumentParser):
-    """Ends with 64 on wrong usage, as atrest does: 2 would read as a verdict of ./ci/demo."""
-
-    def error(self, message):
-        self.print_usage(sys.stderr)
-        self.exit(USAGE, f"{self.prog}: {message}\n")
-
-
-def parse(arguments):
-    parser = Parser(
-        description=__doc__.split("\n", maxsplit=1)[0],
-        epilog="A job stops at the first command that fails. Jobs are described by --list.")
-    parser.add_argument("jobs", nargs="*", metavar="JOB", help=", ".join(JOBS))
-    parser.add_argument("--list", action="store_true", help="list the jobs and what they do")
-    parser.add_argument("--no-install", action="store_true", help="do not install missing packages")
-    parser.add_argument("--seconds", type=int, default=60,
-                        help="fuzz, soak, campaign: how long to run (default: 60)")
-    parser.add_argument("--server", type=pathlib.Path, metavar="PROGRAM",
-                        help="soak, bench, rehearsals: the server to use (default: atrest-server); "
-                             "speed, tools-speed: the nats-server (default: the installed one)")
-    parser.add_argument("--against", type=pathlib.Path, metavar="PROGRAM",
-                        help="bench, speed, tools-speed, crosscheck: the nats-streaming-server")
-    parser.add_argument("--servers", nargs="+", default=[NATS], metavar="PROGRAM",
-                        help="crosscheck: the releases of nats-server (default: the installed one)")
-    parser.add_argument("--histories", type=int, nargs=3, default=[200, 6, 50], metavar="N",
-                        help="crosscheck: of single servers, clusters and STAN (default: 200 6 50)")
-    parser.add_argument("--first-seed", type=int, default=int(time.time()), metavar="N",
-                        help="crosscheck: the seed of the first history (default: a fresh one)")
-    parser.add_argument("--scale", type=float, default=1, help="tools-speed: a factor on all sizes")
-    parser.add_argument("--seeds", type=int, default=200,
-                        help="seeds, simulate: the number of seeds (default: 200)")
-    parser.add_argument("--base", metavar="REV",
-                        help="tidy: run clang-tidy only on files changed since REV")
-    parser.add_argument("--suite", choices=["bookworm", "trixie"], default="trixie",
-                        help="clean-root: the Debian release to install (default: trixie)")
-    parser.add_argument("--root", type=pathlib.Path, metavar="DIR",
-                        help="clean-root: the directory to install Debian in")
-    options = parser.parse_args(arguments)
-    unknown = [name for name in options.jobs if name not in JOBS]
-    if unknown:
-        parser.error(f"no job is called {', '.join(unknown)}; there are {', '.join(JOBS)}")
-    if not options.jobs and not options.list:
-        parser.error("name a job, or --list")
-    return options
-
-
 def main(arguments):
-    options = parse(arguments)
+    options = parse(arguments, JOBS, __doc__.splitlines()[0])
     if options.list:
         for name, function in JOBS.items():
             say(f"{name:19}{function.__doc__.splitlines()[0]}")

@@ -8,6 +8,8 @@ atrest_python_test(unity_groups_test SCRIPT cmake/unity_groups_test.py)
 atrest_python_test(suite_tests_test SCRIPT cmake/suite_tests_test.py ARGS ${CMAKE_CTEST_COMMAND})
 atrest_python_test(machine_test SCRIPT ci/machine_test.py)
 atrest_python_test(demo_test SCRIPT ci/demo_test.py)
+atrest_python_test(sanitizer_reports_test SCRIPT ci/sanitizer_reports_test.py
+  ARGS "${CMAKE_CXX_COMPILER} ${CMAKE_EXE_LINKER_FLAGS}")
 atrest_python_test(install_test SCRIPT ci/install_test.py)
 atrest_python_test(lint_cpp_test SCRIPT ci/lint_cpp_test.py)
 atrest_python_test(jetstream_page_test SCRIPT ci/jetstream_page_test.py)
@@ -170,7 +172,9 @@ set(prove_test SCRIPT harness/cli/prove_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(prove_program ${prove_test} ProveTest FaultTest FigureTest)
 atrest_python_test(prove_gate ${prove_test} GateTest LABELS long)
-set_tests_properties(all_stores_of_server adapters_suites prove_gate PROPERTIES TIMEOUT 7200)
+math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 12")
+set_tests_properties(all_stores_of_server adapters_suites prove_gate
+  PROPERTIES TIMEOUT ${timeout_s})
 atrest_python_test(soak_test SCRIPT ci/bench/soak_test.py)
 atrest_python_test(flake_test SCRIPT ci/bench/flake_test.py)
 atrest_python_test(load_program SCRIPT harness/conformance/bench/load/load_program_test.py
@@ -178,5 +182,6 @@ atrest_python_test(load_program SCRIPT harness/conformance/bench/load/load_progr
 atrest_python_test(hostile_clients SCRIPT harness/conformance/bench/load/hostile_test.py
   ARGS "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>")
 # The longest begin first, also where no earlier run has told which they are.
+math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 5 / 2")
 set_tests_properties(reference_over_the_wire run_program rehearse_program PROPERTIES
-  COST 200 TIMEOUT 1500)
+  COST 200 TIMEOUT ${timeout_s})

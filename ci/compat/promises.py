@@ -19,7 +19,7 @@ from typing import Any, Iterable, NamedTuple
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROMISES = ROOT / "fixtures" / "promises"
 SECOND_OPINION = ROOT / "fixtures" / "inspect" / "second_opinion.json.xz"
-TIMEOUT_S = 120
+TIMEOUT_S = 900  # A sanitizer makes the longest calls take minutes.
 IEEE = 0xEDB88320  # the CRC polynomial that is taken unless another is given
 ANY = "any "  # "any text" stands for whatever text is there
 EACH = "each"  # {"each": X} stands for a list of one item or more, each of which has what X has

@@ -116,8 +116,10 @@ class FileCallsTest(ProgramTest):
                                      ("--no-recording was given", ["--no-recording"], None)]:
             with self.subTest(why):
                 page = self.folder / "report.html"
+                # LeakSanitizer needs ptrace too.
                 output, report = self.run_reported(0, "run", *scenarios, "--target", self.adapter(),
-                                                   "--html", page, *options, before=before)
+                                                   "--html", page, *options, before=before,
+                                                   LSAN_OPTIONS="detect_leaks=0")
                 self.assertEqual(" ".join(output.split()).count(why), 1, output)
                 self.assertEqual(json.dumps(report["notices"]).count(why), 1)
                 self.assertIn(why, page.read_text())

@@ -97,7 +97,8 @@ class NothingIsLeftTest(ProgramTest):
         self.check(signal.SIGKILL)
 
     def test_after_a_crash(self):
-        self.check(signal.SIGSEGV)
+        # A sanitizer would report SIGSEGV as a finding.
+        self.check(signal.SIGABRT)
 
 
 if __name__ == "__main__":

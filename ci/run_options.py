@@ -1,0 +1,58 @@
+"""The command line of ci/run.py."""
+import argparse
+import pathlib
+import sys
+import time
+from collections.abc import Collection
+from typing import NoReturn
+
+NATS = pathlib.Path("/usr/sbin/nats-server")
+USAGE = 64
+
+
+class Parser(argparse.ArgumentParser):
+    """Ends with 64 on wrong usage, as atrest does: 2 would read as a verdict of ./ci/demo."""
+
+    def error(self, message: str) -> NoReturn:
+        self.print_usage(sys.stderr)
+        self.exit(USAGE, f"{self.prog}: {message}\n")
+
+
+def parse(arguments: list[str], jobs: Collection[str], description: str) -> argparse.Namespace:
+    parser = Parser(
+        description=description,
+        epilog="A job stops at the first command that fails. Jobs are described by --list.")
+    parser.add_argument("jobs", nargs="*", metavar="JOB", help=", ".join(jobs))
+    parser.add_argument("--list", action="store_true", help="list the jobs and what they do")
+    parser.add_argument("--no-install", action="store_true", help="do not install missing packages")
+    parser.add_argument("--seconds", type=int, default=60,
+                        help="fuzz, soak, campaign: how long to run (default: 60)")
+    parser.add_argument("--server", type=pathlib.Path, metavar="PROGRAM",
+                        help="soak, bench, rehearsals: the server to use (default: atrest-server); "
+                             "speed, tools-speed: the nats-server (default: the installed one)")
+    parser.add_argument("--against", type=pathlib.Path, metavar="PROGRAM",
+                        help="bench, speed, tools-speed, crosscheck: the nats-streaming-server")
+    parser.add_argument("--servers", nargs="+", default=[NATS], metavar="PROGRAM",
+                        help="crosscheck: the releases of nats-server (default: the installed one)")
+    parser.add_argument("--histories", type=int, nargs=3, default=[200, 6, 50], metavar="N",
+                        help="crosscheck: of single servers, clusters and STAN (default: 200 6 50)")
+    parser.add_argument("--first-seed", type=int, default=int(time.time()), metavar="N",
+                        help="crosscheck: the seed of the first history (default: a fresh one)")
+    parser.add_argument("--scale", type=float, default=1, help="tools-speed: a factor on all sizes")
+    parser.add_argument("--seeds", type=int, default=200,
+                        help="seeds, simulate: the number of seeds (default: 200)")
+    parser.add_argument("--tests", choices=["all", "regular", "long"], default="all",
+                        help="asan, tsan: only the tests of the job test, or of the job long")
+    parser.add_argument("--base", metavar="REV",
+                        help="tidy: run clang-tidy only on files changed since REV")
+    parser.add_argument("--suite", choices=["bookworm", "trixie"], default="trixie",
+                        help="clean-root: the Debian release to install (default: trixie)")
+    parser.add_argument("--root", type=pathlib.Path, metavar="DIR",
+                        help="clean-root: the directory to install Debian in")
+    options = parser.parse_args(arguments)
+    unknown = [name for name in options.jobs if name not in jobs]
+    if unknown:
+        parser.error(f"no job is called {', '.join(unknown)}; there are {', '.join(jobs)}")
+    if not options.jobs and not options.list:
+        parser.error("name a job, or --list")
+    return options
