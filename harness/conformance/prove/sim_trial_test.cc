@@ -17,7 +17,10 @@ namespace {
 
 class SimTrialTest : public ::testing::Test {
  protected:
-  SimTrialTest() { how_.jobs = 2; }
+  SimTrialTest() {
+    how_.jobs = 2;
+    how_.seconds_max = 1'800;  // Under the thread sanitizer, a trial takes minutes.
+  }
 
   Tried Try(const fault::Row* row, uint64_t runs, uint64_t runs_max = 0) {
     const SimTrial trial(suite_, {.seed = 1, .runs = runs, .runs_max = runs_max});

@@ -288,10 +288,10 @@ TEST(ChildProcessTest, OurLimitOnAddressesIsNotTheChilds) {
   };
   const std::string before = limit();
   EXPECT_EQ(InAProcess([&] {
-              LimitOwnAddresses(uint64_t{1} << 46);  // sanitizers take half of that
+              LimitOwnAddresses(uint64_t{1} << 48);  // TSan reserves nearly half of that.
               rlimit own{};
               ::getrlimit(RLIMIT_AS, &own);
-              return own.rlim_cur == uint64_t{1} << 46 && limit() == before;
+              return own.rlim_cur == uint64_t{1} << 48 && limit() == before;
             }),
             0);
 }
