@@ -1,7 +1,8 @@
 """Collects the sanitizers' reports from all processes that a run of tests starts.
 
 A report need not fail its test. A sanitizer exits with 1, which is also a verdict of atrest, and
-nobody reads the exit code or the output of a server that a scenario stops.
+nobody reads the exit code or the output of a server that a scenario stops. No test may
+therefore provoke a report. The test presets set handle_sigbus=0 because one test raises SIGBUS.
 """
 import contextlib
 import os
