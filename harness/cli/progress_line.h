@@ -1,12 +1,13 @@
 // How far long work has come, and how long the rest will take: one line on stderr where that is a
 // terminal, from the first second on. It is wiped at the end.
-// Threads: one at a time.
+// Threads: any. Workers that read archives report to the same line.
 #pragma once
 
 #include <unistd.h>
 
 #include <cstdint>
 #include <cstdio>
+#include <mutex>
 #include <string>
 #include <utility>
 
@@ -23,6 +24,7 @@ class ProgressLine {
 
   // With nothing DONE the work begins anew. BYTES: read so far; 0 for no rate.
   void Show(size_t done, size_t all, const char* what, uint64_t bytes = 0) {
+    const std::scoped_lock lock(mutex_);
     if (done == all) return Wipe();
     if (done == 0) began_ns_ = clock_.NowNs();
     const auto ms = static_cast<uint64_t>(clock_.NowNs() - began_ns_) / 1'000'000;
@@ -39,6 +41,7 @@ class ProgressLine {
     if (std::exchange(is_shown_, false)) std::fputs("\r\x1b[K", stderr);
   }
 
+  std::mutex mutex_;
   env::SystemClock clock_;
   int64_t began_ns_ = 0;
   bool is_shown_ = false;
