@@ -1,5 +1,6 @@
 #include "reference/server/program.h"
 
+#include <poll.h>
 #include <sys/resource.h>
 
 #include <boost/asio/io_context.hpp>
@@ -63,6 +64,9 @@ int ServerProcess::Run(Heap& heap) {
 
 void ServerProcess::WatchSignals() {
   watching_ = true;
+  // The thread sanitizer of g++ 12 allocates its queue of signals in the first call that may block,
+  // and loses a signal that arrives meanwhile. That call must therefore precede the handlers.
+  ::poll(nullptr, 0, 0);
   boost::system::error_code ignored;
   for (const int signal : {SIGINT, SIGTERM, SIGUSR1, SIGUSR2, SIGHUP})
     signals_.add(signal, ignored);
