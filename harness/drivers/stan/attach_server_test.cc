@@ -64,6 +64,15 @@ TEST(AttachServerTest, OneThatKnowsNoPingsTakesAClient) {
   EXPECT_TRUE(std::get<verdict::Started>(seen.value().outcome).ok);
 }
 
+TEST(AttachServerTest, DoesNotAskForAnOlderServer) {
+  DriverOptions options;
+  options.hooks = {"true", "true", "true", ""};
+  const FakeNats server([](Client&, const Message&) { return false; });
+  const auto driver = MakeAttached("127.0.0.1:" + std::to_string(server.port()), options);
+  ASSERT_TRUE(driver.ok()) << driver.status().message();
+  EXPECT_FALSE(driver.value()->Info().lacks.contains("older_server"));
+}
+
 TEST(AttachServerTest, AHookThatFailsHasRefused) {
   const FakeNats server;
   const auto seen = Start(server, "echo 'no such store' >&2; exit 3");

@@ -91,7 +91,8 @@ ProcessDriver::ProcessDriver(TargetFile target, TemporaryFolder scratch, Place p
 
 TargetInfo ProcessDriver::Info() const {
   TargetInfo info = InfoOf(target_);
-  NoteOlderServer(older_, info);
+  // An attached server has no program that an older one could replace.
+  if (!target_.program.empty()) NoteOlderServer(older_, info);
   return info;
 }
 
