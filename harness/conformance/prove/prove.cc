@@ -74,7 +74,8 @@ Result<std::vector<Tried>> Prove(const FaultTrial& trial, const std::string& tar
   jobs.done = [&](size_t index, const std::optional<std::string>& answer, const std::string& how) {
     all[index].row = rows[index];
     all[index].target = target;
-    const auto evidence = answer ? Unpacked(*answer) : Status(Code::kIo, "it ended by " + how);
+    const auto evidence =
+        answer ? Unpacked(*answer) : Status(Code::kIo, "its process ended: " + how);
     if (evidence.ok()) {
       all[index].evidence = evidence.value();
     } else {

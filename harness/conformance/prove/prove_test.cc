@@ -106,6 +106,7 @@ TEST_F(ProveTest, AFaultThatNeverEndsIsTrouble) {
   how_.seconds_max = 1;
   const auto tried = Try({fault::Find("key/without-channel")});
   EXPECT_EQ(OutcomeOf(tried[0]), Outcome::kTrouble);
+  EXPECT_EQ(tried[0].evidence.trouble, "its process ended: took too long");
 }
 
 // Keeps nothing, and is in a trouble of the test's choice before its first step.
