@@ -9,18 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "reference/base/sanitized.h"
 #include "reference/env/mem_file_system.h"
 #include "reference/store/file_store.h"
-
-// Ladders of damage take smaller samples there.
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-#define ATREST_SANITIZED
-#elif defined(__has_feature)
-#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer) || \
-    __has_feature(memory_sanitizer)
-#define ATREST_SANITIZED
-#endif
-#endif
 
 namespace atrest::store {
 

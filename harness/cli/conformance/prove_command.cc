@@ -21,6 +21,7 @@
 #include "harness/drivers/process/platform.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
+#include "reference/base/sanitized.h"
 #include "reference/env/posix_env.h"
 #include "reference/env/temporary_directory.h"
 
@@ -41,9 +42,15 @@ constexpr uint64_t kQuickCases = 300;
 // Simulated clusters. Some faults show in one of a hundred: a survivor gets the larger number.
 constexpr uint64_t kSimRuns = 64;
 constexpr uint64_t kSimRunsMax = 512;
+// The sanitizers make the trials about this much slower.
+#ifdef ATREST_SANITIZED
+constexpr unsigned kSlowdown = 10;
+#else
+constexpr unsigned kSlowdown = 1;
+#endif
 // What one fault may take, many times what it does: the machine may be busy.
-constexpr unsigned kSecondsMax = 240;
-constexpr unsigned kServerSecondsMax = 900;
+constexpr unsigned kSecondsMax = 240 * kSlowdown;
+constexpr unsigned kServerSecondsMax = 900 * kSlowdown;
 
 struct ProveArguments {
   std::vector<std::string> patterns;

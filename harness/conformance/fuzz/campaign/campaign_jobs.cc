@@ -8,16 +8,7 @@
 #include "harness/drivers/process/child_process.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
-
-// A sanitizer takes more addresses than memory. Clang tells of it in a way of its own.
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-#define ATREST_SANITIZED
-#elif defined(__has_feature)
-#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer) || \
-    __has_feature(memory_sanitizer)
-#define ATREST_SANITIZED
-#endif
-#endif
+#include "reference/base/sanitized.h"
 
 namespace atrest::campaign {
 namespace {
