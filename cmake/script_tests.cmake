@@ -173,8 +173,8 @@ set(prove_test SCRIPT harness/cli/prove_test.py
 atrest_python_test(prove_program ${prove_test} ProveTest FaultTest FigureTest)
 atrest_python_test(prove_gate ${prove_test} GateTest LABELS long)
 math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 12")
-set_tests_properties(all_stores_of_server adapters_suites prove_gate
-  PROPERTIES TIMEOUT ${timeout_s})
+set_tests_properties(all_stores_of_server suite_on_postgres suite_on_mysql adapters_suites
+  prove_gate PROPERTIES TIMEOUT ${timeout_s})
 atrest_python_test(soak_test SCRIPT ci/bench/soak_test.py)
 atrest_python_test(flake_test SCRIPT ci/bench/flake_test.py)
 atrest_python_test(load_program SCRIPT harness/conformance/bench/load/load_program_test.py

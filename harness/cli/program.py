@@ -64,9 +64,9 @@ class ProgramTest(unittest.TestCase):
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done
 
-    def report(self, verb: str, *arguments: object) -> tuple[int, Any]:
+    def report(self, verb: str, *arguments: object, **how: Any) -> tuple[int, Any]:
         """The exit code of a run, and its JSON report."""
         path = self.folder / "report.json"
-        done = atrest(verb, *arguments, "--quiet", "--json", path)
+        done = atrest(verb, *arguments, "--quiet", "--json", path, **how)
         self.assertEqual(done.stderr, "")
         return done.returncode, json.loads(path.read_text())

@@ -77,8 +77,10 @@ class StoreOptionTest(ProgramTest):
 
 
 class SuiteTest(ProgramTest):
+    LIMIT_S = 7000  # The sanitizers make a run many times slower.
+
     def check_the_suite(self, store):
-        code, document = self.report("run", *on(store), "--strict")
+        code, document = self.report("run", *on(store), "--strict", timeout=self.LIMIT_S)
         self.assertEqual(code, 0, document.get("departures"))
         self.assertGreater(list(verdicts(document).values()).count("pass"), 300)
 

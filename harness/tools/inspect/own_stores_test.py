@@ -11,7 +11,7 @@ import subprocess
 import sys
 import tempfile
 
-LIMIT_S = 1800
+LIMIT_S = 7000
 
 
 def main() -> int:
