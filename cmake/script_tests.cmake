@@ -175,6 +175,10 @@ atrest_python_test(prove_gate ${prove_test} GateTest LABELS long)
 math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 12")
 set_tests_properties(all_stores_of_server suite_on_postgres suite_on_mysql adapters_suites
   prove_gate PROPERTIES TIMEOUT ${timeout_s})
+# Each of these runs enough servers to fill the machine. Together, and under a sanitizer, their
+# clusters would miss their heartbeats.
+set_tests_properties(all_stores_of_server suite_on_postgres suite_on_mysql prove_gate
+  PROPERTIES RESOURCE_LOCK many_servers)
 atrest_python_test(soak_test SCRIPT ci/bench/soak_test.py)
 atrest_python_test(flake_test SCRIPT ci/bench/flake_test.py)
 atrest_python_test(load_program SCRIPT harness/conformance/bench/load/load_program_test.py
