@@ -11,7 +11,7 @@ ATREST_FAULT(ChecksumAlwaysChecked, "variant/checksum-always-checked", kVariant,
 ATREST_FAULT(WrongKeyRefused, "variant/wrong-key-refused", kVariant, kStore,
              "K-start-silent K-head-of-line K-empty-not-sealed K-off-then-on K-kill K-retry "
              "K-channel-key K-crc-off K-last-record K-position K-mixed-keys K-key-bytes "
-             "K-publish-goes-on",
+             "K-publish-goes-on K-partition-keys",
              "a store whose channel does not end with a message that opens is refused at the "
              "start",
              "the documentation lets a server fail at startup on data that it cannot decrypt")
@@ -67,7 +67,7 @@ ATREST_FAULT(OtherWording, "variant/other-wording", kVariant, kServer,
              "K-empty-not-sealed K-explicit-empty K-first-byte K-key-bytes K-kill K-last-record "
              "K-mixed-keys K-off-then-on K-position K-publish-goes-on K-queue-wrong-key "
              "K-read-ahead K-redelivery-fills K-short-data-text K-skip-on-removal K-stale-index "
-             "K-start-silent K-tampered-data K-undecodable",
+             "K-start-silent K-tampered-data K-undecodable K-partition-keys",
              "the errors of messages that cannot be opened have other words for the same",
              "the documentation gives no texts")
 ATREST_FAULT(BurstsOfOne, "variant/bursts-of-one", kVariant, kServer, "K-no-binding",
@@ -86,7 +86,7 @@ ATREST_FAULT(RefusesOtherKey, "variant/refuses-other-key", kVariant, kServer,
              "K-start-silent K-head-of-line K-mixed-keys K-key-bytes K-durable-wrong-key "
              "K-channel-key K-crc-off K-empty-not-sealed K-key-precedence K-kill K-last-record "
              "K-off-then-on K-option-enables K-position K-publish-goes-on K-queue-wrong-key "
-             "K-redelivery-fills K-redelivery-wrong-key K-retry K-skip-on-removal",
+             "K-redelivery-fills K-redelivery-wrong-key K-retry K-skip-on-removal K-partition-keys",
              "a start is refused where a channel's last message cannot be opened",
              "the documentation says when decryption fails at the latest, not at the earliest")
 // Of sealing.
@@ -115,9 +115,9 @@ ATREST_FAULT(VariantShortIsPlain, "variant/short-is-plain", kVariant, kStore,
              "data that are too short to be sealed are delivered as they are",
              "the documentation asks for exactly that where it is possible")
 ATREST_FAULT(VariantOneFailureText, "variant/one-failure-text", kVariant, kStore,
-             "K-aes-failure-text K-chacha-failure-text K-channel-key K-crc-off "
-             "K-empty-not-sealed K-first-byte K-head-of-line K-key-bytes K-kill K-last-record "
-             "K-mixed-keys K-off-then-on K-position K-publish-goes-on K-retry K-skip-on-removal "
-             "K-start-silent K-tampered-data",
+             "K-aes-failure-text K-chacha-failure-text K-channel-key K-crc-off K-empty-not-sealed "
+             "K-first-byte K-head-of-line K-key-bytes K-kill K-last-record K-mixed-keys "
+             "K-off-then-on K-position K-publish-goes-on K-retry K-skip-on-removal K-start-silent "
+             "K-tampered-data K-partition-keys",
              "one text of its own says that a message cannot be opened",
              "no document has a text for it, and the message is still named")
