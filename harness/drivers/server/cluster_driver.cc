@@ -161,7 +161,9 @@ std::vector<verdict::Observation> ClusterDriver::AwaitNodes(const Numbers& nodes
     return step.snapshot ? HaveSnapshots(those) : HaveCaughtUp(those);
   };
   const std::string late = " after " + std::to_string(step.ms) + " ms";
-  (void)Await(Duration(step.ms), [&] { return have(nodes); });
+  // A second look could fail a wait that has succeeded, because the leader may write again.
+  if (Await(Duration(step.ms), [&] { return have(nodes); }))
+    return Observed(nodes, verdict::Done{});
   std::vector<verdict::Observation> seen;
   for (const size_t node : nodes) {
     verdict::Outcome outcome = verdict::Done{};
