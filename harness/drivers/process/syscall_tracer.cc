@@ -288,7 +288,10 @@ class Tracer : public SyscallTracer {
 
 // What keeps us from watching CHILD, which is about to be killed.
 Status TryOn(pid_t child) {
-  if (Ptrace(PTRACE_SEIZE, child, 0, kOptions) != 0) return OsError("ptrace is not permitted");
+  // The thread sanitizer starts a thread in every child. If that thread were traced too, the wait
+  // for the killed child would never end, because nobody waits for the thread.
+  if (Ptrace(PTRACE_SEIZE, child, 0, kOptions & ~PTRACE_O_TRACECLONE) != 0)
+    return OsError("ptrace is not permitted");
   Ptrace(PTRACE_INTERRUPT, child);
   if (::waitpid(child, nullptr, __WALL) != child) return OsError("ptrace");
   ptrace_syscall_info info{};
