@@ -18,6 +18,8 @@ FAULTS = {
     "raftlog/nonce-of-second": (NONCES, "H-nonce-reuse", "as before on "),
     "raftlog/clear-without-encrypt": ("cluster/nodes/keys/by_option", "D-10", "the Raft log"),
 }
+# This fault shows only if two nodes start in the same second, which a busy machine can prevent.
+TRIES = {"raftlog/nonce-of-second": 20}
 
 
 class ClusterFaultsTest(ProgramTest):
@@ -33,7 +35,10 @@ class ClusterFaultsTest(ProgramTest):
     def test_each_is_noticed_for_what_it_is(self):
         for fault, (scenario, requirement, text) in FAULTS.items():
             with self.subTest(fault):
-                verdict = self.verdict(scenario, "--fault", fault)
+                for _ in range(TRIES.get(fault, 1)):
+                    verdict = self.verdict(scenario, "--fault", fault)
+                    if verdict["verdict"] != "pass":
+                        break
                 self.assertEqual(verdict["requirement"], requirement, verdict["message"])
                 self.assertIn(text, verdict["message"])
 
