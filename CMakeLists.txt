@@ -86,7 +86,7 @@ if(ATREST_TESTS)
   include(GoogleTest)
 endif()
 
-# Layer order: a folder may link only what stands above it. ci/tidy.py checks the edges.
+# Layer order: a folder may link only what stands above it. ci/lint/tidy.py checks the edges.
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)  # The reference is also part of a shared library.
 list(APPEND CMAKE_CXX_COMPILE_OPTIONS_PIC -fno-semantic-interposition)
 add_subdirectory(reference/base)

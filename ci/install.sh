@@ -2,7 +2,7 @@
 # Installs the Debian packages that the jobs of ci/run.py need and that are missing; nothing else.
 #
 #   ci/install.sh [GROUP...]     build (the default), programs (what these need, without their
-#                                tests), checks, clang, tidy, root, arm64, flake
+#                                tests), checks, clang, deb, root, arm64, flake
 #
 #   ci/install.sh --list GROUP...     names the packages, one a line, and installs nothing
 #   ci/install.sh --or-name GROUP...  exits with 0 also on a system where it can only name them
@@ -74,11 +74,11 @@ for group in "${@:-build}"; do
     checks)
       packages+=(flake8 mypy valgrind)
       [ "$clang" != 14 ] || packages+=(clang-format-14 clang-tidy-14) ;;
-    tidy) packages+=(clang-format clang-tidy) ;;
+    deb) packages+=(dpkg-dev file) ;;
     root) packages+=(mmdebstrap debootstrap) ;;
     arm64) packages+=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap) ;;
     flake) packages+=(stress-ng) ;;
-    *) fail "no package group is called '$group'; there are build, programs, clang, tidy, root," \
+    *) fail "no package group is called '$group'; there are build, programs, clang, deb, root," \
             "arm64, checks and flake" ;;
   esac
 done

@@ -1,5 +1,5 @@
 # Toolchain file for 64-bit ARM with Debian's cross compiler. ATREST_SYSROOT is a root filesystem of
-# arm64 packages, as ci/arm64.py makes one; programs that the build runs are run by QEMU.
+# arm64 packages, as ci/platforms/arm64.py makes one; programs that the build runs are run by QEMU.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)

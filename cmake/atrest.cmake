@@ -1,5 +1,5 @@
 # The functions that a folder's CMakeLists.txt is written with. Sources are listed by name, never
-# by a glob; ci/tidy.py reports a .cc that no list names.
+# by a glob; ci/lint/tidy.py reports a .cc that no list names.
 #
 #   atrest_library(NAME SOURCES f.cc... [DEPS lib...] [TESTS f_test.cc...] [TEST_DEPS lib...]
 #                  [LABELS label...] [TESTS_APART])
@@ -33,7 +33,7 @@
 #
 # Without ATREST_TESTS there are libraries and programs only.
 #
-# LABELS codec puts a test among those that `ci/run.py codec` also runs under asan and ubsan. The
+# LABELS codec puts a test among those that `ci/run.py asan --tests codec` runs. The
 # target tests_LABEL builds the programs of a label; tests_plain those without one, and the programs
 # that scripts test.
 

@@ -3,26 +3,26 @@
 # processor time has the label "long": ./ci/test leaves it out, `ci/run.py long` runs it. A test
 # that starts nats-server needs the label "nats-server" (test_labels.cmake).
 
-atrest_python_test(tidy SCRIPT ci/tidy.py)
-atrest_python_test(tidy_test SCRIPT ci/tidy_test.py)
+atrest_python_test(tidy SCRIPT ci/lint/tidy.py)
+atrest_python_test(tidy_test SCRIPT ci/lint/tidy_test.py)
 atrest_python_test(unity_groups_test SCRIPT cmake/unity_groups_test.py)
 atrest_python_test(suite_tests_test SCRIPT cmake/suite_tests_test.py
   ARGS ${CMAKE_CTEST_COMMAND} ${CMAKE_COMMAND})
-atrest_python_test(machine_test SCRIPT ci/machine_test.py)
-atrest_python_test(demo_test SCRIPT ci/demo_test.py)
-atrest_python_test(sanitizer_reports_test SCRIPT ci/sanitizer_reports_test.py
+atrest_python_test(machine_test SCRIPT ci/jobs/machine_test.py)
+atrest_python_test(demo_test SCRIPT ci/jobs/demo_test.py)
+atrest_python_test(sanitizer_reports_test SCRIPT ci/jobs/sanitizer_reports_test.py
   ARGS "${CMAKE_CXX_COMPILER} ${CMAKE_EXE_LINKER_FLAGS}")
-atrest_python_test(install_test SCRIPT ci/install_test.py)
-atrest_python_test(lint_cpp_test SCRIPT ci/lint_cpp_test.py)
-atrest_python_test(jetstream_page_test SCRIPT ci/jetstream_page_test.py)
-atrest_python_test(defect_pages_test SCRIPT ci/defect_pages_test.py)
-atrest_python_test(citations SCRIPT ci/citations.py)
-atrest_python_test(citations_test SCRIPT ci/citations_test.py)
-atrest_python_test(printed_links SCRIPT ci/printed_links_test.py)
+atrest_python_test(install_test SCRIPT ci/jobs/install_test.py)
+atrest_python_test(lint_cpp_test SCRIPT ci/lint/lint_cpp_test.py)
+atrest_python_test(jetstream_page_test SCRIPT ci/data/jetstream_page_test.py)
+atrest_python_test(defect_pages_test SCRIPT ci/data/defect_pages_test.py)
+atrest_python_test(citations SCRIPT ci/lint/citations.py)
+atrest_python_test(citations_test SCRIPT ci/lint/citations_test.py)
+atrest_python_test(printed_links SCRIPT ci/lint/printed_links_test.py)
 atrest_python_test(manual SCRIPT harness/tests/usage/manual_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
-atrest_python_test(scenarios_tree SCRIPT ci/scenarios_tree.py)
-atrest_python_test(scenarios_tree_test SCRIPT ci/scenarios_tree_test.py)
+atrest_python_test(scenarios_tree SCRIPT ci/data/scenarios_tree.py)
+atrest_python_test(scenarios_tree_test SCRIPT ci/data/scenarios_tree_test.py)
 atrest_python_test(fixtures_manifest SCRIPT fixtures/verify.py)
 atrest_python_test(fixtures_manifest_test SCRIPT fixtures/verify_test.py)
 atrest_python_test(fixtures_transcripts SCRIPT fixtures/transcripts_test.py)
@@ -45,7 +45,7 @@ atrest_python_test(export_served SCRIPT harness/tools/export/jetstream/served_te
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(archives SCRIPT harness/tools/export/jetstream/archives_test.py
   ARGS "$<TARGET_FILE:atrest>")
-atrest_python_test(checks SCRIPT ci/checks_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(checks SCRIPT ci/data/checks_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(compare_program SCRIPT harness/tests/conformance/compare_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(fuzz_program SCRIPT harness/tests/conformance/fuzz_test.py
@@ -205,7 +205,7 @@ if(TARGET portable_launcher)
   atrest_python_test(portable SCRIPT packaging/portable/portable_test.py
     ARGS ${CMAKE_BINARY_DIR} ${CMAKE_COMMAND} LABELS nats-server)
 endif()
-atrest_python_test(kill_figure SCRIPT ci/kill_figure.py ARGS --check)
+atrest_python_test(kill_figure SCRIPT ci/data/kill_figure.py ARGS --check)
 set(prove_test SCRIPT harness/tests/conformance/prove_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(prove_program ${prove_test} ProveTest FaultTest FigureTest)

@@ -1,4 +1,4 @@
-# The libraries of the harness, from the bottom up. ci/layers.py says which may include which.
+# The libraries of the harness, from the bottom up. ci/lint/layers.py says which may include which.
 #
 # The conformance harness and the store tools never share a union or a test program, so a change to
 # one recompiles nothing of the other. Each further union costs compile time, so the shared layers

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """atrest-server runs on one thread: threads_test.py PATH-TO-ATREST-SERVER.
 
-ci/tidy.py bans threads in the sources. This test also notices one that a library starts.
+ci/lint/tidy.py bans threads in the sources. This test also notices one that a library starts.
 """
 import os
 import pathlib

@@ -1,5 +1,5 @@
 // atrest-workloads NAME: fixed work for one hot part of the server, whose instructions
-// ci/instructions.py counts. It is built with the tests and not installed.
+// ci/lint/instructions.py counts. It is built with the tests and not installed.
 #include <cstdio>
 #include <deque>
 #include <optional>

@@ -96,7 +96,7 @@ std::string Report(const std::string& format, const verdict::RunSummary& summary
   return out.str();
 }
 
-// Approved output: look at the difference, and if it is right accept it with ci/approve.py.
+// Approved output: look at the difference, and if it is right accept it with ci/data/approve.py.
 void ExpectApproved(const std::string& format, const std::string& file) {
   const std::string path = "fixtures/reports/" + file;
   std::ifstream approved(path, std::ios::binary);

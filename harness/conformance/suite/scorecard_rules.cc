@@ -72,7 +72,7 @@ void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
     object.Fail("the cost must be data-lost, exposed or other");
   if (!defect.row.empty() && !rules.RowNamed(defect.row))
     object.Fail("the scorecard has no row " + defect.row);
-  // Only ci/defect_pages.py reads these.
+  // Only ci/data/defect_pages.py reads these.
   for (const char* name : {"section", "log", "see"}) object.Find(name);
   rules.defects.push_back(std::move(defect));
 }

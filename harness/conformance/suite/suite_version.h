@@ -1,6 +1,6 @@
 // A frozen suite (scenarios/suites/VERSION.json): which scenarios it has, with which content, and
 // which requirements count. A target is judged by a version, so that a newer harness does not turn
-// it red. Made by ci/freeze_suite.py, never changed.
+// it red. Made by ci/data/freeze_suite.py, never changed.
 // Errors: kInvalid "FILE: JSON-POINTER: why".
 // Threads: values.
 #pragma once

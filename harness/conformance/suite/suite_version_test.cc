@@ -66,7 +66,7 @@ TEST_F(SuiteVersionTest, AVersionThatIsNotThereIsTold) {
 }
 
 TEST(ContentHashTest, IsThatOfTheCanonicalForm) {
-  // As ci/scenarios_tree_test.py has it.
+  // As ci/data/scenarios_tree_test.py has it.
   EXPECT_EQ(ContentHash("{\"b\": [1, \"\\u00e9\\n\"], \"a\": null}").value(),
             "c46d0a23acf19afe51d9fc9a08040e14a409df1595fb0ba12e6177032a71b678");
   EXPECT_FALSE(ContentHash("{").ok());

@@ -12,7 +12,7 @@ import unittest
 from support import program
 from support.program import ROOT
 
-sys.path.insert(0, str(ROOT / "ci"))
+sys.path.insert(0, str(ROOT / "ci/data"))
 import kill_figure  # pylint: disable=wrong-import-position
 
 SERVER = sys.argv.pop(1) if len(sys.argv) > 1 else ""

@@ -309,10 +309,9 @@ class VersionTest(RunTest):
         (self.root / "fixtures").symlink_to(ROOT / "fixtures")
         (self.root / "harness").symlink_to(ROOT / "harness")
         shutil.copytree(ROOT / "scenarios", self.root / "scenarios")
-        (self.root / "ci").mkdir()
-        shutil.copy(ROOT / "ci/freeze_suite.py", self.root / "ci")
-        subprocess.run([sys.executable, self.root / "ci/freeze_suite.py", "test-1"], check=True,
-                       stdout=subprocess.DEVNULL)
+        (self.root / "ci/data").mkdir(parents=True)
+        script = shutil.copy(ROOT / "ci/data/freeze_suite.py", self.root / "ci/data")
+        subprocess.run([sys.executable, script, "test-1"], check=True, stdout=subprocess.DEVNULL)
         self.version = self.root / "scenarios/suites/test-1.json"
 
     def run_version(self, target="inproc"):

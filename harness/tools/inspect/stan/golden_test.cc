@@ -130,7 +130,7 @@ TEST(GoldenStoreTest, KeysAreNumberedAsGiven) {
   EXPECT_EQ(opened, "1.1.3.3.");
 }
 
-// Approved output: look at the difference, and if it is right accept it with ci/approve.py.
+// Approved output: look at the difference, and if it is right accept it with ci/data/approve.py.
 void ExpectApproved(const std::string& name, const Inspection& inspection) {
   const std::string file = "inspect_" + name + ".txt";
   const std::string text = PrintText(inspection);

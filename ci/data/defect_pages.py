@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+"""Writes the tables of docs/server-defects.md and the entries of docs/reference/defects.md.
+
+To add a defect, add an entry to scenarios/defects.json and run this script. A list of known defects
+refers to the entry by citing its anchor in a reason, as in docs/server-defects.md#js-1.
+An entry has these members:
+
+    id         Its anchor. Reports print it, so it never changes and is never reused.
+    section    A key of SECTIONS.
+    cost       A key of COSTS.
+    summary    One sentence in plain text, which fits a line of the scorecard.
+    affects    The releases, or for an SQL store the databases.
+
+It also needs a reproducer, or the reason why none can exist:
+
+    scenarios, workloads            What reproduces it, with `atrest run` and `atrest crash`.
+    no_reproducer                   The reason, in one sentence.
+
+The other members are optional:
+
+    details, log, avoid, recover    Text, which may contain `code`.
+    backend                         The database on which `atrest replay` tries an SQL defect.
+    expected                        True if its scenarios pass on a server that has it.
+    see                             URLs, and paths from the root of the repository.
+    row, reasons                    See harness/conformance/suite/scorecard_rules.h.
+"""
+import json
+import pathlib
+from typing import Any
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+REGISTER = ROOT / "scenarios/defects.json"
+GUIDE = ROOT / "docs/server-defects.md"
+REFERENCE = ROOT / "docs/reference/defects.md"
+MARK = "<!-- ci/data/defect_pages.py writes the text below from scenarios/defects.json. -->\n"
+
+# Earlier releases link to these headings.
+SECTIONS = {
+    "crashes": "Crashes",
+    "keys": "Keys and upgrades",
+    "exposure": "Plaintext and keys on disk or in logs",
+    "other": "Other defects",
+    "stan": "NATS Streaming",
+    "sql": "The SQL store of NATS Streaming",
+}
+COSTS = {"data-lost": "loss", "exposed": "exposure", "other": "other"}
+FACTS = {"affects": "Affects", "log": "The log has", "avoid": "To avoid it",
+         "recover": "To recover", "no_reproducer": "It has no reproducer"}
+
+Defect = dict[str, Any]
+
+
+def load() -> list[Defect]:
+    return list(json.loads(REGISTER.read_text(encoding="utf-8")))
+
+
+def table(defects: list[Defect]) -> str:
+    details = REFERENCE.relative_to(GUIDE.parent)
+    text = "\n| id | defect | cost | affects |\n|---|---|---|---|\n"
+    for defect in sorted(defects, key=lambda one: list(COSTS).index(one["cost"])):
+        name = defect["id"]
+        cells = [f'<a id="{name}"></a>[{name}]({details}#{name})', defect["summary"],
+                 COSTS[defect["cost"]], defect["affects"]]
+        text += "| " + " | ".join(cell.replace("|", r"\|") for cell in cells) + " |\n"
+    return text
+
+
+def entry(defect: Defect) -> str:
+    facts = [f"{label}: {defect[name]}" for name, label in FACTS.items() if name in defect]
+    for name in ("scenarios", "workloads"):
+        if name in defect:
+            facts.append(f"{name.title()}: " + ", ".join(f"`{one}`" for one in defect[name]))
+    for link in defect.get("see", ()):
+        facts.append(f"See <{link}>." if "://" in link else f"See [the manual](../../{link}).")
+    text = f"**{defect['summary']}** {defect.get('details', '')}".rstrip()
+    return f"\n### {defect['id']}\n\n{text}\n\n" + "".join(f"- {fact}\n" for fact in facts)
+
+
+def pages(defects: list[Defect]) -> dict[pathlib.Path, str]:
+    """The text that each page should have. What stands above the mark is kept."""
+    sections: dict[str, list[Defect]] = {heading: [] for heading in SECTIONS.values()}
+    for defect in defects:
+        if bool(defect.get("scenarios") or defect.get("workloads")) == ("no_reproducer" in defect):
+            raise ValueError(f"{defect['id']} needs either a reproducer or no_reproducer")
+        sections[SECTIONS[defect["section"]]].append(defect)
+    texts = {page: page.read_text(encoding="utf-8").partition(MARK)[0] + MARK
+             for page in (GUIDE, REFERENCE)}
+    for heading, members in sections.items():
+        texts[GUIDE] += f"\n## {heading}\n" + table(members)
+        texts[REFERENCE] += f"\n## {heading}\n" + "".join(map(entry, members))
+    return texts
+
+
+def main() -> None:
+    for page, text in pages(load()).items():
+        page.write_text(text, encoding="utf-8")
+        print(f"written: {page.relative_to(ROOT)}")
+
+
+if __name__ == "__main__":
+    main()

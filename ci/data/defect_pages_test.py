@@ -1,0 +1,92 @@
+#!/usr/bin/env python3
+"""The register of defects, the scorecard's rows, the shipped lists and the manual agree."""
+import fnmatch
+import functools
+import json
+import re
+import unittest
+
+import defect_pages
+import freeze_suite
+
+SCENARIOS = defect_pages.ROOT / "scenarios"
+DEFECTS = defect_pages.load()
+IDS = list(freeze_suite.scenario_files(defect_pages.ROOT))
+WORKLOADS = [f"crash/{path.parent.name}/{path.stem}{variant}" for variant in ("", "/always")
+             for path in (defect_pages.ROOT / "harness/workloads").glob("*/*.json")]
+
+
+@functools.cache
+def defects_of(reason):
+    cited = re.findall(r"server-defects\.md#([\w-]+)", reason)
+    return [defect["id"] for defect in DEFECTS if defect["id"] in cited
+            or reason.startswith(tuple(defect.get("reasons", ())))]
+
+
+class DefectPagesTest(unittest.TestCase):
+    def test_the_pages_are_up_to_date(self):
+        for page, text in defect_pages.pages(DEFECTS).items():
+            self.assertEqual(page.read_text(encoding="utf-8"), text, "run ci/data/defect_pages.py")
+
+    def test_each_defect_has_one_anchor(self):
+        anchors = re.findall(r'<a id="(.*?)">', defect_pages.GUIDE.read_text(encoding="utf-8"))
+        self.assertCountEqual(anchors, {defect["id"] for defect in DEFECTS})
+
+    def test_the_headings_of_earlier_releases_remain(self):
+        for heading in ("Precautions", "Crashes", "Keys and upgrades", "Other defects",
+                        "The SQL store of NATS Streaming", "Results by release"):
+            self.assertIn(f"\n## {heading}\n", defect_pages.GUIDE.read_text(encoding="utf-8"))
+
+    def test_each_summary_fits_a_line_of_the_scorecard(self):
+        for defect in DEFECTS:
+            line = f"  #{defect['id'].partition('-')[0]}-00 {defect['summary']}"
+            self.assertLessEqual(len(line), 80, line)
+
+    def test_each_shipped_reason_refers_to_one_defect(self):
+        reasons = {reason for path in (SCENARIOS / "known_failures").rglob("*.txt")
+                   for reason in re.findall(r"^# (.*\n(?:#.*\n)*)[^#\n]", path.read_text(), re.M)}
+        self.assertGreater(len(reasons), 50)
+        for reason in reasons:
+            self.assertEqual(len(defects_of(reason)), 1, reason)
+
+    def test_the_scenarios_of_each_defect_exist(self):
+        for pattern in (one for defect in DEFECTS for one in defect.get("scenarios", ())):
+            self.assertTrue(fnmatch.filter(IDS, pattern) + fnmatch.filter(IDS, pattern + "/*"),
+                            pattern)
+
+    def test_a_defect_has_either_a_reproducer_or_a_reason(self):
+        bare = {name: DEFECTS[0][name] for name in ("id", "section", "cost", "summary", "affects")}
+        excused = {**bare, "no_reproducer": "It needs special hardware."}
+        self.assertIn("It needs special hardware.",
+                      defect_pages.pages([excused])[defect_pages.REFERENCE])
+        for defect in (bare, {**bare, "scenarios": []}, {**excused, "workloads": ["crash/*"]}):
+            self.assertRaises(ValueError, defect_pages.pages, [defect])
+
+    def test_a_shipped_list_has_a_reproducer_of_each_defect(self):
+        listed = [(reason, line.split()[0])
+                  for path in (SCENARIOS / "known_failures").rglob("*.txt")
+                  for reason, lines in re.findall(r"^# (.*\n(?:#.*\n)*)((?:[^#\n].*\n)+)",
+                                                  path.read_text(), re.M)
+                  for line in lines.splitlines()]
+        unlisted = []
+        for defect in (one for one in DEFECTS if not {"no_reproducer", "expected"} & set(one)):
+            entries = [entry for reason, entry in listed if defect["id"] in defects_of(reason)]
+            patterns = defect.get("scenarios", []) + defect.get("workloads", [])
+            names = [name for name in IDS + WORKLOADS for pattern in patterns
+                     if fnmatch.fnmatch(name, pattern) or name.startswith(pattern + "/")]
+            if not any(fnmatch.filter(names, entry) for entry in entries):
+                unlisted.append(defect["id"])
+        self.assertEqual(unlisted, [])
+
+    def test_each_pattern_of_a_row_matches_something(self):
+        register = json.loads((SCENARIOS / "requirements.json").read_text())
+        names = {"requirements": [one["id"] for one in register], "scenarios": IDS, "evidence": IDS,
+                 "not_evidence": IDS}
+        for row in json.loads((SCENARIOS / "scorecard.json").read_text()):
+            for member, known in names.items():
+                for pattern in row.get(member, ()):
+                    self.assertTrue(fnmatch.filter(known, pattern), pattern)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,1 @@
+"""The jobs of ci/run.py, and the code that runs them."""

@@ -1,0 +1,63 @@
+"""The jobs that run tests or fuzz targets under sanitizers."""
+from jobs import sanitizer_reports
+from jobs.runner import LONG, NOT_LONG, REPORTS, ROOT, Failed, Run, say
+
+REPORTS_SHOWN = 5
+# The values of --tests, with their options for ctest.
+TESTS = {
+    "all": (),
+    "regular": NOT_LONG,
+    "long": LONG,
+    "codec": ("-L", "^codec$"),
+    "ladder": ("-R", "DamageLadder"),
+}
+
+
+def test_sanitized(run: Run, preset: str, tests: str) -> None:
+    """Runs tests, and also fails if a sanitizer has reported anything in any process."""
+    folder = REPORTS / preset
+    try:
+        with sanitizer_reports.collected_in(folder):
+            run.test(preset, *TESTS[tests])
+    finally:
+        reports = sorted(folder.glob("*"))
+        for report in reports[:REPORTS_SHOWN]:
+            say(f"\n{report.relative_to(ROOT)}:\n{report.read_text(errors='replace')}")
+    if reports:
+        raise Failed(f"sanitizer reports in {folder.relative_to(ROOT)}: {len(reports)}")
+
+
+def build_and_test(run: Run, preset: str) -> None:
+    run.install()
+    run.build(preset, *(["tests_codec"] if run.options.tests == "codec" else []))
+    test_sanitized(run, preset, run.options.tests)
+
+
+def job_asan(run: Run) -> None:
+    """Run the tests under the address, leak and undefined-behaviour sanitizers."""
+    build_and_test(run, "ladder" if run.options.tests == "ladder" else "asan")
+
+
+def job_tsan(run: Run) -> None:
+    """Run the tests under the thread sanitizer."""
+    build_and_test(run, "tsan")
+
+
+def job_fuzz(run: Run) -> None:
+    """Run each libFuzzer target under sanitizers for --seconds N."""
+    run.install("clang")
+    fuzzers, work = ROOT / "build/fuzz/fuzzers", ROOT / "build/fuzz/work"
+    for stale in fuzzers.glob("*.seeds"):
+        stale.unlink()
+    run.build("fuzz", "fuzzers")
+    targets = sorted(path.stem for path in fuzzers.glob("*.seeds"))
+    if not targets:
+        raise Failed("no fuzz target was built")
+    for name in targets:
+        corpus = work / name
+        corpus.mkdir(parents=True, exist_ok=True)
+        seeds = (fuzzers / f"{name}.seeds").read_text().split()
+        run.step(f"build/fuzz/fuzzers/{name}", f"-max_total_time={run.options.seconds}",
+                 "-timeout=10", "-print_final_stats=1",
+                 f"-artifact_prefix={work.relative_to(ROOT)}/{name}-",
+                 corpus.relative_to(ROOT), *seeds)

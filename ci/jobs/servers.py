@@ -1,0 +1,64 @@
+"""The jobs that use other releases of the real servers than the installed one."""
+import os
+import pathlib
+import shutil
+import sys
+import tempfile
+from collections.abc import Iterable
+
+from jobs.runner import ATREST, NOT_LONG, REPORTS, ROOT, Run
+
+sys.path.append(str(ROOT / "ci/servers"))
+import jetstream_versions  # noqa: E402
+
+SERVERS = ROOT / "build" / "servers"
+
+
+def test_with_servers(run: Run, programs: Iterable[pathlib.Path]) -> None:
+    """Runs the regular tests that start nats-server with each of these programs."""
+    run.build("release", "tests_plain", "tests_codec")
+    for program in programs:
+        # The copy remains, so that the printed command can be repeated.
+        copy = SERVERS / jetstream_versions.version_of(program) / "nats-server"
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        if not (copy.exists() and copy.samefile(program)):
+            shutil.copy(program, copy)
+        run.test("release", "-L", "^nats-server$", *NOT_LONG, server=copy)
+
+
+def job_other_server(run: Run) -> None:
+    """Run the tests that start nats-server with Debian 13's release, or with --server."""
+    run.install()
+    with tempfile.TemporaryDirectory() as folder:
+        program = run.options.server or jetstream_versions.fetch(
+            "trixie", jetstream_versions.archive(), pathlib.Path(folder))
+        test_with_servers(run, [program.resolve()])
+
+
+def job_jetstream(run: Run) -> None:
+    """Run the scenarios, tests, rehearsals and fuzzing with each Debian release's nats-server."""
+    run.install()
+    run.build("release", "atrest", "atrest-server")
+    run.step(sys.executable, "ci/servers/jetstream_versions.py", ATREST)
+    with tempfile.TemporaryDirectory() as folder:
+        servers, _ = jetstream_versions.fetch_all(pathlib.Path(folder))
+        test_with_servers(run, servers.values())
+    stan = run.options.against or ROOT / "build/release/bin/atrest-server"
+    run.step(sys.executable, "ci/servers/rehearsals.py", ATREST, stan.resolve())
+    run.step(sys.executable, "ci/servers/jetstream_defects.py", ATREST)
+
+
+def job_crosscheck(run: Run) -> None:
+    """Check the store tools against real servers on generated histories."""
+    options = run.options
+    single, clusters, stan = options.histories
+    run.install()
+    run.build("release", "atrest", "atrest-crosscheck")
+    REPORTS.mkdir(parents=True, exist_ok=True)
+    against = options.against
+    of_stan = ["--stan-server", against.resolve(), "--stan", stan] if against else []
+    run.step("env", "TMPDIR=" + os.environ.get("TMPDIR", "/dev/shm"),
+             "build/release/bin/atrest-crosscheck", "--atrest", ATREST,
+             "--server", *map(os.path.abspath, options.servers), "--seed", options.first_seed,
+             "--single", single, "--clusters", clusters, *of_stan,
+             "--out", REPORTS / "crosscheck", "--json", REPORTS / "crosscheck.json")

@@ -1,0 +1,131 @@
+"""The layers of the source tree: which files may include or link what. tidy.py enforces them.
+
+A library is a folder with a CMakeLists.txt, together with those of its subfolders that have none.
+"""
+import re
+
+
+def reference(names: str) -> set[str]:
+    return {f"reference/{name}" for name in names.split()}
+
+
+def harness(names: str) -> set[str]:
+    return {f"harness/{name}" for name in names.split()}
+
+
+# Each library of the reference, and the libraries that it may use. None may use the harness.
+REFERENCE: dict[str, set[str]] = {
+    "reference/base": set(),
+    "reference/env": reference("base"),
+    "reference/database": reference("base"),
+    "reference/wire": reference("base"),
+    "reference/crypto": reference("base"),
+    "reference/tls": reference("base"),
+    "reference/raft": reference("base"),
+    "reference/store": reference("base env crypto wire"),
+    "reference/sql": reference("base env database crypto wire store"),
+    "reference/raftlog": reference("base env crypto wire store"),
+    "reference/stan": reference("base wire store raftlog raft"),
+    "reference/node": reference("base env crypto store raftlog raft stan"),
+    "reference/transport": reference("base env wire raftlog raft stan"),
+    "reference/broker": reference("base env crypto wire tls"),
+    "reference/monitor": reference("base store stan broker"),
+    "reference/options": reference("base env crypto wire store tls"),
+    "reference/server": reference("base env wire crypto store raftlog raft stan node transport "
+                                  "broker tls monitor options database sql"),
+}
+
+SHARED = harness("base nats stores scenario drivers")
+# Each layer of the harness, and the other layers that it may use. The two products, conformance and
+# tools, never use each other. The libraries within a layer may use each other, without cycles.
+HARNESS: dict[str, set[str]] = {
+    "harness/base": set(),
+    "harness/embedded": set(),
+    "harness/nats": harness("base"),
+    "harness/stores": harness("base nats"),
+    # The oracles' subject matching is here, so this layer does not use harness/nats.
+    "harness/scenario": harness("base"),
+    "harness/drivers": harness("base nats stores scenario"),
+    "harness/conformance": SHARED,
+    "harness/tools": SHARED,
+    "harness/cli/conformance": SHARED | harness("conformance cli"),
+    "harness/cli/tools": SHARED | harness("tools cli"),
+    "harness/cli": SHARED | harness("cli/conformance cli/tools"),
+}
+
+# Libraries that may use less than the rest of their layer: only what is listed here.
+RESTRICTED = {
+    "harness/scenario/verdict": reference("base"),
+    # The model shares no code with the reference that it judges.
+    "harness/conformance/judge/model": harness("scenario"),
+    "harness/conformance/judge/disk": reference("base") | harness("scenario/verdict stores"),
+    "harness/conformance/fuzz/generate": reference("base") | harness("base nats scenario"),
+    "harness/conformance/report":
+        reference("base env") | harness("base conformance/suite scenario/verdict"),
+    # The load generator is a client of any server.
+    "harness/conformance/bench/load": (reference("base wire")
+                                       | harness("base nats drivers/client drivers/process")),
+}
+
+# The harness may use only these libraries of the reference, so that no oracle shares a parser or a
+# cipher with what it judges. The exceptions follow.
+INFRASTRUCTURE = reference("base env database")
+TEST = r"(.*_test\.cc|testing/.*|.*/testing/.*)"
+# (the files, what else they may use)
+EXCEPTIONS = [
+    # These run the reference in the harness's own process.
+    (r"harness/conformance/targets/inproc/.*", reference("crypto store raftlog stan")),
+    (r"harness/conformance/sim/.*", reference("wire crypto store raftlog raft stan node")),
+    # This runs the reference in a user's process.
+    (r"harness/embedded/.*", reference("server")),
+    # These predict what a server would do, or read configuration files as a server does.
+    (r"harness/tools/common/dry_run/.*", reference("crypto wire store stan options")),
+    (r"harness/(stores/keys|tools/(rehearse|analysis/jetstream/config))/.*", reference("options")),
+    (r"harness/tools/analysis/stan/access/.*", reference("crypto wire options server")),
+    (r"harness/tools/analysis/jetstream/config/.*", reference("tls")),
+    (r"harness/cli/tools/.*", reference("crypto")),
+    # The reference's database writes the new Raft log, and harness/stores reads it back.
+    (r"harness/tools/(reseal|rescue)/raftlog/.*", reference("raftlog")),
+    # Tests may use the reference to make their input.
+    (rf"harness/(drivers|conformance/(targets|runner|fuzz/compare)|tools)/{TEST}",
+     reference("crypto wire store raftlog")),
+    (rf"harness/conformance/judge/disk/{TEST}", reference("env") | harness("drivers/tamper")),
+    (rf"harness/drivers/{TEST}", harness("conformance/targets")),
+    (rf"harness/conformance/fuzz/generate/{TEST}",
+     INFRASTRUCTURE | SHARED | harness("conformance")),
+    (r"reference/stan/(\w+_test|\w+_fuzz)\.cc|reference/stan/(stan|cluster)_fixture\.h",
+     reference("env crypto")),
+]
+
+# Dependencies that end at one header, the interface of a library. Tests may go past it.
+INTERFACES = {
+    ("harness/conformance/judge", "harness/drivers/server"): "harness/drivers/server/driver.h",
+    ("harness/conformance/runner", "harness/drivers/server"): "harness/drivers/server/driver.h",
+    ("harness/conformance/fuzz/compare", "harness/drivers/server"):
+        "harness/drivers/server/driver.h",
+    # Snapshots name clients and subscriptions as the store's records do.
+    ("reference/raftlog", "reference/store"): "reference/store/journal.h",
+}
+
+
+def is_within(path: str, folders: set[str]) -> bool:
+    return any(f"{path}/".startswith(f"{folder}/") for folder in folders)
+
+
+def layer_of(path: str) -> str | None:
+    """The row of REFERENCE or HARNESS that a file or folder belongs to."""
+    rows = [row for row in REFERENCE | HARNESS if is_within(path, {row})]
+    return max(rows, key=len) if rows else None
+
+
+def may_use(file: str, target: str) -> bool:
+    """Whether a file may include or link what lies in the folder `target`."""
+    if any(re.fullmatch(files, file) and is_within(target, more) for files, more in EXCEPTIONS):
+        return True
+    for library, allowed in RESTRICTED.items():
+        if is_within(file, {library}):
+            return is_within(target, allowed | {library})
+    layer = layer_of(file)
+    if layer in REFERENCE:
+        return layer_of(target) in REFERENCE[layer] | {layer}
+    return layer in HARNESS and layer_of(target) in HARNESS[layer] | INFRASTRUCTURE | {layer}

@@ -1,0 +1,58 @@
+#!/usr/bin/env python3
+"""Runs flake8, mypy, clang-format and clang-tidy on every file not listed in ci/lint_exempt.txt.
+
+Tests need no type annotations. C++ is held to version 14 of the clang tools, and checked where that
+is installed: other versions break lines differently, and have other checks.
+"""
+import argparse
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+
+import lint_cpp
+import tidy
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+EXEMPT = "ci/lint_exempt.txt"
+
+
+def present_files() -> set[str]:
+    return {name for name in tidy.file_names(ROOT) if (ROOT / name).is_file()}
+
+
+def exempt_files() -> set[str]:
+    return {line for line in (ROOT / EXEMPT).read_text().splitlines()
+            if line and not line.startswith("#")}
+
+
+def main() -> int:
+    argparse.ArgumentParser(description=__doc__).parse_args()
+    present, exempt = present_files(), exempt_files()
+    for name in sorted(exempt - present):
+        print(f"{EXEMPT}: {name} does not exist; correct its path or delete the line")
+    if exempt - present:
+        return 1
+    added = sorted(present - exempt)
+    python = [name for name in added if name.endswith(".py")]
+    commands = [["flake8", "--max-line-length=100", *python],
+                ["mypy", "--disallow-untyped-defs", "--follow-imports=silent",
+                 f"--cache-dir={os.devnull}",
+                 *(name for name in python if not name.endswith("_test.py"))]]
+    if shutil.which("clang-format-14"):
+        commands.append(["clang-format-14", "--dry-run", "-Werror",
+                         *(name for name in added if name.endswith((".h", ".cc")))])
+    # The sample inputs of the analysis are made with the Python reader of JetStream stores.
+    environment = os.environ | {"MYPYPATH": str(ROOT / "harness/stores/jetstream")}
+    passed = [subprocess.run(command, cwd=ROOT, env=environment, check=False).returncode == 0
+              for command in commands]
+    if shutil.which("clang-tidy-14"):
+        sources = sorted(name for name in added if name.endswith(".cc"))
+        headers = [name for name in added if name.endswith(".h")]
+        passed.append(lint_cpp.all_pass("clang-tidy-14", sources, headers))
+    return 0 if all(passed) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
