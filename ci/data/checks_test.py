@@ -24,9 +24,8 @@ SHIPPED = 10
 
 def properties():
     """The ids of all properties."""
-    tables = (ROOT / "harness" / "generate").glob("*.cc")
-    return {name for table in tables
-            for name in re.findall(r'"(property/[a-z0-9_/]+)"', table.read_text())}
+    table = ROOT / "harness/conformance/fuzz/generate/properties_table.cc"
+    return set(re.findall(r'"(property/[a-z0-9_/]+)"', table.read_text()))
 
 
 def cells():
@@ -53,7 +52,7 @@ class ChecksTest(unittest.TestCase):
 
     def exists(self, name):
         if name.startswith("property/"):
-            return name in properties() or not properties()  # a tree without a generator
+            return name in properties()
         if name.endswith("/"):
             return any((SCENARIOS / name).rglob("*.json"))
         return (SCENARIOS / f"{name}.json").is_file()

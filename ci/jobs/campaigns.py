@@ -5,6 +5,8 @@ import sys
 from jobs.machine import cores
 from jobs.runner import ATREST, REPORTS, ROOT, Failed, Run, say
 
+JOBS_MAX = 64  # the limit of atrest's --jobs
+
 
 def damaging_faults(run: Run) -> list[str]:
     lines: list[str] = []
@@ -36,12 +38,12 @@ def job_prove(run: Run) -> None:
     REPORTS.mkdir(parents=True, exist_ok=True)
     page, json = (REPORTS.relative_to(ROOT) / f"kill_matrix.{suffix}" for suffix in ("md", "json"))
     # A trial mostly waits for its server, so more of them run than there are processors.
-    prove = [ATREST, "prove", "--jobs", 4 * cores(), "--quiet"]
+    prove = [ATREST, "prove", "--jobs", min(4 * cores(), JOBS_MAX), "--quiet"]
     try:
-        run.step(*prove, "--markdown", page, "--json", json)
+        run.step(*prove, "--markdown", page, "--json-file", json)
     finally:
         say(f"reports: {page}, {json}; ci/data/kill_figure.py puts them into the tree")
-    run.step(*prove, "--faults", "variant/*", "--seeds", 20)
+    run.step(*prove, "--match", "variant/*", "--rounds", 20)
 
 
 def job_stress(run: Run) -> None:

@@ -6,7 +6,7 @@ import time
 from collections.abc import Collection
 from typing import NoReturn
 
-from jobs import sanitizers
+from jobs import release, sanitizers
 from jobs.runner import NATS, USAGE
 
 
@@ -51,6 +51,10 @@ def parse(arguments: list[str], jobs: Collection[str], description: str) -> argp
     parser.add_argument("--root", type=pathlib.Path, metavar="DIR",
                         help="clean-root: the directory to install Debian in (default: "
                              "build/roots/clean, which is replaced)")
+    which = parser.add_mutually_exclusive_group()
+    which.add_argument("--gate", action="append", default=[], choices=release.GATES,
+                       help="release: run only this gate, even if it has passed; may be repeated")
+    which.add_argument("--status", action="store_true", help="release: only print the table")
     options = parser.parse_args(arguments)
     unknown = [name for name in options.jobs if name not in jobs]
     if unknown:

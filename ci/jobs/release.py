@@ -1,0 +1,47 @@
+"""The job `release` and its gates. Each gate is another job."""
+import os
+import platform
+import signal
+import sys
+
+from jobs import gates
+from jobs.platforms import ARCHIVE, DEB
+from jobs.runner import ROOT, Run
+
+# The files to publish and the cheap gates come first. No two gates build the same preset with
+# different flags, or run a test on the same build. `other-server` is missing because `clean-root`
+# runs all tests with that nats-server.
+GATES = {
+    "portable": [],
+    "deb": [],
+    "lint": [],
+    "test": [],
+    "arm64": [],
+    "fuzz": ["--seconds", "20"],
+    "long": [],
+    "asan": ["--tests", "selection"],
+    "clean-root": ["--suite", "trixie"],
+}
+MAKES = {"portable": ARCHIVE, "deb": DEB}
+
+
+def obstacle(gate: str) -> str:
+    if gate in ("deb", "clean-root") and os.getuid() != 0:
+        return "it needs root"
+    # Elsewhere, the job would pass without checking the C++ code or the instruction counts.
+    if gate == "lint" and platform.freedesktop_os_release().get("VERSION_CODENAME") != "bookworm":
+        return "it needs Debian 12"
+    return ""
+
+
+def job_release(run: Run) -> None:
+    """Run the release gates that this commit has not passed, and make the files to publish."""
+    os.environ["ATREST_WERROR"] = "ON"
+    # These signals must also stop the running gate, as Ctrl-C does. nohup still works.
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, signal.default_int_handler)
+    shared = ["--no-install"] if run.options.no_install else []
+    chosen = [gates.Gate(name, [sys.executable, "ci/run.py", name, *arguments, *shared],
+                         MAKES.get(name, ""), obstacle(name)) for name, arguments in GATES.items()]
+    gates.check(ROOT, chosen, run.options.gate, run.options.status)
