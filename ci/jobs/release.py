@@ -11,7 +11,7 @@ from jobs.runner import ROOT, Run
 # The files to publish and the cheap gates come first. No two gates build the same preset with
 # different flags, or run a test on the same build. `other-server` is missing because `clean-root`
 # runs all tests with that nats-server.
-GATES = {
+GATES: dict[str, list[str]] = {
     "portable": [],
     "deb": [],
     "lint": [],
