@@ -64,6 +64,8 @@ atrest_python_test(rescue_nodes SCRIPT harness/tests/tools/rescue_nodes_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(audit_program SCRIPT harness/tests/tools/audit_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(audit_monitoring SCRIPT harness/tests/tools/audit_monitoring_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(reseal_program SCRIPT harness/tests/tools/reseal_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
 atrest_python_test(store_safety SCRIPT harness/tests/tools/store_safety_test.py

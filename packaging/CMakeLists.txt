@@ -18,6 +18,7 @@ foreach(fixture IN ITEMS cluster damage stores transcripts)
 endforeach()
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/targets ${PROJECT_SOURCE_DIR}/harness/workloads
         DESTINATION ${data}/harness FILES_MATCHING PATTERN "*.json")
+install(DIRECTORY monitoring DESTINATION ${data} PATTERN "*_test.yml" EXCLUDE)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/adapters/ DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples
         PATTERN "*_test.py" EXCLUDE PATTERN testing EXCLUDE PATTERN __pycache__ EXCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md

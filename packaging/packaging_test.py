@@ -63,6 +63,7 @@ class Installed(unittest.TestCase):
         self.assertRegex(text, r"\d+ scenarios: [1-9]\d* passed, 0 failed")
         listed = run(self.atrest, "list", cwd=self.folder)
         self.assertIn("crypto/", listed)
+        self.assertTrue((self.prefix / "share/atrest/monitoring/alerts.yml").exists())
 
     def test_the_manual_is_installed_with_the_pages_and_jobs_that_it_links_to(self):
         top = self.prefix / "share/doc/atrest"

@@ -64,6 +64,10 @@ void AddRecordCommand(options::Verb program, RunVerb& chosen);
 void AddCaptureCommand(options::Verb program, RunVerb& chosen);
 void AddSimulateCommand(options::Verb program, RunVerb& chosen);
 
+// Calls RUN, which parses and runs the command line. If that is an audit with --prometheus, its
+// file is written however RUN ends; see tools/metrics_file.h.
+int WithMetricsFile(int argc, char** argv, int (*run)(int argc, char** argv));
+
 // The directory with scenarios/ and fixtures/: GIVEN, or else the nearest that has both, upwards
 // from the working directory, then what was installed with this program, then upwards from where it
 // stands. Throws CommandError if there is none.

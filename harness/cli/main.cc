@@ -72,7 +72,7 @@ void PrintError(const std::string& message) {
 
 int MainOrError(int argc, char** argv) {
   try {
-    return Main(argc, argv);
+    return atrest::cli::WithMetricsFile(argc, argv, Main);
   } catch (const atrest::cli::CommandError& error) {
     PrintError(error.message);
     return static_cast<int>(error.code);

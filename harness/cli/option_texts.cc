@@ -47,8 +47,8 @@ constexpr OptionSet kHeadings[] = {
     {"Selection options",
      "--before --channel --drop --in-stream --only --sequence --since --stream --subject"},
     {"Report options",
-     "--html --json --json-file --junit --markdown --messages --payloads --profile --quiet "
-     "--verbose"},
+     "--html --json --json-file --junit --markdown --messages --payloads --profile --prometheus "
+     "--quiet --verbose"},
     {"JetStream options",
      "--account --as --expect-sequences --features --kv --node --objects --older-server --replicas "
      "--resolver --rewind --set --stream-config"},
@@ -67,7 +67,7 @@ constexpr OptionSet kSynonyms[] = {{"--creds", "--nkey"}, {"--stream", "--channe
 constexpr OptionSet kRefusedOptions[] = {{"crash", "--backend --no-recording"}};
 
 constexpr OptionSet kShortHelp[] = {
-    {"audit", "--config --key-file --retired-key-file --strict --json --html"},
+    {"audit", "--config --key-file --retired-key-file --strict --json --html --prometheus"},
     {"inspect", "--config --key-file --server-version --exit-code --messages --json"},
     {"export", "--config --key-file --out --stream --subject"},
     {"rescue", "--config --key-file --new-key-file --out --json"},

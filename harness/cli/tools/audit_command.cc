@@ -1,6 +1,7 @@
 #include <memory>
 
 #include "harness/cli/key_options.h"
+#include "harness/cli/tools/metrics_file.h"
 #include "harness/cli/tools/run_task.h"
 #include "harness/cli/tools/source_options.h"
 #include "harness/tools/tasks/audit.h"
@@ -18,8 +19,15 @@ verdict::ExitCode AuditSources(AuditArguments& arguments) {
   tasks::AuditTask& task = arguments.task;
   arguments.words.SplitInto(task.source);
   task.policy.cipher = CipherCalled(arguments.cipher);
+  task.on_report = WriteMetrics;
   return RunTask(task.source, false,
                  [&](const tasks::Console& console) { return tasks::Audit(task, console); });
+}
+
+// WithMetricsFile has already taken the value from the command line, unless it is one of these.
+void CheckMetricsPath(const std::string& path) {
+  if (path.empty() || path.starts_with('-'))
+    throw CommandError{verdict::ExitCode::kUsage, "--prometheus needs the name of a file"};
 }
 
 }  // namespace
@@ -39,8 +47,20 @@ void AddAuditCommand(options::Verb program, RunVerb& chosen) {
   AddAuditKeyOptions(verb, task.source.keys, task.retired_keys);
   verb.Take("--cipher", arguments->cipher, "Require this cipher: AES or CHACHA").Called("NAME");
   verb.Flag("--strict", task.policy.is_strict, "Also fail on plaintext metadata and reused nonces");
+  verb.Flag("--complete", task.policy.must_be_complete,
+            "Answer UNKNOWN if nodes are missing, the store is empty, or the configuration has no "
+            "key");
+  verb.Take("--exclude", task.exclusions,
+            "Leave out the files or directories that match this name, path or shell pattern. The "
+            "report lists them. May be repeated")
+      .Called("PATTERN")
+      .OneEach();
   verb.Flag("--json", task.json, "Print the report as JSON (described in docs/reference/audit.md)");
   verb.Take("--html", task.html_file, "Also write the report as one HTML page").Called("FILE");
+  verb.Once("--prometheus", CheckMetricsPath,
+            "Also write metrics for the node exporter's textfile collector. FILE is replaced "
+            "atomically, even if the audit ends with an error")
+      .Called("FILE");
   verb.Take("--raft-log", task.source.raft_logs,
             "For a NATS Streaming cluster node: its Raft directory (-cluster_log_path)")
       .Called("DIR")

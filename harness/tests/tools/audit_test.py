@@ -260,7 +260,9 @@ class AuditTest(program.ProgramTest):
     def test_json_is_as_documented(self):
         page = (program.ROOT / "docs/reference/audit.md").read_text()
         shapes = json_shapes.Shapes(page.partition("## JSON")[2])
-        report = self.audit(FAIL, self.copy("2.15.1/plain"), *self.key)
+        node = self.copy("2.15.1/cluster-plain") / "n1"
+        report = json.loads(self.ended(FAIL, "audit", node, *self.key, "--json",
+                                       "--exclude", "tav.idx").stdout)
         self.assertEqual(shapes.undocumented("AUDIT", report), set())
         self.assertEqual(shapes.unseen(), [])
 

@@ -1,12 +1,13 @@
 atrest_library(harness_tools_audit
-  SOURCES directories.cc keys.cc ledger.cc stray_files.cc
+  SOURCES coverage.cc directories.cc keys.cc ledger.cc stray_files.cc
           jetstream/audit.cc jetstream/backups.cc jetstream/blocks.cc jetstream/metadata_files.cc
           jetstream/nonce_uses.cc jetstream/owners.cc jetstream/plaintext_search.cc
-          jetstream/seeds.cc
+          jetstream/cluster.cc jetstream/seeds.cc
           raftlog/fragments.cc raftlog/pages.cc raftlog/remnants.cc raftlog/snapshots.cc
           sql/audit.cc stan/audit.cc stan/file_roles.cc stan/nonces.cc stan/plaintext.cc
           stan/message_lookup.cc stan/records.cc stan/store_files.cc
           report/html.cc report/json.cc report/report.cc report/text.cc report/wording.cc
+          report/gaps.cc report/metrics.cc
   TESTS ledger_test.cc jetstream/audit_test.cc
   DEPS harness_base harness_stores harness_stores_archive harness_stores_jetstream
        harness_stores_keys harness_stores_raftlog harness_stores_sql harness_stores_stan

@@ -49,6 +49,10 @@ inline constexpr Cause kUnrecognized{
 inline constexpr Cause kLocked{
     "not-decrypted", ByteClass::kUnknown, Remedy::kGiveKey,
     "These bytes are where ciphertext belongs, but no given key decrypts them."};
+inline constexpr Cause kUnderOtherForm{
+    "other-form-of-configured-key", ByteClass::kUnknown, Remedy::kGiveKey,
+    "This data is encrypted under another form of the configured key. The server uses the key "
+    "exactly as it is configured, so it cannot decrypt this data."};
 inline constexpr Cause kUnderRetiredKey{"retired-key", ByteClass::kRetiredKey, Remedy::kReseal,
                                         "A retired key still decrypts this data."};
 inline constexpr Cause kStrayPlaintext{

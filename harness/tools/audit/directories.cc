@@ -10,6 +10,7 @@
 #include "harness/stores/archive/mounts.h"
 #include "harness/stores/caching_tree.h"
 #include "harness/tools/audit/jetstream/audit.h"
+#include "harness/tools/audit/jetstream/cluster.h"
 #include "harness/tools/audit/stan/audit.h"
 #include "harness/tools/audit/stray_files.h"
 #include "reference/base/assign.h"
@@ -30,6 +31,10 @@ Status AuditTree(const Directory& directory, const Settings& settings,
   using EntryKind = stores::TreeEntry::Kind;
   const Part other{directory.path};
   ATREST_ASSIGN(Files files, directory.tree.List());
+  if (settings.coverage != nullptr) {
+    TakeExcluded(directory, files, *settings.coverage);
+    jetstream::NoteClusterNodes(directory, files, settings.keys, *settings.coverage);
+  }
   for (const stores::TreeEntry& entry : files) {
     if (entry.kind == EntryKind::kOther)
       settings.ledger.EnterUnread(other, directory.PathOf(entry.path), 0);

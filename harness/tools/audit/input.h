@@ -8,6 +8,7 @@
 #include "harness/stores/checksum.h"
 #include "harness/stores/file_tree.h"
 #include "harness/stores/workers.h"
+#include "harness/tools/audit/coverage.h"
 #include "harness/tools/audit/ledger.h"
 
 namespace atrest::audit {
@@ -25,6 +26,7 @@ struct Settings {
   stores::Workers workers = {};
   uint32_t crc_polynomial = stores::Checksum::kIeee;
   Depth depth = Depth::kEveryByte;
+  Coverage* coverage = nullptr;  // It is null if the caller does not report it.
 };
 
 using Files = std::vector<stores::TreeEntry>;

@@ -41,6 +41,7 @@ void Tally::AddDecrypted(const Keys& keys, const stores::NamedKey& key, stores::
   if (amount.bytes == 0 && amount.messages == 0) return;
   AddTo(keys_, &key, amount);
   if (keys.IsRetired(key)) return Add(if_retired, amount);
+  if (keys.IsMisread(key)) return Add(kUnderOtherForm, amount);
   classes_[ByteClass::kCurrentKey] += amount;
   AddTo(ciphers_, cipher, amount);
 }
@@ -92,12 +93,6 @@ void Ledger::NoteReusedNonces(const Part& part, const std::string& file, uint64_
 void Ledger::NoteLimit(std::string sentence) {
   const std::lock_guard lock(mutex_);
   limits_.insert(std::move(sentence));
-}
-
-void Ledger::NoteClusterNode(uint64_t cluster_size) {
-  const std::lock_guard lock(mutex_);
-  ++nodes_;
-  cluster_size_ = std::max(cluster_size_, cluster_size);
 }
 
 Amount Ledger::DecryptedBy(const stores::NamedKey& key) const {

@@ -115,15 +115,11 @@ class Ledger {
                         const Cause& cause);
   // Adds a sentence to the report's list of what the audit cannot see.
   void NoteLimit(std::string sentence);
-  // Records that a node of a JetStream cluster with CLUSTER_SIZE members was read.
-  void NoteClusterNode(uint64_t cluster_size);
 
   // These must not be called while a thread enters.
   const std::map<Part, PartAccount>& parts() const { return parts_; }
   Amount DecryptedBy(const stores::NamedKey& key) const;
   const std::set<std::string>& limits() const { return limits_; }
-  uint64_t nodes() const { return nodes_; }
-  uint64_t cluster_size() const { return cluster_size_; }
 
  private:
   PartAccount& AccountFor(const Part& part, const std::string& file);
@@ -133,8 +129,6 @@ class Ledger {
   std::map<const stores::NamedKey*, Amount> keys_;
   std::set<std::string> limits_;
   std::string last_file_;
-  uint64_t nodes_ = 0;
-  uint64_t cluster_size_ = 0;
 };
 
 }  // namespace atrest::audit

@@ -4,11 +4,13 @@
 #include <filesystem>
 #include <fstream>
 #include <iomanip>
+#include <map>
 #include <memory>
 #include <set>
 #include <utility>
 
 #include "harness/stores/archive/mounts.h"
+#include "harness/stores/raftlog/node_log.h"
 #include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/jetstream/config/server_config.h"
 #include "harness/tools/audit/directories.h"
@@ -16,6 +18,7 @@
 #include "harness/tools/audit/sql/audit.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/source/configuration.h"
+#include "harness/tools/source/stan/node_directories.h"
 #include "harness/tools/source/stan/wiped_keys.h"
 #include "harness/tools/tasks/audit_advice.h"
 #include "harness/tools/tasks/new_store.h"
@@ -49,28 +52,37 @@ bool IsOfJetStream(const Source& store) {
   return store.kind == Kind::kJetStream || stores::IsJetStreamStoreDir(store.name);
 }
 
-Status AddConfiguredKeys(const Source& store, const std::vector<std::string>& options,
-                         std::vector<keys::GivenKey>& current,
-                         std::vector<keys::GivenKey>& retired) {
-  if (options.empty()) return Status();
+Result<audit::ConfiguredKeys> ReadConfiguredKeys(const Source& store,
+                                                 const std::vector<std::string>& options,
+                                                 audit::Coverage& coverage) {
+  audit::ConfiguredKeys found;
+  if (options.empty()) return found;
   if (!IsOfJetStream(store)) {
     const forecast::Choice server =
         forecast::ChooseServer(store.name, source::StartedHere(options));
-    if (!server.refusal.empty()) return {Code::kInvalid, server.refusal};
+    if (!server.refusal.empty()) return Status(Code::kInvalid, server.refusal);
     const std::string key = source::StanKeyOf(server);
-    if (!key.empty()) current.push_back({stores::Secret(AsBytes(key)), kConfiguredKey});
-    return Status();
+    if (!key.empty()) found.current = {stores::Secret(AsBytes(key)), kConfiguredKey};
+    coverage.lacks_configured_key = key.empty();
+    return found;
   }
   ATREST_ASSIGN(const analysis::ServerConfig config, analysis::ReadServerConfig(options));
-  if (!config.refusal.empty()) return {Code::kInvalid, config.refusal};
+  if (!config.refusal.empty()) return Status(Code::kInvalid, config.refusal);
   const analysis::EncryptionConfig& it = config.encryption;
   if (const std::string unset = source::UnsetKeyVariables(config); !unset.empty())
-    return {Code::kInvalid, "the configuration takes a key from the environment variable " + unset +
-                                ", which is not set here"};
-  if (it.has_key()) current.push_back({stores::Secret(AsBytes(*it.key)), kConfiguredKey});
+    return Status(Code::kInvalid, "the configuration takes a key from the environment variable " +
+                                      unset + ", which is not set here");
+  if (it.has_key()) found.current = {stores::Secret(AsBytes(*it.key)), kConfiguredKey};
   if (it.previous_key && !it.previous_key->empty() && it.previous_key != it.key)
-    retired.push_back({stores::Secret(AsBytes(*it.previous_key)), kConfiguredPreviousKey});
-  return Status();
+    found.previous = {stores::Secret(AsBytes(*it.previous_key)), kConfiguredPreviousKey};
+  coverage.lacks_configured_key = !it.has_key() && !config.has_tpm_key;
+  return found;
+}
+
+void AddConfiguredKeys(const audit::ConfiguredKeys& configured,
+                       std::vector<keys::GivenKey>& current, std::vector<keys::GivenKey>& retired) {
+  if (configured.current) current.push_back(*configured.current);
+  if (configured.previous) retired.push_back(*configured.previous);
 }
 
 // An archive that the user has named is audited as a whole, and not only the store in it.
@@ -104,21 +116,46 @@ Status FillLedger(const Source& first, const std::vector<std::string>& directori
   return audit::AuditDirectories(directories, settings);
 }
 
-void EnterMissingRaftLogs(std::vector<Source> nodes, const source::Request& request,
-                          audit::Ledger& ledger) {
+// Returns the node IDs of those NATS Streaming STORES that belong to a cluster, by their names.
+std::map<std::string, std::string> StanNodeIds(std::vector<Source> stores,
+                                               const source::Request& request) {
   stores::archive::SourceFileSystem files;
-  for (Source& node : nodes) node.raft_logs.clear();
-  std::erase_if(nodes, [&](const Source& node) {
+  std::map<std::string, std::string> ids;
+  for (Source& node : stores) {
+    node.raft_logs.clear();
     const auto store =
         OpenMessages(node, {.files = files, .crc_polynomial = request.crc_polynomial});
-    return !store.ok() || store.value()->ClusterNodeId().empty();
-  });
+    if (store.ok() && !store.value()->ClusterNodeId().empty())
+      ids[node.name] = store.value()->ClusterNodeId();
+  }
+  return ids;
+}
+
+// The members of a cluster are never encrypted in its Raft logs.
+void NoteStanCluster(const source::Sources& sources,
+                     const std::map<std::string, std::string>& nodes, audit::Coverage& coverage) {
+  stores::archive::SourceFileSystem files;
+  const Source& first = sources.named.front();
+  const std::vector<std::string> logs =
+      first.kind == Kind::kStanSql
+          ? source::FindNodeDirectories(files, {}, first.raft_logs).raft_logs
+          : sources.raft_logs;
+  coverage.is_of_cluster |= !nodes.empty() || !logs.empty();
+  coverage.nodes.insert(nodes.begin(), nodes.end());
+  for (const std::string& log : logs) {
+    const auto state = stores::ReadNodeState(files, log, {});
+    if (state.ok())
+      coverage.cluster_size = std::max<uint64_t>(coverage.cluster_size, state.value().members);
+  }
+}
+
+void EnterMissingRaftLogs(const std::map<std::string, std::string>& nodes, audit::Ledger& ledger) {
   std::set<audit::Part> logs;
   for (const auto& [part, account] : ledger.parts()) {
     if (part.kind == audit::Part::Kind::kRaftLog) logs.insert(part);
   }
   if (logs.size() >= nodes.size()) return;
-  for (const Source& node : nodes) ledger.EnterUnread({node.name}, node.name, 0, kMissingRaftLog);
+  for (const auto& [name, id] : nodes) ledger.EnterUnread({name}, name, 0, kMissingRaftLog);
 }
 
 // A key with and without its newline are two keys, of which a server has only one.
@@ -201,13 +238,17 @@ bool HasAlikeMessages(const Source& store, const source::Analyzed& found) {
 Ending Audit(AuditTask task, const Console& console) {
   const source::Request& request = task.source;
   ATREST_ASSIGN(const source::Sources sources, Open(request, source::Reach::kNodes));
+  audit::Coverage coverage{task.exclusions};
   for (const Source& other : sources.others) {
     if (!IsOfJetStream(other)) return other.Refusal();
+    if (other.kind != Kind::kJetStream) coverage.empty_stores.insert(other.name);
   }
   const Source& first = sources.named.front();
   const bool is_sql = first.kind == Kind::kStanSql;
-  ATREST_TRY(AddConfiguredKeys(first, request.server_options, task.source.keys, task.retired_keys));
-  ATREST_ASSIGN(audit::Keys keys, audit::Keys::Of(request.keys, task.retired_keys));
+  ATREST_ASSIGN(const audit::ConfiguredKeys configured,
+                ReadConfiguredKeys(first, request.server_options, coverage));
+  AddConfiguredKeys(configured, task.source.keys, task.retired_keys);
+  ATREST_ASSIGN(audit::Keys keys, audit::Keys::Of(request.keys, task.retired_keys, configured));
   const std::vector<std::string> directories = DirectoriesToAudit(sources, request);
   std::vector<std::string> names = directories;
   if (is_sql) names.insert(names.begin(), first.name);
@@ -215,21 +256,29 @@ Ending Audit(AuditTask task, const Console& console) {
   ATREST_TRY(OpenPage(task, names, page));
 
   auto filled = std::make_unique<audit::Ledger>();
-  ATREST_TRY(FillLedger(first, directories, request, {keys, *filled}));
+  const auto fill = [&] {
+    return FillLedger(first, directories, request,
+                      {.keys = keys, .ledger = *filled, .coverage = &coverage});
+  };
+  ATREST_TRY(fill());
   const std::vector<Source>& stan_stores = is_sql ? sources.named : sources.nodes;
   if (RetireWipedKeys(stan_stores, *filled, task)) {
-    ATREST_ASSIGN(keys, audit::Keys::Of(request.keys, task.retired_keys));
+    ATREST_ASSIGN(keys, audit::Keys::Of(request.keys, task.retired_keys, configured));
     filled = std::make_unique<audit::Ledger>();
-    ATREST_TRY(FillLedger(first, directories, request, {keys, *filled}));
+    ATREST_TRY(fill());
   }
   audit::Ledger& ledger = *filled;
   if (!stan_stores.empty()) EnterWipedCurrentKey(stan_stores.front(), keys, ledger);
-  EnterMissingRaftLogs(stan_stores, request, ledger);
+  const std::map<std::string, std::string> stan_nodes = StanNodeIds(stan_stores, request);
+  EnterMissingRaftLogs(stan_nodes, ledger);
+  NoteStanCluster(sources, stan_nodes, coverage);
   EnterMixedKeyForms(first, keys, ledger);
   audit::Report report =
       Conclude(ledger, keys, task.policy, RewriteCommandOf(task, first, keys, ledger));
+  AddCoverage(coverage, report);
   report.sources = std::move(names);
   report.time_ns = env::SystemClock().NowNs();
+  task.on_report(report);
 
   if (task.json) {
     console.out << AsJson(report);
@@ -245,7 +294,9 @@ std::string EncryptionStatement(const Source& store, const source::Request& requ
                                 const source::Analyzed& found) {
   std::vector<keys::GivenKey> given = request.keys;
   // The analysis has already reported a configuration that cannot be read.
-  if (!AddConfiguredKeys(store, request.server_options, given, given).ok()) given = request.keys;
+  audit::Coverage unused;
+  const auto configured = ReadConfiguredKeys(store, request.server_options, unused);
+  if (configured.ok()) AddConfiguredKeys(configured.value(), given, given);
   const audit::Keys keys(exporting::AllReadings(given));
   std::vector<std::string> directories;
   if (store.kind != Kind::kStanSql) directories.push_back(WholeOf(store, request));
@@ -257,7 +308,7 @@ std::string EncryptionStatement(const Source& store, const source::Request& requ
   if (HasAlikeMessages(store, found)) settings.depth = audit::Depth::kFirstMessage;
   const Status status = FillLedger(store, directories, request, settings);
   if (!status.ok()) return "Whether the store is encrypted is unknown: " + status.message() + ".";
-  if (store.kind != Kind::kJetStream) EnterMissingRaftLogs({store}, request, ledger);
+  if (store.kind != Kind::kJetStream) EnterMissingRaftLogs(StanNodeIds({store}, request), ledger);
   return Statement(ledger, keys);
 }
 

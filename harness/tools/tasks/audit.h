@@ -3,6 +3,7 @@
 // Threads: one caller.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,9 @@ struct AuditTask {
   audit::Policy policy = {};
   bool json = false;
   std::string html_file = {};
+  std::vector<std::string> exclusions = {};
+  // It is given the report before anything is printed.
+  std::function<void(const audit::Report&)> on_report = [](const audit::Report&) {};
 };
 
 Ending Audit(AuditTask task, const Console& console);

@@ -40,6 +40,7 @@ std::string NewKeyFile(const AuditTask& task, const audit::Keys& forms,
   std::error_code error;
   if (taken.ok() && source::IsWipedKey(taken.value().key)) return kPlaceholder;
   if (!taken.ok() || !std::filesystem::is_regular_file(file, error)) return kPlaceholder;
+  if (forms.is_configured() && forms.all().front().key != taken.value().key) return kPlaceholder;
   const bool uses_other_form = std::ranges::any_of(forms.all(), [&](const stores::NamedKey& form) {
     return !forms.IsRetired(form) && ledger.DecryptedBy(form).bytes > 0 &&
            form.key != taken.value().key;

@@ -43,8 +43,8 @@ Status CheckHasNoSqlSettings(const NewStore& output) {
 }
 
 Status CheckIsOutside(const std::string& out, const std::string& store) {
-  ATREST_ASSIGN(const auto access, source::StoreAccess::Of(store));
   ATREST_TRY(CheckIsNotIn(out, store));
+  ATREST_ASSIGN(const auto access, source::StoreAccess::Of(store));
   for (const std::string& linked : access.LinkedDirectories())
     ATREST_TRY(CheckIsNotIn(out, linked));
   return Status();

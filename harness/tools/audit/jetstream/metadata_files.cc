@@ -4,7 +4,6 @@
 
 #include "harness/base/parse_json.h"
 #include "harness/stores/jetstream/index.h"
-#include "harness/stores/jetstream/meta_group.h"
 #include "harness/stores/jetstream/named_hash.h"
 #include "harness/stores/jetstream/raft_group.h"
 #include "harness/stores/jetstream/side_files.h"
@@ -121,13 +120,11 @@ bool ArePeerIds(ByteView bytes) {
   return std::ranges::all_of(bytes, [](uint8_t it) { return it == 0 || std::isalnum(it) != 0; });
 }
 
-const Cause* OfPeers(FileAudit& audit, ByteView bytes) {
+const Cause* OfPeers(FileAudit& /*audit*/, ByteView bytes) {
   constexpr size_t kCountBytes = 4 + 4;
   constexpr size_t kExtensionBytes = 2;
   const auto peers = js::ReadPeers(bytes);
   if (!peers) return nullptr;
-  if (audit.file.is_live && audit.owner.folder.name == js::kMetaGroupName)
-    audit.settings.ledger.NoteClusterNode(peers->cluster_size);
   const ByteView ids = bytes.subspan(kCountBytes, kPeerIdBytes * peers->ids.size());
   return bytes.size() <= kCountBytes + ids.size() + kExtensionBytes && ArePeerIds(ids)
              ? &kGroupMembers

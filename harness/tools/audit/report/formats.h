@@ -1,7 +1,8 @@
-// The three forms of an audit's report. Each escapes the names that come from the store.
+// The forms of an audit's report. Each escapes the names that come from the store.
 // Threads: pure functions.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "harness/tools/audit/report/report.h"
@@ -13,5 +14,9 @@ std::string AsConsoleText(const Report& report);
 std::string AsJson(const Report& report);
 // A page without scripts or external resources.
 std::string AsHtml(const Report& report);
+// The text format of Prometheus. NAME tells the audits of one machine apart.
+std::string AsMetrics(const Report& report, const std::string& name);
+// The same for an audit that gave no answer.
+std::string MetricsOfError(const std::string& name, int64_t time_ns);
 
 }  // namespace atrest::audit

@@ -68,7 +68,7 @@ std::string BarsHtml(const Report& audit) {
   for (const Row& row : audit.rows) {
     if (store == nullptr || *store != row.part.store) html += HtmlElement("h4", row.part.store);
     store = &row.part.store;
-    html += BarHtml(TitleOf(row.part), row.classes);
+    html += BarHtml(TitleOf(row), row.classes);
   }
   return html;
 }
@@ -87,6 +87,31 @@ std::string ExposureHtml(const Exposure& exposure) {
          HtmlElement("p", effect + (" " + ExplanationOf(exposure))) + "<details" +
          (exposure.answer == Answer::kPass ? "" : " open") + "><summary>Files</summary>" +
          HtmlElement("pre", files) + "</details></div>\n";
+}
+
+std::string ExposuresHtml(const Report& audit, bool are_notes) {
+  std::string html;
+  for (const Exposure& exposure : audit.exposures) {
+    if ((exposure.answer == Answer::kPass) == are_notes) html += ExposureHtml(exposure);
+  }
+  return html.empty() ? "" : HtmlElement("h2", are_notes ? "Notes" : "Causes") + html;
+}
+
+// Notes precede the advice only if they are all that it can be about.
+std::string CausesAndAdviceHtml(const Report& audit) {
+  std::string advice = audit.steps.empty() ? "" : "<h2>What to do</h2>\n";
+  for (const Step& step : audit.steps) {
+    advice += HtmlElement("p", step.advice);
+    for (const std::string& command : step.commands) advice += HtmlElement("pre", command);
+  }
+  const std::string notes = ExposuresHtml(audit, true);
+  if (audit.answer == Answer::kPass && audit.gaps.empty()) return notes + advice;
+  return ExposuresHtml(audit, false) + advice + notes;
+}
+
+std::string ExcludedHtml(const Report& audit) {
+  if (audit.excluded.empty()) return "";
+  return "<h2>Excluded files</h2>\n" + HtmlElement("pre", Join(ExcludedLines(audit), "\n"));
 }
 
 std::string AnswerHtml(const Report& audit) {
@@ -111,14 +136,7 @@ std::string AsHtml(const Report& report) {
       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">" +
       HtmlElement("title", title) + "<style>" + report::kPageStyle + kAuditStyle +
       "</style></head>\n<body><main>" + HtmlElement("h1", title) + AnswerHtml(report) +
-      BarsHtml(report);
-  if (!report.exposures.empty()) html += "<h2>Exposures</h2>\n";
-  for (const Exposure& exposure : report.exposures) html += ExposureHtml(exposure);
-  if (!report.steps.empty()) html += "<h2>What to do</h2>\n";
-  for (const Step& step : report.steps) {
-    html += HtmlElement("p", step.advice);
-    for (const std::string& command : step.commands) html += HtmlElement("pre", command);
-  }
+      CausesAndAdviceHtml(report) + ExcludedHtml(report) + BarsHtml(report);
   html += "<h2>What this audit cannot see</h2>\n<ul>";
   for (const std::string& limit : report.limits) html += HtmlElement("li", limit);
   return html + "</ul></main></body></html>\n";

@@ -25,6 +25,7 @@ Json RowJson(const Row& row) {
                    : kind == Part::Kind::kOther ? "other"
                                                 : "raft"},
           {"name", row.part.name},
+          {"replicates", row.replicates.empty() ? Json() : Json(row.replicates)},
           {"bytes", row.classes.Sum().bytes},
           {"classes", ClassesJson(row.classes)}};
 }
@@ -45,6 +46,21 @@ Json ExposureJson(const Exposure& exposure) {
           {"commands", exposure.commands}};
 }
 
+Json CoverageJson(const Report& report) {
+  Json json = {
+      {"complete", report.gaps.empty()},
+      {"required", report.policy.must_be_complete},
+      {"nodes_seen", report.nodes_seen},
+      {"nodes_expected", report.nodes_expected == 0 ? Json() : Json(report.nodes_expected)},
+      {"gaps", Json::array()},
+      {"excluded", Json::array()}};
+  for (const Gap& gap : report.gaps)
+    json["gaps"].push_back({{"id", gap.kind.id}, {"text", gap.text}});
+  for (const auto& [path, size] : report.excluded)
+    json["excluded"].push_back({{"path", path}, {"bytes", size}});
+  return json;
+}
+
 }  // namespace
 
 std::string AsJson(const Report& report) {
@@ -56,6 +72,7 @@ std::string AsJson(const Report& report) {
                {"time", inspect::Utc(report.time_ns)},
                {"strict", report.policy.is_strict},
                {"required_cipher", required ? Json(stores::NameOf(*required)) : Json()},
+               {"coverage", CoverageJson(report)},
                {"files", report.files},
                {"bytes", report.total.Sum().bytes},
                {"classes", ClassesJson(report.total)}};

@@ -146,14 +146,19 @@ std::string SummaryOfDoubt(const Report& report, const Keys& keys) {
 
 std::string SummaryOfPass(const Report& report, const Keys& keys) {
   if (!DecryptsAnything(report))
-    return "The store holds no payloads, so none is exposed. The key could not be confirmed.";
+    return "The audited files hold no payloads, so the key could not be confirmed.";
   return std::string("Every payload and header is encrypted under the current key") +
          (keys.has_retired() ? ", and no retired key decrypts anything." : ".");
 }
 
-std::vector<Step> StepsOf(const Report& report, const Keys& keys) {
+std::vector<Step> StepsOf(const Report& report, const Keys& keys, const Ledger& ledger) {
   std::vector<Step> steps;
-  if (Needs(report, Remedy::kGiveKey)) {
+  for (const stores::NamedKey& key : keys.all()) {
+    if (!keys.IsMisread(key) || ledger.DecryptedBy(key).bytes == 0) continue;
+    steps.push_back({"The data needs the " + key.name +
+                     ". Correct the key before you restart the server, and repeat the audit."});
+  }
+  if (steps.empty() && Needs(report, Remedy::kGiveKey)) {
     steps.push_back({keys.has_current()
                          ? "Check the current key, give every earlier key with --retired-key-file, "
                            "and repeat the audit."
@@ -188,7 +193,7 @@ std::vector<KeyResult> KeyResultsOf(const Ledger& ledger, const Keys& keys) {
   std::vector<KeyResult> results;
   for (const stores::NamedKey& key : keys.all()) {
     const Amount decrypted = ledger.DecryptedBy(key);
-    if (!key.is_exact && decrypted.bytes == 0) continue;
+    if (keys.IsMisread(key) || (!key.is_exact && decrypted.bytes == 0)) continue;
     if (!key.is_exact && !results.empty() && results.back().decrypted.bytes == 0)
       results.pop_back();
     results.push_back({key.name, keys.IsRetired(key), decrypted});
@@ -217,11 +222,7 @@ Report Conclude(const Ledger& ledger, const Keys& keys, const Policy& policy,
   report.summary = report.answer == Answer::kFail      ? SummaryOfFailure(report)
                    : report.answer == Answer::kUnknown ? SummaryOfDoubt(report, keys)
                                                        : SummaryOfPass(report, keys);
-  if (ledger.nodes() < ledger.cluster_size()) {
-    report.summary += " This covers only " + std::to_string(ledger.nodes()) + " of the cluster's " +
-                      Counted(ledger.cluster_size(), "node") + ".";
-  }
-  report.steps = StepsOf(report, keys);
+  report.steps = StepsOf(report, keys, ledger);
   report.limits.assign(std::begin(kGeneralLimits), std::end(kGeneralLimits));
   report.limits.insert(report.limits.end(), ledger.limits().begin(), ledger.limits().end());
   return report;

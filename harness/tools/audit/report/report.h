@@ -2,11 +2,15 @@
 // Threads: values and pure functions.
 #pragma once
 
+#include <array>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "harness/tools/audit/coverage.h"
 #include "harness/tools/audit/ledger.h"
 
 namespace atrest::audit {
@@ -17,6 +21,28 @@ enum class Answer { kPass, kUnknown, kFail };
 struct Policy {
   bool is_strict = false;  // Plaintext metadata and reused nonces fail the audit.
   std::optional<stores::Cipher> cipher = {};
+  bool must_be_complete = false;  // A gap prevents a pass.
+};
+
+struct GapKind {
+  std::string_view id;  // Stable, because it appears in JSON and in metrics.
+  std::string_view advice;
+};
+
+inline constexpr GapKind kMissingNodes{"missing_nodes",
+                                       "Name the stores of all nodes, and repeat the audit."};
+inline constexpr GapKind kEmptyStore{
+    "empty_store", "Check that the path is the server's store, and that its volume is mounted."};
+inline constexpr GapKind kNoConfiguredKey{
+    "no_configured_key",
+    "Add the key to the configuration, or set the environment variable that holds it. Without a "
+    "key, the server writes new messages in plaintext."};
+inline constexpr std::array kGapKinds = {kMissingNodes, kEmptyStore, kNoConfiguredKey};
+
+// A reason for which a pass proves less than it seems to.
+struct Gap {
+  GapKind kind;
+  std::string text;
 };
 
 // All occurrences of one cause.
@@ -41,6 +67,7 @@ struct Exposure {
 struct Row {
   Part part;
   ByClass classes;
+  std::string replicates = {};  // The stream or consumer of a Raft group, if it is known.
 };
 
 struct KeyResult {
@@ -68,14 +95,20 @@ struct Report {
   std::vector<Exposure> exposures = {};  // The worst first.
   std::vector<Step> steps = {};
   std::vector<std::string> limits = {};  // What the audit cannot see.
+  uint64_t nodes_seen = 1;
+  uint64_t nodes_expected = 1;  // It is 0 if it is not known.
+  std::vector<Gap> gaps = {};
+  std::map<std::string, uint64_t> excluded = {};  // The sizes of the files, by path.
 };
 
 // Returns the command that writes a wholly encrypted copy of STORE, which is a Part::store.
 using RewriteCommand = std::function<std::string(const std::string& store, bool needs_rescue)>;
 
-// Sets everything but the sources and the time.
+// Sets everything but the sources, the time and the coverage.
 Report Conclude(const Ledger& ledger, const Keys& keys, const Policy& policy,
                 const RewriteCommand& rewrite);
+// Completes a REPORT of Conclude. This may change its answer.
+void AddCoverage(const Coverage& coverage, Report& report);
 
 // Says in a sentence or two whether the store is encrypted. It counts only files, so it also holds
 // for Depth::kFirstMessage.

@@ -51,7 +51,7 @@ std::string ClassTables(const Report& audit) {
   std::map<std::string, inspect::Table> tables;  // By store.
   const std::vector<const Row*> rows = RowsToShow(audit);
   for (const Row* row : rows) {
-    AddClassRows(report::Printable(TitleOf(row->part)), row->classes,
+    AddClassRows(report::Printable(TitleOf(*row)), row->classes,
                  tables.try_emplace(row->part.store, empty).first->second);
   }
   const bool has_one_store =
@@ -95,10 +95,12 @@ std::string ExposureText(const Exposure& exposure) {
 
 std::string AsConsoleText(const Report& report) {
   diagnosis::Paragraphs head;
-  head.Add("Answer", NamesOf(report.answer).title + (". " + report.summary));
+  head.Add("Answer", NamesOf(report.answer).title + (". " + report::Printable(report.summary)));
   std::string text = head.text();
   for (const Exposure& exposure : report.exposures) text += ExposureText(exposure);
   diagnosis::Paragraphs details;
+  for (const std::string& line : ExcludedLines(report))
+    details.AddLine("Excluded", report::Printable(line));
   details.Add("Not seen", report::Printable(Join(report.limits, " ")));
   details.Add("Store", report::Printable(Join(report.sources)) + ": " +
                            SizeText(report.total.Sum().bytes) + " in " +

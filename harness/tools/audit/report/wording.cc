@@ -59,10 +59,20 @@ std::string CiphersText(const std::vector<stores::Cipher>& ciphers) {
   return Join(names, " and ");
 }
 
-std::string TitleOf(const Part& part) {
+std::string TitleOf(const Row& row) {
+  const Part& part = row.part;
   if (part.kind == Part::Kind::kOther) return "(no stream)";
   if (part.kind == Part::Kind::kStream) return part.name;
+  if (!row.replicates.empty()) return "(Raft) " + row.replicates + ", " + part.name;
   return part.name.empty() ? "(Raft log)" : "(Raft) " + part.name;
+}
+
+std::vector<std::string> ExcludedLines(const Report& report) {
+  std::vector<std::string> lines;
+  lines.reserve(report.excluded.size());
+  for (const auto& [path, size] : report.excluded)
+    lines.push_back(path + " (" + SizeText(size) + ")");
+  return lines;
 }
 
 std::string HeadlineOf(const Exposure& exposure) {

@@ -26,7 +26,9 @@ std::string SizeText(uint64_t bytes);
 // "1.5 MB, 20 messages", or only the size if there are no messages.
 std::string AmountText(const Amount& amount);
 std::string CiphersText(const std::vector<stores::Cipher>& ciphers);
-std::string TitleOf(const Part& part);
+std::string TitleOf(const Row& row);
+// Each excluded file with its size.
+std::vector<std::string> ExcludedLines(const Report& report);
 
 // "Plaintext payloads: 1.5 MB, 20 messages, in 3 files."
 std::string HeadlineOf(const Exposure& exposure);
