@@ -45,7 +45,7 @@ class Correct(unittest.TestCase):
     def test_no_row_claims_more_than_was_tested(self):
         texts = {row["id"]: row["text"] for row in self.whole.report["scorecard"]["rows"]}
         self.assertEqual(texts["tampering"], "holds (damage only)")
-        self.assertEqual(texts["cipher-switch"], "not tested")
+        self.assertEqual((texts["cipher-switch"], texts["cluster"]), ("not supported",) * 2)
 
     def test_differences_from_nats_streaming_are_listed_apart(self):
         self.assertTrue(self.whole.report["scorecard"]["differences"])

@@ -20,8 +20,8 @@ ALWAYS = {"crypto/any_format/payloads_are_sealed"}
 # On real servers, these short scenarios stand for the other cluster scenarios of their folders.
 CLUSTERS = {"jetstream/cluster/scale_up"} | {f"cluster/nodes/{name}" for name in (
     "bulk/large_entries", "ciphers/one_node", "damage/hole", "encryption_off/one_node",
-    "join/wiped", "keys/own", "kill/follower", "plain_before/one_node", "residue/sealed",
-    "wiped/both", "wrong_key/chacha")}
+    "join/wiped", "keys/own", "keys/raft_log_sealed", "kill/follower", "plain_before/one_node",
+    "residue/sealed", "wiped/both", "wrong_key/chacha")}
 HEAD = """# What `--quick` takes besides covering every requirement: few that kill the faults
 # of the reference. Made by ci/data/quick_choice.py of a kill matrix; ids, one a line.
 """

@@ -51,9 +51,4 @@ std::vector<std::string> NeedsOf(const Action& action);
 // Of all STEPS.
 std::set<std::string> NeedsOf(const std::vector<Step>& steps);
 
-// The beginning of the reason for skipping a scenario that has this need.
-inline std::string LacksCapability(const std::string& need) {
-  return "the target lacks the capability \"" + need + "\"";
-}
-
 }  // namespace atrest::scenario

@@ -10,6 +10,7 @@
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/message_pattern.h"
+#include "harness/scenario/verdict/skip_reasons.h"
 #include "harness/scenario/verdict/weight.h"
 
 namespace atrest::judge {
@@ -34,7 +35,7 @@ std::optional<Ending> EndingOf(const verdict::Outcome& outcome) {
   if (const auto* violated = std::get_if<verdict::Violated>(&outcome))
     return Ending{Kind::kHarnessError, "the protocol is broken: " + violated->why};
   if (const auto* lacking = std::get_if<verdict::Unimplemented>(&outcome))
-    return Ending{Kind::kSkipped, "unimplemented: " + lacking->why};
+    return Ending{Kind::kSkipped, verdict::kUnimplemented + lacking->why};
   return std::nullopt;
 }
 

@@ -158,7 +158,7 @@ std::map<std::string, Tally> TalliesOf(const RunSummary& summary, Suite suite) {
   return tallies;
 }
 
-void AddTally(pugi::xml_node row, const Tally& tally) {
+void AddTally(pugi::xml_node row, const Tally& tally, bool is_unsupported) {
   std::string text;
   const auto add = [&](size_t count, const char* word) {
     if (count > 0) text += (text.empty() ? "" : ", ") + std::to_string(count) + " " + word;
@@ -166,12 +166,13 @@ void AddTally(pugi::xml_node row, const Tally& tally) {
   add(tally.broken, "failed");
   add(tally.known, "with known defects");
   add(tally.passed, "passed");
-  if (text.empty()) text = "not tested";
+  if (text.empty()) text = is_unsupported ? kUnsupportedText : "not tested";
   const char* kind = tally.broken > 0 ? "bad" : tally.known > 0 ? "unsure" : "good";
   AddElement(row, "td", tally.passed + tally.broken + tally.known == 0 ? "none" : kind, text);
 }
 
-void AddRequirements(pugi::xml_node parent, const std::vector<RunSummary>& runs) {
+void AddRequirements(pugi::xml_node parent, const std::vector<RunSummary>& runs,
+                     const std::vector<Scorecard>& cards, const ScorecardRules& rules) {
   pugi::xml_node section = AddElement(parent, "section", "requirements");
   AddElement(section, "h2", "", "Requirements");
   for (const Suite suite : {Suite::kConformance, Suite::kCompatibility, Suite::kHardening}) {
@@ -202,7 +203,9 @@ void AddRequirements(pugi::xml_node parent, const std::vector<RunSummary>& runs)
       AddSearch(AddElement(row, "td"), id);
       const auto claim = runs[0].claims.find(id);
       AddElement(row, "td", "", claim == runs[0].claims.end() ? "" : claim->second);
-      for (const Tally& tally : tallies) AddTally(row, tally);
+      const auto subject = rules.RowOfRequirement(id);
+      for (size_t run = 0; run < runs.size(); ++run)
+        AddTally(row, tallies[run], subject && cards[run].rows[*subject].is_unsupported);
     }
   }
 }
@@ -251,7 +254,7 @@ void WriteHtml(const std::vector<RunSummary>& runs, const ScorecardRules& rules,
   AddScorecard(main, cards, rules);
   for (const RunSummary& run : runs) AddFailures(main, run, runs.size() > 1);
   AddKnownDefects(main, cards, rules);
-  if (!runs.empty()) AddRequirements(main, runs);
+  if (!runs.empty()) AddRequirements(main, runs, cards, rules);
   AddScenarios(main);
   pugi::xml_document head;
   AddElement(head, "title", "", title);

@@ -75,6 +75,7 @@ Json ToJson(const Scorecard& card, const ScorecardRules& rules) {
     json["rows"].push_back({{"id", row.id},
                             {"title", row.title},
                             {"result", NameOf(row.result)},
+                            {"unsupported", row.is_unsupported},
                             {"text", row.text},
                             {"counts", ToJson(row.counts)},
                             {"defects", row.defects}});

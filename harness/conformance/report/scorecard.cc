@@ -16,6 +16,7 @@
 #include "harness/scenario/verdict/causes.h"
 #include "harness/scenario/verdict/enum_names.h"
 #include "harness/scenario/verdict/known_race.h"
+#include "harness/scenario/verdict/skip_reasons.h"
 #include "harness/scenario/verdict/weight.h"
 
 namespace atrest::report {
@@ -102,6 +103,21 @@ bool IsCompleteRun(const RunSummary& summary, const ScorecardRules& rules) {
          });
 }
 
+// The id of the row whose feature the target lacks, if a skipped scenario shows that; else "".
+std::string RowOfMissingFeature(const Verdict& verdict, const RunSummary& summary) {
+  if (verdict.kind != Kind::kSkipped) return "";
+  const std::string& why = verdict.message;
+  if (why == verdict::LacksCapability("key_rotation") || why.ends_with(verdict::kWhyNoPreviousKey))
+    return "key-rotation";
+  // These two ask for nothing but both ciphers.
+  const bool is_plain_switch = verdict.scenario == "crypto/cipher_switch/aes_to_chacha" ||
+                               verdict.scenario == "crypto/cipher_switch/chacha_to_aes";
+  if (is_plain_switch && why.starts_with(verdict::kUnimplemented)) return "cipher-switch";
+  // A server program may be able to form a cluster although its target file does not say how.
+  const bool describes_itself = summary.target.starts_with("stdio:") || summary.target == "inproc";
+  return describes_itself && why == verdict::LacksCapability("nodes") ? "cluster" : "";
+}
+
 // The cost, the position in the register, and for a defect outside it, what identifies it.
 using DefectKey = std::tuple<DefectCost, size_t, std::string>;
 
@@ -109,6 +125,7 @@ using DefectKey = std::tuple<DefectCost, size_t, std::string>;
 struct RowEvidence {
   bool is_shown = false;         // A scenario that can prove the row has passed.
   bool is_contradicted = false;  // Such a scenario has run and has not passed.
+  bool lacks_feature = false;
   std::set<std::string> failing;
   std::set<verdict::Suite> failing_suites;
   std::set<size_t> failing_subjects;  // The rows of the violated requirements.
@@ -166,6 +183,11 @@ class Scorer {
   }
 
   void Finish() {
+    // The scenarios for another kind of server count here, as they do nowhere else.
+    for (const Verdict& verdict : summary_.verdicts) {
+      if (const auto row = rules_.RowNamed(RowOfMissingFeature(verdict, summary_)))
+        evidence_[*row].lacks_feature = true;
+    }
     for (size_t row = 0; row < card_.rows.size(); ++row) Conclude(row);
     for (auto& [key, defect] : defects_) card_.defects.push_back(std::move(defect));
   }
@@ -241,6 +263,9 @@ class Scorer {
     row.short_text = NameOf(row.result);
     std::ranges::replace(row.short_text, '-', ' ');
     if (row.result == RowResult::kHolds && !card_.is_complete) row.short_text = "holds so far";
+    row.is_unsupported = evidence.lacks_feature && (row.result == RowResult::kNotTested ||
+                                                    row.result == RowResult::kPartlyTested);
+    if (row.is_unsupported) row.short_text = kUnsupportedText;
     row.text = row.short_text;
     // Blind damage repairs no checksum, so a CRC passes as well as a MAC.
     if (row.result == RowResult::kHolds && row.id == "tampering" && IsOfOwnFormat(summary_))

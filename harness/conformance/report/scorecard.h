@@ -38,6 +38,7 @@ struct ScoredRow {
   std::string id;
   std::string title;
   RowResult result = RowResult::kNotTested;
+  bool is_unsupported = false;  // The row is untested or partly tested for lack of its feature.
   std::string short_text = {};  // "3 known defects"
   std::string text = {};        // "3 known defects (data loss)"
   ScenarioCounts counts = {};
@@ -86,6 +87,7 @@ std::vector<ScoredDefect> DefectsOf(const std::vector<Scorecard>& cards);
 
 const char* NameOf(RowResult result);  // "known-defects"
 const char* HeadingOf(suite::DefectCost cost);
+inline constexpr char kUnsupportedText[] = "not supported";
 inline constexpr char kDifferencesHeading[] = "Differences from NATS Streaming";
 // "41 of 45 passed, 2 skipped"; empty if there are no scenarios.
 std::string CountsText(const ScenarioCounts& counts);

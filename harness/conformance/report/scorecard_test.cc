@@ -11,6 +11,7 @@
 #include "harness/conformance/report/reporter.h"
 #include "harness/conformance/suite/known_failures.h"
 #include "harness/scenario/verdict/crash.h"
+#include "harness/scenario/verdict/skip_reasons.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::report {
@@ -64,6 +65,21 @@ TEST_F(ScorecardTest, ARowHoldsOnlyIfAScenarioHasShownIt) {
   EXPECT_EQ(TextOf("wrong-key"), "undecided");
   Add("failed", "D-14", Kind::kFail);
   EXPECT_EQ(TextOf("wrong-key"), "FAILS in 1 scenario");
+}
+
+TEST_F(ScorecardTest, AFeatureIsUnsupportedOnlyIfTheTargetHasShownThat) {
+  Add("cluster/nodes/keys/a", "D-10", Kind::kSkipped).message = verdict::LacksCapability("nodes");
+  Add("rotation", "J-change-key", Kind::kSkipped).message = verdict::LacksCapability("kill");
+  EXPECT_EQ(TextOf("cluster"), "not tested");
+  EXPECT_EQ(TextOf("key-rotation"), "not tested");
+  run.target = "stdio:./adapter";
+  EXPECT_EQ(TextOf("cluster"), "not supported");
+  Add("too_old", "J-change-key", Kind::kSkipped).message = verdict::kWhyNoPreviousKey;
+  EXPECT_EQ(TextOf("key-rotation"), "not supported");
+  for (const char* format : {"console", "html", "json", "markdown"})
+    EXPECT_THAT(Rendered(format), HasSubstr("not supported")) << format;
+  Add("failed", "J-change-key", Kind::kFail);
+  EXPECT_EQ(TextOf("key-rotation"), "FAILS in 1 scenario");
 }
 
 TEST_F(ScorecardTest, ADifferenceFailsNoRowOfATargetWithItsOwnFormat) {

@@ -9,11 +9,11 @@
 #include "harness/base/printable.h"
 #include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/glob.h"
-#include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/message_pattern.h"
 #include "harness/scenario/verdict/own_users.h"
+#include "harness/scenario/verdict/skip_reasons.h"
 #include "reference/base/saved_text.h"
 #include "reference/base/utf8.h"
 
@@ -228,7 +228,7 @@ bool KnownFailures::IsUnasked(const verdict::Verdict& verdict) {
   return verdict.kind == verdict::Kind::kSkipped &&
          (verdict.needs_older_server || verdict.message.ends_with(verdict::kWhyNoAccounts) ||
           verdict.message.ends_with(verdict::kWhyNoMqtt) ||
-          verdict.message.starts_with(scenario::LacksCapability("older_server")));
+          verdict.message.starts_with(verdict::LacksCapability("older_server")));
 }
 
 verdict::Finding KnownFailures::OwnFinding(const verdict::Verdict& verdict) {
@@ -311,7 +311,7 @@ bool KnownFailures::MayPass(const verdict::Verdict& verdict) const {
   // A reason follows if it is not the server that lacks the capability, as in a chroot.
   const bool cannot_trace =
       verdict.kind == verdict::Kind::kSkipped &&
-      verdict.message.starts_with(scenario::LacksCapability("interrupt") + ": ");
+      verdict.message.starts_with(verdict::LacksCapability("interrupt") + ": ");
   // A shipped list knows nothing of the user's older server, wrapper or target file.
   const bool depends_on_user =
       verdict.needs_older_server || verdict.kind == verdict::Kind::kSkipped;

@@ -13,6 +13,7 @@
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/own_users.h"
+#include "harness/scenario/verdict/skip_reasons.h"
 
 namespace atrest::driver {
 namespace {
@@ -66,7 +67,7 @@ verdict::Outcome WithPanic(verdict::Outcome outcome, const std::string& output,
     const int code = started->exit_code.value_or(0);
     return verdict::Crashed{"exit " + std::to_string(code) + ", " + panic};
   } else if (started != nullptr && started->refusal.ends_with(kNoPreviousKey)) {
-    return verdict::Unimplemented{"the server knows no previous key"};
+    return verdict::Unimplemented{verdict::kWhyNoPreviousKey};
   } else if (started != nullptr) {
     started->refusal = Replaced(std::move(started->refusal), scratch + "/", "");
   }

@@ -191,6 +191,15 @@ class ChoiceTest(RunTest):
             return {name for each in document["scenarios"] for name in each["requirements"]}
         self.assertEqual(cited("--quick"), cited())
 
+    def test_quick_proves_the_raft_logs_of_the_reference_and_names_its_missing_feature(self):
+        code, document = self.report("--target", "reference", "--quick", "cluster/nodes/keys",
+                                     "crypto/key_rotation")
+        rows = {row["id"]: (row["result"], row["unsupported"], row["text"])
+                for row in document["scorecard"]["rows"]}
+        self.assertEqual((code, rows["cluster"]), (0, ("holds", False, "holds so far")))
+        self.assertEqual(rows["key-rotation"], ("not-tested", True, "not supported"))
+        self.assertEqual(rows["cipher-switch"], ("not-tested", False, "not tested"))
+
     def test_a_shuffled_run_has_the_same_verdicts_in_another_order(self):
         plain = self.report("--target", "inproc")[1]["scenarios"]
         document = self.report("--target", "inproc", "--shuffle", 5)[1]

@@ -1,0 +1,20 @@
+// The reasons for a skipped scenario that lists and reports recognise. Saved runs hold them as
+// text, so their wording must stay the same.
+// Threads: pure functions.
+#pragma once
+
+#include <string>
+
+namespace atrest::verdict {
+
+// The beginning of the reason if the target cannot perform a step.
+inline constexpr char kUnimplemented[] = "unimplemented: ";
+// What follows it if a JetStream server is too old to rotate its key.
+inline constexpr char kWhyNoPreviousKey[] = "the server knows no previous key";
+
+// The beginning of the reason if a scenario has this need and the target does not meet it.
+inline std::string LacksCapability(const std::string& need) {
+  return "the target lacks the capability \"" + need + "\"";
+}
+
+}  // namespace atrest::verdict
