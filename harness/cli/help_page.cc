@@ -188,7 +188,7 @@ std::vector<std::string> ShownNamesOf(const CLI::App& verb, const CLI::Option& o
 
 std::string ShortHelpPage(const CLI::App& app, const std::string& command) {
   if (!app.get_subcommands({}).empty()) {
-    return Usage(app, command) + MainVerbs(app) + "Run `" + command +
+    return Usage(app, command) + SummaryOf(app) + ".\n" + MainVerbs(app) + "Run `" + command +
            " COMMAND -h` for a command, or `" + command + " --help` for everything.\n";
   }
   return Usage(app, command) + SummaryOf(app) + ".\n\nMain options:\n" + MainOptions(app) +

@@ -178,9 +178,7 @@ struct VerbExample {
   Example example;
 };
 constexpr VerbExample kExamples[] = {
-    {"",
-     {"atrest run --target nats-server --server ./nats-server",
-      "Test your own build of a server."}},
+    {"", {"atrest run --server ./nats-server --ci", "Test your own build of a server."}},
     {"",
      {"atrest inspect /data/nats --config nats.conf",
       "Find out why a server cannot read a store."}},

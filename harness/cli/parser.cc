@@ -160,6 +160,10 @@ std::optional<int> Parse(int argc, char** argv, Chosen& chosen) {
   const std::string first = argc > 1 ? argv[1] : "";
   const bool is_help_short = std::count(argv, argv + argc, std::string_view("--help")) == 0;
   const auto parser = MakeParser(first, is_help_short, chosen.run);
+  if (argc < 2) {
+    std::fputs(parser->help().c_str(), stderr);
+    return static_cast<int>(verdict::ExitCode::kUsage);
+  }
   try {
     parser->parse(argc, argv);
   } catch (const CLI::Success& asked) {

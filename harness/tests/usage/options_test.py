@@ -49,6 +49,10 @@ class HelpTest(unittest.TestCase):
             if words:
                 self.assertRegex(page, r"(?s)Main options:\n  --.*Example:\n  atrest ")
 
+    def test_without_a_command_the_short_help_is_the_error_message(self):
+        done = atrest()
+        self.assertEqual((done.returncode, done.stdout, done.stderr), (64, "", atrest("-h").stdout))
+
     def test_the_short_help_lacks_only_the_commands_for_developers(self):
         words = set(re.findall(r"\w+", atrest("-h").stdout))
         self.assertEqual({verb["name"] for verb in self.verbs} - words,
