@@ -19,7 +19,7 @@ LIMIT_S = 3000
 
 def session():
     """The (request, answer) pairs of docs/adapters.md, as text."""
-    text = (ROOT / "docs/adapters.md").read_text(encoding="utf-8")
+    text = (ROOT / "docs/reference/adapter-protocol.md").read_text(encoding="utf-8")
     lines = re.search(r"```session\n(.*?)```", text, re.DOTALL)[1].splitlines()
     pairs = list(zip(lines[::2], lines[1::2], strict=True))
     assert all(ask.startswith("> ") and answer.startswith("< ") for ask, answer in pairs)

@@ -7,7 +7,6 @@ misses one of its targets for memory or time.
 import argparse
 import contextlib
 import dataclasses
-import datetime
 import os
 import pathlib
 import shutil
@@ -33,7 +32,7 @@ SECTION = """\
 {heading}
 
 These stores were written by {servers},
-with AES encryption and at two sizes. Every figure is from one run on {date}, on {cores} cores:
+with AES encryption and at two sizes. Each figure is from a single run on {cores} cores:
 
     ci/run.py tools-speed --server NATS_SERVER --against PROGRAM
 
@@ -44,9 +43,15 @@ with `--check`, `export` writes to `/dev/null`, and `reseal` changes the key and
 |---|---:|{alignment}
 {tools}
 
-The next table has elapsed seconds from the same run. The consumer's time includes the start of the
-server, and it acknowledges nothing. The cipher change is a start of the server with the other
-cipher. `rehearse` starts the server {starts} times, and reads all messages at the first three.
+In a NATS Streaming store, `inspect` decrypts each message once. `reseal` decrypts and encrypts it,
+decrypts the copy to compare it with the original, and then analyzes the copy. The ciphers take
+about half of its time. Each thread holds the index of one slice in memory.
+
+The next table compares elapsed seconds with other ways to do the work. The consumer's time includes
+the start of the server, and it acknowledges nothing. The cipher change is a start of the server
+with the other cipher. With many small streams it varies by a factor of two between runs, and can
+be faster than `reseal`. `rehearse` starts the server {starts} times, and reads all messages at
+the first three.
 
 | Store | `cp -r` | Consumer | `rehearse` per start | Server's cipher change | `reseal` |
 |---|---:|---:|---:|---:|---:|
@@ -252,7 +257,7 @@ def write_section(options: argparse.Namespace, measured: list[Figures]) -> None:
     servers = (run(options.nats_server, "-v").replace(": v", " ").strip(),
                run(options.stan_server, "-v").split(",")[0].replace(" version", "").strip())
     section = SECTION.format(
-        heading=TOOLS_HEADING, servers=" and ".join(servers), date=datetime.date.today(),
+        heading=TOOLS_HEADING, servers=" and ".join(servers),
         cores=len(os.sched_getaffinity(0)), verbs=" | ".join(f"`{verb}`" for verb in VERBS),
         alignment="---:|" * len(VERBS), starts=REHEARSAL_STARTS,
         tools="\n".join(figures.tools_row() for figures in measured),

@@ -316,7 +316,7 @@ class Smoke {
         const bool opens = message.opened_by == std::vector<std::string>{kRight};
         if (message.channel == "sealed" && !opens)
           throw Wrong{"a message that this key opens, and no other", "it does not",
-                      "the key of the channel (docs/formats.md has its derivation)"};
+                      "the key of the channel (docs/reference/formats.md has its derivation)"};
       }
     });
   }

@@ -15,7 +15,6 @@ pkg_check_modules(NATS REQUIRED IMPORTED_TARGET libnats)
 
 add_executable(wrong_key_test wrong_key_test.cc)
 target_compile_features(wrong_key_test PRIVATE cxx_std_20)
-target_compile_definitions(wrong_key_test PRIVATE NATS_HAS_STREAMING)
 target_link_libraries(wrong_key_test PRIVATE atrest::embedded GTest::gtest_main PkgConfig::NATS)
 
 enable_testing()

@@ -1,3 +1,5 @@
+#define NATS_HAS_STREAMING 1  // Without it, nats.h omits the NATS Streaming client.
+
 #include <atrest/embedded.h>
 #include <gtest/gtest.h>
 #include <nats/nats.h>

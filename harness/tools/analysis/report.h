@@ -1,4 +1,4 @@
-// Prints findings in the same way for every verb, as text and as JSON (docs/inspect-json.md).
+// Prints findings in the same way for every verb, as text and as JSON (docs/reference/json.md).
 // Threads: pure functions.
 #pragma once
 
