@@ -85,6 +85,13 @@ std::string ScorecardTitle(const RunSummary& summary) {
     version = "nats-server " + version.substr(kBanner.size());
     if (summary.target == "jetstream") return version;
   }
+  // NATS Streaming also names the NATS server that it embeds, which makes the title too long.
+  constexpr std::string_view kStreamingBanner = "nats-streaming-server version ";
+  if (version.starts_with(kStreamingBanner)) {
+    const std::string release = version.substr(kStreamingBanner.size());
+    version = "nats-streaming-server " + release.substr(0, release.find(", nats-server: "));
+    if (summary.target == "reference") version = "(" + version + ")";
+  }
   return version.starts_with(summary.target + " ") ? version : summary.target + " " + version;
 }
 

@@ -128,6 +128,14 @@ TEST_F(ScorecardTest, AdaptersAreNamedWithoutTheirCommands) {
   EXPECT_EQ(ScorecardsOf({run, run}, rules).at(1).target, "queue 1 (target 2)");
 }
 
+TEST_F(ScorecardTest, NatsStreamingIsNamedWithoutItsEmbeddedServer) {
+  run.target = "nats-streaming-server";
+  run.target_version = "nats-streaming-server version 0.25.6, nats-server: v2.9.24";
+  EXPECT_EQ(ScorecardOf(run, rules).target, "nats-streaming-server 0.25.6");
+  run.target = "reference";
+  EXPECT_EQ(ScorecardOf(run, rules).target, "reference (nats-streaming-server 0.25.6)");
+}
+
 TEST_F(ScorecardTest, LesserDefectsAreFoldedToFitTheTerminal) {
   for (const char* id : {"js-1", "js-25", "js-26", "js-27"})
     Add(id, "J-kept", Kind::kFail, std::string("server-defects.md#") + id);
