@@ -11,6 +11,7 @@
 #include "harness/nats/headers.h"
 #include "harness/nats/json_members.h"
 #include "harness/nats/settings.h"
+#include "harness/stores/encode.h"
 #include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/block_file.h"
 #include "harness/stores/jetstream/cursor.h"
@@ -133,6 +134,25 @@ std::vector<Origin> OriginsOf(const std::string& configuration) {
   std::vector<Origin> origins;
   for (const nlohmann::json& source : stream.sources()) origins.push_back(OriginIn(source, false));
   return origins;
+}
+
+Bytes EncodeSourcesState(const std::vector<Origin>& origins, uint64_t last) {
+  const auto has_copied = [](const Origin& origin) { return origin.position > 0; };
+  Bytes file(1 + 2 * sizeof(uint64_t));
+  file[0] = 1;  // The version.
+  StoreLe64(&file[1], static_cast<uint64_t>(std::ranges::count_if(origins, has_copied)));
+  StoreLe64(&file[1 + sizeof(uint64_t)], last + 1);
+  const auto append_text = [&](const std::string& text) {
+    AppendVarint(file, text.size());
+    Append(file, AsBytes(text));
+  };
+  for (const Origin& origin : origins) {
+    if (!has_copied(origin)) continue;
+    append_text(origin.label + " " + origin.filters);
+    AppendVarint(file, origin.position);
+    append_text(origin.identity);
+  }
+  return file;
 }
 
 void StreamBlocks::Read(uint64_t number,

@@ -41,6 +41,9 @@ struct Origin {
 // CONFIGURATION is a stream's, as JSON. The positions are left at 0.
 std::vector<Origin> OriginsOf(const std::string& configuration);
 
+// Returns a sources.db with the positions and identities of ORIGINS. The stream ends at LAST.
+Bytes EncodeSourcesState(const std::vector<Origin>& origins, uint64_t last);
+
 // The blocks of one stream. Everything is borrowed.
 struct StreamBlocks {
   Tree& tree;

@@ -1,14 +1,25 @@
 """Mirrors and sources that are ahead of their origins: what `inspect` finds and `restore` does."""
+import base64
 import json
 import os
 import shutil
+import sys
 import unittest
 
 from support import linked_streams, program
 from support.jetstream_client import SERVER, Client, Server, server_series
 
+sys.path.append(str(program.ROOT / "harness/stores/jetstream"))
+from jetstream_seal import highway  # noqa: E402
+
 MIRROR = {"mirror": {"name": "EV"}}
 SOURCE = {"sources": [{"name": "EV", "filter_subject": "ev.a"}]}
+
+
+def set_creation_time(stream, time):
+    text = json.dumps({**json.loads((stream / "meta.inf").read_text()), "Created": time}).encode()
+    (stream / "meta.inf").write_bytes(text)
+    (stream / "meta.sum").write_text(highway(stream.name, text).hex())
 
 
 @unittest.skipUnless(SERVER, "there is no nats-server")
@@ -65,6 +76,30 @@ class OriginsTest(program.ProgramTest):
             self.client.ask("STREAM.DELETE.EV")
             self.assertRegex(self.restore(0, early), f"raised from 10 to 30, because .* {name} had")
             self.client.ask(f"STREAM.DELETE.{name}")
+
+    def test_a_restored_source_goes_on_where_it_stopped(self):
+        store = self.folder / "source/target"
+        with linked_streams.serving(store.parent) as client:
+            linked_streams.create(client, "EV", subjects=["ev.>"])
+            linked_streams.publish(client, "ev.a", range(10))
+            for name, origin in (("S", "EV"), ("CHAINED", "S")):
+                linked_streams.create(client, name, sources=[{"name": origin}])
+                linked_streams.wait_for(client, name, 10)
+        # The second time, the origins have another creation time, as they have in a cluster.
+        for number in range(2):
+            folder = self.folder / str(number)
+            with linked_streams.serving(folder, jetstream='key: "target key"') as client:
+                self.ended(0, "restore", store, "--to", "%s:%d" % client.socket.getpeername())
+            with linked_streams.serving(folder, jetstream='key: "target key"') as client:
+                linked_streams.publish(client, "ev.a", range(1), "last")
+                for name in ("S", "CHAINED"):
+                    program.wait_until(
+                        lambda: client.ask(f"STREAM.MSG.GET.{name}", seq=11).get("message"),
+                        f"{name} does not go on")
+                    message = client.ask(f"STREAM.MSG.GET.{name}", seq=11)["message"]
+                    self.assertEqual(base64.b64decode(message["data"]), b"last 0")
+            for name in ("EV", "S"):
+                set_creation_time(store / linked_streams.STREAMS / name, "2021-01-01T00:00:00Z")
 
     def with_origin_created_again(self, **copying):
         """Checks the other states of an external origin, and returns the stores of that one."""

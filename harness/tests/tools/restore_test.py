@@ -263,6 +263,28 @@ class RestoreTest(program.ProgramTest):
             self.assertEqual((state["messages"], state["consumer_count"]), (messages, 1))
             self.publish("S", [b"one"])
 
+    def test_the_backup_of_an_unused_stream_survives_the_servers_own_restore(self):
+        self.client.ask("STREAM.CREATE.S", name="S")
+        backup = self.backup_of(self.store_with("S", [])) / "S"
+        self.ended(0, "inspect", backup, "--check")
+        (self.folder / "encrypted").mkdir()
+        target = Server(self.folder / "encrypted", jetstream='key: "target key"')
+        self.addCleanup(target.stop)
+        self.client = Client(target.port)
+        self.addCleanup(self.client.close)
+        request = self.client.ask("STREAM.RESTORE.S",
+                                  **json.loads((backup / "backup.json").read_text()))
+        for chunk in ((backup / "stream.tar.s2").read_bytes(), b""):
+            self.client.publish(request["deliver_subject"], chunk, "answer")
+            self.assertNotIn(b"error", self.client.next().payload)
+        for messages in (0, 1):
+            target.stop()
+            target.start()
+            self.client = Client(target.port)
+            self.addCleanup(self.client.close)
+            self.assertEqual(len(self.messages("S")), messages)
+            self.publish("S", [b"one"])
+
     def test_a_name_may_have_the_control_characters_that_a_server_accepts(self):
         store = self.store_with("S", [b"one"])
         done = self.ended(0, "restore", store, "--to", self.url, "--as", "S\x1b[2K")

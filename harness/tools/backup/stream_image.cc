@@ -6,6 +6,7 @@
 #include "harness/base/print_json.h"
 #include "harness/nats/json_members.h"
 #include "harness/stores/jetstream/block.h"
+#include "harness/stores/jetstream/releases.h"
 #include "harness/tools/rescue/jetstream/configuration.h"
 #include "reference/base/assign.h"
 
@@ -24,6 +25,8 @@ std::string TimeOrNever(int64_t time_ns) {
 Status WriteConfigurationFiles(const StreamImage& image, ArchiveWriter& archive) {
   nlohmann::json stored = image.config;
   if (!image.created.empty()) stored["Created"] = image.created;
+  // The server updates the stream to the configuration of the request if the archive has another.
+  if (image.forces_update) stored["description"] = nats::TextOf(stored, "description") + " ";
   ATREST_TRY(rescue::PutMetafile(archive, "", image.name, AsBytes(JsonText(stored))));
   // The consumers come before the messages, so that an archive that is cut off still has them.
   for (const ConsumerImage& consumer : image.consumers) {
@@ -36,8 +39,11 @@ Status WriteConfigurationFiles(const StreamImage& image, ArchiveWriter& archive)
 }
 
 Status WriteSideFiles(const StreamImage& image, ArchiveWriter& archive) {
+  constexpr char kSourcesFile[] = "sources.db";
   const auto [paths, copy] = rescue::LastingSideFiles(image.source->copies);
+  if (!image.sources_state.empty()) ATREST_TRY(archive.Put(kSourcesFile, image.sources_state));
   for (const std::string& path : paths) {
+    if (path == kSourcesFile && !image.sources_state.empty()) continue;
     const Result<Bytes> bytes = copy->store->tree.Read(*copy->folder.Find(path), 0);
     if (!bytes.ok()) return {Code::kCorrupt, bytes.status().message()};
     ATREST_TRY(archive.Put(path, bytes.value()));
@@ -76,6 +82,10 @@ StreamImage ImageOf(const rescue::RecoveredStream& stream) {
   image.config["name"] = stream.name;
   image.last_sequence = stream.contents.last_sequence;
   image.releases = stream.releases;
+  if (image.releases.first >= release::kHasStreamIndex &&
+      image.releases.first < release::kLoadsKeyBeforeWriting) {
+    image.first_block = StreamImage::FirstBlock::kErasedRecord;
+  }
   for (const auto& [name, state] : stream.contents.consumers)
     image.consumers.push_back(
         {name, ObjectIn(stream.contents.consumer_configurations.at(name)), state});
@@ -104,9 +114,11 @@ Result<MessageTotals> WriteArchive(const StreamImage& image, const stores::Worke
   ArchiveWriter archive(output, workers);
   ATREST_TRY(WriteConfigurationFiles(image, archive));
   // The writer gets no workers, which would put its blocks into the archive in any order.
+  rescue::WriterTuning tuning = rescue::TuningFor(image.source->copies, image.releases, {});
+  tuning.avoids_empty_block = image.first_block == StreamImage::FirstBlock::kErasedRecord;
   rescue::StreamWriter writer(archive, {"", image.source->account, image.name}, nullptr,
                               stores::Cipher::kAes, rescue::IndexVersionFor(JsonText(image.config)),
-                              rescue::TuningFor(image.source->copies, image.releases, {}));
+                              tuning);
   MessageTotals totals;
   ImageCursor cursor(image, workers);
   while (cursor.Next()) {
@@ -119,7 +131,7 @@ Result<MessageTotals> WriteArchive(const StreamImage& image, const stores::Worke
     if (visit) visit(message);
   }
   ATREST_TRY(cursor.status());
-  if (image.last_sequence > 0 || !image.omits_empty_block) {
+  if (image.last_sequence > 0 || image.first_block != StreamImage::FirstBlock::kNone) {
     ATREST_TRY(
         writer.Finish({image.last_sequence, image.source->contents.last_time_ns}, std::nullopt));
   }

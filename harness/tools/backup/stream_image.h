@@ -35,8 +35,16 @@ struct StreamImage {
   // The subjects of a bucket begin with its name. Both are empty unless a bucket is renamed.
   std::string old_prefix = {};
   std::string new_prefix = {};
-  // Whether a stream that has never had a message gets no block, so that the server creates one.
-  bool omits_empty_block = false;
+  // What a stream that has never had a message gets. With a key, servers from 2.14 on fail to
+  // encrypt an empty block at their start, and delete the stream. Releases 2.10 to 2.11.5 lose a
+  // message that follows a restart if they made the block. Release 2.9 cannot read a message that
+  // follows an erased record.
+  enum class FirstBlock { kNone, kEmpty, kErasedRecord };
+  FirstBlock first_block = FirstBlock::kNone;
+  Bytes sources_state = {};  // If set, it replaces the source's sources.db.
+  // Whether the server has to write meta.inf again. One with a key first writes it with the time of
+  // the restore, and would take that for the creation time at its next start.
+  bool forces_update = false;
 
   std::string RenamedSubject(const std::string& subject) const;
   // If MESSAGE describes an object of a renamed object store, returns its payload with the new

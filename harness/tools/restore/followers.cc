@@ -9,6 +9,7 @@
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/nats/settings.h"
 #include "harness/tools/analysis/finding_ids.h"
+#include "harness/tools/common/message_selection.h"
 #include "harness/tools/restore/transfer.h"
 #include "reference/base/assign.h"
 
@@ -17,17 +18,14 @@ namespace {
 
 using stores::jetstream::Origin;
 
+constexpr char kHowToAvoidRepeats[] =
+    ". To avoid that, restore both streams in one run with --replicas 1, and add replicas once a "
+    "new message has been copied from each origin";
+
 std::vector<Origin> OwnOriginsOf(const nlohmann::json& config) {
   std::vector<Origin> origins = stores::jetstream::OriginsOf(JsonText(config));
   std::erase_if(origins, [](const Origin& origin) { return !origin.api.empty(); });
   return origins;
-}
-
-void AddFollowers(const std::string& name, std::vector<Origin> origins,
-                  std::vector<Follower>& followers) {
-  for (Origin& origin : origins) {
-    if (origin.position > 0) followers.push_back({name, std::move(origin)});
-  }
 }
 
 // The API does not show the position of a source, but the headers of its messages do.
@@ -65,19 +63,116 @@ backup::StreamImage* ImageToRaise(std::string name, const ImagesByName& images) 
   return nullptr;
 }
 
-}  // namespace
-
-std::vector<Follower> FollowerOf(const backup::StreamImage& image) {
-  std::vector<Origin> origins = OwnOriginsOf(image.config);
+// All origins of IMAGE, also the external ones.
+std::vector<Origin> PositionsOf(const backup::StreamImage& image) {
+  std::vector<Origin> origins = stores::jetstream::OriginsOf(JsonText(image.config));
   if (origins.empty()) return {};
   const rescue::StreamCopy& newest = *std::ranges::max(
       image.source->copies, {}, [](const auto* copy) { return copy->contents.last.sequence; });
   const rescue::WrittenStream& contents = image.source->contents;
   FindPositions({newest.store->tree, newest.folder, newest.files}, newest.contents.tail.get(),
                 contents.messages, {contents.last_sequence, contents.last_time_ns}, origins);
+  // A stream whose messages all come from one origin knows the time even after it was emptied.
+  if (origins.size() == 1 && origins.front().copied_ns == 0 && !image.config.contains("subjects"))
+    origins.front().copied_ns = contents.last_time_ns;
+  return origins;
+}
+
+// Returns 0 if OBJECT has no such time.
+int64_t TimeMember(const nlohmann::json& object, const char* name) {
+  const auto time = selection::ParseTime(client::TextOf(object, name), 0);
+  return time.ok() ? time.value() : 0;
+}
+
+// Whether the stream of INFO may hold a message that was copied from ORIGIN.
+bool MayHoldCopied(const nlohmann::json& info, const Origin& origin) {
+  const client::StreamState state = client::StateIn(info);
+  return state.messages > 0 && state.first <= origin.position &&
+         (origin.copied_ns == 0 ||
+          TimeMember(client::PartOf(info, "state"), "first_ts") <= origin.copied_ns);
+}
+
+// Whether the stream of INFO is a restored copy of the one that FOLLOWER has copied. In doubt it is
+// not, because a source that goes on in the middle of another stream would skip messages.
+bool IsRestoredOrigin(const nlohmann::json& info, const Follower& follower) {
+  const Origin& origin = follower.origin;
+  const std::string created = follower.origin_created.value_or("");
+  if (!created.empty() && !origin.IsReplacedBy(created)) return true;
+  const bool has_messages_from_before_creation =
+      TimeMember(client::PartOf(info, "state"), "first_ts") < TimeMember(info, "created");
+  return origin.copied_ns != 0 && MayHoldCopied(info, origin) &&
+         (follower.origin_created || has_messages_from_before_creation);
+}
+
+}  // namespace
+
+std::map<std::string, size_t> DepthsOf(const ImagesByName& images) {
+  constexpr size_t kChainMax = 16;  // Sources can also form a cycle.
+  std::map<std::string, size_t> depths;
+  std::vector<std::pair<std::string, std::string>> links;
+  for (const auto& [name, image] : images) {
+    for (const Origin& origin : OwnOriginsOf(image->config)) {
+      if (images.contains(origin.stream)) links.emplace_back(name, origin.stream);
+    }
+  }
+  for (size_t round = 0; round < kChainMax; ++round) {
+    for (const auto& [name, origin] : links) {
+      const size_t below = depths[origin];
+      depths[name] = std::max(depths[name], below + 1);
+    }
+  }
+  return depths;
+}
+
+std::vector<Follower> FollowerOf(const backup::StreamImage& image, const ImagesByName& images) {
   std::vector<Follower> followers;
-  AddFollowers(image.name, std::move(origins), followers);
+  for (Origin& origin : PositionsOf(image)) {
+    const auto restored = images.find(origin.stream);
+    if (!origin.api.empty() || (origin.position == 0 && restored == images.end())) continue;
+    Follower& follower = followers.emplace_back(Follower{image.name, std::move(origin)});
+    if (restored != images.end()) follower.origin_created = restored->second->created;
+  }
   return followers;
+}
+
+Status ForgetOldIdentities(client::Connection& connection, backup::StreamImage& image,
+                           std::vector<Follower>& follows) {
+  std::vector<Origin> origins;
+  for (Follower& follower : follows) {
+    Origin& own = follower.origin;
+    if (own.identity.empty()) continue;
+    ATREST_ASSIGN(const client::Answered info,
+                  AskUntilAnswered(connection, "STREAM.INFO." + own.stream));
+    if (!info.ok() || !own.IsReplacedBy(client::TextOf(info.body, "created")) ||
+        !IsRestoredOrigin(info.body, follower)) {
+      continue;
+    }
+    own.identity.clear();
+    if (origins.empty()) origins = PositionsOf(image);
+  }
+  if (origins.empty()) return {};
+  for (Origin& origin : origins) {
+    for (const Follower& follower : follows) {
+      if (follower.origin.label == origin.label && follower.origin.filters == origin.filters)
+        origin = follower.origin;
+    }
+  }
+  image.sources_state = EncodeSourcesState(origins, image.last_sequence);
+  return {};
+}
+
+std::string CheckFollower(const Follower& follower, const backup::StreamImage& origin,
+                          const nlohmann::json& info) {
+  const Origin& copied = follower.origin;
+  if (copied.is_mirrored) return "";
+  const std::string created = client::TextOf(info, "created");
+  const bool may_repeat = copied.position > 0
+                              ? copied.IsReplacedBy(created) && MayHoldCopied(info, copied)
+                              : client::StateIn(info).messages > 0 && created != origin.created;
+  if (!may_repeat && !nats::StreamSettings(origin.config).is_replicated()) return "";
+  return "it has a new creation time, so the sourcing stream " + follower.name +
+         " copies it again from its beginning, now or after a restart, and can get messages twice" +
+         kHowToAvoidRepeats;
 }
 
 Result<std::vector<Follower>> FollowersOnServer(client::Connection& connection,
@@ -100,7 +195,9 @@ Result<std::vector<Follower>> FollowersOnServer(client::Connection& connection,
     } else {
       ATREST_TRY(AskPositions(connection, name, state, origins));
     }
-    AddFollowers(name, std::move(origins), followers);
+    for (Origin& origin : origins) {
+      if (state.last > 0) followers.push_back({name, std::move(origin)});
+    }
   }
   return followers;
 }
@@ -136,7 +233,7 @@ std::map<std::string, std::string> RaiseOrigins(const std::vector<Follower>& fol
 }
 
 Result<std::string> CheckOrigin(client::Connection& connection, const Follower& follower,
-                                bool notices_replaced) {
+                                const backup::StreamImage& image, bool notices_replaced) {
   const Origin& origin = follower.origin;
   ATREST_ASSIGN(const client::Answered info,
                 AskUntilAnswered(connection, "STREAM.INFO." + origin.stream));
@@ -144,10 +241,24 @@ Result<std::string> CheckOrigin(client::Connection& connection, const Follower& 
   if (!info.ok()) return info.refusal("stream " + origin.stream);
   const nats::StreamSettings settings(client::PartOf(info.body, "config"));
   const uint64_t last = client::StateIn(info.body).last;
-  if (last >= origin.position || settings.is_mirror() || settings.is_sealed() ||
-      (notices_replaced && origin.IsReplacedBy(client::TextOf(info.body, "created")))) {
-    return std::string();
+  if (notices_replaced && origin.IsReplacedBy(client::TextOf(info.body, "created"))) {
+    if (!MayHoldCopied(info.body, origin)) return std::string();
+    return "its origin " + origin.stream +
+           " has another creation time than the stream that it has copied, so it copies " +
+           origin.stream + " again from its beginning, and can get messages twice";
   }
+  // The leader of a restored replicated origin shows the old creation time only until it restarts,
+  // and the other replicas of a sourcing stream take the old one from the headers of its messages.
+  const bool changes_later = follower.origin_created && settings.is_replicated();
+  const bool replicas_remember =
+      !image.sources_state.empty() && nats::StreamSettings(image.config).is_replicated();
+  if (notices_replaced && !origin.is_mirrored && (changes_later || replicas_remember)) {
+    return "the cluster has given its origin " + origin.stream +
+           " a new creation time. After a restart or a change of leader, it copies " +
+           origin.stream + " again from its beginning, and gets messages twice" +
+           kHowToAvoidRepeats;
+  }
+  if (last >= origin.position || settings.is_mirror() || settings.is_sealed()) return std::string();
   return "it has copied its origin " + origin.stream + " up to sequence " +
          std::to_string(origin.position) + ", but on the server that stream ends at " +
          std::to_string(last) + ", so it can skip new messages. Back up " + origin.stream +

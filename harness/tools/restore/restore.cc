@@ -1,6 +1,7 @@
 #include "harness/tools/restore/restore.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "harness/base/shell_word.h"
@@ -72,10 +73,6 @@ bool IsPlaceholder(const nlohmann::json& info, int64_t began_ns, int64_t now_ns)
          NumberOf(state, "consumer_count") == 0 &&
          nats::StreamSettings(PartOf(info, "config")).is_replicated() &&
          std::abs(created.value() - ClockOffset(info, now_ns) - began_ns) < kCreationDelayMaxNs;
-}
-
-bool HasOrigin(const backup::StreamImage& image) {
-  return nats::StreamSettings(image.config).has_origin();
 }
 
 bool IsReplicated(const backup::StreamImage& image) {
@@ -263,17 +260,25 @@ Status Restorer::RaiseOriginsOf(std::vector<Job>& jobs) {
   if (!asked.ok())
     watcher_.Say("The server's mirrors and sources were not examined (" + asked.message() + ")");
   for (Job& job : jobs) {
-    job.follows = FollowerOf(job.image);
+    std::ranges::copy_if(followers, std::back_inserter(job.followers),
+                         [&](const Follower& it) { return it.origin.stream == job.image.name; });
+  }
+  for (Job& job : jobs) {
+    job.follows = FollowerOf(job.image, images);
     followers.insert(followers.end(), job.follows.begin(), job.follows.end());
   }
   auto notes = RaiseOrigins(followers, images);
   for (Job& job : jobs) job.raised = notes[job.image.name];
+  // A mirror or a stream with sources finds its origins at once if they come first.
+  auto depths = DepthsOf(images);
+  std::ranges::stable_sort(jobs, {}, [&](const Job& job) { return depths[job.image.name]; });
   return {};
 }
 
 Status Restorer::Send(Connection& connection, Job& job) {
   const std::string& name = job.image.name;
   ATREST_TRY(RemoveUnfinished(connection, job, true));
+  ATREST_TRY(ForgetOldIdentities(connection, job.image, job.follows));
   ATREST_ASSIGN(const Answered info, AskUntilAnswered(connection, "STREAM.INFO." + name));
   if (!info.ok() && info.error != client::kStreamNotFound) return info.refusal("stream " + name);
   if (info.ok()) {
@@ -472,10 +477,9 @@ Status Restorer::TouchBlocks(Connection& connection, const Job& job) {
 
 Status Restorer::CheckOrigins(Connection& connection, const Job& job,
                               StreamOutcome& outcome) const {
-  constexpr uint64_t kNoticesReplacedOrigins = 5;  // The API level of nats-server 2.15.
   for (const Follower& follower : job.follows) {
     ATREST_ASSIGN(std::string problem,
-                  CheckOrigin(connection, follower, server_.api_level >= kNoticesReplacedOrigins));
+                  CheckOrigin(connection, follower, job.image, server_.notices_replaced_origins()));
     if (!problem.empty()) outcome.problems.push_back(std::move(problem));
   }
   return {};
@@ -517,6 +521,11 @@ Status Restorer::Verify(Connection& connection, Job& job) {
     outcome.problems.push_back("the stream " + behind + ". Run the command again to check later");
   ATREST_TRY(CheckConsumers(connection, job, found.identical, outcome));
   ATREST_TRY(CheckOrigins(connection, job, outcome));
+  for (const Follower& follower : job.followers) {
+    std::string problem = CheckFollower(follower, job.image, info.body);
+    if (!problem.empty() && server_.notices_replaced_origins())
+      outcome.problems.push_back(std::move(problem));
+  }
   if (outcome.problems.empty())
     outcome.result = job.was_sent ? Outcome::kRestored : Outcome::kAlreadyThere;
   *job.outcome = std::move(outcome);
@@ -565,8 +574,6 @@ Status Restorer::Run(const std::vector<rescue::RecoveredStream>& streams,
       outcome.problems.push_back(image.status().message());
     }
   }
-  // A mirror or a stream with sources finds its origins at once if they come first.
-  std::ranges::stable_sort(jobs, {}, [](const Job& job) { return HasOrigin(job.image); });
   ATREST_TRY(RaiseOriginsOf(jobs));
   ATREST_ASSIGN(const auto before, BalanceFor(jobs));
   // Replicas catch up and consumers elect leaders while the other streams are sent.

@@ -92,7 +92,8 @@ class Restorer {
     uint64_t bytes = 0;  // Of the messages that were sent or were there, as the server counts them.
     std::vector<uint64_t> block_starts = {};  // As SnapshotReader has seen them on the server.
     std::vector<Follower> follows = {};
-    std::string raised = {};  // The note if the last sequence of the image was raised.
+    std::vector<Follower> followers = {};  // Those that the server had before this run.
+    std::string raised = {};               // The note if the last sequence of the image was raised.
   };
   using Step = Status (Restorer::*)(client::Connection&, Job&);
 

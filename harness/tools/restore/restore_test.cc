@@ -35,8 +35,8 @@ Result<backup::StreamImage> ImageOnLevel(const rescue::RecoveredStream& stream, 
 
 TEST(TargetImage, OnlyAnOlderServerGetsAnEmptyBlock) {
   const auto stream = StreamToRestore("S", json::object());
-  EXPECT_FALSE(ImageOnLevel(stream, 1).value().omits_empty_block);
-  EXPECT_TRUE(ImageOnLevel(stream, 2).value().omits_empty_block);
+  EXPECT_EQ(ImageOnLevel(stream, 1).value().first_block, backup::StreamImage::FirstBlock::kEmpty);
+  EXPECT_EQ(ImageOnLevel(stream, 2).value().first_block, backup::StreamImage::FirstBlock::kNone);
 }
 
 TEST(TargetImage, RefusesAFeatureThatTheServerLacksUntilTheUserGivesItUp) {

@@ -268,9 +268,9 @@ Result<StreamImage> ImageFor(const rescue::RecoveredStream& stream, const Change
                              const TargetServer& server, std::vector<std::string>& notes) {
   StreamImage image = backup::ImageOf(stream);
   image.releases = {{2, server.may_be_2_9 ? 9 : 10, 0}};
-  // From 2.14 on, a server fails to encrypt an empty block at its start, and deletes the stream.
-  // Releases before 2.11.6 need the block: one of their own loses a message that follows a restart.
-  image.omits_empty_block = server.api_level >= 2;
+  image.first_block =
+      server.api_level >= 2 ? StreamImage::FirstBlock::kNone : StreamImage::FirstBlock::kEmpty;
+  image.forces_update = server.notices_replaced_origins();
   DescribeBackups(stream, notes);
   if (!changes.name.empty() && changes.name != stream.name) Rename(changes.name, image, notes);
   ATREST_TRY(CheckStreamName(image.name));

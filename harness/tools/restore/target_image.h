@@ -29,6 +29,9 @@ Status CheckStreamName(const std::string& name);
 struct TargetServer {
   uint64_t api_level = 0;  // 0 up to nats-server 2.10.
   bool may_be_2_9 = false;
+
+  // From 2.15 on, a source copies its origin again if the origin's creation time has changed.
+  bool notices_replaced_origins() const { return api_level >= 5; }
 };
 TargetServer TargetServerOf(const nlohmann::json& account_info);
 

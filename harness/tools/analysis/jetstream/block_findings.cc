@@ -3,6 +3,7 @@
 #include <map>
 #include <string>
 
+#include "harness/stores/jetstream/source_notes.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/jetstream/stream_case.h"
 
@@ -189,11 +190,19 @@ void ReportBlocks(StreamCase& stream, bool is_locked) {
   }
 }
 
+// Such a backup needs no block, because the server that restores it creates one.
+bool IsBackupOfUnusedStream(const StreamFacts& facts) {
+  return std::ranges::any_of(js::NotesOf(facts.tree).backups, [&](const js::BackupNote& backup) {
+    return backup.folder == facts.folder.path && backup.state && backup.state->last_sequence == 0 &&
+           !backup.is_incomplete;
+  });
+}
+
 void ReportSequences(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
   const js::StreamScan& scan = facts.scan;
   if (scan.blocks.empty() && scan.missing.empty() && facts.folder.Find("meta.sum") != nullptr &&
-      !facts.files.is_index_intact) {
+      !facts.files.is_index_intact && !IsBackupOfUnusedStream(facts)) {
     stream.Add("no-blocks", Effect::kMissing, "msgs",
                "The stream has no message block, although a server always keeps one. A purge was "
                "interrupted, or the files were removed. A server numbers new messages from 1.",

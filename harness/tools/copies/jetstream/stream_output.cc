@@ -45,7 +45,6 @@ WriterTuning TuningFor(const std::vector<const StreamCopy*>& copies,
                        const analysis::Releases& releases, const stores::Workers& workers) {
   WriterTuning tuning{workers};
   tuning.fills_gaps = releases.first < release::kHasStreamIndex || !IsSparse(copies);
-  tuning.avoids_empty_block = releases.first < release::kLoadsKeyBeforeWriting;
   return tuning;
 }
 
@@ -226,8 +225,11 @@ Status StreamOutput::RewriteMessages(const std::vector<const StreamCopy*>& copie
                                      const Visitor& visit) {
   std::optional<StreamWriter> writer;
   if (settings_.out != nullptr) {
+    WriterTuning tuning = TuningFor(copies, settings_.releases, workers_);
+    tuning.avoids_empty_block =
+        settings_.sealer != nullptr && settings_.releases.first < release::kLoadsKeyBeforeWriting;
     writer.emplace(*settings_.out, place_, settings_.sealer, settings_.cipher,
-                   IndexVersionFor(configuration), TuningFor(copies, settings_.releases, workers_));
+                   IndexVersionFor(configuration), tuning);
   }
   ATREST_TRY(Merge(copies, writer ? &*writer : nullptr, visit));
   written_.last_sequence = std::max(last.sequence, written_.messages.last());

@@ -201,7 +201,7 @@ Status StreamWriter::Finish(const stores::jetstream::Place& last,
     IndexedBlock& block = index_.blocks.emplace_back();
     block.number = 1;
     block.first.sequence = 1;
-    if (tuning_.avoids_empty_block && sealer_ != nullptr) AppendErased({});
+    if (tuning_.avoids_empty_block) AppendErased({});
   }
   // Releases before 2.11.6 load the key of an empty block only if they rebuild the index.
   const bool is_key_at_risk = block_.empty() && sealer_ != nullptr;

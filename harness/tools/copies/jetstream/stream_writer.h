@@ -24,8 +24,8 @@ struct WriterTuning {
   // Whether each sequence that is missing within a block gets an erased record. nats-server 2.9
   // needs that to find the messages behind it, but it makes a sparse stream large.
   bool fills_gaps = true;
-  // Whether an encrypted stream that has never had a message gets an erased record. Releases before
-  // 2.11.6 append plaintext to an empty block that their index lists, and then lose it.
+  // Whether a stream that has never had a message gets an erased record. With a key, releases
+  // before 2.11.6 append plaintext to an empty block that their index lists, and then lose it.
   bool avoids_empty_block = false;
   // Above this size, the index gets no table of subjects and is marked as outdated, so that the
   // server builds its own from the blocks.
