@@ -70,6 +70,8 @@ atrest_python_test(reseal_program SCRIPT harness/tests/tools/reseal_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
 atrest_python_test(store_safety SCRIPT harness/tests/tools/store_safety_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(volumes SCRIPT harness/tests/tools/volumes_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(bench_program SCRIPT harness/tests/conformance/bench_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(stale_node SCRIPT harness/tests/tools/stale_node_test.py

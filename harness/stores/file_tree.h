@@ -24,6 +24,7 @@ struct TreeEntry {
     kOpen,       // deleted, but open in the process
     kLog,        // outside the directory
     kOther,      // a link, pipe, socket or device below the directory: never read
+    kUnlisted,   // a lost+found, or a directory beside "jetstream", that the user may not list
   };
   std::string path;  // from the directory, with '/'; for the others, whatever names them
   Kind kind = Kind::kStored;

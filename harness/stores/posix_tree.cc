@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "harness/stores/file_tree.h"
+#include "harness/stores/volume_files.h"
 #include "reference/base/assign.h"
 
 namespace atrest::stores {
@@ -89,7 +90,10 @@ class TreeWalk {
       }
       if (S_ISLNK(file.st_mode) && follow_links_) Follow(path, file);
       if (S_ISDIR(file.st_mode)) {
-        if (path == "lost+found" && IsJetStreamStoreDir(directory_) && !MayList(path)) continue;
+        if ((IsLostAndFound(path) || IsBesideJetStream(path)) && !MayList(path)) {
+          entries_.push_back({path, TreeEntry::Kind::kUnlisted, 0, 0});
+          continue;
+        }
         if (folder.empty()) entries_.push_back({path, TreeEntry::Kind::kDirectory, 0, 0});
         ATREST_TRY(ListBelow(path + "/", depth + 1));
         continue;
@@ -104,13 +108,18 @@ class TreeWalk {
 
  private:
   bool MayList(const std::string& path) const {
-    return eaccess((directory_ + "/" + path).c_str(), R_OK | X_OK) == 0;
+    return eaccess((directory_ + "/" + path).c_str(), R_OK | X_OK) == 0 || errno == ENOENT;
+  }
+
+  bool IsBesideJetStream(const std::string& path) const {
+    return path != "jetstream" && !path.starts_with("jetstream/") &&
+           IsJetStreamStoreDir(directory_);
   }
 
   // Replaces FILE with the target of the link at PATH, if the link is to be followed.
   void Follow(const std::string& path, struct stat& file) const {
     namespace fs = std::filesystem;
-    if (*fs::path(path).begin() != "jetstream" && IsJetStreamStoreDir(directory_)) return;
+    if (IsBesideJetStream(path)) return;
     const std::string link = directory_ + "/" + path;
     std::error_code error;
     const fs::path target = fs::canonical(link, error);

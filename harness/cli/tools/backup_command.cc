@@ -46,7 +46,7 @@ void AddBackupCommand(options::Verb program, RunVerb& chosen) {
   const options::Verb verb =
       program.Add("backup", "Write a JetStream backup from a store, without a server");
   auto arguments = std::make_shared<BackupArguments>();
-  verb.Take("--out", arguments->output.path, "Output directory, which must not exist yet")
+  verb.Take("--out", arguments->output.path, "Output directory, which must be new or empty")
       .Required();
   AddSourceOptions(verb, arguments->source);
   verb.Flag("--json", arguments->output.has_json_report, "Print the report as JSON");

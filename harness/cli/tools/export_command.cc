@@ -78,9 +78,9 @@ void AddExportCommand(options::Verb program, RunVerb& chosen) {
   AddServerVersionOption(verb, source);
   const options::Option out = verb.Take(
       "--out", arguments->task.out,
-      "Output file for the JSON lines, which must not exist yet (default: standard output)");
+      "A new file or an empty directory for the JSON lines (default: standard output)");
   verb.Take("--files", arguments->task.folder,
-            "Output directory, which must not exist yet. Each payload is written to its own file, "
+            "A new or empty directory. Each payload is written to its own file, "
             "CHANNEL/SEQUENCE, and listed in messages.jsonl")
       .Excludes(out);
   verb.Take("--stream,--channel", arguments->task.options.channels,

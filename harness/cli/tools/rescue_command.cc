@@ -105,7 +105,7 @@ void AddRescueCommand(options::Verb program, RunVerb& chosen) {
                 "Convert the stores of one or more cluster nodes into a store for a single server");
   AddStanClusterOptions(verb, single, arguments->task);
   verb.Take("--out", arguments->output.store.path,
-            "Output directory or SQL dump, which must not exist yet")
+            "A new or empty directory, or a new SQL dump")
       .Required();
   verb.Take("--lost-and-found", arguments->task.lost_and_found,
             "Directory for damaged bytes and for messages that are set aside (default: "

@@ -76,8 +76,7 @@ void AddResealCommand(options::Verb program, RunVerb& chosen) {
           "else the store's current cipher, or the server's default if the store is not encrypted)")
       .Called("NAME")
       .Excludes(decrypt);
-  verb.Take("--out", arguments->output.store.path,
-            "Output directory or SQL dump, which must not exist yet")
+  verb.Take("--out", arguments->output.store.path, "A new or empty directory, or a new SQL dump")
       .Required();
   verb.Flag(
       "--as-stored", arguments->task.as_stored,

@@ -13,6 +13,7 @@
 #include "harness/stores/archive/store_search.h"
 #include "harness/stores/archive/volume.h"
 #include "harness/stores/archive/zstd_file.h"
+#include "harness/stores/volume_files.h"
 #include "reference/base/assign.h"
 
 namespace atrest::stores::archive {
@@ -229,6 +230,16 @@ Result<std::unique_ptr<env::File>> SourceFileSystem::Open(const std::string& pat
 }
 
 Result<std::vector<env::DirectoryEntry>> SourceFileSystem::List(const std::string& directory) {
+  ATREST_ASSIGN(std::vector<env::DirectoryEntry> entries, ListAll(directory));
+  std::erase_if(entries, [&](const env::DirectoryEntry& entry) {
+    if (!entry.is_directory || entry.name != kLostAndFound) return false;
+    const auto inside = ListAll(directory + "/" + entry.name);
+    return !inside.ok() || inside.value().empty();
+  });
+  return entries;
+}
+
+Result<std::vector<env::DirectoryEntry>> SourceFileSystem::ListAll(const std::string& directory) {
   const auto mounted = Locate(directory);
   if (!mounted) return PosixFileSystem::List(directory);
   const TarEntry* top = mounted->volume->Find(mounted->inner);

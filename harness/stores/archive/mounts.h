@@ -49,8 +49,12 @@ std::unique_ptr<Tree> OpenTree(const std::string& directory, PosixTree::Options 
 class SourceFileSystem : public env::PosixFileSystem {
  public:
   Result<std::unique_ptr<env::File>> Open(const std::string& path, Mode mode) override;
+  // Leaves out a lost+found that is empty or cannot be listed, so that it is taken for no channel.
   Result<std::vector<env::DirectoryEntry>> List(const std::string& directory) override;
   bool Exists(const std::string& path) override;
+
+ private:
+  Result<std::vector<env::DirectoryEntry>> ListAll(const std::string& directory);
 };
 
 }  // namespace atrest::stores::archive

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/stores/stan/frames.h"
+#include "harness/stores/volume_files.h"
 #include "reference/base/assign.h"
 
 namespace atrest::inspect {
@@ -22,7 +23,8 @@ class Listing {
     ATREST_ASSIGN(auto entries, files_.List(root_));
     for (const env::DirectoryEntry& entry : entries) {
       if (entry.is_directory) {
-        ATREST_TRY(ReadChannel(entry.name));
+        const Status read = ReadChannel(entry.name);
+        if (entry.name != stores::kLostAndFound) ATREST_TRY(read);
       } else if (!entry.is_regular) {
         layout_.other_files.push_back(entry.name);
       } else if (entry.name == stores::kServerFile) {

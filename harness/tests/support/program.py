@@ -23,6 +23,13 @@ def atrest(*arguments: object, cwd: object = ROOT, before: Callable[[], None] | 
                           env={**os.environ, **environment}, check=False)
 
 
+def shell(command: str) -> subprocess.CompletedProcess[str]:
+    """Runs a command that atrest has advised."""
+    path = os.path.dirname(ATREST) + os.pathsep + os.environ["PATH"]
+    return subprocess.run(command, shell=True, env={**os.environ, "PATH": path},
+                          capture_output=True, text=True, timeout=TIMEOUT_S, check=False)
+
+
 def wait_until(condition: Callable[[], object], why: str) -> None:
     """WHY: what is wrong if that never comes."""
     deadline = time.monotonic() + TIMEOUT_S

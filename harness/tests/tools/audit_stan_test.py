@@ -87,9 +87,7 @@ class AuditTest(program.ProgramTest):
     def follow_advice(self, report):
         """Runs the printed command in a shell. What it writes must pass."""
         [command] = report["next_steps"][-1]["commands"]
-        path = os.path.dirname(program.ATREST) + os.pathsep + os.environ["PATH"]
-        done = subprocess.run(command, shell=True, env={**os.environ, "PATH": path},
-                              capture_output=True, text=True, timeout=program.TIMEOUT_S)
+        done = program.shell(command)
         out = self.folder / command.rpartition("--out ")[2].split()[0]
         self.assertTrue(out.exists(), command + done.stdout + done.stderr)
         self.audit(PASS, out)

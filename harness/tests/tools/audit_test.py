@@ -53,10 +53,9 @@ class AuditTest(program.ProgramTest):
         commands = report["next_steps"][-1]["commands"]
         self.assertTrue(commands)
         for command in commands:
-            for words in map(shlex.split, command.split("; ")):
-                done = program.atrest(*words[1:])
-                self.assertIn(done.returncode, (0, 1), done.stderr)
-            out = self.folder / words[-1]
+            done = program.shell(command)
+            self.assertIn(done.returncode, (0, 1), done.stderr)
+            out = self.folder / shlex.split(command.rpartition("--out ")[2])[0]
             self.audit(PASS, out, *self.key, *options)
 
     def plant(self, store, path, contents):

@@ -55,6 +55,12 @@ std::string Commands::Rescue(std::string_view more) const {
             "--out " + Beside(".rescued") + (more.empty() ? "" : " ") + std::string(more));
 }
 
+std::string WithRescueForReseal(std::string command) {
+  constexpr std::string_view kReseal = "atrest reseal ";
+  if (command.starts_with(kReseal)) command.replace(0, kReseal.size(), "atrest rescue ");
+  return command;
+}
+
 std::string Commands::Export() const { return Of("export", "--out " + Beside(".jsonl")); }
 
 std::string Commands::Path(const std::string& file) const {

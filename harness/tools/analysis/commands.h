@@ -31,4 +31,7 @@ class Commands {
   std::string key_options_;
 };
 
+// `reseal` refuses a JetStream store that lacks data. `rescue` accepts it, with the same options.
+std::string WithRescueForReseal(std::string command);
+
 }  // namespace atrest::analysis

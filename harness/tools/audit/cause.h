@@ -23,12 +23,13 @@ inline constexpr std::array kByteClasses = {
     ByteClass::kPlaintextMetadata, ByteClass::kStructure,  ByteClass::kUnknown};
 
 enum class Remedy {
-  kNone,     // The server always writes this.
-  kReseal,   // `atrest reseal` writes a store without it.
-  kRescue,   // The store is damaged, so `atrest rescue` has to write the new one.
-  kRemove,   // No server needs the file.
-  kGiveKey,  // Another key may decrypt it.
-  kReread,   // The input could not be read in full.
+  kNone,        // The server always writes this.
+  kReseal,      // `atrest reseal` writes a store without it.
+  kRescue,      // The store is damaged, so `atrest rescue` has to write the new one.
+  kRemove,      // No server needs the file.
+  kGiveKey,     // Another key may decrypt it.
+  kReread,      // The input could not be read in full.
+  kDestroyLog,  // The file is a log, which no rewrite of the store changes.
 };
 
 struct Cause {
@@ -39,6 +40,7 @@ struct Cause {
   std::string_view defect = {};  // Its ID in scenarios/defects.json, if it is a known defect.
   // Set only for unknown bytes that are proved to hold no message. They do not prevent a pass.
   bool holds_no_message = false;
+  bool reveals_key = false;  // This fails every audit.
 };
 
 // The causes that all formats share.

@@ -9,6 +9,7 @@
 
 #include "harness/stores/archive/mounts.h"
 #include "harness/stores/caching_tree.h"
+#include "harness/stores/volume_files.h"
 #include "harness/tools/audit/jetstream/audit.h"
 #include "harness/tools/audit/jetstream/cluster.h"
 #include "harness/tools/audit/stan/audit.h"
@@ -36,8 +37,12 @@ Status AuditTree(const Directory& directory, const Settings& settings,
     jetstream::NoteClusterNodes(directory, files, settings.keys, *settings.coverage);
   }
   for (const stores::TreeEntry& entry : files) {
-    if (entry.kind == EntryKind::kOther)
+    if (entry.kind == EntryKind::kUnlisted && stores::IsLostAndFound(entry.path)) {
+      settings.ledger.NoteLimit(directory.PathOf(entry.path) +
+                                " is not covered, because you have no permission to list it.");
+    } else if (entry.kind == EntryKind::kOther || entry.kind == EntryKind::kUnlisted) {
       settings.ledger.EnterUnread(other, directory.PathOf(entry.path), 0);
+    }
   }
   std::erase_if(files, [](const stores::TreeEntry& it) { return it.kind != EntryKind::kStored; });
   files = jetstream::AuditBackups(directory, std::move(files), settings);

@@ -5,7 +5,13 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <csignal>
+#include <span>
+#include <vector>
 #include <cstring>
+
+#include "reference/base/assign.h"
+#include "harness/stores/volume_files.h"
 
 namespace atrest::rescue {
 namespace {
@@ -16,7 +22,78 @@ constexpr uint64_t kPiece = 1 << 20;
 
 std::string FolderOf(const std::string& path) { return path.substr(0, path.rfind('/')); }
 
+std::string UnfinishedIn(const std::string& volume) {
+  return volume + "/" + stores::kUnfinishedInVolume;
+}
+
+// Delays the signals with which a user ends a command.
+class DelayedSignals {
+ public:
+  DelayedSignals() {
+    sigset_t ending;
+    sigemptyset(&ending);
+    for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGQUIT}) sigaddset(&ending, signal);
+    pthread_sigmask(SIG_BLOCK, &ending, &before_);
+  }
+  ~DelayedSignals() { pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
+  DelayedSignals(const DelayedSignals&) = delete;
+  DelayedSignals& operator=(const DelayedSignals&) = delete;
+
+ private:
+  sigset_t before_ = {};
+};
+
+// Returns the paths to move from the temporary folder into VOLUME, in their order.
+Result<std::vector<std::string>> EntriesToMove(env::FileSystem& files, const std::string& volume) {
+  ATREST_ASSIGN(const auto entries, files.List(UnfinishedIn(volume)));
+  std::vector<std::string> paths;
+  for (const env::DirectoryEntry& entry : entries) {
+    const bool is_taken = files.Exists(volume + "/" + entry.name);
+    if (!is_taken) paths.push_back(entry.name);
+    if (!is_taken || entry.name != stores::kLostAndFound) continue;
+    // NATS Streaming takes lost+found for a channel, and creates subs.dat even if nobody uses it.
+    ATREST_ASSIGN(const auto inside, files.List(UnfinishedIn(volume) + "/" + entry.name));
+    if (inside.size() == 1 && inside.front().name == "subs.dat") continue;
+    for (const env::DirectoryEntry& file : inside) paths.push_back(entry.name + "/" + file.name);
+  }
+  std::stable_partition(paths.begin(), paths.end(), [](const std::string& path) {
+    return path != "jetstream" && path != "server.dat" && path != "raft.log";
+  });
+  return paths;
+}
+
 }  // namespace
+
+Status CheckIsEmptyVolume(env::FileSystem& files, const std::string& directory) {
+  ATREST_TRY(stores::CheckHasNoUnfinishedOutput(files, directory));
+  ATREST_TRY(files.List(directory).status());
+  if (stores::IsEmptyVolume(files, directory)) return {};
+  return {Code::kInvalid, directory + " is not empty; specify a new or empty directory"};
+}
+
+Status MoveIntoVolume(env::FileSystem& files, const std::string& volume) {
+  const std::string from = UnfinishedIn(volume) + "/";
+  const std::string to = volume + "/";
+  ATREST_ASSIGN(const auto present, files.List(volume));
+  for (const env::DirectoryEntry& entry : present) {
+    if (entry.name != stores::kLostAndFound && entry.name != stores::kUnfinishedInVolume)
+      return {Code::kIo, to + entry.name + " was created while the output was being written"};
+  }
+  ATREST_ASSIGN(const std::vector<std::string> paths, EntriesToMove(files, volume));
+  const DelayedSignals delayed;
+  for (size_t i = 0; i < paths.size(); ++i) {
+    Status moved = i + 1 == paths.size() ? files.SyncDirectory(volume) : Status();
+    if (moved.ok() && files.Exists(to + paths[i])) moved = {Code::kIo, to + paths[i] + " exists"};
+    if (moved.ok()) moved = files.Rename(from + paths[i], to + paths[i]);
+    if (moved.ok()) continue;
+    for (const std::string& path : std::span(paths).first(i))
+      static_cast<void>(files.Rename(to + path, from + path).ok());
+    return moved;
+  }
+  ATREST_TRY(files.SyncDirectory(volume));
+  ATREST_TRY(files.RemoveAll(UnfinishedIn(volume)));
+  return files.SyncDirectory(volume);
+}
 
 Status SyncFileSystemOf(const std::string& directory) {
   const int opened = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -36,19 +113,10 @@ Result<std::unique_ptr<OutFolder>> OutFolder::Make(env::FileSystem& files,
                                       " as the output directory; specify a new directory by name");
   }
   if (files.Exists(wanted)) {
-    const auto inside = files.List(wanted);
-    if (!inside.ok()) return inside.status();
-    if (!inside.value().empty()) {
-      return Status(Code::kInvalid, wanted + " is not empty; specify a new directory");
-    }
-    // The new folder takes its place at the end, which a disk's or a container's own refuses.
-    if (!files.Remove(wanted).ok()) {
-      return Status(Code::kInvalid, wanted +
-                                        " cannot be replaced, perhaps because it is a mount point; "
-                                        "specify a directory inside it, such as " +
-                                        wanted + "/rescued");
-    }
-    ATREST_TRY(files.MakeDirectories(wanted));
+    ATREST_TRY(CheckIsEmptyVolume(files, wanted));
+    const std::string inside = UnfinishedIn(wanted);
+    ATREST_TRY(files.MakeDirectories(inside));
+    return std::unique_ptr<OutFolder>(new OutFolder(files, wanted, inside, sync_all));
   }
   std::string path;
   for (int i = 1; i <= kNamesMax && path.empty(); ++i) {
@@ -119,6 +187,11 @@ Status OutFolder::Finish() {
     ATREST_TRY(sync_all_(path_));
   } else {
     for (const std::string& folder : folders_) ATREST_TRY(files_.SyncDirectory(folder));
+  }
+  if (path_ == UnfinishedIn(directory_)) {
+    ATREST_TRY(MoveIntoVolume(files_, directory_));
+    is_finished_ = true;
+    return {};
   }
   // A folder is never replaced.
   if (files_.Exists(directory_)) ATREST_TRY(files_.Remove(directory_));

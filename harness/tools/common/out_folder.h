@@ -1,5 +1,6 @@
 // The folder that a rescue writes: a temporary one beside it, which gets its name when all is there
-// and on the disk. What is not finished is removed again.
+// and on the disk. If the folder exists, it may be a mount point, so the temporary one lies inside
+// it, and its entries are moved up at the end. What is not finished is removed again.
 // Errors: kInvalid where the folder cannot be the one that is wanted, kIo from the disk.
 // Ownership: FILES is borrowed. Threads: several may Put and Copy, where FILES allows it.
 #pragma once
@@ -21,13 +22,19 @@ namespace atrest::rescue {
 // thousands of files.
 Status SyncFileSystemOf(const std::string& directory);
 
+// Fails unless the existing DIRECTORY is empty apart from lost+found.
+Status CheckIsEmptyVolume(env::FileSystem& files, const std::string& directory);
+// Moves the entries of stores::kUnfinishedInVolume up into VOLUME. The entry by which a server
+// finds its store comes last, and the temporary folder marks the volume until then.
+Status MoveIntoVolume(env::FileSystem& files, const std::string& volume);
+
 class OutFolder : public FileSink {
  public:
   static constexpr char kUnfinished[] = ".unfinished";
   using SyncAll = Status (*)(const std::string& directory);
 
-  // DIRECTORY must not exist, or be empty. If there are many files, Finish calls SYNC_ALL, where it
-  // is given, instead of their being synced one by one.
+  // DIRECTORY must not exist, or be an empty volume. If there are many files, Finish calls
+  // SYNC_ALL, where it is given, instead of their being synced one by one.
   static Result<std::unique_ptr<OutFolder>> Make(env::FileSystem& files,
                                                  const std::string& directory,
                                                  SyncAll sync_all = nullptr);
@@ -35,7 +42,8 @@ class OutFolder : public FileSink {
   OutFolder(const OutFolder&) = delete;
   OutFolder& operator=(const OutFolder&) = delete;
 
-  // Where it is until then.
+  const std::string& directory() const { return directory_; }
+  // Where it is until Finish.
   const std::string& path() const { return path_; }
   // PATH: from the folder, with '/'; the folders above it are made.
   Status Put(const std::string& path, ByteView bytes) override;

@@ -4,6 +4,9 @@
 #include <cstring>
 #include <utility>
 
+#include "harness/tools/common/out_folder.h"
+#include "harness/stores/volume_files.h"
+
 namespace atrest::exporting {
 namespace {
 
@@ -80,6 +83,21 @@ Status TakeName(env::FileSystem& files, const std::string& path) {
   ATREST_TRY(files.Rename(path + kPartial, path));
   const size_t slash = path.rfind('/');
   return files.SyncDirectory(slash == std::string::npos ? "." : path.substr(0, slash + 1));
+}
+
+std::string PartialFolderOf(env::FileSystem& files, const std::string& folder) {
+  return files.Exists(folder) ? folder + "/" + stores::kUnfinishedInVolume : folder + kPartial;
+}
+
+Status CheckFolderIsFree(env::FileSystem& files, const std::string& folder) {
+  ATREST_TRY(stores::CheckHasNoUnfinishedOutput(files, folder));
+  return stores::IsEmptyVolume(files, folder) ? Status() : CheckIsFree(files, folder);
+}
+
+Status FinishFolder(env::FileSystem& files, const std::string& partial, const std::string& folder) {
+  if (partial == folder + kPartial) return TakeName(files, folder);
+  return rescue::MoveIntoVolume(files, folder)
+      .WithPrefix("the export is left in " + partial + ": ");
 }
 
 std::unique_ptr<Output> MakeStreamOutput(std::FILE* stream) {

@@ -21,6 +21,11 @@ Status CheckIsFree(env::FileSystem& files, const std::string& path);
 // Gives PATH.partial, which is whole, its name. It stays where PATH was made by somebody meanwhile.
 Status TakeName(env::FileSystem& files, const std::string& path);
 
+// The same for a FOLDER, which may also be an empty volume. PARTIAL is where it is written.
+std::string PartialFolderOf(env::FileSystem& files, const std::string& folder);
+Status CheckFolderIsFree(env::FileSystem& files, const std::string& folder);
+Status FinishFolder(env::FileSystem& files, const std::string& partial, const std::string& folder);
+
 class Output {
  public:
   virtual ~Output() = default;

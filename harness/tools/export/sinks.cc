@@ -210,18 +210,19 @@ class PayloadFiles : public Sink {
                SyncTree sync)
       : files_(files),
         folder_(std::move(folder)),
+        partial_(PartialFolderOf(files, folder_)),
         names_(FolderNames(channels)),
         sync_(std::move(sync)) {}
   ~PayloadFiles() override {
     lines_.reset();
-    if (is_unfinished_) (void)files_.RemoveAll(folder_ + kPartial);
+    if (is_unfinished_) (void)files_.RemoveAll(partial_);
   }
 
   Status Open() {
-    ATREST_TRY(CheckIsFree(files_, folder_));
+    ATREST_TRY(CheckFolderIsFree(files_, folder_));
     is_unfinished_ = true;
-    ATREST_TRY(files_.MakeDirectories(folder_ + kPartial));
-    auto lines = MakeFileOutput(files_, folder_ + kPartial + "/" + kLines);
+    ATREST_TRY(files_.MakeDirectories(partial_));
+    auto lines = MakeFileOutput(files_, partial_ + "/" + kLines);
     if (!lines.ok()) return lines.status();
     lines_ = std::move(lines).value();
     return Status();
@@ -229,7 +230,7 @@ class PayloadFiles : public Sink {
 
   Status Write(const ExportedMessage& message) override {
     const std::string& name = names_.at(std::string(message.channel));
-    const std::string channel = folder_ + kPartial + "/" + name;
+    const std::string channel = partial_ + "/" + name;
     if (made_.insert(name).second) ATREST_TRY(files_.MakeDirectories(channel));
     std::string file = std::to_string(message.sequence);
     // One sequence at several places: all are kept.
@@ -246,14 +247,15 @@ class PayloadFiles : public Sink {
 
   Status Finish() override {
     ATREST_TRY(lines_->Finish());
-    if (sync_) ATREST_TRY(sync_(folder_ + kPartial));
+    if (sync_) ATREST_TRY(sync_(partial_));
     is_unfinished_ = false;
-    return TakeName(files_, folder_);
+    return FinishFolder(files_, partial_, folder_);
   }
 
  private:
   env::FileSystem& files_;
   const std::string folder_;
+  const std::string partial_;
   const std::map<std::string, std::string> names_;
   const SyncTree sync_;
   std::set<std::string> made_;

@@ -13,6 +13,7 @@
 #include <set>
 #include <system_error>
 
+#include "harness/stores/volume_files.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rehearse {
@@ -56,6 +57,14 @@ Status CheckLink(const fs::directory_entry& link, const StoreCopies::Wanted& sto
   return {};
 }
 
+// No server needs these, and they often belong to root.
+bool IsExpendable(const fs::path& path) {
+  std::error_code error;
+  if (stores::IsLostAndFound(path.native())) return fs::is_empty(path, error) || error;
+  return stores::IsNamedLikeProcessFile(path.native()) && fs::is_regular_file(path, error) &&
+         (fs::is_symlink(path, error) || ::access(path.c_str(), R_OK) != 0);
+}
+
 Result<Listing> ListAll(const StoreCopies::Wanted& wanted) {
   const std::string& store = wanted.from;
   Listing listing;
@@ -65,7 +74,7 @@ Result<Listing> ListAll(const StoreCopies::Wanted& wanted) {
   for (const fs::recursive_directory_iterator end; !error && entry != end; entry.increment(error)) {
     const std::string path = entry->path().string().substr(store.size() + 1);
     std::error_code gone;  // a server may remove files meanwhile
-    if (path == "lost+found" && ::access(entry->path().c_str(), R_OK) != 0) {
+    if (IsExpendable(entry->path())) {
       entry.disable_recursion_pending();
       continue;
     }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/base/text.h"
+#include "harness/stores/volume_files.h"
 #include "harness/tools/reseal/jetstream/reseal.h"
 #include "harness/tools/reseal/stan/reseal.h"
 #include "reference/base/assign.h"
@@ -18,14 +20,31 @@ bool IsUnchanged(const TreeEntry& before, const TreeEntry& now) {
          (!has_stamps || before.stamp == now.stamp);
 }
 
+bool IsProcessFile(stores::Tree& tree, TreeEntry entry) {
+  constexpr uint64_t kHeadBytes = 64;
+  if (stores::IsNamedLikeProcessFile(entry.path)) return true;
+  entry.size = std::min(entry.size, kHeadBytes);
+  const Result<Bytes> head = tree.Read(entry, 0);
+  return head.ok() && stores::BeginsLikeLogLine(AsText(head.value()));
+}
+
 // Nobody knows whether such a file has messages in clear, or under the old key.
 void NameUnknownFiles(Work& work) {
+  std::vector<std::string> of_process;
   for (const TreeEntry& entry : work.request.store.files) {
     const bool has_bytes = entry.kind == TreeEntry::Kind::kStored && entry.size > 0;
     if (!has_bytes || work.known.contains(entry.path)) continue;
+    if (IsProcessFile(work.request.store.tree, entry)) {
+      of_process.push_back(entry.path);
+      continue;
+    }
     work.summary.to_check.push_back(entry.path +
                                     " was not copied because atrest does not recognize it.");
   }
+  if (of_process.empty()) return;
+  work.summary.notes.push_back("Left out " + Counted(of_process.size(), "file") +
+                               " of the server's process (logs, pid and ports files), such as " +
+                               of_process.front() + ".");
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "harness/stores/jetstream/store.h"
 #include "harness/stores/raftlog/node_store.h"
 #include "harness/stores/sql/store.h"
+#include "harness/stores/volume_files.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/source/place.h"
 #include "harness/tools/source/sql/input.h"
@@ -61,6 +62,12 @@ void TakeLostRaftDirectory(env::FileSystem& files, std::vector<std::string>& pat
   paths.pop_back();
 }
 
+// A volume may also be mounted as the directory "jetstream" of a store_dir.
+Status CheckIsFinished(env::FileSystem& files, const std::string& path) {
+  ATREST_TRY(stores::CheckHasNoUnfinishedOutput(files, path));
+  return stores::CheckHasNoUnfinishedOutput(files, path + "/jetstream");
+}
+
 void AddNodes(const NodeDirectories& found, Sources& sources) {
   for (size_t i = 0; i < found.stores.size(); ++i) {
     sources.nodes.push_back(At(found.stores[i]));
@@ -103,15 +110,17 @@ Result<Sources> Open(const Request& request, Reach reach) {
     ATREST_TRY(MountAll(raft_logs, is_search && !sql ? Wanted::kNodes : Wanted::kRaftDirectory,
                         request.progress));
   }
+  stores::archive::SourceFileSystem files;
+  for (const std::string& path : raft_logs) ATREST_TRY(CheckIsFinished(files, path));
   Sources sources;
   if (sql) {
     sql->raft_logs = raft_logs;
     sources.named.push_back(std::move(*sql));
     return sources;
   }
-  stores::archive::SourceFileSystem files;
   if (reach == Reach::kNodesWithLostLog) TakeLostRaftDirectory(files, paths, raft_logs);
   for (const std::string& path : paths) {
+    ATREST_TRY(CheckIsFinished(files, path));
     sources.named.push_back(At(path));
     sources.named.back().raft_logs = raft_logs;
   }

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "harness/stores/volume_files.h"
 #include "reference/base/assign.h"
 
 namespace atrest::source {
@@ -53,13 +54,14 @@ std::string StoreAccess::PathOf(const TreeEntry& entry) const {
   return directory_ + (directory_.ends_with('/') ? "" : "/") + entry.path;
 }
 
-// Links to devices, pipes and sockets are left out, because they hold no data.
+// Links to devices, pipes, sockets and logs are left out, because the store has no data there.
 std::vector<std::string> StoreAccess::Links() const {
   std::vector<std::string> links;
   for (const TreeEntry& entry : entries_) {
     if (entry.kind != TreeEntry::Kind::kOther) continue;
     std::error_code error;
     const std::string path = PathOf(entry);
+    if (stores::IsNamedLikeProcessFile(path) && fs::is_regular_file(path, error)) continue;
     if (fs::is_symlink(path, error) && !fs::is_other(path, error)) links.push_back(path);
   }
   return links;
@@ -81,7 +83,8 @@ Status StoreAccess::CheckIsReadable() const {
     ATREST_ASSIGN(followed, StoreEntries(directory_, true));
   }
   for (const TreeEntry& entry : has_links ? followed : entries_) {
-    if (entry.kind != TreeEntry::Kind::kStored) continue;
+    if (entry.kind != TreeEntry::Kind::kStored || stores::IsNamedLikeProcessFile(entry.path))
+      continue;
     const std::string file = PathOf(entry);
     if (::faccessat(AT_FDCWD, file.c_str(), R_OK, AT_EACCESS) == 0 || errno != EACCES) continue;
     return {Code::kInvalid, "you have no permission to read " + file +

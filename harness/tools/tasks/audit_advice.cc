@@ -4,13 +4,17 @@
 #include <filesystem>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "harness/base/shell_word.h"
 #include "harness/stores/archive/mounts.h"
 #include "harness/stores/keys/new_key.h"
 #include "harness/tools/analysis/commands.h"
 #include "harness/tools/audit/stan/causes.h"
+#include "harness/tools/reseal/jetstream/reseal.h"
+#include "harness/tools/source/analysis.h"
 #include "harness/tools/source/stan/wiped_keys.h"
+#include "harness/tools/source/store_access.h"
 
 namespace atrest::tasks {
 namespace {
@@ -60,14 +64,20 @@ std::string StoreDirAround(const std::string& path) {
   return at.filename() == "jetstream" ? at.parent_path().string() : path;
 }
 
+bool StopsResealOfStan(const analysis::Finding& finding) {
+  return finding.effect == analysis::Effect::kMissing || finding.id == "damaged-journal";
+}
+
 class RewriteAdvice {
  public:
   RewriteAdvice(const AuditTask& task, const source::Source& first, const audit::Keys& forms,
                 const audit::Ledger& ledger)
       : first_(first),
+        request_(task.source),
         ledger_(ledger),
         new_key_("--new-key-file " + NewKeyFile(task, forms, ledger)) {
     const source::Request& request = task.source;
+    request_.keys.insert(request_.keys.begin(), task.retired_keys.begin(), task.retired_keys.end());
     for (const keys::GivenKey& key : task.retired_keys)
       keys_.push_back(AsKeyOption(key, "OLD_KEY_FILE"));
     if (!request.keys.empty()) keys_.push_back(AsKeyOption(request.keys.front(), "KEY_FILE"));
@@ -118,21 +128,59 @@ class RewriteAdvice {
     const std::string output = NewPathBeside(path, ".resealed");
     if (!needs_rescue) return Step("reseal", path, new_key_ + more, output);
     const std::string rescued = NewPathBeside(path, ".rescued");
-    // rescue exits with 1 if it has written a store without some damaged bytes.
-    return Step("rescue", path, "", rescued) + "; " +
-           Step("reseal", rescued, new_key_ + more, output);
+    // rescue exits with 1 if it has written a store that lacks something, and so must the whole.
+    return Step("rescue", path, "", rescued) + "; rescued=$?; " +
+           Step("reseal", rescued, new_key_ + more, output) + " && test $rescued = 0";
+  }
+
+  // Neither command follows links. If there are any, returns a command that copies the store, and
+  // sets PATH to the copy.
+  std::string CopyIfLinked(std::string& path) {
+    const auto access = source::StoreAccess::Of(path);
+    if (!access.ok() || access.value().CheckHasNoLinks().ok()) return "";
+    const std::string store = std::exchange(path, NewPathBeside(path, ".copied"));
+    return "mkdir -m 700 " + QuotedPath(path) + " && cp -rL " + QuotedPath(store + "/.") + " " +
+           QuotedPath(path) + " && ";
+  }
+
+  // A missing file or a block that ends early leaves no byte that the audit could object to, but
+  // reseal refuses such a store. With a key missing, it is right to refuse: rescue would lose data.
+  bool LacksData(const std::string& store, const std::string& path) const {
+    const bool may_lack_key = Has(store, audit::kLocked);
+    const source::Source found = source::At(path);
+    if (found.kind == source::Kind::kStanFiles && !may_lack_key) {
+      if (!stores::archive::SourceFileSystem().Exists(path + "/server.dat")) return true;
+      const auto analyzed = Analyze(found, request_, source::Purpose::kStoreAlone);
+      return analyzed.ok() &&
+             std::ranges::any_of(analyzed.value().analysis.findings, StopsResealOfStan);
+    }
+    if (found.kind != source::Kind::kJetStream) return false;
+    source::ListedStore listed(found, request_, true);
+    if (!listed.List().ok()) return false;
+    const Status refusal =
+        reseal::CheckJetstreamIsResealable(listed.store(), QuestionAbout(found, request_));
+    // reseal reports damage only after every key file has been decrypted.
+    return refusal.code() == Code::kCorrupt || (!refusal.ok() && !may_lack_key);
   }
 
   std::string ForJetStream(const std::string& store, bool needs_rescue) {
     std::error_code error;
-    return Rewrite(StoreDirAround(store),
-                   needs_rescue || !std::filesystem::is_directory(store, error));
+    std::string path = StoreDirAround(store);
+    needs_rescue =
+        needs_rescue || !std::filesystem::is_directory(store, error) || LacksData(store, path);
+    const std::string copy = CopyIfLinked(path);
+    return copy + Rewrite(path, needs_rescue);
+  }
+
+  std::string InspectNode(const std::string& store) const {
+    return analysis::Commands(store, keys_).Of("inspect", "--check") + reading_;
   }
 
   std::string ForStan(const std::string& store, bool needs_rescue) {
     const bool is_sql = first_.kind == source::Kind::kStanSql && store == first_.name;
     std::string path = is_sql && first_.is_live() ? "DATA_SOURCE" : store;
-    std::string unpack;
+    const bool lacks_data = !is_sql && LacksData(store, store);
+    std::string unpack = is_sql ? "" : CopyIfLinked(path);
     const std::string archive = stores::archive::ArchiveOrPath(path);
     std::error_code error;
     if (!is_sql && std::filesystem::is_regular_file(archive, error)) {
@@ -145,6 +193,8 @@ class RewriteAdvice {
     const bool is_node = std::ranges::any_of(ledger_.parts(), [](const auto& it) {
       return it.first.kind == audit::Part::Kind::kRaftLog;
     });
+    // How such a node is repaired depends on its cluster, about which inspect gives advice.
+    if (is_node && lacks_data) return InspectNode(store);
     // reseal refuses messages whose channel has no row.
     const auto other = ledger_.parts().find({store});
     const bool has_orphans =
@@ -152,11 +202,12 @@ class RewriteAdvice {
     // With a key missing, this option would encrypt ciphertext a second time.
     const bool as_stored =
         Has(store, audit::stan::kPlaintextLookalike) && !Has(store, audit::kLocked);
-    return unpack + Rewrite(path, (needs_rescue || has_orphans) && !is_node,
+    return unpack + Rewrite(path, (needs_rescue || lacks_data || has_orphans) && !is_node,
                             as_stored ? " --as-stored" : "");
   }
 
   const source::Source& first_;
+  source::Request request_;  // With the retired keys too.
   const audit::Ledger& ledger_;
   std::vector<keys::GivenKey> keys_;
   // These two are quoted options.

@@ -8,6 +8,7 @@
 
 #include "harness/base/shell_word.h"
 #include "harness/stores/archive/mounts.h"
+#include "harness/stores/volume_files.h"
 #include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/report.h"
@@ -119,7 +120,13 @@ class ExportRun {
     ATREST_TRY(source::CheckIsNoDataSource(task_.out + task_.folder));
     ATREST_TRY(OpenSource());
     ATREST_TRY(ChooseChannels());
-    if (!output_.empty()) console_.on_output(output_ + exporting::kPartial);
+    if (!task_.out.empty() && stores::IsEmptyVolume(files_, output_)) {
+      output_ += "/" + std::string(task_.bucket.is_given() ? BucketLinesName(task_.bucket)
+                                                           : "messages.jsonl");
+      task_.out = output_;
+    }
+    if (!task_.out.empty()) console_.on_output(output_ + exporting::kPartial);
+    if (!task_.folder.empty()) console_.on_output(exporting::PartialFolderOf(files_, output_));
     Ending written = task_.bucket.is_given() ? WriteBucket() : WriteMessages();
     return written.is_complete() ? Report() : written;
   }

@@ -71,7 +71,9 @@ Status AddSkippedLinks(const std::string& store, std::vector<std::string>& to_ch
 Result<std::string> WithoutLink(std::string out) {
   while (out.size() > 1 && out.ends_with('/')) out.pop_back();
   std::error_code error;
-  if (!std::filesystem::is_symlink(out, error)) return out;
+  const auto name = std::filesystem::path(out).filename();
+  const bool is_unnamed = (name == "." || name == "..") && std::filesystem::exists(out, error);
+  if (!is_unnamed && !std::filesystem::is_symlink(out, error)) return out;
   const auto target = std::filesystem::canonical(out, error);
   if (!error) return target.string();
   return Status(Code::kInvalid, out + " is a symbolic link whose target does not exist");

@@ -50,7 +50,7 @@ Status AddSkippedLinks(const std::string& store, std::vector<std::string>& to_ch
 Status CheckIsNotBlank(const keys::GivenKey& key);
 // The form of KEY that a person would type, under the name "the new key".
 Result<stores::NamedKey> KeyToEncryptWith(const NewKey& key);
-// The target of OUT if it is a link, because a directory cannot be renamed to a link.
+// The target of OUT if it is a link, "." or "..", because other outputs are named after it.
 Result<std::string> WithoutLink(std::string out);
 
 // How a task ends after FAILURE has kept it from writing the new store.

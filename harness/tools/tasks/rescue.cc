@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/stores/archive/mounts.h"
+#include "harness/stores/volume_files.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/rescue/jetstream/rescue.h"
 #include "harness/tools/rescue/lost_and_found.h"
@@ -46,7 +47,8 @@ class FileRescue {
     rescue::LostAndFound lost(files_, lost_path, task_.selection);
     ATREST_ASSIGN(const auto out, rescue::OutFolder::Make(files_, path, rescue::SyncFileSystemOf));
     console_.on_output(out->path());
-    console_.on_output(lost.unfinished_path());
+    console_.on_output(files_.Exists(lost_path) ? lost_path + "/" + stores::kUnfinishedInVolume
+                                                : lost.unfinished_path());
     Ending written = is_jetstream() ? RescueJetStream(*out, lost) : RescueStan(*out, lost);
     if (!written.is_complete()) return written;
     if (task_.output.key && task_.output.key->doubt)
@@ -107,9 +109,10 @@ class FileRescue {
     const auto full = [](const std::string& it) {
       return std::filesystem::weakly_canonical(std::filesystem::absolute(it)).string() + "/";
     };
-    if (!full(path).starts_with(full(out)) && !files_.Exists(path)) return path;
+    const bool is_free = !files_.Exists(path) || stores::IsEmptyVolume(files_, path);
+    if (is_free && !full(path).starts_with(full(out))) return path;
     return Status(Code::kInvalid,
-                  "--lost-and-found must name a new directory outside the new store");
+                  "--lost-and-found must name a new or empty directory outside the new store");
   }
 
   Ending TakeReport(Result<rescue::Report> report) {

@@ -23,8 +23,7 @@ constexpr Cause kCipherOfRaftGroups{
 
 constexpr const char* kGeneralLimits[] = {
     "Free blocks of the disk may still hold what was deleted or overwritten.",
-    ("Older copies, other nodes, a database's own logs, and the server's logs and memory were not "
-     "read."),
+    "Older copies, other nodes, logs that lie elsewhere, and the server's memory were not read.",
     "The names, sizes and times of files are never encrypted."};
 
 ExposureKind KindOfClass(ByteClass which) {
@@ -35,6 +34,7 @@ ExposureKind KindOfClass(ByteClass which) {
 }
 
 Answer AnswerBecauseOf(ExposureKind kind, const Cause& cause, const Policy& policy) {
+  if (cause.reveals_key) return Answer::kFail;
   if (kind == ExposureKind::kUnknown)
     return cause.holds_no_message && !policy.is_strict ? Answer::kPass : Answer::kUnknown;
   const bool is_lesser =
@@ -125,8 +125,13 @@ std::string SummaryOfFailure(const Report& report) {
       [](Amount it) { return "A retired key still decrypts " + SizeText(it.bytes) + "."; });
   say(ExposureKind::kOtherCipher,
       [](Amount it) { return "Another cipher is used for " + SizeText(it.bytes) + "."; });
-  say(ExposureKind::kPlaintextMetadata,
-      [](Amount) { return "Metadata is stored in plaintext, which a strict audit forbids."; });
+  if (std::ranges::any_of(report.exposures,
+                          [](const Exposure& it) { return it.cause->reveals_key; }))
+    sentences.emplace_back("A key is stored in plaintext.");
+  if (report.policy.is_strict) {
+    say(ExposureKind::kPlaintextMetadata,
+        [](Amount) { return "Metadata is stored in plaintext, which a strict audit forbids."; });
+  }
   say(ExposureKind::kReusedNonce,
       [](Amount) { return "A nonce is used twice under one key, which a strict audit forbids."; });
   return Join(sentences, " ");
@@ -172,6 +177,11 @@ std::vector<Step> StepsOf(const Report& report, const Keys& keys, const Ledger& 
   if (Needs(report, Remedy::kRemove))
     steps.push_back(
         {"Examine the files that no stream uses, and remove those that you do not need."});
+  if (Needs(report, Remedy::kDestroyLog)) {
+    steps.push_back(
+        {"Examine the logs that are named above, and destroy them. Run the server without tracing, "
+         "and replace any key that a log has revealed."});
+  }
   std::set<std::string> commands;
   for (const Exposure& exposure : report.exposures) {
     // A rewrite without all keys would lose data, so doubt alone is no reason for one.

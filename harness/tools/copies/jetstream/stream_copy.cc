@@ -4,6 +4,7 @@
 #include <map>
 #include <mutex>
 #include <nlohmann/json.hpp>
+#include <filesystem>
 #include <utility>
 
 #include "harness/base/text.h"
@@ -168,7 +169,11 @@ Result<ExaminedStore> ExamineOutput(const OutFolder& out, const stores::NamedKey
                                     const stores::Workers& workers,
                                     const analysis::Question& question) {
   stores::CachingTree tree(std::make_unique<stores::PosixTree>(out.path()));
-  stores::StoreToRead store{tree, {}, out.path()};
+  // Whether a server finds the streams depends on the name that the output is going to have.
+  std::error_code error;
+  const auto place =
+      std::filesystem::weakly_canonical(std::filesystem::absolute(out.directory(), error), error);
+  stores::StoreToRead store{tree, {}, error ? out.directory() : place.string()};
   ATREST_ASSIGN(store.files, tree.List());
   if (key != nullptr) store.keys = {*key};
   store.workers = workers;
@@ -215,7 +220,9 @@ Result<FilesBeside> CopyFilesBeside(const stores::StoreToRead& store, OutFolder*
   for (const stores::jetstream::OtherFile& file : stores::jetstream::LayoutOf(store).unknown) {
     const stores::TreeEntry& entry = file.entry;
     if (entry.kind != stores::TreeEntry::Kind::kStored || entry.size == 0) continue;
-    const bool is_copied = out != nullptr && !file.folder && entry.path.ends_with(".jwt");
+    const bool is_of_resolver =
+        entry.path.ends_with(".jwt") || entry.path.ends_with(".jwt.deleted");
+    const bool is_copied = out != nullptr && !file.folder && is_of_resolver;
     if (is_copied) ATREST_TRY(out->Copy(store.tree, entry, entry.path));
     (is_copied ? beside.copied : beside.left_out).push_back(entry.path);
   }

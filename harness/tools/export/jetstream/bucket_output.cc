@@ -37,9 +37,10 @@ Result<std::unique_ptr<BucketOutput>> BucketOutput::ToFolder(env::FileSystem& fi
                                                              const std::string& folder,
                                                              const std::string& lines,
                                                              SyncTree sync) {
-  ATREST_TRY(CheckIsFree(files, folder));
+  ATREST_TRY(CheckFolderIsFree(files, folder));
   auto output = std::make_unique<BucketOutput>(files, nullptr);
   output->folder_ = folder;
+  output->partial_ = PartialFolderOf(files, folder);
   output->sync_ = std::move(sync);
   output->is_unfinished_ = true;
   ATREST_TRY(files.MakeDirectories(output->PathOf(kDrafts)));
@@ -49,11 +50,11 @@ Result<std::unique_ptr<BucketOutput>> BucketOutput::ToFolder(env::FileSystem& fi
 
 BucketOutput::~BucketOutput() {
   lines_.reset();
-  if (is_unfinished_) static_cast<void>(files_.RemoveAll(folder_ + kPartial));
+  if (is_unfinished_) static_cast<void>(files_.RemoveAll(partial_));
 }
 
 std::string BucketOutput::PathOf(const std::string& within) const {
-  return folder_ + kPartial + "/" + within;
+  return partial_ + "/" + within;
 }
 
 std::string BucketOutput::DraftPath(uint64_t draft) const {
@@ -96,9 +97,9 @@ Status BucketOutput::Finish() {
   ATREST_TRY(lines_->Finish());
   if (!has_files()) return {};
   ATREST_TRY(files_.RemoveAll(PathOf(kDrafts)));
-  if (sync_) ATREST_TRY(sync_(folder_ + kPartial));
+  if (sync_) ATREST_TRY(sync_(partial_));
   is_unfinished_ = false;
-  return TakeName(files_, folder_);
+  return FinishFolder(files_, partial_, folder_);
 }
 
 }  // namespace atrest::exporting

@@ -44,6 +44,7 @@ class BucketOutput {
   env::FileSystem& files_;
   std::unique_ptr<Output> lines_;
   std::string folder_;
+  std::string partial_;  // Where the folder is written.
   SyncTree sync_;
   bool is_unfinished_ = false;
 };

@@ -253,17 +253,28 @@ class JetstreamReseal {
   std::vector<uint64_t> log_entries_;
 };
 
-}  // namespace
-
-Status ResealJetstream(Work& work) {
-  ATREST_ASSIGN(rescue::ExaminedStore store,
-                rescue::ExamineStore(work.request.store, "", work.request.question));
+Result<rescue::ExaminedStore> ExamineForReseal(const stores::StoreToRead& given,
+                                               const analysis::Question& question) {
+  ATREST_ASSIGN(rescue::ExaminedStore store, rescue::ExamineStore(given, "", question));
   // A cluster does the same for a stream whose key a server has overwritten.
   for (StreamCopy& copy : store.copies) {
     if (copy.files.meta.is_of_other_key && copy.assignment)
       copy.files.meta.json = rescue::MetafileOf(copy.assignment->stream, "");
   }
   ATREST_TRY(WhyRefused(store));
+  return store;
+}
+
+}  // namespace
+
+Status CheckJetstreamIsResealable(const stores::StoreToRead& store,
+                                  const analysis::Question& question) {
+  return ExamineForReseal(store, question).status();
+}
+
+Status ResealJetstream(Work& work) {
+  ATREST_ASSIGN(rescue::ExaminedStore store,
+                ExamineForReseal(work.request.store, work.request.question));
   return JetstreamReseal(work, std::move(store)).Run();
 }
 

@@ -8,5 +8,8 @@
 namespace atrest::reseal {
 
 Status ResealJetstream(Work& work);
+// Reads STORE, and fails as ResealJetstream would if it refuses that store.
+Status CheckJetstreamIsResealable(const stores::StoreToRead& store,
+                                  const analysis::Question& question);
 
 }  // namespace atrest::reseal

@@ -86,6 +86,7 @@ class StanReseal {
       is_node_ = is_node_ || (server && !server->node_id.empty());
     } else if (name == stores::kClientsFile) {
       journal = stores::Journal::kClients;
+      has_clients_ = true;
       stores::ReadClients(file, checksum_, damage);
     } else if (name == stores::kSubscriptionsFile) {
       journal = stores::Journal::kSubscriptions;
@@ -101,6 +102,13 @@ class StanReseal {
   void SayNext() {
     Summary& summary = work_.summary;
     const Request& request = work_.request;
+    // This is how rescue leaves a store whose server.dat it could not read.
+    if (!has_store_ && has_clients_) {
+      has_store_ = true;
+      summary.to_check.emplace_back(
+          "server.dat is missing, so the server will create a new one. Start it with its previous "
+          "cluster ID (-cluster_id), or clients will not find it.");
+    }
     summary.start = request.key ? "with -encrypt" : "without -encrypt";
     if (request.cipher)
       summary.start += std::string(" -encryption_cipher ") + NameOf(*request.cipher);
@@ -126,6 +134,7 @@ class StanReseal {
   std::vector<SliceReseal> slices_;
   std::vector<uint64_t> sizes_;  // of those
   bool has_store_ = false;
+  bool has_clients_ = false;
   bool is_node_ = false;
 };
 
@@ -134,7 +143,7 @@ class StanReseal {
 bool HasStanFiles(const std::vector<TreeEntry>& files) {
   return std::ranges::any_of(files, [](const TreeEntry& entry) {
     const std::string name = BaseName(entry.path);
-    return name == stores::kServerFile || name == kRaftLogFile;
+    return name == stores::kServerFile || name == stores::kClientsFile || name == kRaftLogFile;
   });
 }
 

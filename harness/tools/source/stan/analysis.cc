@@ -6,6 +6,7 @@
 #include "harness/stores/archive/mounts.h"
 #include "harness/stores/raftlog/log_file.h"
 #include "harness/stores/stan/frames.h"
+#include "harness/stores/volume_files.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/stan/access/access.h"
@@ -157,17 +158,22 @@ Result<Analyzed> AnalyzeStanFiles(const Source& source, const Request& request, 
   ATREST_ASSIGN(Analyzed analyzed, AnalyzeStanServer(files, asked));
   const diagnosis::StoreSummary& summary = analyzed.diagnosis->summary;
   if (summary.sealed() > 0) AddWipedKeyFindings(source, request, analyzed.analysis);
+  if (files.Exists(source.name + "/" + stores::kLostAndFound)) {
+    analyzed.analysis.assumptions.settings +=
+        " The server's user may write to lost+found, or the server does not start.";
+  }
   analyzed.diagnosis->analysis = analyzed.analysis;
   return analyzed;
 }
 
 analysis::Judgement JudgeResealedStan(const std::vector<stores::TreeEntry>& entries,
                                       const Request& original, const Request& resealed) {
-  env::PosixFileSystem files;
+  stores::archive::SourceFileSystem files;
   const diagnosis::Request source = StanRequestFor(original.paths.front(), original);
   const diagnosis::Request copy = StanRequestFor(resealed.paths.front(), resealed);
   const forecast::Settings server = StartedHere(original.server_options);
-  const std::vector<std::string> stores = DirectoriesWith(entries, stores::kServerFile);
+  std::vector<std::string> stores = DirectoriesWith(entries, stores::kServerFile);
+  if (stores.empty()) stores = DirectoriesWith(entries, stores::kClientsFile);
   std::vector<std::string> unpaired = DirectoriesWith(entries, stores::kRaftLogName);
   analysis::Judgement judgement;
   analysis::Analysis& output = judgement.output.emplace(analysis::Analysis{analysis::kStanServer});
