@@ -104,7 +104,7 @@ Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const St
 
 struct Rehearsed : Answer {
   std::set<std::string> named_streams = {};  // It predicts a loss or a change in these.
-  bool has_other_reason = false;  // It warns of plaintext, or of what clients could destroy.
+  bool has_other_reason = false;  // It warns of plaintext, repetitions or destroyed streams.
 };
 // `changed` is what the planned server really serves from a copy of the store.
 Disagreements JudgeRehearse(const Truth& truth, const Rehearsed& report, const Starts& changed);

@@ -182,6 +182,8 @@ Status AddRehearsal(const Printed& printed, Rehearsed& report) {
                             !client::PartOf(json, "destroyed_when_created").empty();
   std::string reasons = client::TextOf(json, "refusal");
   for (const nlohmann::json& stream : client::PartOf(json, "streams")) {
+    // The starts of a trial do not wait for sources, so they cannot refute a repetition.
+    report.has_other_reason |= client::NumberOf(client::PartOf(stream, "repeated"), "count") > 0;
     if (client::NumberOf(stream, "since_start") == 0 && client::PartOf(stream, "shown") == true)
       continue;
     report.named_streams.insert(client::TextOf(stream, "name"));

@@ -10,11 +10,13 @@ import os
 import shlex
 import shutil
 import sys
+import time
 import unittest
 
 import hesitant_server
 from support import program, raw_stan
-from support.jetstream_client import SERVER as NATS_SERVER, Client, Server, golden_stores
+from support.jetstream_client import (SERVER as NATS_SERVER, Client, Server, golden_stores,
+                                      server_series)
 from support.launcher import Process
 from support.program import ROOT, contents
 
@@ -184,12 +186,155 @@ class JetstreamTest(RehearsalTest):
         command = (sys.executable, "-B", hesitant_server.__file__, mark, NATS_SERVER)
         hesitant = self.write("server", f'#!/bin/sh\nexec {shlex.join(map(str, command))} "$@"\n',
                               True)
-        self.assertEqual(10, self.rehearsed(0, first, hesitant, *others, *config)["messages"])
+        report = self.rehearsed(0, first, hesitant, *others, *config)
+        self.assertEqual(10, report["messages"])
+        self.assertEqual({"passed"}, set(probes_in(report).values()))
         self.assertTrue(mark.exists())
         one = ("rehearse", "--server", NATS_SERVER, *config, first)
         self.assertIn("the cluster has 3 nodes", self.ended(64, *one).stderr)
         self.assertIn('no node "n4"',
                       self.ended(64, *one, *others, "--node=n1", "--node=n2", "--node=n4").stderr)
+
+
+def probes_in(report):
+    return {f"{it['stream']} {it['consumer']}".strip(): it["why"] or it["result"]
+            for it in report["probes"]}
+
+
+@unittest.skipUnless(NATS_SERVER, "there is no nats-server")
+class ObservationTest(RehearsalTest):
+    """What only a server that is used can show."""
+
+    def start(self, more="", **login):
+        self.store = self.folder / "target"
+        self.server = Server(self.folder, more)
+        self.addCleanup(self.server.stop)
+        self.connect(**login)
+
+    def connect(self, **login):
+        self.client = Client(self.server.port, **login)
+        self.addCleanup(self.client.close)
+
+    def stream(self, name, **config):
+        self.assertNotIn("error", self.client.ask(f"STREAM.CREATE.{name}", name=name, **config))
+
+    def consumer(self, stream, name, **config):
+        config = {"durable_name": name, "ack_policy": "explicit", **config}
+        self.assertNotIn("error", self.client.ask(f"CONSUMER.DURABLE.CREATE.{stream}.{name}",
+                                                  stream_name=stream, config=config))
+
+    def publish(self, subject, count=1, payload=b"confidential"):
+        for _ in range(count):
+            self.client.publish(subject, payload, "answer")
+            self.assertNotIn(b"error", self.client.next().payload)
+
+    def await_messages(self, stream, count):
+        deadline = time.monotonic() + 300
+        while self.client.ask(f"STREAM.INFO.{stream}")["state"]["messages"] != count:
+            self.assertLess(time.monotonic(), deadline)
+            time.sleep(0.02)
+
+    def planned(self, code, key=""):
+        self.server.stop()
+        config = self.server.configuration
+        if key:
+            config = self.write("planned.conf", f"jetstream {{ key: {key} }}")
+        return self.rehearsed(code, self.store, NATS_SERVER, "--config", config)
+
+    def test_a_healthy_store_is_safe_and_the_report_says_what_was_probed(self):
+        self.start("accounts { A { jetstream: enabled, users: [{user: a, password: a}] } }",
+                   **{"user": "a", "pass": "a"})
+        self.stream("WILD", subjects=["w.*.>"], max_msgs=3)
+        self.stream("JOBS", subjects=["j.>"], retention="workqueue")
+        self.stream("FULL", subjects=["f"], max_msgs=1, discard="new")
+        self.stream("QUIET", subjects=["q"], no_ack=True)
+        self.stream("SEALED", subjects=["s"])
+        self.consumer("WILD", "pull", filter_subject="w.eu.*", max_ack_pending=1)
+        self.consumer("WILD", "push", filter_subject="w.us.>", deliver_subject="d",
+                      deliver_group="g")
+        self.consumer("JOBS", "busy", filter_subject="j.a", max_ack_pending=1)
+        self.consumer("JOBS", "idle", filter_subject="j.b")
+        for subject, count in (("w.eu.1", 3), ("j.a", 2), ("f", 1), ("s", 1)):
+            self.publish(subject, count)
+        self.client.publish("$JS.API.CONSUMER.MSG.NEXT.JOBS.busy", b"1", "answer")
+        self.client.next()
+        self.client.ask("STREAM.UPDATE.SEALED", name="SEALED", subjects=["s"], sealed=True)
+        probes = probes_in(self.planned(0))
+        self.assertIn("a limit", probes.pop("A/FULL"))
+        self.assertEqual({"A/WILD": "passed", "A/WILD pull": "passed", "A/WILD push": "passed",
+                          "A/JOBS": "passed", "A/JOBS idle": "passed",
+                          "A/JOBS busy": "it has reached max_ack_pending",
+                          "A/QUIET": "it does not acknowledge messages (no_ack)",
+                          "A/SEALED": "it is sealed"}, probes)
+
+    def test_a_source_that_is_copied_again_differs_from_one_that_catches_up(self):
+        self.start()
+        self.stream("A", subjects=["a"])
+        self.publish("a", 4)
+        self.stream("EMPTIED", sources=[{"name": "A", "opt_start_seq": 2}])
+        self.stream("LATE", sources=[{"name": "A"}])
+        self.await_messages("EMPTIED", 3)
+        self.await_messages("LATE", 4)
+        self.client.ask("STREAM.PURGE.EMPTIED")
+        self.server.stop()
+        # Only the origin keeps what is published from here on.
+        streams = self.store / "jetstream/$G/streams"
+        saved = shutil.copytree(streams, self.folder / "saved", ignore=shutil.ignore_patterns("A"))
+        self.server.start()
+        self.connect()
+        self.publish("a", 2)
+        self.server.stop()
+        for stream in saved.iterdir():
+            shutil.rmtree(streams / stream.name)
+            stream.rename(streams / stream.name)
+        repeats = server_series() < (2, 15)  # js-70
+        _, emptied, late = self.planned(int(repeats))["streams"]
+        self.assertEqual("4-6" if repeats else "", emptied["repeated"]["sequences"])
+        self.assertEqual((0, "5-6"), (late["repeated"]["count"], late["added"]["sequences"]))
+
+    def test_a_new_key_that_makes_a_stream_copy_its_source_again(self):
+        if server_series() < (2, 15):
+            self.skipTest("js-67 is a defect of 2.15")
+        self.start()
+        self.stream("A", subjects=["a"])
+        self.stream("ALL", sources=[{"name": "A"}])
+        self.publish("a", 3)
+        self.await_messages("ALL", 3)
+        report = self.planned(1, KEY)
+        self.assertEqual("4-6", report["streams"][1]["repeated"]["sequences"])
+        self.assertIn("reseal", report["next_step"]["command"])
+
+    def test_a_new_key_that_leaves_old_blocks_in_plaintext(self):
+        self.start()
+        self.stream("S", subjects=["s"], max_bytes=120000)
+        self.publish("s", 14, b"confidential " * 500)
+        leaves = server_series() in ((2, 10), (2, 11))  # js-28
+        # 2.9 encrypts the messages, but not the subjects.
+        report = self.planned(int(server_series() < (2, 12)), KEY)
+        self.assertTrue(report["audited"])
+        self.assertEqual(leaves, "js-28" in " ".join(report["in_clear"]))
+        if leaves:
+            self.assertIn("reseal", report["next_step"]["command"])
+
+    def test_a_consumer_that_is_ahead_of_its_stream_after_a_restart(self):
+        self.start()
+        self.stream("S", subjects=["s"])
+        self.consumer("S", "c")
+        self.publish("s", 5)
+        self.assertEqual(5, len(self.client.pull("S", "c", 5)))
+        self.client.ask("CONSUMER.INFO.S.c")
+        self.server.stop()
+        # The fourth start is the first at which a rehearsal publishes.
+        forgetful = self.write("server", f"""#!/bin/sh
+            case " $* " in *" -p "*) echo >> "$0.starts"
+              [ "$(wc -l < "$0.starts")" -ne 4 ] || find "$TMPDIR" -path '*/S/msgs/*' -delete ;;
+            esac
+            exec {NATS_SERVER} "$@"
+            """, True)
+        probes = probes_in(self.rehearsed(1, self.store, forgetful))
+        self.assertEqual("new-messages-skipped", probes["$G/S"])
+        if server_series() < (2, 11):  # Later releases move such a consumer back.
+            self.assertEqual("new-messages-skipped", probes["$G/S c"])
 
 
 class StanTest(RehearsalTest):
@@ -202,7 +347,24 @@ class StanTest(RehearsalTest):
         report = self.opened(0, "aes", "-encrypt", "-encryption_key",
                              "correct horse battery staple", "-store", "file", "-dir",
                              STAN / "aes/store", "-p", "4222", "-m", "8222")
-        self.assertTrue(report["safe"])
+        self.assertTrue(report["safe"] and report["audited"])
+        self.assertEqual({it["name"]: "passed" for it in report["streams"]}, probes_in(report))
+
+    def test_a_new_key_leaves_the_old_messages_in_plaintext(self):
+        report = self.rehearsed(1, STAN / "plaintext/store", STAN_SERVER, "--", "-encrypt",
+                                "-encryption_key", "new")
+        self.assertIn("foo", [it.split(":")[0] for it in report["in_clear"]])
+
+    def test_a_server_that_loses_a_new_message_at_a_restart(self):
+        store = STAN / "plaintext/store"
+        forgetful = self.write("server", f"""#!/bin/sh
+            [ "$1" = -version ] || for copy in $(find "$TMPDIR" -name foo); do
+              cp {shlex.quote(str(store))}/foo/msgs.* "$copy"
+            done
+            exec {STAN_SERVER} "$@"
+            """, True)
+        self.assertEqual("lost-after-publish",
+                         probes_in(self.rehearsed(1, store, forgetful))["foo"])
 
     def test_no_encryption_delivers_what_nobody_can_read(self):
         report = self.opened(1, "aes")

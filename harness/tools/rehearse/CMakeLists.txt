@@ -6,7 +6,9 @@ atrest_library(harness_tools_rehearse
           login.cc jetstream/cluster.cc jetstream/outdated.cc jetstream/substitute_operator.cc
           jetstream/config.cc jetstream/contents.cc jetstream/plan.cc jetstream/reader.cc
           jetstream/use.cc stan/cluster.cc stan/config.cc stan/contents.cc stan/durables.cc
-          sql/database_copy.cc stan/plan.cc stan/reader.cc
+          sql/database_copy.cc stan/plan.cc stan/reader.cc copy_audit.cc use_outcome.cc
+          jetstream/deliveries.cc jetstream/probe_subjects.cc jetstream/probes.cc
+          jetstream/sources.cc stan/probes.cc
   TESTS message_list_test.cc planned_settings_test.cc rehearsal_test.cc
   DEPS harness_base harness_drivers_client harness_drivers_jetstream harness_drivers_process
        harness_drivers_database harness_nats harness_stores_sql reference_database
@@ -15,5 +17,6 @@ atrest_library(harness_tools_rehearse
        harness_tools_analysis harness_tools_analysis_jetstream
        harness_tools_analysis_jetstream_config harness_tools_analysis_stan_access
        harness_tools_analysis_stan harness_stores_keys harness_tools_copies_jetstream
-       harness_tools_common_dry_run reference_base reference_env reference_options
+       harness_tools_audit harness_tools_common_dry_run
+       reference_base reference_env reference_options
        nlohmann_json::nlohmann_json)

@@ -50,8 +50,10 @@ Result<BulkClient> BulkClient::Open(uint16_t port, const Login& login) {
   return client;
 }
 
-uint64_t BulkClient::Subscribe(std::string_view subject) {
-  output_ += "SUB " + std::string(subject) + " " + std::to_string(++subscriptions_) + "\r\n";
+uint64_t BulkClient::Subscribe(std::string_view subject, std::string_view queue) {
+  output_.append("SUB ").append(subject).append(" ");
+  if (!queue.empty()) output_.append(queue).append(" ");
+  output_ += std::to_string(++subscriptions_) + "\r\n";
   return subscriptions_;
 }
 

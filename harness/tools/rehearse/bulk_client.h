@@ -34,7 +34,7 @@ class BulkClient {
   static Result<BulkClient> Open(uint16_t port, const Login& login = {});
 
   // These three only queue their request. Next sends it before it waits.
-  uint64_t Subscribe(std::string_view subject);
+  uint64_t Subscribe(std::string_view subject, std::string_view queue = {});
   void Unsubscribe(uint64_t subscription);
   void Publish(std::string_view subject, std::string_view reply, std::string_view payload);
 

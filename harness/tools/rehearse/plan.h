@@ -15,11 +15,17 @@
 #include "harness/tools/analysis/analysis.h"
 #include "harness/tools/rehearse/store_contents.h"
 #include "harness/tools/rehearse/stream_difference.h"
+#include "harness/tools/rehearse/use_outcome.h"
 #include "reference/base/status.h"
 
 namespace atrest::rehearse {
 
 using Folders = std::vector<std::string>;
+// Makes new copies of the stores, in place of the previous ones.
+using Copier = std::function<Result<Folders>()>;
+
+// How often the server is started and read before clients publish to it.
+inline constexpr size_t kStarts = 3;
 
 // Is told how many of ALL units are done. WHAT names the unit: "messages read from the server".
 using Progress = std::function<void(uint64_t done, uint64_t all, const char* what)>;
@@ -56,14 +62,6 @@ struct Trial {
 inline constexpr char kKeyOnPlaintextStore[] = "the key, which encrypts a store in clear";
 inline constexpr char kKeyOnPlaintextMessages[] = "the key, over messages in clear";
 
-// What comes when clients use the server after its last start.
-struct Use {
-  std::vector<std::string> in_clear;   // what is stored in clear from then on
-  std::vector<std::string> destroyed;  // streams whose messages are gone when one creates them
-  std::vector<std::string> notes;
-  analysis::Findings findings;
-};
-
 // What the files alone say of the planned settings.
 struct Evidence {
   std::string text;
@@ -86,12 +84,14 @@ class Plan {
   virtual bool CanBeStarted() const { return true; }
 
   // Starts the server on COPIES, reads all that clients can, and ends it. TRIAL: of Trials().
-  virtual Result<Seen> Start(const Folders& copies, std::optional<size_t> trial) = 0;
+  // START counts from 1 to kStarts.
+  virtual Result<Seen> Start(const Folders& copies, std::optional<size_t> trial, size_t start) = 0;
   // Settings that differ from those of the store, the likeliest cause first.
   virtual std::vector<Trial> Trials() const = 0;
   virtual Evidence Look() const = 0;
-  // ABSENT: streams that it did not show.
-  virtual Result<Use> TryUse(const Folders& copies, const std::vector<std::string>& absent) = 0;
+  // Lets clients use the server after those starts. ABSENT names the streams that it did not show.
+  virtual Result<Use> TryUse(const Folders& copies, const std::vector<std::string>& absent,
+                             const Copier& copy) = 0;
 };
 
 }  // namespace atrest::rehearse

@@ -44,7 +44,7 @@ Result<Outcome> Open(Plan& plan, const Folders& copies, const Contents& stored,
   Outcome outcome;
   ReadTime time;
   for (size_t start = 1; start <= kStarts; ++start) {
-    ATREST_ASSIGN(Seen seen, plan.Start(copies, trial));
+    ATREST_ASSIGN(Seen seen, plan.Start(copies, trial, start));
     for (std::string& line : seen.log) {
       const bool is_new = std::ranges::find(outcome.log, line) == outcome.log.end();
       if (is_new && outcome.log.size() < kLogMax) outcome.log.push_back(std::move(line));
@@ -140,7 +140,7 @@ Result<Rehearsal> Rehearse(const Copier& copy, Plan& plan) {
     for (const Difference& difference : rehearsal.outcome.differences) {
       if (difference.is_absent) absent.push_back(difference.stream);
     }
-    ATREST_ASSIGN(rehearsal.use, plan.TryUse(folders, absent));
+    ATREST_ASSIGN(rehearsal.use, plan.TryUse(folders, absent, copy));
     for (const analysis::Finding& finding : rehearsal.use.findings)
       rehearsal.findings.push_back(finding);
   }

@@ -1,11 +1,10 @@
 // A rehearsal: the planned server is started three times on a copy, and what clients get each time
-// is compared with what the files held before. Where something is missing or wrong, the settings
-// that differ from the store's are taken back, each on a new copy, until one of them proves to be
-// the cause.
+// is compared with what the files held before. Then clients publish to it, and the copy is audited.
+// Where something is missing or wrong, the settings that differ from the store's are taken back,
+// each on a new copy, until one of them proves to be the cause.
 // Errors: those of copies and plan. Threads: one.
 #pragma once
 
-#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,8 +13,6 @@
 #include "harness/tools/rehearse/stream_difference.h"
 
 namespace atrest::rehearse {
-
-inline constexpr size_t kStarts = 3;
 
 struct Outcome {
   std::string refusal;                  // why the server did not start
@@ -59,9 +56,6 @@ struct Rehearsal {
   analysis::Answer answer() const;
   bool IsSafe() const { return answer() == analysis::Answer::kSafe; }
 };
-
-// Makes new copies of the stores, in place of the previous ones.
-using Copier = std::function<Result<Folders>()>;
 
 Result<Rehearsal> Rehearse(const Copier& copy, Plan& plan);
 

@@ -1,6 +1,8 @@
 #include "harness/tools/rehearse/rehearsal_report.h"
 
 #include <algorithm>
+#include <array>
+#include <map>
 #include <nlohmann/json.hpp>
 
 #include "harness/base/paragraphs.h"
@@ -101,6 +103,10 @@ void AddDifferences(const Outcome& outcome, Paragraphs& text) {
       add(Counted(difference.returned.count, "deleted message") + " (" +
           difference.returned.Text() + ") would be delivered again");
     }
+    if (difference.repeated.count > 0) {
+      add(Counted(difference.repeated.count, "message") + " (" + difference.repeated.Text() +
+          ") would be copied from a source a second time");
+    }
     if (difference.more > 0) {
       add(Counted(difference.more, "message") +
           " would appear with sequence numbers that were never published");
@@ -121,6 +127,53 @@ void AddUse(const Use& use, Paragraphs& text) {
   Lines lines(text, "PLAINTEXT");
   for (const std::string& what : use.in_clear)
     lines.Add("Readable on disk without a key: " + what + ".");
+}
+
+// Skipped probes are listed by their reason, because many consumers may share one.
+void AddProbes(const Rehearsal& rehearsal, Paragraphs& text) {
+  constexpr size_t kNamesMax = 5;
+  const Use& use = rehearsal.use;
+  uint64_t streams = 0;
+  uint64_t consumers = 0;
+  std::map<std::string, std::vector<std::string>> skipped;
+  for (const auto& [place, probe] : use.probes) {
+    const auto& [stream, consumer] = place;
+    if (probe.result == Probe::Result::kPassed) ++(consumer.empty() ? streams : consumers);
+    if (probe.result == Probe::Result::kSkipped)
+      skipped[probe.reason].push_back(consumer.empty() ? stream
+                                                       : "consumer " + consumer + " of " + stream);
+  }
+  uint64_t all_consumers = 0;
+  for (const auto& [name, stream] : rehearsal.stored) all_consumers += stream.consumers.size();
+  std::string summary = "No test messages were published.";
+  if (!use.probes.empty()) {
+    summary = "Test messages passed through " + to_string(streams) + " of " +
+              Counted(rehearsal.stored.size(), "stream") +
+              (all_consumers == 0
+                   ? ""
+                   : " and " + to_string(consumers) + " of " + Counted(all_consumers, "consumer")) +
+              ".";
+  }
+  text.Add("Probed", summary + (use.is_audited ? " The copy was then audited for plaintext." : ""));
+  Lines lines(text, "Skipped");
+  for (auto& [reason, names] : skipped) {
+    const size_t more = names.size() - std::min(names.size(), kNamesMax);
+    names.resize(names.size() - more);
+    lines.Add(Join(names) + (more > 0 ? " and " + to_string(more) + " more" : "") + ": " + reason +
+              ".");
+  }
+}
+
+nlohmann::ordered_json ProbesJson(const Use& use) {
+  constexpr std::array kResults = {"skipped", "passed", "failed"};
+  nlohmann::ordered_json probes = nlohmann::ordered_json::array();
+  for (const auto& [place, probe] : use.probes) {
+    probes.push_back({{"stream", place.first},
+                      {"consumer", place.second},
+                      {"result", kResults.at(static_cast<size_t>(probe.result))},
+                      {"why", probe.reason}});
+  }
+  return probes;
 }
 
 // Whether the analysis or the server itself has said what is wrong.
@@ -207,11 +260,14 @@ analysis::Findings FindingsToShow(const Rehearsal& rehearsal) {
 }
 
 analysis::NextStep StepAfter(const Rehearsal& rehearsal, const analysis::Commands& commands) {
-  if (rehearsal.cause && !rehearsal.cause->reseal_options.empty()) {
+  std::string reseal_options = rehearsal.cause ? rehearsal.cause->reseal_options : "";
+  if (!rehearsal.cause && !rehearsal.use.in_clear.empty())
+    reseal_options = rehearsal.use.reseal_options;
+  if (!reseal_options.empty()) {
     return {
         "Let atrest make this change instead of the server, and then rehearse on the result. In a "
         "cluster, reseal every node.",
-        commands.Of("reseal", rehearsal.cause->reseal_options + " --out DIR")};
+        commands.Of("reseal", reseal_options + " --out DIR")};
   }
   if (rehearsal.IsSafe()) return {"Keep a copy of the store, and make the change."};
   if (auto step = analysis::NextStepOf(FindingsToShow(rehearsal))) return *std::move(step);
@@ -270,6 +326,7 @@ nlohmann::ordered_json DifferenceJson(const Difference& difference, size_t since
           {"delivered_sealed", sequences(difference.sealed)},
           {"removed_by_its_rules", sequences(difference.passed)},
           {"added", sequences(difference.added)},
+          {"repeated", sequences(difference.repeated)},
           {"answered", !difference.is_unanswered},
           {"lost_consumers", difference.lost_consumers},
           {"wrong_consumers", difference.wrong_consumers}};
@@ -294,6 +351,7 @@ std::string PrintReport(const Rehearsal& rehearsal, const Context& context) {
       rehearsal.was_started
           ? rehearsal.server + " was tested on a copy of the store. The original was not modified."
           : rehearsal.server + " was not started, because the plan cannot be reproduced.");
+  if (rehearsal.was_started && rehearsal.outcome.refusal.empty()) AddProbes(rehearsal, rest);
   AddNotes(rehearsal, rest);
   return text.text() + analysis::FindingsText(FindingsToShow(rehearsal), false) +
          analysis::AssumptionsText(AssumptionsOf(rehearsal, context)) + rest.text() +
@@ -309,6 +367,8 @@ std::string ReportJson(const Rehearsal& rehearsal, const Context& context) {
   for (size_t i = 0; i < rehearsal.outcome.differences.size(); ++i)
     json["streams"].push_back(
         DifferenceJson(rehearsal.outcome.differences[i], rehearsal.outcome.since[i]));
+  json["probes"] = ProbesJson(rehearsal.use);
+  json["audited"] = rehearsal.use.is_audited;
   json["in_clear"] = rehearsal.use.in_clear;
   json["destroyed_when_created"] = rehearsal.use.destroyed;
   json["cause"] = nullptr;
@@ -324,6 +384,7 @@ std::string ReportJson(const Rehearsal& rehearsal, const Context& context) {
   json["next_step"] = analysis::NextStepJson(StepAfter(rehearsal, context.commands));
   json["log"] = rehearsal.outcome.log;
   json["notes"] = rehearsal.notes;
+  for (const std::string& note : rehearsal.use.notes) json["notes"].push_back(note);
   return JsonText(json, 2) + "\n";
 }
 

@@ -39,8 +39,10 @@ class RehearsalTest : public testing::Test, public Plan {
   analysis::Findings Findings() const override { return findings; }
   std::vector<Trial> Trials() const override { return trials; }
   Evidence Look() const override { return {}; }
-  Result<Use> TryUse(const Folders&, const std::vector<std::string>&) override { return use; }
-  Result<Seen> Start(const Folders&, std::optional<size_t> trial) override {
+  Result<Use> TryUse(const Folders&, const std::vector<std::string>&, const Copier&) override {
+    return use;
+  }
+  Result<Seen> Start(const Folders&, std::optional<size_t> trial, size_t) override {
     ++starts;
     Stream served = stored;
     if (!trial || trial != cure) change(served);
@@ -108,6 +110,12 @@ TEST_F(RehearsalTest, EachAddedMessageExcusesOneThatALimitRemoves) {
   EXPECT_EQ(Serving({{6, 16}}, {{}, {9}}).lost.Text(), "1-2");
   EXPECT_EQ(Serving({{6, 16}}, {{}, {}, 2}).lost.Text(), "4");
   EXPECT_EQ(Serving({{1, 11}, {6, 16}}, {{}, {}, 2}).lost.Text(), "2, 4");
+}
+
+TEST_F(RehearsalTest, AQueueMayLoseOnlyWhatAnotherStreamHasTaken) {
+  Additions additions;
+  additions.taken = {{2, 3}};
+  EXPECT_EQ(Serving({}, additions).lost.Text(), "1, 4");
 }
 
 TEST_F(RehearsalTest, AConsumerMayVanishOnlyAfterItsInactiveThreshold) {

@@ -11,6 +11,8 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "harness/stores/store.h"
 #include "harness/tools/rehearse/message_list.h"
@@ -34,6 +36,10 @@ struct Additions {
   std::map<uint32_t, uint64_t> by_subject = {};  // Counted only under max_msgs_per_subject.
   std::set<uint32_t> fired_schedules = {};       // The digests of their subjects.
   uint64_t oldest_removed_max = 0;               // How many max_msgs or max_bytes can have removed.
+  // The sequences of the messages that it has copied from an origin a second time.
+  std::set<uint64_t> repeated = {};
+  // The first and last sequences that other streams have newly copied, if the stream is a queue.
+  std::vector<std::pair<uint64_t, uint64_t>> taken = {};
 };
 
 struct Stream {

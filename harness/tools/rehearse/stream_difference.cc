@@ -61,6 +61,9 @@ class Excuses {
   bool Covers(const Message& message) {
     if (message.expires_ns <= now_ns_) return true;
     if (left_.fired_schedules.contains(message.subject_digest)) return true;
+    for (const auto& [first, last] : left_.taken) {
+      if (first <= message.sequence && message.sequence <= last) return true;
+    }
     const auto newer = left_.by_subject.find(message.subject_digest);
     if (newer != left_.by_subject.end() && UseOne(newer->second)) return true;
     return message.sequence < first_served_ && UseOne(left_.oldest_removed_max);
@@ -99,6 +102,10 @@ void CompareMessages(const Stream& stored, const Stream& seen, int64_t now_ns,
   }
   for (; !served.done(); served.Next()) {
     const bool is_new = stored.last_used && served->sequence > *stored.last_used;
+    if (is_new && seen.additions.repeated.contains(served->sequence)) {
+      difference.repeated.Add(served->sequence);
+      continue;
+    }
     (is_new ? difference.added : returned).Add(served->sequence);
   }
   // Of a store that could not be read, nobody knows what was in it.
@@ -132,8 +139,8 @@ std::string Sequences::Text() const {
 }
 
 uint64_t Difference::Weight() const {
-  return lost.count + returned.count + changed.count + sealed.count + more + lost_consumers.size() +
-         wrong_consumers.size() + (is_absent ? 1 : 0);
+  return lost.count + returned.count + repeated.count + changed.count + sealed.count + more +
+         lost_consumers.size() + wrong_consumers.size() + (is_absent ? 1 : 0);
 }
 
 Result<std::vector<Difference>> Compare(const Contents& stored, const Contents& seen,

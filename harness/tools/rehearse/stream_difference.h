@@ -37,18 +37,19 @@ struct Difference {
   Sequences lost;
   Sequences returned;  // deleted before, and given again
   Sequences changed;
-  Sequences sealed;   // given as they are on the disk, which no client can read
-  uint64_t more = 0;  // that were never published, with sequences far away
-  Sequences passed;   // gone by the stream's own rules
-  Sequences added;    // stored by the server itself, after the last sequence of the files
+  Sequences sealed;    // given as they are on the disk, which no client can read
+  uint64_t more = 0;   // that were never published, with sequences far away
+  Sequences passed;    // gone by the stream's own rules
+  Sequences added;     // stored by the server itself, after the last sequence of the files
+  Sequences repeated;  // Added too, but copied from an origin for the second time.
   std::vector<std::string> lost_consumers;
   std::vector<std::string> wrong_consumers;  // with what is wrong
   uint64_t unchecked = 0;  // given, and not to be compared, since the files could not be read
 
   bool HasLoss() const { return is_absent || lost.count > 0 || !lost_consumers.empty(); }
   bool HasWrong() const {
-    return returned.count > 0 || changed.count > 0 || sealed.count > 0 || more > 0 ||
-           !wrong_consumers.empty();
+    return returned.count > 0 || repeated.count > 0 || changed.count > 0 || sealed.count > 0 ||
+           more > 0 || !wrong_consumers.empty();
   }
   bool IsBad() const { return HasLoss() || HasWrong(); }
   // Worse ones have more.

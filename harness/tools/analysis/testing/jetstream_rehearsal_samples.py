@@ -10,7 +10,7 @@ import sys
 from samples import Arguments, Bench, sample
 from support.jetstream_client import SERVER, golden_stores
 
-# A rehearsal reads the store at three starts, publishes at the fourth, and counts at the fifth.
+# A rehearsal reads the store at three starts, publishes at the fourth, and checks at the fifth.
 START_FOR_USE, START_AFTER_USE = 4, 5
 
 WRAPPER = """#!/bin/sh
@@ -20,9 +20,10 @@ esac
 exec {server} "$@"
 """
 
-# It accepts a client and answers no request. With "crash", it ends at the first one.
+# It accepts a client and answers no request. With "crash", it ends at the first one. With "refuse",
+# it describes a stream when it is asked, and answers everything else with an error.
 MUTE_SERVER = r"""
-import signal, socket, sys
+import json, signal, socket, sys
 signal.signal(signal.SIGINT, lambda *_: sys.exit())
 listener = socket.create_server(("127.0.0.1", int(sys.argv[sys.argv.index("-p") + 1])))
 print("[1] [INF] Listening for client connections", file=sys.stderr, flush=True)
@@ -34,6 +35,12 @@ while True:
             client.sendall(b"PONG\r\n")
         elif line.startswith(b"PUB") and sys.argv[1] == "crash":
             sys.exit("panic: runtime error: invalid memory address")
+        elif line.startswith(b"SUB"):
+            sid = line.split()[-1]
+        elif line.startswith(b"PUB") and sys.argv[1] == "refuse":
+            body = json.dumps({"config": {"subjects": ["s"]}} if b"STREAM.INFO" in line else
+                              {"error": {"err_code": 10077, "description": "write error"}}).encode()
+            client.sendall(b"MSG %s %s %d\r\n%s\r\n" % (line.split()[2], sid, len(body), body))
 """
 
 
@@ -46,7 +53,8 @@ def rehearse_with_fault(bench: Bench, start: int, action: str) -> Arguments:
     script = WRAPPER.format(start=start, action=action, server=shlex.quote(str(SERVER)))
     server = bench.write("nats-server", script)
     server.chmod(0o755)
-    return rehearse(golden_stores() / "plain/store", server=server)
+    config = bench.write("planned.conf", "jetstream { key: golden-key-1, cipher: aes }")
+    return rehearse(golden_stores() / "aes/store", "--config", config, server=server)
 
 
 def mute_server(bench: Bench, behaviour: str) -> str:
@@ -101,6 +109,11 @@ def server_that_leaves_an_unreadable_file(bench: Bench) -> Arguments:
 @sample("crash-in-use:no_start")
 def server_that_crashes_at_a_request(bench: Bench) -> Arguments:
     return rehearse_with_fault(bench, START_FOR_USE, mute_server(bench, "crash"))
+
+
+@sample("publish-refused:not_served", "new-messages-skipped:served_wrongly")
+def server_that_has_empty_streams_and_stores_nothing(bench: Bench) -> Arguments:
+    return rehearse_with_fault(bench, START_FOR_USE, mute_server(bench, "refuse"))
 
 
 @sample("unanswered-request:unpredictable")

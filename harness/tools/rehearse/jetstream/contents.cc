@@ -20,26 +20,19 @@ using stores::jetstream::KeyFile;
 using stores::jetstream::StreamFiles;
 using stores::jetstream::StreamFolder;
 
-// The number of plaintext messages, by the name of the stream within its store.
-using PlaintextCounts = std::map<std::string, uint64_t>;
-
-Result<PlaintextCounts> AddJetstreamContents(const std::string& directory,
-                                             const stores::NamedKeys& keys,
-                                             const stores::Workers& workers,
-                                             const Outdated& outdated, JetstreamStored& stored) {
+Status AddJetstreamContents(const std::string& directory, const stores::NamedKeys& keys,
+                            const stores::Workers& workers, const Outdated& outdated,
+                            JetstreamStored& stored) {
   env::PosixFileSystem files;
   ATREST_ASSIGN(const auto store,
                 stores::OpenStore({directory, &stores::kJetStreamFormat}, {files, keys, workers}));
-  PlaintextCounts plaintext;
   ContentsOptions options;
   options.on_message = [&](const stores::FoundMessage& message) {
-    if (message.opened_by == nullptr) ++plaintext[message.stream];
     stored.has_headers = stored.has_headers || !message.header.empty();
     stored.largest_message =
         std::max<uint64_t>(stored.largest_message, message.header.size() + message.payload.size());
   };
-  ATREST_TRY(AddContents(*WithoutOutdated(*store, outdated), options, stored.contents));
-  return plaintext;
+  return AddContents(*WithoutOutdated(*store, outdated), options, stored.contents);
 }
 
 // A durable consumer without an inactive_threshold stays for ever.
@@ -54,9 +47,8 @@ int64_t IdleLimitOf(const ConsumerFiles& consumer) {
 // Collects what only JetStream's own files tell: accounts, peers, key files and ciphers.
 class StoreTaker {
  public:
-  StoreTaker(const stores::StoreToRead& store, PlaintextCounts plaintext, const Outdated& outdated,
-             JetstreamStored& stored)
-      : store_(store), plaintext_(std::move(plaintext)), outdated_(outdated), stored_(stored) {}
+  StoreTaker(const stores::StoreToRead& store, const Outdated& outdated, JetstreamStored& stored)
+      : store_(store), outdated_(outdated), stored_(stored) {}
 
   void Take() {
     stores::jetstream::SurveyedStore all;
@@ -95,27 +87,6 @@ class StoreTaker {
           std::max(known->second.deliveries, consumer.state->delivered.consumer);
     }
     stored_.accounts.insert(folder.account.empty() ? "$G" : folder.account);
-    if (files.meta.key || !files.block_keys.empty()) {
-      SeeClear(name, files, plaintext_[folder.shown]);
-    } else {
-      stored_.clear_streams.insert(name);
-    }
-  }
-
-  void SeeClear(const std::string& name, const StreamFiles& files, uint64_t messages) {
-    auto& in_clear = stored_.in_clear;
-    if (messages > 0)
-      in_clear[name] = std::to_string(messages) + (messages == 1 ? " message" : " messages");
-    if (files.is_index_clear) in_clear[name + ", index.db"] = "the subjects of its messages";
-    for (const auto& [path, entries] : files.side_files) {
-      const bool has_text =
-          std::ranges::any_of(entries, [](const auto& entry) { return !entry.text.empty(); });
-      const std::string file = path.substr(path.rfind('/') + 1);
-      if (has_text) {
-        in_clear[name + ", " + file] =
-            file == "sources.db" ? "the names of other streams" : "subjects of its messages";
-      }
-    }
   }
 
   void CountKeys(const StreamFiles& files, bool is_raft) {
@@ -134,7 +105,6 @@ class StoreTaker {
   }
 
   const stores::StoreToRead& store_;
-  PlaintextCounts plaintext_;
   const Outdated& outdated_;
   JetstreamStored& stored_;
 };
@@ -153,12 +123,11 @@ Result<JetstreamStored> ReadJetstream(const std::vector<std::string>& stores,
   JetstreamStored stored;
   ATREST_ASSIGN(auto outdated, FindOutdated(stores, keys, workers));
   for (const std::string& directory : stores) {
-    ATREST_ASSIGN(auto plaintext,
-                  AddJetstreamContents(directory, keys, workers, outdated[directory], stored));
+    ATREST_TRY(AddJetstreamContents(directory, keys, workers, outdated[directory], stored));
     stores::PosixTree tree(directory, {.follow_links = true});
     ATREST_ASSIGN(auto files, tree.List());
     const stores::StoreToRead store{tree, std::move(files), directory, keys, workers};
-    StoreTaker(store, std::move(plaintext), outdated[directory], stored).Take();
+    StoreTaker(store, outdated[directory], stored).Take();
   }
   return stored;
 }
@@ -166,7 +135,7 @@ Result<JetstreamStored> ReadJetstream(const std::vector<std::string>& stores,
 Result<Contents> ReadJetstreamContents(const std::string& store, const stores::NamedKeys& keys,
                                        const stores::Workers& workers) {
   JetstreamStored stored;
-  ATREST_TRY(AddJetstreamContents(store, keys, workers, {}, stored).status());
+  ATREST_TRY(AddJetstreamContents(store, keys, workers, {}, stored));
   return std::move(stored.contents);
 }
 

@@ -1,6 +1,6 @@
-// What is in the files of JetStream stores before a server opens them: what clients should get, who
-// opens it, and what of it everybody can read. Of a cluster all nodes are read, and what any of
-// them has counts unless it is outdated (outdated.h).
+// What is in the files of JetStream stores before a server opens them: what clients should get, and
+// which key opens it. Of a cluster all nodes are read, and what any of them has counts unless it
+// is outdated (outdated.h).
 // Errors: those of reading files. Threads: none shared.
 #pragma once
 
@@ -24,11 +24,8 @@ struct JetstreamStored {
   uint64_t key_files = 0;                  // 0: it is not encrypted
   std::map<std::string, uint64_t> opened;  // key files, by the name of the key
   std::set<std::string> ciphers;           // "aes", "chacha": of streams
-  std::set<std::string> clear_streams;
-  uint64_t largest_message = 0;  // In bytes, with its headers.
+  uint64_t largest_message = 0;            // In bytes, with its headers.
   bool has_headers = false;
-  // What is in clear in encrypted streams, and where: "the subjects of its messages" by file.
-  std::map<std::string, std::string> in_clear;
 
   // The key that opens most; "" for none.
   std::string MainKey() const;

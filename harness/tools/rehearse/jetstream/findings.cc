@@ -54,21 +54,6 @@ analysis::Findings UntestedSettings(const JetstreamConfig& config, const Jetstre
   return findings;
 }
 
-analysis::Finding UnansweredFinding() {
-  analysis::Finding finding{"unanswered-request", analysis::Effect::kUnpredictable};
-  finding.cause =
-      "The server did not answer a request to create a stream or to store a message, so the "
-      "rehearsal could not check how it treats new messages.";
-  finding.advice = "If the machine is busy, run this command again when it is not.";
-  return finding;
-}
-
-analysis::Finding CrashInUseFinding(const std::string& words) {
-  analysis::Finding finding{"crash-in-use", analysis::Effect::kNoStart};
-  finding.cause = "The server crashed when a client published or created a stream: " + words;
-  return finding;
-}
-
 analysis::Finding RenamedNodesFinding(const std::vector<std::string>& names) {
   analysis::Finding finding{"renamed-nodes", analysis::Effect::kDeleted};
   finding.cause = "The cluster has no node with the planned server_name " + Join(names, " or ") +
@@ -104,21 +89,22 @@ analysis::Findings FindingsOfCluster(const std::vector<analysis::Analysis>& node
 
 Status AnalyzeCopies(const Folders& copies, const std::vector<analysis::ServerConfig>& planned,
                      const Setup& setup, const std::string& server, Contents& contents,
-                     analysis::Findings& findings) {
+                     analysis::Findings& findings, SourceFinder& sources) {
   const auto release = analysis::ParseReleases(server.substr(server.rfind(' ') + 1));
   std::vector<analysis::Analysis> nodes;
   analysis::jetstream::ReplicaComparison replicas;
   for (size_t i = 0; i < copies.size(); ++i) {
     analysis::jetstream::Request request{setup.questions[i], planned[i]};
     if (release.ok()) request.question.releases = release.value();
+    stores::PosixTree tree(copies[i], {.follow_links = true});
     request.observe = [&](const auto& folder, const auto& files, const auto& scan) {
       replicas.Add(folder, files, scan);
+      sources.Add({tree, folder, files}, scan);
     };
     // UntestedSettings has judged these.
     request.check_store_dir = false;
     request.config->not_understood.clear();
     if (copies.size() > 1) request.config->has_cluster_port = true;
-    stores::PosixTree tree(copies[i], {.follow_links = true});
     ATREST_ASSIGN(auto files, tree.List());
     const stores::StoreToRead store{tree, std::move(files), copies[i], setup.keys, setup.workers};
     ATREST_ASSIGN(analysis::Analysis found, analysis::jetstream::Analyze(store, request));

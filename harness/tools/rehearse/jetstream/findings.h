@@ -9,6 +9,7 @@
 #include "harness/tools/analysis/finding.h"
 #include "harness/tools/rehearse/jetstream/config.h"
 #include "harness/tools/rehearse/jetstream/contents.h"
+#include "harness/tools/rehearse/jetstream/sources.h"
 #include "harness/tools/rehearse/plan.h"
 
 namespace atrest::rehearse {
@@ -20,19 +21,15 @@ analysis::Findings UntestedSettings(const JetstreamConfig& config, const Jetstre
 
 analysis::Finding RenamedNodesFinding(const std::vector<std::string>& names);
 
-// For a server that was read in full, but then did not answer a client that used it.
-analysis::Finding UnansweredFinding();
-// The same for one that crashed with these last WORDS.
-analysis::Finding CrashInUseFinding(const std::string& words);
-
 // Returns the findings of all NODES. That a node is behind is harmless if another node has the
 // stream intact, because the rehearsal checks that every replica catches up.
 analysis::Findings FindingsOfCluster(const std::vector<analysis::Analysis>& nodes);
 
 // Analyses each of COPIES for its PLANNED configuration and for SERVER, such as "nats-server
-// 2.10.27". Appends to FINDINGS, and sets Stream::last_used in CONTENTS.
+// 2.10.27". Appends to FINDINGS, sets Stream::last_used in CONTENTS, and shows each stream to
+// SOURCES.
 Status AnalyzeCopies(const Folders& copies, const std::vector<analysis::ServerConfig>& planned,
                      const Setup& setup, const std::string& server, Contents& contents,
-                     analysis::Findings& findings);
+                     analysis::Findings& findings, SourceFinder& sources);
 
 }  // namespace atrest::rehearse

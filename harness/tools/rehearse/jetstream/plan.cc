@@ -14,6 +14,7 @@
 #include "harness/tools/rehearse/jetstream/findings.h"
 #include "harness/tools/rehearse/jetstream/reader.h"
 #include "harness/tools/rehearse/jetstream/substitute_operator.h"
+#include "harness/tools/rehearse/jetstream/use.h"
 #include "harness/tools/rehearse/last_words.h"
 #include "harness/tools/rehearse/plan_findings.h"
 #include "reference/base/assign.h"
@@ -238,7 +239,11 @@ Status JetstreamPlan::Analyze(const Folders& copies) {
       findings_.push_back(std::move(finding));
   }
   if (!renamed_.empty()) findings_.push_back(RenamedNodesFinding(renamed_));
-  return AnalyzeCopies(copies, planned, planned_.setup, server_, stored_.contents, findings_);
+  SourceFinder sources;
+  ATREST_TRY(AnalyzeCopies(copies, planned, planned_.setup, server_, stored_.contents, findings_,
+                           sources));
+  ATREST_ASSIGN(copying_, sources.Finish(copies, keys_));
+  return {};
 }
 
 Result<Contents> JetstreamPlan::Read(const Folders& copies) {
@@ -252,6 +257,7 @@ Result<Contents> JetstreamPlan::Read(const Folders& copies) {
     present_.push_back(EncryptionOf(own, keys_));
   }
   ATREST_TRY(MakeLogins());
+  if (HasAnyKey()) audit_.emplace(copies, keys_, planned_.setup.workers);
   patience_ = PatienceFor(copies);
   FindTrials();
   return stored_.contents;
@@ -369,11 +375,28 @@ Unsettled JetstreamPlan::Settle(NodeGroup& nodes) const {
   return AwaitLeaders(nodes, logins_, stored_.contents, patience_);
 }
 
+void JetstreamPlan::AwaitCopying(NodeGroup& nodes, size_t start, analysis::Findings& findings) {
+  constexpr std::chrono::milliseconds kBriefMax(500);
+  constexpr std::chrono::milliseconds kUsualMax(10'000);
+  // A source whose request is lost in an election asks again after 30 seconds.
+  constexpr std::chrono::milliseconds kRetryMax(45'000);
+  const bool is_last = start == kStarts;
+  std::chrono::milliseconds limit = is_last && !silent_sources_.empty() ? kRetryMax : kUsualMax;
+  // Before 2.10, a source with nothing to copy shows no sign of life for seconds.
+  if (!is_last && server_.starts_with("nats-server 2.9.")) limit = kBriefMax;
+  std::set<std::string> silent = AwaitSources(nodes, logins_, copying_, limit * patience_);
+  for (const std::string& stream : silent) {
+    if (is_last && silent_sources_.contains(stream))
+      findings.push_back(SilentSourceFinding(stream));
+  }
+  silent_sources_ = std::move(silent);
+}
+
 Result<Contents> JetstreamPlan::ReadNodes(NodeGroup& nodes,
                                           const std::set<std::string>& leaderless) const {
   const auto read = [&] {
-    return ReadServer({nodes.port(), logins_, patience_, planned_.setup.workers}, stored_.contents,
-                      leaderless, planned_.setup.progress);
+    return ReadServer({nodes.port(), logins_, copying_, patience_, planned_.setup.workers},
+                      stored_.contents, leaderless, planned_.setup.progress);
   };
   auto contents = read();
   const auto is_listed = [&] {
@@ -386,7 +409,8 @@ Result<Contents> JetstreamPlan::ReadNodes(NodeGroup& nodes,
   return contents;
 }
 
-Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> trial) {
+Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> trial,
+                                  size_t start) {
   Seen seen;
   seen.refusal = refused_config_;
   if (!seen.refusal.empty()) return seen;
@@ -394,6 +418,7 @@ Result<Seen> JetstreamPlan::Start(const Folders& copies, std::optional<size_t> t
   ATREST_ASSIGN(NodeGroup nodes, StartNodes(copies, trial));
   const Unsettled unsettled = Settle(nodes);
   seen.findings = unsettled.lagging;
+  AwaitCopying(nodes, start, seen.findings);
   seen.refusal = nodes.Refusal();
   if (!seen.refusal.empty()) return seen;
   auto contents = ReadNodes(nodes, unsettled.leaderless);
@@ -424,89 +449,85 @@ Status JetstreamPlan::AddReplicas(const Folders& copies, const Contents& served,
   return {};
 }
 
-Result<Use> JetstreamPlan::TryUse(const Folders& copies, const std::vector<std::string>& absent) {
-  Use use;
-  if (joins_cluster()) return use;
+Result<bool> JetstreamPlan::Serve(const Folders& copies,
+                                  const std::function<Status(NodeGroup&)>& clients, Use& use) {
   ATREST_ASSIGN(NodeGroup nodes, StartNodes(copies, std::nullopt));
   Settle(nodes);
   if (!nodes.Refusal().empty()) {
-    use.findings.push_back(LateRefusalFinding(nodes.Refusal()));
-    return use;
+    use.Fail(LateRefusalFinding(nodes.Refusal()));
+    return false;
   }
-  JetstreamUse clients(nodes.port(), copies, logins_, patience_);
-  Status used;
-  // A new leader places no stream before it has heard of all nodes.
-  nodes.Await(kPlacementMax * patience_, [&] {
-    used = clients.Publish();
-    return !is_cluster() || clients.has_published();
-  });
-  if (used.ok() && !is_cluster()) used = clients.PublishToStreams(stored_.contents);
-  if (used.ok()) used = clients.Create(absent);
-  if (!used.ok() && used.code() != Code::kTimeout && !nodes.Refusal(kEndMax).empty()) {
-    use.findings.push_back(CrashInUseFinding(nodes.Refusal()));
-    return use;
+  const Status used = clients(nodes);
+  const bool is_silent = used.code() == Code::kTimeout;
+  if (!nodes.Refusal(used.ok() || is_silent ? NodeGroup::Duration(0) : kEndMax).empty()) {
+    use.Fail(CrashInUseFinding(nodes.Refusal()));
+    return false;
   }
-  if (used.code() == Code::kTimeout) {
-    use.findings.push_back(UnansweredFinding());
-  } else if (absent.empty() || !is_cluster()) {
-    // A cluster that has lost streams may fail requests in any way.
-    ATREST_TRY(used);
-  }
+  // A cluster that has lost streams may fail requests in any way.
+  if (!is_silent && !is_cluster()) ATREST_TRY(used);
+  if (!used.ok()) use.Fail(UnansweredFinding());
   ATREST_TRY(nodes.Stop().status());
-  if (!clients.has_published())
-    use.notes.emplace_back(
-        "The server refused to create a test stream, so atrest could not check whether new "
-        "messages are encrypted.");
+  return used.ok();
+}
+
+Result<Use> JetstreamPlan::TryUse(const Folders& copies, const std::vector<std::string>& absent,
+                                  const Copier& copy) {
+  Use use;
+  if (joins_cluster()) return use;
+  const ProbeSetup setup{stored_.contents, absent, copying_, logins_, is_cluster(), patience_};
+  StreamProbes probes(setup, use);
+  JetstreamUse clients(copies, logins_, patience_);
+  const auto publish = [&](NodeGroup& nodes) {
+    Status used;
+    // A new leader places no stream before it has heard of all nodes.
+    nodes.Await(kPlacementMax * patience_, [&] {
+      used = clients.Publish(nodes.port());
+      return !is_cluster() || clients.has_published();
+    });
+    if (used.ok()) used = probes.Publish(nodes.port());
+    // Each start of a cluster takes seconds, so it gets no further one.
+    if (used.ok() && is_cluster()) used = probes.LetConsumersReceive(nodes.port());
+    return used.ok() ? clients.Create(nodes.port(), absent) : used;
+  };
+  ATREST_ASSIGN(bool has_served, Serve(copies, publish, use));
   use.destroyed = clients.Destroyed();
-  const Result<bool> is_clear = clients.IsInClear();
-  if (!is_clear.ok()) {
-    use.findings.push_back(PlaintextUnknownFinding(is_clear.status().message()));
-  } else if (is_clear.value() && (HasAnyKey() || stored_.key_files > 0)) {
-    use.in_clear.push_back("every message that is published after the change");
-  } else if (is_clear.value()) {
-    use.notes.push_back("The store is not encrypted, either before or after the change.");
+  if (!audit_) ReportMissingKey(stored_.key_files > 0, use);
+  if (!has_served) return use;
+  // The next start would discard plaintext that was written into an encrypted block.
+  if (audit_) audit_->AuditAfterUse(copies);
+  const auto check = [&](NodeGroup& nodes) {
+    const Status checked = probes.CheckAfterRestart(nodes.port());
+    return checked.ok() ? probes.LetConsumersReceive(nodes.port()) : checked;
+  };
+  if (!is_cluster() && absent.size() < stored_.contents.size()) {
+    ATREST_ASSIGN(has_served, Serve(copies, check, use));
   }
-  ATREST_TRY(SeeClear(copies, absent, use));
-  if (clients.has_published_to_streams()) {
-    ATREST_ASSIGN(const analysis::Findings later, RestartAfterUse(copies, clients));
-    use.findings.insert(use.findings.end(), later.begin(), later.end());
+  if (has_served && absent.empty()) ATREST_TRY(TryUnreadCopy(copy, setup, use));
+  if (!audit_) return use;
+  audit_->Report(stored_.key_files > 0, clients.has_published(), use);
+  if (audit_->had_plaintext_messages())
+    use.reseal_options = ResealOptionsFor(configs_.front().planned.encryption);
+  if (!clients.has_published()) {
+    use.notes.emplace_back(
+        "The server refused a test stream, so atrest could not check whether new streams are "
+        "encrypted.");
   }
   return use;
 }
 
-Result<analysis::Findings> JetstreamPlan::RestartAfterUse(const Folders& copies,
-                                                          const JetstreamUse& clients) {
-  ATREST_ASSIGN(NodeGroup nodes, StartNodes(copies, std::nullopt));
-  if (nodes.Refusal().empty()) return clients.CheckAfterRestart(nodes.port());
-  return analysis::Findings{LateRefusalFinding(nodes.Refusal())};
-}
-
-Status JetstreamPlan::SeeClear(const Folders& copies, const std::vector<std::string>& absent,
-                               Use& use) const {
-  if (!HasAnyKey()) return Status();
-  ATREST_ASSIGN(const JetstreamStored now, ReadJetstream(copies, keys_, planned_.setup.workers));
-  for (const auto& [name, stream] : now.contents) {
-    const auto before = stored_.contents.find(name);
-    if (stream.unread == 0 || (before != stored_.contents.end() && before->second.unread > 0))
-      continue;
-    use.findings.push_back(PlaintextUnknownFinding(stream.unread_why));
-    break;
-  }
-  for (const auto& [where, what] : now.in_clear) {
-    if (where.find(kOwnStream) != std::string::npos) continue;
-    const std::string text = where + ": " + what;
-    if (stored_.in_clear.contains(where)) {
-      use.notes.push_back("Still in plaintext, as before the change: " + text + ".");
-    } else {
-      use.in_clear.push_back(text);
-    }
-  }
-  for (const std::string& stream : now.clear_streams) {
-    const bool is_known = stored_.contents.contains(stream);
-    if (is_known && std::ranges::find(absent, stream) == absent.end())
-      use.in_clear.push_back(stream + ": all its messages");
-  }
-  return Status();
+// Reading hides defects: some releases encrypt an old block only when they load it, and some lose
+// only a message that is published before their first clean stop.
+Status JetstreamPlan::TryUnreadCopy(const Copier& copy, const ProbeSetup& setup, Use& use) {
+  const bool may_keep_plaintext = audit_ && audit_->had_plaintext_messages();
+  if (is_cluster() && !may_keep_plaintext) return {};
+  ATREST_ASSIGN(const Folders copies, copy());
+  StreamProbes probes(setup, use);
+  const auto publish = [&](NodeGroup& nodes) { return probes.Publish(nodes.port()); };
+  const auto check = [&](NodeGroup& nodes) { return probes.CheckAfterRestart(nodes.port()); };
+  ATREST_ASSIGN(const bool has_served, Serve(copies, publish, use));
+  if (has_served) ATREST_TRY(Serve(copies, check, use).status());
+  if (may_keep_plaintext) audit_->AuditAfterUse(copies);
+  return {};
 }
 
 }  // namespace atrest::rehearse

@@ -4,6 +4,7 @@
 // Errors and threads: as plan.h.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -13,10 +14,12 @@
 #include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/server_process.h"
 #include "harness/drivers/server/target_file.h"
+#include "harness/tools/rehearse/copy_audit.h"
 #include "harness/tools/rehearse/jetstream/cluster.h"
 #include "harness/tools/rehearse/jetstream/config.h"
 #include "harness/tools/rehearse/jetstream/contents.h"
-#include "harness/tools/rehearse/jetstream/use.h"
+#include "harness/tools/rehearse/jetstream/probes.h"
+#include "harness/tools/rehearse/jetstream/sources.h"
 #include "harness/tools/rehearse/node_group.h"
 #include "harness/tools/rehearse/plan.h"
 
@@ -43,10 +46,11 @@ class JetstreamPlan : public Plan {
   bool CanBeStarted() const override {
     return renamed_.empty() && (is_complete_ || !refused_config_.empty());
   }
-  Result<Seen> Start(const Folders& copies, std::optional<size_t> trial) override;
+  Result<Seen> Start(const Folders& copies, std::optional<size_t> trial, size_t start) override;
   std::vector<Trial> Trials() const override;
   Evidence Look() const override;
-  Result<Use> TryUse(const Folders& copies, const std::vector<std::string>& absent) override;
+  Result<Use> TryUse(const Folders& copies, const std::vector<std::string>& absent,
+                     const Copier& copy) override;
 
  private:
   explicit JetstreamPlan(Planned planned) : planned_(std::move(planned)) {}
@@ -65,14 +69,17 @@ class JetstreamPlan : public Plan {
   Status Analyze(const Folders& copies);
   void FindTrials();
   Result<Contents> ReadNodes(NodeGroup& nodes, const std::set<std::string>& leaderless) const;
-  // Restarts a single server after CLIENTS have published to its streams.
-  Result<analysis::Findings> RestartAfterUse(const Folders& copies, const JetstreamUse& clients);
   Result<NodeGroup> StartNodes(const Folders& copies, std::optional<size_t> trial);
   Unsettled Settle(NodeGroup& nodes) const;
+  void AwaitCopying(NodeGroup& nodes, size_t start, analysis::Findings& findings);
   // What clients would get if each node led: SERVED, with the messages that its files have.
   Status AddReplicas(const Folders& copies, const Contents& served, Seen& seen) const;
-  // What is in clear in COPIES that was not before, or ought not to be.
-  Status SeeClear(const Folders& copies, const std::vector<std::string>& absent, Use& use) const;
+  // Starts the server as planned, lets CLIENTS use it, and ends it. Returns false, and adds a
+  // finding to USE, if it has not served them.
+  Result<bool> Serve(const Folders& copies, const std::function<Status(NodeGroup&)>& clients,
+                     Use& use);
+  // Publishes at the very first start on a new copy, and restarts the server, without reading.
+  Status TryUnreadCopy(const Copier& copy, const ProbeSetup& setup, Use& use);
 
   const Planned planned_;
   std::string server_;
@@ -86,6 +93,9 @@ class JetstreamPlan : public Plan {
   analysis::Findings findings_;
   stores::NamedKeys keys_;  // the planned ones, and those given
   JetstreamStored stored_;
+  CopyingStreams copying_;
+  std::set<std::string> silent_sources_;   // Those that did not resume at the previous start.
+  std::optional<CopyAudit> audit_;         // It is empty if no key is planned.
   std::vector<EncryptionConfig> present_;  // of each node's store, as far as the keys tell
   Logins logins_;
   int patience_ = 1;

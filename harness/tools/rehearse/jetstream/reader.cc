@@ -8,6 +8,7 @@
 #include <mutex>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -64,6 +65,10 @@ struct ServerReading {
   std::atomic<uint64_t> done = 0;
   std::atomic<bool> is_silent = false;  // A request has timed out, so no further one is made.
   std::mutex progress_mutex = {};
+  std::mutex copying_mutex = {};  // It guards the next two members.
+  std::set<std::string> queues = {};
+  // The first and last sequences that some stream has newly copied, by the name of their origin.
+  std::multimap<std::string, std::pair<uint64_t, uint64_t>> copied = {};
 
   void ShowProgress() {
     const std::lock_guard lock(progress_mutex);
@@ -73,14 +78,18 @@ struct ServerReading {
 
 class StreamReader {
  public:
-  StreamReader(ServerReading& reading, Connection& api, std::string name, const Stream& stored,
-               Stream& seen, const std::shared_ptr<Spool>& spool)
+  StreamReader(ServerReading& reading, Connection& api, const std::string& qualified,
+               const Stream& stored, Stream& seen, const std::shared_ptr<Spool>& spool)
       : reading_(reading),
         api_(api),
-        name_(std::move(name)),
+        qualified_(qualified),
+        name_(qualified.substr(qualified.find('/') + 1)),
         stored_(stored),
         seen_(seen),
-        messages_(spool) {}
+        messages_(spool) {
+    const auto found = reading.server.copying.find(qualified);
+    if (found != reading.server.copying.end()) before_ = now_ = found->second;
+  }
 
   // DELIVERIES is opened with LOGIN when it is first needed.
   Status Read(std::optional<BulkClient>& deliveries, const Login& login) {
@@ -103,6 +112,7 @@ class StreamReader {
     ATREST_TRY(GetMissing());
     ATREST_TRY(GetOthers());
     seen_.messages = Collected();
+    ShareCopied();
     return ReadConsumers();
   }
 
@@ -135,6 +145,28 @@ class StreamReader {
     const ByteView headers = AsBytes(served.header);
     if (nats::HeaderValue(headers, "Nats-Schedule-Next") == "purge")
       additions.fired_schedules.insert(SubjectDigest(nats::HeaderValue(headers, "Nats-Scheduler")));
+    if (served.sequence > now_.last.sequence) NoteCopy(served);
+  }
+
+  void NoteCopy(const ServedMessage& served) {
+    stores::FoundMessage message;
+    message.sequence = served.sequence;
+    message.header = AsBytes(served.header);
+    for (stores::jetstream::Origin& origin : now_.origins) {
+      const uint64_t there = origin.SequenceOf(message);
+      if (there > 0 && there <= origin.position) seen_.additions.repeated.insert(served.sequence);
+      origin.position = std::max(origin.position, there);
+    }
+  }
+
+  // A queue removes the messages that another stream copies from it.
+  void ShareCopied() {
+    const std::lock_guard lock(reading_.copying_mutex);
+    if (settings_.retention() != nats::Retention::kLimits) reading_.queues.insert(qualified_);
+    for (size_t i = 0; i < now_.origins.size(); ++i) {
+      reading_.copied.emplace(NameOfOrigin(qualified_, now_.origins[i]),
+                              std::pair(before_.origins[i].position + 1, now_.origins[i].position));
+    }
   }
 
   // Returns the messages that have arrived so far.
@@ -234,6 +266,7 @@ class StreamReader {
 
   ServerReading& reading_;
   Connection& api_;
+  const std::string qualified_;
   const std::string name_;
   const Stream& stored_;
   Stream& seen_;
@@ -244,10 +277,12 @@ class StreamReader {
   std::vector<std::string> requests_;
   size_t at_once_ = 10;
   size_t largest_answer_ = 1;
+  CopyingStream before_;  // As in the files.
+  CopyingStream now_;     // With the messages that have arrived.
 };
 
 struct StreamToRead {
-  std::string name;  // Within its account.
+  std::string name;  // With its account.
   const Stream& stored;
   Stream& seen;
 };
@@ -304,7 +339,7 @@ Status ReadAccount(ServerReading& reading, const std::string& account,
     const auto stored = streams.find(name.is_string() ? name.get<std::string>() : "");
     if (stored == streams.end()) continue;  // A server makes some streams for itself.
     const auto [stream, is_new] = seen.try_emplace(StreamName(account, stored->first));
-    if (is_new) listed.push_back({stored->first, *stored->second, stream->second});
+    if (is_new) listed.push_back({stream->first, *stored->second, stream->second});
   }
   stores::Workers readers = reading.server.workers;
   // A reader mostly waits for the server, so there are more readers than processors.
@@ -333,6 +368,9 @@ Result<Contents> ReadServer(const JetstreamServer& server, const Contents& store
   Contents seen;
   for (const auto& [account, streams] : accounts)
     ATREST_TRY(ReadAccount(reading, account, streams, seen));
+  for (const auto& [origin, sequences] : reading.copied) {
+    if (reading.queues.contains(origin)) seen[origin].additions.taken.push_back(sequences);
+  }
   progress(reading.all, reading.all, kReadUnit);
   return seen;
 }

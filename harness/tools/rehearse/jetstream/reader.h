@@ -10,6 +10,7 @@
 #include <string>
 
 #include "harness/tools/rehearse/jetstream/config.h"
+#include "harness/tools/rehearse/jetstream/sources.h"
 #include "harness/tools/rehearse/plan.h"
 #include "reference/base/status.h"
 
@@ -18,6 +19,7 @@ namespace atrest::rehearse {
 struct JetstreamServer {
   uint16_t port = 0;  // On the loopback interface.
   const Logins& logins;
+  const CopyingStreams& copying;
   int patience = 1;  // A factor on how long its answers are waited for.
   stores::Workers workers = {};
 };

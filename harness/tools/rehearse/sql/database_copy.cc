@@ -13,7 +13,6 @@
 #include "harness/stores/sql/database_rows.h"
 #include "harness/stores/sql/schema.h"
 #include "harness/stores/sql/store.h"
-#include "harness/tools/rehearse/canary.h"
 #include "reference/base/assign.h"
 
 namespace atrest::rehearse {
@@ -102,12 +101,12 @@ Status LoadSmallTables(const stores::sql::Tables& tables, RowLoader& loader) {
   return Status();
 }
 
+}  // namespace
+
 Result<std::unique_ptr<stores::sql::Rows>> RowsOfCopy(const std::string& source) {
   ATREST_ASSIGN(auto parsed, stores::sql::ParseAnyDataSource(source));
   return stores::sql::OpenDatabase(std::move(parsed));
 }
-
-}  // namespace
 
 DatabaseCopy::DatabaseCopy(stores::sql::Rows& rows, Progress progress)
     : rows_(rows), progress_(std::move(progress)) {}
@@ -166,19 +165,6 @@ Result<std::unique_ptr<stores::Store>> OpenDatabaseCopy(const std::string& sourc
                                                         const stores::OpenOptions& options) {
   ATREST_ASSIGN(auto rows, RowsOfCopy(source));
   return stores::OpenSqlStore(std::move(rows), options);
-}
-
-Result<bool> HasCanaryRow(const std::string& source, const std::string& channel) {
-  ATREST_ASSIGN(const auto rows, RowsOfCopy(source));
-  bool is_found = false;
-  for (const stores::sql::ChannelRow& it : rows->tables().channels) {
-    if (it.name != channel) continue;
-    ATREST_TRY(rows->ReadMessages(it.id, 0, [&](const stores::sql::MessageRow& row) {
-      is_found |= AsText(row.data.value_or(ByteView())).find(kCanary) != std::string_view::npos;
-      return Status();
-    }));
-  }
-  return is_found;
 }
 
 }  // namespace atrest::rehearse

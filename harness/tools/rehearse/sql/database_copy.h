@@ -40,7 +40,6 @@ void ForgetDatabaseEnvironment();
 Result<std::unique_ptr<stores::Store>> OpenDatabaseCopy(const std::string& source,
                                                         const stores::OpenOptions& options);
 
-// Whether a row of CHANNEL holds the canary (canary.h) in plaintext.
-Result<bool> HasCanaryRow(const std::string& source, const std::string& channel);
+Result<std::unique_ptr<stores::sql::Rows>> RowsOfCopy(const std::string& source);
 
 }  // namespace atrest::rehearse

@@ -3,19 +3,15 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
-#include <variant>
 
 #include "harness/drivers/client/connection.h"
-#include "harness/drivers/stan/wire_clients.h"
 #include "harness/tools/analysis/jetstream/config/config_text.h"
 #include "harness/tools/analysis/stan/access/access.h"
-#include "harness/tools/rehearse/canary.h"
 #include "harness/tools/rehearse/last_words.h"
 #include "harness/tools/rehearse/plan_findings.h"
-#include "harness/tools/rehearse/sql/database_copy.h"
 #include "harness/tools/rehearse/stan/durables.h"
 #include "harness/tools/rehearse/stan/findings.h"
-#include "harness/tools/rehearse/stan/reader.h"
+#include "harness/tools/rehearse/stan/probes.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -26,7 +22,6 @@ constexpr std::chrono::milliseconds kEndMax(2'000);
 constexpr uint64_t kRowsOfPatience = 200'000;
 constexpr char kOwnKey[] = "the planned key";
 constexpr char kWithPlannedKey[] = "--new-key-file PLANNED-KEY-FILE";
-constexpr char kOwnChannel[] = "atrest.rehearsal";
 
 driver::TargetFile StanTarget(const std::string& program) {
   driver::TargetFile target;
@@ -124,6 +119,7 @@ Result<Contents> StanPlan::Read(const Folders& copies) {
                       std::back_inserter(findings_));
   }
   CheckAccess(copies);
+  if (HasAnyKey()) audit_.emplace(copies, keys_, planned_.setup.workers);
   FindTrials();
   return stored_.contents;
 }
@@ -298,7 +294,7 @@ Result<Contents> StanPlan::ReadNode(Running& running, size_t node) const {
   return served;
 }
 
-Result<Seen> StanPlan::Start(const Folders& copies, std::optional<size_t> trial) {
+Result<Seen> StanPlan::Start(const Folders& copies, std::optional<size_t> trial, size_t /*start*/) {
   Seen seen;
   ATREST_ASSIGN(Running running, StartNodes(copies, trial ? variants_[*trial] : AsPlanned()));
   for (size_t i = 0; i < configs_.size() && running.nodes.Refusal().empty(); ++i) {
@@ -323,12 +319,12 @@ Result<Seen> StanPlan::Start(const Folders& copies, std::optional<size_t> trial)
   return seen;
 }
 
-Result<Use> StanPlan::TryUse(const Folders& copies, const std::vector<std::string>&) {
-  Use use;
+Result<bool> StanPlan::Serve(const Folders& copies,
+                             const std::function<Status(const StanServer&)>& clients, Use& use) {
   ATREST_ASSIGN(Running running, StartNodes(copies, AsPlanned()));
   if (!running.nodes.Refusal().empty()) {
-    use.findings.push_back(LateRefusalFinding(running.nodes.Refusal()));
-    return use;
+    use.Fail(LateRefusalFinding(running.nodes.Refusal()));
+    return false;
   }
   // The leader has stored a message before it is acked: so let one lead that has no key.
   const auto keyless =
@@ -336,40 +332,33 @@ Result<Use> StanPlan::TryUse(const Folders& copies, const std::vector<std::strin
   const size_t leader =
       keyless == configs_.end() ? 0 : static_cast<size_t>(keyless - configs_.begin());
   if (cluster_) ATREST_TRY(cluster_->Elect(running.nodes, leader, running.port(), patience_));
-  driver::WireClients clients(patience_);
-  clients.Meet({configs_.front().cluster_id, {running.port()}}, nullptr);
-  scenario::Publish publish;
-  publish.channel = kOwnChannel;
-  publish.payloads = {kCanary};
-  const driver::WireClients::Answer answer = clients.Publish(publish);
-  ATREST_TRY(answer.trouble);
-  clients.DisconnectOwn();
-  clients.Forget();
+  const Status used = clients({running.port(), configs_.front().cluster_id, patience_});
+  if (used.code() == Code::kTimeout) {
+    use.Fail(UnansweredFinding());
+  } else if (!used.ok() && !running.nodes.Refusal(kEndMax).empty()) {
+    use.Fail(CrashInUseFinding(running.nodes.Refusal()));
+  } else {
+    ATREST_TRY(used);
+  }
   ATREST_TRY(running.nodes.Stop().status());
-  const auto* published = std::get_if<verdict::Published>(&answer.outcome);
-  const bool is_stored = published != nullptr && published->acked > 0;
-  // If the server takes no further channel, the configuration has to tell.
-  bool is_clear = !configs_[leader].key;
-  if (is_stored && planned_.sql) {
-    ATREST_ASSIGN(is_clear, HasCanaryRow(copies[leader], kOwnChannel));
-  } else if (is_stored) {
-    const Result<bool> found = HasCanary(copies[leader] + "/" + kOwnChannel);
-    if (!found.ok()) use.findings.push_back(PlaintextUnknownFinding(found.status().message()));
-    is_clear = found.ok() && found.value();
-  }
-  if (is_clear && stored_.sealed > 0) {
-    use.in_clear.push_back("every message that is published after the change");
-  } else if (is_clear) {
-    use.notes.push_back("The store is not encrypted, either before or after the change.");
-  } else if (stored_.in_clear > 0) {
-    const std::string what = std::to_string(stored_.in_clear) +
-                             " of the existing messages (the server encrypts only new ones)";
-    if (stored_.sealed > 0) {
-      use.notes.push_back("Still in plaintext, as before the change: " + what + ".");
-    } else {
-      use.in_clear.push_back(what);
-    }
-  }
+  return used.ok();
+}
+
+Result<Use> StanPlan::TryUse(const Folders& copies, const std::vector<std::string>&,
+                             const Copier&) {
+  Use use;
+  ChannelProbes probes(stored_.contents, configs_.front().limits, use);
+  const auto publish = [&](const StanServer& server) { return probes.Publish(server); };
+  ATREST_ASSIGN(const bool has_served, Serve(copies, publish, use));
+  if (!audit_) ReportMissingKey(stored_.sealed > 0, use);
+  if (!has_served) return use;
+  // A cluster would restore a lost probe from its Raft log, and each of its starts takes seconds.
+  const auto check = [&](const StanServer& server) { return probes.CheckAfterRestart(server); };
+  if (!cluster_) ATREST_TRY(Serve(copies, check, use).status());
+  if (!audit_) return use;
+  audit_->AuditAfterUse(copies);
+  audit_->Report(stored_.sealed > 0, probes.has_own_channel(), use);
+  if (audit_->had_plaintext_messages()) use.reseal_options = kWithPlannedKey;
   return use;
 }
 

@@ -4,6 +4,7 @@
 // Errors and threads: as plan.h.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -16,10 +17,12 @@
 #include "harness/drivers/server/target_file.h"
 #include "harness/stores/stan/contents.h"
 #include "harness/tools/common/dry_run/forecast.h"
+#include "harness/tools/rehearse/copy_audit.h"
 #include "harness/tools/rehearse/plan.h"
 #include "harness/tools/rehearse/stan/cluster.h"
 #include "harness/tools/rehearse/stan/config.h"
 #include "harness/tools/rehearse/stan/contents.h"
+#include "harness/tools/rehearse/stan/reader.h"
 
 namespace atrest::rehearse {
 
@@ -45,10 +48,11 @@ class StanPlan : public Plan {
   std::string server() const override { return server_; }
   std::vector<std::string> Notes() const override;
   analysis::Findings Findings() const override { return findings_; }
-  Result<Seen> Start(const Folders& copies, std::optional<size_t> trial) override;
+  Result<Seen> Start(const Folders& copies, std::optional<size_t> trial, size_t start) override;
   std::vector<Trial> Trials() const override { return trials_; }
   Evidence Look() const override;
-  Result<Use> TryUse(const Folders& copies, const std::vector<std::string>& absent) override;
+  Result<Use> TryUse(const Folders& copies, const std::vector<std::string>& absent,
+                     const Copier& copy) override;
 
  private:
   // A start with other settings than the planned ones.
@@ -79,6 +83,10 @@ class StanPlan : public Plan {
                                                       std::vector<std::string> arguments);
   // What clients get where this node serves them.
   Result<Contents> ReadNode(Running& running, size_t node) const;
+  // Starts the server as planned, lets CLIENTS use it, and ends it. Returns false, and adds a
+  // finding to USE, if it has not served them.
+  Result<bool> Serve(const Folders& copies, const std::function<Status(const StanServer&)>& clients,
+                     Use& use);
 
   const Planned planned_;
   std::string server_;
@@ -89,6 +97,7 @@ class StanPlan : public Plan {
   driver::TargetFile target_;
   stores::NamedKeys keys_;  // the planned one, and those given
   StanStored stored_;
+  std::optional<CopyAudit> audit_;  // It is empty if no key is planned.
   analysis::Findings findings_;
   std::set<std::string> access_notes_;
   Status durables_read_;           // of a cluster

@@ -159,6 +159,24 @@ Result<uint64_t> StanSession::Subscribe(const std::string& channel, uint64_t seq
   return Open({channel, std::move(visit)}, std::move(request));
 }
 
+Result<uint64_t> StanSession::SubscribeAtLast(const std::string& channel, Visitor visit) {
+  Bytes request;
+  AppendVarintField(request, kInFlight, 1);
+  AppendVarintField(request, kStart, kAtLast);
+  return Open({channel, std::move(visit)}, std::move(request));
+}
+
+Status StanSession::Publish(const std::string& channel, std::string_view payload) {
+  constexpr unsigned kData = 5;
+  Bytes message;
+  AppendText(message, 1, kClientId);
+  AppendText(message, 2, "rehearsal-" + std::to_string(++publishes_));
+  AppendText(message, 3, channel);
+  if (!payload.empty()) AppendText(message, kData, payload);
+  ATREST_ASSIGN(const Bytes ack, Request(subjects_.publish + "." + channel, message));
+  return DecodeAnswer(ack, kPublishedSlots).status();
+}
+
 Status StanSession::Close(uint64_t subscription) {
   const Subscription closed = std::move(subscriptions_.extract(subscription).mapped());
   nats_.Unsubscribe(subscription);
@@ -174,18 +192,10 @@ Status StanSession::Close(uint64_t subscription) {
 // own, and the closing of that subscription, prove that everything before them is done.
 Status StanSession::Barrier() {
   const std::string channel = driver::WireClients::kBarrierChannel;
-  Bytes message;
-  AppendText(message, 1, kClientId);
-  AppendText(message, 2, "barrier-" + std::to_string(inboxes_));
-  AppendText(message, 3, channel);
-  ATREST_ASSIGN(const Bytes ack, Request(subjects_.publish + "." + channel, message));
-  ATREST_TRY(DecodeAnswer(ack, kPublishedSlots).status());
+  ATREST_TRY(Publish(channel, ""));
   const auto has_arrived = std::make_shared<bool>(false);
-  Bytes request;
-  AppendVarintField(request, kInFlight, 1);
-  AppendVarintField(request, kStart, kAtLast);
   const auto note = [has_arrived](uint64_t, std::string_view) { *has_arrived = true; };
-  ATREST_ASSIGN(const uint64_t id, Open({channel, note}, std::move(request)));
+  ATREST_ASSIGN(const uint64_t id, SubscribeAtLast(channel, note));
   ATREST_TRY(Await([&] { return *has_arrived; }));
   return Close(id);
 }

@@ -31,6 +31,10 @@ class StanSession {
   // Starts at SEQUENCE, or at the first message if it is 0. Returns the ID of the subscription.
   Result<uint64_t> Subscribe(const std::string& channel, uint64_t sequence, uint64_t in_flight,
                              Visitor visit);
+  // Starts at the last message of CHANNEL.
+  Result<uint64_t> SubscribeAtLast(const std::string& channel, Visitor visit);
+  // Waits for the acknowledgement.
+  Status Publish(const std::string& channel, std::string_view payload);
   Status Close(uint64_t subscription);
   // Receives messages until the server has provably nothing more to deliver. EXPECTS_MORE only
   // decides how soon that proof is attempted.
@@ -70,6 +74,7 @@ class StanSession {
   std::optional<Bytes> answer_;
   std::map<uint64_t, Subscription> subscriptions_;
   uint64_t inboxes_ = 0;
+  uint64_t publishes_ = 0;
   uint64_t deliveries_ = 0;
 };
 
