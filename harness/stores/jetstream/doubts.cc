@@ -8,6 +8,10 @@ bool IsProven(Doubt doubt) {
   return doubt == Doubt::kRemoved || doubt == Doubt::kRemovedInOtherCopy;
 }
 
+bool IsWeak(Doubt doubt) {
+  return doubt == Doubt::kPossiblyEvicted || doubt == Doubt::kPossiblyAcknowledged;
+}
+
 const char* Explain(Doubt doubt) {
   switch (doubt) {
     case Doubt::kDiverged:
@@ -26,6 +30,11 @@ const char* Explain(Doubt doubt) {
       return "another message has the same sequence, or its sequence is out of order";
     case Doubt::kOtherStream:
       return "it belongs to an earlier stream of the same name";
+    case Doubt::kAcknowledged:
+      return "its consumers have acknowledged it, but a server brings it back at its start";
+    case Doubt::kPossiblyAcknowledged:
+      return "its consumers are past it, so they have acknowledged it, skipped it or given up on "
+             "it";
   }
   return "";
 }

@@ -24,6 +24,9 @@ enum class Doubt : uint8_t {
   // A stream cannot hold these beside its other messages.
   kOtherVersion,
   kOtherStream,
+  // The consumers of a queue are done with it, but no tombstone or index shows its removal.
+  kAcknowledged,
+  kPossiblyAcknowledged,  // A consumer may instead have skipped it, or given up on it.
 };
 
 // No set is empty.
@@ -31,6 +34,8 @@ using Doubts = std::map<Doubt, Sequences>;
 
 // Whether the files prove that the message was removed.
 bool IsProven(Doubt doubt);
+// Whether the message may just as well belong to the stream, so that no tool sets it aside.
+bool IsWeak(Doubt doubt);
 // A clause about the message, which it calls "it".
 const char* Explain(Doubt doubt);
 

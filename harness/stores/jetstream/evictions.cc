@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <optional>
 #include <vector>
 
 namespace atrest::stores::jetstream {
@@ -15,6 +14,7 @@ struct EvictingLimits {
   uint64_t per_subject = 0;
 
   bool has_totals() const { return messages > 0 || bytes > 0; }
+  friend bool operator==(const EvictingLimits&, const EvictingLimits&) = default;
 };
 
 EvictingLimits EvictingLimitsOf(const StreamRules& rules) {
@@ -24,12 +24,23 @@ EvictingLimits EvictingLimitsOf(const StreamRules& rules) {
 
 bool Exceeds(uint64_t amount, uint64_t limit) { return limit > 0 && amount > limit; }
 
-// Whether the index was written under a higher limit, which was lowered at an unknown time.
-bool PredatesLimits(const StreamFiles& files, const EvictingLimits& limits) {
-  if (!files.is_index_intact) return false;
+// An index that exceeds LIMITS was written under higher ones. Returns the least that they were.
+EvictingLimits LimitsOfIndex(const StreamFiles& files, const EvictingLimits& limits) {
+  if (!files.is_index_intact) return limits;
   const StreamIndex& index = *files.index;
-  return Exceeds(index.messages, limits.messages) || Exceeds(index.bytes, limits.bytes) ||
-         Exceeds(index.most_per_subject, limits.per_subject);
+  const auto raised = [](uint64_t limit, uint64_t amount) {
+    return Exceeds(amount, limit) ? amount : limit;
+  };
+  return {raised(limits.messages, index.messages), raised(limits.bytes, index.bytes),
+          raised(limits.per_subject, index.most_per_subject)};
+}
+
+// If the limits seem older than every message, their time cannot show when they were lowered. An
+// archive may have rounded it down.
+bool HasMessageBeforeLimits(const StreamScan& scan) {
+  return std::ranges::any_of(scan.blocks, [](const BlockScan& block) {
+    return !block.marks.empty() && !block.marks.front().is_newer_than_limits;
+  });
 }
 
 // The indexes already show what the messages up to this sequence have evicted.
@@ -39,40 +50,26 @@ uint64_t EndOfIndexes(const StreamFiles& files) {
   return end;
 }
 
-// A message up to this sequence may have had a tombstone in a block that is gone or damaged.
-uint64_t EndOfLostTombstones(const StreamFiles& files, const StreamScan& scan) {
-  const uint64_t indexed_block = files.is_index_intact ? files.index->last_block : 0;
-  uint64_t end = 0;
-  uint64_t last = 0;
-  uint64_t expected = 0;
-  for (const BlockScan& block : scan.blocks) {
-    if (block.number != expected && block.number > indexed_block) end = last;
-    last = std::max(last, block.last.sequence);
-    if (block.damage && block.number >= indexed_block) end = last;
-    expected = block.number + 1;
-  }
-  return end;
-}
-
 // Evicts a message only if the newer ones that the stream certainly held left no room for it.
 class Replay {
  public:
   Replay(const StreamFiles& files, const StreamScan& scan, const EvictingLimits& limits)
       : files_(files),
         scan_(scan),
-        limits_(limits),
+        earlier_limits_(LimitsOfIndex(files, limits)),
+        limits_(HasMessageBeforeLimits(scan) ? limits : earlier_limits_),
         indexed_up_to_(EndOfIndexes(files)),
-        uncertain_up_to_(EndOfLostTombstones(files, scan)) {}
+        uncertain_up_to_(EndOfLostTombstones(files, scan)),
+        were_limits_higher_(earlier_limits_ != limits) {}
 
-  // Returns nothing if a message was deleted after the limits would have evicted it.
-  std::optional<Evictions> Run() {
+  Evictions Run() {
     ChooseSubjects();
     for (const BlockScan& block : scan_.blocks) Collect(block);
     uint64_t position = 0;
     for (const BlockScan& block : scan_.blocks) {
       for (const Deletion& deletion : block.deletions) {
         StoreUpTo(std::max(position, deletion.after));
-        if (!Delete(deletion.sequence)) return std::nullopt;
+        Delete(deletion.sequence);
       }
       position = std::max(position, block.last.sequence);
     }
@@ -105,20 +102,28 @@ class Replay {
     uint32_t oldest = kNone;
     uint32_t newest = kNone;
     uint32_t held = 0;
+    uint64_t oldest_spared = UINT64_MAX;  // As oldest_spared_, for the limit per subject.
   };
 
   static bool IsEvicted(const Message& message) {
     return message.state == State::kEvicted || message.state == State::kReplaced;
   }
 
-  Evictions Sort() const {
+  // REQUIRES: MESSAGE is evicted.
+  uint64_t& OldestSpared(const Message& message) {
+    return message.state == State::kEvicted ? oldest_spared_
+                                            : subjects_[message.subject].oldest_spared;
+  }
+
+  Evictions Sort() {
     const bool is_queue = scan_.rules.retention != Retention::kLimits;
     Evictions evictions;
     for (const Message& message : messages_) {
       if (message.state == State::kRolledUp) evictions.rolled_up.Add(message.sequence);
-      if (!IsEvicted(message)) continue;
-      const bool had_limit = message.marks.is_newer_than_limits ||
-                             (scan_.rules.is_bucket && message.state == State::kReplaced);
+      if (!IsEvicted(message) || message.sequence > OldestSpared(message)) continue;
+      const bool had_limit =
+          !were_limits_higher_ && (message.marks.is_newer_than_limits ||
+                                   (scan_.rules.is_bucket && message.state == State::kReplaced));
       if (had_limit && !is_queue) {
         evictions.likely.Add(message.sequence);
       } else if (had_limit || !is_queue) {
@@ -229,15 +234,16 @@ class Replay {
   void Evict(const Message& newest) {
     const auto uncounted = [](const Message& it) { return it.state == State::kHeld ? 0U : 1U; };
     const auto always = [](const Message&) { return true; };
+    const EvictingLimits& limits = newest.marks.is_newer_than_limits ? limits_ : earlier_limits_;
     if (newest.subject != kNone) {
       Subject& subject = subjects_[newest.subject];
       RemoveOldestOf(subject, State::kReplaced, [&](const Message& it) {
-        return Exceeds(subject.held + uncounted(it), limits_.per_subject);
+        return Exceeds(subject.held + uncounted(it), limits.per_subject);
       });
     }
     RemoveOldest(State::kEvicted, [&](const Message& it) {
-      return Exceeds(held_ + uncounted(it), limits_.messages) ||
-             Exceeds(bytes_ + uint64_t{it.size} * uncounted(it), limits_.bytes);
+      return Exceeds(held_ + uncounted(it), limits.messages) ||
+             Exceeds(bytes_ + uint64_t{it.size} * uncounted(it), limits.bytes);
     });
     if (newest.marks.rolls_up_subject)
       RemoveOldestOf(subjects_[newest.subject], State::kRolledUp, always);
@@ -265,20 +271,26 @@ class Replay {
     return !IsPresent(message);
   }
 
-  // Returns false if the message counts as evicted, for a server deletes only what it still has.
-  bool Delete(uint64_t sequence) {
+  // A server deletes only what it still has, so no limit can have evicted that message.
+  void Delete(uint64_t sequence) {
     const auto found = std::ranges::lower_bound(messages_, sequence, {}, &Message::sequence);
-    if (found == messages_.end() || found->sequence != sequence) return true;
-    if (IsEvicted(*found)) return false;
+    if (found == messages_.end() || found->sequence != sequence) return;
+    if (IsEvicted(*found)) {
+      were_limits_higher_ = true;
+      OldestSpared(*found) = std::min(OldestSpared(*found), sequence);
+    }
     Change(*found, State::kDeleted);
-    return true;
   }
 
   const StreamFiles& files_;
   const StreamScan& scan_;
+  const EvictingLimits earlier_limits_;  // For the messages that may be older than limits_.
   const EvictingLimits limits_;
   const uint64_t indexed_up_to_;
   const uint64_t uncertain_up_to_;
+  bool were_limits_higher_;
+  // The limits of the whole stream have spared this message, and hence the newer ones.
+  uint64_t oldest_spared_ = UINT64_MAX;
   bool needs_all_ = false;  // Otherwise only the messages of the chosen subjects are followed.
   std::vector<uint64_t> hashes_;   // Of the chosen subjects, in ascending order.
   std::vector<Subject> subjects_;  // In the same order.
@@ -291,6 +303,20 @@ class Replay {
 
 }  // namespace
 
+uint64_t EndOfLostTombstones(const StreamFiles& files, const StreamScan& scan) {
+  const uint64_t indexed_block = files.is_index_intact ? files.index->last_block : 0;
+  uint64_t end = 0;
+  uint64_t last = 0;
+  uint64_t expected = 0;
+  for (const BlockScan& block : scan.blocks) {
+    if (block.number != expected && block.number > indexed_block) end = last;
+    last = std::max(last, block.last.sequence);
+    if (block.damage && block.number >= indexed_block) end = last;
+    expected = block.number + 1;
+  }
+  return end;
+}
+
 bool CanEvict(const StreamRules& rules) {
   const EvictingLimits limits = EvictingLimitsOf(rules);
   return limits.has_totals() || limits.per_subject > 0 || rules.allows_rollup;
@@ -301,13 +327,8 @@ Evictions FindEvictions(const StreamFiles& files, const StreamScan& scan) {
   const bool has_made_room = has_rollup || !scan.tombstones.empty();
   if (!CanEvict(scan.rules) || !has_made_room || scan.last.sequence <= EndOfIndexes(files))
     return {};
-  const EvictingLimits limits = EvictingLimitsOf(scan.rules);
-  Evictions evictions;
-  // If the files contradict the limits, these have changed, and only the rollups prove anything.
-  if (!PredatesLimits(files, limits))
-    evictions = Replay(files, scan, limits).Run().value_or(Evictions());
-  if (has_rollup)
-    evictions.rolled_up = Replay(files, scan, {}).Run().value_or(Evictions()).rolled_up;
+  Evictions evictions = Replay(files, scan, EvictingLimitsOf(scan.rules)).Run();
+  if (has_rollup) evictions.rolled_up = Replay(files, scan, {}).Run().rolled_up;
   evictions.likely = evictions.likely.With(evictions.rolled_up);
   evictions.possible = evictions.possible.Without(evictions.rolled_up);
   return evictions;

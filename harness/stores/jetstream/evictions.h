@@ -14,12 +14,16 @@ namespace atrest::stores::jetstream {
 // Whether RULES can evict a message, so that a scan must keep what FindEvictions needs.
 bool CanEvict(const StreamRules& rules);
 
+// A message up to this sequence may have had a tombstone in a block that is gone or damaged.
+uint64_t EndOfLostTombstones(const StreamFiles& files, const StreamScan& scan);
+
 // Replays the records that follow the indexes, once the blocks of SCAN are compared with these.
 // The result is empty if a server that applies the limits at its start finds every evicted message.
 //
 // An eviction by a limit is likely only if the stream had that limit already, as the time of its
 // configuration shows. Otherwise it is merely possible. The exception is the history of a bucket,
-// which can be lowered but is never absent.
+// which can be lowered but is never absent. If the files contradict the limits, these were higher
+// for some time, and every eviction is merely possible.
 //
 // A queue writes a tombstone for each acknowledgement, so it makes room all the time. Its messages
 // are therefore never likely to be evicted, and possibly only under a limit that it had already.

@@ -1,9 +1,12 @@
 #include "harness/stores/jetstream/recovery.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 
+#include "harness/nats/settings.h"
+#include "harness/stores/jetstream/evictions.h"
 #include "harness/stores/jetstream/message_fates.h"
 
 namespace atrest::stores::jetstream {
@@ -56,6 +59,30 @@ IndexUse UseOfIndex(const StreamFiles& files, const StreamScan& scan,
   return IsConsistent(index) ? IndexUse::kAccepted : IndexUse::kRejected;
 }
 
+// Whether a consumer can pass a message of a queue that stays in it. A start can make a consumer
+// forget that it gave up on one, but 2.9 leaves such a message pending.
+bool MaySkipMessages(const StreamFiles& files) {
+  return std::ranges::any_of(files.consumers, [&](const ConsumerFiles& consumer) {
+    const nats::ConsumerSettings settings(consumer.meta.json);
+    return settings.deliver_policy() != nats::DeliverPolicy::kAll ||
+           (settings.max_deliveries() > 0 && files.block_indexes.empty());
+  });
+}
+
+// 2.9 writes the table of subjects of a block when it stops, but its index only from time to time.
+// Returns the blocks whose table agrees with the index, so that the index lacks no removal.
+std::set<uint64_t> SettledBlocks(const StreamFiles& files) {
+  std::set<uint64_t> settled;
+  for (const auto& [number, index] : files.block_indexes) {
+    const auto table = files.side_files.find("msgs/" + std::to_string(number) + ".fss");
+    if (table == files.side_files.end()) continue;
+    uint64_t messages = 0;
+    for (const SideEntry& entry : table->second) messages += entry.messages;
+    if (messages == index.messages) settled.insert(number);
+  }
+  return settled;
+}
+
 // Follows the steps of a server's start, in their order.
 class Recoverer {
  public:
@@ -70,16 +97,17 @@ class Recoverer {
 
   Recovery Run() {
     Load();
+    FindFinished();
     ApplyLimitsAndAge();
     if (PurgesAtFirstSequence())
       fates_.RemoveIf(Removal::kFirstSequence, [](auto&) { return true; });
     if (release_ >= release::kMessageTtl)
       fates_.RemoveIf(Removal::kPastTtl,
                       [](const HeldMessage& it) { return it.marks().is_past_its_ttl; });
-    if (rules_.retention == Retention::kInterest) RemoveAcknowledged();
-    if (rules_.retention == Retention::kWorkQueue && start_.log != LogUse::kNone)
-      fates_.RemoveIf(Removal::kAcknowledged,
-                      [](const HeldMessage& it) { return it.marks().is_acknowledged; });
+    if (rules_.retention == Retention::kInterest || ChecksWorkQueue()) RemoveAcknowledged();
+    if (DeletesDeadLetters())
+      fates_.RemoveIf(Removal::kDeadLetter,
+                      [](const HeldMessage& it) { return it.marks().is_dead_letter(); });
     return Collect();
   }
 
@@ -152,8 +180,33 @@ class Recoverer {
     fates_.RemoveIf(Removal::kBehindDamage, is_cut);
   }
 
+  // A kill loses the record of an acknowledged message's removal if the server has dropped the
+  // block with its tombstone, or if 2.9 has not yet written the index. A replica learns of the
+  // removal again from the Raft log of the consumer.
+  void FindFinished() {
+    const bool is_index_current = files_.is_index_intact && !scan_.has_grown;
+    if (rules_.retention == Retention::kLimits || rules_.is_replica || is_index_current) return;
+    const bool may_skip = MaySkipMessages(files_);
+    const std::set<uint64_t> settled = SettledBlocks(files_);
+    const uint64_t end_of_lost = EndOfLostTombstones(files_, scan_);
+    fates_.ForEach([&](const HeldMessage& it, std::optional<Removal> removal) {
+      if (removal || !it.marks().is_acknowledged || WasRemoved(it)) return;
+      const auto own = files_.block_indexes.find(it.block.number);
+      const bool is_record_lost = own != files_.block_indexes.end()
+                                      ? own->second.last_hash != it.block.last_hash
+                                      : it.sequence <= end_of_lost;
+      if (!is_record_lost && settled.contains(it.block.number)) return;
+      if (is_record_lost && !may_skip) {
+        finished_.Add(it.sequence);
+      } else if (is_record_lost || !may_skip) {
+        possibly_finished_.Add(it.sequence);
+      }
+    });
+  }
+
   bool WasRemoved(const HeldMessage& it) const {
-    return IsProvenRemoved(it) || scan_.evictions.likely.Contains(it.sequence);
+    return IsProvenRemoved(it) || scan_.evictions.likely.Contains(it.sequence) ||
+           finished_.Contains(it.sequence);
   }
 
   bool IsProvenRemoved(const HeldMessage& it) const {
@@ -170,7 +223,8 @@ class Recoverer {
     if (index_ == IndexUse::kAccepted || (!has_totals && !has_per_subject)) return std::nullopt;
     MessageFates before = fates_;
     before.RemoveIf(Removal::kDeleted, [&](const HeldMessage& it) {
-      return WasRemoved(it) || scan_.evictions.possible.Contains(it.sequence);
+      return WasRemoved(it) || scan_.evictions.possible.Contains(it.sequence) ||
+             possibly_finished_.Contains(it.sequence);
     });
     if (before.served() == fates_.served() && has_totals != has_per_subject) return std::nullopt;
     if (has_per_subject) ApplyLimitPerSubject(before, Removal::kOverLimit);
@@ -265,7 +319,29 @@ class Recoverer {
     return is_strict ? first < rules_.first_sequence : first <= rules_.first_sequence;
   }
 
+  // Only a cluster removes the jobs that the consumers of a work queue are done with.
+  bool ChecksWorkQueue() const {
+    return rules_.retention == Retention::kWorkQueue && start_.log != LogUse::kNone &&
+           (rules_.is_replica ||
+            (rules_.is_in_cluster && release_ >= release::kChecksQueuesInCluster));
+  }
+
+  // A starting consumer of the earlier releases forgets the dead letters below its ack floor. The
+  // later ones remember them, but in a cluster they cut an interest stream off at the lowest floor.
+  bool DeletesDeadLetters() const {
+    const bool forgets =
+        release_ < release::kKeepsDeadLetters12 ||
+        (release_ >= release::kIndexVersion4 && release_ < release::kKeepsDeadLetters14);
+    if (rules_.retention == Retention::kInterest)
+      return release_ >= release::kChecksEachInterest && (forgets || rules_.is_in_cluster);
+    return forgets && ChecksWorkQueue() && release_ >= release::kChecksQueuesInCluster;
+  }
+
   void RemoveAcknowledged() {
+    if (rules_.retention == Retention::kWorkQueue && rules_.is_replica) {
+      return fates_.RemoveIf(Removal::kAcknowledged,
+                             [](const HeldMessage& it) { return it.marks().is_acknowledged; });
+    }
     if (release_ >= release::kPurgesUpToAckFloor && release_ < release::kChecksEachInterest)
       PurgeUpToAckFloor();
     // A cluster repeats the acknowledgements in the Raft logs of the consumers.
@@ -275,7 +351,7 @@ class Recoverer {
         replays_acks || release_ >= release::kSingleAcks12 ||
         (release_ >= release::kSingleAcks11 && release_ < release::kIndexVersion3);
     fates_.RemoveIf(Removal::kAcknowledged, [&](const HeldMessage& it) {
-      return counts_single_acks ? it.marks().is_acknowledged : it.marks().is_below_ack_floor;
+      return it.marks().is_acknowledged && (counts_single_acks || it.marks().is_below_ack_floor);
     });
   }
 
@@ -325,6 +401,15 @@ class Recoverer {
            });
   }
 
+  std::optional<Doubt> DoubtAboutServed(const HeldMessage& it) const {
+    if (IsProvenRemoved(it)) return Doubt::kRemoved;
+    if (scan_.evictions.likely.Contains(it.sequence)) return Doubt::kLikelyEvicted;
+    if (finished_.Contains(it.sequence)) return Doubt::kAcknowledged;
+    if (scan_.evictions.possible.Contains(it.sequence)) return Doubt::kPossiblyEvicted;
+    if (possibly_finished_.Contains(it.sequence)) return Doubt::kPossiblyAcknowledged;
+    return std::nullopt;
+  }
+
   Recovery Collect() {
     const Evictions& evictions = scan_.evictions;
     Recovery recovery{index_};
@@ -338,17 +423,13 @@ class Recoverer {
       }
       (removal ? recovery.removed[*removal] : recovery.served).Add(it.sequence);
       if (removal || index_ == IndexUse::kAccepted || &it.block == &scan_.log.block) return;
-      if (WasRemoved(it)) {
-        recovery.returned.Add(it.sequence);
-        doubts[IsProvenRemoved(it) ? Doubt::kRemoved : Doubt::kLikelyEvicted].Add(it.sequence);
-      } else if (evictions.possible.Contains(it.sequence)) {
-        doubts[Doubt::kPossiblyEvicted].Add(it.sequence);
-      }
+      if (WasRemoved(it)) recovery.returned.Add(it.sequence);
+      if (const auto doubt = DoubtAboutServed(it)) doubts[*doubt].Add(it.sequence);
     });
     // A server that has encrypted the blocks but not the index has not used that index since.
     if ((files_.is_index_clear || HasOnlyMiscounted()) && !start_.converts &&
         scan_.damage.empty() && recovery.Count(Removal::kDisplaced) == 0) {
-      recovery.returned_earlier = recovery.returned.Without(evictions.likely);
+      recovery.returned_earlier = recovery.returned.Without(evictions.likely).Without(finished_);
       recovery.returned = recovery.returned.Without(recovery.returned_earlier);
     }
     recovery.doubts = DoubtsAbout(AllIn(doubts).Without(recovery.returned_earlier), doubts);
@@ -366,6 +447,9 @@ class Recoverer {
   const Release release_;
   const IndexUse index_;
   MessageFates fates_;
+  // The messages that consumers have acknowledged, although no file records their removal.
+  Sequences finished_;
+  Sequences possibly_finished_;
 };
 
 }  // namespace
@@ -412,6 +496,9 @@ const char* Explain(Removal removal) {
     case Removal::kIgnoredConsumer:
       return "a server can delete it at any start, because it may overlook a consumer that has "
              "acknowledged nothing";
+    case Removal::kDeadLetter:
+      return "a server deletes it at its start, because it has reached max_deliver and its "
+             "consumer has acknowledged a later message";
   }
   return "";
 }

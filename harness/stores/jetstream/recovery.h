@@ -39,6 +39,7 @@ enum class Removal : uint8_t {
   kFirstSequence,    // The server purges a stream that still begins at its configured first_seq.
   kReplayedPurge,  // The Raft log has a purge of the empty stream, which the server does not bound.
   kIgnoredConsumer,  // A consumer needs it, but the server can overlook one that has no ack floor.
+  kDeadLetter,       // It has reached max_deliver, and the server takes it for acknowledged.
 };
 
 bool WasGoneBefore(Removal removal);
@@ -57,7 +58,8 @@ struct Recovery {
   IndexUse index = IndexUse::kAbsent;
   Sequences served = {};
   std::map<Removal, Sequences> removed = {};  // The other intact messages. No set is empty.
-  // Served messages that had been removed, as a tombstone or an index shows, or likely evicted.
+  // Served messages that had been removed, as a tombstone or an index shows, or that were
+  // likely evicted or acknowledged.
   Sequences returned = {};
   // The same for those that a server has been serving again since it encrypted the stream.
   Sequences returned_earlier = {};

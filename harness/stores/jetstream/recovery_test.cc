@@ -73,6 +73,39 @@ TEST(RecoveryTest, ALimitThatMayBeNewerThanAMessageIsNotTakenToHaveEvictedIt) {
   }
 }
 
+TEST(RecoveryTest, ALimitThatWasLoweredMayHaveEvictedOlderMessages) {
+  for (const char* limit : {R"("max_msgs":1,)", R"("max_msgs_per_subject":1,)"}) {
+    MadeStream stream(limit);
+    stream.Publish(1, 1, 3);
+    stream.Delete(1, 2);
+    stream.Delete(1, 3);
+    EXPECT_EQ(Shown(stream.Start(k2145).returned), "") << limit;
+    EXPECT_EQ(stream.Start(k2145).doubts, (Doubts{{Doubt::kPossiblyEvicted, Sequences::Of({1})}}));
+  }
+}
+
+TEST(RecoveryTest, FinishedJobsReturnWithoutTheirTombstonesAndCanDisplaceOthers) {
+  for (const std::string retention : {"workqueue", "interest"}) {
+    MadeStream stream(R"("max_msgs":2,"retention":")" + retention + "\",");
+    stream.Publish(1, 1, 3);
+    stream.Delete(3, 4);
+    stream.Consume("all", "*", 0, 4, {1});
+    const Recovery recovery = stream.Start(k21029);
+    EXPECT_EQ(recovery.doubts, (Doubts{{Doubt::kAcknowledged, Sequences::Of({2, 3})}}));
+    EXPECT_EQ(RemovedBy(Removal::kDisplaced, recovery), "1");
+    EXPECT_EQ(Shown(stream.Start(k2145).served), retention == "interest" ? "" : "2-3");
+  }
+}
+
+TEST(RecoveryTest, ACurrentIndexProvesThatAJobIsStillQueued) {
+  MadeStream stream(R"("retention":"workqueue",)");
+  stream.Publish(1, 1, 2);
+  stream.Consume("all", "*", 2, 2);
+  EXPECT_EQ(Shown(stream.Start(k2145).doubts[Doubt::kPossiblyAcknowledged]), "1-2");
+  stream.Index({{1, 1, 2}});
+  EXPECT_TRUE(Recover(stream.read, stream.Scan(), {k2145, true}).doubts.empty());
+}
+
 TEST(RecoveryTest, AnAcknowledgementIsNoDelete) {
   for (const std::string retention : {"workqueue", "interest"}) {
     MadeStream stream(R"("max_msgs":2,"retention":")" + retention + "\",");

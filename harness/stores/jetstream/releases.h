@@ -39,6 +39,7 @@ inline constexpr auto kRecoveryChanges = std::to_array<Release>({{2, 9, 7},
                                                                  {2, 9, 16},
                                                                  {2, 9, 18},
                                                                  {2, 10, 0},
+                                                                 {2, 10, 14},
                                                                  {2, 10, 28},
                                                                  {2, 11, 0},
                                                                  {2, 11, 2},
@@ -47,12 +48,16 @@ inline constexpr auto kRecoveryChanges = std::to_array<Release>({{2, 9, 7},
                                                                  {2, 11, 12},
                                                                  {2, 12, 0},
                                                                  {2, 12, 3},
+                                                                 {2, 12, 9},
                                                                  {2, 12, 10},
                                                                  {2, 14, 0},
+                                                                 {2, 14, 1},
                                                                  {2, 14, 2}});
 inline constexpr auto kOtherChanges = std::to_array<Release>({{2, 9, 0},
                                                               {2, 9, 9},
                                                               {2, 9, 15},
+                                                              {2, 10, 16},
+                                                              {2, 10, 21},
                                                               {2, 10, 23},
                                                               {2, 11, 6},
                                                               {2, 11, 7},
@@ -81,6 +86,7 @@ inline constexpr Release kChecksEachInterest = RecoverySince(9, 16);
 inline constexpr Release kPurgesUpToSequence = RecoverySince(9, 18);  // In a replayed Raft log.
 // Also tombstones, first_seq and compression.
 inline constexpr Release kHasStreamIndex = RecoverySince(10, 0);
+inline constexpr Release kChecksQueuesInCluster = RecoverySince(10, 14);
 inline constexpr Release kKeepsFirstSequence10 = RecoverySince(10, 28);
 inline constexpr Release kMessageTtl = RecoverySince(11, 0);
 // It also leaves max_age to delete markers.
@@ -91,13 +97,18 @@ inline constexpr Release kChecksAllBlocks = RecoverySince(11, 8);
 inline constexpr Release kSingleAcks11 = RecoverySince(11, 12);
 inline constexpr Release kIndexVersion3 = RecoverySince(12, 0);
 inline constexpr Release kSingleAcks12 = RecoverySince(12, 3);
+inline constexpr Release kKeepsDeadLetters12 = RecoverySince(12, 9);
 inline constexpr Release kBoundsInitialPurge12 = RecoverySince(12, 10);
 inline constexpr Release kIndexVersion4 = RecoverySince(14, 0);
+inline constexpr Release kKeepsDeadLetters14 = RecoverySince(14, 1);
 inline constexpr Release kBoundsInitialPurge14 = RecoverySince(14, 2);
 
 // The first release with each other behaviour.
 inline constexpr Release kHasConsumerLimits = Since(10, 0);
 inline constexpr Release kWorkQueueDeliversAll = Since(10, 0);
+// A source without a position resumes by time only if the stream has lost its first message.
+inline constexpr Release kRestartsSources = Since(10, 16);
+inline constexpr Release kRebuildsStaleIndex = Since(10, 21);  // Instead of adding the last block.
 inline constexpr Release kDefersCreations = Since(10, 23);  // Until the metadata log is replayed.
 inline constexpr Release kIgnoresTemporaryBlocks = Since(10, 28);
 // It can therefore write to an empty encrypted block.
@@ -117,6 +128,8 @@ inline constexpr Release kLoadsConsumersOverLimit = Since(12, 8);
 inline constexpr Release kStrictRecovery = Since(14, 0);
 inline constexpr Release kSeries15 = Since(15, 0);
 inline constexpr Release kWritesMessageArchives = Since(15, 0);
+// It keeps their positions in sources.db, and recognises an origin by its creation time.
+inline constexpr Release kTracksSources = Since(15, 0);
 
 // The releases from FIRST up to the one before END. There is no series 2.13.
 constexpr Releases UpTo(const Release& first, const Release& end) {

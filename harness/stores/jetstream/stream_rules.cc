@@ -120,6 +120,16 @@ bool Acknowledgements::Reader::Needs(uint64_t sequence) const {
 }
 
 Acknowledged Acknowledgements::Of(uint64_t sequence, std::string_view subject) const {
+  return Judge(sequence, subject, false);
+}
+
+bool Acknowledgements::IsDeadLetter(uint64_t sequence, std::string_view subject) const {
+  return Judge(sequence, subject, true) == Acknowledged::kBelowFloor &&
+         Of(sequence, subject) == Acknowledged::kNo;
+}
+
+Acknowledged Acknowledgements::Judge(uint64_t sequence, std::string_view subject,
+                                     bool trusts_floors) const {
   Acknowledged outcome = Acknowledged::kNo;
   if (sequence > last_delivered_) return outcome;
   const auto is_needed_by = [&](size_t i) {
@@ -128,8 +138,8 @@ Acknowledged Acknowledgements::Of(uint64_t sequence, std::string_view subject) c
       return nats::FilterMatches(filter, subject);
     };
     if (!reader.filters.empty() && std::ranges::none_of(reader.filters, matches)) return false;
-    if (reader.Needs(sequence)) return true;
-    const bool is_below = sequence <= reader.state->acknowledged.stream;
+    const bool is_below = reader.state != nullptr && sequence <= reader.state->acknowledged.stream;
+    if (!(is_below && trusts_floors) && reader.Needs(sequence)) return true;
     outcome = std::max(outcome, is_below ? Acknowledged::kBelowFloor : Acknowledged::kAboveFloor);
     return false;
   };

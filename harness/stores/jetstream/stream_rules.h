@@ -31,6 +31,9 @@ struct StreamRules {
   bool has_delete_markers = false;
   bool is_mirror = false;
   bool is_bucket = false;  // A key-value bucket, which has a limit per subject from its creation.
+  // Only ScanStream sets these two, and only if it is given the nodes.
+  bool is_in_cluster = false;
+  bool is_replica = false;
 };
 
 // CONFIGURATION is the JSON of a stream's meta.inf.
@@ -55,6 +58,9 @@ class Acknowledgements {
   explicit Acknowledgements(const std::vector<ConsumerFiles>& consumers);
 
   Acknowledged Of(uint64_t sequence, std::string_view subject) const;
+  // Whether all that keeps the message is that consumers have given up on it after max_deliver
+  // attempts, and their ack floors have passed it since.
+  bool IsDeadLetter(uint64_t sequence, std::string_view subject) const;
   // Whether some consumer is past a message whose subject is unknown.
   bool MayBeAcknowledged(uint64_t sequence) const;
 
@@ -66,6 +72,8 @@ class Acknowledgements {
 
     bool Needs(uint64_t sequence) const;
   };
+
+  Acknowledged Judge(uint64_t sequence, std::string_view subject, bool trusts_floors) const;
 
   std::vector<Reader> readers_;
   // Positions in readers_. Those without wildcards are looked up, since there may be thousands.

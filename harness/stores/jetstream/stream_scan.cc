@@ -51,7 +51,9 @@ MessageMarks MarksOf(const ScanContext& context, const FoundMessage& message) {
   if (context.acknowledgements) {
     const Acknowledged state = context.acknowledgements->Of(message.sequence, message.subject);
     marks.is_acknowledged = state != Acknowledged::kNo;
-    marks.is_below_ack_floor = state == Acknowledged::kBelowFloor;
+    marks.is_below_ack_floor = marks.is_acknowledged ? state == Acknowledged::kBelowFloor
+                                                     : context.acknowledgements->IsDeadLetter(
+                                                           message.sequence, message.subject);
   }
   return marks;
 }
@@ -249,12 +251,9 @@ StreamScan ScanStream(const StoreToRead& store, const StreamFolder& folder,
   StreamScan scan{RulesOf(files.meta.json), now_ns};
   ScanContext context{store, folder, files, scan.rules, now_ns};
   if (const TreeEntry* meta = folder.Find("meta.inf")) context.configured_ns = meta->modified_ns;
-  // A node removes acknowledged jobs when it applies the Raft logs of the consumers.
-  const bool is_replicated_queue = scan.rules.retention == Retention::kWorkQueue &&
-                                   nodes != nullptr && nodes->NodeOf(folder) != nullptr &&
-                                   IsReplicated(files.meta.json);
-  if (scan.rules.retention == Retention::kInterest || is_replicated_queue)
-    context.acknowledgements.emplace(files.consumers);
+  scan.rules.is_in_cluster = nodes != nullptr && nodes->NodeOf(folder) != nullptr;
+  scan.rules.is_replica = scan.rules.is_in_cluster && IsReplicated(files.meta.json);
+  if (scan.rules.retention != Retention::kLimits) context.acknowledgements.emplace(files.consumers);
   std::vector<uint64_t> sizes;
   for (const uint64_t number : folder.blocks) {
     scan.blocks.push_back({number});

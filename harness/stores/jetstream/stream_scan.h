@@ -28,7 +28,7 @@ struct MessageMarks {
   bool is_too_old : 1 = false;  // By max_age.
   bool is_past_its_ttl : 1 = false;
   bool lives_forever : 1 = false;  // By "Nats-TTL: never".
-  // These two are set only in a stream with interest retention, or in a replicated work queue.
+  // These two are set only in an interest stream or a work queue.
   bool is_acknowledged : 1 = false;
   bool is_below_ack_floor : 1 = false;
   // By the header Nats-Rollup.
@@ -36,6 +36,9 @@ struct MessageMarks {
   bool rolls_up_all : 1 = false;
   // By the time of meta.inf, the stream has had its present limits since before this message.
   bool is_newer_than_limits : 1 = false;
+
+  // See Acknowledgements::IsDeadLetter.
+  bool is_dead_letter() const { return is_below_ack_floor && !is_acknowledged; }
 };
 
 // A tombstone and its place among the messages of its block.

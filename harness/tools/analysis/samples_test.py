@@ -95,6 +95,8 @@ class SamplesTest(unittest.TestCase):
                 with self.subTest(name_of(prepare)):
                     found = future.result()
                     self.assertLessEqual(set(expected), found, sorted(found))
+                    self.assertEqual([one for one in found
+                                      if one.split(":")[0] in samples.EXCLUDED[prepare]], [])
 
 
 if __name__ == "__main__":

@@ -230,7 +230,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   js::Keyring keys(store.keys);
   const js::ClusterNodes nodes(store, layout.folders, keys);
   ReplicaComparison replicas;
-  OriginComparison origins(store, layout.folders, nodes);
+  OriginComparison origins(store, layout.folders, nodes, server);
   const StreamObserver observe = [&](const auto& folder, const auto& files, const auto& scan) {
     if (nodes.nodes().size() > 1) replicas.Add(folder, files, scan);
     origins.Add(folder, files, scan);
@@ -244,7 +244,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
     Append(std::move(results[i].findings), analysis.findings);
   }
   replicas.Report(analysis.findings);
-  origins.Report(request.question.commands, analysis);
+  origins.Report(request.question, ranges, analysis);
   AddNodeFindings(nodes, layout.folders, request, analysis.findings);
   AddOtherFileFindings(layout, analysis.findings);
   AddSourceFindings(js::NotesOf(store.tree), layout.folders, request.question.commands, analysis);

@@ -8,6 +8,7 @@
 #include "harness/stores/jetstream/recovery.h"
 #include "harness/stores/jetstream/source_notes.h"
 #include "harness/tools/analysis/finding_ids.h"
+#include "harness/tools/analysis/jetstream/release_findings.h"
 
 namespace atrest::analysis::jetstream {
 namespace {
@@ -43,8 +44,13 @@ struct OriginCandidate {
 class OriginJudge {
  public:
   OriginJudge(const stores::StoreToRead& store, const js::ClusterNodes& nodes,
-              const Commands& commands, Findings& findings)
-      : store_(store), nodes_(nodes), commands_(commands), findings_(findings) {}
+              const Question& question, const std::vector<Releases>& ranges, Findings& findings)
+      : store_(store),
+        nodes_(nodes),
+        commands_(question.commands),
+        ranges_(ranges),
+        findings_(findings),
+        repeats_(store, nodes, question.now_ns) {}
 
   void Add(const LinkedCopy& copy) {
     LinkedStream& stream = streams_[copy.folder->stream][HomeOf(copy, copy.folder->stream)];
@@ -116,18 +122,68 @@ class OriginJudge {
          .effect = Effect::kServedWrongly,
          .stream = copy.folder->shown,
          .folder = copy.folder->path,
-         .cause = "The origin " + origin.stream +
-                  " of a sourcing stream was restored from a backup. From 2.15 on, a server takes "
-                  "it for a new stream and copies its messages again, so they can appear twice.",
+         .cause =
+             "The origin " + origin.stream +
+             " of a sourcing stream was restored from a backup, or converted to another key or "
+             "cipher. From 2.15 on, a server takes it for a new stream and copies its messages "
+             "again, so they can appear twice.",
          .advice =
              "If consumers must not get these messages twice, pause them, and delete the repeated "
              "messages from the sourcing stream after the start."});
+  }
+
+  // A conversion writes a new creation time, which a server uses from its next start on.
+  void AddConversionFinding(const LinkedCopy& copy, const js::Origin& origin,
+                            Findings& findings) const {
+    const auto homes = streams_.find(origin.stream);
+    if (origin.is_mirrored || homes == streams_.end()) return;
+    const LinkedStream* own = FindBeside(copy, origin.stream);
+    const bool is_affected = std::ranges::any_of(homes->second, [&](const auto& home) {
+      const LinkedCopy& stream = *home.second.furthest;
+      return (&home.second == own) == origin.api.empty() && stream.is_converted &&
+             stream.first_ns > 0;
+    });
+    if (!is_affected) return;
+    Finding& finding = findings.emplace_back(
+        Finding{"conversion-repeats-source", Effect::kServedWrongly, copy.folder->shown});
+    if (!origin.api.empty()) finding.effect = Effect::kUnpredictable;
+    finding.folder = copy.folder->path;
+    finding.cause = "The origin " + origin.stream +
+                    " of a sourcing stream gets a new creation time when a server encrypts it or "
+                    "changes its key or cipher. At its second start, 2.15 takes the origin for a "
+                    "new stream and copies its messages again, so they appear twice.";
+    finding.start = 2;
+    Recommend(Step::kReseal, commands_, finding);
+  }
+
+  void ReportRepeats(const LinkedCopy& copy) {
+    if (copy.is_sealed || (copy.origins.empty() && copy.forgetful_sources.empty())) return;
+    FindingsByRelease by_release(ranges_);
+    for (const Releases& range : ranges_) {
+      Findings found;
+      for (const js::Origin& origin : copy.origins) {
+        if (range.first >= release::kTracksSources) AddConversionFinding(copy, origin, found);
+      }
+      for (const ForgetfulSource& source : copy.forgetful_sources) {
+        const LinkedStream* own =
+            source.origin.api.empty() ? FindBeside(copy, source.origin.stream) : nullptr;
+        const bool is_known = own != nullptr && own->is_readable;
+        // A single server has no other place for an origin that is not external.
+        if (own == nullptr && source.origin.api.empty() && !source.is_in_cluster) continue;
+        repeats_.Add(*copy.folder, source, is_known ? own->furthest->folder : nullptr, range.first,
+                     found);
+      }
+      by_release.Add(std::move(found));
+    }
+    std::ranges::move(std::move(by_release).Combined(), std::back_inserter(findings_));
   }
 
   void Judge(const LinkedCopy& copy) {
     // The cluster has deleted a stream that its metadata does not list.
     if (nodes_.NodeOf(*copy.folder) != nullptr && nodes_.AssignmentOf(*copy.folder) == nullptr)
       return;
+    // The findings are about a start on these files, which a backup never gets.
+    if (js::NotesOf(store_.tree).backups.empty()) ReportRepeats(copy);
     std::vector<OriginCandidate> candidates;
     for (const js::Origin& origin : copy.origins) {
       if (origin.position == 0) continue;
@@ -288,7 +344,9 @@ class OriginJudge {
   const stores::StoreToRead& store_;
   const js::ClusterNodes& nodes_;
   const Commands& commands_;
+  const std::vector<Releases>& ranges_;
   Findings& findings_;
+  RepeatedCopies repeats_;
   std::map<std::string, std::map<std::string, LinkedStream>> streams_;  // By name and by HomeOf.
 };
 
@@ -296,8 +354,8 @@ class OriginJudge {
 
 OriginComparison::OriginComparison(const stores::StoreToRead& store,
                                    const std::vector<js::StreamFolder>& folders,
-                                   const js::ClusterNodes& nodes)
-    : store_(store), nodes_(nodes) {
+                                   const js::ClusterNodes& nodes, const AssumedServer& server)
+    : store_(store), nodes_(nodes), server_(server) {
   for (const js::StreamFolder& folder : folders) {
     if (!folder.is_raft) names_.insert(folder.stream);
   }
@@ -317,20 +375,26 @@ void OriginComparison::Add(const js::StreamFolder& folder, const js::StreamFiles
   copy.is_sealed = settings.is_sealed();
   copy.is_readable =
       settings.is_readable() && std::ranges::none_of(scan.blocks, &js::BlockScan::is_locked);
-  if (settings.has_origin()) copy.origins = js::OriginsOf(files.meta.json);
-  std::erase_if(copy.origins, [&](const js::Origin& origin) {
-    return !origin.is_mirrored && !names_.contains(origin.stream);
-  });
-  if (!copy.origins.empty()) {
+  // A cluster takes the creation time from its metadata.
+  copy.is_converted =
+      !scan.rules.is_in_cluster && (files.meta.key ? IsConverted(files, server_) : server_.has_key);
+  if (settings.has_origin()) {
+    const js::StreamBlocks blocks{store_.tree, folder, files};
     const js::Recovery recovery = js::Recover(files, scan, {release::kKnownReleases.last});
-    js::FindPositions({store_.tree, folder, files}, &tail, recovery.served, end, copy.origins);
+    if (copy.is_readable) copy.forgetful_sources = ForgetfulSourcesOf(blocks, scan, recovery);
+    copy.origins = js::OriginsOf(files.meta.json);
+    std::erase_if(copy.origins, [&](const js::Origin& origin) {
+      return !origin.is_mirrored && !names_.contains(origin.stream);
+    });
+    js::FindPositions(blocks, &tail, recovery.served, end, copy.origins);
   }
   const std::lock_guard lock(mutex_);
   copies_[folder.shown] = std::move(copy);
 }
 
-void OriginComparison::Report(const Commands& commands, Analysis& analysis) {
-  OriginJudge judge(store_, nodes_, commands, analysis.findings);
+void OriginComparison::Report(const Question& question, const std::vector<Releases>& ranges,
+                              Analysis& analysis) {
+  OriginJudge judge(store_, nodes_, question, ranges, analysis.findings);
   for (const StreamOutcome& stream : analysis.streams) {
     const auto copy = copies_.find(stream.name);
     if (copy == copies_.end()) continue;

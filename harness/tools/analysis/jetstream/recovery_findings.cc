@@ -12,6 +12,10 @@ namespace {
 
 namespace js = stores::jetstream;
 
+constexpr char kMarkedByExport[] =
+    "No message is at risk. An export marks these ones with \"doubt\"; delete them after the start "
+    "if they are unwanted.";
+
 std::string BlockFileName(const js::BlockScan& block) {
   return "msgs/" + std::to_string(block.number) + ".blk";
 }
@@ -153,6 +157,51 @@ void CheckLastBlock(StreamCase& stream) {
   stream.Lose(finding.messages, 2);
 }
 
+// 2.9 empties the last block when all its messages are gone, but leaves their last checksum in the
+// block's index. A later release copies that into index.db and removes the indexes of 2.9. Its next
+// start finds that index.db does not match the block, and so has no index at all.
+void CheckEmptiedBlock(StreamCase& stream) {
+  const js::StreamFiles& files = stream.facts.files;
+  const js::StreamScan& scan = stream.facts.scan;
+  if (scan.blocks.empty() || scan.blocks.back().file_bytes > 0 ||
+      stream.release < release::kRebuildsStaleIndex) {
+    return;
+  }
+  const js::BlockScan& block = scan.blocks.back();
+  const auto own = files.block_indexes.find(block.number);
+  const bool is_upgrade = !files.has_index_file && own != files.block_indexes.end();
+  const js::BlockIndex* index = files.is_index_intact ? files.index->Find(block.number) : nullptr;
+  if (is_upgrade) index = &own->second;
+  if (index == nullptr || index->bytes > 0 ||
+      (is_upgrade ? index->last_hash : files.index->last_hash) == block.last_hash) {
+    return;
+  }
+  const js::Recovery rebuilt = js::Recover(files, scan, {stream.release, true});
+  const int start = is_upgrade && !IsConverted(files, stream.server) ? 2 : 1;
+  const auto report = [&](const char* id, const char* effect) -> Finding& {
+    Finding& finding = stream.Add(
+        id, Effect::kServedWrongly, BlockFileName(block),
+        std::string("nats-server 2.9 has emptied the stream's last block. Unless a message arrives "
+                    "before, the second start after an upgrade discards the index. ") +
+            effect,
+        Step::kRescue);
+    finding.start = start;
+    return finding;
+  };
+  // A replica gets its last sequence back from its Raft group.
+  if (stream.release < release::kKeepsIndexedEnd && !scan.rules.is_replica &&
+      rebuilt.last_sequence < index->last.sequence) {
+    report("upgrade-resets-sequence",
+           "Releases 2.10.21 to 2.11.3 then use sequences a second time, so that consumers and "
+           "mirrors SKIP new messages.");
+  }
+  const uint64_t returning = rebuilt.served.Without(stream.recovery.served).size();
+  if (!is_upgrade || returning == 0) return;
+  report("upgrade-forgets-removals", "A server then delivers messages again that were removed.")
+      .messages = returning;
+  if (stream.served_second) *stream.served_second += returning;
+}
+
 // If the totals of the subjects do not add up, a server rebuilds its blocks without having loaded
 // their keys, and truncates them. An index that predates a purge gets such totals at the first
 // start.
@@ -292,6 +341,8 @@ const char* IdOf(js::Removal removal) {
       return "purged-at-first-sequence";
     case kIgnoredConsumer:
       return "consumer-overlooked";
+    case kDeadLetter:
+      return "dead-letters-deleted";
     default:
       return "expired";
   }
@@ -314,7 +365,36 @@ void ReportRemovals(StreamCase& stream) {
       RecommendSingleServer(stream.commands, stream.findings.back());
     if (removal == Removal::kIgnoredConsumer)
       stream.findings.back().advice = "Use nats-server 2.9.16 or later, or export the messages.";
+    if (removal == Removal::kDeadLetter && !stream.facts.scan.rules.is_in_cluster)
+      stream.findings.back().advice = "Use 2.12.9, 2.14.1 or later, or export the messages first.";
   }
+}
+
+js::Sequences InDoubt(const js::Recovery& recovery, js::Doubt doubt) {
+  const auto found = recovery.doubts.find(doubt);
+  return found == recovery.doubts.end() ? js::Sequences() : found->second;
+}
+
+void ReportAcknowledged(StreamCase& stream) {
+  if (const uint64_t count = InDoubt(stream.recovery, js::Doubt::kAcknowledged).size(); count > 0) {
+    stream
+        .Add("acknowledged-messages-return", Effect::kServedWrongly, "",
+             "The consumers have acknowledged messages, but the record of their removal is lost, "
+             "as after a kill. A server puts them back into the stream, where they count against "
+             "its limits and a new consumer gets them again.",
+             Step::kRescue)
+        .messages = count;
+  }
+  const uint64_t count = InDoubt(stream.recovery, js::Doubt::kPossiblyAcknowledged).size();
+  if (count == 0) return;
+  Finding& finding = stream.Add(
+      "acknowledged-messages-may-return", Effect::kUnpredictable, "",
+      "The consumers are past messages whose removal no file records. A server keeps them in the "
+      "stream. That is right if a consumer skipped them or gave up on them; otherwise they were "
+      "acknowledged, and a new consumer gets them again.",
+      Step::kExport);
+  finding.messages = count;
+  finding.advice = kMarkedByExport;
 }
 
 void ReportReturns(StreamCase& stream) {
@@ -339,10 +419,12 @@ void ReportReturns(StreamCase& stream) {
     if (messages.empty()) return;
     stream.Add("removed-messages-return", effect, "", cause, step).messages = messages.size();
   };
-  const js::Sequences by_index = recovery.returned.Without(facts.scan.evictions.likely);
+  const js::Sequences returned =
+      recovery.returned.Without(InDoubt(recovery, js::Doubt::kAcknowledged));
+  const js::Sequences by_index = returned.Without(facts.scan.evictions.likely);
   report(by_index, Effect::kServedWrongly,
          "A server does not use the index, and so delivers messages again that were removed.");
-  report(recovery.returned.Without(by_index), Effect::kServedWrongly,
+  report(returned.Without(by_index), Effect::kServedWrongly,
          "Newer messages had replaced older ones under a limit or a rollup, and no index records "
          "that, as after a kill. A server delivers the older messages again, so that a deleted key "
          "can get its old value back.");
@@ -351,14 +433,10 @@ void ReportReturns(StreamCase& stream) {
         "removed-messages-may-return", Effect::kUnpredictable, "",
         "The stream once held more messages than its present limits allow, and no index records "
         "what became of the oldest ones. A server delivers them. That is right if the limits were "
-        "set later; otherwise the limits had removed them.",
+        "set later; otherwise these or earlier limits had removed them.",
         is_of_conversion ? Step::kReseal : Step::kExport);
     finding.messages = recovery.doubts.at(js::Doubt::kPossiblyEvicted).size();
-    if (!is_of_conversion) {
-      finding.advice =
-          "No message is at risk. An export marks these ones with \"doubt\"; delete them after "
-          "the start if they are unwanted.";
-    }
+    if (!is_of_conversion) finding.advice = kMarkedByExport;
   }
   report(recovery.returned_earlier, Effect::kHarmless,
          "The server that wrote the stream does not use its own index, as after it has encrypted "
@@ -372,8 +450,9 @@ void AddRecoveryFindings(StreamCase& stream) {
   for (const js::BlockScan& block : stream.facts.scan.blocks) {
     if (stream.is_loaded) CheckBlock(stream, block);
   }
-  for (const auto check : {CheckLastBlock, CheckSubjectTotals, CheckSubjectTables, CheckStreamKey,
-                           CheckTemporaryBlocks, ReportReturns, WarnOfChanges}) {
+  for (const auto check :
+       {CheckLastBlock, CheckEmptiedBlock, CheckSubjectTotals, CheckSubjectTables, CheckStreamKey,
+        CheckTemporaryBlocks, ReportReturns, ReportAcknowledged, WarnOfChanges}) {
     if (stream.is_loaded) check(stream);
   }
 }

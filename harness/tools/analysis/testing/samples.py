@@ -48,11 +48,16 @@ class Bench:
 
 Prepare = Callable[[Bench], Arguments]
 SAMPLES: list[tuple[Prepare, tuple[str, ...]]] = []
+EXCLUDED: dict[Prepare, tuple[str, ...]] = {}
 
 
-def sample(*findings: str) -> Callable[[Prepare], Prepare]:
-    """Each of FINDINGS is ID:EFFECT. A sample may raise unittest.SkipTest."""
+def sample(*findings: str, without: tuple[str, ...] = ()) -> Callable[[Prepare], Prepare]:
+    """Each of FINDINGS is ID:EFFECT, and WITHOUT has the ids that must not appear.
+
+    A sample may raise unittest.SkipTest.
+    """
     def register(prepare: Prepare) -> Prepare:
         SAMPLES.append((prepare, findings))
+        EXCLUDED[prepare] = without
         return prepare
     return register

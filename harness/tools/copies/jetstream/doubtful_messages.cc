@@ -115,7 +115,7 @@ SettledDoubts SettleDoubts(const MergedStream& merged, DoubtPolicy policy) {
   SettledDoubts settled;
   settled.stale = stale.size();
   for (const auto& [doubt, messages] : DoubtsAbout(AllIn(doubts), doubts)) {
-    const bool is_kept = policy == DoubtPolicy::kKeep || doubt == Doubt::kPossiblyEvicted;
+    const bool is_kept = policy == DoubtPolicy::kKeep || IsWeak(doubt);
     (is_kept ? settled.kept : settled.set_aside)[doubt] = messages;
   }
   for (StreamCopy* copy : merged.copies) SetAside(settled.set_aside, copy->contents);
@@ -145,7 +145,7 @@ std::vector<std::string> KeptWarnings(const Doubts& doubts, const std::string& c
   for (const auto& [doubt, messages] : doubts) {
     std::string& text = warnings.emplace_back("kept " + LostRangesText(messages.Ranges()) +
                                               ". The doubt about each: " + Explain(doubt));
-    if (doubt == Doubt::kPossiblyEvicted) continue;
+    if (IsWeak(doubt)) continue;
     if (rules.max_messages > 0 || rules.max_bytes > 0)
       text += ". It counts against the stream's limits, and can displace an older message";
     text += ". To leave such messages out, use the output of `atrest rescue` as the source";

@@ -15,7 +15,7 @@ namespace atrest::rescue {
 
 enum class DoubtPolicy {
   kKeep,
-  // Moves them to StreamContents::set_aside, except where the doubt is as weak as kPossiblyEvicted.
+  // Moves them to StreamContents::set_aside, except where the doubt is weak (see IsWeak).
   kSetAside,
 };
 

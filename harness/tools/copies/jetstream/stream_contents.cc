@@ -46,6 +46,22 @@ Recovery FindHeld(const StreamFiles& files, const StreamScan& scan, LogUse log,
   return recovery;
 }
 
+// The latest release removes the acknowledged messages that return to an interest stream, but the
+// earliest one that may start on the output can go on serving them.
+void AddDoubtsOfEarliest(const StreamFiles& files, const StreamScan& scan,
+                         const std::optional<analysis::Releases>& releases,
+                         StreamContents& contents) {
+  if (scan.rules.retention != stores::jetstream::Retention::kInterest) return;
+  release::Release earliest = release::kHasStreamIndex;
+  if (files.is_index_intact)
+    earliest = release::kIndexWriters.at(static_cast<size_t>(files.index->version) - 1).first;
+  if (releases) earliest = releases->first;
+  Recovery recovery = Recover(files, scan, {earliest, false, LogUse::kNone});
+  for (const Doubt doubt : {Doubt::kAcknowledged, Doubt::kPossiblyAcknowledged})
+    AddDoubt(doubt, recovery.doubts[doubt], contents.doubts);
+  contents.doubts = DoubtsAbout(contents.held, contents.doubts);
+}
+
 // Each range lies between the intact messages on both sides of the damage.
 std::vector<SequenceRange> UnreadableRanges(const StreamScan& scan) {
   std::vector<SequenceRange> ranges;
@@ -132,6 +148,7 @@ StreamContents ContentsOf(const stores::jetstream::StreamFolder& folder, const S
   contents.has_index = contents.has_block_indexes || files.is_index_intact;
   const bool is_of_2_9 = contents.has_block_indexes && !files.has_index_file;
   const Recovery recovery = FindHeld(files, scan, LogUse::kNone, contents);
+  if (!is_of_2_9) AddDoubtsOfEarliest(files, scan, releases, contents);
   std::vector<const Sequences*> recorded;
   std::vector<const Sequences*> removed = {&scan.tombstones, &contents.gone};
   for (const BlockScan& block : scan.blocks) {
