@@ -76,6 +76,8 @@ atrest_python_test(bench_program SCRIPT harness/tests/conformance/bench_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(stale_node SCRIPT harness/tests/tools/stale_node_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(changing_stores SCRIPT harness/tests/tools/changing_store_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(large_stores SCRIPT harness/tests/tools/large_store_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(move_target SCRIPT harness/tests/tools/move_target_test.py

@@ -24,6 +24,7 @@ constexpr char kBackupFooter[] =
     "Exit codes:\n"
     "  0   Everything was recovered, written and read back.\n"
     "  1   Something was lost or needs checking; see LOST and CHECK in the report.\n"
+    "  2   The answer is unknown, because a server is changing the store.\n"
     "  3   Nothing could be recovered, and nothing was written.\n"
     "  64  The input is not a store, or the output directory cannot be used.\n"
     "  70  Writing the backup failed.";

@@ -23,6 +23,7 @@ constexpr char kExportFooter[] =
     "  1   Some data is missing, could not be read or may be damaged. The summary\n"
     "      names each problem. Affected messages have an \"error\" or \"doubt\" member\n"
     "      in the output.\n"
+    "  2   The answer is unknown, because a server is changing the store.\n"
     "  3   The store contains no messages, or none that is selected.\n"
     "  64  The arguments are wrong: there is no store, or the output already exists.\n"
     "  70  The output could not be written.";

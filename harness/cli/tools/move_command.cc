@@ -16,10 +16,12 @@
 #include "harness/cli/tools/run_task.h"
 #include "harness/cli/tools/source_options.h"
 #include "harness/stores/archive/mounts.h"
+#include "harness/stores/live/view.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/move/move.h"
 #include "harness/tools/tasks/move_report.h"
 #include "harness/tools/tasks/move_source.h"
+#include "harness/tools/tasks/store_in_use.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -51,6 +53,7 @@ constexpr char kMoveExitCodes[] =
     "Exit codes:\n"
     "  0   All messages are in JetStream, as verified by counting them there.\n"
     "  1   Some messages were not moved. The lines marked NOT MOVED say why.\n"
+    "  2   The answer is unknown, because a server is changing the store.\n"
     "  64  The store, an option or the JetStream server's setup must be fixed first.\n"
     "  70  The move was interrupted. Run the same command again.";
 
@@ -129,6 +132,7 @@ ExitCode MoveStore(MoveArguments& arguments) {
   ProgressLine line;
   arguments.words.SplitInto(arguments.source);
   arguments.source.progress = ProgressOn(line);
+  arguments.source.view = std::make_shared<stores::live::View>();
   const source::Source opened =
       ValueOr(tasks::OpenMoveSource(arguments.source, arguments.options.source));
   stores::archive::SourceFileSystem files;
@@ -162,11 +166,13 @@ ExitCode MoveStore(MoveArguments& arguments) {
                                  : std::string(". The messages moved so far are kept; ") +
                                        (is_refused ? "remove the cause and " : "") +
                                        "run the same command again to resume";
-    throw CommandError{is_refused ? ExitCode::kUsage : ExitCode::kHarnessFailed,
-                       report::Printable(moved.message()) + next};
+    return ExitCodeOf(tasks::BlameChanges(
+        arguments.source, {is_refused ? tasks::Outcome::kBadInput : tasks::Outcome::kFailed,
+                           report::Printable(moved.message()) + next}));
   }
   Must(losses.status());
-  return ExitCodeOf(tasks::CompleteIf(result.is_complete()));
+  return ExitCodeOf(result.is_unknown() ? tasks::Outcome::kUndecided
+                                        : tasks::CompleteIf(result.is_complete()));
 }
 
 }  // namespace

@@ -21,9 +21,10 @@ constexpr char kResealFooter[] =
     "Exit codes:\n"
     "  0   The copy is complete, and a server would deliver all of it.\n"
     "  1   The copy was written, but something needs checking; see CHECK.\n"
+    "  2   The answer is unknown, because a server is changing the store.\n"
     "  64  The input is not a store, it is damaged, or a key is missing.\n"
     "  70  Writing the copy failed.\n"
-    "After exit code 64 or 70, no copy is left behind.";
+    "After exit code 2, 64 or 70, no copy is left behind.";
 
 struct ResealArguments {
   ServerWords words;

@@ -14,6 +14,7 @@
 #include "harness/cli/tools/private_output.h"
 #include "harness/cli/tools/run_task.h"
 #include "harness/cli/tools/source_options.h"
+#include "harness/stores/live/view.h"
 #include "harness/tools/restore/restore_report.h"
 
 namespace atrest::cli {
@@ -129,6 +130,7 @@ ExitCode RestoreStreams(const RestoreArguments& arguments) {
   ProgressLine line;
   tasks::StreamChoice choice = arguments.source.Read();
   choice.source.progress = ProgressOn(line);
+  choice.source.view = std::make_shared<stores::live::View>();
   tasks::RecoveredSource source(choice);
   Must(source.Open());
   PrivateOutput guard;

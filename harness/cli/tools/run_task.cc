@@ -4,9 +4,12 @@
 
 #include <array>
 #include <iostream>
+#include <memory>
 #include <utility>
 
 #include "harness/cli/tools/private_output.h"
+#include "harness/stores/live/view.h"
+#include "harness/tools/tasks/store_in_use.h"
 
 namespace atrest::cli {
 namespace {
@@ -53,7 +56,8 @@ tasks::Console StandardConsole() {
 ExitCode RunTask(source::Request& request, bool is_streamed, const Task& task) {
   ProgressLine line;
   request.progress = ProgressOn(line, is_streamed);
-  return ExitCodeOf(task(StandardConsole()));
+  request.view = std::make_shared<stores::live::View>();
+  return ExitCodeOf(tasks::BlameChanges(request, task(StandardConsole())));
 }
 
 ExitCode RunWritingTask(source::Request& request, bool is_streamed, const Task& task) {

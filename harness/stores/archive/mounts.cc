@@ -13,6 +13,7 @@
 #include "harness/stores/archive/store_search.h"
 #include "harness/stores/archive/volume.h"
 #include "harness/stores/archive/zstd_file.h"
+#include "harness/stores/live/view.h"
 #include "harness/stores/volume_files.h"
 #include "reference/base/assign.h"
 
@@ -215,11 +216,17 @@ uint64_t ReplacedBytes(const std::string& path) {
 
 std::unique_ptr<Tree> OpenTree(const std::string& directory, PosixTree::Options options) {
   if (const auto mounted = Locate(directory)) return std::make_unique<ArchivedTree>(*mounted);
+  if (live::View* view = live::View::Current()) {
+    if (auto viewed = view->OpenTree(directory, options)) return viewed;
+  }
   return std::make_unique<PosixTree>(directory, std::move(options));
 }
 
 Result<std::unique_ptr<env::File>> SourceFileSystem::Open(const std::string& path, Mode mode) {
   const auto mounted = Locate(path);
+  if (const live::View* view = live::View::Current(); view != nullptr && mode == Mode::kRead) {
+    if (auto viewed = view->OpenFile(path)) return viewed;
+  }
   if (!mounted) return PosixFileSystem::Open(path, mode);
   if (mode != Mode::kRead) return ArchiveIsReadOnly();
   const TarEntry* entry = mounted->volume->Find(mounted->inner);
@@ -241,7 +248,11 @@ Result<std::vector<env::DirectoryEntry>> SourceFileSystem::List(const std::strin
 
 Result<std::vector<env::DirectoryEntry>> SourceFileSystem::ListAll(const std::string& directory) {
   const auto mounted = Locate(directory);
-  if (!mounted) return PosixFileSystem::List(directory);
+  if (!mounted) {
+    auto listed = PosixFileSystem::List(directory);
+    if (const live::View* view = live::View::Current()) view->Adjust(directory, listed);
+    return listed;
+  }
   const TarEntry* top = mounted->volume->Find(mounted->inner);
   if (top == nullptr) return NotInArchive(directory);
   if (top->kind != TarEntry::Kind::kDirectory)
@@ -256,7 +267,9 @@ Result<std::vector<env::DirectoryEntry>> SourceFileSystem::ListAll(const std::st
 
 bool SourceFileSystem::Exists(const std::string& path) {
   const auto mounted = Locate(path);
-  return mounted ? mounted->volume->Find(mounted->inner) != nullptr : PosixFileSystem::Exists(path);
+  if (mounted) return mounted->volume->Find(mounted->inner) != nullptr;
+  const live::View* view = live::View::Current();
+  return PosixFileSystem::Exists(path) || (view != nullptr && view->Has(path));
 }
 
 }  // namespace atrest::stores::archive

@@ -1,6 +1,7 @@
 // Makes an archive of a volume look like a directory. Once data.tar.gz is mounted, the path
 // data.tar.gz/nats/jetstream means that directory in it, for SourceFileSystem and OpenTree.
 // The mounts belong to the process, as those of the operating system do, and last until it ends.
+// Directories on the disk are read through the process's live::View, if it has one.
 // Errors: as tar.h; kInvalid if it is not clear which store of an archive is meant.
 // Threads: mount with one thread, before any other reads.
 #pragma once

@@ -6,6 +6,7 @@
 namespace atrest::analysis::ids {
 
 inline constexpr char kChangedConsumer[] = "changed-consumer";
+inline constexpr char kChangedWhileRead[] = "changed-while-read";
 inline constexpr char kConsumerAhead[] = "consumer-ahead";
 inline constexpr char kConsumerAheadOfNode[] = "consumer-ahead-of-node";
 inline constexpr char kCopyAheadOfOrigin[] = "copy-ahead-of-origin";
@@ -23,6 +24,7 @@ inline constexpr char kOnlyKeyForm[] = "only-key-form";
 inline constexpr char kOverlappingSubjects[] = "overlapping-subjects";
 inline constexpr char kReusedSequences[] = "reused-sequences";
 inline constexpr char kStartRefused[] = "start-refused";
+inline constexpr char kStoreInUse[] = "store-in-use";
 inline constexpr char kStreamMissingOnNode[] = "stream-missing-on-node";
 inline constexpr char kTruncatedBlock[] = "truncated-block";
 inline constexpr char kUndeliverableMessages[] = "undeliverable-messages";

@@ -32,9 +32,12 @@ Status AuditTree(const Directory& directory, const Settings& settings,
   using EntryKind = stores::TreeEntry::Kind;
   const Part other{directory.path};
   ATREST_ASSIGN(Files files, directory.tree.List());
+  if (settings.only)
+    std::erase_if(files, [&](const auto& it) { return !settings.only(directory.PathOf(it.path)); });
   if (settings.coverage != nullptr) {
     TakeExcluded(directory, files, *settings.coverage);
-    jetstream::NoteClusterNodes(directory, files, settings.keys, *settings.coverage);
+    if (!settings.only)
+      jetstream::NoteClusterNodes(directory, files, settings.keys, *settings.coverage);
   }
   for (const stores::TreeEntry& entry : files) {
     if (entry.kind == EntryKind::kUnlisted && stores::IsLostAndFound(entry.path)) {

@@ -2,6 +2,7 @@
 // Threads: the tree may be read by several threads at once.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,9 @@ enum class Depth {
   kFirstMessage,
 };
 
+// Chooses files by Directory::PathOf. An empty filter chooses all.
+using FileFilter = std::function<bool(const std::string& path)>;
+
 struct Settings {
   const Keys& keys;
   Ledger& ledger;
@@ -27,6 +31,7 @@ struct Settings {
   uint32_t crc_polynomial = stores::Checksum::kIeee;
   Depth depth = Depth::kEveryByte;
   Coverage* coverage = nullptr;  // It is null if the caller does not report it.
+  FileFilter only = {};
 };
 
 using Files = std::vector<stores::TreeEntry>;

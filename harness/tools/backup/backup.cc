@@ -86,12 +86,14 @@ std::string BackupReportText(const rescue::Report& report, const std::string& ou
     return head.text() + rescue::PrintDetails(report);
   }
   const auto written = std::ranges::count_if(report.streams, &rescue::Rescued::is_written);
-  head.Add(
-      "Answer",
-      VerdictOf(report) + "Wrote and verified " + Counted(report.messages(), "message") + " in " +
-          Counted(static_cast<uint64_t>(written), "stream") + " from " + report.what + "." +
-          (report.is_all() ? ""
-                           : " Something was lost or needs checking; see LOST and CHECK below."));
+  head.Add("Answer",
+           VerdictOf(report) + "Wrote and verified " + Counted(report.messages(), "message") +
+               " in " + Counted(static_cast<uint64_t>(written), "stream") + " from " + report.what +
+               "." +
+               (report.is_all() ? ""
+                : IsUnknown(report)
+                    ? " The store is in use; see CHECK below."
+                    : " Something was lost or needs checking; see LOST and CHECK below."));
   head.Add("Answer", "Backup: " + out);
   return head.text() + rescue::PrintDetails(report);
 }

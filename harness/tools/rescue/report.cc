@@ -7,6 +7,7 @@
 #include "harness/base/print_json.h"
 #include "harness/base/text.h"
 #include "harness/stores/keys/key_readings.h"
+#include "harness/tools/analysis/finding_ids.h"
 
 namespace atrest::rescue {
 namespace {
@@ -115,7 +116,14 @@ std::vector<KeyUse> UsesOf(const stores::NamedKeys& keys,
   return uses;
 }
 
+bool IsUnknown(const Report& report) {
+  return !HasLoss(report) && std::ranges::count(report.judgement.carried_over,
+                                                analysis::ids::kChangedWhileRead,
+                                                &analysis::Finding::id) > 0;
+}
+
 std::string VerdictOf(const Report& report) {
+  if (IsUnknown(report)) return "UNKNOWN. ";
   if (!report.has_any()) return "FAILED. ";
   if (report.is_all()) return "COMPLETE. ";
   return HasLoss(report) ? "INCOMPLETE. " : "NEEDS CHECKING. ";

@@ -72,6 +72,8 @@ struct Report {
 std::vector<KeyUse> UsesOf(const stores::NamedKeys& keys,
                            const std::map<std::string, uint64_t>& opened);
 
+// Whether the source has changed while it was read, and nothing is known to be lost.
+bool IsUnknown(const Report& report);
 // The words with which the answer begins, such as "COMPLETE. ".
 std::string VerdictOf(const Report& report);
 // The paragraphs that follow the answer: problems, streams, keys and what to do next.

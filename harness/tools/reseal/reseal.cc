@@ -14,12 +14,6 @@ namespace {
 
 using stores::TreeEntry;
 
-bool IsUnchanged(const TreeEntry& before, const TreeEntry& now) {
-  const bool has_stamps = before.stamp != 0 && now.stamp != 0;
-  return before.path == now.path && before.size == now.size &&
-         (!has_stamps || before.stamp == now.stamp);
-}
-
 bool IsProcessFile(stores::Tree& tree, TreeEntry entry) {
   constexpr uint64_t kHeadBytes = 64;
   if (stores::IsNamedLikeProcessFile(entry.path)) return true;
@@ -77,14 +71,8 @@ bool HasStore(const Request& request) {
 }
 
 Result<Summary> Reseal(const Request& request, const env::Env& env, rescue::OutFolder& out) {
-  const std::vector<TreeEntry>& files = request.store.files;
   Work work{request, env, out};
   const Status done = request.is_jetstream ? ResealJetstream(work) : ResealStan(work);
-  // What a running server is writing looks like damage.
-  ATREST_ASSIGN(const auto now, request.store.tree.List());
-  if (!std::ranges::equal(files, now, IsUnchanged))
-    return Status(Code::kInvalid,
-                  "the store changed while it was being read; stop its server first");
   ATREST_TRY(done);
   NameUnknownFiles(work);
   return std::move(work.summary);

@@ -1,5 +1,5 @@
 atrest_library(harness_tools_source
-  SOURCES analysis.cc configuration.cc request.cc source.cc store_access.cc
+  SOURCES analysis.cc configuration.cc request.cc source.cc store_access.cc store_in_use.cc
           sql/input.cc stan/analysis.cc stan/node_directories.cc stan/wiped_keys.cc
   TESTS source_test.cc
   DEPS harness_base harness_stores harness_stores_archive harness_stores_formats

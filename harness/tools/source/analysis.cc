@@ -14,6 +14,7 @@
 #include "harness/tools/source/stan/analysis.h"
 #include "harness/tools/source/stan/wiped_keys.h"
 #include "harness/tools/source/store_access.h"
+#include "harness/tools/source/store_in_use.h"
 #include "reference/base/assign.h"
 
 namespace atrest::source {
@@ -94,6 +95,28 @@ Result<Analyzed> WithoutDiagnosis(Result<Analysis> found) {
   return Analyzed{std::move(found).value()};
 }
 
+Result<Analyzed> AnalyzeOnce(const Source& source, const Request& request, Purpose purpose) {
+  switch (source.kind) {
+    case Kind::kJetStream:
+      return WithoutDiagnosis(AnalyzeJetStream(source, request, purpose));
+    case Kind::kStanSql:
+      return WithoutDiagnosis(AnalyzeSql(source, request, purpose));
+    case Kind::kRaftLog:
+      return WithoutDiagnosis(AnalyzeRaftLogs(source, request));
+    case Kind::kOtherStore:
+      return Analyzed();
+    default:
+      // NATS Streaming starts on any directory, and takes it for its store.
+      return AnalyzeStanFiles(source, request, purpose);
+  }
+}
+
+bool IsViewed(const Source& source, const Request& request) {
+  const auto is_covered = [&](const std::string& path) { return request.view->Covers(path); };
+  return request.view && ((!source.rows && is_covered(source.name)) ||
+                          std::ranges::any_of(source.raft_logs, is_covered));
+}
+
 }  // namespace
 
 analysis::Question QuestionAbout(const Source& source, const Request& request) {
@@ -111,18 +134,25 @@ analysis::Question QuestionAbout(const Source& source, const Request& request) {
 }
 
 Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose) {
-  switch (source.kind) {
-    case Kind::kJetStream:
-      return WithoutDiagnosis(AnalyzeJetStream(source, request, purpose));
-    case Kind::kStanSql:
-      return WithoutDiagnosis(AnalyzeSql(source, request, purpose));
-    case Kind::kRaftLog:
-      return WithoutDiagnosis(AnalyzeRaftLogs(source, request));
-    case Kind::kOtherStore:
-      return Analyzed();
-    default:
-      // NATS Streaming starts on any directory, and takes it for its store.
-      return AnalyzeStanFiles(source, request, purpose);
+  constexpr int kAttemptsMax = 3;
+  constexpr int64_t kPatienceNs = 10'000'000'000;
+  if (!IsViewed(source, request)) return AnalyzeOnce(source, request, purpose);
+  stores::live::View& view = *request.view;
+  const int64_t end_ns = env::SystemClock().NowNs() + kPatienceNs;
+  for (int attempt = 1;; ++attempt) {
+    auto found = AnalyzeOnce(source, request, purpose);
+    view.Compare(!found.ok() || found.value().analysis.answer() == analysis::Answer::kNotSafe);
+    if (found.ok() && view.is_in_use()) {
+      Analyzed& analyzed = found.value();
+      NoteUse(view, analyzed.analysis);
+      if (analyzed.diagnosis) analyzed.diagnosis->analysis = analyzed.analysis;
+    }
+    const bool is_open = !found.ok() || HasChangedWhileRead(found.value().analysis.findings);
+    // A caller that has already read the messages needs the findings about that same view.
+    const bool may_repeat = purpose != Purpose::kUnnoticedLosses && attempt < kAttemptsMax &&
+                            env::SystemClock().NowNs() < end_ns;
+    if (!is_open || !view.has_changed() || !may_repeat) return found;
+    view.TakeAgain();
   }
 }
 

@@ -32,7 +32,7 @@ struct Analyzed {
 };
 
 // A source of Kind::kRaftLog stands for all of its Source::raft_logs. One of Kind::kOtherStore has
-// no findings.
+// no findings. If the source changes, its view may be taken again, so call this before reading it.
 Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose);
 
 // Asks about a server that starts now on SOURCE.

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,6 +15,10 @@
 #include "harness/tools/analysis/analysis.h"
 #include "harness/tools/common/dry_run/server_choice.h"
 #include "harness/tools/common/dry_run/server_limits.h"
+
+namespace atrest::stores::live {
+class View;
+}  // namespace atrest::stores::live
 
 namespace atrest::source {
 
@@ -40,6 +45,8 @@ struct Request {
   forecast::LimitsByChannel limits = {};  // If set, they replace the limits in an SQL store.
 
   Progress progress = {};
+  // If it is set, Open takes this view of the stores, so that their servers may be running.
+  std::shared_ptr<stores::live::View> view = {};
 };
 
 // A thread for each processor, with progress counted in files.

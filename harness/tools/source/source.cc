@@ -6,6 +6,7 @@
 #include "harness/stores/archive/mounts.h"
 #include "harness/stores/formats/store_formats.h"
 #include "harness/stores/jetstream/store.h"
+#include "harness/stores/live/view.h"
 #include "harness/stores/raftlog/node_store.h"
 #include "harness/stores/sql/store.h"
 #include "harness/stores/volume_files.h"
@@ -78,6 +79,20 @@ void AddNodes(const NodeDirectories& found, Sources& sources) {
   sources.is_of_cluster = found.is_of_cluster;
 }
 
+// A directory that is no store can be of any size, and is not listed.
+void TakeView(const Request& request, const Sources& sources) {
+  if (!request.view) return;
+  std::vector<std::string> directories = request.raft_logs;
+  for (const Source& named : sources.named) {
+    const bool is_store = named.kind == Kind::kJetStream || named.kind == Kind::kStanFiles ||
+                          named.kind == Kind::kRaftLog || stores::IsJetStreamStoreDir(named.name);
+    if (is_store) directories.push_back(named.name);
+  }
+  for (const Source& node : sources.nodes) directories.push_back(node.name);
+  directories.insert(directories.end(), sources.raft_logs.begin(), sources.raft_logs.end());
+  request.view->Take(directories);
+}
+
 }  // namespace
 
 Status Source::Refusal() const {
@@ -116,6 +131,7 @@ Result<Sources> Open(const Request& request, Reach reach) {
   if (sql) {
     sql->raft_logs = raft_logs;
     sources.named.push_back(std::move(*sql));
+    TakeView(request, sources);
     return sources;
   }
   if (reach == Reach::kNodesWithLostLog) TakeLostRaftDirectory(files, paths, raft_logs);
@@ -125,6 +141,7 @@ Result<Sources> Open(const Request& request, Reach reach) {
     sources.named.back().raft_logs = raft_logs;
   }
   if (is_search) AddNodes(FindNodeDirectories(files, paths, raft_logs), sources);
+  TakeView(request, sources);
   return sources;
 }
 

@@ -1,7 +1,7 @@
 atrest_library(harness_tools_tasks
   SOURCES audit.cc audit_advice.cc backup.cc export.cc export_buckets.cc inspect.cc
           move_report.cc move_source.cc new_store.cc
-          raft_inspection.cc recovered_source.cc rehearse.cc rescue.cc reseal.cc
+          raft_inspection.cc recovered_source.cc rehearse.cc rescue.cc reseal.cc store_in_use.cc
           sql/copy.cc sql/inspection.cc
   TESTS conservation_test.cc inspect_test.cc
   DEPS harness_base harness_stores harness_stores_archive harness_stores_jetstream

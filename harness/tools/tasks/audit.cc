@@ -13,6 +13,7 @@
 #include "harness/stores/raftlog/node_log.h"
 #include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/jetstream/config/server_config.h"
+#include "harness/tools/audit/changing_store.h"
 #include "harness/tools/audit/directories.h"
 #include "harness/tools/audit/report/formats.h"
 #include "harness/tools/audit/sql/audit.h"
@@ -107,7 +108,7 @@ std::vector<std::string> DirectoriesToAudit(const source::Sources& sources,
 Status FillLedger(const Source& first, const std::vector<std::string>& directories,
                   const source::Request& request, audit::Settings settings) {
   settings.crc_polynomial = request.crc_polynomial;
-  if (first.kind == Kind::kStanSql) {
+  if (first.kind == Kind::kStanSql && !settings.only) {
     settings.workers = source::RowWorkers(request);
     ATREST_TRY(
         audit::sql::AuditRows(first.name, *first.rows, settings).WithPrefix(first.name + ": "));
@@ -255,17 +256,17 @@ Ending Audit(AuditTask task, const Console& console) {
   std::ofstream page;
   ATREST_TRY(OpenPage(task, names, page));
 
-  auto filled = std::make_unique<audit::Ledger>();
-  const auto fill = [&] {
+  // The audit also reads what lies between the directories of NATS Streaming nodes.
+  if (request.view && sources.is_of_cluster) request.view->Take(directories);
+  const audit::Pass pass = [&](audit::Ledger& into, const audit::FileFilter& only) {
     return FillLedger(first, directories, request,
-                      {.keys = keys, .ledger = *filled, .coverage = &coverage});
+                      {.keys = keys, .ledger = into, .coverage = &coverage, .only = only});
   };
-  ATREST_TRY(fill());
+  ATREST_ASSIGN(auto filled, AuditChangingStore(request.view.get(), pass));
   const std::vector<Source>& stan_stores = is_sql ? sources.named : sources.nodes;
   if (RetireWipedKeys(stan_stores, *filled, task)) {
     ATREST_ASSIGN(keys, audit::Keys::Of(request.keys, task.retired_keys, configured));
-    filled = std::make_unique<audit::Ledger>();
-    ATREST_TRY(fill());
+    ATREST_ASSIGN(filled, AuditChangingStore(request.view.get(), pass));
   }
   audit::Ledger& ledger = *filled;
   if (!stan_stores.empty()) EnterWipedCurrentKey(stan_stores.front(), keys, ledger);

@@ -6,6 +6,7 @@
 #include "harness/tools/backup/backup.h"
 #include "harness/tools/rescue/lost_and_found.h"
 #include "harness/tools/source/sql/input.h"
+#include "harness/tools/tasks/store_in_use.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -63,6 +64,7 @@ Ending BackUp(const StreamChoice& choice, const NewStore& output, const Console&
     console.on_output(lost.unfinished_path());
     lost.Finish(source.SaveSetAside(lost), report);
     AddBackupAdvice(source.streams(), output.path, target, report);
+    AddUseOfSource(choice.source, report.judgement.carried_over);
   }
   if (output.has_json_report) {
     console.out << backup::BackupReportJson(report, source.streams(), output.path);

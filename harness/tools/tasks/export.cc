@@ -20,7 +20,9 @@
 #include "harness/tools/source/analysis.h"
 #include "harness/tools/source/sql/input.h"
 #include "harness/tools/source/store_access.h"
+#include "harness/tools/source/store_in_use.h"
 #include "harness/tools/tasks/new_store.h"
+#include "harness/tools/tasks/store_in_use.h"
 #include "reference/base/assign.h"
 
 namespace atrest::tasks {
@@ -209,14 +211,21 @@ class ExportRun {
     // The readers of JetStream follow links, as its server does.
     if (source_.kind != source::Kind::kJetStream) ATREST_TRY(AddSkippedLinks(source_.name, links));
     ATREST_ASSIGN(const auto streams, store_->ListStreams());
-    const analysis::Findings findings =
-        FindingsOfExport(analyzed_, streams, task_.options.channels);
+    analysis::Findings findings = FindingsOfExport(analyzed_, streams, task_.options.channels);
+    AddUseOfSource(task_.source, findings);
     const uint64_t unread =
         summary_.unreadable + summary_.damaged + summary_.locked_files + summary_.doubtful;
+    if (unread > summary_.locked_files && task_.source.view && task_.source.view->is_in_use() &&
+        !source::HasChangedWhileRead(findings)) {
+      findings.push_back(source::ChangedWhileRead(
+          "The store is in use, so what was not read may only be a write in progress."));
+    }
     const bool has_all = unread == 0 && links.empty() &&
                          analysis::AnswerAboutFiles(findings) == analysis::Answer::kSafe;
     const bool is_empty = has_all && summary_.written == 0;
-    const char* const verdict = has_all ? "COMPLETE. " : "INCOMPLETE. ";
+    const bool is_unknown = source::HasChangedWhileRead(findings) &&
+                            analysis::AnswerAboutFiles(findings) == analysis::Answer::kUnknown;
+    const char* const verdict = has_all ? "COMPLETE. " : is_unknown ? "UNKNOWN. " : "INCOMPLETE. ";
     diagnosis::Paragraphs head;
     head.Add("Answer", (is_empty ? "NOTHING. " : verdict) + written_.front());
     exporting::AddNotExported(summary_, head);
@@ -225,6 +234,7 @@ class ExportRun {
     for (size_t i = 1; i < written_.size(); ++i) details.Add("Output", written_[i]);
     console_.OnErr().Print(head.text() + analysis::FindingsText(findings, false) + details.text() +
                            ExportStepText(summary_, findings));
+    if (is_unknown) return Outcome::kUndecided;
     return is_empty ? Outcome::kNothing : CompleteIf(has_all);
   }
 

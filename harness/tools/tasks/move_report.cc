@@ -1,11 +1,15 @@
 #include "harness/tools/tasks/move_report.h"
 
+#include <algorithm>
+
 #include "harness/base/paragraphs.h"
 #include "harness/base/printable.h"
 #include "harness/base/table.h"
 #include "harness/base/text_parts.h"
+#include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/report.h"
+#include "harness/tools/source/store_in_use.h"
 
 namespace atrest::tasks {
 namespace {
@@ -46,8 +50,15 @@ std::string DurableTable(const std::vector<moving::MovedDurable>& durables) {
   return table.PrintFitted(2);
 }
 
+bool LacksData(const analysis::Findings& losses) {
+  return std::ranges::any_of(losses, [](const analysis::Finding& it) {
+    return it.id != analysis::ids::kStoreInUse && it.id != analysis::ids::kChangedWhileRead;
+  });
+}
+
 std::string AnswerOfMove(const MoveReport& result) {
   if (!result.is_finished) return "INCOMPLETE. The move ended with the error below.";
+  if (result.is_unknown()) return "UNKNOWN. The store is in use, so JetStream may lack something.";
   if (!result.is_complete()) return "INCOMPLETE. JetStream does not have everything.";
   const std::string verified = "COMPLETE. Verified that JetStream has every message from ";
   if (result.node.empty()) return verified + "the store.";
@@ -127,11 +138,19 @@ analysis::NextStep StepAfterMove(const MoveReport& result) {
 
 }  // namespace
 
+bool MoveReport::is_complete() const {
+  return is_finished && summary.is_complete() && !LacksData(losses) && !is_unknown();
+}
+
+bool MoveReport::is_unknown() const {
+  return is_finished && source::HasChangedWhileRead(losses) && !LacksData(losses);
+}
+
 std::string MoveReportText(const MoveReport& result) {
   diagnosis::Paragraphs head;
   head.Add("Answer", AnswerOfMove(result));
   for (const moving::MovedChannel& channel : result.summary.channels) AddNotMoved(channel, head);
-  if (!result.losses.empty()) head.Add(kNotMoved, "The source is incomplete.");
+  if (LacksData(result.losses)) head.Add(kNotMoved, "The source is incomplete.");
   const std::string next = analysis::NextStepText(StepAfterMove(result));
   return head.text() + analysis::FindingsText(result.losses, false) + DetailsOfMove(result) +
          (next.empty() ? "" : "\n" + next);

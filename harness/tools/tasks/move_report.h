@@ -11,11 +11,13 @@ namespace atrest::tasks {
 struct MoveReport {
   const moving::MoveSummary& summary;
   bool is_finished = false;   // Otherwise an error follows the report.
-  analysis::Findings losses;  // What the source itself lacks.
+  analysis::Findings losses;  // What the source itself lacks, and whether it is in use.
   std::string node;           // Empty unless the store is that of a cluster node.
   size_t raft_logs = 0;       // Including the node's own.
 
-  bool is_complete() const { return is_finished && losses.empty() && summary.is_complete(); }
+  bool is_complete() const;
+  // Whether the only doubts are due to a server that is using the source.
+  bool is_unknown() const;
 };
 
 std::string MoveReportText(const MoveReport& result);

@@ -104,6 +104,7 @@ Ending NotWritten(const Status& failure) {
 }
 
 Outcome OutcomeOfRescue(const rescue::Report& report) {
+  if (rescue::IsUnknown(report)) return Outcome::kUndecided;
   return report.has_any() ? CompleteIf(report.is_all()) : Outcome::kNothing;
 }
 

@@ -12,6 +12,7 @@
 #include "harness/tools/inspect/raftlog/json.h"
 #include "harness/tools/inspect/raftlog/text.h"
 #include "harness/tools/source/analysis.h"
+#include "harness/tools/source/store_in_use.h"
 #include "reference/base/assign.h"
 
 namespace atrest::tasks {
@@ -34,13 +35,19 @@ std::string RaftHead(const inspect::NamedLog& node, bool has_keys, uint64_t decr
   return head.text() + "\n";
 }
 
+// A log that its server is writing can look damaged.
+bool IsUnsafe(const analysis::Findings& findings, bool is_intact) {
+  return analysis::AnswerOf(findings) == analysis::Answer::kNotSafe ||
+         (!is_intact && !source::HasChangedWhileRead(findings));
+}
+
 // The answer, which ends with SCOPE, and the findings. A log alone is never called safe.
 std::string RaftAnswerText(const analysis::Findings& findings, bool is_intact, bool is_locked,
                            const char* scope) {
   const analysis::Answer answer = analysis::AnswerOf(findings);
   std::string verdict = answer == analysis::Answer::kSafe ? "INTACT. " : "UNKNOWN. ";
   if (is_locked) verdict = "UNKNOWN. Some entries were not decrypted. ";
-  if (!is_intact || answer == analysis::Answer::kNotSafe) verdict = "NOT SAFE. ";
+  if (IsUnsafe(findings, is_intact)) verdict = "NOT SAFE. ";
   diagnosis::Paragraphs text;
   text.Add("Answer", verdict + scope);
   return text.text() + analysis::FindingsText(findings, false);
@@ -81,7 +88,7 @@ Ending InspectRaftLogs(const std::vector<std::string>& directories, const Inspec
   // Without its store, a Raft directory is either intact or not.
   const auto outcome = [&](bool is_intact) {
     const analysis::Answer answer =
-        is_intact ? found.analysis.answer() : analysis::Answer::kNotSafe;
+        IsUnsafe(findings, is_intact) ? analysis::Answer::kNotSafe : found.analysis.answer();
     const Outcome checked = CompleteIf(!inspection.check || answer == analysis::Answer::kSafe);
     return inspection.exits_with_answer ? OutcomeOfAnswer(answer, checked) : checked;
   };

@@ -7,6 +7,7 @@
 #include "harness/base/text.h"
 #include "harness/tools/source/analysis.h"
 #include "harness/tools/tasks/new_store.h"
+#include "harness/tools/tasks/store_in_use.h"
 #include "reference/base/assign.h"
 
 namespace atrest::tasks {
@@ -82,6 +83,7 @@ Ending RecoveredSource::Recover() {
     ATREST_TRY(AddSkippedLinks(store.name, report_.to_check));
   ATREST_TRY(CheckChoice());
   KeepChosenStreams();
+  NoteUseOfSource(choice_.source, report_);
   return Outcome::kComplete;
 }
 

@@ -16,7 +16,9 @@
 #include "harness/tools/rehearse/store_copies.h"
 #include "harness/tools/source/analysis.h"
 #include "harness/tools/source/place.h"
+#include "harness/tools/source/store_in_use.h"
 #include "harness/tools/tasks/inspect.h"
+#include "harness/tools/tasks/store_in_use.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -192,7 +194,19 @@ Ending RehearseFiles(const std::vector<source::Source>& stores, const RehearseTa
   } else {
     ATREST_ASSIGN(plan, rehearse::StanPlan::Make(StanServersOf(task, setup)));
   }
-  const auto done = rehearse::Rehearse([&] { return copies.Make(); }, *plan);
+  bool is_copied = true;
+  const auto copy = [&] {
+    auto made = copies.Make();
+    is_copied = made.ok();
+    return made;
+  };
+  auto done = rehearse::Rehearse(copy, *plan);
+  if (HasSourceChanged(task.source) && !is_copied) {
+    const Ending unknown = RefuseChangingStore(task.json, console);
+    return task.exits_with_answer ? unknown : Ending(Outcome::kIncomplete);
+  }
+  if (done.ok() && task.source.view && task.source.view->is_in_use())
+    done.value().findings.push_back(source::StoreInUse());
   return PrintRehearsal(done, setup.questions.front().commands, task, console);
 }
 

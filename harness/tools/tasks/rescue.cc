@@ -14,8 +14,10 @@
 #include "harness/tools/source/analysis.h"
 #include "harness/tools/source/sql/input.h"
 #include "harness/tools/source/store_access.h"
+#include "harness/tools/source/store_in_use.h"
 #include "harness/tools/tasks/recovered_source.h"
 #include "harness/tools/tasks/sql/copy.h"
+#include "harness/tools/tasks/store_in_use.h"
 #include "reference/base/assign.h"
 
 namespace atrest::tasks {
@@ -55,6 +57,12 @@ class FileRescue {
       report_.to_check.push_back(*task_.output.key->doubt);
     for (const source::Source& store : stores_)
       ATREST_TRY(AddSkippedLinks(store.name, report_.to_check));
+    NoteUseOfSource(task_.source, report_);
+    // The new store is meant to replace the old one, which would discard the later writes.
+    if (task_.source.view && task_.source.view->has_changed()) {
+      report_.judgement.carried_over.push_back(source::ChangedWhileRead(
+          "The store is in use, and the new store lacks what its server has written meanwhile."));
+    }
     const Status finished = report_.has_any() ? out->Finish() : Status();
     if (!finished.ok()) return {Outcome::kFailed, finished.message()};
     return PrintRescue(report_, task_.output, console_);

@@ -2,11 +2,13 @@
 
 #include <utility>
 
+#include "harness/stores/live/view.h"
 #include "harness/tools/reseal/reseal_report.h"
 #include "harness/tools/source/analysis.h"
 #include "harness/tools/source/sql/input.h"
 #include "harness/tools/source/stan/analysis.h"
 #include "harness/tools/tasks/sql/copy.h"
+#include "harness/tools/tasks/store_in_use.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -45,12 +47,16 @@ Ending WriteResealed(const source::Source& store, const ResealTask& task,
   ATREST_ASSIGN(const auto out, rescue::OutFolder::Make(files, path, rescue::SyncFileSystemOf));
   console.on_output(out->path());
   auto resealed = reseal::Reseal(request, {files, clock, entropy}, *out);
+  // What a running server is writing looks like damage.
+  if (HasSourceChanged(task.source))
+    return RefuseChangingStore(task.output.has_json_report, console);
   const Code code = resealed.status().code();
   if (code == Code::kInvalid || code == Code::kCorrupt) return resealed.status();
   const Status finished = resealed.ok() ? out->Finish() : resealed.status();
   if (!finished.ok()) return NotWritten(finished);
   reseal::Summary& summary = resealed.value();
   if (!request.is_jetstream) summary.judgement = JudgeStanCopy(task, request);
+  AddUseOfSource(task.source, summary.judgement.carried_over);
   if (task.output.key && task.output.key->doubt)
     summary.to_check.push_back(*task.output.key->doubt);
   ATREST_TRY(AddSkippedLinks(store.name, summary.to_check));
@@ -76,6 +82,8 @@ Ending ResealFiles(const source::Source& store, const ResealTask& task, const Co
   if (request.is_jetstream && request.key && !request.cipher)
     request.cipher = given.jetstream_cipher;
   ATREST_TRY(CheckIsResealable(store, task, request));
+  if (given.view && given.view->has_changed())
+    return RefuseChangingStore(task.output.has_json_report, console);
   return WriteResealed(store, task, request, console);
 }
 

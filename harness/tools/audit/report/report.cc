@@ -170,9 +170,7 @@ std::vector<Step> StepsOf(const Report& report, const Keys& keys, const Ledger& 
                          : "To prove encryption, give the current key with --key-file."});
   }
   if (Needs(report, Remedy::kReread)) {
-    steps.push_back(
-        {"Repeat the audit on a complete and readable copy. If the server is running, audit a "
-         "snapshot of its volume."});
+    steps.push_back({"Repeat the audit on a complete and readable store."});
   }
   if (Needs(report, Remedy::kRemove))
     steps.push_back(

@@ -20,9 +20,6 @@
 namespace atrest::source {
 namespace {
 
-// A running server can remove a slice between the listing and the reading.
-constexpr int kAnalysisAttemptsMax = 3;
-
 analysis::Findings FindingsOrFailure(Result<analysis::Findings> result) {
   if (result.ok()) return std::move(result).value();
   return {{.id = "not-analyzed",
@@ -78,10 +75,7 @@ diagnosis::Request StanRequestFor(const std::string& directory, const Request& g
 }
 
 analysis::Findings LossesBeyondReading(env::FileSystem& files, const diagnosis::Request& request) {
-  auto result = diagnosis::AnalyzeFiles(files, request);
-  for (int i = 1; i < kAnalysisAttemptsMax && result.status().code() == Code::kNotFound; ++i)
-    result = diagnosis::AnalyzeFiles(files, request);
-  analysis::Findings findings = FindingsOrFailure(std::move(result));
+  analysis::Findings findings = FindingsOrFailure(diagnosis::AnalyzeFiles(files, request));
   std::erase_if(findings, [](const analysis::Finding& finding) {
     return analysis::Has(finding, analysis::kReportedByReading);
   });
