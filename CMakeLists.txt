@@ -36,48 +36,7 @@ if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
 endif()
 
-# CHECK and the standard library's own assertions stay on in every preset.
-add_compile_definitions(_GLIBCXX_ASSERTIONS)
-if(ATREST_FAULTS)
-  add_compile_definitions(ATREST_FAULTS)
-endif()
-if(ATREST_TESTS)
-  add_compile_options(-Wall -Wextra -Wconversion)
-endif()
-# A user's compiler may warn of more than ours, so only developers and CI switch this on.
-if(ATREST_WERROR)
-  add_compile_options(-Werror)
-endif()
-# g++ 12 sees overlapping copies in operator+ of std::string where there are none (GCC bug 105651).
-add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
-# Where files are compiled as one, g++ takes each for a header that gives away unnamed types, and
-# sees more values without a beginning in what it inlines (std::optional<std::string>).
-if(ATREST_UNITY)
-  add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
-                      $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
-  # g++ collects its garbage from 128 MB on, which is a tenth of its time for such a group.
-  add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1000000>)
-endif()
-if(ATREST_SANITIZE)
-  add_compile_options(-fsanitize=${ATREST_SANITIZE} -fno-sanitize-recover=all
-                      -fno-omit-frame-pointer)
-  # Only programs get the runtime. It is linked statically, because with the shared libraries of
-  # g++, UBSan ignores the log_path with which ci/run.py collects the reports of child processes.
-  string(APPEND CMAKE_EXE_LINKER_FLAGS " -fsanitize=${ATREST_SANITIZE}")
-  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    string(APPEND CMAKE_EXE_LINKER_FLAGS " -static-libasan -static-libubsan")
-  endif()
-  # UBSan adds millions of pointers, which a position-independent program relocates at every start.
-  string(APPEND CMAKE_EXE_LINKER_FLAGS " -no-pie")
-  # Instrumented code makes g++ warn of uninitialised values that there are not, as its manual says.
-  add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
-  # Asio has fences, which the thread sanitizer does not follow and g++ warns of. Where we use it
-  # there is one thread.
-  if(ATREST_SANITIZE STREQUAL thread)
-    add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-tsan>)
-  endif()
-endif()
-
+include(cmake/flags.cmake)
 include(GNUInstallDirs)
 include(cmake/packages.cmake)
 include(cmake/atrest.cmake)
@@ -90,9 +49,10 @@ endif()
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)  # The reference is also part of a shared library.
 list(APPEND CMAKE_CXX_COMPILE_OPTIONS_PIC -fno-semantic-interposition)
 add_subdirectory(reference/base)
+add_subdirectory(reference/env)
 add_subdirectory(reference/database)
 atrest_begin_union(reference_storing)
-foreach(folder IN ITEMS env wire crypto raft store raftlog)
+foreach(folder IN ITEMS wire crypto raft store raftlog)
   add_subdirectory(reference/${folder})
 endforeach()
 atrest_end_union()
@@ -105,7 +65,8 @@ unset(CMAKE_POSITION_INDEPENDENT_CODE)
 add_subdirectory(harness)
 # The tests of codecs spend their time in these. Their preset has the rest compiled the quick way.
 if(ATREST_CODEC_FLAGS)
-  set_property(TARGET reference_base reference_storing harness_reading harness_tools_inspect
+  set_property(TARGET reference_base reference_env reference_storing harness_reading
+                      harness_formats harness_tools_inspect
                APPEND PROPERTY COMPILE_OPTIONS ${ATREST_CODEC_FLAGS})
 endif()
 add_subdirectory(packaging)

@@ -12,9 +12,11 @@ With --base, the files that differ from COMMIT stay alone, so that editing one a
 that file. The groups are dealt from the files as they are in COMMIT, so no other group changes.
 
 Only what clang-format guarantees is read: namespaces do not indent, so what a namespace declares
-begins in column 0. A name that this misses ends in a compiler's error, never in a wrong program.
+begins in column 0. A private name could also hide or overload a function or constant of one of our
+headers without any error, so a file that uses such a name never joins a file that has its own.
 """
 import argparse
+import functools
 import itertools
 import os
 import pathlib
@@ -42,6 +44,9 @@ MATCHER = re.compile(r"^MATCHER\w*\((\w+)")
 VALUE = re.compile(r"^(?!using|namespace|template|return|TEST|INSTANTIATE|RC_GTEST|MATCHER|#|\s|\})"
                    r"[\w:<>,&*\s\[\]]*?[\s&*>](?<!::)(\w+)\s*(?:\(|=|\{|;|\[)")
 TYPE_USED = re.compile(r"(?<![.:>\w])([A-Z]\w*)\b(?!\s*\()")
+VALUE_USED = re.compile(r"(?<![.\w])(?<!::)(?<!->)(k?[A-Z]\w*)")
+INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
+ROOT = pathlib.Path(__file__).resolve().parent.parent
 
 
 def without_noise(found):
@@ -56,6 +61,7 @@ class File:
 
     def __init__(self, name, text):
         self.size = len(text) * (TEST_WEIGHT if name.endswith("_test.cc") else 1)
+        self.includes = INCLUDE.findall(text)
         text = NOISE.sub(without_noise, text)
         self.own, self.shared = {}, set()
         seen_from, inner = {""}, []
@@ -67,10 +73,25 @@ class File:
                 seen_from |= {"::".join(words[:count]) for count in range(1, len(words) + 1)}
             elif line.startswith(END_OF_NAMESPACE) and inner:
                 inner.pop()
-            else:
+            elif line[:1].strip():
                 self.read(line, "::".join(filter(None, inner)), "" in inner)
+        if name.endswith(".h"):
+            text = ""  # Only what a header declares matters.
         self.used = {(namespace, name) for name in TYPE_USED.findall(text)
                      for namespace in seen_from} - set(self.own)
+        self.seen_from, self.values = seen_from, set(VALUE_USED.findall(text))
+
+    def add_uses_of_headers(self) -> None:
+        """Count the functions and constants that the file takes from our headers as used."""
+        reached, pending = set(self.includes), list(self.includes)
+        while pending:
+            included = header(pending.pop())
+            pending += set(included.includes) - reached
+            reached |= set(included.includes)
+            for home, name in included.shared | included.own.keys():
+                if name in self.values and home in self.seen_from:
+                    self.used |= {(namespace, name) for namespace in self.seen_from}
+        self.used -= {name for name, meaning in self.own.items() if meaning is not self}
 
     def read(self, line, namespace, is_unnamed):
         for pattern in (USING, ALIAS):
@@ -95,9 +116,17 @@ class File:
                 others & self.used)
 
 
+@functools.cache
+def header(name: str) -> File:
+    path = ROOT / name
+    return File(name, path.read_text(errors="replace") if path.is_file() else "")
+
+
 def deal(texts):
     """Group number or None for each of TEXTS, a dictionary of name to text."""
     files = {name: File(name, text) for name, text in texts.items() if not HAS_MAIN.search(text)}
+    for file in files.values():
+        file.add_uses_of_headers()
     rivals = {name: [] for name in files}
     for one, other in itertools.combinations(files, 2):
         if files[one].clashes(files[other]):

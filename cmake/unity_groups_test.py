@@ -6,6 +6,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from unittest import mock
 
 import unity_groups
 
@@ -52,6 +53,22 @@ class UnityGroupsTest(unittest.TestCase):
         self.assertFalse(together(search, named("void Drop(Search& search) {}",
                                                 namespace="atrest::cli")))
         self.assertTrue(together(search, named("void Drop(Walk& walk) {}")))
+
+    def test_a_function_or_constant_of_a_header_is_not_to_be_hidden_or_overloaded(self):
+        cases = (("inline int Limit(int value) {", "int Limit(int value) {", "Limit(1)"),
+                 ("template <typename T>\nT Show(T value);", "int Show(long value) {", "Show(1L)"),
+                 ("inline constexpr int kMax = 1;", "constexpr int kMax = 2;", "kMax"))
+        with tempfile.TemporaryDirectory() as folder, \
+                mock.patch.object(unity_groups, "ROOT", pathlib.Path(folder)):
+            pathlib.Path(folder, "outer.h").write_text('#include "inner.h"\n')
+            for declared, private, use in cases:
+                pathlib.Path(folder, "inner.h").write_text(named(declared))
+                unity_groups.header.cache_clear()
+                hiding = unnamed(private, namespace="atrest::x")
+                for expression, may_join in ((use, False), (f"thing.{use}", True)):
+                    user = '#include "outer.h"\n' + named(f"int F() {{ return {expression}; }}",
+                                                         namespace="atrest::x")
+                    self.assertEqual(together(hiding, user), may_join, expression)
 
     def test_another_name_for_a_type_clashes_with_another_meaning_only(self):
         for line, other in (("using verdict::Kind;", "using fault::Kind;"),

@@ -1,9 +1,9 @@
 # The libraries of the harness, from the bottom up. ci/lint/layers.py says which may include which.
 #
-# The conformance harness and the store tools never share a union or a test program, so a change to
-# one recompiles nothing of the other. Each further union costs compile time, so the shared layers
-# are compiled with the conformance harness. The libraries whose tests are labelled "codec" are
-# built a second time with sanitizers, which is why harness_reading and tools/inspect stand apart.
+# The unions follow the products, so that a program waits only for code that it needs, and a change
+# to one product recompiles nothing of another. Each further union costs compile time. The libraries
+# whose tests are labelled "codec" are built a second time with sanitizers, and share no union with
+# the others in such a build.
 
 macro(atrest_add_folders)
   foreach(folder IN ITEMS ${ARGN})
@@ -11,23 +11,44 @@ macro(atrest_add_folders)
   endforeach()
 endmacro()
 
+# What `atrest run` needs for a server program. Nothing here may link the reference server, so that
+# ./ci/demo has its first verdict early.
 atrest_begin_union(harness_reading)
-atrest_add_folders(base nats scenario/verdict scenario stores stores/stan stores/raftlog
-                   stores/jetstream stores/archive stores/sql stores/formats drivers/tamper
-                   conformance/judge/disk)
+atrest_add_folders(base nats stores stores/stan stores/raftlog stores/jetstream stores/archive)
+set(scenario_folders scenario/verdict scenario drivers/tamper conformance/judge/disk)
+if(ATREST_SANITIZE)
+  atrest_add_folders(${scenario_folders})
+endif()
 atrest_end_union()
 atrest_add_folders(base/options)
-
 atrest_begin_union(harness_running)
-atrest_add_folders(stores/keys drivers/process drivers/client drivers/database drivers/server
-                   drivers/stdio drivers/stan drivers/jetstream)
+if(NOT ATREST_SANITIZE)
+  atrest_add_folders(${scenario_folders})
+endif()
+atrest_add_folders(drivers/process drivers/client drivers/database drivers/server drivers/stdio
+                   drivers/stan drivers/jetstream)
 atrest_add_folders(conformance/judge/model conformance/judge/cluster conformance/judge
-                   conformance/sim conformance/targets conformance/suite conformance/report
-                   conformance/runner conformance/runner/capture conformance/fuzz/generate
-                   conformance/fuzz/shrink conformance/fuzz/campaign conformance/fuzz/compare
-                   conformance/crash conformance/prove conformance/bench/load conformance/bench
-                   conformance/crosscheck conformance/reproduction)
+                   conformance/suite conformance/report conformance/runner conformance/reproduction)
 atrest_end_union()
+
+# What both products need besides.
+atrest_begin_union(harness_formats)
+atrest_add_folders(stores/sql stores/formats)
+atrest_end_union()
+atrest_add_folders(stores/keys)
+
+# The other conformance commands.
+atrest_begin_union(harness_exploring)
+atrest_add_folders(conformance/sim conformance/targets conformance/runner/capture
+                   conformance/fuzz/generate conformance/fuzz/shrink conformance/fuzz/campaign
+                   conformance/fuzz/compare conformance/crash conformance/prove
+                   conformance/bench/load conformance/bench)
+atrest_end_union()
+set(lightly_optimised harness_running harness_exploring harness_tools)
+if(ATREST_TESTS)
+  add_subdirectory(conformance/crosscheck)
+  list(APPEND lightly_optimised harness_conformance_crosscheck)
+endif()
 
 # The store tools.
 set(ATREST_TEST_PROGRAM tools)
@@ -44,8 +65,7 @@ atrest_end_union()
 # This code mostly waits for servers or calls the readers, and -O1 compiles it in 30% less time than
 # -O2. Packages are built with full optimisation.
 if(ATREST_UNITY AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo)
-  target_compile_options(harness_running PRIVATE -O1)
-  target_compile_options(harness_tools PRIVATE -O1)
+  set_property(TARGET ${lightly_optimised} APPEND PROPERTY COMPILE_OPTIONS -O1)
 endif()
 
 atrest_add_folders(cli/conformance cli/tools cli embedded)

@@ -1,12 +1,14 @@
 // The verbs of atrest. A verb registers its options with the parser and does its work in Run; to
-// add one: VERB_command.cc and a line in main.cc.
+// add one: VERB_command.cc and a line in commands.cc.
 // Errors: CommandError ends a verb with its exit code and one line on stderr; main.cc is the only
 // place that catches.
 // Threads: one.
 #pragma once
 
 #include <functional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "harness/base/options/verb.h"
@@ -37,6 +39,14 @@ inline constexpr char kExitCodeHelp[] =
     "Exit with 0 if all is well, 1 if it is not, and 2 if that is unknown, as `atrest run` does";
 
 using RunVerb = std::function<verdict::ExitCode()>;
+
+struct Command {
+  std::string_view name;
+  void (*add)(options::Verb program, RunVerb& chosen);
+};
+
+// The commands of this program, in the order of the help.
+std::span<const Command> Commands();
 
 // Each adds its sub-command to PROGRAM and, once that is chosen, leaves its work in CHOSEN.
 void AddRunCommand(options::Verb program, RunVerb& chosen);

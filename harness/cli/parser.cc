@@ -21,39 +21,6 @@ namespace {
 
 constexpr size_t kOptionMax = 30;
 
-struct Command {
-  std::string_view name;
-  void (*add)(options::Verb program, RunVerb& chosen);
-};
-
-// In the order of the help, which lists them by the groups of help_texts.cc.
-constexpr Command kCommands[] = {
-    {"inspect", AddInspectCommand},
-    {"audit", AddAuditCommand},
-    {"export", AddExportCommand},
-    {"rescue", AddRescueCommand},
-    {"rehearse", AddRehearseCommand},
-    {"reseal", AddResealCommand},
-    {"backup", AddBackupCommand},
-    {"restore", AddRestoreCommand},
-    {"move", AddMoveCommand},
-    {"run", AddRunCommand},
-    {"smoke", AddSmokeCommand},
-    {"list", AddListCommand},
-    {"fuzz", AddFuzzCommand},
-    {"crash", AddCrashCommand},
-    {"compare", AddCompareCommand},
-    {"bench", AddBenchCommand},
-    {"judge", AddJudgeCommand},
-    {"replay", AddReplayCommand},
-    {"minimise", AddMinimiseCommand},
-    {"capture", AddCaptureCommand},
-    {"record", AddRecordCommand},
-    {"measured", AddMeasuredCommand},
-    {"prove", AddProveCommand},
-    {"simulate", AddSimulateCommand},
-};
-
 // Whether WORD is written like the name of an option: what is not may be a key.
 bool LooksLikeAnOption(std::string_view word) {
   const size_t name = word.find_first_not_of('-');
@@ -109,8 +76,8 @@ std::unique_ptr<CLI::App> MakeParser(std::string_view first, bool is_help_short,
   });
   const options::Verb program(&app);
   // Setting up all commands costs more than inspecting a small store.
-  const bool is_named = std::ranges::count(kCommands, first, &Command::name) > 0;
-  for (const Command& command : kCommands) {
+  const bool is_named = std::ranges::count(Commands(), first, &Command::name) > 0;
+  for (const Command& command : Commands()) {
     if (!is_named || command.name == first) command.add(program, chosen);
   }
   options::AddOptionsJson(app, ShownNamesOf);

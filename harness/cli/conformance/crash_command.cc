@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/cli/command.h"
+#include "harness/cli/conformance/crash_reports.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/base/printable.h"
+#include "harness/cli/conformance/crash_reports.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/conformance/run_workloads.h"

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "harness/cli/command.h"
+#include "harness/cli/conformance/crash_reports.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"

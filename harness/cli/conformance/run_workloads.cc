@@ -35,19 +35,6 @@ std::optional<verdict::Verdict> CrashObstacleOf(driver::Driver& probe,
   return verdict;
 }
 
-void NameDefectInReport(const verdict::CrashExample* example, const std::string& id,
-                        const suite::ScorecardRules& rules, env::FileSystem& files) {
-  constexpr uint64_t kReportMax = uint64_t{16} << 20;
-  const auto defect = std::ranges::find(rules.defects, id, &suite::Defect::id);
-  if (defect == rules.defects.end() || example == nullptr || example->report.empty()) return;
-  const Bytes saved = ValueOr(env::ReadWhole(files, example->report, kReportMax),
-                              verdict::ExitCode::kHarnessFailed);
-  std::string page(AsText(saved));
-  page.insert(std::min(page.find("\n## "), page.size()),
-              "- **Known defect:** " + id + " in atrest's list. " + defect->summary + "\n");
-  Must(env::WriteWhole(files, example->report, AsBytes(page)), verdict::ExitCode::kHarnessFailed);
-}
-
 }  // namespace
 
 std::vector<std::string> WorkloadIds(const suite::Suite& suite, env::FileSystem& files) {
@@ -95,15 +82,6 @@ std::vector<scenario::Scenario> AddWorkloads(const TargetArguments& target,
     return crash::Examine(workload, how, suite, files);
   };
   return workloads;
-}
-
-void NameDefectsInReports(const verdict::RunSummary& summary, const suite::ScorecardRules& rules,
-                          env::FileSystem& files) {
-  for (const verdict::Verdict& verdict : summary.verdicts) {
-    NameDefectInReport(verdict.crash.get(), verdict.defect, rules, files);
-    for (const verdict::Finding& finding : verdict.findings)
-      NameDefectInReport(finding.crash.get(), finding.defect, rules, files);
-  }
 }
 
 }  // namespace atrest::cli

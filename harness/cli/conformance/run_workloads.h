@@ -8,7 +8,6 @@
 
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/conformance/runner/run.h"
-#include "harness/conformance/suite/scorecard_rules.h"
 
 namespace atrest::cli {
 
@@ -22,10 +21,5 @@ std::vector<scenario::Scenario> AddWorkloads(const TargetArguments& target,
                                              const std::vector<std::string>& patterns,
                                              const suite::Suite& suite, env::FileSystem& files,
                                              runner::RunOptions& options);
-
-// A saved state's report is written before its failure is compared with the lists. This adds the
-// name of the defect to it.
-void NameDefectsInReports(const verdict::RunSummary& summary, const suite::ScorecardRules& rules,
-                          env::FileSystem& files);
 
 }  // namespace atrest::cli

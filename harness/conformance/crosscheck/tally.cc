@@ -123,10 +123,11 @@ std::string LinesOf(const TrialResult& result) {
 }
 
 std::vector<std::string> FailuresOf(const std::vector<TrialResult>& results) {
-  using Kind = Disagreement::Kind;
   Counts total = CountByGroup(results)[kTotalRow];
   std::vector<std::string> failures;
-  for (const Kind kind : {Kind::kFalseSafe, Kind::kWrongMessage, Kind::kToolFailed}) {
+  for (const Disagreement::Kind kind :
+       {Disagreement::Kind::kFalseSafe, Disagreement::Kind::kWrongMessage,
+        Disagreement::Kind::kToolFailed}) {
     if (total[NameOf(kind)] > 0)
       failures.push_back(NameOf(kind) + (" on " + Counted(total[NameOf(kind)], "store")));
   }

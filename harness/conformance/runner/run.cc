@@ -452,7 +452,7 @@ Result<std::unique_ptr<driver::Driver>> ReferenceFor(const Scenario& scenario,
   const bool is_comparison =
       scenario.suite == verdict::Suite::kCompatibility && scenario.expectations.empty();
   const bool may_be_disputed = scenario.suite == verdict::Suite::kConformance && !info.is_reference;
-  if (!make_reference || (!is_comparison && !may_be_disputed))
+  if (!make_reference || scenario::IsOfJetstream(scenario) || (!is_comparison && !may_be_disputed))
     return std::unique_ptr<driver::Driver>();
   auto reference = make_reference({});
   if (!reference.ok()) return reference;

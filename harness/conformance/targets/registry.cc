@@ -8,10 +8,7 @@
 #include <filesystem>
 
 #include "harness/base/threads.h"
-#include "harness/conformance/targets/inproc/canary.h"
-#include "harness/conformance/targets/inproc/cluster_driver.h"
-#include "harness/conformance/targets/inproc/driver.h"
-#include "harness/conformance/targets/inproc/nothing_driver.h"
+#include "harness/conformance/targets/inproc/targets.h"
 #include "harness/conformance/targets/preflight.h"
 #include "harness/drivers/database/instance.h"
 #include "harness/drivers/jetstream/cluster_driver.h"
@@ -28,71 +25,13 @@
 #include "harness/drivers/stan/process_driver.h"
 #include "harness/drivers/stdio/driver.h"
 #include "reference/base/nearest.h"
-#include "reference/env/mem_file_system.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::driver {
 namespace {
 
-constexpr char kInproc[] = "inproc";
 constexpr uint64_t kTargetFileMax = 1u << 20;
 const std::string kSystem = "/usr/sbin/";
-
-struct MadePlace {
-  std::unique_ptr<env::FileSystem> files;
-  std::string directory;
-};
-
-MadePlace PlaceFor(const DriverOptions& options) {
-  if (options.directory.empty()) return {std::make_unique<env::MemFileSystem>(), "/store"};
-  return {std::make_unique<env::PosixFileSystem>(), options.directory};
-}
-
-std::unique_ptr<Driver> MakeInproc(const DriverOptions& options) {
-  MadePlace place = PlaceFor(options);
-  return std::make_unique<InprocDriver>(std::move(place.files), place.directory,
-                                        InprocDriver::Options{options.seed});
-}
-
-Result<std::unique_ptr<Driver>> MakeFaulty(const DriverOptions& options) {
-  const fault::Row* row = fault::Find(options.fault);
-  if (row == nullptr) return Status(Code::kNotFound, "no fault is named \"" + options.fault + "\"");
-  if (row->place != fault::Place::kStore)
-    return Status(Code::kUnsupported, "the fault " + options.fault + " is in the " +
-                                          fault::NameOf(row->place) + " only");
-  MadePlace place = PlaceFor(options);
-  return std::unique_ptr<Driver>(std::make_unique<InprocDriver>(
-      std::move(place.files), place.directory,
-      InprocDriver::Options{.seed = options.seed, .fault = row->fault}));
-}
-
-std::unique_ptr<Driver> MakePlain(const DriverOptions& options) {
-  MadePlace place = PlaceFor(options);
-  return std::make_unique<InprocDriver>(
-      std::move(place.files), place.directory,
-      InprocDriver::Options{.seed = options.seed, .never_encrypt = true, .name = "canary:plain"});
-}
-
-std::unique_ptr<Driver> MakeCanary(const DriverOptions& options, const char* name, Defect defect) {
-  MadePlace place = PlaceFor(options);
-  return std::make_unique<InprocCanary>(
-      std::move(place.files), place.directory,
-      InprocDriver::Options{.seed = options.seed, .is_reference = false, .name = name}, defect);
-}
-
-std::unique_ptr<Driver> MakeCluster(const DriverOptions& options) {
-  return std::make_unique<InprocClusterDriver>(options.seed);
-}
-
-std::unique_ptr<Driver> MakeNothing(const DriverOptions& options) {
-  MadePlace place = PlaceFor(options);
-  return std::make_unique<NothingDriver>(std::move(place.files), place.directory);
-}
-
-struct Row {
-  TargetRow row;
-  std::unique_ptr<Driver> (*make)(const DriverOptions&);
-};
 
 // Whether the system would run PROGRAM, a path or a name in PATH.
 Status CanRun(const std::string& program) {
@@ -208,33 +147,6 @@ Result<std::unique_ptr<Driver>> MakeAdapted(const std::string& command,
   return StdioDriver::Make(command, options);
 }
 
-// To add a target in this process: a row here. Server programs have a file each.
-constexpr Row kRows[] = {
-    {{kInproc, "the storage layer of the reference server, run inside atrest"}, MakeInproc},
-    {{"sim", "a cluster of reference servers, simulated inside atrest"}, MakeCluster},
-    {{"canary:nothing", "broken on purpose: acknowledges messages but stores none"}, MakeNothing},
-    {{"canary:plain", "broken on purpose: never encrypts"}, MakePlain},
-};
-// Canaries with one defect: a row here, and one of Defect.
-struct CanaryRow {
-  TargetRow row;
-  Defect defect;
-};
-constexpr CanaryRow kCanaries[] = {
-    {{"canary:lazy-key",
-      "broken on purpose: after a restart, stores plaintext until the first read"},
-     Defect::kLazyKey},
-    {{"canary:cipher-switch", "broken on purpose: ignores a change of cipher"},
-     Defect::kCipherSwitch},
-    {{"canary:kill-clear",
-      "broken on purpose: after a kill, stores plaintext in non-empty channels"},
-     Defect::kKillClear},
-    {{"canary:read-leak", "broken on purpose: leaves delivered messages on disk in plaintext"},
-     Defect::kReadLeak},
-    {{"canary:wrong-key-loss",
-      "broken on purpose: delivers nothing after one start with a wrong key"},
-     Defect::kWrongKeyLoss},
-};
 // To add a way to reach targets: a row here. What follows the prefix is for MAKE.
 struct SchemeRow {
   const char* prefix;
@@ -342,9 +254,7 @@ std::string WithoutUrlLogin(const std::string& target) {
 }
 
 std::vector<TargetRow> Targets() {
-  std::vector<TargetRow> targets;
-  for (const Row& row : kRows) targets.push_back(row.row);
-  for (const CanaryRow& row : kCanaries) targets.push_back(row.row);
+  std::vector<TargetRow> targets = InprocTargets();
   for (const TargetRow& row : kPrograms) targets.push_back(row);
   for (const SchemeRow& row : kSchemes) targets.push_back(row.row);
   targets.push_back(
@@ -355,15 +265,9 @@ std::vector<TargetRow> Targets() {
 Result<std::unique_ptr<Driver>> MakeDriver(const std::string& target, const DriverOptions& options,
                                            const client::LoginSettings& login) {
   ATREST_TRY(SetupError());
-  if (!options.fault.empty() && target == kInproc) return MakeFaulty(options);
+  if (auto inproc = MakeInprocTarget(target, options)) return std::move(*inproc);
   const std::string file = TargetFileOf(target, options);
   if (!options.fault.empty() && file.empty()) return NoFaults(target);
-  for (const Row& row : kRows) {
-    if (target == row.row.name) return row.make(options);
-  }
-  for (const CanaryRow& row : kCanaries) {
-    if (target == row.row.name) return MakeCanary(options, row.row.name, row.defect);
-  }
   if (const SchemeRow* const scheme = SchemeOf(target))
     return scheme->make(target.substr(std::string_view(scheme->prefix).size()), options, login);
   return file.empty() ? NoSuchTarget(target) : MakeFromFile(file, options, login);

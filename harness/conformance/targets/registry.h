@@ -1,4 +1,4 @@
-// The targets by name: one row each in registry.cc.
+// The targets by name: one row each in registry.cc or inproc/targets.cc.
 //   inproc           the reference's store in this process
 //   sim              a cluster of the reference's nodes in this process
 //   canary:nothing   acknowledges and keeps nothing; must fail, or the harness sees nothing

@@ -6,6 +6,6 @@ atrest_library(harness_drivers_client
   TESTS connection_test.cc credentials_test.cc raw_nats_test.cc server_url_test.cc
         jetstream/api_test.cc stan/bytes_test.cc stan/client_test.cc same_server_test.cc
   DEPS harness_base harness_drivers_process harness_nats harness_scenario harness_scenario_verdict
-       harness_stores harness_stores_keys reference_base reference_env atrest::nats
+       harness_stores reference_base reference_env atrest::nats
        nlohmann_json::nlohmann_json OpenSSL::SSL Threads::Threads
   TEST_DEPS stan_messages_proto)

@@ -2,8 +2,8 @@
 
 #include <sstream>
 
+#include "harness/base/text_peeling.h"
 #include "harness/drivers/client/nkey.h"
-#include "harness/stores/keys/text_peeling.h"
 #include "reference/base/assign.h"
 
 namespace atrest::client {

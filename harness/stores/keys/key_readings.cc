@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "harness/stores/base64.h"
-#include "harness/stores/keys/text_peeling.h"
+#include "harness/base/text_peeling.h"
 #include "reference/options/nats_config.h"
 #include "reference/options/options.h"
 

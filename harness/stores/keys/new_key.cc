@@ -6,8 +6,8 @@
 #include <sstream>
 #include <string>
 
+#include "harness/base/text_peeling.h"
 #include "harness/stores/keys/key_readings.h"
-#include "harness/stores/keys/text_peeling.h"
 
 namespace atrest::keys {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/stores/keys/text_peeling.h"
+#include "harness/base/text_peeling.h"
 
 #include "reference/base/saved_text.h"
 

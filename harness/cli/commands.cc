@@ -1,0 +1,26 @@
+#include "harness/cli/command.h"
+
+namespace atrest::cli {
+namespace {
+
+// In the order of the help, which lists them by the groups of help_texts.cc.
+constexpr Command kCommands[] = {
+    {"inspect", AddInspectCommand},   {"audit", AddAuditCommand},
+    {"export", AddExportCommand},     {"rescue", AddRescueCommand},
+    {"rehearse", AddRehearseCommand}, {"reseal", AddResealCommand},
+    {"backup", AddBackupCommand},     {"restore", AddRestoreCommand},
+    {"move", AddMoveCommand},         {"run", AddRunCommand},
+    {"smoke", AddSmokeCommand},       {"list", AddListCommand},
+    {"fuzz", AddFuzzCommand},         {"crash", AddCrashCommand},
+    {"compare", AddCompareCommand},   {"bench", AddBenchCommand},
+    {"judge", AddJudgeCommand},       {"replay", AddReplayCommand},
+    {"minimise", AddMinimiseCommand}, {"capture", AddCaptureCommand},
+    {"record", AddRecordCommand},     {"measured", AddMeasuredCommand},
+    {"prove", AddProveCommand},       {"simulate", AddSimulateCommand},
+};
+
+}  // namespace
+
+std::span<const Command> Commands() { return kCommands; }
+
+}  // namespace atrest::cli
