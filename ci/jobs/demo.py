@@ -1,37 +1,64 @@
 """The job behind ./ci/demo."""
+import pathlib
+from typing import NamedTuple
+
 from jobs.runner import REPORTS, ROOT, Failed, Run, say
 
 HARNESS_FAILED = 70
 INTERRUPTED = 128  # a higher exit code means that a signal ended the command
-# The targets of the demo, and the scenarios for each. The last two run as server processes.
-DEMO_RUNS: dict[str, list[str]] = {
-    "inproc": [], "reference": ["--quick"], "jetstream": ["--quick", "jetstream/*"]}
 DEMO_REPORTS = {"--html": "html", "--junit": "xml", "--json": "json", "--markdown": "md"}
 
 
+class Stage(NamedTuple):
+    """What is built, the atrest that then runs, and its arguments by the name of the reports."""
+    notice: str
+    targets: list[str]
+    program: str
+    runs: dict[str, list[str]]
+
+
+STAGES = [
+    Stage("First, only the part of atrest that tests nats-server is built.",
+          ["atrest-demo"], "build/release/demo/atrest",
+          {"jetstream": ["--target", "nats-server", "--quick", "jetstream/*"]}),
+    Stage("Now the other commands, the store tools and the reference server are built.",
+          ["atrest", "atrest-server"], "build/release/bin/atrest",
+          {"inproc": ["--target", "inproc"], "reference": ["--target", "reference", "--quick"]}),
+]
+
+
+def report_path(name: str, suffix: str) -> pathlib.Path:
+    return REPORTS / f"{name}.{suffix}"
+
+
+def judge(run: Run, program: str, name: str, arguments: list[str]) -> int:
+    options: list[str | pathlib.Path] = []
+    for option, suffix in DEMO_REPORTS.items():
+        report_path(name, suffix).unlink(missing_ok=True)
+        options += [option, report_path(name, suffix).relative_to(ROOT)]
+    return run.step(program, "run", *arguments, *options, ok=range(INTERRUPTED))
+
+
 def job_demo(run: Run) -> None:
-    """Judge the reference server and Debian's nats-server, and write reports, as ./ci/demo does."""
-    try:
-        run.install()
-        run.build("release", "atrest", "atrest-server")
-    except Failed as failed:
-        raise Failed(str(failed), HARNESS_FAILED) from failed
+    """Judge Debian's nats-server and the reference server, and write reports, as ./ci/demo does."""
     REPORTS.mkdir(parents=True, exist_ok=True)
     codes = {}
-    reports = []
-    for target, selection in DEMO_RUNS.items():
-        options = []
-        for option, suffix in DEMO_REPORTS.items():
-            reports.append(REPORTS / f"{target}.{suffix}")
-            reports[-1].unlink(missing_ok=True)
-            options += [option, reports[-1].relative_to(ROOT)]
-        codes[target] = run.step("build/release/bin/atrest", "run", "--target", target, *selection,
-                                 *options, ok=range(INTERRUPTED))
+    for stage in STAGES:
+        try:
+            if stage is STAGES[0]:
+                run.install()
+            say(f"\n{stage.notice}")
+            run.build("release", *stage.targets)
+        except Failed as failed:
+            raise Failed(str(failed), HARNESS_FAILED) from failed
+        for name, arguments in stage.runs.items():
+            codes[name] = judge(run, stage.program, name, arguments)
+    reports = [report_path(name, suffix) for name in codes for suffix in DEMO_REPORTS.values()]
     written = " ".join(report.name for report in reports if report.exists())
     say(f"\nreports in {REPORTS.relative_to(ROOT)}: {written}")
-    for target, code in codes.items():
+    for name, code in codes.items():
         if code != 0:
-            raise Failed(f"atrest run --target {target} ended with {code}: see "
-                         "docs/test-a-server.md, exit codes", code)
+            raise Failed(f"the {name} run ended with {code}: see docs/test-a-server.md, exit codes",
+                         code)
     if not all(report.exists() for report in reports):
         raise Failed("atrest run ended with 0 but left no report", HARNESS_FAILED)
