@@ -63,12 +63,6 @@ endforeach()
 atrest_end_union()
 unset(CMAKE_POSITION_INDEPENDENT_CODE)
 add_subdirectory(harness)
-# The tests of codecs spend their time in these. Their preset has the rest compiled the quick way.
-if(ATREST_CODEC_FLAGS)
-  set_property(TARGET reference_base reference_env reference_storing harness_reading
-                      harness_formats harness_tools_inspect
-               APPEND PROPERTY COMPILE_OPTIONS ${ATREST_CODEC_FLAGS})
-endif()
 add_subdirectory(packaging)
 if(ATREST_TESTS)
   add_subdirectory(adapters/cpp)
