@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/cli/command.h"
+#include "harness/scenario/verdict/crash.h"
 
 namespace atrest::cli {
 namespace {
