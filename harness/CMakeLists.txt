@@ -1,9 +1,9 @@
 # The libraries of the harness, from the bottom up. ci/lint/layers.py says which may include which.
 #
 # The unions follow the products, so that a program waits only for code that it needs, and a change
-# to one product recompiles nothing of another. Each further union costs compile time. With sanitizers,
-# the libraries whose tests are labelled "codec" share no union with the others, so that those tests
-# can be built alone.
+# to one product recompiles nothing of another. Each further union costs compile time. With
+# sanitizers, the libraries whose tests are labelled "codec" share no union with the others, so that
+# those tests can be built alone.
 
 macro(atrest_add_folders)
   foreach(folder IN ITEMS ${ARGN})

@@ -64,8 +64,8 @@ class FirstProgramTest(unittest.TestCase):
         verdicts = []
         for program in sys.argv[1:3]:
             with tempfile.NamedTemporaryFile("r") as report:
-                done = self.run_program(program, "--target", "nats-server", "--quick", "jetstream/disk",
-                                        "--json-file", report.name)
+                done = self.run_program(program, "--target", "nats-server", "--quick",
+                                        "jetstream/disk", "--json-file", report.name)
                 self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
                 scenarios = json.loads(pathlib.Path(report.name).read_text())["scenarios"]
             verdicts.append({each["id"]: each["verdict"] for each in scenarios})
