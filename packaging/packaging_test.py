@@ -48,7 +48,7 @@ class Installed(unittest.TestCase):
         cls.folder = pathlib.Path(tempfile.mkdtemp(prefix="atrest-install-"))
         cls.addClassCleanup(shutil.rmtree, cls.folder)
         first = cls.folder / "first"
-        run(CMAKE, "--install", BUILD, "--prefix", first, cwd=cls.folder)
+        run(CMAKE, "--install", BUILD, "--strip", "--prefix", first, cwd=cls.folder)
         cls.prefix = first.rename(cls.folder / "moved here")
         cls.atrest = cls.prefix / "bin" / "atrest"
 
@@ -64,6 +64,11 @@ class Installed(unittest.TestCase):
         listed = run(self.atrest, "list", cwd=self.folder)
         self.assertIn("crypto/", listed)
         self.assertTrue((self.prefix / "share/atrest/monitoring/alerts.yml").exists())
+
+    def test_the_installation_is_small(self):
+        if "ATREST_SANITIZE:STRING=\n" not in (BUILD / "CMakeCache.txt").read_text():
+            self.skipTest("sanitizers multiply the size of the programs")
+        self.assertLess(sum(path.lstat().st_size for path in self.prefix.rglob("*")), 100 * 10**6)
 
     def test_the_manual_is_installed_with_the_pages_and_jobs_that_it_links_to(self):
         top = self.prefix / "share/doc/atrest"
