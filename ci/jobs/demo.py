@@ -10,19 +10,18 @@ DEMO_REPORTS = {"--html": "html", "--junit": "xml", "--json-file": "json", "--ma
 
 
 class Stage(NamedTuple):
-    """What is built, the atrest that then runs, and the target and scenarios that it tests."""
+    """The programs that are built, of which the first then tests a target with these scenarios."""
     notice: str
     programs: list[str]
-    atrest: str
     target: str
     scenarios: list[str]
 
 
 STAGES = [
     Stage("First, only the part of atrest that tests nats-server is built.",
-          ["atrest-demo"], "build/release/demo/atrest", "nats-server", ["jetstream/*"]),
+          ["atrest-demo"], "nats-server", ["jetstream/*"]),
     Stage("Now the other commands, the store tools and the reference server are built.",
-          ["atrest", "atrest-server"], "build/release/bin/atrest", "reference", []),
+          ["atrest", "atrest-server"], "reference", []),
 ]
 
 
@@ -45,8 +44,8 @@ def judge(run: Run, stage: Stage) -> int:
     for option, suffix in DEMO_REPORTS.items():
         report_path(stage, suffix).unlink(missing_ok=True)
         options += [option, report_path(stage, suffix).relative_to(ROOT)]
-    return run.step(stage.atrest, "run", "--target", stage.target, "--quick", *stage.scenarios,
-                    *options, ok=range(INTERRUPTED))
+    return run.step(f"build/release/bin/{stage.programs[0]}", "run", "--target", stage.target,
+                    "--quick", *stage.scenarios, *options, ok=range(INTERRUPTED))
 
 
 def job_demo(run: Run) -> None:

@@ -30,8 +30,6 @@ if(ATREST_TESTS)
     DEPS harness_cli_program harness_cli_run harness_drivers_database harness_drivers_jetstream
          harness_drivers_stdio)
   atrest_unoptimised(atrest-demo)
-  set_target_properties(atrest-demo PROPERTIES
-    OUTPUT_NAME atrest RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/demo)
 
   # Real servers judge the store tools. This program is not installed.
   atrest_executable(atrest-crosscheck

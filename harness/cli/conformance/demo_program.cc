@@ -32,6 +32,10 @@ std::span<const Command> Commands() {
   return kRun;
 }
 
+int WithMetricsFile(int argc, char** argv, int (*run)(int argc, char** argv)) {
+  return run(argc, argv);
+}
+
 std::vector<std::string> WorkloadIds(const suite::Suite& /*suite*/, env::FileSystem& /*files*/) {
   RefuseWorkloads();
 }
