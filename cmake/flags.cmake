@@ -45,8 +45,3 @@ endif()
 # A program contains only the functions that it can call. A group's object file has many others.
 add_compile_options(-ffunction-sections)
 add_link_options(LINKER:--gc-sections)
-# Debian's static Botan has 80 MB of debug information, which is of no use without ours.
-string(TOUPPER "${CMAKE_BUILD_TYPE}" build_type)
-if(NOT " ${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${build_type}}" MATCHES " -g")
-  add_link_options(LINKER:--strip-debug)
-endif()

@@ -7,7 +7,8 @@
 
 namespace atrest::driver {
 
-std::vector<TargetRow> InprocTargets() { return {}; }
+// Every run names this target as its reference, but no JetStream scenario starts it.
+std::vector<TargetRow> InprocTargets() { return {{"inproc", "not part of this program"}}; }
 
 std::optional<Result<std::unique_ptr<Driver>>> MakeInprocTarget(const std::string& target,
                                                                 const DriverOptions& /*options*/) {
