@@ -68,7 +68,7 @@ void AddCaptureCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<CaptureArguments>();
   verb.Take("directory", arguments->directory, "The store (the server's -dir)").Required();
   AddKeyOptions(verb, arguments->keys);
-  verb.Take("--out", arguments->out, "Output directory, which must be new or empty").ShowDefault();
+  verb.Take("--out", arguments->out, "Output directory, which must not exist yet").ShowDefault();
   verb.Take("--crc-poly", arguments->options.crc_polynomial,
             "CRC-32 polynomial of a NATS Streaming store, in reversed notation. Needed only if the "
             "server ran with -file_crc_poly")

@@ -82,7 +82,7 @@ constexpr std::array<std::string_view, 7> kSpecification = {
 
 // The documents that the project has had: a list that cites one stays valid where it moved, and
 // where the programs are installed without any.
-constexpr std::array<std::string_view, 35> kDocuments = {
+constexpr std::array<std::string_view, 36> kDocuments = {
     "CHANGELOG.md",
     "CONTRIBUTING.md",
     "README.md",
@@ -93,6 +93,7 @@ constexpr std::array<std::string_view, 35> kDocuments = {
     "docs/jetstream-scenarios.md",
     "docs/jetstream-versions.md",
     "docs/reference-server.md",
+    "docs/reference/formats.md",
     "docs/scenarios.md",
     "docs/server-defects.md",
     "docs/speed.md",

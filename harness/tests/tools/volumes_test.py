@@ -121,8 +121,7 @@ class VolumesTest(program.ProgramTest):
         for store, *words in ((self.js, "rescue", "--out"), (self.js, "backup", "--out"),
                               (self.js, "reseal", "--decrypt", "--out"),
                               (self.js, "export", "--files"), (self.stan, "rescue", "--out"),
-                              (self.stan, "reseal", "--decrypt", "--out"),
-                              (self.stan, "capture", "--out")):
+                              (self.stan, "reseal", "--decrypt", "--out")):
             with self.subTest(words):
                 volume = self.volume()
                 inode = volume.stat().st_ino

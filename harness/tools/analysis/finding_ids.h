@@ -11,6 +11,7 @@ inline constexpr char kConsumerAhead[] = "consumer-ahead";
 inline constexpr char kConsumerAheadOfNode[] = "consumer-ahead-of-node";
 inline constexpr char kCopyAheadOfOrigin[] = "copy-ahead-of-origin";
 inline constexpr char kDamagedBlock[] = "damaged-block";
+inline constexpr char kDamagedJournal[] = "damaged-journal";
 inline constexpr char kDeliveredAsCiphertext[] = "delivered-as-ciphertext";
 inline constexpr char kDisplacedMessages[] = "displaced-messages";
 inline constexpr char kDumpMayLackRows[] = "dump-may-lack-rows";

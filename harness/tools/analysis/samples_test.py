@@ -64,9 +64,11 @@ def ids_in_table():
 
 
 def ids_in_rules():
-    """The literals that a source file assigns to an id, or pairs with an effect."""
+    """The literals that a source file assigns to an id, or pairs with an effect. The causes of
+    an audit are no findings."""
     pattern = re.compile(r'\bid = "([a-z0-9-]+)"|"([a-z0-9-]+)",\s*(?:analysis::)?Effect::')
-    sources = [path for path in HERE.parent.rglob("*.cc") if not path.stem.endswith("_test")]
+    sources = [path for path in HERE.parent.rglob("*.cc")
+               if not path.stem.endswith("_test") and HERE.parent / "audit" not in path.parents]
     return {assigned or paired for path in sources
             for assigned, paired in pattern.findall(path.read_text())}
 

@@ -10,6 +10,7 @@
 #include "harness/stores/archive/mounts.h"
 #include "harness/stores/keys/new_key.h"
 #include "harness/tools/analysis/commands.h"
+#include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/audit/stan/causes.h"
 #include "harness/tools/reseal/jetstream/reseal.h"
 #include "harness/tools/source/analysis.h"
@@ -65,7 +66,8 @@ std::string StoreDirAround(const std::string& path) {
 }
 
 bool StopsResealOfStan(const analysis::Finding& finding) {
-  return finding.effect == analysis::Effect::kMissing || finding.id == "damaged-journal";
+  return finding.effect == analysis::Effect::kMissing ||
+         finding.id == analysis::ids::kDamagedJournal;
 }
 
 class RewriteAdvice {

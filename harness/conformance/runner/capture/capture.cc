@@ -12,7 +12,6 @@
 #include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
 #include "harness/stores/stan/inspect.h"
-#include "harness/stores/volume_files.h"
 #include "reference/base/assign.h"
 
 namespace atrest::capture {
@@ -246,22 +245,11 @@ bool IsStore(env::FileSystem& files, const std::string& directory, const Inspect
          });
 }
 
-void RemoveOutput(env::FileSystem& files, const std::string& out, bool is_volume) {
-  const auto entries = files.List(out);
-  if (!entries.ok()) return;
-  const std::string inside = out + "/";
-  for (const env::DirectoryEntry& entry : entries.value()) {
-    if (entry.name != stores::kLostAndFound) (void)files.RemoveAll(inside + entry.name);
-  }
-  if (!is_volume) (void)files.Remove(out);
-}
-
 }  // namespace
 
 Result<Captured> Capture(env::FileSystem& files, const std::string& directory,
                          const std::string& out, const CaptureOptions& options) {
-  const bool is_volume = stores::IsEmptyVolume(files, out);
-  if (!is_volume && files.Exists(out)) return Status(Code::kInvalid, out + " is there already");
+  if (files.Exists(out)) return Status(Code::kInvalid, out + " is there already");
   inspect::InspectOptions look;
   look.crc_polynomial = options.crc_polynomial;
   look.keep_payloads = true;
@@ -272,7 +260,7 @@ Result<Captured> Capture(env::FileSystem& files, const std::string& directory,
                 Disguise::Make(options.keys, NamesIn(inspection), PayloadsIn(inspection)));
   auto captured =
       Capturer(files, directory, out, options, std::move(inspection), std::move(disguise)).Run();
-  if (!captured.ok()) RemoveOutput(files, out, is_volume);
+  if (!captured.ok()) (void)files.RemoveAll(out);
   return captured;
 }
 

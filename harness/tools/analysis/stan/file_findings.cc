@@ -28,7 +28,7 @@ class StanFileCheck {
   void CheckStore() {
     for (const char* file : {stores::kServerFile, stores::kClientsFile}) {
       if (damage_.contains(file))
-        AddNote("damaged-journal", "", file,
+        AddNote(ids::kDamagedJournal, "", file,
                 "A file that holds no messages or positions is damaged.");
     }
     for (const std::string& file : summary_.missing_data) {
