@@ -31,7 +31,8 @@ atrest_python_test(fixtures_manifest_test SCRIPT fixtures/verify_test.py)
 atrest_python_test(fixtures_transcripts SCRIPT fixtures/transcripts_test.py)
 set(promises_test SCRIPT ci/compat/promises_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>")
-atrest_python_test(promises ${promises_test} PromisesTest BrokenProgramTest LossTest
+atrest_python_test(promises ${promises_test} PromisesTest BrokenProgramTest LossTest)
+atrest_python_test(promises_nats_server ${promises_test} NatsServerTest BrokenMoveTest
   LABELS nats-server)
 atrest_python_test(promises_long ${promises_test} LongTest LABELS long nats-server)
 set(own_stores_test SCRIPT harness/tools/inspect/own_stores_test.py
@@ -102,8 +103,11 @@ atrest_python_test(audit_stan SCRIPT harness/tests/tools/audit_stan_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-database>")
 atrest_python_test(secured_plans SCRIPT harness/tests/tools/secured_plans_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
-atrest_python_test(rehearse_program SCRIPT harness/tests/tools/rehearse_test.py
-  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
+set(rehearse_test SCRIPT harness/tests/tools/rehearse_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
+atrest_python_test(rehearse_program ${rehearse_test} JetstreamTest ObservationTest
+  LABELS nats-server)
+atrest_python_test(rehearse_stan ${rehearse_test} StanTest RefusedTest)
 atrest_python_test(operator_mode SCRIPT harness/tests/tools/operator_mode_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(unset_variables SCRIPT harness/tests/tools/unset_variables_test.py
@@ -135,8 +139,9 @@ atrest_python_test(crash_program SCRIPT harness/tests/conformance/crash_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(saved_failures SCRIPT harness/tests/conformance/saved_failure_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
-atrest_python_test(ci_job SCRIPT harness/tests/conformance/ci_job_test.py
-  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+set(ci_job_test SCRIPT harness/tests/conformance/ci_job_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(ci_job ${ci_job_test} JetstreamTest LABELS nats-server)
+atrest_python_test(ci_job_reference ${ci_job_test} ReferenceTest)
 atrest_python_test(replay_defect SCRIPT harness/tests/conformance/replay_defect_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(false_successes SCRIPT harness/tests/conformance/false_successes_test.py
@@ -147,9 +152,10 @@ atrest_python_test(findings_program SCRIPT harness/tests/conformance/findings_te
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(ci_examples SCRIPT ci/examples/examples_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
-atrest_python_test(secured_target SCRIPT harness/tests/conformance/secured_target_test.py
-  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>"
-  LABELS nats-server)
+set(secured_target_test SCRIPT harness/tests/conformance/secured_target_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" "$<TARGET_FILE:atrest-load>")
+atrest_python_test(secured_target ${secured_target_test} JetstreamTest LABELS nats-server)
+atrest_python_test(secured_stan ${secured_target_test} StreamingTest)
 atrest_python_test(foreign_server SCRIPT harness/tests/conformance/foreign_server_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(containers SCRIPT harness/tests/conformance/container_test.py

@@ -47,13 +47,17 @@ def broken_promise(session, here, documents, programs=PROGRAMS):
     return ""
 
 
-def check_calls(test, name):
+def starts_nats_server(session):
+    return any(re.search(r"nats-server|target.jetstream", call.words) for call in session)
+
+
+def check_calls(test, name, is_chosen=lambda session: True):
     """Replays the file of calls NAME of each release, with one subtest for each session."""
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         for here in RELEASES:
             documents = promises.load_packed(here / "documents.json.xz")
             for session, future in [(one, pool.submit(broken_promise, one, here, documents))
-                                    for one in calls.sessions_in(here / name)]:
+                                    for one in calls.sessions_in(here / name) if is_chosen(one)]:
                 with test.subTest(release=here.name, line=session[0].line + 1):
                     if broken := future.result():
                         test.fail(broken)
@@ -82,7 +86,7 @@ class PromisesTest(unittest.TestCase):
             self.assertEqual(promises.checksums(here), manifest)
 
     def test_calls_end_as_they_did_and_their_documents_lose_nothing(self):
-        check_calls(self, "calls.txt")
+        check_calls(self, "calls.txt", lambda session: not starts_nats_server(session))
 
     def test_a_saved_run_of_jetstream_gets_the_verdicts_that_it_had(self):
         # Release 0.2.0 saved such runs but refused to judge them, so no call could be recorded.
@@ -112,6 +116,11 @@ class PromisesTest(unittest.TestCase):
                     if subject.name in told:
                         recorded = promises.without_why(json.loads(told[subject.name]))
                         self.assertIsNone(promises.loss(recorded, found))
+
+
+class NatsServerTest(unittest.TestCase):
+    def test_calls_end_as_they_did_and_their_documents_lose_nothing(self):
+        check_calls(self, "calls.txt", starts_nats_server)
 
 
 class LongTest(unittest.TestCase):
@@ -149,6 +158,10 @@ class BrokenProgramTest(unittest.TestCase):
     def test_an_option_that_is_gone(self):
         self.assertIn("--tls-ca is gone",
                       self.broken("options atrest", "atrest | sed s/--tls-ca/--ca/"))
+
+
+class BrokenMoveTest(unittest.TestCase):
+    broken = BrokenProgramTest.broken
 
     def test_a_move_that_does_not_continue(self):
         text = self.broken("serve {nats-server} {interrupted.tar.xz}", "exit 0")

@@ -2,6 +2,7 @@
 
 A library is a folder with a CMakeLists.txt, together with those of its subfolders that have none.
 """
+import functools
 import re
 
 
@@ -112,12 +113,14 @@ def is_within(path: str, folders: set[str]) -> bool:
     return any(f"{path}/".startswith(f"{folder}/") for folder in folders)
 
 
+@functools.cache
 def layer_of(path: str) -> str | None:
     """The row of REFERENCE or HARNESS that a file or folder belongs to."""
     rows = [row for row in REFERENCE | HARNESS if is_within(path, {row})]
     return max(rows, key=len) if rows else None
 
 
+@functools.cache
 def may_use(file: str, target: str) -> bool:
     """Whether a file may include or link what lies in the folder `target`."""
     if any(re.fullmatch(files, file) and is_within(target, more) for files, more in EXCEPTIONS):

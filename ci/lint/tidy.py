@@ -142,7 +142,7 @@ def code_lines(tree):
 def includes(tree):
     """(file, line number, quote, included) of every #include in reference/ and harness/."""
     for name, number, line in code_lines(tree):
-        match = re.match(r'\s*#\s*include\s*(["<])([^">]+)[">]', line)
+        match = "include" in line and re.match(r'\s*#\s*include\s*(["<])([^">]+)[">]', line)
         if match:
             yield name, number, match[1], match[2]
 

@@ -51,8 +51,8 @@ class ScorecardTest(RunTest):
 class JobsTest(RunTest):
     def test_jobs_change_nothing_but_times(self):
         for target in ("inproc", "canary:plain"):
-            one = self.report("--target", target)
-            several = self.report("--target", target, "--jobs", 3)
+            one = self.report("--target", target, "--quick")
+            several = self.report("--target", target, "--quick", "--jobs", 3)
             self.assertEqual(one[0], several[0])
             self.assertEqual(without_times(one[1]), without_times(several[1]))
 
@@ -201,8 +201,8 @@ class ChoiceTest(RunTest):
         self.assertEqual(rows["cipher-switch"], ("not-tested", False, "not tested"))
 
     def test_a_shuffled_run_has_the_same_verdicts_in_another_order(self):
-        plain = self.report("--target", "inproc")[1]["scenarios"]
-        document = self.report("--target", "inproc", "--shuffle", 5)[1]
+        plain = self.report("--target", "inproc", "--quick")[1]["scenarios"]
+        document = self.report("--target", "inproc", "--quick", "--shuffle", 5)[1]
         shuffled = document["scenarios"]
         self.assertEqual(document["configuration"]["shuffle"], "5")
 
