@@ -122,7 +122,7 @@ def header(name: str) -> File:
     return File(name, path.read_text(errors="replace") if path.is_file() else "")
 
 
-def deal(texts):
+def deal(texts, group_bytes=GROUP_BYTES):
     """Group number or None for each of TEXTS, a dictionary of name to text."""
     files = {name: File(name, text) for name, text in texts.items() if not HAS_MAIN.search(text)}
     for file in files.values():
@@ -133,7 +133,7 @@ def deal(texts):
             rivals[one].append(other)
             rivals[other].append(one)
     total = sum(file.size for file in files.values())
-    sizes = [0] * -(-total // GROUP_BYTES)
+    sizes = [0] * -(-total // group_bytes)
     dealt = {}
 
     def closed_to(name):

@@ -28,7 +28,9 @@ def exempt_files() -> set[str]:
 
 
 def main() -> int:
-    argparse.ArgumentParser(description=__doc__).parse_args()
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--clang-tidy", action="store_true", help="run only clang-tidy")
+    options = parser.parse_args()
     present, exempt = present_files(), exempt_files()
     for name in sorted(exempt - present):
         print(f"{EXEMPT}: {name} does not exist; correct its path or delete the line")
@@ -44,9 +46,9 @@ def main() -> int:
         commands.append(["clang-format-14", "--dry-run", "-Werror",
                          *(name for name in added if name.endswith((".h", ".cc")))])
     # The sample inputs of the analysis are made with the Python reader of JetStream stores.
-    environment = os.environ | {"MYPYPATH": str(ROOT / "harness/stores/jetstream")}
+    environment = os.environ | {"MYPYPATH": f"{ROOT}/harness/stores/jetstream:{ROOT}/cmake"}
     passed = [subprocess.run(command, cwd=ROOT, env=environment, check=False).returncode == 0
-              for command in commands]
+              for command in commands if not options.clang_tidy]
     if shutil.which("clang-tidy-14"):
         sources = sorted(name for name in added if name.endswith(".cc"))
         headers = [name for name in added if name.endswith(".h")]

@@ -13,7 +13,8 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "ci"))
+sys.path[:0] = [str(ROOT / "ci"), str(ROOT / "cmake")]
+import unity_groups  # noqa: E402
 from jobs.machine import compilers  # noqa: E402
 
 WORK = ROOT / "build" / "lint"
@@ -21,6 +22,10 @@ FLAGS = ["-std=c++20", f"-I{ROOT}", "-DATREST_FAULTS", "-DNATS_HAS_STREAMING",
          "-isystem/usr/include/postgresql", "-isystem/usr/include/mariadb",
          "-isystem/usr/include/botan-3", "-isystem/usr/include/botan-2",
          f"-I{ROOT}/harness/embedded/include"]
+# clang-tidy generates no code, so it has memory for larger groups than the compiler.
+GROUP_BYTES = 3 * unity_groups.GROUP_BYTES
+# This file defines functions in place of other files.
+ALONE = {"harness/cli/conformance/demo_program.cc"}
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 
 
@@ -53,12 +58,14 @@ class CacheKeys:
 
 
 def groups_of(sources: list[str]) -> list[list[str]]:
-    dealt = subprocess.run([sys.executable, "cmake/unity_groups.py", *sources], cwd=ROOT,
-                           check=True, capture_output=True, text=True).stdout
-    groups: dict[str, list[str]] = {}
-    for group, name in (line.split(maxsplit=1) for line in dealt.splitlines()):
-        groups.setdefault(name if group == "-" else group, []).append(name)
-    return list(groups.values())
+    """Tests get groups of their own, so that the others do not parse the test frameworks."""
+    groups: dict[object, list[str]] = {name: [name] for name in sources if name in ALONE}
+    for of_tests in (False, True):
+        texts = {name: (ROOT / name).read_text() for name in sources
+                 if name not in ALONE and name.endswith("_test.cc") == of_tests}
+        for name, group in unity_groups.deal(texts, GROUP_BYTES).items():
+            groups.setdefault(name if group is None else (of_tests, group), []).append(name)
+    return sorted(groups.values(), key=len, reverse=True)
 
 
 def check(program: str, group: list[str], headers: list[str]) -> subprocess.CompletedProcess[str]:
