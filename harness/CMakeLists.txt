@@ -37,14 +37,15 @@ atrest_add_folders(stores/sql stores/formats)
 atrest_end_union()
 atrest_add_folders(stores/keys)
 
-# The other conformance commands.
+# The load generator, and the other conformance commands.
+atrest_add_folders(conformance/bench/load)
 atrest_begin_union(harness_exploring)
 atrest_add_folders(conformance/sim conformance/targets conformance/runner/capture
                    conformance/fuzz/generate conformance/fuzz/shrink conformance/fuzz/campaign
-                   conformance/fuzz/compare conformance/crash conformance/prove
-                   conformance/bench/load conformance/bench)
+                   conformance/fuzz/compare conformance/crash conformance/prove conformance/bench)
 atrest_end_union()
-set(lightly_optimised harness_running harness_exploring harness_tools)
+set(lightly_optimised harness_running harness_exploring harness_tools
+    harness_conformance_bench_load)
 if(ATREST_TESTS)
   add_subdirectory(conformance/crosscheck)
   list(APPEND lightly_optimised harness_conformance_crosscheck)
