@@ -23,7 +23,7 @@ from support.program import ROOT, contents
 JETSTREAM = ROOT / "fixtures/jetstream"
 STAN = ROOT / "fixtures/stores"
 KEY = "golden-key-1"
-STAN_SERVER = os.path.abspath(sys.argv.pop()) if len(sys.argv) > 1 else ""
+STAN_SERVER = os.path.abspath(sys.argv.pop(1)) if len(sys.argv) > 1 else ""
 
 
 class RehearsalTest(program.ProgramTest):
