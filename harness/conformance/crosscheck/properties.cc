@@ -382,7 +382,7 @@ Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const St
     if (before == nullptr || now == nullptr || before->messages.empty()) continue;
     has_difference |= now->appends && IsBelowFirst(now, before->messages.begin()->first);
   }
-  if (!has_difference) judgement.CheckExitCode();
+  if (!has_difference && !report.warns_only_of_repeats) judgement.CheckExitCode();
   return judgement.Take();
 }
 

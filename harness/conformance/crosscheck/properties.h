@@ -98,6 +98,9 @@ struct Rewritten : Answer {
   std::map<std::string, std::vector<std::pair<uint64_t, uint64_t>>> named_sequences = {};
   // The messages in the lost-and-found folder of `rescue`, the only command that may leave any out.
   std::vector<Exported::Line> saved = {};
+  // Its only objection is that sources will repeat. The starts of a trial do not wait for sources,
+  // so they cannot refute that.
+  bool warns_only_of_repeats = false;
 };
 // `output` is what a server serves from the new store, if one was written.
 Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const Starts& output);

@@ -1,5 +1,6 @@
 #include "harness/conformance/crosscheck/jetstream/backups.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -48,6 +49,18 @@ Status AddAccountFolders(const Printed& printed, std::map<std::string, std::stri
   return {};
 }
 
+bool HasOnlyWarningsOfRepeats(const nlohmann::json& report) {
+  std::vector<std::string> warnings;
+  for (const nlohmann::json& stream : client::PartOf(report, "streams")) {
+    for (const nlohmann::json& warning : client::PartOf(stream, "to_check"))
+      warnings.push_back(JsonText(warning));
+  }
+  return client::PartOf(client::PartOf(report, "source"), "to_check").empty() &&
+         !warnings.empty() && std::ranges::all_of(warnings, [](const std::string& warning) {
+           return warning.find("again from its beginning") != std::string::npos;
+         });
+}
+
 // Adds what `restore` has reported about the streams of `account` to the report of `backup`.
 Status AddRestore(const Printed& printed, const std::string& account, Rewritten& report) {
   const auto json = ParseJsonMessage(printed.out);
@@ -59,6 +72,10 @@ Status AddRestore(const Printed& printed, const std::string& account, Rewritten&
     const std::string name = account + "/" + client::TextOf(stream, "name");
     report.named_streams.insert(name);
     reasons += " " + name + JsonText(client::PartOf(stream, "to_check"));
+  }
+  if (printed.exit_code != 0) {
+    report.warns_only_of_repeats = (report.exit_code == 0 || report.warns_only_of_repeats) &&
+                                   printed.exit_code == 1 && HasOnlyWarningsOfRepeats(json.value());
   }
   AddAnswer({printed.exit_code, "restore: " + reasons}, report);
   return {};
