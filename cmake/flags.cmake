@@ -42,6 +42,7 @@ if(ATREST_SANITIZE)
   endif()
 endif()
 
-# A program contains only the functions that it can call. A group's object file has many others.
-add_compile_options(-ffunction-sections)
+# A program contains only the functions that it can call. A group's object file has many others,
+# which its virtual tables and other tables of functions would keep if they shared one section.
+add_compile_options(-ffunction-sections -fdata-sections)
 add_link_options(LINKER:--gc-sections)
