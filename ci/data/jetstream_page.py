@@ -21,8 +21,9 @@ INTRODUCTION = """\
 The tables show where releases of `nats-server` lose or expose encrypted data. Each row links to a
 short test scenario, which `atrest run SCENARIO --target nats-server --known-failures none` repeats.
 "yes" means that the statement is true for that release, "–" means that the release lacks the
-feature, and bold text says what went wrong. {others} more scenarios pass on every release and are
-not shown. Each cell is from one run, and some defects depend on timing; the
+feature, "undecided" means that the run gave no verdict, and bold text says what went wrong.
+{others} more scenarios pass on every release and are not shown. Each cell is from one run, and some
+defects depend on timing; the
 [lists of known defects](../../scenarios/known_failures) name all that were seen.
 `ci/servers/jetstream_versions.py` runs the scenarios, and `ci/data/jetstream_page.py`
 writes this page.
@@ -112,7 +113,7 @@ Run = dict  # version, older, scenarios
 
 
 def unseen(results: dict) -> list[str]:
-    """What nobody has seen, and no cell may speak of."""
+    """The scenarios that ended without a verdict."""
     return [f"{one['id']} on {run['version']}: {one['verdict']}: {one['message']}"
             for run in [*results["runs"], *results["upgrades"]]
             for one in run["scenarios"] if one["verdict"] in UNSEEN]
@@ -121,6 +122,8 @@ def unseen(results: dict) -> list[str]:
 def cell(scenario: dict[str, str] | None) -> str:
     if scenario is None or scenario["verdict"] == "skipped":
         return "–"
+    if scenario["verdict"] in UNSEEN:
+        return "undecided"
     if scenario["verdict"] in ("pass", "rejected-as-expected"):
         return "**not always**" if scenario.get("known") else "yes"
     for pattern, outcome in OUTCOMES.items():
@@ -178,12 +181,12 @@ def main(arguments: list[str]) -> int:
         print(f"jetstream_page.py: {path}: {error}; ci/servers/jetstream_versions.py writes it",
               file=sys.stderr)
         return 1
-    if unseen(results):
-        print("jetstream_page.py: no page is made of what was not seen; run it again:",
-              *unseen(results), sep="\n  ", file=sys.stderr)
-        return 1
     PAGE.write_text(page(results), encoding="utf-8")
     print(f"written: {PAGE.relative_to(ROOT)}")
+    if unseen(results):
+        print("jetstream_page.py: these cells are undecided; repeat them on an idle machine:",
+              *unseen(results), sep="\n  ", file=sys.stderr)
+        return 1
     return 0
 
 

@@ -27,7 +27,7 @@ class PageTest(unittest.TestCase):
                                run("3", ciphers__a="skipped", ciphers__b="skipped"))
         self.assertEqual(rows, ["| Cipher change | 1 | 2 | 3 |",
                                 "| Ciphers__A | **messages lost** | yes | – |"])
-        self.assertIn(" 1 more scenarios", page)
+        self.assertRegex(page, r"\b1 more scenarios")
 
     def test_every_failing_scenario_has_one_row(self):
         _, rows = self.rows(run("1", mqtt__a="what is this?", cluster__b_kill="what is this?"))
@@ -46,6 +46,7 @@ class PageTest(unittest.TestCase):
         runs = [run("1", keys__a="pass", keys__b="what is this?"), run("2", keys__a="undecided")]
         self.assertEqual(jetstream_page.unseen({"runs": runs, "upgrades": []}),
                          ["jetstream/keys/a on 2: undecided: undecided"])
+        self.assertIn("| Keys__A | yes | undecided |", self.rows(*runs)[1])
 
 
 if __name__ == "__main__":
