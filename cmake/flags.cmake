@@ -2,6 +2,8 @@
 
 # CHECK and the standard library's own assertions stay on in every preset.
 add_compile_definitions(_GLIBCXX_ASSERTIONS)
+# __FILE__ is relative to the checkout, so that no program depends on where it was built.
+add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 if(ATREST_FAULTS)
   add_compile_definitions(ATREST_FAULTS)
 endif()
