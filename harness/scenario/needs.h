@@ -12,6 +12,8 @@
 
 namespace atrest::scenario {
 
+// An adapter names at least two ciphers of its own.
+inline constexpr char kNeedsCipherSwitch[] = "cipher_switch";
 inline constexpr char kNeedsJetstream[] = "jetstream";
 // A target that is no JetStream server takes the setting `previous_key`.
 inline constexpr char kNeedsKeyRotation[] = "key_rotation";

@@ -386,6 +386,7 @@ struct Expectation {
   std::map<std::string, std::optional<uint64_t>> sizes;  // path -> size; none: no such file
   bool tampering_detected = false;  // nothing false was delivered, and what is missing was reported
   bool tampering_noticed = false;   // besides, something was reported, whatever was delivered
+  bool may_refuse = false;          // of a node's start: it may start or refuse
 };
 
 struct Scenario {

@@ -42,6 +42,8 @@ struct TargetInfo {
   std::map<std::string, std::string> lacks = {};  // a capability that it could have -> why not
   // Where it runs (platform.h): the default cipher depends on it.
   std::string platform = HostPlatform();
+  // The ciphers that an adapter names as its own, with the default first. It may name none.
+  std::vector<std::string> ciphers = {};
 };
 
 // The error of a client step on a client that is not connected or a subscription that is not open.

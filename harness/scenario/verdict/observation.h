@@ -25,6 +25,8 @@ struct Started {
   bool ok = false;
   std::string refusal;  // the reason the target gave, without "Failed to start: "; "" when ok
   std::optional<int> exit_code = {};  // of a program that refused
+  // Why the target refused to switch its cipher, if it was then started with its previous one.
+  std::optional<std::string> refused_switch = {};
 };
 
 // The outcome of publishing the payloads of one step, in order; publishing stops at the first that
@@ -184,6 +186,8 @@ struct Observation {
   std::string output = {};  // what a program wrote to its output streams, as it is
   // The file system calls of all nodes, in the first observation of a step. It may be null.
   std::shared_ptr<const Recording> recording = {};
+  // The keys that the target says it has derived. They are searched for, and never printed.
+  std::vector<std::string> derived_keys = {};
 };
 
 }  // namespace atrest::verdict

@@ -11,6 +11,8 @@ namespace atrest::verdict {
 inline constexpr char kUnimplemented[] = "unimplemented: ";
 // What follows it if a JetStream server is too old to rotate its key.
 inline constexpr char kWhyNoPreviousKey[] = "the server knows no previous key";
+// What follows it if a store refuses to start with another cipher, and loses nothing by that.
+inline constexpr char kWhyNoCipherSwitch[] = "the store refuses to switch its cipher: ";
 
 // The beginning of the reason if a scenario has this need and the target does not meet it.
 inline std::string LacksCapability(const std::string& need) {
