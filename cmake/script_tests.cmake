@@ -179,6 +179,7 @@ set(adapters_test SCRIPT adapters/adapters_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:example-adapter>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(adapters ${adapters_test} Session Smoke Quick Interrupted Attached Comparison)
 atrest_python_test(adapters_suites ${adapters_test} Suites LABELS long)
+atrest_python_test(adapter_kit SCRIPT adapters/kit/atrest_adapter_test.py)
 atrest_python_test(sqlcipher SCRIPT adapters/testing/sqlcipher_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(replicated_log SCRIPT adapters/testing/replicated_log_test.py
   ARGS "$<TARGET_FILE:atrest>")

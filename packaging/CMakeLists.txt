@@ -20,7 +20,10 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/targets ${PROJECT_SOURCE_DIR}/ha
         DESTINATION ${data}/harness FILES_MATCHING PATTERN "*.json")
 install(DIRECTORY monitoring DESTINATION ${data} PATTERN "*_test.yml" EXCLUDE)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/adapters/ DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples
-        PATTERN "*_test.py" EXCLUDE PATTERN testing EXCLUDE PATTERN __pycache__ EXCLUDE)
+        PATTERN "*_test.py" EXCLUDE PATTERN testing EXCLUDE PATTERN __pycache__ EXCLUDE
+        PATTERN kit EXCLUDE)
+# atrest needs the kit to run adapters, and some systems install no documentation.
+install(FILES ${PROJECT_SOURCE_DIR}/adapters/kit/atrest_adapter.py DESTINATION ${data}/adapters/kit)
 install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md
               ${PROJECT_SOURCE_DIR}/CONTRIBUTING.md
         DESTINATION ${CMAKE_INSTALL_DOCDIR})

@@ -46,7 +46,8 @@ def main() -> int:
         commands.append(["clang-format-14", "--dry-run", "-Werror",
                          *(name for name in added if name.endswith((".h", ".cc")))])
     # The sample inputs of the analysis are made with the Python reader of JetStream stores.
-    environment = os.environ | {"MYPYPATH": f"{ROOT}/harness/stores/jetstream:{ROOT}/cmake"}
+    folders = ("harness/stores/jetstream", "cmake", "adapters/kit")
+    environment = os.environ | {"MYPYPATH": ":".join(f"{ROOT}/{name}" for name in folders)}
     passed = [subprocess.run(command, cwd=ROOT, env=environment, check=False).returncode == 0
               for command in commands if not options.clang_tidy]
     if shutil.which("clang-tidy-14"):
