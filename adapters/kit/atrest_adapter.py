@@ -297,9 +297,9 @@ class Server:
         self._lock = threading.Lock()
         os.set_blocking(self._pipe, False)
         # The thread keeps the server from blocking on a full pipe while the store waits for it.
-        threading.Thread(target=self._follow_output, args=[self.process.stdout], daemon=True).start()
+        threading.Thread(target=self._follow, args=[self.process.stdout], daemon=True).start()
 
-    def _follow_output(self, pipe: io.IOBase) -> None:
+    def _follow(self, pipe: io.IOBase) -> None:
         poller = select.poll()
         poller.register(self._pipe, select.POLLIN)
         while not self._is_at_end:
@@ -401,11 +401,9 @@ class Adapter:
         os.makedirs(request["directory"], exist_ok=True)
         try:
             store.open(request["directory"], settings)
-        except (Unimplemented, *refusals_of(store)):
-            self._release(store)
-            raise
-        except BaseException:
-            self._release(store, is_killed=True)
+        except BaseException as error:
+            is_orderly = isinstance(error, (Unimplemented, *refusals_of(store)))
+            self._release(store, is_killed=not is_orderly)
             raise
         self.running[settings.node] = store
         return {}
