@@ -15,14 +15,17 @@ FAULT plants one fault:
 """
 import base64
 import hashlib
-import json
 import os
 import pathlib
 import sys
-import time
+from collections.abc import Iterable
 
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM, ChaCha20Poly1305
+
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "kit"))
+
+from atrest_adapter import Refused, Settings, Store, serve  # noqa: E402
 
 FAULT = sys.argv[1] if len(sys.argv) > 1 else ""
 CIPHERS: dict = {"CHACHA": ChaCha20Poly1305}
@@ -31,136 +34,75 @@ if FAULT != "only-chacha":
 NONCE_BYTES = 12
 
 
-class Refused(Exception):
-    pass
+class Node(Store):
+    """It does not name its ciphers in `hello`, so atrest has to find out which it has."""
 
+    name = "replicated-log"
+    capabilities = ("file", "kill", "nodes")
+    algorithms = CIPHERS
 
-class Node:
-    def __init__(self, directory: str, settings: dict, is_clustered: bool) -> None:
+    def check(self, settings: Settings) -> None:
+        if settings.key is None:
+            super().check(settings)
+        elif not settings.key or settings.cipher.upper() not in ("", *self.algorithms):
+            raise Refused("encryption needs a key and a known cipher")
+
+    def open(self, directory: str, settings: Settings) -> None:
         self.path = pathlib.Path(directory, "log")
         self.cipher, self.key = "", b""
-        if settings.get("encrypt") or "key_option" in settings:
-            secret = settings.get("key_variable") or settings.get("key_option")
-            self.cipher = settings.get("cipher", "").upper() or "CHACHA"
-            if not secret or self.cipher not in CIPHERS:
-                raise Refused("encryption needs a key and a known cipher")
-            self.key = hashlib.sha256(b"" if FAULT == "ignores-key" else secret.encode()).digest()
-        self.path.parent.mkdir(parents=True, exist_ok=True)
-        if FAULT == "no-replay" and is_clustered:
+        if settings.key:
+            self.cipher = settings.cipher.upper() or "CHACHA"
+            self.key = self.derive(b"" if FAULT == "ignores-key" else settings.key)
+        if FAULT == "no-replay" and settings.node:
             self.path.unlink(missing_ok=True)
         self.path.touch()
-        records = [line.split(":") for line in self.path.read_text().splitlines()]
+        self.replay([line.split(":") for line in self.path.read_text("latin-1").splitlines()])
+        nodes = [self, *self.peers()]
+        longest = max((node.entries for node in nodes), key=len)
+        for node in nodes:
+            for channel, payload in longest[len(node.entries):]:
+                node.write(channel, payload, "" if FAULT == "plain-catch-up" else node.cipher)
+
+    def append(self, channel: str, payload: bytes) -> None:
+        for node in (self, *self.peers()):
+            node.write(channel, payload, node.cipher)
+
+    def scan(self, channel: str) -> Iterable[tuple[int, bytes]]:
+        return enumerate((payload for name, payload in self.entries if name == channel), 1)
+
+    def derive(self, secret: bytes) -> bytes:
+        self.declare_key(key := hashlib.sha256(secret).digest())
+        return key
+
+    def replay(self, records: list[list[str]]) -> None:
         if FAULT == "forgets-chacha" and self.cipher != "CHACHA":
             records = [record for record in records if record[0] != "CHACHA"]
         if FAULT == "stays-plaintext" and records and not records[0][0]:
             self.cipher = ""
-        self.entries = [self.decode(number, *record) for number, record in enumerate(records)]
+        self.entries = [self.decode(number, record) for number, record in enumerate(records)]
 
-    def decode(self, number: int, cipher: str, text: str) -> tuple[str, bytes]:
-        data = base64.b64decode(text)
-        if cipher:
-            try:
-                data = CIPHERS[cipher](self.key).decrypt(data[:NONCE_BYTES], data[NONCE_BYTES:],
-                                                         b"%d" % number)
-            except (InvalidTag, ValueError):
-                raise Refused(f"record {number} does not open with this key") from None
-        channel, _, payload = data.partition(b"\0")
-        return channel.decode(), payload
+    def decode(self, number: int, record: list[str]) -> tuple[str, bytes]:
+        try:
+            cipher, text = record
+            data = base64.b64decode(text)
+            if cipher:
+                data = self.algorithms[cipher](self.key).decrypt(
+                    data[:NONCE_BYTES], data[NONCE_BYTES:], b"%d" % number)
+            channel, _, payload = data.partition(b"\0")
+            return channel.decode(), payload
+        except (InvalidTag, KeyError, ValueError):
+            raise Refused(f"record {number} does not open with this key") from None
 
-    def append(self, channel: str, payload: bytes, is_catching_up: bool = False) -> None:
+    def write(self, channel: str, payload: bytes, cipher: str) -> None:
         data = channel.encode() + b"\0" + payload
-        cipher = "" if is_catching_up and FAULT == "plain-catch-up" else self.cipher
         if cipher:
             nonce = bytes(NONCE_BYTES) if FAULT == "fixed-nonce" else os.urandom(NONCE_BYTES)
-            data = nonce + CIPHERS[cipher](self.key).encrypt(nonce, data, b"%d" % len(self.entries))
+            data = nonce + self.algorithms[cipher](self.key).encrypt(
+                nonce, data, b"%d" % len(self.entries))
         with self.path.open("a") as file:
             print(f"{cipher}:{base64.b64encode(data).decode()}", file=file)
         self.entries.append((channel, payload))
 
 
-class Cluster:
-    """A store that is started without a node's name is a cluster of one."""
-
-    def __init__(self) -> None:
-        self.running: dict[str, Node] = {}
-        self.size = 1
-        self.preferred = ""
-
-    def leader(self) -> str:
-        if 2 * len(self.running) <= self.size:
-            raise Refused("there is no majority")
-        return self.preferred if self.preferred in self.running else min(self.running)
-
-    def hello(self, request: dict) -> dict:
-        return {"protocol": 1, "name": "replicated-log", "version": "1",
-                "capabilities": ["file", "kill", "nodes"]}
-
-    def start(self, request: dict) -> dict:
-        settings = request["settings"]
-        if set(settings) - {"store", "encrypt", "cipher", "key_variable", "key_option"}:
-            return {"unimplemented": "the log has no limits and no tuning"}
-        self.size = len(request.get("nodes", [""]))
-        self.running[request.get("node", "")] = Node(request["directory"], settings, self.size > 1)
-        longest = max((node.entries for node in self.running.values()), key=len)
-        for node in self.running.values():
-            for channel, payload in longest[len(node.entries):]:
-                node.append(channel, payload, is_catching_up=True)
-        if settings.get("key_variable") and not settings.get("encrypt"):
-            return {"log": [{"level": "WRN", "text": "a key is set, but encryption is off"}]}
-        return {}
-
-    def stop(self, request: dict) -> dict:
-        del self.running[request.get("node", "")]
-        return {}
-
-    kill = stop
-
-    def status(self, request: dict) -> dict:
-        try:
-            return {"leader": self.leader(), "current": sorted(self.running)}
-        except Refused:
-            return {"current": []}
-
-    def elect(self, request: dict) -> dict:
-        self.preferred = request["node"]
-        return {}
-
-    def publish(self, request: dict) -> dict:
-        try:
-            self.leader()
-        except Refused as refusal:
-            return {"acked": 0, "error": str(refusal)}
-        for payload in request["payloads"]:
-            for node in self.running.values():
-                node.append(request["channel"], base64.b64decode(payload))
-        return {"acked": len(request["payloads"])}
-
-    def read(self, request: dict) -> dict:
-        payloads = [payload for channel, payload in self.running[self.leader()].entries
-                    if channel == request["channel"]]
-        positions = {"first": 1, "last": len(payloads), "new": len(payloads) + 1}
-        first = positions.get(request["from"], request.get("sequence", 0))
-        messages = [{"sequence": sequence, "subject": request["channel"],
-                     "payload": base64.b64encode(payload).decode()}
-                    for sequence, payload in enumerate(payloads, 1) if sequence >= first]
-        return {"messages": messages[:request.get("max")]}
-
-    def wait(self, request: dict) -> dict:
-        time.sleep(request["ms"] / 1000)
-        return {}
-
-
-def main() -> None:
-    cluster = Cluster()
-    for line in sys.stdin:
-        request = json.loads(line)
-        handler = getattr(cluster, request["do"], lambda _: {"unimplemented": "no such request"})
-        try:
-            response = handler(request)
-        except Refused as refusal:
-            response = {"error": str(refusal)}
-        print(json.dumps({"id": request["id"], **response}), flush=True)
-
-
 if __name__ == "__main__":
-    main()
+    serve(Node)
