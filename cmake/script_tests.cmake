@@ -35,6 +35,7 @@ atrest_python_test(promises ${promises_test} PromisesTest BrokenProgramTest Loss
 atrest_python_test(promises_nats_server ${promises_test} NatsServerTest BrokenMoveTest
   LABELS nats-server)
 atrest_python_test(promises_long ${promises_test} LongTest LABELS long nats-server)
+atrest_python_test(judged_runs SCRIPT ci/compat/judged_test.py ARGS "$<TARGET_FILE:atrest>")
 set(own_stores_test SCRIPT harness/tools/inspect/own_stores_test.py
   ARGS "$<TARGET_FILE:harness_tools_inspect_readers_test>" "$<TARGET_FILE:atrest>")
 atrest_python_test(own_stores ${own_stores_test} inproc)

@@ -195,12 +195,14 @@ def unpacked(archive: pathlib.Path, to: pathlib.Path) -> pathlib.Path:
 
 def contents(path: pathlib.Path) -> Any:
     """A folder by its entries, JSON parsed, HTML and XML by their root tag, Markdown by whether
-    it has text, all else by SHA-256. The result is None for a path that does not exist, and the
-    text for JSON that is not valid."""
+    it has text, metrics by their samples, all else by SHA-256. The result is None for a path that
+    does not exist, and the text for JSON that is not valid."""
     if not path.exists():
         return None
     if path.is_dir():
         return {entry.name: contents(entry) for entry in sorted(path.iterdir())}
+    if path.suffix == ".prom":
+        return samples_in(path.read_text(encoding="utf-8"))
     if path.suffix not in (".json", ".jsonl", ".html", ".xml", ".md"):
         return hashlib.sha256(path.read_bytes()).hexdigest()
     text = path.read_text(encoding="utf-8")
@@ -214,6 +216,12 @@ def contents(path: pathlib.Path) -> Any:
         return [json.loads(line) for line in text.split("\n") if line]
     except json.JSONDecodeError:
         return text
+
+
+def samples_in(metrics: str) -> dict[str, str]:
+    """The value of each sample in the text format of Prometheus. That of a timestamp is empty."""
+    samples = (line.rpartition(" ") for line in metrics.splitlines() if not line.startswith("#"))
+    return {name: "" if "_timestamp_" in name else value for name, _, value in samples}
 
 
 def options_of(program: str) -> dict[str, dict[str, bool]]:

@@ -51,6 +51,28 @@ WITHOUT_CALL |= {f"crash --{option}" for option in
 WITHOUT_CALL |= {"run --tls-first"} | {
     f"{verb} --{option}" for option in ("creds", "nkey", "tls-first")
     for verb in ("smoke", "fuzz", "crash", "bench", "replay", "minimise", "record", "measured")}
+OWN_STORE = "stdio:python3 fixtures/promises/0.5.0/own_store.py"
+PASSES = "crypto/round_trip/aes_restart "
+# The targets and scenarios of the saved runs that judged_test.py reads.
+JUDGED = {
+    "passing": ("inproc", PASSES + "crypto/options/no_key"),
+    "conformance": ("canary:plain", PASSES + "crypto/wrong_key/aes_not_delivered"),
+    "hardening": ("inproc", PASSES + "crypto/tampering/detect_off"),
+    "compatibility": ("canary:plain", "crypto/options/empty_cipher_is_default"),
+    "dispute": ("inproc", PASSES + "crypto/disputed/empty_payload"),
+    "undecided": (OWN_STORE + " never-starts", "crypto/any_format/keys_are_nowhere"),
+    "additional": ("jetstream", "jetstream/config/reload_other_key jetstream/later/idle"),
+    "jetstream": ("jetstream", "jetstream/disk/encrypted jetstream/disk/erased "
+                  "jetstream/config/empty_key jetstream/later/and_off_again "
+                  "jetstream/kill/two_limits"),
+    "own_format": (OWN_STORE, PASSES + "crypto/key_rotation/new_key_alone "
+                   "cluster/nodes/keys/restarted_node crypto/plaintext_store/may_fail_at_delivery"),
+    "own_wording": (OWN_STORE, PASSES + "crypto/options/no_key"),
+    "own_plaintext": (OWN_STORE + " only-compresses",
+                      PASSES + "crypto/tampering/detect_chacha_ciphertext"),
+    "own_key_file": (OWN_STORE + " writes-key", PASSES + "crypto/any_format/keys_are_nowhere"),
+    "own_copy": (OWN_STORE + " keeps-copy", PASSES + "crypto/plaintext_store/may_fail_at_delivery"),
+}
 
 
 class Recorder:
@@ -70,13 +92,22 @@ class Recorder:
         with tarfile.open(self.here / f"{name}.tar.xz", "w:xz") as packed:
             packed.add(folder, name, filter=anonymous)
 
-    def kept(self, name: str, *words: object) -> None:
-        self.atrest("run", *words, "--keep", self.folder / name, ok=(0, 1, 5))
+    def save_run(self, name: str, *words: object) -> None:
+        self.atrest("run", *words, "--keep", self.folder / name, ok=(0, 1, 2, 5))
         # The log lines of servers name temporary folders of the machine that records.
         temporary = re.compile(re.escape(tempfile.gettempdir()) + r"/atrest[.-]\w+")
         for path in (self.folder / name).rglob("kept.json"):
             path.write_text(temporary.sub("TMPDIR", path.read_text("utf-8")), "utf-8")
+
+    def kept(self, name: str, *words: object) -> None:
+        self.save_run(name, *words)
         self.pack(name, self.folder / name)
+
+    def make_judged(self) -> None:
+        """atrest run --keep, once for each kind of result (JUDGED in record_promises.py)"""
+        for name, (target, scenarios) in JUDGED.items():
+            self.save_run(f"judged/{name}", *scenarios.split(), "--target", target)
+        self.pack("judged", self.folder / "judged")
 
     def make_kept_inproc(self) -> None:
         """atrest run --keep: what passes, is a finding of hardening, or is refused"""

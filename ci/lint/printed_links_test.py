@@ -22,6 +22,9 @@ PRINTED = {
     "0.4": """docs/recover-jetstream.md#removed-messages-that-return-after-a-kill
               docs/reference/audit.md docs/reference/formats.md docs/reference/json.md """
            + " ".join(f"docs/server-defects.md#{anchor}" for anchor in DEFECTS_OF_0_4),
+    "0.5": """docs/reference/adapter-protocol.md docs/reference/runs.md docs/reference/scenarios.md
+              docs/reference/targets.md docs/reproduce-a-bug.md """
+           + " ".join(f"docs/server-defects.md#js-{number}" for number in range(56, 78)),
 }
 # Release 0.1 also prints these, which no later release has had.
 PRINTED_AND_MOVED = """LANGUAGE.md RAFT.md bug-catalogue.md documentation.md
