@@ -28,7 +28,8 @@ endif()
 atrest_add_folders(drivers/process drivers/client drivers/database drivers/server drivers/stdio
                    drivers/stan drivers/jetstream)
 atrest_add_folders(conformance/judge/model conformance/judge/cluster conformance/judge
-                   conformance/suite conformance/report conformance/runner conformance/reproduction)
+                   conformance/suite conformance/policy conformance/report conformance/runner
+                   conformance/reproduction)
 atrest_end_union()
 
 # What both products need besides.

@@ -62,7 +62,10 @@ RESTRICTED = {
     "harness/conformance/judge/disk": reference("base") | harness("scenario/verdict stores"),
     "harness/conformance/fuzz/generate": reference("base") | harness("base nats scenario"),
     "harness/conformance/report":
-        reference("base env") | harness("base conformance/suite scenario/verdict"),
+        (reference("base env")
+         | harness("base conformance/suite conformance/policy scenario/verdict")),
+    "harness/conformance/policy":
+        reference("base env") | harness("base conformance/suite drivers/server scenario"),
     # The load generator is a client of any server.
     "harness/conformance/bench/load": (reference("base wire")
                                        | harness("base nats drivers/client drivers/process")),
@@ -101,6 +104,7 @@ EXCEPTIONS = [
 # Dependencies that end at one header, the interface of a library. Tests may go past it.
 INTERFACES = {
     ("harness/conformance/judge", "harness/drivers/server"): "harness/drivers/server/driver.h",
+    ("harness/conformance/policy", "harness/drivers/server"): "harness/drivers/server/driver.h",
     ("harness/conformance/runner", "harness/drivers/server"): "harness/drivers/server/driver.h",
     ("harness/conformance/fuzz/compare", "harness/drivers/server"):
         "harness/drivers/server/driver.h",

@@ -16,6 +16,10 @@ Requirement ParseRequirement(JsonCursor cursor) {
   if (!verdict::Parse(level.Text(), requirement.level)) level.Fail("no such level");
   requirement.text = cursor.Need("text").Text();
   requirement.source = cursor.Need("source").Text();
+  // The build reads these (verdict/requirement_traits.h), and an older register lacks them.
+  for (const char* name :
+       {"harm", "needs_format", "needs_cipher", "any_store", "only_differs", "searches_for"})
+    cursor.Find(name);
   cursor.Finish();
   return requirement;
 }

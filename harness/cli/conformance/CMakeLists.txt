@@ -2,7 +2,8 @@
 atrest_commands(harness_cli_run
   SOURCES crash_reports.cc run_command.cc run_lists.cc run_reporters.cc run_scorecard.cc
           target_launcher.cc target_runs.cc
-  DEPS harness_base harness_base_options harness_conformance_report harness_conformance_runner
+  DEPS harness_base harness_base_options harness_conformance_policy harness_conformance_report
+       harness_conformance_runner
        harness_conformance_suite harness_drivers_process harness_drivers_server harness_drivers_stan
        harness_scenario harness_scenario_verdict reference_base reference_env
        nlohmann_json::nlohmann_json)
@@ -15,7 +16,8 @@ atrest_commands(harness_cli_conformance
   DEPS harness_base harness_cli harness_conformance_bench harness_conformance_crash
        harness_conformance_fuzz_campaign harness_conformance_fuzz_compare
        harness_conformance_fuzz_shrink harness_conformance_judge harness_conformance_judge_cluster
-       harness_conformance_prove harness_conformance_report harness_conformance_runner
+       harness_conformance_policy harness_conformance_prove harness_conformance_report
+       harness_conformance_runner
        harness_conformance_runner_capture harness_conformance_sim harness_conformance_suite
        harness_conformance_targets harness_drivers_process harness_drivers_server
        harness_drivers_stdio harness_scenario harness_scenario_verdict harness_stores_keys

@@ -20,6 +20,7 @@
 #include "harness/cli/conformance/target_launcher.h"
 #include "harness/conformance/crash/examine.h"
 #include "harness/conformance/crash/workloads.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/runner/failure_text.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
@@ -254,7 +255,7 @@ class CrashCommand {
     std::cout.flush();
     if (summary.interrupted != 0) runner::Interruption::EndBy(summary.interrupted);
     if (arguments_.update) TellOfUpdate(changes, arguments_.reports.quiet);
-    return verdict::ExitCodeOf(summary);
+    return policy::ExitCodeOf(summary);
   }
 
   const CrashArguments& arguments_;

@@ -26,7 +26,7 @@ void NameDefectInReport(const verdict::CrashExample* example, const std::string&
 void NameDefectsInReports(const verdict::RunSummary& summary, const suite::ScorecardRules& rules,
                           env::FileSystem& files) {
   for (const verdict::Verdict& verdict : summary.verdicts) {
-    NameDefectInReport(verdict.crash.get(), verdict.defect, rules, files);
+    NameDefectInReport(verdict.primary.crash.get(), verdict.primary.defect, rules, files);
     for (const verdict::Finding& finding : verdict.findings)
       NameDefectInReport(finding.crash.get(), finding.defect, rules, files);
   }

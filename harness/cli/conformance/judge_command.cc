@@ -6,13 +6,14 @@
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
+#include "harness/conformance/policy/causes.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/runner/kept_judge.h"
 #include "harness/conformance/runner/kept_run.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
-#include "harness/scenario/verdict/causes.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -31,10 +32,10 @@ struct JudgeArguments {
 // "crypto/a: pass, it was fail: why".
 void Compare(const verdict::Verdict& now, const verdict::Verdict& then,
              std::vector<std::string>& differences) {
-  if (now.kind == then.kind && now.message == then.message) return;
+  if (now.kind == then.kind && now.primary.message == then.primary.message) return;
   differences.push_back(now.scenario + ": " + report::VerdictLabel(now) + ", it was " +
                         report::VerdictLabel(then) +
-                        (then.message.empty() ? "" : ": " + then.message));
+                        (then.primary.message.empty() ? "" : ": " + then.primary.message));
 }
 
 verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHead& head,
@@ -83,7 +84,7 @@ verdict::RunSummary Judge(const JudgeArguments& arguments, const runner::KeptHea
         (is_of_suite ? "atrest run " : "atrest measured ") + id + runner::TargetArguments(options);
     lists.Settle(verdict);
     events.ended(verdict);
-    if (!verdict::CauseKeyOf(verdict).empty()) ++failed;
+    if (policy::NeedsExplanation(verdict)) ++failed;
     summary.verdicts.push_back(std::move(verdict));
     if (!scenario::IsForKindOfServer(kept.scenario(), head.info.capabilities)) continue;
     events.progress({++done, summary.planned, runner::SecondsOf(clock.NowNs() - began), failed});
@@ -109,7 +110,7 @@ ExitCode JudgeKept(const JudgeArguments& arguments) {
               << " verdicts are as they were in the run\n";
     for (const std::string& line : differences) std::cout << "  " << line << '\n';
   }
-  return verdict::ExitCodeOf(summary);
+  return policy::ExitCodeOf(summary);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/registers.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/conformance/policy/disputes.h"
 #include "harness/conformance/prove/matrix.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/conformance/targets/registry.h"
@@ -87,13 +88,13 @@ void PrintRequirements(const suite::Suite& suite, const Scenarios& scenarios, bo
   });
 }
 
-void PrintDisputes(const suite::Disputes& disputes, bool json) {
-  const auto as_json = [](const suite::Dispute& dispute) -> Json {
+void PrintDisputes(const policy::Disputes& disputes, bool json) {
+  const auto as_json = [](const policy::Dispute& dispute) -> Json {
     return {
         {"id", dispute.id},         {"claim", dispute.claim},   {"document", dispute.document},
         {"server", dispute.server}, {"source", dispute.source}, {"scenarios", dispute.scenarios}};
   };
-  PrintAll(disputes.all(), json, as_json, [](const suite::Dispute& dispute) {
+  PrintAll(disputes.all(), json, as_json, [](const policy::Dispute& dispute) {
     std::cout << dispute.id << "  [" << dispute.claim << "]\n  documentation: " << dispute.document
               << "\n  0.25.6:        " << dispute.server << '\n';
     for (const std::string& id : dispute.scenarios) std::cout << "  scenario:      " << id << '\n';
@@ -139,7 +140,8 @@ ExitCode List(const ListArguments& arguments) {
   const auto suite =
       ValueOr(suite::Suite::Open(files, FindRoot(arguments.root)), ExitCode::kHarnessFailed);
   if (arguments.disputes) {
-    PrintDisputes(ValueOr(suite.LoadDisputes(), ExitCode::kHarnessFailed), arguments.json);
+    PrintDisputes(ValueOr(policy::Disputes::Load(files, suite.root()), ExitCode::kHarnessFailed),
+                  arguments.json);
     return ExitCode::kAsExpected;
   }
   if (arguments.checks || arguments.kills) {

@@ -3,6 +3,7 @@
 
 #include "harness/cli/command.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/runner/measured/measured.h"
 #include "reference/env/posix_env.h"
 
@@ -40,7 +41,7 @@ ExitCode PlayMeasured(const MeasuredArguments& arguments) {
   const auto summary =
       ValueOr(runner::RunMeasured(suite, cases, options, reporters.Events(), files, clock));
   reporters.Finish(summary);
-  return verdict::ExitCodeOf(summary);
+  return policy::ExitCodeOf(summary);
 }
 
 }  // namespace

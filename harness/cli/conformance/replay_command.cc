@@ -33,7 +33,7 @@ void ShowSteps(const verdict::Verdict& verdict) {
 }
 
 // A recorded weakness that shows in passing has nothing to do with the user's scenario.
-void SetAsideRecordedFindings(const suite::DefectRecord& record, verdict::Verdict& verdict) {
+void SetAsideRecordedFindings(const policy::DefectRecord& record, verdict::Verdict& verdict) {
   record.Name(verdict);
   for (verdict::Finding& finding : verdict.findings) {
     if (finding.needs_strict && !finding.defect.empty())
@@ -55,7 +55,7 @@ verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArgu
   options.command = "atrest replay " + runner::Quoted(given.file);
   if (scenario.suite == verdict::Suite::kCompatibility && scenario.expectations.empty())
     options.make_reference = file.bench().make_reference;
-  std::optional<suite::DefectRecord> record;  // A scenario that passes does not need it.
+  std::optional<policy::DefectRecord> record;  // A scenario that passes does not need it.
   options.settle = [&](verdict::Verdict& verdict) {
     if (!verdict::IsFailure(verdict) && verdict.findings.empty()) return;
     if (!record) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <iterator>
 #include <utility>
 
 #include "harness/base/printable.h"
@@ -10,11 +11,12 @@
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/conformance/run_workloads.h"
 #include "harness/cli/conformance/target_runs.h"
+#include "harness/conformance/policy/attempts.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/comparison.h"
 #include "harness/conformance/report/console_text.h"
-#include "harness/conformance/report/scorecard.h"
+#include "harness/conformance/report/explanation.h"
 #include "harness/conformance/suite/choose.h"
-#include "harness/scenario/verdict/causes.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "reference/base/utf8.h"
@@ -23,14 +25,11 @@
 namespace atrest::cli {
 namespace {
 
-constexpr size_t kRaceAttemptsMax = 3;
+std::string DefectOfVerdict(const verdict::Verdict& verdict) { return verdict.primary.defect; }
 
 void Conclude(verdict::Verdict& verdict, verdict::Kind kind, const std::string& message) {
   verdict.kind = kind;
-  verdict.message = message;
-  verdict.requirement.clear();
-  verdict.defect.clear();
-  verdict.crash = nullptr;
+  verdict.primary = {.message = message};
 }
 
 // Leaves a failure only if it is the defect. A pass then speaks against the defect, a skipped
@@ -41,29 +40,36 @@ void ReduceToDefect(const suite::Defect& defect, verdict::Verdict& verdict) {
   const bool has_failed = verdict.kind == verdict::Kind::kFail;
   if (defect.is_expected && verdict::IsPass(verdict)) {
     Conclude(verdict, verdict::Kind::kFail, verdict.title);
-    verdict.defect = defect.id;
-  } else if (verdict.defect == defect.id) {
+    verdict.primary.defect = defect.id;
+  } else if (verdict.primary.defect == defect.id) {
     if (verdict.kind != verdict::Kind::kCrashed) verdict.kind = verdict::Kind::kFail;
   } else if (shown != findings.end()) {
-    verdict = verdict::FailedBy(*shown, verdict);
+    const policy::Failure failure(verdict, *shown);
+    verdict.suite = failure.suite();
+    verdict.replay = failure.replay();
+    verdict.kind = verdict::Kind::kFail;
+    verdict.primary = *shown;
+    verdict.dispute.clear();
+    verdict.records.clear();
   } else if (has_failed && verdict.timeline) {
     // The other crash states were judged whatever these findings are.
     const auto unnamed = std::ranges::find(findings, "", &verdict::Finding::defect);
-    if (!verdict.defect.empty() && unnamed == findings.end())
+    if (!verdict.primary.defect.empty() && unnamed == findings.end())
       return Conclude(verdict, verdict::Kind::kPass, "");
     Conclude(verdict, verdict::Kind::kUndecided,
              "a crash has an effect that is not on record: " +
-                 (verdict.defect.empty() ? verdict.message : unnamed->message));
+                 (verdict.primary.defect.empty() ? verdict.primary.message : unnamed->message));
   } else if (has_failed &&
-             (defect.is_expected || (verdict.oracle == "disk" && !verdict.defect.empty()))) {
+             (defect.is_expected || (verdict.primary.oracle == verdict::Oracle::kDisk &&
+                                     !verdict.primary.defect.empty()))) {
     // A finding on disk does not end a scenario, so the defect has had its chance.
     Conclude(verdict, verdict::Kind::kPass, "");
-  } else if (!verdict.defect.empty()) {
+  } else if (!verdict.primary.defect.empty()) {
     Conclude(verdict, verdict::Kind::kSkipped,
-             "the defect " + verdict.defect + " ends the scenario first");
+             "the defect " + verdict.primary.defect + " ends the scenario first");
   } else if (has_failed || verdict.kind == verdict::Kind::kCrashed) {
     Conclude(verdict, verdict::Kind::kUndecided,
-             "the scenario fails in a way that is not on record: " + verdict.message);
+             "the scenario fails in a way that is not on record: " + verdict.primary.message);
   }
 }
 
@@ -85,28 +91,27 @@ class DefectTrial {
       record_.Name(verdict);
       ReduceToDefect(defect_, verdict);
     };
+    options_.seeks_race = [this](const scenario::Scenario& scenario) {
+      return !suite::IsWorkload(scenario.id) && record_.IsRace(scenario.id, defect_.id);
+    };
   }
   DefectTrial(const DefectTrial&) = delete;
   DefectTrial& operator=(const DefectTrial&) = delete;
 
   verdict::RunSummary Run() {
-    std::vector<scenario::Scenario> scenarios = Scenarios();
-    summary_ = RunThese(scenarios);
-    std::erase_if(scenarios, [&](const scenario::Scenario& scenario) {
-      const auto verdict =
-          std::ranges::find(summary_.verdicts, scenario.id, &verdict::Verdict::scenario);
-      return verdict == summary_.verdicts.end() || !verdict::IsPass(*verdict) ||
-             !record_.IsRace(scenario.id, defect_.id);
-    });
-    for (size_t attempt = 1; attempt < kRaceAttemptsMax && !scenarios.empty() && !IsOver();
-         ++attempt)
-      Add(RunThese(scenarios));
+    summary_ = RunThese(Scenarios());
+    const bool has_passed_race =
+        std::ranges::any_of(summary_.verdicts, [&](const verdict::Verdict& verdict) {
+          return verdict::IsPass(verdict) && record_.IsRace(verdict.scenario, defect_.id);
+        });
     if (!defect_.workloads.empty() && !IsOver()) AddWorkloadResults();
-    if (!scenarios.empty() && !IsOver()) {
+    if (has_passed_race && !IsOver()) {
       summary_.notices.push_back("The defect depends on a race, so it was tried " +
-                                 std::to_string(kRaceAttemptsMax) + " times.");
+                                 std::to_string(policy::kRaceAttemptsMax) + " times.");
     }
+    // There are three answers, and a defect is present even if it is a mere difference.
     summary_.is_ci = true;
+    summary_.has_own_format = false;
     return std::move(summary_);
   }
 
@@ -127,16 +132,11 @@ class DefectTrial {
 
   bool IsOver() const {
     return summary_.interrupted != 0 ||
-           std::ranges::count(summary_.verdicts, defect_.id, &verdict::Verdict::defect) > 0;
+           std::ranges::count(summary_.verdicts, defect_.id, DefectOfVerdict) > 0;
   }
 
-  // A later attempt at a scenario replaces the earlier one.
   void Add(verdict::RunSummary more) {
-    for (verdict::Verdict& verdict : more.verdicts) {
-      std::erase_if(summary_.verdicts,
-                    [&](const verdict::Verdict& old) { return old.scenario == verdict.scenario; });
-      summary_.verdicts.push_back(std::move(verdict));
-    }
+    std::ranges::move(more.verdicts, std::back_inserter(summary_.verdicts));
     for (const std::string& notice : more.notices) {
       if (std::ranges::count(summary_.notices, notice) == 0) summary_.notices.push_back(notice);
     }
@@ -162,7 +162,7 @@ class DefectTrial {
   env::FileSystem& files_;
   const TargetArguments& target_;
   runner::RunOptions options_;
-  const suite::DefectRecord record_;
+  const policy::DefectRecord record_;
   verdict::RunSummary summary_;
 };
 
@@ -178,17 +178,17 @@ class AnswerPrinter {
 
   // One failure is enough evidence.
   void Evidence(verdict::RunSummary run) const {
-    const auto shown = std::ranges::find(run.verdicts, defect_.id, &verdict::Verdict::defect);
+    const auto shown = std::ranges::find(run.verdicts, defect_.id, DefectOfVerdict);
     if (is_quiet_ || shown == run.verdicts.end()) return;
     run.verdicts = {verdict::Verdict(*shown)};
-    run.verdicts.front().defect.clear();
+    run.verdicts.front().primary.defect.clear();
     report::PrintCauses(run, style_, std::cout);
   }
 
   void Answers(const std::vector<verdict::RunSummary>& runs) const {
     if (!is_quiet_) std::cout << '\n';
     for (const verdict::RunSummary& run : runs) Answer(run);
-    if (report::ExitCodeOf(runs) != verdict::ExitCode::kConformanceFailed) return;
+    if (policy::ExitCodeOf(runs) != verdict::ExitCode::kConformanceFailed) return;
     if (!defect_.avoid.empty()) Line("To avoid it: ", defect_.avoid);
     if (!defect_.recover.empty()) Line("To recover: ", defect_.recover);
   }
@@ -202,8 +202,8 @@ class AnswerPrinter {
 
  private:
   void Answer(const verdict::RunSummary& run) const {
-    const std::string name = report::ScorecardOf(run, {}).target;
-    const verdict::ExitCode code = verdict::ExitCodeOf(run);
+    const std::string name = report::TargetTitle(run);
+    const verdict::ExitCode code = policy::ExitCodeOf(run);
     if (code == verdict::ExitCode::kConformanceFailed) {
       Line("PRESENT    ", name + " has " + defect_.id + ".");
     } else if (code == verdict::ExitCode::kAsExpected) {
@@ -214,7 +214,7 @@ class AnswerPrinter {
         Line("  ", "The defect is one of another kind of server.");
       for (const verdict::Verdict& verdict : run.verdicts) {
         if (!verdict::IsPass(verdict) && !verdict.is_for_other_server)
-          Line("  ", verdict.scenario + ": " + verdict.message);
+          Line("  ", verdict.scenario + ": " + verdict.primary.message);
       }
     }
     for (const std::string& notice : run.notices) Line("  ", notice);

@@ -21,16 +21,16 @@ std::optional<verdict::Verdict> CrashObstacleOf(driver::Driver& probe,
   verdict::Verdict verdict;
   verdict.kind = verdict::Kind::kSkipped;
   verdict.requirements = {crash::kAckedSurvives};
-  verdict.message = "crash tests need a single server with a file store";
+  verdict.primary.message = "crash tests need a single server with a file store";
   if (!target.store.empty() || std::ranges::count(probe.Info().capabilities, "file") == 0)
     return verdict;
   const Status recording = probe.StartCrashRecording();
   if (recording.ok()) return std::nullopt;
-  verdict.message = "crashes cannot be tested: " + recording.message();
+  verdict.primary.message = "crashes cannot be tested: " + recording.message();
   // The job must not become weaker unnoticed, for example in a container that forbids tracing.
   if (launcher.program && !target.no_recording) {
     verdict.kind = verdict::Kind::kUndecided;
-    verdict.message += "; --no-recording skips them";
+    verdict.primary.message += "; --no-recording skips them";
   }
   return verdict;
 }

@@ -6,8 +6,10 @@
 
 #include "harness/cli/conformance/target_launcher.h"
 #include "harness/cli/output_file.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/comparison.h"
 #include "harness/conformance/report/console_scorecard.h"
+#include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/html_reporter.h"
 #include "harness/conformance/report/markdown_reporter.h"
 #include "harness/conformance/runner/summary.h"
@@ -88,6 +90,9 @@ void PrintSideBySide(const std::vector<verdict::RunSummary>& runs, const ReportA
   report::PrintComparison(runs, std::cout);
   report::PrintScorecards(report::ScorecardsOf(runs, rules), rules, ConsoleStyleFor(reports),
                           std::cout);
+  if (policy::ExitCodeOf(runs) == verdict::ExitCode::kAsExpected &&
+      std::ranges::any_of(runs, report::HasUncountedFailure))
+    std::cout << "\npassed, exit 0; " << report::kUncountedRowsText << '\n';
 }
 
 verdict::ExitCode ExitCodeOrSignal(const std::vector<verdict::RunSummary>& runs) {
@@ -95,7 +100,7 @@ verdict::ExitCode ExitCodeOrSignal(const std::vector<verdict::RunSummary>& runs)
     std::cout.flush();
     runner::Interruption::EndBy(runs.back().interrupted);
   }
-  return report::ExitCodeOf(runs);
+  return policy::ExitCodeOf(runs);
 }
 
 }  // namespace atrest::cli

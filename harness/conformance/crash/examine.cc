@@ -10,6 +10,7 @@
 #include "harness/conformance/crash/crash_text.h"
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/crash/workloads.h"
+#include "harness/scenario/verdict/weight.h"
 #include "reference/base/assign.h"
 
 namespace atrest::crash {
@@ -18,20 +19,16 @@ namespace {
 using verdict::CrashExample;
 using verdict::Verdict;
 
-bool IsHardening(const std::string& requirement) {
-  return requirement == kLikeUnencrypted || requirement == kToolsCope;
-}
-
 verdict::Finding FindingOf(const std::string& requirement, const std::string& message,
                            std::optional<CrashExample> example) {
-  const bool is_hardening = IsHardening(requirement);
-  return {is_hardening ? verdict::Suite::kHardening : verdict::Suite::kConformance,
-          kCrashOracle,
-          requirement,
-          message,
-          "",
-          is_hardening,
-          example ? std::make_shared<const CrashExample>(*std::move(example)) : nullptr};
+  const verdict::Suite suite = verdict::SuiteOf(requirement);
+  return {.oracle = verdict::Oracle::kCrash,
+          .requirement = requirement,
+          .message = message,
+          .since = verdict::Since::kSuite03,
+          .crash = example ? std::make_shared<const CrashExample>(*std::move(example)) : nullptr,
+          .suite = suite,
+          .needs_strict = suite != verdict::Suite::kConformance};
 }
 
 void NameAfter(const scenario::Scenario& workload, Verdict& verdict) {
@@ -45,13 +42,10 @@ void AddFindings(std::vector<verdict::Finding> findings, Verdict& verdict) {
   const auto own =
       std::ranges::find(findings, verdict::Suite::kConformance, &verdict::Finding::suite);
   if (own != findings.end()) {
-    if (verdict.kind == verdict::Kind::kUndecided) verdict.unchecked.push_back(verdict.message);
+    if (verdict.kind == verdict::Kind::kUndecided)
+      verdict.unchecked.push_back(verdict.primary.message);
     verdict.kind = verdict::Kind::kFail;
-    verdict.since = verdict::Since::kSuite03;
-    verdict.oracle = own->oracle;
-    verdict.requirement = own->requirement;
-    verdict.message = own->message;
-    verdict.crash = own->crash;
+    verdict.primary = std::move(*own);
     findings.erase(own);
   }
   verdict.findings = std::move(findings);
@@ -76,8 +70,7 @@ class Examination {
       verdict.unchecked.push_back("The store tools were not crash-tested: " + gathered.message());
     } else if (!gathered.ok()) {
       verdict.kind = verdict::Kind::kHarnessError;
-      verdict.message = gathered.message();
-      verdict.crash = nullptr;
+      verdict.primary = {.message = gathered.message()};
     }
     verdict.timeline = std::make_shared<const verdict::CrashTimeline>(std::move(explored.timeline));
     return verdict;
@@ -138,7 +131,7 @@ class Examination {
   static bool Compare(SymptomGroup& group, const Exploration& control) {
     CrashExample& example = group.simplest.example;
     if (control.verdict.kind != verdict::Kind::kPass) {
-      example.unencrypted = "unknown: " + control.verdict.message;
+      example.unencrypted = "unknown: " + control.verdict.primary.message;
       return false;
     }
     const SymptomGroup* nearest = nullptr;
@@ -190,7 +183,8 @@ Verdict Examine(const scenario::Scenario& scenario, const ExamineOptions& option
   verdict.replay = "atrest crash " + report::ShellWord(scenario.id) + " --model " +
                    NameOf(options.exploration.model) + " --known-failures none" +
                    options.target_arguments;
-  if (verdict.crash && !verdict.crash->replay.empty()) verdict.replay = verdict.crash->replay;
+  if (verdict.primary.crash && !verdict.primary.crash->replay.empty())
+    verdict.replay = verdict.primary.crash->replay;
   return verdict;
 }
 
@@ -203,7 +197,8 @@ Verdict ExamineSaved(const SavedState& state, const StateJudgeOptions& options) 
   const auto judged = judge.Judge(state.image, {state.moment}, state.held, state.held);
   if (!judged.ok() || !judged.value().recovery.undecided.empty()) {
     verdict.kind = judged.ok() ? verdict::Kind::kUndecided : verdict::Kind::kHarnessError;
-    verdict.message = judged.ok() ? judged.value().recovery.undecided : judged.status().message();
+    verdict.primary.message =
+        judged.ok() ? judged.value().recovery.undecided : judged.status().message();
     return verdict;
   }
   CrashExample example = state.example;

@@ -17,8 +17,6 @@
 
 namespace atrest::crash {
 
-inline constexpr char kCrashOracle[] = "crash";
-
 struct ExamineOptions {
   ExplorationOptions exploration = {};
   bool compares_unencrypted = true;

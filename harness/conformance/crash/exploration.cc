@@ -76,12 +76,13 @@ class Explorer {
       if (explored.ok()) continue;
       result_.verdict.kind = explored.code() == Code::kUnsupported ? verdict::Kind::kUndecided
                                                                    : verdict::Kind::kHarnessError;
-      result_.verdict.message = explored.message();
+      result_.verdict.primary.message = explored.message();
       return std::move(result_);
     }
     if (!runs_.empty() && result_.timeline.points.empty()) {
       result_.verdict.kind = verdict::Kind::kUndecided;
-      result_.verdict.message = "no crash was tested, because the server fails even without one";
+      result_.verdict.primary.message =
+          "no crash was tested, because the server fails even without one";
     }
     Group();
     if (!runs_.empty()) {
@@ -223,7 +224,8 @@ class Explorer {
     ATREST_ASSIGN(const StateVerdict judged, judges_[run].Judge(image, moments, live));
     if (!judged.recovery.undecided.empty()) {
       result_.verdict.kind = verdict::Kind::kUndecided;
-      result_.verdict.message = "a crash state could not be judged: " + judged.recovery.undecided;
+      result_.verdict.primary.message =
+          "a crash state could not be judged: " + judged.recovery.undecided;
       return Status();
     }
     const Crash& shown = *crashes[judged.violations.empty() ? 0 : judged.violations[0].moment];
@@ -397,14 +399,14 @@ Exploration Explore(const scenario::Scenario& workload, const ExplorationOptions
     recorded = RecordWorkload(workload, *std::move(driver).value(), suite, fixtures);
   } else {
     recorded.verdict.kind = verdict::Kind::kHarnessError;
-    recorded.verdict.message = driver.status().message();
+    recorded.verdict.primary.message = driver.status().message();
   }
   const std::string refusal = recorded.refusal;
   Exploration explored = Explorer(workload, options, std::move(recorded)).Run();
   // What the remaining states show still counts, but their silence does not.
   if (explored.verdict.kind == verdict::Kind::kPass && !refusal.empty()) {
     explored.verdict.kind = verdict::Kind::kUndecided;
-    explored.verdict.message = refusal;
+    explored.verdict.primary.message = refusal;
   }
   return explored;
 }

@@ -20,7 +20,7 @@ namespace {
 
 bool HasNoViolation(const std::vector<oracle::Finding>& findings) {
   return std::ranges::none_of(findings, [](const oracle::Finding& finding) {
-    return finding.level == verdict::Level::kMust && finding.oracle != oracle::kUnchecked;
+    return finding.level == verdict::Level::kMust && finding.oracle != verdict::Oracle::kUnchecked;
   });
 }
 

@@ -87,14 +87,14 @@ class RunRecorder : public runner::StepObserver {
     if (refusal_.empty() && tested_publishes_.is_all_refused())
       refusal_ = tested_publishes_.WhyNothingWasTested();
     if (verdict.kind == verdict::Kind::kUndecided && !is_undecided_ && !refusal_.empty())
-      verdict.message = refusal_;
+      verdict.primary.message = refusal_;
     if (verdict.kind != verdict::Kind::kPass) return;
     recorded.refusal = refusal_;
     recorded.runs = std::move(runs_);
-    verdict.message.clear();
+    verdict.primary.message.clear();
     if (!recorded.runs.empty() || !refusal_.empty()) return;
     verdict.kind = verdict::Kind::kSkipped;
-    verdict.message = "the scenario has no run of a server with an intact file store";
+    verdict.primary.message = "the scenario has no run of a server with an intact file store";
   }
 
  private:
@@ -186,7 +186,7 @@ RecordedWorkload RecordWorkload(const scenario::Scenario& workload, driver::Driv
   const Status recording = driver.StartCrashRecording();
   if (!recording.ok()) {
     recorded.verdict.kind = verdict::Kind::kUndecided;
-    recorded.verdict.message = recording.message();
+    recorded.verdict.primary.message = recording.message();
     return recorded;
   }
   RunRecorder recorder(workload, suite);

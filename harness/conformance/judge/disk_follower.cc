@@ -47,16 +47,6 @@ bool IsConfiguredElsewhere(const scenario::Settings& settings) {
          });
 }
 
-Result<std::vector<oracle::Finding>> AsFindings(const Result<disktruth::Findings>& found) {
-  if (!found.ok()) return found.status();
-  std::vector<oracle::Finding> findings;
-  for (const disktruth::Finding& finding : found.value()) {
-    findings.push_back(
-        {"disk", finding.requirement, finding.level, disktruth::Describe(finding), finding.since});
-  }
-  return findings;
-}
-
 uint32_t PolynomialOf(const scenario::Scenario& scenario) {
   for (const scenario::Step& step : scenario.steps) {
     const auto* start = std::get_if<scenario::Start>(&step.action);
@@ -159,8 +149,10 @@ Result<std::vector<oracle::Finding>> DiskFollower::Observe(const scenario::Step&
   if (keystreams_) ATREST_TRY(keystreams_->Look(*tree_, found));
   const auto gaps = recording_.Observe(step, seen, SecretsSoFar(), found);
   if (is_sql_) std::ranges::for_each(found, RestateForRows);
-  ATREST_ASSIGN(auto findings, AsFindings(found));
-  for (const std::string& gap : gaps) findings.push_back(oracle::Unchecked(gap));
+  std::vector<oracle::Finding> findings;
+  for (const disktruth::Finding& finding : found) findings.push_back(ForVerdict(finding));
+  for (const std::string& gap : gaps)
+    findings.emplace_back(oracle::Unchecked(gap)).symptom = verdict::kRecordingGapSymptom;
   return findings;
 }
 

@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/model/expectation.h"
+#include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/replica_oracle.h"
 #include "harness/conformance/judge/trace.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/message_pattern.h"
+#include "harness/scenario/verdict/own_users.h"
 #include "harness/scenario/verdict/skip_reasons.h"
 #include "harness/scenario/verdict/weight.h"
 
@@ -18,30 +19,53 @@ namespace {
 
 using verdict::Kind;
 using verdict::Observation;
+using verdict::Obstacle;
+using verdict::Oracle;
 using Speak = Options::Oracles;
 
 // What an outcome that ends every scenario, whatever the step was, amounts to.
 struct Ending {
   Kind kind;
   std::string message;
+  Obstacle obstacle = Obstacle::kOther;
+  std::string feature = {};
 };
+
+// A driver gives its reason as text, because saved runs hold it so.
+Ending SkipFor(const verdict::Unimplemented& lacking) {
+  const std::string& why = lacking.why;
+  const std::string message = verdict::kUnimplemented + why;
+  if (why.ends_with(verdict::kWhyNoPreviousKey))
+    return {Kind::kSkipped, message, Obstacle::kMissingFeature, scenario::kNeedsKeyRotation};
+  if (why.starts_with(verdict::kWhyNoCipherSwitch))
+    return {Kind::kSkipped, message, Obstacle::kMissingFeature, scenario::kNeedsCipherSwitch};
+  const bool is_of_login =
+      why.ends_with(verdict::kWhyNoAccounts) || why.ends_with(verdict::kWhyNoMqtt);
+  return {Kind::kSkipped, message, is_of_login ? Obstacle::kSetup : Obstacle::kUnimplemented};
+}
+
 std::optional<Ending> EndingOf(const verdict::Outcome& outcome) {
   if (const auto* crash = std::get_if<verdict::Crashed>(&outcome))
     return Ending{Kind::kCrashed, "the target ended by itself: " + crash->how};
   if (const auto* undecided = std::get_if<verdict::Undecided>(&outcome))
-    return Ending{Kind::kUndecided, undecided->why};
+    return Ending{Kind::kUndecided, undecided->why,
+                  undecided->is_of_setup ? Obstacle::kSetup : Obstacle::kOther};
   if (const auto* late = std::get_if<verdict::TimedOut>(&outcome))
     return Ending{Kind::kTimeout, late->why};
   if (const auto* violated = std::get_if<verdict::Violated>(&outcome))
     return Ending{Kind::kHarnessError, "the protocol is broken: " + violated->why};
-  if (const auto* lacking = std::get_if<verdict::Unimplemented>(&outcome))
-    return Ending{Kind::kSkipped, verdict::kUnimplemented + lacking->why};
+  if (const auto* lacking = std::get_if<verdict::Unimplemented>(&outcome)) return SkipFor(*lacking);
   return std::nullopt;
 }
 
 // Whether a driver's outcome is one of a step like ACTION; an ending fits any.
 bool Fits(const scenario::Action& action, const verdict::Outcome& outcome) {
   return EndingOf(outcome) || outcome.index() == scenario::KindOf(action).outcome;
+}
+
+bool HasSetupFailed(const Observation& seen) {
+  const auto* undecided = std::get_if<verdict::Undecided>(&seen.outcome);
+  return undecided != nullptr && undecided->is_of_setup;
 }
 
 bool NeedsServer(const scenario::Action& action) {
@@ -53,16 +77,19 @@ std::string OfNode(const Observation& seen) {
   return seen.node.empty() ? "" : "node " + seen.node + ": ";
 }
 
+oracle::Finding OnNodeOf(const Observation& seen, oracle::Finding finding) {
+  if (seen.node.empty()) return finding;
+  finding.message = OfNode(seen) + finding.message;
+  finding.place += (finding.place.empty() ? "node " : ", node ") + seen.node;
+  return finding;
+}
+
 bool Contains(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
 
-bool IsOnDisk(const Found& found) { return found.finding.oracle == "disk" && !found.by_model; }
-
-bool IsSameDefect(const verdict::Finding& finding, const std::string& requirement,
-                  const std::string& message) {
-  return finding.requirement == requirement &&
-         verdict::MessagePattern(finding.message) == verdict::MessagePattern(message);
+bool IsOnDisk(const Found& found) {
+  return found.finding.oracle == Oracle::kDisk && !found.by_model;
 }
 
 bool SendsUnknownOptions(const scenario::Scenario& scenario) {
@@ -93,11 +120,16 @@ Judge::Judge(const scenario::Scenario& scenario, driver::Driver& target, const O
 
 void Judge::ObserveTrouble(const Observation& trouble) {
   NoteLog(trouble);
-  if (const auto ending = EndingOf(trouble.outcome)) {
-    End(ending->kind, ending->message);
-  } else {
+  if (!EndsByOutcome(trouble))
     End(Kind::kHarnessError, "the driver is in a trouble that it does not name");
-  }
+}
+
+bool Judge::EndsByOutcome(const Observation& seen) {
+  const auto ending = EndingOf(seen.outcome);
+  if (!ending) return false;
+  verdict_.obstacle = ending->obstacle;
+  verdict_.feature = ending->feature;
+  return End(ending->kind, OfNode(seen) + ending->message);
 }
 
 bool Judge::CanDo(size_t index, const scenario::Step& step) {
@@ -134,12 +166,17 @@ Result<bool> Judge::Observe(const scenario::Step& step, const std::vector<Observ
         seen, [](const auto& one) { return EndingOf(one.outcome).has_value(); });
     auto found = oracles_.Observe(now_, step, seen, is_ending);
     if (!found.ok()) return found.status();
+    // After a failure of the set-up, the files may be in any state. A secret in them is still one.
+    if (std::ranges::any_of(seen, HasSetupFailed)) {
+      std::erase_if(found.value(), [](const Found& one) {
+        return verdict::HarmOf(one.finding) != verdict::Harm::kExposure;
+      });
+    }
     if (Weigh(std::move(found).value(), is_ending)) return true;
   }
   // What is expected of the step must hold of each node that it is done to.
   for (const Observation& one : seen) {
-    if (const auto ending = EndingOf(one.outcome))
-      return End(ending->kind, OfNode(one) + ending->message);
+    if (EndsByOutcome(one)) return true;
     if (options_.oracles == Speak::kOfSuite ? EndsByExpectation(step, one) : PassesOver(one))
       return true;
   }
@@ -179,7 +216,9 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
   bool is_over = false;
   for (Found& found : all) {
     if (found.finding.since > options_.checks) continue;
-    if (found.finding.oracle == oracle::kUnchecked) {
+    if (found.finding.oracle == Oracle::kUnchecked) {
+      if (found.finding.symptom == verdict::kRecordingGapSymptom)
+        verdict_.has_recording_gaps = true;
       NoteUnchecked(found.finding.message);
       continue;
     }
@@ -218,19 +257,22 @@ void Judge::NoteFurther(const Found& found) {
                                           finding.requirement != "H-loss-reported"
                                     : found.by_model && is_modelled && is_must && !is_damaged_;
   const bool is_provoked = is_damaged_ && found.suite == verdict::Suite::kCompatibility;
-  if (options_.checks < verdict::Since::kSuite03 || found.disputed || is_provoked ||
-      verdict_.findings.size() == kFindingsMax || !(applies_anywhere || Counts(found)))
-    return;
-  const std::string& requirement =
-      finding.requirement.empty() ? scenario_.requirements.front() : finding.requirement;
-  const auto is_same = [&](const verdict::Finding& other) {
-    return IsSameDefect(other, requirement, finding.message);
-  };
-  if (std::ranges::any_of(verdict_.findings, is_same)) return;
-  const verdict::Suite suite =
-      verdict::SuiteOfFurtherFinding(requirement, finding.level, scenario_.suite);
-  verdict_.findings.push_back({suite, finding.oracle, requirement, finding.message, "",
-                               suite != verdict::Suite::kConformance, nullptr, finding.is_loss});
+  const bool is_noted = options_.checks >= verdict::Since::kSuite03 && !is_provoked &&
+                        (applies_anywhere || Counts(found));
+  const bool is_leak = is_must && verdict::IsReadablePayload(finding);
+  if (found.disputed || !(is_noted || is_leak)) return;
+  verdict::Finding further = finding;
+  verdict::CiteByDefault(scenario_.requirements.front(), further);
+  further.suite =
+      verdict::SuiteOfFurtherFinding(further.requirement, finding.level, scenario_.suite);
+  further.needs_strict = further.suite != verdict::Suite::kConformance;
+  // Lesser findings must not crowd out a leak.
+  const bool is_first_leak =
+      is_leak && std::ranges::none_of(verdict_.findings, verdict::IsReadablePayload);
+  const auto is_same = [&](const verdict::Finding& other) { return IsSameDefect(other, further); };
+  if ((verdict_.findings.size() < kFindingsMax || is_first_leak) &&
+      std::ranges::none_of(verdict_.findings, is_same))
+    verdict_.findings.push_back(std::move(further));
 }
 
 void Judge::NoteUnchecked(const std::string& sentence) {
@@ -244,7 +286,7 @@ bool Judge::IsAskedFor(const oracle::Finding& finding) const {
 
 bool Judge::Counts(const Found& found) const {
   const oracle::Finding& finding = found.finding;
-  if (finding.oracle == kReplicaOracle) return true;  // A step has asked for it.
+  if (finding.oracle == Oracle::kReplicas) return true;  // A step has asked for it.
   const verdict::Asked asked{scenario_.suite, Contains(scenario_.requirements, finding.requirement),
                              JudgesItself(scenario_)};
   return IsOnDisk(found) ? verdict::CountsOnDisk(finding.requirement, finding.level, asked)
@@ -274,8 +316,7 @@ bool Judge::EndsByExpectation(const scenario::Step& step, const Observation& see
     const bool may_lose = reported_ || scenario::IsOfJetstream(scenario_);
     auto findings = oracle::Judge(expectation, step.action, seen, {oracles_.history(), may_lose});
     if (findings.empty()) continue;
-    findings.front().message = OfNode(seen) + findings.front().message;
-    return Fail({now_, scenario_.suite, std::move(findings.front())});
+    return Fail({now_, scenario_.suite, OnNodeOf(seen, std::move(findings.front()))});
   }
   return JudgesItself(scenario_) ? PassesOver(seen)
                                  : EndsWithARefusal(step, seen, start_is_expected);
@@ -299,12 +340,10 @@ bool Judge::EndsWithARefusal(const scenario::Step& step, const Observation& seen
                              bool is_expected) {
   const auto* started = std::get_if<verdict::Started>(&seen.outcome);
   if (started == nullptr || started->ok) return false;
-  const std::string unexpected =
-      OfNode(seen) + "a start is expected, but it refused: " + started->refusal;
-  if (!seen.node.empty()) return !is_expected && FailExpected(unexpected);
+  if (!seen.node.empty()) return !is_expected && FailByRefusal(seen, started->refusal);
   if (is_expected && &step != &scenario_.steps.back()) return false;
   if (!is_expected && scenario_.suite == verdict::Suite::kCompatibility)
-    return FailExpected(unexpected);
+    return FailByRefusal(seen, started->refusal);
   // Who starts never can be made to deliver nothing false: that shows nothing.
   if (must_start_ && !is_expected) {
     return End(Kind::kUndecided,
@@ -356,7 +395,7 @@ Judged Judge::Conclude() {
   if (verdict_.kind == Kind::kPass || verdict_.kind == Kind::kRejectedAsExpected || is_unseen)
     ConcludeWhatPassed();
   std::erase_if(verdict_.findings, [&](const verdict::Finding& finding) {
-    return IsSameDefect(finding, verdict_.requirement, verdict_.message);
+    return IsSameDefect(finding, verdict_.primary);
   });
   return {std::move(verdict_), std::move(found_), now_, publishes_};
 }
@@ -399,23 +438,30 @@ bool Judge::Fail(Found found) {
   return true;
 }
 
-bool Judge::FailExpected(const std::string& message) {
-  return Fail({now_, scenario_.suite, {"expectation", "", verdict::Level::kMust, message}});
+bool Judge::FailByRefusal(const Observation& seen, const std::string& refusal) {
+  const oracle::Finding finding{.oracle = Oracle::kExpectation,
+                                .message = "a start is expected, but it refused: " + refusal,
+                                .expected = "a start",
+                                .seen = "it refused: " + refusal};
+  return Fail({now_, scenario_.suite, OnNodeOf(seen, finding)});
 }
 
 void Judge::Blame(const oracle::Finding& finding) {
-  verdict_.oracle = finding.oracle;
-  verdict_.since = finding.since;
-  verdict_.is_loss = finding.is_loss;
-  verdict_.requirement =
-      finding.requirement.empty() ? scenario_.requirements.front() : finding.requirement;
-  End(Kind::kFail, finding.message);
+  verdict_.kind = Kind::kFail;
+  verdict_.primary = finding;
+  verdict::CiteByDefault(scenario_.requirements.front(), verdict_.primary);
 }
 
 bool Judge::End(Kind kind, const std::string& message) {
   verdict_.kind = kind;
-  verdict_.message = message;
+  verdict_.primary = {.message = message};
   return true;
+}
+
+bool Judge::EndForLackOf(const std::string& need, const std::string& why) {
+  verdict_.obstacle = why.empty() ? Obstacle::kMissingFeature : Obstacle::kSetup;
+  verdict_.feature = need;
+  return End(Kind::kSkipped, verdict::LacksCapability(need) + (why.empty() ? "" : ": " + why));
 }
 
 bool Judge::BreakOff(const std::string& why) {

@@ -71,6 +71,8 @@ class Judge {
   // Something else ends the scenario, WHY the harness's own failure in this step. Always true.
   bool End(verdict::Kind kind, const std::string& message);
   bool BreakOff(const std::string& why);
+  // The target lacks the capability NEED. WHY is empty unless the user's set-up withholds it.
+  bool EndForLackOf(const std::string& need, const std::string& why);
 
   // Records that a check could not be made. SENTENCE appears in the reports.
   void NoteUnchecked(const std::string& sentence);
@@ -97,7 +99,8 @@ class Judge {
   bool HasTestedNothing() const;
   void ConcludeWhatPassed();
   bool Fail(Found found);
-  bool FailExpected(const std::string& message);
+  bool FailByRefusal(const verdict::Observation& seen, const std::string& refusal);
+  bool EndsByOutcome(const verdict::Observation& seen);
   void Blame(const oracle::Finding& finding);
 
   const scenario::Scenario& scenario_;

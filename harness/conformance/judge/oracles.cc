@@ -9,6 +9,7 @@
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
+#include "harness/scenario/verdict/requirement_traits.h"
 #include "harness/scenario/verdict/weight.h"
 #include "reference/base/assign.h"
 
@@ -20,10 +21,8 @@ namespace {
 
 // The other checks of the disk assume that all nodes have the same history.
 bool HoldsUnderNodeFaults(const oracle::Finding& finding) {
-  constexpr const char* kOfSecrets[] = {"D-01", "D-10", "J-encrypted", "H-key-on-disk",
-                                        "H-secret-in-log"};
-  return finding.oracle == oracle::kUnchecked ||
-         std::ranges::find(kOfSecrets, finding.requirement) != std::end(kOfSecrets);
+  return finding.oracle == verdict::Oracle::kUnchecked ||
+         verdict::TraitsOf(finding.requirement).searches_for != verdict::Sought::kNothing;
 }
 
 // Whether a later check_replicas judges the effect of the step.
@@ -132,9 +131,9 @@ Status Oracles::AskClients(size_t index, const scenario::Action& action, const O
     if (needs_history && scenario::Is<scenario::Publish>(action)) model_.Observe(action, seen);
     return {};
   }
-  std::string differs;
+  std::vector<oracle::Finding> differences;
   if (reference_) {
-    ATREST_ASSIGN(differs, reference_->Observe(action, seen));
+    ATREST_ASSIGN(differences, reference_->Observe(action, seen));
   }
   const auto* start = std::get_if<scenario::Start>(&action);
   const bool of_start = start != nullptr;
@@ -149,11 +148,8 @@ Status Oracles::AskClients(size_t index, const scenario::Action& action, const O
   }
   for (oracle::Finding& finding : ideal_.Observe(action, seen))
     found.push_back({index, verdict::Suite::kHardening, std::move(finding)});
-  if (!differs.empty()) {
-    found.push_back({index,
-                     verdict::Suite::kCompatibility,
-                     {"reference", "", verdict::Level::kMust, std::move(differs)}});
-  }
+  for (oracle::Finding& finding : differences)
+    found.push_back({index, verdict::Suite::kCompatibility, std::move(finding)});
   return {};
 }
 
@@ -170,7 +166,7 @@ Status Oracles::AskDisk(size_t index, const scenario::Step& step,
     // What is lost behind damage is for those who ask what damage may do.
     const bool is_loss =
         finding.level == verdict::Level::kMust &&
-        (finding.requirement.empty() || verdict::IsOfAnyStore(finding.requirement));
+        (finding.requirement.empty() || verdict::TraitsOf(finding.requirement).any_store);
     if (tampered_ && is_loss) {
       finding.requirement = "H-loss-reported";
       finding.level = verdict::Level::kShould;

@@ -43,30 +43,39 @@ struct Comparer {
   bool operator()(const auto&) const { return true; }
 };
 
+std::vector<oracle::Finding> Difference(const Observation& own, const Observation& seen) {
+  return {{.oracle = verdict::Oracle::kReference,
+           .message = "the reference: " + SummariseForLists(own) +
+                      "; the target: " + SummariseForLists(seen),
+           .expected = "as on the reference, " + Summarise(own),
+           .seen = Summarise(seen)}};
+}
+
 }  // namespace
 
-Result<std::string> ReferenceFollower::Observe(const scenario::Action& action,
-                                               const Observation& seen) {
+Result<std::vector<oracle::Finding>> ReferenceFollower::Observe(const scenario::Action& action,
+                                                                const Observation& seen) {
   broken_.clear();
-  if (is_lost_) return std::string();
+  if (is_lost_) return std::vector<oracle::Finding>();
   const bool is_start = std::holds_alternative<scenario::Start>(action);
   if (std::holds_alternative<scenario::Interrupt>(action)) {
     is_lost_ = true;
-    return std::string();
+    return std::vector<oracle::Finding>();
   }
   const auto own = on_reference_(action);
   // The reference in this process cannot do everything: from there on it has nothing to say.
   if (!own.ok() || own.value().outcome.index() != seen.outcome.index()) {
     is_lost_ = true;
     if (!own.ok() || std::holds_alternative<verdict::Undecided>(own.value().outcome))
-      return std::string();
-    return "the reference: " + Summarise(own.value()) + "; the target: " + Summarise(seen);
+      return std::vector<oracle::Finding>();
+    return Difference(own.value(), seen);
   }
   broken_ = model_.Observe(action, own.value());
-  if (std::visit(Comparer{own.value().outcome}, seen.outcome)) return std::string();
+  if (std::visit(Comparer{own.value().outcome}, seen.outcome))
+    return std::vector<oracle::Finding>();
   // After different starts everything differs.
   is_lost_ = is_start;
-  return "the reference: " + Summarise(own.value()) + "; the target: " + Summarise(seen);
+  return Difference(own.value(), seen);
 }
 
 bool ReferenceFollower::BreaksToo(const oracle::Finding& finding) const {

@@ -29,8 +29,9 @@ class ReferenceFollower {
 
   void Adopt(const std::vector<scenario::KnownMessage>& messages) { model_.Adopt(messages); }
 
-  // How what the target showed differs; "" where it does not, or nothing can be said any more.
-  Result<std::string> Observe(const scenario::Action& action, const verdict::Observation& seen);
+  // How what the target showed differs; empty where it does not, or nothing can be said any more.
+  Result<std::vector<oracle::Finding>> Observe(const scenario::Action& action,
+                                               const verdict::Observation& seen);
 
   // Whether the model has this FINDING of the reference as well, in the step observed last.
   bool BreaksToo(const oracle::Finding& finding) const;

@@ -172,17 +172,19 @@ std::optional<oracle::Finding> ReplicaOracle::JudgeStart(
   }
   if (nodes_by_problem.empty()) return std::nullopt;
   const auto& [problem, nodes] = *nodes_by_problem.begin();
-  const std::string where = nodes.size() == nodes_
-                                ? " on every node: "
-                                : " on some nodes: on " +
-                                      std::string(nodes.size() == 1 ? "node " : "nodes ") +
-                                      Join(nodes) + " ";
-  return oracle::Finding{.oracle = kReplicaOracle,
-                         .requirement = scenario_.requirements.front(),
-                         .level = scenario_.level,
-                         .message = kReplicaFaultNames[static_cast<size_t>(problem.first)] + where +
-                                    "at start " + std::to_string(start) + ", " + problem.second,
-                         .is_loss = problem.first == ReplicaFault::kLost};
+  const bool is_everywhere = nodes.size() == nodes_;
+  const std::string symptom = kReplicaFaultNames[static_cast<size_t>(problem.first)] +
+                              std::string(is_everywhere ? " on every node" : " on some nodes");
+  const std::string where =
+      is_everywhere ? "" : (nodes.size() == 1 ? "on node " : "on nodes ") + Join(nodes) + " ";
+  return oracle::Finding{
+      .oracle = verdict::Oracle::kReplicas,
+      .requirement = scenario_.requirements.front(),
+      .level = scenario_.level,
+      .message =
+          symptom + ": " + where + "at start " + std::to_string(start) + ", " + problem.second,
+      .symptom = symptom,
+      .harm = problem.first == ReplicaFault::kLost ? verdict::Harm::kLoss : verdict::Harm::kNone};
 }
 
 // All that is owed must have been read through every undamaged node, and through one at least.

@@ -17,8 +17,7 @@
 
 namespace atrest::judge {
 
-inline constexpr char kReplicaOracle[] = "replicas";
-// The one kind of finding that rests on a time limit begins with this.
+// The symptom of the one kind of finding that rests on a time limit begins with this.
 inline constexpr char kReplicaUnavailable[] = "unavailable";
 
 bool ChecksReplicas(const scenario::Scenario& scenario);
@@ -27,7 +26,7 @@ class ReplicaOracle {
  public:
   explicit ReplicaOracle(const scenario::Scenario& scenario);
 
-  // Takes every step that was completed. A finding's message begins with its kind, up to a colon.
+  // Takes every step that was completed.
   std::optional<oracle::Finding> Observe(const scenario::Step& step,
                                          const std::vector<verdict::Observation>& seen);
   // Why the scenario must not pass if it ends now; empty if it may.

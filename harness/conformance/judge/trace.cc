@@ -27,6 +27,8 @@ std::string Shown(const std::string& payload) {
 }
 
 struct Summariser {
+  const char* no_delivery;
+
   std::string operator()(const verdict::Done&) const { return "done"; }
   std::string operator()(const verdict::Started& s) const {
     return s.ok ? "started" : "refused: " + s.refusal;
@@ -44,7 +46,7 @@ struct Summariser {
     if (r.deliveries.size() > kDeliveriesShownMax) {
       text += ", and " + std::to_string(r.deliveries.size() - kDeliveriesShownMax) + " more";
     }
-    return text.empty() ? "nothing came" : text;
+    return text.empty() ? no_delivery : text;
   }
   std::string operator()(const verdict::Disk& d) const {
     return std::to_string(d.messages.size()) + " messages, " + std::to_string(d.damage.size()) +
@@ -77,7 +79,11 @@ struct Summariser {
 }  // namespace
 
 std::string Summarise(const verdict::Observation& seen) {
-  return std::visit(Summariser{}, seen.outcome);
+  return std::visit(Summariser{"nothing was delivered"}, seen.outcome);
+}
+
+std::string SummariseForLists(const verdict::Observation& seen) {
+  return std::visit(Summariser{"nothing came"}, seen.outcome);
 }
 
 }  // namespace atrest::judge

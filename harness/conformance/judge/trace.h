@@ -9,4 +9,7 @@ namespace atrest::judge {
 
 std::string Summarise(const verdict::Observation& seen);
 
+// The same in the words that the messages in lists of known defects have.
+std::string SummariseForLists(const verdict::Observation& seen);
+
 }  // namespace atrest::judge

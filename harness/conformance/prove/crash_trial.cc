@@ -37,7 +37,7 @@ Result<bool> CrashTrial::Run(const std::string& fault, const std::string& trace,
     crash::Exploration explored =
         crash::Explore(crash::Prepared(workload), options, suite_, files_);
     if (explored.verdict.kind == verdict::Kind::kPass) return std::move(explored.groups);
-    return Status(Code::kIo, workload.id + ": " + explored.verdict.message);
+    return Status(Code::kIo, workload.id + ": " + explored.verdict.primary.message);
   };
   std::optional<verdict::CrashModel> weakest;
   for (const scenario::Scenario& workload : workloads_) {
@@ -51,7 +51,7 @@ Result<bool> CrashTrial::Run(const std::string& fault, const std::string& trace,
       Kill kill;
       kill.check = workload.id;
       kill.kind = verdict::NameOf(verdict::Kind::kFail);
-      kill.oracle = crash::kCrashOracle;
+      kill.oracle = verdict::NameOf(verdict::Oracle::kCrash);
       kill.requirement = group.violation.requirement;
       kill.message = group.message;
       evidence.Add(std::move(kill));

@@ -16,10 +16,11 @@ bool HandlesFiles(const scenario::Scenario& scenario) {
   });
 }
 
-Eye EyeOf(const scenario::Scenario& scenario, const std::string& oracle,
+Eye EyeOf(const scenario::Scenario& scenario, verdict::Oracle oracle,
           const std::string& requirement, bool inspects) {
   if (requirement == "K-nonce-counter" || requirement == "H-nonce-reuse") return Eye::kNonces;
-  return oracle == "disk" || inspects || HandlesFiles(scenario) ? Eye::kDisk : Eye::kClient;
+  return oracle == verdict::Oracle::kDisk || inspects || HandlesFiles(scenario) ? Eye::kDisk
+                                                                                : Eye::kClient;
 }
 
 bool Inspects(const scenario::Scenario& scenario, size_t step) {
@@ -43,7 +44,7 @@ SeenAll OfEnd(const verdict::Verdict& verdict) {
            {verdict::NameOf(verdict.kind), ""},
            verdict::Suite::kConformance,
            Eye::kClient,
-           verdict.message}};
+           verdict.primary.message}};
 }
 
 }  // namespace
@@ -54,13 +55,14 @@ SeenAll SeenInScenario(const runner::Executed& executed, const scenario::Scenari
   if (verdict.kind != Kind::kFail && verdict.kind != Kind::kDisputed) return OfEnd(verdict);
   const auto& found = executed.findings;
   const bool inspects = !found.empty() && Inspects(scenario, found.front().step);
-  const std::string requirement =
-      verdict.requirement.empty() ? scenario.requirements.front() : verdict.requirement;
+  const std::string requirement = verdict.primary.requirement.empty()
+                                      ? scenario.requirements.front()
+                                      : verdict.primary.requirement;
   return {{verdict.kind,
-           {verdict.oracle, requirement},
+           {NameOf(verdict.primary.oracle), requirement},
            SuiteOf(suite, requirement, scenario.suite),
-           EyeOf(scenario, verdict.oracle, requirement, inspects),
-           verdict.message}};
+           EyeOf(scenario, verdict.primary.oracle, requirement, inspects),
+           verdict.primary.message}};
 }
 
 SeenAll SeenInCase(const runner::Executed& executed, const scenario::Scenario& scenario,
@@ -70,7 +72,7 @@ SeenAll SeenInCase(const runner::Executed& executed, const scenario::Scenario& s
     const std::string& requirement = found.finding.requirement;
     all.push_back(
         {found.disputed ? Kind::kDisputed : Kind::kFail,
-         {found.finding.oracle, requirement},
+         {NameOf(found.finding.oracle), requirement},
          SuiteOf(suite, requirement, found.suite),
          EyeOf(scenario, found.finding.oracle, requirement, Inspects(scenario, found.step)),
          found.finding.message});

@@ -21,8 +21,8 @@ class SeenTest : public ::testing::Test {
   SeenAll InScenario(Kind kind, const std::string& requirement = "") {
     runner::Executed executed;
     executed.verdict.kind = kind;
-    executed.verdict.oracle = "model";
-    executed.verdict.requirement = requirement;
+    executed.verdict.primary.oracle = verdict::Oracle::kModel;
+    executed.verdict.primary.requirement = requirement;
     return SeenInScenario(executed, scenario_, suite_);
   }
 
@@ -55,7 +55,7 @@ TEST_F(SeenTest, ACaseShowsItsEndBesidesItsFindings) {
   runner::Executed executed;
   executed.verdict.kind = Kind::kCrashed;
   executed.findings.resize(1);
-  executed.findings[0].finding.oracle = "disk";
+  executed.findings[0].finding.oracle = verdict::Oracle::kDisk;
   executed.findings[0].finding.requirement = "H-swap";
   const SeenAll all = SeenInCase(executed, scenario_, suite_);
   ASSERT_EQ(all.size(), 2u);

@@ -82,11 +82,11 @@ Result<runner::Executed> Trial::Judge(const scenario::Scenario& scenario, const 
   if (!executed.ok()) return executed;
   const verdict::Verdict& verdict = executed.value().verdict;
   if (verdict.kind == Kind::kHarnessError)
-    return Status(Code::kIo, scenario.id + ": the harness failed: " + verdict.message);
+    return Status(Code::kIo, scenario.id + ": the harness failed: " + verdict.primary.message);
   const bool has_ended = verdict.kind == Kind::kCrashed || verdict.kind == Kind::kTimeout;
   if (fault.empty() && has_ended) {
     return Status(Code::kIo, scenario.id + ": the target as it is: " +
-                                 verdict::NameOf(verdict.kind) + ": " + verdict.message);
+                                 verdict::NameOf(verdict.kind) + ": " + verdict.primary.message);
   }
   return executed;
 }

@@ -1,7 +1,6 @@
 #include "harness/conformance/report/comparison.h"
 
 #include <algorithm>
-#include <array>
 #include <iomanip>
 #include <map>
 #include <set>
@@ -10,22 +9,17 @@
 #include "harness/base/print_json.h"
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/json_reporter.h"
 
 namespace atrest::report {
 namespace {
 
-using verdict::ExitCode;
 using verdict::RunSummary;
 using Json = nlohmann::ordered_json;
 
 constexpr size_t kFewRows = 10;
-// The gravest first.
-constexpr std::array kByGravity = {
-    ExitCode::kTerminated,    ExitCode::kInterrupted,          ExitCode::kHungUp,
-    ExitCode::kHarnessFailed, ExitCode::kConformanceFailed,    ExitCode::kUndecided,
-    ExitCode::kNothingRun,    ExitCode::kCompatibilityDiffers, ExitCode::kHardeningFindings};
 
 constexpr char kNotRun[] = "not-run";
 
@@ -58,7 +52,7 @@ struct Row {
       if (verdict == nullptr) continue;
       const bool is_right = verdict->kind == verdict::Kind::kRejectedAsExpected;
       std::string result = is_right ? "pass" : verdict::ShownKind(*verdict);
-      if (is_of_builds) result += verdict->defect + NewFindingsText(*verdict);
+      if (is_of_builds) result += verdict->primary.defect + NewFindingsText(*verdict);
       different.insert(result);
     }
     return different.size() > 1;
@@ -66,11 +60,11 @@ struct Row {
   ComparedScenario Compared() const {
     ComparedScenario compared{scenario, {}};
     for (const verdict::Verdict* verdict : verdicts) {
-      compared.results.push_back(verdict == nullptr
-                                     ? kNotRun
-                                     : VerdictLabel(*verdict) +
-                                           (verdict->defect.empty() ? "" : " ") + verdict->defect +
-                                           (is_of_builds ? NewFindingsText(*verdict) : ""));
+      compared.results.push_back(
+          verdict == nullptr
+              ? kNotRun
+              : VerdictLabel(*verdict) + (verdict->primary.defect.empty() ? "" : " ") +
+                    verdict->primary.defect + (is_of_builds ? NewFindingsText(*verdict) : ""));
     }
     return compared;
   }
@@ -147,7 +141,7 @@ void PrintComparison(const std::vector<RunSummary>& runs, std::ostream& out) {
 void WriteComparison(const std::vector<RunSummary>& runs, const suite::ScorecardRules& rules,
                      std::ostream& out) {
   Json document = {{"format", "atrest-comparison-1"},
-                   {"exit", static_cast<int>(ExitCodeOf(runs))},
+                   {"exit", static_cast<int>(policy::ExitCodeOf(runs))},
                    {"targets", Json::array()},
                    {"scenarios", Json::array()}};
   for (const RunSummary& run : runs) document["targets"].push_back(ToDocument(run, rules));
@@ -156,15 +150,6 @@ void WriteComparison(const std::vector<RunSummary>& runs, const suite::Scorecard
         {{"id", row.scenario}, {"verdicts", row.Shown()}, {"differs", row.Differs()}});
   }
   out << JsonText(document, 2) << '\n';
-}
-
-ExitCode ExitCodeOf(const std::vector<RunSummary>& runs) {
-  for (const ExitCode code : kByGravity) {
-    if (std::ranges::any_of(
-            runs, [&](const RunSummary& run) { return verdict::ExitCodeOf(run) == code; }))
-      return code;
-  }
-  return ExitCode::kAsExpected;
 }
 
 }  // namespace atrest::report

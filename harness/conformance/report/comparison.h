@@ -27,7 +27,4 @@ void PrintComparison(const std::vector<verdict::RunSummary>& runs, std::ostream&
 void WriteComparison(const std::vector<verdict::RunSummary>& runs,
                      const suite::ScorecardRules& rules, std::ostream& out);
 
-// The gravest of the runs' exit codes.
-verdict::ExitCode ExitCodeOf(const std::vector<verdict::RunSummary>& runs);
-
 }  // namespace atrest::report

@@ -7,18 +7,17 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/conformance/policy/causes.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/console_scorecard.h"
 #include "harness/conformance/report/console_text.h"
-#include "harness/conformance/report/contrast.h"
 #include "harness/conformance/report/crash_report.h"
-#include "harness/conformance/report/crash_summary.h"
 #include "harness/conformance/report/explanation.h"
-#include "harness/scenario/verdict/causes.h"
 
 namespace atrest::report {
 namespace {
 
-using verdict::Cause;
+using policy::Cause;
 using verdict::RunSummary;
 using verdict::Verdict;
 
@@ -36,10 +35,11 @@ constexpr double kGuessAfterSeconds = 2;
 
 // What is behind the id of a scenario in its line.
 std::string Aside(const Verdict& verdict) {
-  if (!verdict.known.empty()) return "  (" + Printable(verdict.known) + ')';
-  if (verdict.kind == verdict::Kind::kSkipped) return "  (" + Printable(verdict.message) + ')';
+  if (!verdict.primary.known.empty()) return "  (" + Printable(verdict.primary.known) + ')';
+  if (verdict.kind == verdict::Kind::kSkipped)
+    return "  (" + Printable(verdict.primary.message) + ')';
   if (verdict.kind == verdict::Kind::kDisputed)
-    return "  (" + verdict.dispute + ": " + Printable(verdict.message) + ')';
+    return "  (" + verdict.dispute + ": " + Printable(verdict.primary.message) + ')';
   return "";
 }
 
@@ -54,10 +54,11 @@ std::string FurtherAside(const Verdict& verdict) {
   return text.empty() ? "" : "  (also fails: " + text + ')';
 }
 
-Colour ColourOf(const Verdict& verdict) {
+Colour ColourOf(const policy::Failure& failure) {
+  const verdict::Kind kind = failure.kind();
   const bool is_bad =
-      verdict.kind == verdict::Kind::kHarnessError || verdict.kind == verdict::Kind::kCrashed ||
-      (verdict.kind == verdict::Kind::kFail && verdict.suite == verdict::Suite::kConformance);
+      kind == verdict::Kind::kHarnessError || kind == verdict::Kind::kCrashed ||
+      (kind == verdict::Kind::kFail && failure.suite() == verdict::Suite::kConformance);
   return is_bad ? Colour::kRed : Colour::kYellow;
 }
 
@@ -79,22 +80,22 @@ class CausePrinter {
       : summary_(summary), style_(style), width_(style.is_terminal ? style.width : 0), out_(out) {}
 
   void InFull(const Cause& cause) const {
-    const Verdict& verdict = cause.example;
+    const Verdict& verdict = cause.example.verdict();
+    const verdict::Finding& finding = cause.example.finding();
     out_ << '\n';
-    Head(verdict, PlacesOf(cause, summary_));
+    Head(cause.example, PlacesOf(cause, summary_));
     if (!verdict.title.empty()) Line("about", verdict.title);
-    if (!verdict.defect.empty())
-      Line("defect", verdict.defect + " in the list of known server defects");
-    const auto claim = summary_.claims.find(verdict.requirement);
-    if (!verdict.requirement.empty()) {
+    if (!finding.defect.empty())
+      Line("defect", finding.defect + " in the list of known server defects");
+    const auto claim = summary_.claims.find(finding.requirement);
+    if (!finding.requirement.empty()) {
       Line("required",
-           verdict.requirement + (claim == summary_.claims.end() ? "" : ": " + claim->second));
+           finding.requirement + (claim == summary_.claims.end() ? "" : ": " + claim->second));
     }
-    const Contrast contrast = ContrastOf(CrashSummaryOr(verdict, verdict.message));
-    if (!contrast.where.empty()) Line("where", contrast.where);
-    if (!contrast.expected.empty()) Line("expected", contrast.expected);
-    Line(contrast.expected.empty() ? "why" : "seen", contrast.seen);
-    if (verdict.crash) return Crash(verdict);
+    if (!finding.place.empty()) Line("where", finding.place);
+    if (!finding.expected.empty()) Line("expected", finding.expected);
+    Line(finding.expected.empty() ? "why" : "seen", verdict::SeenOf(finding));
+    if (finding.crash) return Crash(cause.example);
     const size_t first =
         verdict.trace.size() > kStepsMax ? verdict.trace.size() - kStepsMax : size_t{0};
     if (first > 0) Line("", "(" + Counted(first, "step") + " before these)");
@@ -106,28 +107,30 @@ class CausePrinter {
   }
 
   void InALine(const Cause& cause) const {
-    const Verdict& verdict = cause.example;
+    const verdict::Finding& finding = cause.example.finding();
     const size_t more = cause.members.size() - 1;
-    Head(verdict, verdict.scenario + (more > 0 ? " and " + std::to_string(more) + " more" : "") +
-                      (verdict.defect.empty() ? "" : " (" + verdict.defect + ")") + ": " +
-                      Printable(CrashSummaryOr(verdict, cause.text)));
+    Head(cause.example, cause.example.verdict().scenario +
+                            (more > 0 ? " and " + std::to_string(more) + " more" : "") +
+                            (finding.defect.empty() ? "" : " (" + finding.defect + ")") + ": " +
+                            Printable(verdict::Summary(finding)));
   }
 
  private:
-  void Crash(const Verdict& verdict) const {
-    for (const CrashSection& section : SectionsOf(*verdict.crash)) {
+  void Crash(const policy::Failure& failure) const {
+    const verdict::Finding& finding = failure.finding();
+    for (const CrashSection& section : SectionsOf(*finding.crash)) {
       const size_t first = section.lines.size() - std::min(section.lines.size(), kStepsMax);
       if (first > 0) Line(section.label, "(" + std::to_string(first) + " before these)");
       for (size_t i = first; i < section.lines.size(); ++i)
         Line(i == 0 ? section.label : "", Shortened(section.lines[i], kStepColumnsMax));
     }
-    if (verdict.crash->is_comparison) return;
-    Line("message", verdict.message);
-    if (!verdict.replay.empty()) out_ << Label("again") << Printable(verdict.replay) << '\n';
+    if (finding.crash->is_comparison) return;
+    Line("message", finding.message);
+    if (!failure.replay().empty()) out_ << Label("again") << Printable(failure.replay()) << '\n';
   }
-  void Head(const Verdict& verdict, const std::string& text) const {
-    const std::string kind = VerdictLabel(verdict);
-    out_ << Paragraph(Painted(kind, ColourOf(verdict), style_.has_colours) + "  ", text,
+  void Head(const policy::Failure& failure, const std::string& text) const {
+    const std::string kind = VerdictLabel(failure);
+    out_ << Paragraph(Painted(kind, ColourOf(failure), style_.has_colours) + "  ", text,
                       kind.size() + 2, width_);
   }
   std::string Label(const std::string& label) const {
@@ -180,29 +183,32 @@ void PrintRemarks(const RunSummary& summary, const ConsoleStyle& style, std::ost
     out << Paragraph("\n", Printable(notice), 0, width);
 }
 
-void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
+void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, bool has_rows,
+                  std::ostream& out) {
   out << Paragraph("\n", CountsLine(summary), 0, style.is_terminal ? style.width : 0);
   // Again, since the first line may have left the screen.
-  out << WordOf(summary, style) << ", exit " << static_cast<int>(verdict::ExitCodeOf(summary))
-      << " in " << std::fixed << std::setprecision(2) << summary.seconds << " s\n";
+  out << WordOf(summary, style) << ", exit " << static_cast<int>(policy::ExitCodeOf(summary))
+      << " in " << std::fixed << std::setprecision(2) << summary.seconds << " s";
+  if (HeadlineOf(summary).mood != Headline::Mood::kBad && HasUncountedFailure(summary))
+    out << "; " << (has_rows ? kUncountedRowsText : "the failures count only with --strict");
+  out << '\n';
 }
 
 }  // namespace
 
 // What fails the run in full. The rest has a line each where nothing worse is told.
 void PrintCauses(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
-  const auto causes = verdict::CausesOf(summary);
+  const auto causes = policy::CausesOf(summary);
   const CausePrinter printer(summary, style, out);
-  const auto counts = [&](const Cause& cause) { return FailsTheRun(cause, summary); };
-  const bool has_grave = std::ranges::any_of(causes, counts);
+  const bool has_grave = std::ranges::any_of(causes, &Cause::fails_run);
   const bool are_few = summary.verdicts.size() <= kFew;
   size_t in_full = 0;
   std::vector<Cause> rest;
   for (const Cause& cause : causes) {
-    if (in_full < kCausesInFull && (are_few || counts(cause))) {
+    if (in_full < kCausesInFull && (are_few || cause.fails_run)) {
       printer.InFull(cause);
       ++in_full;
-    } else if (!has_grave || counts(cause)) {
+    } else if (!has_grave || cause.fails_run) {
       rest.push_back(cause);
     }
   }
@@ -216,10 +222,12 @@ void PrintCauses(const RunSummary& summary, const ConsoleStyle& style, std::ostr
 
 void ConsoleReporter::RunStarting(const RunSummary& summary) {
   tells_each_ = style_.each || summary.planned <= kFew;
-  out_ << "atrest " << summary.harness_version << ", target " << Printable(summary.target) << " "
-       << Printable(summary.target_version);
-  for (const auto& [name, value] : summary.configuration) out_ << ", " << name << ' ' << value;
-  out_ << '\n';
+  const std::string circumstances = CircumstancesOfRun(summary);
+  out_ << Paragraph(
+      "",
+      Printable("atrest " + summary.harness_version + " tests " + TargetTitle(summary) +
+                (circumstances.empty() ? "" : ", ") + circumstances),
+      0, style_.is_terminal ? style_.width : 0);
   if (!summary.calibration.empty()) out_ << summary.calibration << '\n';
   out_.flush();
 }
@@ -274,7 +282,7 @@ void ConsoleReporter::RunEnded(const RunSummary& summary) {
   PrintRemarks(summary, style_, out_);
   if (style_.has_scorecard && !summary.verdicts.empty())
     PrintScorecards({ScorecardOf(summary, rules())}, rules(), style_, out_);
-  PrintNumbers(summary, style_, out_);
+  PrintNumbers(summary, style_, style_.has_scorecard && !rules().rows.empty(), out_);
 }
 
 }  // namespace atrest::report

@@ -62,7 +62,7 @@ class ScorecardPrinter {
       for (size_t first = 0; first < cards_.size(); first += columns)
         Columns(first, std::min(first + columns, cards_.size()));
     }
-    if (const std::string note = SelectionNote(cards_); !note.empty()) Item("", note);
+    for (const std::string& note : RowNotes(cards_)) Item("", note);
   }
 
   void Failures(const std::string& heading, const std::vector<ScoredFailure>& failures,

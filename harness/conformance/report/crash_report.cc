@@ -157,10 +157,11 @@ nlohmann::ordered_json CrashJson(const CrashTimeline& timeline) {
           {"points", points}};
 }
 
-void AddCrashDetail(pugi::xml_node parent, const verdict::Verdict& verdict) {
-  if (verdict.timeline) AddTimeline(parent, *verdict.timeline, verdict.crash.get());
-  if (!verdict.crash) return;
-  for (const CrashSection& section : SectionsOf(*verdict.crash)) {
+void AddCrashDetail(pugi::xml_node parent, const verdict::CrashTimeline* timeline,
+                    const verdict::CrashExample* example) {
+  if (timeline != nullptr) AddTimeline(parent, *timeline, example);
+  if (example == nullptr) return;
+  for (const CrashSection& section : SectionsOf(*example)) {
     AddElement(parent, "h4", "", section.heading);
     AddElement(parent, "pre", "", Join(section.lines, "\n"));
   }

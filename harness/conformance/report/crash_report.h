@@ -30,7 +30,8 @@ std::vector<std::string> CrashNotices(const verdict::RunSummary& summary);
 nlohmann::ordered_json CrashJson(const verdict::CrashExample& example);
 nlohmann::ordered_json CrashJson(const verdict::CrashTimeline& timeline);
 
-// Adds the example and the timeline of VERDICT, as far as it has them, to a page.
-void AddCrashDetail(pugi::xml_node parent, const verdict::Verdict& verdict);
+// Adds a timeline and an example to a page. Either may be null.
+void AddCrashDetail(pugi::xml_node parent, const verdict::CrashTimeline* timeline,
+                    const verdict::CrashExample* example);
 
 }  // namespace atrest::report

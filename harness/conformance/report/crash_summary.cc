@@ -16,15 +16,11 @@ std::map<std::string, const CrashExample*> KnownCrashExamples(const verdict::Run
       best = example;
   };
   for (const verdict::Verdict& verdict : summary.verdicts) {
-    add(verdict.known, verdict.crash.get());
+    add(verdict.primary.known, verdict.primary.crash.get());
     for (const verdict::Finding& finding : verdict.findings)
       add(finding.known, finding.crash.get());
   }
   return examples;
-}
-
-std::string CrashSummaryOr(const verdict::Verdict& verdict, const std::string& message) {
-  return verdict.crash && !verdict.crash->summary.empty() ? verdict.crash->summary : message;
 }
 
 }  // namespace atrest::report

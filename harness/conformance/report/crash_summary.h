@@ -14,8 +14,4 @@ namespace atrest::report {
 std::map<std::string, const verdict::CrashExample*> KnownCrashExamples(
     const verdict::RunSummary& summary);
 
-// The message of a crash is a pattern for lists, so people get a sentence instead. For any other
-// verdict, the result is `message`.
-std::string CrashSummaryOr(const verdict::Verdict& verdict, const std::string& message);
-
 }  // namespace atrest::report

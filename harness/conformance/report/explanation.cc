@@ -7,15 +7,16 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/conformance/policy/causes.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/crash_summary.h"
-#include "harness/scenario/verdict/causes.h"
 #include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::report {
 namespace {
 
-using verdict::Counts;
+using policy::Counts;
 using verdict::ExitCode;
 using verdict::RunSummary;
 using Mood = Headline::Mood;
@@ -40,11 +41,26 @@ std::string WithKnownDefects(size_t count) {
   return std::to_string(count) + Verb(count, " with a known defect", " with known defects");
 }
 
+template <typename Predicate>
+size_t CountCauses(const RunSummary& summary, Predicate holds) {
+  return static_cast<size_t>(std::ranges::count_if(policy::CausesOf(summary), holds));
+}
+
 // How many distinct further findings are new. With FAILING_ONLY, only those that fail the run.
 size_t NewFindings(const RunSummary& summary, bool failing_only) {
+  return CountCauses(summary, [&](const policy::Cause& cause) {
+    return cause.has_findings && (!failing_only || cause.fails_run);
+  });
+}
+
+// Under --ci, the scenarios that only differ from NATS Streaming.
+size_t ExcusedDifferences(const RunSummary& summary) {
   return static_cast<size_t>(
-      std::ranges::count_if(verdict::CausesOf(summary), [&](const verdict::Cause& cause) {
-        return cause.has_findings && (!failing_only || FailsTheRun(cause, summary));
+      std::ranges::count_if(summary.verdicts, [&](const verdict::Verdict& verdict) {
+        const policy::Failure primary(verdict);
+        return summary.is_ci && primary.is_new() &&
+               verdict.suite == verdict::Suite::kCompatibility &&
+               policy::IsDifference(primary, policy::ModeOf(summary));
       }));
 }
 
@@ -64,11 +80,9 @@ Headline FailedByFindings(const RunSummary& summary) {
 }
 
 Headline Failed(const RunSummary& summary, const Counts& counts) {
-  const auto failures = static_cast<size_t>(
-      std::ranges::count_if(verdict::CausesOf(summary), [](const verdict::Cause& cause) {
-        return cause.example.kind == verdict::Kind::kFail ||
-               cause.example.kind == verdict::Kind::kCrashed;
-      }));
+  const size_t failures = CountCauses(summary, [](const policy::Cause& cause) {
+    return cause.example.is_violation() && cause.fails_run;
+  });
   if (summary.is_ci && failures > 0) {
     const char* const noun = summary.known_failures.empty() ? "failure" : "new failure";
     return {Mood::kBad, "FAILED", "the run found " + Counted(failures, noun)};
@@ -77,6 +91,11 @@ Headline Failed(const RunSummary& summary, const Counts& counts) {
     return {Mood::kBad, "FAILED",
             Counted(counts.failed, "scenario") + " failed a conformance check"};
   }
+  const auto is_leak = [](const policy::Cause& cause) {
+    return cause.example.is_primary() && verdict::IsReadablePayload(cause.example.finding());
+  };
+  if (CountCauses(summary, is_leak) > 0)
+    return {Mood::kBad, "FAILED", "a payload is readable although encryption was on"};
   if (summary.departures.empty()) return FailedByFindings(summary);
   return {Mood::kBad, "FAILED",
           Counted(summary.departures.size(), "result") +
@@ -88,7 +107,8 @@ Headline Passed(const RunSummary& summary, const Counts& counts) {
   std::string text = Counted(counts.passed, "scenario") + " as expected";
   if (counts.known > 0) text += ", " + WithKnownDefects(counts.known);
   if (counts.differs + counts.findings + NewFindings(summary, false) > 0)
-    text += "; the failures below count only with --strict";
+    text += summary.is_ci ? "; the differences from NATS Streaming below do not count"
+                          : "; the failures below count only with --strict";
   return {Mood::kGood, "passed", text};
 }
 
@@ -103,20 +123,51 @@ std::vector<std::string> LogWorthReading(const verdict::Verdict& verdict) {
   return Latest(std::move(lines));
 }
 
-bool FailsTheRun(const verdict::Verdict& verdict, const RunSummary& summary) {
-  if (summary.strict || !summary.known_failures.empty()) return true;
-  if (verdict.kind == verdict::Kind::kFail) return verdict.suite == verdict::Suite::kConformance;
-  if (verdict.kind == verdict::Kind::kCrashed) return verdict.suite != verdict::Suite::kHardening;
-  return true;
+std::string TargetTitle(const RunSummary& summary) {
+  // An adapter's command may contain the user's secrets.
+  if (summary.target.starts_with("stdio:")) return summary.own_name + " " + summary.target_version;
+  constexpr std::string_view kBanner = "nats-server: v";
+  std::string version = summary.target_version;
+  if (version.starts_with(kBanner)) {
+    version = "nats-server " + version.substr(kBanner.size());
+    if (summary.target == "jetstream") return version;
+  }
+  // NATS Streaming also names the NATS server that it embeds, which makes the title too long.
+  constexpr std::string_view kStreamingBanner = "nats-streaming-server version ";
+  if (version.starts_with(kStreamingBanner)) {
+    const std::string release = version.substr(kStreamingBanner.size());
+    version = "nats-streaming-server " + release.substr(0, release.find(", nats-server: "));
+    if (summary.target == "reference") version = "(" + version + ")";
+  }
+  return version.starts_with(summary.target + " ") ? version : summary.target + " " + version;
 }
 
-bool FailsTheRun(const verdict::Cause& cause, const RunSummary& summary) {
-  return cause.needs_strict ? summary.strict : FailsTheRun(cause.example, summary);
+std::string CircumstancesOfRun(const RunSummary& summary) {
+  constexpr std::pair<const char*, const char*> kWithValue[] = {
+      {"judged again from", "as saved in "}, {"suite version", "with suite version "},
+      {"store", "with the backend "},        {"model", "under the crash model "},
+      {"shuffle", "in the random order "},   {"seed", "with the seed "}};
+  std::map<std::string, std::string> settings = summary.configuration;
+  if (settings["seed"] == "1") settings["seed"].clear();
+  std::vector<std::string> parts;
+  if (summary.has_own_format) parts.emplace_back("which has its own file format");
+  if (summary.strict) parts.emplace_back(summary.is_ci ? "as a CI job" : "with --strict");
+  if (settings.contains("quick")) parts.emplace_back("with a sample of the scenarios");
+  for (const auto& [name, words] : kWithValue) {
+    if (!settings[name].empty()) parts.push_back(words + settings[name]);
+  }
+  return Join(parts);
+}
+
+bool HasUncountedFailure(const RunSummary& summary) {
+  return CountCauses(summary, [&](const policy::Cause& cause) {
+           return !cause.fails_run && !policy::IsDifference(cause.example, policy::ModeOf(summary));
+         }) > 0;
 }
 
 Headline HeadlineOf(const RunSummary& summary) {
-  const Counts counts = verdict::CountsOf(summary);
-  switch (verdict::ExitCodeOf(summary)) {
+  const Counts counts = policy::CountsOf(summary);
+  switch (policy::ExitCodeOf(summary)) {
     case ExitCode::kHungUp:
     case ExitCode::kInterrupted:
     case ExitCode::kTerminated:
@@ -161,7 +212,9 @@ Headline HeadlineOf(const RunSummary& summary) {
 }
 
 std::string CountsLine(const RunSummary& summary) {
-  const Counts counts = verdict::CountsOf(summary);
+  Counts counts = policy::CountsOf(summary);
+  const size_t differences = ExcusedDifferences(summary);
+  counts.differs -= differences;
   const size_t applicable = Applicable(summary).size();
   const size_t skipped = counts.skipped - (summary.verdicts.size() - applicable);
   std::string line = Counted(applicable, "scenario") + ": " + std::to_string(counts.passed) +
@@ -174,6 +227,7 @@ std::string CountsLine(const RunSummary& summary) {
   const auto add = [&](size_t count, const std::string& text) {
     if (count > 0) line += ", " + text;
   };
+  add(differences, std::to_string(differences) + " different");
   add(counts.errors, Counted(counts.errors, "harness error"));
   add(counts.undecided, std::to_string(counts.undecided) + " undecided");
   add(counts.known, WithKnownDefects(counts.known));
@@ -188,11 +242,11 @@ std::string CountsLine(const RunSummary& summary) {
 std::vector<std::string> OtherDepartures(const RunSummary& summary) {
   std::set<std::string> explained;
   for (const verdict::Verdict& verdict : summary.verdicts) {
-    if (!verdict::CauseKeyOf(verdict).empty()) explained.insert(verdict.scenario);
+    if (policy::NeedsExplanation(verdict)) explained.insert(verdict.scenario);
   }
   std::vector<std::string> others;
-  for (const std::string& line : summary.departures) {
-    if (!explained.contains(line.substr(0, line.find(": ")))) others.push_back(line);
+  for (const verdict::Departure& departure : summary.departures) {
+    if (!explained.contains(departure.scenario)) others.push_back(departure.text);
   }
   return others;
 }
@@ -200,7 +254,7 @@ std::vector<std::string> OtherDepartures(const RunSummary& summary) {
 std::vector<std::string> SkipReasons(const RunSummary& summary) {
   std::map<std::string, size_t> counted;
   for (const verdict::Verdict* verdict : Applicable(summary)) {
-    if (verdict->kind == verdict::Kind::kSkipped) ++counted[verdict->message];
+    if (verdict->kind == verdict::Kind::kSkipped) ++counted[verdict->primary.message];
   }
   std::vector<std::string> reasons;
   for (const auto& [reason, count] : MostFrequentFirst(counted))
@@ -227,28 +281,28 @@ std::vector<std::string> NoticesOf(const RunSummary& summary) {
   return notices;
 }
 
-std::vector<const verdict::Verdict*> Applicable(const RunSummary& summary) {
-  std::vector<const verdict::Verdict*> all;
-  std::vector<const verdict::Verdict*> applicable;
-  for (const verdict::Verdict& verdict : summary.verdicts) {
-    all.push_back(&verdict);
-    if (!verdict.is_for_other_server || verdict.kind != verdict::Kind::kSkipped)
-      applicable.push_back(&verdict);
-  }
-  return applicable.empty() ? all : applicable;
-}
-
 std::string RecordNote(const std::string& defect) {
   return "This failure is on record as the defect " + defect + ", but no list in use accepts it.";
 }
 
 std::string VerdictLabel(const verdict::Verdict& verdict) {
-  if (verdict::PassedDespiteRace(verdict)) return "pass (known race)";
-  if (!verdict.known.empty()) return "known defect";
-  const std::string kind = verdict::NameOf(verdict.kind);
-  if (verdict.kind != verdict::Kind::kFail || verdict.suite == verdict::Suite::kConformance)
+  return VerdictLabel(policy::Failure(verdict));
+}
+
+std::string VerdictLabel(const policy::Failure& failure) {
+  if (failure.is_primary() && verdict::PassedDespiteRace(failure.verdict()))
+    return "pass (known race)";
+  if (!failure.is_new()) return "known defect";
+  const std::string kind = verdict::NameOf(failure.kind());
+  if (failure.kind() != verdict::Kind::kFail || failure.suite() == verdict::Suite::kConformance)
     return kind;
-  return kind + " (" + verdict::NameOf(verdict.suite) + ")";
+  return kind + " (" + verdict::NameOf(failure.suite()) + ")";
+}
+
+std::string LineOf(const verdict::Finding& finding) {
+  const std::string place = finding.place.empty() ? "" : finding.place + ": ";
+  if (finding.expected.empty()) return place + verdict::SeenOf(finding);
+  return place + "expected: " + finding.expected + "; seen: " + verdict::SeenOf(finding);
 }
 
 }  // namespace atrest::report

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/scenario/verdict/causes.h"
+#include "harness/conformance/policy/causes.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::report {
@@ -14,10 +14,15 @@ namespace atrest::report {
 // nothing, the latest lines of all. What every start writes is left out.
 std::vector<std::string> LogWorthReading(const verdict::Verdict& verdict);
 
-// Whether VERDICT, a failure that is not known, makes the run fail. What a list of known failures
-// does not have does so in every suite.
-bool FailsTheRun(const verdict::Verdict& verdict, const verdict::RunSummary& summary);
-bool FailsTheRun(const verdict::Cause& cause, const verdict::RunSummary& summary);
+// The target with its release. A name that the user chose stays, because it tells targets apart.
+std::string TargetTitle(const verdict::RunSummary& summary);
+
+// How the run was made, such as "as a CI job, with the seed 7"; empty if nothing was unusual.
+std::string CircumstancesOfRun(const verdict::RunSummary& summary);
+
+// Whether the run has a failure that fails a row of its scorecard, but does not fail the run.
+bool HasUncountedFailure(const verdict::RunSummary& summary);
+inline constexpr char kUncountedRowsText[] = "a row that FAILS counts only with --strict or --ci";
 
 // What a run came to in one line: "FAILED: 2 scenarios failed a conformance check".
 struct Headline {
@@ -42,14 +47,16 @@ std::vector<std::string> SkipReasons(const verdict::RunSummary& summary);
 // The run's notices, and then each thing that was not checked, with the number of scenarios.
 std::vector<std::string> NoticesOf(const verdict::RunSummary& summary);
 
-// The verdicts that reports show. Scenarios for the other kind of server are left out, unless
-// nothing else was selected.
-std::vector<const verdict::Verdict*> Applicable(const verdict::RunSummary& summary);
+using policy::Applicable;
 
 // A sentence about a failure that is on record as this defect, but not on the list in use.
 std::string RecordNote(const std::string& defect);
 
 // A verdict in text for people: "pass", "fail", "fail (hardening)", "known defect".
 std::string VerdictLabel(const verdict::Verdict& verdict);
+std::string VerdictLabel(const policy::Failure& failure);
+
+// A finding with its place, in one line for people.
+std::string LineOf(const verdict::Finding& finding);
 
 }  // namespace atrest::report

@@ -5,12 +5,13 @@
 #include <sstream>
 #include <string>
 
+#include "harness/conformance/policy/causes.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/console_reporter.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/html_reporter.h"
 #include "harness/conformance/report/json_reporter.h"
 #include "harness/conformance/report/junit_reporter.h"
-#include "harness/scenario/verdict/causes.h"
 
 namespace atrest::report {
 namespace {
@@ -28,8 +29,10 @@ RunSummary RunWithOneDefect(const std::string& known = "") {
     verdict::Verdict& verdict = summary.verdicts.emplace_back();
     verdict.scenario = "s" + std::to_string(i);
     const std::string stream(static_cast<size_t>(i) + 1, 'A');
-    verdict.findings.push_back({verdict::Suite::kHardening, "disk", "H-names",
-                                "js/streams/" + stream + "/index.db has <subjects>", known});
+    verdict.findings.push_back({.oracle = verdict::Oracle::kDisk,
+                                .requirement = "H-names",
+                                .message = "js/streams/" + stream + "/index.db has <subjects>",
+                                .known = known});
   }
   return summary;
 }
@@ -43,23 +46,23 @@ std::string Written(const RunSummary& summary) {
 
 TEST(FindingsTest, AHardeningFindingFailsOnlyAStrictRun) {
   RunSummary summary = RunWithOneDefect();
-  EXPECT_EQ(verdict::ExitCodeOf(summary), ExitCode::kAsExpected);
+  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kAsExpected);
   summary.strict = true;
-  EXPECT_EQ(verdict::ExitCodeOf(summary), ExitCode::kHardeningFindings);
+  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kHardeningFindings);
   summary.known_failures = "list.txt";
-  EXPECT_EQ(verdict::ExitCodeOf(summary), ExitCode::kConformanceFailed);
+  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kConformanceFailed);
   summary.strict = false;
-  EXPECT_EQ(verdict::ExitCodeOf(summary), ExitCode::kAsExpected);
+  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kAsExpected);
   summary.verdicts[7].findings.push_back(
-      {verdict::Suite::kConformance, "disk", "J-encrypted", "plaintext", "", false});
-  EXPECT_EQ(verdict::ExitCodeOf(summary), ExitCode::kConformanceFailed);
+      {.oracle = verdict::Oracle::kDisk, .requirement = "J-encrypted", .message = "plaintext"});
+  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kConformanceFailed);
   EXPECT_THAT(HeadlineOf(summary).text, HasSubstr("found 1 failure"));
 }
 
 TEST(FindingsTest, ANewDefectIsShownOnceWithACount) {
   RunSummary summary = RunWithOneDefect();
   summary.strict = true;
-  EXPECT_EQ(verdict::CausesOf(summary).size(), 1u);
+  EXPECT_EQ(policy::CausesOf(summary).size(), 1u);
   EXPECT_THAT(Written<ConsoleReporter>(summary), HasSubstr("fail (hardening)  s0, and in 79 more"));
   EXPECT_THAT(Written<HtmlReporter>(summary), HasSubstr("80 scenarios</span>"));
   EXPECT_THAT(Written<HtmlReporter>(summary), Not(HasSubstr("<subjects>")));
@@ -71,7 +74,7 @@ TEST(FindingsTest, ANewDefectIsShownOnceWithACount) {
 TEST(FindingsTest, AKnownDefectFailsNothingAndHasOneLine) {
   RunSummary summary = RunWithOneDefect("Why");
   summary.strict = true;
-  EXPECT_EQ(verdict::ExitCodeOf(summary), ExitCode::kAsExpected);
+  EXPECT_EQ(policy::ExitCodeOf(summary), ExitCode::kAsExpected);
   EXPECT_THAT(Written<ConsoleReporter>(summary), HasSubstr("describes\n  - Why\n\n"));
 }
 
@@ -91,11 +94,11 @@ TEST(FindingsTest, ScenariosForTheOtherServerAreNotCountedAsSkipped) {
   RunSummary summary;
   summary.verdicts.resize(3);
   summary.verdicts[1].kind = summary.verdicts[2].kind = verdict::Kind::kSkipped;
-  summary.verdicts[1].message = "it lacks MQTT";
+  summary.verdicts[1].primary.message = "it lacks MQTT";
   summary.verdicts[2].is_for_other_server = true;
   EXPECT_EQ(CountsLine(summary), "2 scenarios: 1 passed, 0 failed, 1 skipped");
   EXPECT_THAT(SkipReasons(summary), ElementsAre("it lacks MQTT (1)"));
-  EXPECT_EQ(verdict::CountsOf(summary).skipped, 2u);
+  EXPECT_EQ(policy::CountsOf(summary).skipped, 2u);
   summary.verdicts = {summary.verdicts[2]};
   EXPECT_EQ(CountsLine(summary), "1 scenario: 0 passed, 0 failed, 1 skipped");
 }

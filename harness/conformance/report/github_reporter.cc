@@ -6,14 +6,13 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/conformance/policy/causes.h"
 #include "harness/conformance/report/explanation.h"
-#include "harness/scenario/verdict/causes.h"
 
 namespace atrest::report {
 namespace {
 
 using verdict::RunSummary;
-using verdict::Verdict;
 
 constexpr size_t kAnnotationsMax = 10;  // GitHub shows no more of a step
 
@@ -38,11 +37,10 @@ void Annotate(const char* command, const std::string& title, const std::string& 
 }
 
 // Errors are what fails the run.
-const char* CommandFor(const verdict::Cause& cause, const RunSummary& summary) {
-  const Verdict& verdict = cause.example;
-  if (verdict.kind == verdict::Kind::kUndecided || verdict.kind == verdict::Kind::kTimeout)
-    return "warning";
-  return FailsTheRun(cause, summary) ? "error" : "notice";
+const char* CommandFor(const policy::Cause& cause) {
+  const verdict::Kind kind = cause.example.kind();
+  if (kind == verdict::Kind::kUndecided || kind == verdict::Kind::kTimeout) return "warning";
+  return cause.fails_run ? "error" : "notice";
 }
 
 }  // namespace
@@ -55,16 +53,16 @@ void GithubReporter::RunStarting(const RunSummary& summary) {
 void GithubReporter::RunEnded(const RunSummary& summary) {
   below_->RunEnded(summary);
   out_ << "::" << token_ << "::\n";
-  const auto causes = verdict::CausesOf(summary);
+  const auto causes = policy::CausesOf(summary);
   for (size_t i = 0; i < std::min(causes.size(), kAnnotationsMax); ++i) {
-    const Verdict& first = causes[i].example;
+    const policy::Failure& first = causes[i].example;
     const size_t more = causes[i].members.size() - 1;
-    std::string text = causes[i].text;
-    const auto claim = summary.claims.find(first.requirement);
+    std::string text = verdict::Summary(first.finding());
+    const auto claim = summary.claims.find(first.finding().requirement);
     if (claim != summary.claims.end()) text += "\n" + claim->first + ": " + claim->second;
     if (more > 0) text += "\nand in " + Counted(more, "more scenario");
-    if (!first.replay.empty()) text += "\n" + first.replay;
-    Annotate(CommandFor(causes[i], summary), VerdictLabel(first) + " " + first.scenario, text,
+    if (!first.replay().empty()) text += "\n" + first.replay();
+    Annotate(CommandFor(causes[i]), VerdictLabel(first) + " " + first.verdict().scenario, text,
              out_);
   }
   for (const std::string& line : OtherDepartures(summary))

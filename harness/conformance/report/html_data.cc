@@ -67,7 +67,8 @@ class Rows {
   static constexpr size_t kCells = 4;
 
   Json Cell(const Verdict& verdict, const RunSummary& summary) {
-    const std::string kind = verdict.known.empty() ? verdict::NameOf(verdict.kind) : "known defect";
+    const std::string kind =
+        verdict.primary.known.empty() ? verdict::NameOf(verdict.kind) : "known defect";
     Json cell = {kinds_.IndexOf(kind), std::round(verdict.seconds * 1e3) / 1e3};
     if (IsAsExpected(verdict) && verdict.findings.empty() && !verdict.timeline) return cell;
     cell.push_back(details_.IndexOf(DetailOf(verdict, summary)));
@@ -76,11 +77,11 @@ class Rows {
   std::string DetailOf(const Verdict& verdict, const RunSummary& summary) {
     pugi::xml_document document;
     if (verdict.kind == verdict::Kind::kSkipped) {
-      AddElement(document, "p", "", verdict.message);  // shared by many
+      AddElement(document, "p", "", verdict.primary.message);  // shared by many
     } else if (++detailed_ <= kDetailsMax) {
-      AddDetail(document, verdict, summary);
+      AddDetail(document, policy::Failure(verdict), summary);
     } else {
-      AddElement(document, "p", "", verdict.message);
+      AddElement(document, "p", "", verdict.primary.message);
       AddElement(document, "p", "", "The JSON report has its steps.");
     }
     std::ostringstream text;

@@ -7,9 +7,7 @@
 
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
-#include "harness/conformance/report/contrast.h"
 #include "harness/conformance/report/crash_report.h"
-#include "harness/conformance/report/crash_summary.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/scenario/verdict/known_race.h"
 
@@ -52,26 +50,26 @@ void AddRecord(pugi::xml_node parent, const verdict::ShownRecord& record) {
   }
 }
 
-void AddContrast(pugi::xml_node parent, const Verdict& verdict, const RunSummary& summary) {
-  const Contrast contrast = ContrastOf(CrashSummaryOr(verdict, verdict.message));
-  const auto found = summary.claims.find(verdict.requirement);
+void AddContrast(pugi::xml_node parent, const verdict::Finding& finding,
+                 const RunSummary& summary) {
+  const auto found = summary.claims.find(finding.requirement);
   const std::string claim = found == summary.claims.end() ? "" : found->second;
-  const bool is_told = !contrast.expected.empty();
-  if (!verdict.requirement.empty()) {
+  const bool is_told = !finding.expected.empty();
+  if (!finding.requirement.empty()) {
     pugi::xml_node line = AddElement(parent, "p", "claim");
-    AddElement(line, "b", "", verdict.requirement);
+    AddElement(line, "b", "", finding.requirement);
     if (is_told) AddElement(line, "span", "", claim);
   }
-  if (!contrast.where.empty()) AddElement(parent, "p", "where", contrast.where);
+  if (!finding.place.empty()) AddElement(parent, "p", "where", finding.place);
   pugi::xml_node sides = AddElement(parent, "div", "contrast");
   if (is_told || !claim.empty()) {
     pugi::xml_node expected = AddElement(sides, "div", "expected");
     AddElement(expected, "h4", "", "Expected");
-    AddElement(expected, "p", "", is_told ? contrast.expected : claim);
+    AddElement(expected, "p", "", is_told ? finding.expected : claim);
   }
   pugi::xml_node seen = AddElement(sides, "div", "seen");
   AddElement(seen, "h4", "", "Seen");
-  AddElement(seen, "p", "", contrast.seen);
+  AddElement(seen, "p", "", verdict::SeenOf(finding));
 }
 
 void AddLog(pugi::xml_node parent, const Verdict& verdict) {
@@ -135,36 +133,40 @@ void AddSearches(pugi::xml_node parent, const std::string& label,
     AddElement(line, "span", "", "and " + std::to_string(scenarios.size() - kLinksMax) + " more");
 }
 
-void AddDetail(pugi::xml_node parent, const Verdict& verdict, const RunSummary& summary) {
+void AddDetail(pugi::xml_node parent, const policy::Failure& failure, const RunSummary& summary) {
+  const Verdict& verdict = failure.verdict();
+  const verdict::Finding& shown = failure.finding();
   AddElement(parent, "p", "title", verdict.title);
-  if (!verdict.known.empty()) AddElement(parent, "p", "known", "Known defect: " + verdict.known);
-  if (verdict.known.empty() && !verdict.defect.empty())
-    AddElement(parent, "p", "known", RecordNote(verdict.defect));
-  if (verdict::PassedDespiteRace(verdict))
+  if (!failure.is_new()) AddElement(parent, "p", "known", "Known defect: " + shown.known);
+  if (failure.is_new() && !shown.defect.empty())
+    AddElement(parent, "p", "known", RecordNote(shown.defect));
+  if (failure.is_primary() && verdict::PassedDespiteRace(verdict))
     AddElement(parent, "p", "known", verdict::ShownMessage(verdict));
-  if (!verdict.dispute.empty())
+  if (failure.kind() == verdict::Kind::kDisputed)
     AddElement(parent, "p", "known", "Documentation and server disagree: " + verdict.dispute);
-  if (!verdict.message.empty()) AddContrast(parent, verdict, summary);
-  if (!verdict.findings.empty()) {
+  if (!shown.message.empty()) AddContrast(parent, shown, summary);
+  if (failure.is_primary() && !verdict.findings.empty()) {
     AddElement(parent, "h4", "", "Also seen in this scenario");
     pugi::xml_node list = AddElement(parent, "ul");
     for (const verdict::Finding& finding : verdict.findings) {
       const std::string state =
           finding.known.empty() ? "failure" : "known defect: " + finding.known;
-      AddElement(list, "li", "", finding.message + " (" + state + ")");
+      AddElement(list, "li", "", LineOf(finding) + " (" + state + ")");
     }
   }
-  AddCrashDetail(parent, verdict);
+  AddCrashDetail(parent, verdict.timeline.get(), shown.crash.get());
   if (!verdict.trace.empty()) {
     AddElement(parent, "h4", "", "Steps");
     pugi::xml_node steps = AddElement(parent, "ol", "steps");
     for (const std::string& line : verdict.trace) AddElement(steps, "li", "", line);
   }
-  for (const verdict::ShownRecord& record : verdict.records) AddRecord(parent, record);
+  if (failure.is_primary()) {
+    for (const verdict::ShownRecord& record : verdict.records) AddRecord(parent, record);
+  }
   AddLog(parent, verdict);
-  if (verdict.replay.empty()) return;
+  if (failure.replay().empty()) return;
   AddElement(parent, "h4", "", "Run it again");
-  AddElement(AddElement(parent, "div", "command"), "code", "", verdict.replay);
+  AddElement(AddElement(parent, "div", "command"), "code", "", failure.replay());
 }
 
 void Print(pugi::xml_node node, std::ostream& out) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/policy/failure.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::report {
@@ -27,7 +28,7 @@ void AddSearch(pugi::xml_node parent, const std::string& text);
 void AddSearches(pugi::xml_node parent, const std::string& label,
                  const std::vector<std::string>& scenarios);
 
-void AddDetail(pugi::xml_node parent, const verdict::Verdict& verdict,
+void AddDetail(pugi::xml_node parent, const policy::Failure& failure,
                const verdict::RunSummary& summary);
 
 // A browser reads it as it is meant: no element is closed by itself.

@@ -8,13 +8,13 @@
 #include "harness/base/page_assets.h"
 #include "harness/base/printable.h"
 #include "harness/base/text.h"
+#include "harness/conformance/policy/causes.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/comparison.h"
-#include "harness/conformance/report/crash_summary.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/html_data.h"
 #include "harness/conformance/report/html_detail.h"
 #include "harness/conformance/report/html_scorecard.h"
-#include "harness/scenario/verdict/causes.h"
 #include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::report {
@@ -60,33 +60,35 @@ void AddRun(pugi::xml_node parent, const RunSummary& summary, const Scorecard& c
   std::snprintf(seconds, sizeof seconds, "%.1f s", summary.seconds);
   std::string about = "atrest " + summary.harness_version + ", " + summary.started_at + ", " +
                       seconds + ", exit " +
-                      std::to_string(static_cast<int>(verdict::ExitCodeOf(summary)));
-  for (const auto& [name, value] : summary.configuration) about += ", " + name + " " + value;
+                      std::to_string(static_cast<int>(policy::ExitCodeOf(summary)));
   AddElement(section, "p", "about", about);
+  if (const std::string circumstances = CircumstancesOfRun(summary); !circumstances.empty())
+    AddElement(section, "p", "about", "A test of " + card.target + ", " + circumstances);
 }
 
-void AddMembers(pugi::xml_node parent, const verdict::Cause& cause, const RunSummary& summary) {
+void AddMembers(pugi::xml_node parent, const policy::Cause& cause, const RunSummary& summary) {
   std::vector<std::string> others;
   for (size_t i = 1; i < cause.members.size(); ++i)
     others.push_back(summary.verdicts[cause.members[i]].scenario);
   AddSearches(parent, "The same in: ", others);
 }
 
-void AddCause(pugi::xml_node parent, const verdict::Cause& cause, const RunSummary& summary) {
-  const Verdict& first = cause.example;
+void AddCause(pugi::xml_node parent, const policy::Cause& cause, const RunSummary& summary) {
+  const policy::Failure& first = cause.example;
   pugi::xml_node head = AddElement(parent, "summary");
-  AddElement(head, "span", std::string("kind ") + verdict::ShownKind(first), VerdictLabel(first));
-  AddElement(head, "span", "message", CrashSummaryOr(cause.example, cause.text));
-  AddElement(head, "span", "count", first.requirement);
+  AddElement(head, "span", std::string("kind ") + verdict::ShownKind(first.kind(), first.suite()),
+             VerdictLabel(first));
+  AddElement(head, "span", "message", verdict::Summary(first.finding()));
+  AddElement(head, "span", "count", first.finding().requirement);
   AddElement(head, "span", "count", Counted(cause.members.size(), "scenario"));
   pugi::xml_node body = AddElement(parent, "div", "detail");
-  AddSearch(AddElement(body, "p", "scenario"), first.scenario);
+  AddSearch(AddElement(body, "p", "scenario"), first.verdict().scenario);
   AddDetail(body, first, summary);
   AddMembers(body, cause, summary);
 }
 
 void AddCauses(pugi::xml_node parent, const std::string& title,
-               const std::vector<verdict::Cause>& causes, const RunSummary& summary) {
+               const std::vector<policy::Cause>& causes, const RunSummary& summary) {
   if (causes.empty()) return;
   pugi::xml_node section = AddElement(parent, "section", "causes");
   AddElement(section, "h2", "", title);
@@ -106,12 +108,13 @@ void AddList(pugi::xml_node parent, const std::string& title,
 }
 
 void AddFailures(pugi::xml_node parent, const RunSummary& summary, bool is_one_of_several) {
-  std::vector<verdict::Cause> grave;
-  std::vector<verdict::Cause> others;
-  std::vector<verdict::Cause> differences;
-  for (const verdict::Cause& cause : verdict::CausesOf(summary)) {
-    auto& harmless = IsMereDifference(cause.example, summary) ? differences : others;
-    (FailsTheRun(cause, summary) ? grave : harmless).push_back(cause);
+  std::vector<policy::Cause> grave;
+  std::vector<policy::Cause> others;
+  std::vector<policy::Cause> differences;
+  for (const policy::Cause& cause : policy::CausesOf(summary)) {
+    const bool is_difference = policy::IsDifference(cause.example, policy::ModeOf(summary));
+    auto& harmless = is_difference ? differences : others;
+    (cause.fails_run ? grave : harmless).push_back(cause);
   }
   const std::string where = is_one_of_several ? " in " + Named(summary) : "";
   AddCauses(parent, "Failures" + where, grave, summary);
@@ -136,7 +139,7 @@ std::map<std::string, Tally> TalliesOf(const RunSummary& summary, Suite suite) {
     const Verdict& verdict = *applicable;
     std::map<std::string, bool> is_new;  // by requirement, so that a scenario counts once
     for (const verdict::Finding& finding : verdict.findings) {
-      if (finding.suite == suite && finding.requirement != verdict.requirement)
+      if (finding.suite == suite && finding.requirement != verdict.primary.requirement)
         is_new[finding.requirement] |= finding.known.empty();
     }
     for (const auto& [id, broken] : is_new) ++(broken ? tallies[id].broken : tallies[id].known);
@@ -146,14 +149,15 @@ std::map<std::string, Tally> TalliesOf(const RunSummary& summary, Suite suite) {
       continue;
     }
     const bool is_right = verdict::IsPass(verdict);
-    const bool is_blamed = verdict.kind == verdict::Kind::kFail && !verdict.requirement.empty();
+    const bool is_blamed =
+        verdict.kind == verdict::Kind::kFail && !verdict.primary.requirement.empty();
     for (const std::string& id : verdict.requirements) {
-      if (is_blamed && id == verdict.requirement) continue;
+      if (is_blamed && id == verdict.primary.requirement) continue;
       ++(is_right ? tallies[id].passed : tallies[id].other);
     }
     if (!is_blamed) continue;
-    Tally& tally = tallies[verdict.requirement];
-    ++(verdict.known.empty() ? tally.broken : tally.known);
+    Tally& tally = tallies[verdict.primary.requirement];
+    ++(verdict.primary.known.empty() ? tally.broken : tally.known);
   }
   return tallies;
 }

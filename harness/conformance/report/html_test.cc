@@ -27,8 +27,10 @@ verdict::RunSummary RunOf(const std::string& target) {
   failed.scenario = "a/fails";
   failed.title = kHostile;
   failed.kind = Kind::kFail;
-  failed.requirement = "D-01";
-  failed.message = std::string("foo:1 must be sealed, but is ") + kHostile;
+  failed.primary.requirement = "D-01";
+  failed.primary.message = std::string("foo:1 must be sealed, but is ") + kHostile;
+  failed.primary.expected = "foo:1 must be sealed";
+  failed.primary.seen = std::string("it is ") + kHostile;
   failed.trace = {kHostile};
   failed.log = {std::string("[ERR] ") + kHostile + "\xff"};
   failed.replay = "atrest run a/fails --target 'x y'";

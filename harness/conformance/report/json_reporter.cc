@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/base/print_json.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/scorecard.h"
@@ -16,7 +17,7 @@ Json ToJson(const verdict::Verdict& verdict) {
   Json findings = Json::array();
   for (const verdict::Finding& finding : verdict.findings) {
     findings.push_back({{"suite", verdict::NameOf(finding.suite)},
-                        {"oracle", finding.oracle},
+                        {"oracle", verdict::NameOf(finding.oracle)},
                         {"requirement", finding.requirement},
                         {"message", finding.message},
                         {"known", finding.known},
@@ -29,12 +30,12 @@ Json ToJson(const verdict::Verdict& verdict) {
           {"level", verdict::NameOf(verdict.level)},
           {"requirements", verdict.requirements},
           {"verdict", verdict::ShownKind(verdict)},
-          {"oracle", verdict.oracle},
-          {"requirement", verdict.requirement},
-          {"message", verdict.message},
+          {"oracle", verdict::NameOf(verdict.primary.oracle)},
+          {"requirement", verdict.primary.requirement},
+          {"message", verdict.primary.message},
           {"dispute", verdict.dispute},
-          {"known", verdict.known},
-          {"defect", verdict.defect},
+          {"known", verdict.primary.known},
+          {"defect", verdict.primary.defect},
           {"findings", findings},
           {"unchecked", verdict.unchecked},
           {"self", verdict.self},
@@ -95,7 +96,10 @@ Json ToJson(const Scorecard& card, const ScorecardRules& rules) {
 }  // namespace
 
 nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary, const ScorecardRules& rules) {
-  const verdict::Counts counts = verdict::CountsOf(summary);
+  const policy::Counts counts = policy::CountsOf(summary);
+  std::vector<std::string> departures;
+  for (const verdict::Departure& departure : summary.departures)
+    departures.push_back(departure.text);
   Json document = {{"format", "atrest-report-1"},
                    {"harness", summary.harness_version},
                    {"target", summary.target},
@@ -104,7 +108,7 @@ nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary, const Scor
                    {"started_at", summary.started_at},
                    {"seconds", summary.seconds},
                    {"calibration", summary.calibration},
-                   {"exit", static_cast<int>(verdict::ExitCodeOf(summary))},
+                   {"exit", static_cast<int>(policy::ExitCodeOf(summary))},
                    {"counts",
                     {{"scenarios", summary.verdicts.size()},
                      {"passed", counts.passed},
@@ -117,7 +121,7 @@ nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary, const Scor
                      {"undecided", counts.undecided},
                      {"errors", counts.errors}}},
                    {"known_failures", summary.known_failures},
-                   {"departures", summary.departures},
+                   {"departures", departures},
                    {"notices", NoticesOf(summary)},
                    {"scorecard", ToJson(ScorecardOf(summary, rules), rules)},
                    {"scenarios", Json::array()}};
@@ -126,7 +130,7 @@ nlohmann::ordered_json ToDocument(const verdict::RunSummary& summary, const Scor
     entry["for_other_server"] = verdict.is_for_other_server;
     if (!rules.rows.empty())
       entry["row"] = rules.rows[rules.RowOfScenario(verdict.scenario, verdict.requirements)].id;
-    if (verdict.crash) entry["crash"] = CrashJson(*verdict.crash);
+    if (verdict.primary.crash) entry["crash"] = CrashJson(*verdict.primary.crash);
     if (verdict.timeline) entry["timeline"] = CrashJson(*verdict.timeline);
   }
   return document;

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "harness/base/printable.h"
+#include "harness/conformance/policy/causes.h"
 #include "harness/conformance/report/crash_report.h"
 #include "harness/conformance/report/explanation.h"
-#include "harness/scenario/verdict/causes.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/message_pattern.h"
 
@@ -27,7 +27,7 @@ std::string Seconds(double seconds) {
 enum class Element { kNone, kFailure, kError, kSkipped };
 
 Element ElementFor(const verdict::Verdict& verdict, const verdict::RunSummary& summary) {
-  if (!verdict.known.empty()) return Element::kSkipped;
+  if (!verdict.primary.known.empty()) return Element::kSkipped;
   switch (verdict.kind) {
     case Kind::kPass:
     case Kind::kRejectedAsExpected:
@@ -37,7 +37,9 @@ Element ElementFor(const verdict::Verdict& verdict, const verdict::RunSummary& s
       return Element::kSkipped;
     case Kind::kFail:
     case Kind::kCrashed:
-      return FailsTheRun(verdict, summary) ? Element::kFailure : Element::kSkipped;
+      return policy::FailsRun(policy::Failure(verdict), policy::ModeOf(summary))
+                 ? Element::kFailure
+                 : Element::kSkipped;
     case Kind::kTimeout:
     case Kind::kUndecided:
     case Kind::kHarnessError:
@@ -54,18 +56,28 @@ std::string Lines(const std::string& head, const std::vector<std::string>& lines
   return text;
 }
 
+// It is the one that a list matches, except that a known race is explained.
+std::string MessageOf(const policy::Failure& failure) {
+  return failure.is_primary() ? verdict::ShownMessage(failure.verdict())
+                              : failure.finding().message;
+}
+
 // The reason and how it came about, for the text of an outcome: GitLab shows nothing else.
-std::string Reason(const verdict::Verdict& verdict) {
-  std::string text = verdict::ShownMessage(verdict) + '\n';
-  if (verdict.kind == Kind::kSkipped) return Printable(text, true);
-  if (!verdict.requirement.empty())
-    text += "requirement " + verdict.requirement + ", says the oracle \"" + verdict.oracle + "\"\n";
+std::string Reason(const policy::Failure& failure) {
+  const verdict::Verdict& verdict = failure.verdict();
+  const verdict::Finding& finding = failure.finding();
+  std::string text = MessageOf(failure) + '\n';
+  if (failure.kind() == Kind::kSkipped) return Printable(text, true);
+  if (!finding.requirement.empty()) {
+    text += "requirement " + finding.requirement + ", says the oracle \"" +
+            verdict::NameOf(finding.oracle) + "\"\n";
+  }
   text += Lines("step  ", verdict.trace) + Lines("log   ", LogWorthReading(verdict));
-  if (verdict.crash) {
-    for (const CrashSection& section : SectionsOf(*verdict.crash))
+  if (finding.crash) {
+    for (const CrashSection& section : SectionsOf(*finding.crash))
       text += Lines(section.label + std::string(" "), section.lines);
   }
-  if (!verdict.replay.empty()) text += "again " + verdict.replay + '\n';
+  if (!failure.replay().empty()) text += "again " + failure.replay() + '\n';
   return Printable(text, true);
 }
 
@@ -79,23 +91,24 @@ std::string Output(const verdict::Verdict& verdict, Element element) {
   return Printable(text + Lines("log   ", verdict.log), true);
 }
 
-void AddOutcome(pugi::xml_node test, const verdict::Verdict& verdict, Element element) {
+void AddOutcome(pugi::xml_node test, const policy::Failure& failure, Element element) {
   constexpr const char* kNames[] = {"", "failure", "error", "skipped"};
   if (element == Element::kNone) return;
+  const verdict::Finding& finding = failure.finding();
   pugi::xml_node node = test.append_child(kNames[static_cast<int>(element)]);
-  std::string about = verdict.requirement.empty() ? "" : " " + verdict.requirement;
-  if (!verdict.dispute.empty()) about += " (" + verdict.dispute + ")";
-  if (!verdict.known.empty()) about += " (" + verdict.known + ")";
-  if (verdict.known.empty() && !verdict.defect.empty())
-    about += " (on record as " + verdict.defect + ")";
+  std::string about = finding.requirement.empty() ? "" : " " + finding.requirement;
+  if (failure.kind() == Kind::kDisputed) about += " (" + failure.verdict().dispute + ")";
+  if (!failure.is_new()) about += " (" + finding.known + ")";
+  if (failure.is_new() && !finding.defect.empty())
+    about += " (on record as " + finding.defect + ")";
   // JUnit has no word for what was run and fails nothing.
-  const bool was_run = element == Element::kSkipped && verdict.kind != Kind::kSkipped;
-  node.append_attribute("message") =
-      Printable((was_run ? "does not fail the run: " : "") +
-                (VerdictLabel(verdict) + about + ": " + verdict::ShownMessage(verdict)))
-          .c_str();
-  node.append_attribute("type") = verdict::ShownKind(verdict);
-  node.text() = Reason(verdict).c_str();
+  const bool was_run = element == Element::kSkipped && failure.kind() != Kind::kSkipped;
+  const std::string text = finding.seen.empty() ? MessageOf(failure) : LineOf(finding);
+  node.append_attribute("message") = Printable((was_run ? "does not fail the run: " : "") +
+                                               (VerdictLabel(failure) + about + ": " + text))
+                                         .c_str();
+  node.append_attribute("type") = verdict::ShownKind(failure.kind(), failure.suite());
+  node.text() = Reason(failure).c_str();
 }
 
 void AddCase(pugi::xml_node suite, const verdict::Verdict& verdict, Element element) {
@@ -107,7 +120,7 @@ void AddCase(pugi::xml_node suite, const verdict::Verdict& verdict, Element elem
   test.append_attribute("classname") = Printable(folder).c_str();
   test.append_attribute("name") = Printable(name).c_str();
   test.append_attribute("time") = Seconds(verdict.seconds).c_str();
-  AddOutcome(test, verdict, element);
+  AddOutcome(test, policy::Failure(verdict), element);
   test.append_child("system-out").text() = Output(verdict, element).c_str();
 }
 
@@ -174,17 +187,18 @@ void AddDepartures(pugi::xml_node root, const verdict::RunSummary& summary,
 
 // Each new further finding is one test case, however many scenarios show it.
 void AddFindings(pugi::xml_node root, const verdict::RunSummary& summary,
-                 const std::vector<verdict::Cause>& causes) {
+                 const std::vector<policy::Cause>& causes) {
   if (causes.empty()) return;
   pugi::xml_node node = root.append_child("testsuite");
   node.append_attribute("name") = "further findings";
   unsigned failures = 0;
-  for (const verdict::Cause& cause : causes) {
-    const bool fails = FailsTheRun(cause, summary);
+  for (const policy::Cause& cause : causes) {
+    const verdict::Finding& finding = cause.example.finding();
+    const bool fails = cause.fails_run;
     failures += fails ? 1 : 0;
     pugi::xml_node test = node.append_child("testcase");
-    test.append_attribute("classname") = Printable(cause.example.requirement).c_str();
-    test.append_attribute("name") = Printable(verdict::MessagePattern(cause.text)).c_str();
+    test.append_attribute("classname") = Printable(finding.requirement).c_str();
+    test.append_attribute("name") = Printable(verdict::MessagePattern(finding.message)).c_str();
     AddOutcome(test, cause.example, fails ? Element::kFailure : Element::kSkipped);
     std::string scenarios;
     for (const size_t member : cause.members) scenarios += summary.verdicts[member].scenario + '\n';
@@ -196,6 +210,25 @@ void AddFindings(pugi::xml_node root, const verdict::RunSummary& summary,
   node.append_attribute("skipped") = static_cast<unsigned>(causes.size()) - failures;
 }
 
+// The tests that did not run are missing from the report, which must not look like a success.
+void AddInterruption(pugi::xml_node root, const verdict::RunSummary& summary) {
+  if (summary.interrupted == 0) return;
+  pugi::xml_node node = root.append_child("testsuite");
+  node.append_attribute("name") = "run";
+  node.append_attribute("tests") = 1;
+  node.append_attribute("failures") = 0;
+  node.append_attribute("errors") = 1;
+  pugi::xml_node test = node.append_child("testcase");
+  test.append_attribute("classname") = "run";
+  test.append_attribute("name") = "completed";
+  const std::string text = "undecided: the run was interrupted by signal " +
+                           std::to_string(summary.interrupted) + "; " + HeadlineOf(summary).text;
+  pugi::xml_node error = test.append_child("error");
+  error.append_attribute("message") = text.c_str();
+  error.append_attribute("type") = verdict::NameOf(Kind::kUndecided);
+  error.text() = text.c_str();
+}
+
 }  // namespace
 
 void JunitReporter::RunEnded(const verdict::RunSummary& summary) {
@@ -203,17 +236,18 @@ void JunitReporter::RunEnded(const verdict::RunSummary& summary) {
   pugi::xml_node root = document.append_child("testsuites");
   root.append_attribute("name") = Printable("atrest " + summary.target).c_str();
   const auto departures = OtherDepartures(summary);
-  const size_t list = departures.empty() ? 0 : 1;
-  auto findings = verdict::CausesOf(summary);
-  std::erase_if(findings, [](const verdict::Cause& cause) { return !cause.has_findings; });
+  const size_t others = (departures.empty() ? 0U : 1U) + (summary.interrupted == 0 ? 0U : 1U);
+  auto findings = policy::CausesOf(summary);
+  std::erase_if(findings, [](const policy::Cause& cause) { return !cause.has_findings; });
   root.append_attribute("tests") =
-      static_cast<unsigned>(Applicable(summary).size() + findings.size() + list);
+      static_cast<unsigned>(Applicable(summary).size() + findings.size() + others);
   root.append_attribute("time") = Seconds(summary.seconds).c_str();
   for (const Suite suite : {Suite::kConformance, Suite::kCompatibility, Suite::kHardening}) {
     AddSuite(root, summary, suite);
   }
   AddFindings(root, summary, findings);
   AddDepartures(root, summary, departures);
+  AddInterruption(root, summary);
   document.save(out_, "  ", pugi::format_default, pugi::encoding_utf8);
 }
 

@@ -54,7 +54,8 @@ void WriteMarkdownRows(const std::vector<Scorecard>& cards, const ScorecardRules
     }
   }
   out << '\n';
-  if (const std::string note = SelectionNote(cards); !note.empty()) out << '\n' << note << '\n';
+  for (const std::string& note : RowNotes(cards))
+    out << '\n' << EscapedMarkdown(Printable(note)) << '\n';
 }
 
 void WriteMarkdownDifferences(const std::vector<ComparedScenario>& differences,
@@ -109,7 +110,11 @@ void WriteMarkdown(const std::vector<verdict::RunSummary>& runs, const Scorecard
     const Headline headline = HeadlineOf(runs[i]);
     const bool has_defects = headline.mood == Headline::Mood::kGood && !cards[i].defects.empty();
     out << "\n**" << headline.word << (has_defects ? " with known defects" : "") << "** on "
-        << ShortMarkdown(cards[i].target) << ". " << CountsLine(runs[i]) << ".\n";
+        << ShortMarkdown(cards[i].target);
+    if (headline.mood != Headline::Mood::kBad && !rules.rows.empty() &&
+        HasUncountedFailure(runs[i]))
+      out << "; " << kUncountedRowsText;
+    out << ". " << CountsLine(runs[i]) << ".\n";
   }
   WriteMarkdownDifferences(DifferencesOf(runs), cards, out);
   if (!rules.rows.empty()) WriteMarkdownRows(cards, rules, out);

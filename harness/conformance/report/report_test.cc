@@ -27,11 +27,13 @@ verdict::Verdict Passed(const std::string& id, Suite suite) {
 verdict::Verdict Failed(const std::string& id, Suite suite) {
   verdict::Verdict verdict = Passed(id, suite);
   verdict.kind = Kind::kFail;
-  verdict.oracle = "model";
-  verdict.requirement = "D-13";
-  verdict.message = "foo:1 must be delivered, but was not";
+  verdict.primary.oracle = verdict::Oracle::kModel;
+  verdict.primary.requirement = "D-13";
+  verdict.primary.message = "foo:1 must be delivered, but was not";
+  verdict.primary.expected = "foo:1 must be delivered";
+  verdict.primary.seen = "it was not";
   verdict.trace = {"start with encrypt=true, key in the environment=<right>: started",
-                   "read foo from first: nothing came"};
+                   "read foo from first: nothing was delivered"};
   verdict.log = {"[ERR] Error looking up message foo:1 (\x01\xff)"};
   verdict.replay = "atrest run crypto/one --target inproc";
   return verdict;
@@ -39,7 +41,7 @@ verdict::Verdict Failed(const std::string& id, Suite suite) {
 
 verdict::Verdict KnownFailure(const std::string& id) {
   verdict::Verdict verdict = Failed(id, Suite::kHardening);
-  verdict.known = "It does not check the order: standalone.md 3.7";
+  verdict.primary.known = "It does not check the order: standalone.md 3.7";
   return verdict;
 }
 
@@ -60,10 +62,10 @@ verdict::RunSummary Summary() {
   summary.seconds = 1.5;
   verdict::Verdict skipped = Passed("crypto/skipped", Suite::kConformance);
   skipped.kind = Kind::kSkipped;
-  skipped.message = "the target lacks the capability \"kill\"";
+  skipped.primary.message = "the target lacks the capability \"kill\"";
   verdict::Verdict undecided = Passed("crypto/undecided", Suite::kCompatibility);
   undecided.kind = Kind::kUndecided;
-  undecided.message = "nothing was seen within the bound";
+  undecided.primary.message = "nothing was seen within the bound";
   summary.verdicts = {Passed("crypto/passed", Suite::kConformance),
                       Failed("crypto/failed", Suite::kConformance),
                       skipped,
@@ -76,7 +78,7 @@ verdict::RunSummary Summary() {
   summary.planned = summary.verdicts.size();
   summary.calibration = "a start or stop takes up to 4 ms; the timeout for an answer is 10000 ms";
   summary.known_failures = "scenarios/known_failures/inproc.txt";
-  summary.departures = {"crypto/failed: fail, but not listed: foo:1 is <lost>"};
+  summary.departures = {{"crypto/failed", "crypto/failed: fail, but not listed: foo:1 is <lost>"}};
   return summary;
 }
 
@@ -144,6 +146,19 @@ TEST(ReportTest, JunitCountsBySuiteAndIsWellFormed) {
   // It is not on the list of known failures that is in force.
   EXPECT_EQ(compatibility.attribute("failures").as_int(), 1);
   EXPECT_EQ(compatibility.attribute("errors").as_int(), 1);
+}
+
+TEST(ReportTest, JunitOfAnInterruptedRunHasAnError) {
+  verdict::RunSummary summary = Summary();
+  summary.verdicts.resize(1);
+  summary.departures.clear();
+  summary.interrupted = 2;
+  pugi::xml_document document;
+  ASSERT_TRUE(document.load_string(Report("junit", summary).c_str()));
+  EXPECT_EQ(document.child("testsuites").attribute("tests").as_int(), 2);
+  EXPECT_STREQ(
+      document.select_node("//error/@message").attribute().value(),
+      "undecided: the run was interrupted by signal 2; 1 of 8 scenarios completed, 0 failed");
 }
 
 TEST(PrintableTest, KeepsTextAndEscapesTheRest) {

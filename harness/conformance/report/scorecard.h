@@ -1,50 +1,28 @@
-// What a run has shown, as one result for each question that a user has, followed by its failures
-// and the known defects that it has met. Every report format renders the same Scorecard.
-//
-// A scenario is counted in exactly one row. A failure also affects the row of the requirement that
-// it violates, so plaintext that is found during a test of key rotation fails both rows.
+// The score of a run (policy/rows.h) in words, with its failures. Every report format renders the
+// same Scorecard.
 // Threads: pure functions.
 #pragma once
 
 #include <cstddef>
-#include <set>
 #include <string>
 #include <vector>
 
+#include "harness/conformance/policy/rows.h"
 #include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/verdict.h"
 
 namespace atrest::report {
 
+using policy::RowResult;
+using policy::ScenarioCounts;
+using policy::ScoredDefect;
 using suite::ScorecardRules;
 
-enum class RowResult { kHolds, kKnownDefects, kFails, kUndecided, kPartlyTested, kNotTested };
-
-// Each scenario is in exactly one count.
-struct ScenarioCounts {
-  size_t passed = 0;
-  size_t failed = 0;
-  size_t known = 0;
-  size_t undecided = 0;  // This includes timeouts and errors of the harness.
-  size_t disputed = 0;
-  size_t skipped = 0;
-  size_t differs = 0;  // A target with its own format behaved differently from NATS Streaming.
-
-  size_t run() const { return passed + failed + known + undecided + disputed; }
-  size_t total() const { return run() + skipped + differs; }
-};
-
-struct ScoredRow {
+struct ScoredRow : policy::Row {
   std::string id;
   std::string title;
-  RowResult result = RowResult::kNotTested;
-  bool is_unsupported = false;  // The row is untested or partly tested for lack of its feature.
   std::string short_text = {};  // "3 known defects"
   std::string text = {};        // "3 known defects (data loss)"
-  ScenarioCounts counts = {};
-  std::set<std::string> defects = {};  // The ids of those that are in the register.
-  // Its own scenarios, and those of other rows whose failures affect it.
-  std::set<std::string> scenarios = {};
 };
 
 struct ScoredFailure {
@@ -53,13 +31,8 @@ struct ScoredFailure {
   verdict::Suite suite = verdict::Suite::kConformance;
   bool fails_run = true;
   std::vector<std::string> scenarios = {};  // Never empty.
-  std::string defect = {};  // Its id, if it is on record although the list in use lacks it.
-};
-
-struct ScoredDefect {
-  suite::Defect defect;
-  std::set<std::string> scenarios = {};
-  std::vector<size_t> targets = {};  // Only DefectsOf sets these indices.
+  std::string defect = {};    // Its id, if it is on record although the list in use lacks it.
+  bool needs_strict = false;  // It would fail the run with --strict.
 };
 
 struct Scorecard {
@@ -72,9 +45,6 @@ struct Scorecard {
   // How a target with its own format differs from NATS Streaming. This affects no row.
   std::vector<ScoredFailure> differences;
 };
-
-// Whether the verdict shows only that a target with its own format differs from NATS Streaming.
-bool IsMereDifference(const verdict::Verdict& verdict, const verdict::RunSummary& summary);
 
 Scorecard ScorecardOf(const verdict::RunSummary& summary, const ScorecardRules& rules);
 std::vector<Scorecard> ScorecardsOf(const std::vector<verdict::RunSummary>& runs,
@@ -95,7 +65,8 @@ std::string CountsText(const ScenarioCounts& counts);
 std::string PlaceText(const ScoredFailure& failure);
 // The names of the targets that have a defect from DefectsOf.
 std::string TargetsText(const ScoredDefect& defect, const std::vector<Scorecard>& cards);
-// A sentence if a card is not complete; empty otherwise.
-std::string SelectionNote(const std::vector<Scorecard>& cards);
+// The sentences below the rows: that a card is not complete, and why a row fails although none of
+// its scenarios has failed.
+std::vector<std::string> RowNotes(const std::vector<Scorecard>& cards);
 
 }  // namespace atrest::report

@@ -7,11 +7,10 @@
 #include <memory>
 #include <sstream>
 
+#include "harness/conformance/policy/known_failures.h"
 #include "harness/conformance/report/console_scorecard.h"
 #include "harness/conformance/report/reporter.h"
-#include "harness/conformance/suite/known_failures.h"
 #include "harness/scenario/verdict/crash.h"
-#include "harness/scenario/verdict/skip_reasons.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::report {
@@ -30,8 +29,8 @@ class ScorecardTest : public testing::Test {
     verdict.scenario = id;
     verdict.requirements = {requirement};
     verdict.kind = kind;
-    verdict.known = known;
-    if (kind == Kind::kFail) verdict.requirement = requirement;
+    verdict.primary.known = known;
+    if (kind == Kind::kFail) verdict.primary.requirement = requirement;
     return verdict;
   }
   std::string TextOf(const std::string& row) const {
@@ -68,13 +67,18 @@ TEST_F(ScorecardTest, ARowHoldsOnlyIfAScenarioHasShownIt) {
 }
 
 TEST_F(ScorecardTest, AFeatureIsUnsupportedOnlyIfTheTargetHasShownThat) {
-  Add("cluster/nodes/keys/a", "D-10", Kind::kSkipped).message = verdict::LacksCapability("nodes");
-  Add("rotation", "J-change-key", Kind::kSkipped).message = verdict::LacksCapability("kill");
+  const auto add_lacking = [&](const char* id, const char* requirement, const char* feature) {
+    verdict::Verdict& verdict = Add(id, requirement, Kind::kSkipped);
+    verdict.obstacle = verdict::Obstacle::kMissingFeature;
+    verdict.feature = feature;
+  };
+  add_lacking("cluster/nodes/keys/a", "D-10", "nodes");
+  add_lacking("rotation", "J-change-key", "kill");
   EXPECT_EQ(TextOf("cluster"), "not tested");
   EXPECT_EQ(TextOf("key-rotation"), "not tested");
   run.target = "stdio:./adapter";
   EXPECT_EQ(TextOf("cluster"), "not supported");
-  Add("too_old", "J-change-key", Kind::kSkipped).message = verdict::kWhyNoPreviousKey;
+  add_lacking("too_old", "J-change-key", "key_rotation");
   EXPECT_EQ(TextOf("key-rotation"), "not supported");
   for (const char* format : {"console", "html", "json", "markdown"})
     EXPECT_THAT(Rendered(format), HasSubstr("not supported")) << format;
@@ -86,7 +90,7 @@ TEST_F(ScorecardTest, ADifferenceFailsNoRowOfATargetWithItsOwnFormat) {
   Add("passed", "D-14");
   Add("refuses", "K-start-silent", Kind::kFail).suite = verdict::Suite::kCompatibility;
   EXPECT_EQ(TextOf("wrong-key"), "FAILS (compatibility only)");
-  run.configuration["format"] = "own";
+  run.has_own_format = true;
   EXPECT_EQ(TextOf("wrong-key"), "holds");
   const Scorecard card = ScorecardOf(run, rules);
   EXPECT_EQ(card.failures.size(), 0U);
@@ -97,8 +101,8 @@ TEST_F(ScorecardTest, ADifferenceFailsNoRowOfATargetWithItsOwnFormat) {
 
   verdict::Verdict& leak = Add("leaks", "K-start-silent", Kind::kFail);
   leak.suite = verdict::Suite::kCompatibility;
-  leak.oracle = "disk";
-  leak.requirement = "D-01";
+  leak.primary.oracle = verdict::Oracle::kDisk;
+  leak.primary.requirement = "D-01";
   EXPECT_THAT(TextOf("payloads"), HasSubstr("FAILS"));
 }
 
@@ -153,7 +157,7 @@ TEST_F(ScorecardTest, LesserDefectsAreFoldedToFitTheTerminal) {
 
 TEST_F(ScorecardTest, FailuresDoNotPushTheRowsOffTheScreen) {
   for (const char* requirement : {"D-01", "D-14", "J-kept", "J-encrypted"})
-    Add(requirement, requirement, Kind::kFail).message = requirement;
+    Add(requirement, requirement, Kind::kFail).primary.message = requirement;
   std::ostringstream out;
   PrintScorecards({ScorecardOf(run, rules)}, rules, {.height = 19}, out);
   EXPECT_THAT(out.str(), HasSubstr("and 2 more"));
@@ -172,22 +176,33 @@ TEST_F(ScorecardTest, PayloadsAreEncryptedOnlyIfTheDiskWasSearched) {
 
 TEST_F(ScorecardTest, PlaintextInAnyScenarioFailsThePayloads) {
   Add("jetstream/disk/encrypted", "J-encrypted");
-  Add("rotation", "J-change-key").findings = {
-      {verdict::Suite::kConformance, "disk", "J-encrypted"}};
+  Add("rotation", "J-change-key").findings = {{verdict::Oracle::kDisk, "J-encrypted"}};
   EXPECT_EQ(TextOf("payloads"), "FAILS in 1 scenario");
   EXPECT_EQ(TextOf("key-rotation"), "FAILS (see payloads)");
 }
 
+TEST_F(ScorecardTest, ARowThatFailsBesidePassesIsExplainedAndTheLastLineNamesTheOption) {
+  Add("jetstream/disk/encrypted", "J-encrypted");
+  EXPECT_THAT(Rendered("console"), testing::EndsWith("\npassed, exit 0 in 0.00 s\n"));
+  run.verdicts.back().findings = {{verdict::Oracle::kDisk, "H-key-on-disk"}};
+  EXPECT_THAT(Rendered("console"),
+              testing::EndsWith("\npassed, exit 0 in 0.00 s; a row that FAILS counts only with "
+                                "--strict or --ci\n"));
+  for (const char* format : {"console", "html", "markdown"})
+    EXPECT_THAT(Rendered(format), HasSubstr("that happened in jetstream/disk/encrypted")) << format;
+}
+
 TEST_F(ScorecardTest, EachViolatedRequirementIsNamedBeforeAnyIsRepeated) {
-  Add("a", "D-01", Kind::kFail).message = "plaintext";
-  Add("b", "D-01", Kind::kFail).message = "more plaintext";
-  Add("c", "K-acked-stored", Kind::kFail).message = "lost";
+  Add("a", "D-01", Kind::kFail).primary.message = "plaintext";
+  Add("b", "D-01", Kind::kFail).primary.message = "more plaintext";
+  Add("c", "K-acked-stored", Kind::kFail).primary.message = "lost";
   EXPECT_EQ(ScorecardOf(run, rules).failures.at(1).summary, "lost");
 }
 
 TEST_F(ScorecardTest, AWidespreadWeaknessAffectsOnlyItsOwnRow) {
-  Add("rotation", "J-change-key").findings = {
-      {verdict::Suite::kHardening, "disk", "H-js-keystream", "", "docs/server-defects.md#js-31"}};
+  Add("rotation", "J-change-key").findings = {{.oracle = verdict::Oracle::kDisk,
+                                               .requirement = "H-js-keystream",
+                                               .known = "docs/server-defects.md#js-31"}};
   EXPECT_EQ(TextOf("cluster"), "1 known defect");
   EXPECT_EQ(TextOf("key-rotation"), "holds");
 }
@@ -209,7 +224,7 @@ TEST_F(ScorecardTest, DefectsAppearOnceAndByCost) {
 TEST_F(ScorecardTest, AListMayCiteTheAnchorOfADefect) {
   const auto has_none = [](const std::string&) { return false; };
   EXPECT_TRUE(
-      suite::KnownFailures::Parse("list", "# docs/server-defects.md#js-1\na # lost\n", has_none)
+      policy::KnownFailures::Parse("list", "# docs/server-defects.md#js-1\na # lost\n", has_none)
           .ok());
 }
 
@@ -230,8 +245,10 @@ TEST_F(ScorecardTest, TheComparisonWithAnUnencryptedStoreNamesNoDefect) {
   const auto comparison = std::make_shared<verdict::CrashExample>();
   comparison->is_comparison = true;
   Add("crash/jetstream/new_block", "P2-safe", Kind::kFail, "server-defects.md#js-1").findings = {
-      {verdict::Suite::kHardening, "crash", "P3-like-unencrypted", "", "server-defects.md#js-2",
-       true, comparison}};
+      {.oracle = verdict::Oracle::kCrash,
+       .requirement = "P3-like-unencrypted",
+       .crash = comparison,
+       .known = "server-defects.md#js-2"}};
   const Scorecard card = ScorecardOf(run, rules);
   ASSERT_EQ(card.defects.size(), 1u);
   EXPECT_EQ(card.defects[0].defect.id, "js-1");
@@ -255,7 +272,7 @@ TEST_F(ScorecardTest, DefectsHavePlainLabelsIfTheirPageHasNoUrl) {
 
 TEST_F(ScorecardTest, TextStaysTextInMarkdown) {
   run.target = "a|b\n# <img> [x](y)";
-  Add("a", "D-14", Kind::kFail).message = run.target;
+  Add("a", "D-14", Kind::kFail).primary.message = run.target;
   Add("b", "D-14", Kind::kFail, run.target);
   for (const char* markup : {"a|b", "\n# ", "<img>", "[x]"})
     EXPECT_THAT(Rendered("markdown"), Not(HasSubstr(markup)));

@@ -5,7 +5,6 @@
 
 #include "harness/conformance/report/console_reporter.h"
 #include "harness/conformance/report/console_text.h"
-#include "harness/conformance/report/contrast.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/conformance/report/github_reporter.h"
 
@@ -21,30 +20,8 @@ verdict::Verdict Of(const std::string& id, Kind kind, const std::string& message
   verdict::Verdict verdict;
   verdict.scenario = id;
   verdict.kind = kind;
-  verdict.message = message;
+  verdict.primary.message = message;
   return verdict;
-}
-
-std::string Split(const std::string& message) {
-  const Contrast contrast = ContrastOf(message);
-  return contrast.where + "|" + contrast.expected + "|" + contrast.seen;
-}
-
-TEST(ContrastTest, SetsExpectedAndSeenApart) {
-  EXPECT_EQ(Split("step \"all\": sequence 3 as \"a, but b\" is expected, but nothing more came"),
-            "step \"all\"|sequence 3 as \"a, but b\"|nothing more came");
-  EXPECT_EQ(Split("structure (K-index) foo/msgs.1.idx at 36: expected 74 bytes, seen 64 bytes"),
-            "structure (K-index) foo/msgs.1.idx at 36|74 bytes|64 bytes");
-  EXPECT_EQ(Split("foo:1 must be acked, but was not: \"no\""),
-            "|foo:1 must be acked|it was not: \"no\"");
-  EXPECT_EQ(Split("2 snapshots are expected, but there are 3"), "|2 snapshots|there are 3");
-}
-
-TEST(ContrastTest, TellsTheRestAsSeen) {
-  for (const char* message :
-       {"data lost: a message is missing", "was lost, but nobody said so",
-        "ERR lines are expected to say a, but say b", "", "\"", "\\", "step \""})
-    EXPECT_EQ(Split(message), std::string("||") + message);
 }
 
 TEST(ExplanationTest, OfALogTheWarningsAreWorthReading) {
@@ -65,7 +42,7 @@ TEST(ExplanationTest, TheHeadlineSaysWhyTheRunFailed) {
   verdict::RunSummary summary;
   summary.verdicts = {Of("a", Kind::kPass)};
   EXPECT_EQ(headline(summary), "passed: 1 scenario as expected");
-  summary.departures = {"a: listed, but its verdict is pass"};
+  summary.departures = {{"a", "a: listed, but its verdict is pass"}};
   EXPECT_EQ(headline(summary), "FAILED: 1 result does not match the list of known defects");
   summary.verdicts.push_back(Of("b", Kind::kFail));
   EXPECT_EQ(headline(summary), "FAILED: 1 scenario failed a conformance check");
@@ -78,7 +55,8 @@ TEST(ExplanationTest, TheHeadlineSaysWhyTheRunFailed) {
 TEST(ExplanationTest, AFailureThatIsNotListedIsToldOnce) {
   verdict::RunSummary summary;
   summary.verdicts = {Of("a", Kind::kFail, "lost"), Of("b", Kind::kPass)};
-  summary.departures = {"a: fail, but not listed: lost", "b: listed, but its verdict is pass"};
+  summary.departures = {{"a", "a: fail, but not listed: lost"},
+                        {"b", "b: listed, but its verdict is pass"}};
   EXPECT_THAT(OtherDepartures(summary), ElementsAre("b: listed, but its verdict is pass"));
 }
 
@@ -112,6 +90,23 @@ TEST(ConsoleTest, ProgressIsOneLineOnATerminalAndRareInALog) {
             "\r\x1b[K51 of 100 scenarios, 1 failed, about 60 s left");
   EXPECT_EQ(Progress({}), "50 of 100 scenarios, 1 failed, about 61 s left\n");
   EXPECT_THAT(Progress({.each = true}), HasSubstr("fail                 a\n"));
+}
+
+TEST(ConsoleTest, TheHeadingNamesOnlyWhatIsUnusual) {
+  verdict::RunSummary summary;
+  summary.harness_version = "0.6.0";
+  summary.target = "jetstream";
+  summary.target_version = "nats-server: v2.14.5";
+  summary.configuration = {{"seed", "1"}, {"strict", "no"}};
+  const auto heading = [&] {
+    std::ostringstream out;
+    ConsoleReporter(out).RunStarting(summary);
+    return out.str();
+  };
+  EXPECT_EQ(heading(), "atrest 0.6.0 tests nats-server 2.14.5\n");
+  summary.is_ci = summary.strict = true;
+  summary.configuration = {{"seed", "7"}, {"strict", "yes"}, {"ci", "yes"}};
+  EXPECT_EQ(heading(), "atrest 0.6.0 tests nats-server 2.14.5, as a CI job, with the seed 7\n");
 }
 
 TEST(ConsoleTest, ACauseIsToldOnce) {

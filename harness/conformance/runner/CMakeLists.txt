@@ -1,18 +1,20 @@
 atrest_library(harness_conformance_runner
   SOURCES calibrate.cc disk.cc execute.cc kept_judge.cc kept_run.cc observation_json.cc perform.cc
           profile.cc record_evidence.cc recording_file.cc run.cc summary.cc verdict_json.cc
-          confirmation.cc failure_recorder.cc failure_text.cc saved_secrets.cc
+          failure_recorder.cc failure_text.cc saved_secrets.cc scenario_attempts.cc
           workspace.cc jetstream/account_paths.cc
-          own_format/adaptation.cc own_format/blind_damage.cc own_format/plaintext_copy.cc
+          own_format/adaptation.cc own_format/blind_damage.cc own_format/experiment.cc
+          own_format/plaintext_copy.cc
           jetstream/recognition.cc
           jetstream/disk.cc measured/measured.cc measured/measured_damage.cc
           measured/measured_judge.cc measured/measured_stores.cc measured/measured_transcripts.cc
   TESTS calibrate_test.cc cluster_scenarios_test.cc execute_test.cc kept_run_test.cc
         kill_ladder_test.cc misbehaving_test.cc other_platform_test.cc own_format_test.cc
         record_evidence_test.cc retry_test.cc runner_test.cc workspace_test.cc
-        jetstream/disk_test.cc measured/measured_test.cc saved_secrets_test.cc confirmation_test.cc
+        jetstream/disk_test.cc measured/measured_test.cc saved_secrets_test.cc
+        own_format/experiment_test.cc
   DEPS harness_base harness_conformance_judge harness_conformance_suite harness_drivers_process
-       harness_conformance_judge_disk harness_conformance_judge_disk
+       harness_conformance_judge_disk harness_conformance_policy
        harness_conformance_report harness_conformance_reproduction
        harness_drivers_server harness_drivers_tamper harness_scenario harness_scenario_verdict
        harness_stores harness_stores_jetstream harness_stores_raftlog

@@ -100,7 +100,8 @@ TEST_F(ClusterScenariosTest, EachPassesOnTheSimulator) {
   for (const scenario::Scenario& scenario : all) {
     for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
       const verdict::Verdict verdict = On("sim", scenario, seed);
-      EXPECT_EQ(verdict.kind, Kind::kPass) << scenario.id << " " << seed << ": " << verdict.message;
+      EXPECT_EQ(verdict.kind, Kind::kPass)
+          << scenario.id << " " << seed << ": " << verdict.primary.message;
     }
   }
 }
@@ -115,7 +116,7 @@ TEST_F(ClusterScenariosTest, NoExpectationHoldsWhenItIsTurned) {
         other.expectations[i] = wrong;
         const verdict::Verdict verdict = On("sim", other);
         EXPECT_EQ(verdict.kind, Kind::kFail) << scenario.id << " " << i;
-        EXPECT_THAT(verdict.message, HasSubstr("\"" + wrong.step + "\"")) << scenario.id;
+        EXPECT_THAT(verdict.primary.message, HasSubstr("\"" + wrong.step + "\"")) << scenario.id;
       }
     }
   }
@@ -126,7 +127,7 @@ TEST_F(ClusterScenariosTest, TheNodeThatFailsIsNamed) {
   for (scenario::Expectation& expected : scenario.expectations) {
     if (expected.step == "disk-b") expected.entries.front().opened_by = {"key-a"};
   }
-  EXPECT_EQ(On("sim", scenario).message,
+  EXPECT_EQ(On("sim", scenario).primary.message,
             "node b: step \"disk-b\": the Raft log and foo:1: opened by key-a is expected, but it "
             "is key-b");
 }
@@ -139,7 +140,7 @@ TEST_F(ClusterScenariosTest, AnEntryUnderAnotherKeyIsNotCalledMissing) {
   for (scenario::Expectation& expected : scenario.expectations) {
     if (expected.step == "disk-b") expected.messages.clear();
   }
-  EXPECT_EQ(On("sim", scenario).message,
+  EXPECT_EQ(On("sim", scenario).primary.message,
             "node b: step \"disk-b\": the Raft log and foo:1: no readable entry holds the message, "
             "and some entries are encrypted under another key than the scenario's, or damaged");
 }
@@ -153,7 +154,7 @@ TEST_F(ClusterScenariosTest, ARefusalThatNothingSpeaksOfFails) {
   scenario.expectations.front().started = true;
   const verdict::Verdict verdict = On("sim", scenario);
   EXPECT_EQ(verdict.kind, Kind::kFail);
-  EXPECT_THAT(verdict.message, HasSubstr("node c: a start is expected, but it refused"));
+  EXPECT_THAT(verdict.primary.message, HasSubstr("node c: a start is expected, but it refused"));
 }
 
 // Three nodes that are treated alike are one server to every oracle, also when another one leads.
@@ -170,7 +171,7 @@ TEST_F(ClusterScenariosTest, AsAWholeItIsJudgedByTheModel) {
       {"", scenario::Kill{}},          {"", scenario::Start{settings}},
       {"", scenario::Read{"foo"}},     {"", scenario::Stop{}}};
   const verdict::Verdict verdict = On("sim", scenario);
-  EXPECT_EQ(verdict.kind, Kind::kPass) << verdict.message;
+  EXPECT_EQ(verdict.kind, Kind::kPass) << verdict.primary.message;
   EXPECT_EQ(verdict.trace.size(), scenario.steps.size());
   EXPECT_THAT(verdict.trace[6], HasSubstr("1 \"a payload of the cluster\""));
 }
@@ -186,7 +187,7 @@ TEST_F(ClusterScenariosTest, TwoRunsAreTheSame) {
 TEST_F(ClusterScenariosTest, OthersSkipThemWithTheReason) {
   const verdict::Verdict verdict = On("inproc", One("cluster/nodes/keys/own"));
   EXPECT_EQ(verdict.kind, Kind::kSkipped);
-  EXPECT_EQ(verdict.message, "the target lacks the capability \"nodes\"");
+  EXPECT_EQ(verdict.primary.message, "the target lacks the capability \"nodes\"");
 }
 
 TEST_F(ClusterScenariosTest, WhatANodeIsInNoStateForIsNoVerdictOnIt) {
@@ -194,7 +195,7 @@ TEST_F(ClusterScenariosTest, WhatANodeIsInNoStateForIsNoVerdictOnIt) {
   scenario.steps.push_back({"", scenario::Start{}, "a"});
   const verdict::Verdict verdict = On("sim", scenario);
   EXPECT_EQ(verdict.kind, Kind::kHarnessError);
-  EXPECT_EQ(verdict.message, "node a runs already");
+  EXPECT_EQ(verdict.primary.message, "node a runs already");
 }
 
 }  // namespace

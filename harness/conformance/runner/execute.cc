@@ -8,7 +8,6 @@
 #include "harness/drivers/process/setup_error.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
-#include "harness/scenario/verdict/skip_reasons.h"
 #include "reference/base/assign.h"
 
 namespace atrest::runner {
@@ -71,8 +70,7 @@ class Execution {
     for (const std::string& need : scenario_.needs) {
       if (std::ranges::find(info.capabilities, need) != info.capabilities.end()) continue;
       const auto why = info.lacks.find(need);
-      return judge_.End(Kind::kSkipped, verdict::LacksCapability(need) +
-                                            (why == info.lacks.end() ? "" : ": " + why->second));
+      return judge_.EndForLackOf(need, why == info.lacks.end() ? "" : why->second);
     }
     if (adaptation_ != nullptr && !adaptation_->why_skipped().empty())
       return judge_.End(Kind::kSkipped, adaptation_->why_skipped());

@@ -59,7 +59,7 @@ class ExecuteTest : public testing::Test {
 std::vector<std::string> OraclesOf(const Executed& executed) {
   std::vector<std::string> names;
   for (const Found& found : executed.findings)
-    names.push_back(found.finding.oracle + " " + found.finding.requirement);
+    names.push_back(NameOf(found.finding.oracle) + (" " + found.finding.requirement));
   return names;
 }
 
@@ -70,7 +70,7 @@ TEST_F(ExecuteTest, TheFirstFindingEndsTheScenario) {
   ASSERT_EQ(done.findings.size(), 1u);
   EXPECT_EQ(done.findings[0].step, 4u);
   EXPECT_EQ(done.findings[0].finding.requirement, "D-14");
-  EXPECT_EQ(done.verdict.message, done.findings[0].finding.message);
+  EXPECT_EQ(done.verdict.primary.message, done.findings[0].finding.message);
 }
 
 TEST_F(ExecuteTest, AllOraclesGatherOneFindingOfEachRequirement) {
@@ -92,8 +92,9 @@ TEST_F(ExecuteTest, TheReferenceSpeaksAloneInCompatibility) {
                                                Encrypted("W"), scenario::Read{"foo"}};
   const Executed done = Do("canary:plain", steps, verdict::Suite::kCompatibility);
   EXPECT_EQ(done.verdict.kind, Kind::kFail);
-  EXPECT_EQ(done.verdict.oracle, "reference");
-  EXPECT_THAT(done.verdict.message, HasSubstr("the reference: nothing came; the target: 1 \"a"));
+  EXPECT_EQ(done.verdict.primary.oracle, verdict::Oracle::kReference);
+  EXPECT_THAT(done.verdict.primary.message,
+              HasSubstr("the reference: nothing came; the target: 1 \"a"));
 }
 
 TEST_F(ExecuteTest, WithoutAReferenceCompatibilityIsUndecided) {
@@ -131,7 +132,7 @@ TEST_F(ExecuteTest, WhatARefusedServerCannotDoIsPassedOver) {
   refused.settings.cipher = "none";
   const Executed done = Do("inproc", {refused, Message(), scenario::Read{"foo"}, scenario::Stop{},
                                       Encrypted(), Message(), scenario::Stop{}});
-  EXPECT_EQ(done.verdict.kind, Kind::kPass) << done.verdict.message;
+  EXPECT_EQ(done.verdict.kind, Kind::kPass) << done.verdict.primary.message;
   ASSERT_EQ(done.verdict.trace.size(), 7u);
   EXPECT_THAT(done.verdict.trace[1], HasSubstr("the server does not run"));
   EXPECT_THAT(done.verdict.trace[5], HasSubstr("1 acked"));
@@ -183,22 +184,22 @@ class BadTargetTest : public ExecuteTest {
 
 TEST_F(BadTargetTest, ARefusalDoesNotExcuseWhatIsOnDisk) {
   const auto verdict = DoOnLeaking({Encrypted(), Message(), scenario::Stop{}, Encrypted("W")});
-  EXPECT_EQ(verdict.kind, Kind::kFail) << verdict.message;
-  EXPECT_EQ(verdict.requirement, "D-01");
-  EXPECT_EQ(verdict.oracle, "disk");
+  EXPECT_EQ(verdict.kind, Kind::kFail) << verdict.primary.message;
+  EXPECT_EQ(verdict.primary.requirement, "D-01");
+  EXPECT_EQ(verdict.primary.oracle, verdict::Oracle::kDisk);
 }
 
 TEST_F(BadTargetTest, ARefusalOfAStartThatIsOwedShowsNothingInHardening) {
   const auto verdict = DoOnLeaking({Encrypted(), scenario::Stop{}, Encrypted(), scenario::Stop{}},
                                    verdict::Suite::kHardening);
-  EXPECT_EQ(verdict.kind, Kind::kUndecided) << verdict.message;
+  EXPECT_EQ(verdict.kind, Kind::kUndecided) << verdict.primary.message;
 }
 
 TEST_F(BadTargetTest, AKillThatNeverComesIsNoPass) {
   scenario::Interrupt interrupt;
   interrupt.count = 9999;
   const auto verdict = DoOnLeaking({Encrypted(), interrupt, scenario::Kill{}});
-  EXPECT_EQ(verdict.kind, Kind::kSkipped) << verdict.message;
+  EXPECT_EQ(verdict.kind, Kind::kSkipped) << verdict.primary.message;
 }
 
 TEST_F(ExecuteTest, OnlyRequirementsThatAreAskedForCount) {
@@ -238,7 +239,7 @@ TEST_F(ExecuteTest, AnObserverIsToldOfEachStepAndMayFail) {
   EXPECT_EQ(watcher.told_,
             (std::vector<std::string>{"before 0", "after 0", "before 1", "after 1"}));
   EXPECT_EQ(done.verdict.kind, Kind::kHarnessError);
-  EXPECT_EQ(done.verdict.message, "the watcher fails");
+  EXPECT_EQ(done.verdict.primary.message, "the watcher fails");
 }
 
 class LackingDriver : public driver::NothingDriver {
@@ -258,10 +259,10 @@ TEST_F(ExecuteTest, ASkipSaysWhatIsLackingAndWhyIfThatIsKnown) {
   scenario.needs = {"file", "interrupt"};
   const auto skipped = Execute(scenario, driver, suite_, files_);
   EXPECT_EQ(skipped.kind, Kind::kSkipped);
-  EXPECT_EQ(skipped.message,
+  EXPECT_EQ(skipped.primary.message,
             "the target lacks the capability \"interrupt\": ptrace is not permitted");
   scenario.needs = {"clock"};
-  EXPECT_EQ(Execute(scenario, driver, suite_, files_).message,
+  EXPECT_EQ(Execute(scenario, driver, suite_, files_).primary.message,
             "the target lacks the capability \"clock\"");
 }
 

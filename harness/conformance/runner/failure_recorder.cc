@@ -13,6 +13,8 @@
 namespace atrest::runner {
 namespace {
 
+using verdict::Oracle;
+
 constexpr char kCopyRoot[] = "/store";
 constexpr char kFirstStoreFolder[] = "start-store";
 
@@ -102,8 +104,8 @@ Status FailureRecorder::After(size_t index, const scenario::Step& step,
 // A script compares sequences, subjects, payloads and error codes, but no files and no wording.
 bool FailureRecorder::ShowsInAnswer(const verdict::Finding& finding, size_t step) const {
   const scenario::Step& failed = scenario_.steps[step];
-  if (finding.oracle.empty()) return true;  // The server has crashed, or has not answered.
-  if (finding.oracle == "disk" || finding.oracle == "reference" ||
+  if (finding.oracle == Oracle::kNone) return true;  // The server has crashed or hangs.
+  if (finding.oracle == Oracle::kDisk || finding.oracle == Oracle::kReference ||
       scenario::Is<scenario::Inspect>(failed.action))
     return false;
   return std::ranges::none_of(scenario_.expectations, [&](const scenario::Expectation& wanted) {
@@ -129,7 +131,9 @@ std::optional<reproduction::Leak> FailureRecorder::LeakOf(const verdict::Finding
   const auto paths = env::ListFiles(driver.files(), driver.directory());
   if (!is_from_empty || !paths.ok()) return std::nullopt;
   for (const std::string& path : paths.value()) {
-    if (finding.message.find(path) == std::string::npos) continue;
+    const bool is_meant = finding.file.empty() ? verdict::IsReadablePayload(finding)
+                                               : finding.file.find(path) != std::string::npos;
+    if (!is_meant) continue;
     const auto bytes =
         env::ReadWhole(driver.files(), driver.directory() + "/" + path, kSearchedFileMax);
     if (!bytes.ok()) continue;
@@ -142,18 +146,19 @@ std::optional<reproduction::Leak> FailureRecorder::LeakOf(const verdict::Finding
 
 Status FailureRecorder::Save(const verdict::Verdict& verdict, size_t step, driver::Driver& driver,
                              env::FileSystem& files, const std::string& folder) {
-  const std::vector<verdict::Finding> findings = BlamedFindings(verdict);
-  if (findings.empty() || transcript_.empty()) return {};
-  const verdict::Finding& finding = findings.front();
+  const std::vector<policy::Failure> blamed = BlamedFailures(verdict);
+  if (blamed.empty() || transcript_.empty()) return {};
+  const verdict::Finding& finding = blamed.front().finding();
   reproduction::Failure failure{
       .keys = scenario_.keys, .cluster = scenario_.cluster, .transcript = transcript_};
-  const bool shows = finding.message == verdict.message && ShowsInAnswer(finding, step);
+  const bool shows = blamed.front().is_primary() && ShowsInAnswer(finding, step);
   if (shows) {
     while (failure.transcript.size() > 1 && indices_[failure.transcript.size() - 1] > step)
       failure.transcript.pop_back();
     failure.transcript.back().shows_failure = true;
-    failure.is_silent = (finding.oracle == "ideal" || finding.oracle == "tampering") &&
-                        !scenario_.cluster && IsSilentSinceStart(failure.transcript);
+    failure.is_silent =
+        (finding.oracle == Oracle::kIdeal || finding.oracle == Oracle::kTampering) &&
+        !scenario_.cluster && IsSilentSinceStart(failure.transcript);
   }
   ATREST_TRY(files.RemoveAll(folder + "/" + kFirstStoreFolder));
   const SavedSecrets secrets(launcher_.secrets, scenario_);
@@ -165,9 +170,9 @@ Status FailureRecorder::Save(const verdict::Verdict& verdict, size_t step, drive
     ATREST_TRY(secrets.HideInStore(files, folder + "/" + kFirstStoreFolder));
   }
   // Several oracles may report the same leak, and not all of them name the file.
-  for (const verdict::Finding& each : findings) {
-    if (!shows && !failure.leak && each.requirement == finding.requirement)
-      failure.leak = LeakOf(each, failure.first_store.empty(), driver);
+  for (const policy::Failure& each : blamed) {
+    if (!shows && !failure.leak && each.finding().requirement == finding.requirement)
+      failure.leak = LeakOf(each.finding(), failure.first_store.empty(), driver);
   }
   if (const std::string store = folder + "/store"; driver.directory() != store) {
     ATREST_TRY(files.RemoveAll(store));

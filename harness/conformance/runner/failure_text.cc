@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "harness/base/text.h"
-#include "harness/conformance/report/contrast.h"
 #include "harness/conformance/report/explanation.h"
 #include "harness/scenario/kinds.h"
 
@@ -56,30 +55,27 @@ std::string CircumstancesOf(const reproduction::Transcript& transcript) {
 
 // A list gives the reason for a known defect, followed by a link. For a new failure, only its
 // circumstances are known.
-std::string CauseSentence(const verdict::Finding& finding, const report::Contrast& contrast,
+std::string CauseSentence(const verdict::Finding& finding,
                           const reproduction::Transcript& transcript) {
   const std::string& known = finding.known;
   if (!known.empty())
     return known.substr(0, std::min(known.rfind(": docs/"), known.rfind(": http"))) + ".";
   const std::string circumstances = CircumstancesOf(transcript);
-  if (contrast.expected.empty()) return circumstances + ", the test fails: " + contrast.seen + ".";
-  return circumstances + ", the result is \"" + contrast.seen + "\" instead of \"" +
-         contrast.expected + "\".";
+  if (finding.expected.empty()) return circumstances + ", the test fails: " + SeenOf(finding) + ".";
+  return circumstances + ", the result is \"" + SeenOf(finding) + "\" instead of \"" +
+         finding.expected + "\".";
 }
 
 }  // namespace
 
-std::vector<verdict::Finding> BlamedFindings(const verdict::Verdict& verdict) {
-  std::vector<verdict::Finding> findings = verdict.findings;
-  if (verdict.kind == verdict::Kind::kFail || verdict.kind == verdict::Kind::kCrashed ||
-      verdict.kind == verdict::Kind::kTimeout) {
-    findings.insert(findings.begin(),
-                    {verdict.suite, verdict.oracle, verdict.requirement, verdict.message,
-                     verdict.known, false, verdict.crash, verdict.is_loss, verdict.defect});
-  }
-  std::stable_partition(findings.begin(), findings.end(),
-                        [](const verdict::Finding& finding) { return finding.known.empty(); });
-  return findings;
+std::vector<policy::Failure> BlamedFailures(const verdict::Verdict& verdict) {
+  std::vector<policy::Failure> failures = policy::FailuresOf(verdict);
+  std::erase_if(failures, [](const policy::Failure& failure) {
+    return !failure.is_violation() && failure.kind() != verdict::Kind::kTimeout;
+  });
+  std::stable_partition(failures.begin(), failures.end(),
+                        [](const policy::Failure& failure) { return failure.is_new(); });
+  return failures;
 }
 
 std::string ReleaseOf(const driver::TargetInfo& target) {
@@ -89,14 +85,14 @@ std::string ReleaseOf(const driver::TargetInfo& target) {
 
 void DescribeFailure(const verdict::Verdict& verdict, const scenario::Requirements& requirements,
                      reproduction::Failure& failure) {
-  const std::vector<verdict::Finding> findings = BlamedFindings(verdict);
-  const verdict::Finding& finding = findings.front();
-  const report::Contrast contrast = report::ContrastOf(finding.message);
-  failure.title = finding.message == verdict.message
+  const std::vector<policy::Failure> blamed = BlamedFailures(verdict);
+  const verdict::Finding& finding = blamed.front().finding();
+  failure.title = blamed.front().is_primary()
                       ? "Failed test: " + verdict.title
                       : "Failed check " + finding.requirement + " in " + verdict.scenario;
-  failure.found_by = "scenario " + verdict.scenario + ", " + NameOf(finding.suite) + " suite";
-  failure.cause = CauseSentence(finding, contrast, failure.transcript);
+  failure.found_by =
+      "scenario " + verdict.scenario + ", " + NameOf(blamed.front().suite()) + " suite";
+  failure.cause = CauseSentence(finding, failure.transcript);
   failure.command =
       "atrest replay " + (finding.defect.empty() ? "scenario.json --strict" : finding.defect);
 
@@ -104,18 +100,18 @@ void DescribeFailure(const verdict::Verdict& verdict, const scenario::Requiremen
   failure.expected = {{required == nullptr
                            ? "The server neither crashes nor hangs."
                            : "Requirement " + required->id + ": " + required->text}};
-  if (!contrast.expected.empty()) failure.expected.back().lines = {contrast.expected};
+  if (!finding.expected.empty()) failure.expected.back().lines = {finding.expected};
 
   const std::string where = failure.transcript.back().shows_failure
                                 ? "In step " + std::to_string(failure.transcript.size()) + ":"
-                            : contrast.where.empty() ? "During the steps below:"
-                                                     : "In the check " + contrast.where + ":";
-  failure.seen = {{where, {contrast.seen}}};
+                            : finding.place.empty() ? "During the steps below:"
+                                                    : "In " + finding.place + ":";
+  failure.seen = {{where, {SeenOf(finding)}}};
   const std::vector<std::string> log = report::LogWorthReading(verdict);
   if (!log.empty()) failure.seen.push_back({"The server logged:", log});
-  if (findings.size() > 1) failure.seen.push_back({"The same run also showed:"});
-  for (size_t i = 1; i < findings.size(); ++i)
-    failure.seen.back().lines.push_back(findings[i].message);
+  if (blamed.size() > 1) failure.seen.push_back({"The same run also showed:"});
+  for (size_t i = 1; i < blamed.size(); ++i)
+    failure.seen.back().lines.push_back(report::LineOf(blamed[i].finding()));
 }
 
 }  // namespace atrest::runner

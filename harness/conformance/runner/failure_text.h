@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/policy/failure.h"
 #include "harness/conformance/reproduction/failure_folder.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/requirements.h"
@@ -13,12 +14,12 @@
 namespace atrest::runner {
 
 // All that the verdict holds against the target, with new failures before known defects.
-std::vector<verdict::Finding> BlamedFindings(const verdict::Verdict& verdict);
+std::vector<policy::Failure> BlamedFailures(const verdict::Verdict& verdict);
 
 // "nats-server: v2.15.1 (amd64)".
 std::string ReleaseOf(const driver::TargetInfo& target);
 
-// Fills in the texts about the first of BlamedFindings.
+// Fills in the texts about the first of BlamedFailures.
 // REQUIRES: there is one, and `failure` has its transcript.
 void DescribeFailure(const verdict::Verdict& verdict, const scenario::Requirements& requirements,
                      reproduction::Failure& failure);

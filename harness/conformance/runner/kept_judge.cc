@@ -236,10 +236,21 @@ bool KeptScenario::LacksNodes() const {
                               [](const Json& step) { return step.contains("node"); });
 }
 
+// Release 0.5 had one experiment, and kept its findings only in the verdict.
+Result<ExperimentResult> KeptScenario::SavedExperiments() const {
+  if (kept_.contains("experiments")) return ExperimentsFrom(kept_.at("experiments"));
+  ExperimentResult result;
+  for (verdict::Finding finding : verdict_.findings) {
+    finding.known.clear();
+    if (finding.requirement == kPlaintextCopy) result.findings.push_back(std::move(finding));
+  }
+  return result;
+}
+
 Result<verdict::Verdict> KeptScenario::Judge(const KeptHead& head, const Suite& suite,
                                              env::FileSystem& fixtures,
                                              ExecuteOptions options) const {
-  const bool is_of_another_judge = verdict_.oracle == kAnotherOracle;
+  const bool is_of_another_judge = verdict_.primary.oracle == verdict::Oracle::kMeasured;
   if (verdict_.kind == verdict::Kind::kHarnessError || is_of_another_judge) return verdict_;
   try {
     KeptDriver driver(*files_, folder_, kept_, head);
@@ -247,17 +258,15 @@ Result<verdict::Verdict> KeptScenario::Judge(const KeptHead& head, const Suite& 
     Prompter prompter(scenario_, driver);
     options.observer = &prompter;
     auto verdict = ExecuteWith(scenario_, driver, suite, fixtures, options).verdict;
-    // This check starts the target, so it cannot be repeated.
-    for (verdict::Finding finding : verdict_.findings) {
-      finding.known.clear();
-      if (finding.requirement == kPlaintextCopy) verdict.findings.push_back(std::move(finding));
-    }
+    ATREST_ASSIGN(const ExperimentResult experiments, SavedExperiments());
+    ApplyExperiments(experiments, verdict);
+    verdict.has_recording_gaps = verdict.has_recording_gaps || verdict_.has_recording_gaps;
     if (verdict.kind != verdict::Kind::kHarnessError) return verdict;
     // Only what was kept can fail the harness here.
-    if (!LacksNodes()) return Status(Code::kInvalid, verdict.message);
+    if (!LacksNodes()) return Status(Code::kInvalid, verdict.primary.message);
     verdict = verdict_;
     verdict.kind = verdict::Kind::kUndecided;
-    verdict.message = "what was kept of a cluster is not judged again";
+    verdict.primary.message = "what was kept of a cluster is not judged again";
     return verdict;
   } catch (const Json::exception& error) {
     return Status(Code::kInvalid, folder_ + "/kept.json: " + error.what());

@@ -34,6 +34,7 @@ class KeptScenario {
   KeptScenario(env::FileSystem& files, std::string folder)
       : files_(&files), folder_(std::move(folder)) {}
   bool LacksNodes() const;
+  Result<ExperimentResult> SavedExperiments() const;
 
   env::FileSystem* files_;
   std::string folder_;

@@ -160,10 +160,11 @@ Status KeepObserver::After(size_t index, const scenario::Step&,
 }
 
 Status KeepObserver::End(const std::string& scenario, const verdict::Verdict& verdict,
-                         driver::Driver& driver) {
+                         driver::Driver& driver, const ExperimentResult& experiments) {
   Json kept = {{"steps", steps_},
                {"barrier_channel", driver.barrier_channel()},
-               {"verdict", ToJson(verdict)}};
+               {"verdict", ToJson(verdict)},
+               {"experiments", ToJson(experiments)}};
   if (auto trouble = driver.Trouble(); trouble && steps_.empty()) {
     NameTheStore(driver, *trouble);
     kept["trouble"] = ToJson(*trouble);

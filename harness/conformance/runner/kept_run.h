@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "harness/conformance/runner/execute.h"
+#include "harness/conformance/runner/own_format/experiment.h"
 #include "harness/conformance/runner/saved_secrets.h"
 #include "harness/drivers/server/driver.h"
 #include "harness/scenario/scenario.h"
@@ -53,7 +54,8 @@ class KeepObserver : public StepObserver {
                const std::vector<verdict::Observation>& seen, driver::Driver& driver) override;
   // After the last step. SCENARIO: its file's text. DRIVER is asked for what kept it from being
   // ready.
-  Status End(const std::string& scenario, const verdict::Verdict& verdict, driver::Driver& driver);
+  Status End(const std::string& scenario, const verdict::Verdict& verdict, driver::Driver& driver,
+             const ExperimentResult& experiments = {});
 
  private:
   struct Tree {

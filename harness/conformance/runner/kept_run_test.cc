@@ -46,9 +46,10 @@ class KeptRunTest : public testing::Test {
       const auto judged = Judge(scenario.id);
       ASSERT_TRUE(judged.ok()) << scenario.id << ": " << judged.status().message();
       EXPECT_EQ(verdict::NameOf(judged.value().kind), std::string(verdict::NameOf(given.kind)))
-          << scenario.id << ": " << given.message << " / " << judged.value().message;
-      EXPECT_EQ(judged.value().message, given.message) << scenario.id;
-      EXPECT_EQ(judged.value().oracle, given.oracle) << scenario.id;
+          << scenario.id << ": " << given.primary.message << " / "
+          << judged.value().primary.message;
+      EXPECT_EQ(judged.value().primary.message, given.primary.message) << scenario.id;
+      EXPECT_EQ(judged.value().primary.oracle, given.primary.oracle) << scenario.id;
       EXPECT_EQ(judged.value().trace, given.trace) << scenario.id;
     }
   }
@@ -88,10 +89,10 @@ TEST_F(KeptRunTest, SecretsInTheOutputAreSeenAgain) {
   const auto scenario = Named("crypto/secrets/wrong_key");
   Chatty chatty(std::make_unique<env::MemFileSystem>(), "/store", {});
   const auto given = KeepOn(chatty, scenario, "inproc");
-  EXPECT_EQ(given.oracle, "disk");
+  EXPECT_EQ(given.primary.oracle, verdict::Oracle::kDisk);
   EXPECT_EQ(given.kind, verdict::Kind::kFail);
   const auto judged = Judge(scenario.id).value();
-  EXPECT_EQ(judged.message, given.message);
+  EXPECT_EQ(judged.primary.message, given.primary.message);
   EXPECT_EQ(judged.kind, given.kind);
 }
 

@@ -89,7 +89,9 @@ class KillLadder : public testing::TestWithParam<Interrupt::At> {
     const auto driver = driver::MakeDriver("inproc", {}).value();
     const Executed done = ExecuteWith(scenario, *driver, suite_, files_, options);
     for (const Found& found : done.findings) {
-      if (found.finding.oracle != "model" && found.finding.oracle != "disk") continue;
+      if (found.finding.oracle != verdict::Oracle::kModel &&
+          found.finding.oracle != verdict::Oracle::kDisk)
+        continue;
       if (found.finding.message.ends_with(kEmptyFile)) {
         ++refusals_;
         continue;

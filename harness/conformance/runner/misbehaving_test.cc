@@ -69,7 +69,7 @@ class MisbehavingTest : public testing::Test {
               int64_t patience_ms = kPatienceMs) {
     const auto verdict = VerdictOn(how, kind == Kind::kTimeout ? kAnswerMs : patience_ms);
     EXPECT_EQ(verdict::NameOf(verdict.kind), std::string(verdict::NameOf(kind)));
-    EXPECT_EQ(verdict.message.substr(0, message.size()), message);
+    EXPECT_EQ(verdict.primary.message.substr(0, message.size()), message);
     ExpectNothingLeft();
   }
   // A kill takes effect a moment after the call.
@@ -129,7 +129,7 @@ TEST_F(MisbehavingTest, HangAtOnce) {
 TEST_F(MisbehavingTest, HalfALine) {
   Expect("half-a-line", Kind::kTimeout, "the adapter did not answer \"publish\" within ");
   EXPECT_NE(VerdictOn("half-a-line", kAnswerMs)
-                .message.find("of a line without its end came: {\"id\": 3"),
+                .primary.message.find("of a line without its end came: {\"id\": 3"),
             std::string::npos);
 }
 TEST_F(MisbehavingTest, ClosesItsInputAndHangs) {
@@ -184,8 +184,9 @@ TEST_F(MisbehavingTest, AnswersTwice) {
   const auto verdict = VerdictOn("answers-twice", kPatienceMs);
   EXPECT_EQ(verdict.kind, Kind::kHarnessError);
   // Seen before the next request or in its place, as the two lines happen to come.
-  EXPECT_NE(verdict.message.find("but it wrote: {\"id\": 3, \"acked\": 2}"), std::string::npos)
-      << verdict.message;
+  EXPECT_NE(verdict.primary.message.find("but it wrote: {\"id\": 3, \"acked\": 2}"),
+            std::string::npos)
+      << verdict.primary.message;
   ExpectNothingLeft();
 }
 TEST_F(MisbehavingTest, ClosesItsOutputOnly) {
@@ -224,13 +225,14 @@ TEST_F(MisbehavingTest, ACommandThatCannotBeRun) {
   ASSERT_TRUE(driver.ok());
   const auto verdict = Execute(PublishAndRead(), *driver.value(), suite_, files_);
   EXPECT_EQ(verdict.kind, Kind::kHarnessError);
-  EXPECT_NE(verdict.message.find("the command cannot be run: "), std::string::npos);
+  EXPECT_NE(verdict.primary.message.find("the command cannot be run: "), std::string::npos);
 }
 
 TEST_F(MisbehavingTest, TheLastWordsAreShownWithTheVerdict) {
   const auto driver = driver::MakeDriver("stdio:sh -c 'echo went wrong >&2; exit 5'", Options());
   const auto verdict = Execute(PublishAndRead(), *driver.value(), suite_, files_);
-  EXPECT_EQ(verdict.message, "the target ended by itself: exit 5 instead of answering \"hello\"");
+  EXPECT_EQ(verdict.primary.message,
+            "the target ended by itself: exit 5 instead of answering \"hello\"");
   EXPECT_EQ(verdict.log, std::vector<std::string>{"[stderr] went wrong"});
 }
 

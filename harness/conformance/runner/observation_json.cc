@@ -69,7 +69,11 @@ struct Shower {
             {"answered", r.answered},
             {"closed", r.closed}};
   }
-  Json operator()(const verdict::Undecided& u) const { return Because("undecided", u.why); }
+  Json operator()(const verdict::Undecided& u) const {
+    Json json = Because("undecided", u.why);
+    if (u.is_of_setup) json["is_of_setup"] = true;
+    return json;
+  }
   Json operator()(const verdict::TimedOut& t) const { return Because("timed-out", t.why); }
   Json operator()(const verdict::Violated& v) const { return Because("violated", v.why); }
   Json operator()(const verdict::Unimplemented& u) const { return Because("unimplemented", u.why); }
@@ -128,7 +132,7 @@ verdict::Outcome OutcomeFrom(const Json& json) {
     return verdict::Reply{BytesFrom(json.at("bytes")), json.at("answered"), json.at("closed")};
   const std::string why = BytesFrom(json.at("why"));
   if (kind == "crashed") return verdict::Crashed{why};
-  if (kind == "undecided") return verdict::Undecided{why};
+  if (kind == "undecided") return verdict::Undecided{why, json.value("is_of_setup", false)};
   if (kind == "timed-out") return verdict::TimedOut{why};
   if (kind == "violated") return verdict::Violated{why};
   return verdict::Unimplemented{why};

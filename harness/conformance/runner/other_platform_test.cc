@@ -4,8 +4,8 @@
 
 #include <utility>
 
+#include "harness/conformance/policy/disputes.h"
 #include "harness/conformance/runner/execute.h"
-#include "harness/conformance/suite/disputes.h"
 #include "harness/conformance/targets/inproc/driver.h"
 #include "reference/env/mem_file_system.h"
 #include "reference/env/posix_env.h"
@@ -36,7 +36,7 @@ std::string VerdictOn(const std::string& platform, Fault fault, const std::strin
   const auto suite = Suite::Open(files, ".").value();
   Elsewhere target(platform, fault);
   auto verdict = Execute(suite.Load({id}).value().front(), target, suite, files);
-  suite.LoadDisputes().value().Settle(verdict);
+  policy::Disputes::Load(files, ".").value().Settle(verdict);
   return verdict::NameOf(verdict.kind);
 }
 

@@ -1,9 +1,9 @@
 #include "harness/conformance/runner/record_evidence.h"
 
 #include <algorithm>
-#include <cctype>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string_view>
 
 #include "harness/stores/field_walk.h"
@@ -43,31 +43,35 @@ std::optional<Span> DataOf(ByteView record) {
   return std::nullopt;
 }
 
-// Whether TEXT names NAME and not something longer that begins or ends so.
-bool Names(const std::string& text, const std::string& name) {
-  const auto is_part = [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '.' || c == '-';
-  };
-  for (size_t at = text.find(name); at != std::string::npos; at = text.find(name, at + 1)) {
-    const size_t end = at + name.size();
-    const bool begins = at == 0 || !is_part(text[at - 1]);
-    const bool ends =
-        end == text.size() || std::isdigit(static_cast<unsigned char>(text[end])) == 0;
-    if (begins && ends) return true;
-  }
-  return false;
+std::string FileOf(const inspect::Channel& channel, const inspect::StoredMessage& stored) {
+  return channel.name + "/msgs." + std::to_string(stored.place.slice) + ".dat";
 }
 
-// Whether TEXT says "FILE at N" with N within the record.
-bool NamesPlace(const std::string& text, const std::string& file, uint64_t offset, uint64_t size) {
-  const std::string before = file + " at ";
-  for (size_t at = text.find(before); at != std::string::npos; at = text.find(before, at + 1)) {
-    uint64_t number = 0;
-    for (size_t i = at + before.size(); i < text.size() && text[i] >= '0' && text[i] <= '9'; ++i)
-      number = number * 10 + static_cast<uint64_t>(text[i] - '0');
-    if (number >= offset && number - offset < size) return true;
+std::string NameOf(const inspect::Channel& channel, const inspect::StoredMessage& stored) {
+  return channel.name + ":" + std::to_string(stored.place.sequence);
+}
+
+bool IsAbout(const verdict::Finding& finding, const inspect::Channel& channel,
+             const inspect::StoredMessage& stored) {
+  if (finding.record == NameOf(channel, stored)) return true;
+  return finding.offset && finding.file == FileOf(channel, stored) &&
+         *finding.offset >= stored.place.offset &&
+         *finding.offset - stored.place.offset < kHeaderSize + stored.record_size;
+}
+
+// The nonces of CHANNEL that are used twice, as far as FINDING is about them.
+std::set<std::string> ReusedNonces(const verdict::Finding& finding,
+                                   const inspect::Channel& channel) {
+  std::map<std::string, size_t> uses;
+  std::set<std::string> nonces;
+  for (const inspect::StoredMessage& stored : channel.messages) {
+    if (!stored.cipher) continue;
+    ++uses[ToHex(stored.nonce)];
+    if (finding.symptom == verdict::kNonceReuseSymptom || IsAbout(finding, channel, stored))
+      nonces.insert(ToHex(stored.nonce));
   }
-  return false;
+  std::erase_if(nonces, [&](const std::string& nonce) { return uses[nonce] == 1; });
+  return nonces;
 }
 
 }  // namespace
@@ -106,23 +110,21 @@ std::vector<verdict::RecordPart> PartsOf(ByteView record, bool is_sealed,
   return parts;
 }
 
-std::vector<verdict::ShownRecord> RecordsNamedIn(const std::string& message, env::FileSystem& files,
-                                                 const std::string& directory,
-                                                 const std::map<std::string, std::string>& keys) {
+std::vector<verdict::ShownRecord> RecordsOf(const verdict::Finding& finding, env::FileSystem& files,
+                                            const std::string& directory,
+                                            const std::map<std::string, std::string>& keys) {
   std::vector<verdict::ShownRecord> records;
   if (!files.Exists(directory + "/server.dat")) return records;
   const auto inspection = inspect::Inspect(files, directory, {});
   if (!inspection.ok()) return records;
   for (const inspect::Channel& channel : inspection.value().channels) {
+    const std::set<std::string> reused = ReusedNonces(finding, channel);
     for (const inspect::StoredMessage& stored : channel.messages) {
-      const std::string file =
-          channel.name + "/msgs." + std::to_string(stored.place.slice) + ".dat";
-      const std::string name = channel.name + ":" + std::to_string(stored.place.sequence);
+      const bool shares_nonce = stored.cipher && reused.contains(ToHex(stored.nonce));
+      if (!shares_nonce && !IsAbout(finding, channel, stored)) continue;
+      const std::string file = FileOf(channel, stored);
+      const std::string name = NameOf(channel, stored);
       const uint64_t size = kHeaderSize + stored.record_size;
-      const bool is_named =
-          Names(message, name) || NamesPlace(message, file, stored.place.offset, size) ||
-          (stored.cipher && message.find(ToHex(stored.nonce)) != std::string::npos);
-      if (!is_named) continue;
       const auto bytes = env::ReadWhole(files, directory + "/" + file, kFileMax);
       if (!bytes.ok() || stored.place.offset + size > bytes.value().size()) continue;
       const ByteView record = ByteView(bytes.value()).subspan(stored.place.offset, size);

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "reference/env/folders.h"
+#include "reference/env/mem_file_system.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::runner {
@@ -51,24 +53,35 @@ TEST(EvidenceTest, LongPartsAreCutAndBrokenRecordsAreShown) {
 TEST(EvidenceTest, RecordsAreFoundByEachOfTheirNames) {
   env::PosixFileSystem files;
   const std::string store = "fixtures/stores/aes/store";
-  const auto names = [&](const std::string& message) {
+  const auto names = [&](const verdict::Finding& finding) {
     std::vector<std::string> found;
-    for (const auto& record : RecordsNamedIn(message, files, store, {}))
-      found.push_back(record.name);
+    for (const auto& record : RecordsOf(finding, files, store, {})) found.push_back(record.name);
     return found;
   };
-  const auto all = RecordsNamedIn("foo:1", files, store, {});
+  const auto all = RecordsOf({.record = "foo:1"}, files, store, {});
   ASSERT_EQ(all.size(), 1);
   EXPECT_EQ(all[0].file, "foo/msgs.1.dat");
   EXPECT_EQ(all[0].offset, 4);
   EXPECT_EQ(all[0].parts[3].kind, "code");
-  EXPECT_THAT(names("foo:1 was published, but foo:2 not"), ElementsAre("foo:1", "foo:2"));
-  EXPECT_THAT(names("records (D-01) foo/msgs.1.dat at 20: expected a, seen b"),
-              ElementsAre("foo:1"));
-  EXPECT_THAT(names("channel foo, nonce " + ToHex(AsBytes(all[0].parts[4].bytes))),
-              ElementsAre("foo:1"));
-  EXPECT_THAT(names("foo:100, xfoo:1, foo/msgs.1.dat at 99999999"), ElementsAre());
-  EXPECT_TRUE(RecordsNamedIn("foo:1", files, "fixtures", {}).empty());
+  EXPECT_THAT(names({.record = "foo:2"}), ElementsAre("foo:2"));
+  EXPECT_THAT(names({.file = "foo/msgs.1.dat", .offset = 20}), ElementsAre("foo:1"));
+  EXPECT_THAT(names({.symptom = verdict::kNonceReuseSymptom}), ElementsAre());
+  EXPECT_THAT(names({.file = "foo/msgs.1.dat", .offset = 99999999, .record = "foo:100"}),
+              ElementsAre());
+  EXPECT_TRUE(RecordsOf({.record = "foo:1"}, files, "fixtures", {}).empty());
+}
+
+TEST(EvidenceTest, RecordsThatShareANonceAreShownTogether) {
+  env::PosixFileSystem disk;
+  env::MemFileSystem files;
+  ASSERT_TRUE(env::CopyFolder(disk, "fixtures/stores/aes/store", files, "/s").ok());
+  const auto second = RecordsOf({.record = "foo:2"}, files, "/s", {});
+  Bytes data = env::ReadWhole(files, "/s/foo/msgs.1.dat", 1 << 20).value();
+  const Bytes first(data.begin() + 4, data.begin() + static_cast<int>(second.at(0).offset));
+  Append(data, first);
+  ASSERT_TRUE(env::WriteWhole(files, "/s/foo/msgs.1.dat", data).ok());
+  EXPECT_EQ(RecordsOf({.file = "foo/msgs.1.dat", .offset = 20}, files, "/s", {}).size(), 2);
+  EXPECT_EQ(RecordsOf({.symptom = verdict::kNonceReuseSymptom}, files, "/s", {}).size(), 2);
 }
 
 }  // namespace

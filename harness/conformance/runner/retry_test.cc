@@ -68,7 +68,7 @@ class RetryTest : public testing::Test {
 
 TEST_F(RetryTest, AFailureAfterADisturbanceIsTriedAgainAndMentioned) {
   const verdict::Verdict verdict = RunWith({{"no leader", "an election"}});
-  EXPECT_EQ(verdict.kind, verdict::Kind::kPass) << verdict.message;
+  EXPECT_EQ(verdict.kind, verdict::Kind::kPass) << verdict.primary.message;
   EXPECT_THAT(verdict.trace.front(),
               testing::StartsWith("an earlier attempt was disturbed (an election): "));
 }
@@ -92,7 +92,7 @@ TEST_F(RetryTest, AFailureWithoutADisturbanceCountsAtOnce) {
 }
 
 TEST_F(RetryTest, AKnownFailureIsNotTriedAgain) {
-  options_.settle = [](verdict::Verdict& verdict) { verdict.known = "it is on the list"; };
+  options_.settle = [](verdict::Verdict& verdict) { verdict.primary.known = "it is on the list"; };
   EXPECT_EQ(RunWith({{"no leader", "an election"}}).kind, verdict::Kind::kFail);
   EXPECT_EQ(attempts_, 1U);
 }
@@ -144,8 +144,8 @@ TEST_F(RetryTest, AClusterThatCannotFormIsWaitedForOnceAndAnnouncedAtOnce) {
   EXPECT_THAT(announced_after, testing::ElementsAre(1));
   const std::vector<verdict::Verdict>& verdicts = summary.value().verdicts;
   EXPECT_EQ(verdicts[1].kind, verdict::Kind::kTimeout);
-  EXPECT_EQ(verdicts[1].message, driver::kNoCluster);
-  EXPECT_EQ(verdicts[2].kind, verdict::Kind::kPass) << verdicts[2].message;
+  EXPECT_EQ(verdicts[1].primary.message, driver::kNoCluster);
+  EXPECT_EQ(verdicts[2].kind, verdict::Kind::kPass) << verdicts[2].primary.message;
 }
 
 }  // namespace

@@ -32,7 +32,6 @@ class AnotherJudge : public StepObserver {
   // The first thing that is not as it should be; "" for none. Behind the last step.
   virtual std::string Difference() const = 0;
 };
-inline constexpr char kAnotherOracle[] = "measured";  // that verdicts name then
 
 struct RunOptions {
   std::string target;  // its name, for reports
@@ -65,11 +64,13 @@ struct RunOptions {
   std::function<verdict::Verdict(const scenario::Scenario&, bool is_first)> examine;
   // If it is set, `examine` is only for the scenarios that it accepts.
   std::function<bool(const scenario::Scenario&)> is_examined;
-  // New failures are tried again alone (confirmation.h), and the summary is marked `is_ci`.
+  // New failures are tried again alone (policy/attempts.h), and the summary is marked `is_ci`.
   bool is_ci = false;
+  // Whether a pass of the scenario is repeated, because the defect that is sought is a race.
+  std::function<bool(const scenario::Scenario&)> seeks_race;
   // The command that repeats the run, without the target's options; "" for `atrest run ID`.
   std::string command;
-  // Has the last word on each verdict: disputes, known failures. May be empty.
+  // Classifies the verdict of each attempt, in the process that has made it. May be empty.
   std::function<void(verdict::Verdict&)> settle;
   std::map<std::string, std::string> configuration;  // more lines for the summary's
 };

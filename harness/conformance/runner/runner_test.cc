@@ -68,7 +68,7 @@ std::string Steps(std::initializer_list<const char*> steps) {
 TEST_F(RunnerTest, TheReferencePassesItsRoundTripAndIsMarkedSelf) {
   const auto verdict =
       Judge("inproc", "conformance", Steps({kStart, kPublish, kRead, kStop, kInspect}));
-  EXPECT_EQ(verdict.kind, Kind::kPass) << verdict.message;
+  EXPECT_EQ(verdict.kind, Kind::kPass) << verdict.primary.message;
   EXPECT_TRUE(verdict.self);
   ASSERT_EQ(verdict.trace.size(), 5u);
   EXPECT_EQ(verdict.trace[2], "read foo from first: 1 \"a secret payload\"");
@@ -77,8 +77,8 @@ TEST_F(RunnerTest, TheReferencePassesItsRoundTripAndIsMarkedSelf) {
 TEST_F(RunnerTest, TheCanaryThatKeepsNothingFailsForThatReason) {
   const auto verdict = Judge("canary:nothing", "conformance", Steps({kStart, kPublish, kRead}));
   EXPECT_EQ(verdict.kind, Kind::kFail);
-  EXPECT_EQ(verdict.oracle, "model");
-  EXPECT_EQ(verdict.message, "foo:1 must be delivered, but was not");
+  EXPECT_EQ(verdict.primary.oracle, verdict::Oracle::kModel);
+  EXPECT_EQ(verdict.primary.message, "foo:1 must be delivered, but was not");
   EXPECT_FALSE(verdict.self);
 }
 
@@ -86,29 +86,29 @@ TEST_F(RunnerTest, TheCanaryThatNeverEncryptsFailsForThatReason) {
   const auto verdict =
       Judge("canary:plain", "conformance", Steps({kStart, kPublish, kRead, kStop, kInspect}));
   EXPECT_EQ(verdict.kind, Kind::kFail);
-  EXPECT_EQ(verdict.oracle, "disk");
-  EXPECT_EQ(verdict.requirement, "D-01");
+  EXPECT_EQ(verdict.primary.oracle, verdict::Oracle::kDisk);
+  EXPECT_EQ(verdict.primary.requirement, "D-01");
 }
 
 TEST_F(RunnerTest, TheDiskIsLookedAtUnasked) {
   const auto verdict = Judge("canary:plain", "conformance", Steps({kStart, kPublish, kRead}));
   EXPECT_EQ(verdict.kind, Kind::kFail);
-  EXPECT_EQ(verdict.oracle, "disk");
-  EXPECT_EQ(verdict.requirement, "D-01");
-  EXPECT_THAT(verdict.message, testing::HasSubstr("foo/msgs.1.dat at 21"));
+  EXPECT_EQ(verdict.primary.oracle, verdict::Oracle::kDisk);
+  EXPECT_EQ(verdict.primary.requirement, "D-01");
+  EXPECT_THAT(verdict.primary.message, testing::HasSubstr("foo/msgs.1.dat at 21"));
 }
 
 TEST_F(RunnerTest, WhatIsAckedAndNotStoredFailsAtTheStop) {
   const auto verdict = Judge("canary:nothing", "conformance", Steps({kStart, kPublish, kStop}));
   EXPECT_EQ(verdict.kind, Kind::kFail);
-  EXPECT_EQ(verdict.oracle, "disk");
-  EXPECT_THAT(verdict.message, testing::HasSubstr("no record of it"));
+  EXPECT_EQ(verdict.primary.oracle, verdict::Oracle::kDisk);
+  EXPECT_THAT(verdict.primary.message, testing::HasSubstr("no record of it"));
 }
 
 TEST_F(RunnerTest, NeitherKeysNorTheirBytesAreInAVerdict) {
   const auto verdict =
       Judge("canary:plain", "conformance", Steps({kStart, kPublish, kRead, kStop, kInspect}));
-  std::string all = verdict.message;
+  std::string all = verdict.primary.message;
   for (const std::string& line : verdict.trace) all += line;
   for (const std::string& line : verdict.log) all += line;
   EXPECT_EQ(all.find("right"), std::string::npos);
@@ -124,7 +124,7 @@ TEST_F(RunnerTest, ExpectationsDecideInTheOtherSuites) {
       Judge("inproc", "compatibility", steps, R"([{"step": "r", "receives": []}])");
   EXPECT_EQ(differs.kind, Kind::kFail);
   EXPECT_STREQ(verdict::ShownKind(differs), "differs");
-  EXPECT_EQ(differs.requirement, "K-1");
+  EXPECT_EQ(differs.primary.requirement, "K-1");
 }
 
 TEST_F(RunnerTest, ARefusalThatIsRightEndsTheScenario) {
@@ -139,7 +139,8 @@ TEST_F(RunnerTest, ARefusalThatNobodyExpectsIsADifference) {
       Judge("inproc", "compatibility", Steps({R"({"start": {"encrypt": true}})", kPublish, kRead}),
             R"([{"step": "r", "receives": []}])");
   EXPECT_EQ(verdict.kind, Kind::kFail);
-  EXPECT_EQ(verdict.message, "a start is expected, but it refused: encryption key required");
+  EXPECT_EQ(verdict.primary.message,
+            "a start is expected, but it refused: encryption key required");
 }
 
 // A target that can do nothing, and says a publish when asked to read.
@@ -161,7 +162,7 @@ TEST_F(RunnerTest, WhatATargetLacksIsSkippedWithTheReason) {
   LackingDriver lacking({"file"});
   const auto verdict = JudgeOn(lacking, "conformance", Steps({kStart, R"({"kill": {}})"}));
   EXPECT_EQ(verdict.kind, Kind::kSkipped);
-  EXPECT_EQ(verdict.message, "the target lacks the capability \"kill\"");
+  EXPECT_EQ(verdict.primary.message, "the target lacks the capability \"kill\"");
 }
 
 TEST_F(RunnerTest, AnOutcomeOfAnotherStepIsTheHarnesssFault) {
@@ -203,13 +204,13 @@ TEST_F(RunnerTest, AStoreThatSaysItsNextMessageIsFarAwayIsUndecided) {
                              Steps({R"({"golden": "killed"})", tamper, R"({"start": {}})",
                                     R"({"read": {"channel": "k", "from": 9}, "as": "r"})"}),
                              R"([{"step": "r", "receives": []}])");
-  EXPECT_EQ(verdict.kind, Kind::kUndecided) << verdict.message;
+  EXPECT_EQ(verdict.kind, Kind::kUndecided) << verdict.primary.message;
 }
 
 TEST_F(RunnerTest, AGoldenStoreThatDoesNotExistIsTheHarnesssFault) {
   const auto verdict = Judge("inproc", "conformance", Steps({R"({"golden": "none"})", kStart}));
   EXPECT_EQ(verdict.kind, Kind::kHarnessError);
-  EXPECT_NE(verdict.message.find("none"), std::string::npos);
+  EXPECT_NE(verdict.primary.message.find("none"), std::string::npos);
 }
 
 TEST_F(RunnerTest, TamperingIsClassified) {
@@ -220,7 +221,7 @@ TEST_F(RunnerTest, TamperingIsClassified) {
       "inproc", "hardening",
       Steps({kStart, kPublish, kStop, flip, R"({"start": {"encrypt": true, "key": "k"}})", kRead}),
       R"([{"step": "r", "tampering": "detected"}])");
-  EXPECT_EQ(verdict.oracle, "tampering");
+  EXPECT_EQ(verdict.primary.oracle, verdict::Oracle::kTampering);
   EXPECT_STREQ(verdict::ShownKind(verdict), "finding");
 }
 
@@ -263,7 +264,7 @@ TEST_F(RunnerTest, AJobThatEndsLosesNoVerdict) {
       [](const driver::DriverOptions&) -> Result<std::unique_ptr<driver::Driver>> {
     return std::unique_ptr<driver::Driver>(std::make_unique<CrashingDriver>());
   };
-  options.settle = [](verdict::Verdict& verdict) { verdict.known = "seen"; };
+  options.settle = [](verdict::Verdict& verdict) { verdict.primary.known = "seen"; };
   const RunEvents events = {
       {}, [&](const verdict::Verdict& verdict) { told.push_back(verdict.scenario); }};
   const auto summary = runner::Run(suite_, scenarios, options, events, files_, clock).value();
@@ -273,10 +274,10 @@ TEST_F(RunnerTest, AJobThatEndsLosesNoVerdict) {
     const verdict::Verdict& verdict = summary.verdicts[i];
     EXPECT_EQ(verdict.scenario, scenarios[i].id);
     EXPECT_EQ(told[i], scenarios[i].id);
-    EXPECT_EQ(verdict.known, "seen");
+    EXPECT_EQ(verdict.primary.known, "seen");
     if (verdict.kind != Kind::kHarnessError) continue;
     ++lost;
-    EXPECT_EQ(verdict.message, "the process that ran the scenario gave no verdict: exit 3");
+    EXPECT_EQ(verdict.primary.message, "the process that ran the scenario gave no verdict: exit 3");
   }
   EXPECT_GT(lost, 3u);
 }

@@ -51,7 +51,7 @@ void AddBrokenClaims(const Suite& suite, verdict::RunSummary& summary) {
     if (const auto* found = suite.requirements().Find(id)) summary.claims[id] = found->text;
   };
   for (const verdict::Verdict& verdict : summary.verdicts) {
-    add(verdict.requirement);
+    add(verdict.primary.requirement);
     for (const verdict::Finding& finding : verdict.findings) add(finding.requirement);
   }
 }
@@ -77,6 +77,7 @@ verdict::RunSummary BeginSummary(const RunOptions& options, const driver::Target
   summary.started_at = Rfc3339(clock.NowNs() / kNsPerSecondInt);
   summary.strict = options.strict;
   summary.is_ci = options.is_ci;
+  summary.has_own_format = summary.configuration.contains("format");
   return summary;
 }
 

@@ -72,35 +72,79 @@ std::shared_ptr<const T> MemberOf(const Json& document, const char* name) {
   return document.contains(name) ? std::make_shared<const T>(document.at(name).get<T>()) : nullptr;
 }
 
-Json ToJson(const verdict::Finding& finding) {
-  return {{"suite", verdict::NameOf(finding.suite)},
-          {"oracle", finding.oracle},
-          {"requirement", finding.requirement},
-          {"message", finding.message},
-          {"known", finding.known},
-          {"needs_strict", finding.needs_strict},
-          {"is_loss", finding.is_loss}};
+constexpr verdict::Named<verdict::Since> kSinceNames[] = {{verdict::Since::kSuite02, "0.2"},
+                                                          {verdict::Since::kSuite03, "0.3"},
+                                                          {verdict::Since::kSuite06, "0.6"}};
+constexpr verdict::Named<verdict::Harm> kHarmNames[] = {{verdict::Harm::kNone, "none"},
+                                                        {verdict::Harm::kLoss, "loss"},
+                                                        {verdict::Harm::kExposure, "exposure"}};
+constexpr verdict::Named<verdict::Obstacle> kObstacleNames[] = {
+    {verdict::Obstacle::kOther, ""},
+    {verdict::Obstacle::kMissingFeature, "missing-feature"},
+    {verdict::Obstacle::kUnimplemented, "unimplemented"},
+    {verdict::Obstacle::kSetup, "setup"}};
+
+// The members that a primary finding has in its verdict's own object, and an additional one in its.
+Json CommonMembersOf(const verdict::Finding& finding) {
+  Json json = {{"oracle", verdict::NameOf(finding.oracle)},
+               {"requirement", finding.requirement},
+               {"message", finding.message},
+               {"known", finding.known},
+               {"defect", finding.defect},
+               {"since", verdict::NameIn(kSinceNames, finding.since)},
+               {"is_loss", finding.harm == verdict::Harm::kLoss},
+               {"place", finding.place},
+               {"expected", finding.expected},
+               {"seen", finding.seen},
+               {"symptom", finding.symptom},
+               {"cause", finding.cause},
+               {"file", finding.file},
+               {"record", finding.record}};
+  if (finding.harm) json["harm"] = verdict::NameIn(kHarmNames, *finding.harm);
+  if (finding.offset) json["offset"] = *finding.offset;
+  return WithMember(std::move(json), "crash", finding.crash);
 }
 
-// Reads the members that runs saved by earlier releases lack. False if a suite is unknown.
-bool ReadFindings(const Json& document, verdict::Verdict& verdict) {
-  const bool is_newer = document.value("since", "0.2") != "0.2";
-  verdict.since = is_newer ? verdict::Since::kSuite03 : verdict::Since::kSuite02;
-  verdict.unchecked = document.value("unchecked", std::vector<std::string>());
-  verdict.is_for_other_server = document.value("is_for_other_server", false);
-  verdict.is_loss = document.value("is_loss", false);
-  verdict.needs_older_server = document.value("needs_older_server", false);
-  for (const Json& item : document.value("findings", Json::array())) {
-    verdict::Finding finding{verdict::Suite::kHardening, item.at("oracle"),
-                             item.at("requirement"),     item.at("message"),
-                             item.at("known"),           item.at("needs_strict")};
-    if (!verdict::Parse(item.at("suite"), finding.suite)) return false;
-    finding.crash = MemberOf<verdict::CrashExample>(item, "crash");
-    finding.is_loss = item.value("is_loss", false);
-    verdict.findings.push_back(finding);
+// Runs that earlier releases saved lack most members. Returns false if a name is unknown.
+bool ReadCommonMembers(const Json& json, verdict::Finding& finding) {
+  finding.requirement = json.at("requirement");
+  finding.message = json.at("message");
+  finding.known = json.at("known");
+  finding.defect = json.value("defect", "");
+  finding.place = json.value("place", "");
+  finding.expected = json.value("expected", "");
+  finding.seen = json.value("seen", "");
+  finding.symptom = json.value("symptom", "");
+  finding.cause = json.value("cause", "");
+  finding.file = json.value("file", "");
+  finding.record = json.value("record", "");
+  finding.crash = MemberOf<verdict::CrashExample>(json, "crash");
+  if (json.contains("offset")) finding.offset = json.at("offset").get<uint64_t>();
+  const std::string harm = json.value("harm", json.value("is_loss", false) ? "loss" : "");
+  return (harm.empty() || verdict::FindIn(kHarmNames, harm, finding.harm.emplace())) &&
+         verdict::FindIn(kSinceNames, json.value("since", "0.2"), finding.since) &&
+         verdict::Parse(json.at("oracle"), finding.oracle);
+}
+
+Json ToJson(const std::vector<verdict::Finding>& findings) {
+  Json items = Json::array();
+  for (const verdict::Finding& finding : findings) {
+    Json& item = items.emplace_back(CommonMembersOf(finding));
+    item["level"] = verdict::NameOf(finding.level);
+    item["suite"] = verdict::NameOf(finding.suite);
+    item["needs_strict"] = finding.needs_strict;
   }
-  verdict.crash = MemberOf<verdict::CrashExample>(document, "crash");
-  verdict.timeline = MemberOf<verdict::CrashTimeline>(document, "timeline");
+  return items;
+}
+
+bool ReadFindings(const Json& document, std::vector<verdict::Finding>& findings) {
+  for (const Json& item : document.value("findings", Json::array())) {
+    verdict::Finding& finding = findings.emplace_back();
+    finding.needs_strict = item.at("needs_strict");
+    if (!ReadCommonMembers(item, finding) || !verdict::Parse(item.at("suite"), finding.suite) ||
+        !verdict::Parse(item.value("level", "MUST"), finding.level))
+      return false;
+  }
   return true;
 }
 
@@ -109,32 +153,29 @@ bool ReadFindings(const Json& document, verdict::Verdict& verdict) {
 Json ToJson(const verdict::Verdict& verdict) {
   Json records = Json::array();
   for (const verdict::ShownRecord& record : verdict.records) records.push_back(ToJson(record));
-  Json findings = Json::array();
-  for (const verdict::Finding& finding : verdict.findings)
-    findings.push_back(WithMember(ToJson(finding), "crash", finding.crash));
-  return {{"records", records},
-          {"findings", findings},
-          {"since", verdict.since == verdict::Since::kSuite02 ? "0.2" : "0.3"},
-          {"unchecked", verdict.unchecked},
-          {"is_for_other_server", verdict.is_for_other_server},
-          {"needs_older_server", verdict.needs_older_server},
-          {"is_loss", verdict.is_loss},
-          {"scenario", verdict.scenario},
-          {"title", verdict.title},
-          {"suite", verdict::NameOf(verdict.suite)},
-          {"level", verdict::NameOf(verdict.level)},
-          {"requirements", verdict.requirements},
-          {"kind", verdict::NameOf(verdict.kind)},
-          {"oracle", verdict.oracle},
-          {"requirement", verdict.requirement},
-          {"message", verdict.message},
-          {"dispute", verdict.dispute},
-          {"known", verdict.known},
-          {"trace", verdict.trace},
-          {"log", verdict.log},
-          {"replay", verdict.replay},
-          {"self", verdict.self},
-          {"seconds", verdict.seconds}};
+  Json document = CommonMembersOf(verdict.primary);
+  document.update(Json{{"records", records},
+                       {"findings", ToJson(verdict.findings)},
+                       {"unchecked", verdict.unchecked},
+                       {"has_recording_gaps", verdict.has_recording_gaps},
+                       {"is_for_other_server", verdict.is_for_other_server},
+                       {"needs_older_server", verdict.needs_older_server},
+                       {"scenario", verdict.scenario},
+                       {"title", verdict.title},
+                       {"suite", verdict::NameOf(verdict.suite)},
+                       {"level", verdict::NameOf(verdict.level)},
+                       {"requirements", verdict.requirements},
+                       {"kind", verdict::NameOf(verdict.kind)},
+                       {"obstacle", verdict::NameIn(kObstacleNames, verdict.obstacle)},
+                       {"feature", verdict.feature},
+                       {"dispute", verdict.dispute},
+                       {"trace", verdict.trace},
+                       {"log", verdict.log},
+                       {"replay", verdict.replay},
+                       {"attempts", verdict.attempts},
+                       {"self", verdict.self},
+                       {"seconds", verdict.seconds}});
+  return WithMember(std::move(document), "timeline", verdict.timeline);
 }
 
 Result<verdict::Verdict> VerdictFrom(const Json& document) {
@@ -143,14 +184,17 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
     verdict.scenario = document.at("scenario");
     verdict.title = document.at("title");
     verdict.requirements = document.at("requirements").get<std::vector<std::string>>();
-    verdict.oracle = document.at("oracle");
-    verdict.requirement = document.at("requirement");
-    verdict.message = document.at("message");
     verdict.dispute = document.at("dispute");
-    verdict.known = document.at("known");
     verdict.trace = document.at("trace").get<std::vector<std::string>>();
     verdict.log = document.at("log").get<std::vector<std::string>>();
-    // A run that an older release kept has none.
+    // A run that an older release kept lacks these.
+    verdict.unchecked = document.value("unchecked", std::vector<std::string>());
+    verdict.has_recording_gaps = document.value("has_recording_gaps", false);
+    verdict.is_for_other_server = document.value("is_for_other_server", false);
+    verdict.needs_older_server = document.value("needs_older_server", false);
+    verdict.feature = document.value("feature", "");
+    verdict.attempts = document.value("attempts", "");
+    verdict.timeline = MemberOf<verdict::CrashTimeline>(document, "timeline");
     for (const Json& record : document.value("records", Json::array()))
       verdict.records.push_back(RecordFrom(record));
     verdict.replay = document.at("replay");
@@ -158,18 +202,35 @@ Result<verdict::Verdict> VerdictFrom(const Json& document) {
     verdict.seconds = document.at("seconds");
     if (verdict::Parse(document.at("suite"), verdict.suite) &&
         verdict::Parse(document.at("level"), verdict.level) &&
-        ParseKind(document.at("kind"), verdict.kind) && ReadFindings(document, verdict))
+        ParseKind(document.at("kind"), verdict.kind) &&
+        verdict::FindIn(kObstacleNames, document.value("obstacle", ""), verdict.obstacle) &&
+        ReadCommonMembers(document, verdict.primary) && ReadFindings(document, verdict.findings))
       return verdict;
   } catch (const Json::exception& error) {
     return Status(Code::kInvalid, std::string("not a verdict: ") + error.what());
   }
-  return Status(Code::kInvalid, "not a verdict: an unknown suite, level or kind");
+  return Status(Code::kInvalid, "not a verdict: an unknown suite, level, kind or oracle");
 }
 
-std::string Packed(const verdict::Verdict& verdict) {
-  return PackedJson(WithMember(WithMember(ToJson(verdict), "crash", verdict.crash), "timeline",
-                               verdict.timeline));
+Json ToJson(const ExperimentResult& result) {
+  return {{"findings", ToJson(result.findings)},
+          {"unchecked", result.unchecked},
+          {"is_inconclusive", result.is_inconclusive}};
 }
+
+Result<ExperimentResult> ExperimentsFrom(const Json& document) {
+  ExperimentResult result;
+  try {
+    result.unchecked = document.at("unchecked").get<std::vector<std::string>>();
+    result.is_inconclusive = document.at("is_inconclusive");
+    if (ReadFindings(document, result.findings)) return result;
+  } catch (const Json::exception& error) {
+    return Status(Code::kInvalid, std::string("not the result of experiments: ") + error.what());
+  }
+  return Status(Code::kInvalid, "not the result of experiments: an unknown suite or oracle");
+}
+
+std::string Packed(const verdict::Verdict& verdict) { return PackedJson(ToJson(verdict)); }
 
 Result<verdict::Verdict> Unpacked(const std::string& bytes) {
   const Json document = UnpackedJson(bytes);

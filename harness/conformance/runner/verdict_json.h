@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "harness/conformance/runner/own_format/experiment.h"
 #include "harness/scenario/verdict/verdict.h"
 #include "reference/base/status.h"
 
@@ -16,6 +17,9 @@ namespace atrest::runner {
 // text only with those replaced.
 nlohmann::json ToJson(const verdict::Verdict& verdict);
 Result<verdict::Verdict> VerdictFrom(const nlohmann::json& document);
+
+nlohmann::json ToJson(const ExperimentResult& result);
+Result<ExperimentResult> ExperimentsFrom(const nlohmann::json& document);
 
 // As bytes, for a pipe.
 std::string Packed(const verdict::Verdict& verdict);

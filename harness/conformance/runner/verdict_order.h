@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/policy/causes.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
-#include "harness/scenario/verdict/causes.h"
 
 namespace atrest::runner {
 
@@ -26,7 +26,7 @@ class VerdictOrder {
 
   void Add(size_t index, verdict::Verdict verdict) {
     if (!verdict.is_for_other_server) ++progress_.done;
-    if (!verdict::CauseKeyOf(verdict).empty()) ++progress_.failed;
+    if (policy::NeedsExplanation(verdict)) ++progress_.failed;
     came_[index] = std::move(verdict);
     for (; next_ < came_.size() && came_[next_]; ++next_) Tell(*came_[next_]);
     Announce("");

@@ -117,13 +117,6 @@ std::vector<std::string> Suite::VersionNames() const {
   return names;
 }
 
-Result<Disputes> Suite::LoadDisputes() const {
-  const std::string path = root_ + "/scenarios/disputes.json";
-  if (!files_->Exists(path)) return Disputes();
-  ATREST_ASSIGN(const auto json, env::ReadWhole(*files_, path, kJsonMax));
-  return Disputes::Parse("scenarios/disputes.json", AsText(json));
-}
-
 Result<std::set<std::string>> Suite::LoadQuick() const {
   const std::string path = root_ + "/scenarios/quick.txt";
   std::set<std::string> quick;

@@ -9,7 +9,6 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/conformance/suite/disputes.h"
 #include "harness/conformance/suite/suite_version.h"
 #include "harness/scenario/known_store.h"
 #include "harness/scenario/requirements.h"
@@ -44,9 +43,6 @@ class Suite {
 
   // The names of all frozen suites, the oldest first.
   std::vector<std::string> VersionNames() const;
-
-  // scenarios/disputes.json; none where there is no such file.
-  Result<Disputes> LoadDisputes() const;
 
   // scenarios/quick.txt, ids a line: what `--quick` takes besides covering every requirement; none
   // where there is no such file.

@@ -29,7 +29,9 @@ Result<SuiteVersion> ParseSuiteVersion(const std::string& file, std::string_view
 }
 
 verdict::Since ChecksOf(const std::string& name) {
-  return name == "0.1" || name == "0.2" ? verdict::Since::kSuite02 : verdict::kLatestSuite;
+  if (name == "0.1" || name == "0.2") return verdict::Since::kSuite02;
+  if (name == "0.3" || name == "0.4" || name == "0.5") return verdict::Since::kSuite03;
+  return verdict::kLatestSuite;
 }
 
 Result<std::string> ContentHash(std::string_view json) {

@@ -1,3 +1,12 @@
+set(register ${PROJECT_SOURCE_DIR}/scenarios/requirements.json)
+set(generator ${PROJECT_SOURCE_DIR}/cmake/requirement_table.py)
+set(table ${CMAKE_CURRENT_BINARY_DIR}/requirement_table.cc)
+execute_process(COMMAND ${ATREST_PYTHON} ${generator} ${register} ${table}.new
+                COMMAND_ERROR_IS_FATAL ANY)
+file(COPY_FILE ${table}.new ${table} ONLY_IF_DIFFERENT)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${register} ${generator})
+
 atrest_library(harness_scenario_verdict
-  SOURCES causes.cc difference.cc message_pattern.cc observation.cc verdict.cc weight.cc
-  TESTS causes_test.cc difference_test.cc message_pattern_test.cc verdict_test.cc weight_test.cc)
+  SOURCES finding.cc message_pattern.cc observation.cc requirement_traits.cc verdict.cc weight.cc
+          ${table}
+  TESTS finding_test.cc message_pattern_test.cc verdict_test.cc weight_test.cc)

@@ -14,12 +14,12 @@ inline bool IsPass(const Verdict& verdict) {
 }
 
 inline bool PassedDespiteRace(const Verdict& verdict) {
-  return IsPass(verdict) && !verdict.known.empty();
+  return IsPass(verdict) && !verdict.primary.known.empty();
 }
 
 // The message of VERDICT for reports that people read.
 inline std::string ShownMessage(const Verdict& verdict) {
-  if (!PassedDespiteRace(verdict)) return verdict.message;
+  if (!PassedDespiteRace(verdict)) return verdict.primary.message;
   return "The defect depends on a race and did not show in this run, which does not prove a fix.";
 }
 

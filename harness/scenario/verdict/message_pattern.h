@@ -5,10 +5,15 @@
 
 #include <string>
 
+#include "harness/scenario/verdict/finding.h"
+
 namespace atrest::verdict {
 
 // MESSAGE with a `*` in place of numbers, quoted text, and the names of nodes, accounts, streams,
 // consumers, channels and keys. As a glob pattern, the result matches MESSAGE.
 std::string MessagePattern(const std::string& message);
+
+// Whether one entry of a list would be written for both.
+bool IsSameDefect(const Finding& one, const Finding& other);
 
 }  // namespace atrest::verdict

@@ -144,6 +144,7 @@ struct Reply {
 // The driver could not tell within its bounds.
 struct Undecided {
   std::string why;
+  bool is_of_setup = false;  // A hook or a container engine has failed, and not the server.
 };
 
 // The target did not answer within its time.

@@ -1,5 +1,5 @@
-// The reasons for a skipped scenario that lists and reports recognise. Saved runs hold them as
-// text, so their wording must stay the same.
+// The reasons for a skipped scenario. Saved runs hold those of drivers as text, so their wording
+// must stay the same.
 // Threads: pure functions.
 #pragma once
 

@@ -12,12 +12,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/scenario/verdict/finding.h"
 #include "harness/scenario/verdict/shown_record.h"
 
 namespace atrest::verdict {
-
-enum class Suite { kConformance, kCompatibility, kHardening };
-enum class Level { kMust, kShould, kMay, kInfo };
 
 enum class Kind {
   kPass,
@@ -31,25 +29,15 @@ enum class Kind {
   kHarnessError,  // the harness failed; says nothing of the target
 };
 
-// The first suite version in which a check counts. A run of an earlier version ignores the check.
-enum class Since { kSuite02, kSuite03 };
-inline constexpr Since kLatestSuite = Since::kSuite03;
-
-struct CrashExample;   // See crash.h.
-struct CrashTimeline;  // See crash.h.
-
-// Something wrong that a scenario showed in addition to what its verdict is about.
-struct Finding {
-  Suite suite = Suite::kHardening;
-  std::string oracle = {};
-  std::string requirement = {};
-  std::string message = {};
-  std::string known = {};    // the reason that the list of known failures gives; "" if it is new
-  bool needs_strict = true;  // it fails only a strict run
-  std::shared_ptr<const CrashExample> crash = {};  // Set only by `atrest crash`.
-  bool is_loss = false;                            // A client missed a message that it was owed.
-  std::string defect = {};  // Its id in the register of defects, whether or not it is listed.
+// Why a scenario was skipped or is undecided, where the policy must know it.
+enum class Obstacle {
+  kOther,
+  kMissingFeature,  // The target lacks a capability.
+  kUnimplemented,   // It cannot perform one of the steps.
+  kSetup,           // It is not the server's doing: tracing is forbidden, or a hook cannot run.
 };
+
+struct CrashTimeline;  // See crash.h.
 
 struct Verdict {
   std::string scenario;  // its id
@@ -58,12 +46,13 @@ struct Verdict {
   Level level = Level::kMust;
   std::vector<std::string> requirements;
   Kind kind = Kind::kPass;
-  std::string
-      oracle;  // who decided, for anything but kPass: "model", "disk", "expectation", "tampering"
-  std::string requirement;           // the one that is broken, for kFail
-  std::string message;               // expected and seen, in one line
+  // Why the verdict has its kind. For kFail and kDisputed it is a violation. For other kinds it has
+  // only a message, and what the policy adds.
+  Finding primary = {};
+  std::vector<Finding> findings = {};  // The additional ones, each distinct.
+  Obstacle obstacle = Obstacle::kOther;
+  std::string feature = {};          // The capability that is missing, if it has a name.
   std::string dispute;               // the entry of the dispute register, for kDisputed
-  std::string known;                 // why this failure is on the list of known ones; "": it is not
   std::vector<std::string> trace;    // a line a step: what was done and seen
   std::vector<std::string> log;      // what the target logged, oldest first
   std::vector<ShownRecord> records;  // of the store, that a failure is about
@@ -71,17 +60,20 @@ struct Verdict {
   bool self =
       false;  // the reference judged with its own expectations: shows consistency, not conformance
   double seconds = 0;
-  Since since = Since::kSuite02;            // of the check that failed the scenario
-  std::vector<Finding> findings = {};       // all further findings, each distinct
   std::vector<std::string> unchecked = {};  // a sentence for each check that could not be made
+  bool has_recording_gaps = false;          // Some of the target's writes were not recorded.
   bool is_for_other_server = false;         // NATS Streaming on JetStream, or the reverse
   bool needs_older_server = false;          // the result also depends on --older-server
-  // Only `atrest crash` sets these two. The example is of the finding that failed the scenario.
-  std::shared_ptr<const CrashTimeline> timeline = {};
-  std::shared_ptr<const CrashExample> crash = {};
-  // These two describe the failure of the scenario, as in Finding.
-  bool is_loss = false;
-  std::string defect = {};
+  std::string attempts = {};  // A sentence on its attempts, if the scenario was repeated alone.
+  std::shared_ptr<const CrashTimeline> timeline = {};  // Only crash tests set it.
+};
+
+// A result that does not match the list of known defects.
+struct Departure {
+  std::string scenario;
+  std::string text;  // It begins with the scenario.
+
+  bool operator==(const Departure&) const = default;
 };
 
 struct RunSummary {
@@ -95,8 +87,7 @@ struct RunSummary {
   std::string trouble;         // what kept the target from being ready at all; "" for nothing
   std::string calibration;     // how fast the target answered, and how long it is waited for
   std::string known_failures;  // the list that is in force; "" for none
-  // Where the verdicts do not agree with that list, a line each: the run failed.
-  std::vector<std::string> departures;
+  std::vector<Departure> departures;  // from that list; each fails the run
   // What the requirements that the scenarios cite say, by id; for reports that people read.
   std::map<std::string, std::string> claims;
   size_t planned = 0;             // how many scenarios were to be run
@@ -106,6 +97,7 @@ struct RunSummary {
   std::vector<std::string> notices = {};
   std::string own_name = {};  // What the target calls itself.
   bool is_ci = false;         // The run has only the exit codes 0, 1 and 2.
+  bool has_own_format = false;  // The target may differ from NATS Streaming.
 };
 
 // Whether a verdict is one that a list of known failures can hold.
@@ -131,36 +123,17 @@ enum class ExitCode {
   kTerminated = 143,
 };
 
-// What a run's verdicts amount to. One that was ended early says so. Else the gravest wins: harness
-// error, conformance failure (a crash or a broken requirement in that suite) or a departure from
-// the list of known failures, undecided, nothing run, then compatibility and hardening where
-// summary.strict is set. A known failure counts in none of them, nor does a dispute. With
-// summary.is_ci, any new failure gives 1, and otherwise any scenario without an answer gives 2.
-ExitCode ExitCodeOf(const RunSummary& summary);
-
 // Lower-case names as they stand in files and reports: "conformance", "MUST",
 // "rejected-as-expected".
 const char* NameOf(Suite suite);
 const char* NameOf(Level level);
 const char* NameOf(Kind kind);
 // As NameOf, but a kFail by suite: "fail", "differs", "finding".
+const char* ShownKind(Kind kind, Suite suite);
 const char* ShownKind(const Verdict& verdict);
 
 // The same texts, read; false if TEXT is none of them.
 bool Parse(const std::string& text, Suite& suite);
 bool Parse(const std::string& text, Level& level);
-
-struct Counts {
-  size_t passed = 0;  // with rejected-as-expected
-  size_t failed = 0;  // conformance, crashes included
-  size_t differs = 0;
-  size_t findings = 0;
-  size_t skipped = 0;
-  size_t undecided = 0;  // with timeouts
-  size_t disputed = 0;
-  size_t known = 0;  // failures that are on the list of known ones, and in no other count
-  size_t errors = 0;
-};
-Counts CountsOf(const RunSummary& summary);
 
 }  // namespace atrest::verdict

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/scenario/verdict/requirement_traits.h"
+
 namespace atrest::verdict {
 namespace {
 
@@ -53,42 +55,24 @@ constexpr AnswerRow kAnswers[] = {
     {Suite::kHardening, {Counts::kNever, Counts::kNever, Counts::kIfBoth}},
 };
 
-// Of requirements that begin so, and against the bytes on disk; the first that fits. The disk
-// oracle knows the format of the real server too, which the documentation does not promise:
-// conformance asks only for what is documented, and for messages that are not lost.
-struct RequirementRow {
-  const char* begins;
-  Suite asks;
-  bool of_any_store;
-  InSuite on_disk;
-};
+// Against the bytes on disk. The disk oracle knows the format of the real server too, which the
+// documentation does not promise: conformance asks only for what is documented, and for messages
+// that are not lost.
 constexpr InSuite kEverywhere = {Counts::kIfMust, Counts::kIfMust, Counts::kIfMust};
 constexpr InSuite kNotDocumented = {Counts::kIfAbout, Counts::kIfMust, Counts::kIfMust};
-// Other nonces than those of 0.25.6 are only different, however hard one looks at them.
 constexpr InSuite kOnlyDifferent = {Counts::kIfAbout, Counts::kIfMust, Counts::kIfAbout};
-constexpr RequirementRow kRequirements[] = {
-    {"K-acked-stored", Suite::kConformance, true, kEverywhere},
-    {"K-delivered-stored", Suite::kConformance, true, kEverywhere},
-    {"K-stored-sent", Suite::kConformance, true, kEverywhere},
-    {"K-sequence-once", Suite::kConformance, true, kEverywhere},
-    {"J-acked-stored", Suite::kConformance, true, kEverywhere},
-    {"K-nonce-counter", Suite::kCompatibility, false, kOnlyDifferent},
-    {"K-", Suite::kCompatibility, false, kNotDocumented},
-    {"H-", Suite::kHardening, false, kNotDocumented},
-    {"", Suite::kConformance, false, kEverywhere},
-};
 
-const RequirementRow& RowOf(const std::string& requirement) {
-  return *std::ranges::find_if(kRequirements, [&](const RequirementRow& row) {
-    return requirement.starts_with(row.begins);
-  });
+const InSuite& OnDisk(const std::string& requirement) {
+  if (SuiteOf(requirement) == Suite::kConformance) return kEverywhere;
+  return TraitsOf(requirement).only_differs ? kOnlyDifferent : kNotDocumented;
 }
 
 }  // namespace
 
-Suite SuiteOf(const std::string& requirement) { return RowOf(requirement).asks; }
-
-bool IsOfAnyStore(const std::string& requirement) { return RowOf(requirement).of_any_store; }
+Suite SuiteOf(const std::string& requirement) {
+  const RequirementTraits traits = TraitsOf(requirement);
+  return traits.any_store ? Suite::kConformance : traits.suite;
+}
 
 bool CountsAmongAnswers(Suite found_for, Level level, const Asked& asked) {
   const auto row = std::ranges::find(kAnswers, found_for, &AnswerRow::found_for);
@@ -97,7 +81,7 @@ bool CountsAmongAnswers(Suite found_for, Level level, const Asked& asked) {
 
 bool CountsOnDisk(const std::string& requirement, Level level, const Asked& asked) {
   if (level == Level::kInfo) return false;
-  return Holds(RowOf(requirement).on_disk.Of(asked.suite), level, asked);
+  return Holds(OnDisk(requirement).Of(asked.suite), level, asked);
 }
 
 Suite SuiteOfFurtherFinding(const std::string& requirement, Level level, Suite scenario) {

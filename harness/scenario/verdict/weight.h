@@ -1,6 +1,6 @@
 // Which finding fails a scenario: by the requirement that it is about, and the suite of the
 // scenario. The tables in weight.cc are the whole of it; who finds and who runs asks here.
-// Not for what a verdict means for a run: that is ExitCodeOf (verdict.h).
+// What a verdict means for a run is decided in harness/conformance/policy.
 // Threads: pure functions.
 #pragma once
 
@@ -12,10 +12,6 @@ namespace atrest::verdict {
 
 // Who asks for REQUIREMENT; conformance, if it is "" or about messages being kept.
 Suite SuiteOf(const std::string& requirement);
-
-// Whether REQUIREMENT is about messages being kept as they were acked, sent and delivered: what is
-// asked of any store, whatever its format is.
-bool IsOfAnyStore(const std::string& requirement);
 
 // What a finding stands before.
 struct Asked {

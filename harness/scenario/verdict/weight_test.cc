@@ -69,9 +69,7 @@ TEST(WeightTest, BytesOnDiskCountByTheirRequirement) {
 
 TEST(WeightTest, WhatIsAskedOfAnyStoreIsAskedByConformance) {
   EXPECT_EQ(SuiteOf("K-stored-sent"), kConformance);
-  EXPECT_TRUE(IsOfAnyStore("K-stored-sent"));
   EXPECT_EQ(SuiteOf("K-derivation"), kCompatibility);
-  EXPECT_FALSE(IsOfAnyStore("K-derivation"));
   EXPECT_EQ(SuiteOf("H-replay"), kHardening);
   EXPECT_EQ(SuiteOf("D-01"), kConformance);
 }

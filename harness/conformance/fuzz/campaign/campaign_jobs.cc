@@ -80,7 +80,7 @@ class Campaign {
   }
 
   void Note(uint64_t seed, const std::string& kind, const std::string& message) {
-    const shrink::Fingerprint fingerprint{verdict::Suite::kConformance, kind, "", "", ""};
+    const shrink::Fingerprint fingerprint{verdict::Suite::kConformance, kind, {}, "", ""};
     outcome_->tally.Note(fingerprint, false, message, seed, cases_.PropertyOf(seed), 0);
     ++outcome_->tally.cases;
   }

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/base/print_json.h"
+#include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/runner/summary.h"
 
 namespace atrest::campaign {
@@ -39,7 +40,7 @@ Json ToJson(const Report& report, size_t index) {
   const Failure& failure = report.outcome->tally.failure(index);
   Json json = {{"suite", verdict::NameOf(failure.suite)},
                {"kind", failure.kind.str()},
-               {"oracle", failure.oracle.str()},
+               {"oracle", NameOf(failure.oracle)},
                {"requirement", failure.requirement.str()},
                {"about", failure.about.str()},
                {"disputed", failure.disputed},
@@ -158,7 +159,8 @@ std::vector<size_t> InOrder(const Tally& tally) {
     const Failure& second = tally.failure(b);
     const auto key = [](const Failure& failure) {
       return std::tuple(failure.disputed, failure.suite, failure.requirement.str(),
-                        failure.oracle.str(), failure.kind.str(), failure.about.str());
+                        std::string(NameOf(failure.oracle)), failure.kind.str(),
+                        failure.about.str());
     };
     return key(first) < key(second);
   });
@@ -223,7 +225,7 @@ verdict::ExitCode ExitCodeOf(const Report& report) {
     summary.verdicts.emplace_back();
     summary.verdicts.back().kind = Kind::kUndecided;
   }
-  return verdict::ExitCodeOf(summary);
+  return policy::ExitCodeOf(summary);
 }
 
 }  // namespace atrest::campaign

@@ -23,10 +23,11 @@ using verdict::Suite;
 
 TEST(TallyTest, FailuresAreCountedByFingerprint) {
   Tally tally;
-  const Fingerprint swap{Suite::kHardening, "fail", "ideal", "H-swap", ""};
+  const Fingerprint swap{Suite::kHardening, "fail", verdict::Oracle::kIdeal, "H-swap", ""};
   tally.Note(swap, false, "first", 7, 3, 5);
   tally.Note(swap, false, "second", 8, 4, 6);
-  tally.Note({Suite::kHardening, "fail", "ideal", "H-forge", ""}, false, "third", 9, 3, 5);
+  tally.Note({Suite::kHardening, "fail", verdict::Oracle::kIdeal, "H-forge", ""}, false, "third", 9,
+             3, 5);
   ASSERT_EQ(tally.failure_count(), 2u);
   EXPECT_EQ(tally.failure(0).count, 2u);
   EXPECT_EQ(tally.failure(0).seed, 7u);
@@ -35,7 +36,7 @@ TEST(TallyTest, FailuresAreCountedByFingerprint) {
 }
 
 TEST(TallyTest, TwoAddUpToTheLowestSeed) {
-  const Fingerprint swap{Suite::kHardening, "fail", "ideal", "H-swap", ""};
+  const Fingerprint swap{Suite::kHardening, "fail", verdict::Oracle::kIdeal, "H-swap", ""};
   Tally one;
   one.Note(swap, false, "late", 9, 3, 5);
   one.cases = 4;
@@ -54,8 +55,8 @@ TEST(TallyTest, TwoAddUpToTheLowestSeed) {
 TEST(TallyTest, WhatThereIsNoRoomForIsCounted) {
   Tally tally;
   for (size_t i = 0; i < Tally::kFailuresMax + 5; ++i) {
-    tally.Note({Suite::kHardening, "fail", "ideal", "H-" + std::to_string(i), ""}, false, "", i, 0,
-               0);
+    tally.Note({Suite::kHardening, "fail", verdict::Oracle::kIdeal, "H-" + std::to_string(i), ""},
+               false, "", i, 0, 0);
   }
   EXPECT_EQ(tally.failure_count(), Tally::kFailuresMax);
   EXPECT_EQ(tally.dropped, 5u);
@@ -279,8 +280,8 @@ class CampaignReportTest : public testing::Test {
   }
   void Fail(Suite suite, const std::string& requirement, bool disputed = false,
             const std::string& kind = "fail") {
-    outcome_.tally.Note({suite, kind, "ideal", requirement, ""}, disputed, "what was seen", 4, 0,
-                        2);
+    outcome_.tally.Note({suite, kind, verdict::Oracle::kIdeal, requirement, ""}, disputed,
+                        "what was seen", 4, 0, 2);
   }
 
   JobsOutcome outcome_;

@@ -38,7 +38,7 @@ bool Breaks(const generate::Property& property, const runner::Found& found) {
 bool RestsOnTimeLimit(const runner::Executed& executed) {
   return executed.verdict.kind == Kind::kTimeout ||
          std::ranges::any_of(executed.findings, [](const runner::Found& found) {
-           return found.by_model || found.finding.message.starts_with(judge::kReplicaUnavailable);
+           return found.by_model || found.finding.symptom.starts_with(judge::kReplicaUnavailable);
          });
 }
 
@@ -101,7 +101,7 @@ Status Cases::Run(uint64_t seed, scenario::Scenario scenario, Tally& tally) cons
     // The first result may have been a race in the server, so the case does not count as passed.
     if (executed.verdict.kind == Kind::kPass && executed.findings.empty()) {
       executed.verdict.kind = Kind::kUndecided;
-      executed.verdict.message = "the cluster was unavailable in only one of two attempts";
+      executed.verdict.primary.message = "the cluster was unavailable in only one of two attempts";
     }
   }
   verdict::Verdict& verdict = executed.verdict;
@@ -109,7 +109,7 @@ Status Cases::Run(uint64_t seed, scenario::Scenario scenario, Tally& tally) cons
   if (!options_.oracles && verdict.kind == Kind::kRejectedAsExpected &&
       !executed.publishes.has_stored()) {
     verdict.kind = Kind::kUndecided;
-    verdict.message = executed.publishes.WhyNothingWasTested();
+    verdict.primary.message = executed.publishes.WhyNothingWasTested();
   }
   ++tally.cases;
   tally.steps += scenario.steps.size();
@@ -117,7 +117,7 @@ Status Cases::Run(uint64_t seed, scenario::Scenario scenario, Tally& tally) cons
   if (verdict.kind == Kind::kUndecided) {
     ++tally.undecided;
     tally.undecided_why =
-        std::string(property.id) + " seed " + std::to_string(seed) + ": " + verdict.message;
+        std::string(property.id) + " seed " + std::to_string(seed) + ": " + verdict.primary.message;
   }
   if (verdict.kind == Kind::kSkipped) ++tally.skipped;
   if (verdict.kind == Kind::kHarnessError) ++tally.harness_errors;
@@ -128,7 +128,7 @@ Status Cases::Run(uint64_t seed, scenario::Scenario scenario, Tally& tally) cons
     broken = broken || Breaks(property, found);
   }
   if (const auto end = EndOf(verdict)) {
-    tally.Note(*end, false, verdict.message, seed, index, scenario.steps.size());
+    tally.Note(*end, false, verdict.primary.message, seed, index, scenario.steps.size());
     broken = true;
   }
   ++tally.properties[index].cases;

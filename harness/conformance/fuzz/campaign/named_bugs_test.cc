@@ -23,7 +23,7 @@ class NamedBugsTest : public testing::Test, protected CampaignFixture {
     EXPECT_EQ(tally.harness_errors, 0u);
     std::set<std::string> broken;
     for (size_t i = 0; i < tally.failure_count(); ++i) {
-      if (tally.failure(i).oracle.str() == "ideal")
+      if (tally.failure(i).oracle == verdict::Oracle::kIdeal)
         broken.insert(tally.failure(i).requirement.str());
     }
     return broken;

@@ -53,10 +53,8 @@ Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, co
   });
   if (found != executed.findings.end()) {
     verdict.kind = verdict::Kind::kFail;
-    verdict.oracle = found->finding.oracle;
-    verdict.requirement = found->finding.requirement.empty() ? scenario.requirements.front()
-                                                             : found->finding.requirement;
-    verdict.message = found->finding.message;
+    verdict.primary = found->finding;
+    verdict::CiteByDefault(scenario.requirements.front(), verdict.primary);
     executed.last = found->step;
   } else if (verdict.kind == verdict::Kind::kFail ||
              failure.kind.str() != verdict::NameOf(verdict.kind)) {
@@ -78,7 +76,7 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
   shrink::Fingerprint fingerprint = failure.fingerprint();
   // Who breaks no requirement by name breaks the first that the scenario cites, and whether the
   // reference does so too is not asked again.
-  if (fingerprint.requirement.empty() && !fingerprint.oracle.empty())
+  if (fingerprint.requirement.empty() && fingerprint.oracle != verdict::Oracle::kNone)
     fingerprint.requirement = given.requirements.front();
   if (failure.disputed) fingerprint.kind = verdict::NameOf(verdict::Kind::kFail);
   ATREST_TRY(files.MakeDirectories(options.directory));
@@ -130,7 +128,7 @@ Status Hear(const std::string& said, Reduced& reduced) {
 std::string NameOf(const Failure& failure) {
   std::string name = verdict::NameOf(failure.suite);
   for (const std::string& part :
-       {failure.requirement.str(), failure.oracle.str(), failure.about.str(),
+       {failure.requirement.str(), std::string(NameOf(failure.oracle)), failure.about.str(),
         failure.requirement.str().empty() ? failure.kind.str() : std::string(),
         failure.disputed ? std::string("disputed") : std::string()}) {
     if (!part.empty()) name += "-" + part;

@@ -37,7 +37,7 @@ class FixedText {
 struct Failure {
   verdict::Suite suite = verdict::Suite::kConformance;
   FixedText<96> kind;
-  FixedText<16> oracle;
+  verdict::Oracle oracle = verdict::Oracle::kNone;
   FixedText<48> requirement;
   FixedText<96> about;
   FixedText<400> message;
@@ -53,7 +53,7 @@ struct Failure {
            requirement == of.requirement && about == of.about;
   }
   shrink::Fingerprint fingerprint() const {
-    return {suite, kind.str(), oracle.str(), requirement.str(), about.str()};
+    return {suite, kind.str(), oracle, requirement.str(), about.str()};
   }
 };
 

@@ -68,7 +68,7 @@ CaseReport CompareCase(const Case& one, const Pair& pair, size_t shrink_runs_max
   report.kind = CaseReport::Kind::kDifferent;
   exchanges = exchanges && !again.Differs(one.scenario, false);
   // No oracle speaks: what the same failure is, Differs says.
-  const shrink::Fingerprint any{one.scenario.suite, "difference", "", "", ""};
+  const shrink::Fingerprint any{one.scenario.suite, "difference", {}, "", ""};
   shrink::Limits limits;
   limits.executions_max = shrink_runs_max;
   const shrink::Minimum minimum = shrink::Minimise(

@@ -15,10 +15,10 @@ namespace atrest::shrink {
 struct Fingerprint {
   verdict::Suite suite = verdict::Suite::kConformance;
   std::string kind;         // verdict::NameOf the verdict's kind; a crash's with how it ended
-  std::string oracle;       // "" where no oracle spoke
-  std::string requirement;  // likewise
-  // Which of the failures that have no requirement of their own: a part of the message that names
-  // nothing, "" for none.
+  verdict::Oracle oracle = verdict::Oracle::kNone;
+  std::string requirement;  // "" where no oracle spoke
+  // Which of the failures that have no requirement of their own: the finding's symptom, ""
+  // for none.
   std::string about;
 
   bool operator==(const Fingerprint&) const = default;

@@ -156,8 +156,9 @@ std::vector<std::string> RequirementsWithIngredients() {
 
 bool CanFail(const Scenario& scenario, const Fingerprint& failure) {
   if (scenario.steps.empty()) return false;
-  if (failure.oracle == judge::kReplicaOracle) return judge::ChecksReplicas(scenario);
-  const bool of_expectation = failure.oracle == "expectation" || failure.oracle == "tampering";
+  if (failure.oracle == verdict::Oracle::kReplicas) return judge::ChecksReplicas(scenario);
+  const bool of_expectation = failure.oracle == verdict::Oracle::kExpectation ||
+                              failure.oracle == verdict::Oracle::kTampering;
   // An expectation may speak for any requirement; without one nobody does.
   if (of_expectation) return !scenario.expectations.empty();
   const auto* needed = NeededFor(failure.requirement);

@@ -20,7 +20,7 @@ scenario::Read All(const std::string& channel = "foo") { return {channel}; }
 bool Can(const std::string& requirement, const std::vector<Action>& steps) {
   scenario::Scenario scenario;
   scenario.steps = scenario::StepsOf(steps);
-  return CanFail(scenario, {Suite::kConformance, "fail", "disk", requirement, ""});
+  return CanFail(scenario, {Suite::kConformance, "fail", verdict::Oracle::kDisk, requirement, ""});
 }
 
 TEST(IngredientsTest, WhatIsSealedIsPublishedUnderEncryption) {
@@ -84,7 +84,7 @@ TEST(IngredientsTest, WhatIsNotKnownIsNotJudged) {
 TEST(IngredientsTest, AnExpectationMustBeLeft) {
   scenario::Scenario scenario;
   scenario.steps.push_back({"on", On()});
-  const Fingerprint failure{Suite::kHardening, "fail", "expectation", "D-01", ""};
+  const Fingerprint failure{Suite::kHardening, "fail", verdict::Oracle::kExpectation, "D-01", ""};
   EXPECT_FALSE(CanFail(scenario, failure));
   scenario.expectations.emplace_back().step = "on";
   EXPECT_TRUE(CanFail(scenario, failure));

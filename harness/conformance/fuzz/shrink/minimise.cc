@@ -26,8 +26,8 @@ void NameAfter(Scenario& scenario, const Fingerprint& failure) {
   scenario.title = "Minimal: " + Show(failure);
   scenario.suite = failure.suite;
   // A scenario cites requirements of its own suite alone.
-  const bool is_foreign =
-      failure.oracle == "disk" && verdict::SuiteOf(failure.requirement) != failure.suite;
+  const bool is_foreign = failure.oracle == verdict::Oracle::kDisk &&
+                          verdict::SuiteOf(failure.requirement) != failure.suite;
   if (!failure.requirement.empty() && !is_foreign) scenario.requirements = {failure.requirement};
   for (scenario::Expectation& expectation : scenario.expectations)
     expectation.requirement = scenario.requirements.front();

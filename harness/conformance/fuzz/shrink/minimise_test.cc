@@ -44,7 +44,8 @@ Scenario Long() {
              Read{"c"}, scenario::Stop{}, On("wrong"), Read{"a.b"}, scenario::Stop{}});
 }
 
-const Fingerprint kFailure{verdict::Suite::kConformance, "fail", "model", "D-02", ""};
+const Fingerprint kFailure{verdict::Suite::kConformance, "fail", verdict::Oracle::kModel, "D-02",
+                           ""};
 
 // The index of the N-th step (from 1) of a kind.
 template <typename Kind>

@@ -20,7 +20,7 @@ constexpr size_t kExecutionsMax = 150;
 struct Planted {
   verdict::Suite suite;
   const char* target;
-  const char* oracle;
+  verdict::Oracle oracle;
   const char* requirement;
   const char* about;
   size_t generated;  // steps that a scenario begins with
@@ -139,23 +139,28 @@ constexpr char kMixedKeys[] = R"({"start":{"encrypt":true,"key":"K"}}
 {"start":{"encrypt":true,"key":"other"}}
 {"publish":{"channel":"foo","payloads":["message no. 2"]}}
 )";
-INSTANTIATE_TEST_SUITE_P(
-    Reference, PlantedTest,
-    testing::Values(Planted{kHardening, "inproc", "ideal", "H-off-noticed", "", 20, kOff},
-                    Planted{kHardening, "inproc", "ideal", "H-downgrade", "", 20, kDowngrade},
-                    Planted{kHardening, "inproc", "ideal", "H-mixed-keys", "", 20, kMixedKeys},
-                    Planted{kHardening, "inproc", "ideal", "H-wrong-key-noticed", "", 20,
-                            kMixedKeys}));
+INSTANTIATE_TEST_SUITE_P(Reference, PlantedTest,
+                         testing::Values(Planted{kHardening, "inproc", verdict::Oracle::kIdeal,
+                                                 "H-off-noticed", "", 20, kOff},
+                                         Planted{kHardening, "inproc", verdict::Oracle::kIdeal,
+                                                 "H-downgrade", "", 20, kDowngrade},
+                                         Planted{kHardening, "inproc", verdict::Oracle::kIdeal,
+                                                 "H-mixed-keys", "", 20, kMixedKeys},
+                                         Planted{kHardening, "inproc", verdict::Oracle::kIdeal,
+                                                 "H-wrong-key-noticed", "", 20, kMixedKeys}));
 
 INSTANTIATE_TEST_SUITE_P(
     Canaries, PlantedTest,
-    testing::Values(Planted{kConformance, "canary:lazy-key", "disk", "D-01", "", 20, kLazyKey},
-                    Planted{kConformance, "canary:cipher-switch", "disk", "D-08", "", 20,
-                            kCipherSwitch},
-                    Planted{kConformance, "canary:kill-clear", "disk", "D-01", "", 20, kKillClear},
-                    Planted{kConformance, "canary:read-leak", "disk", "D-01", "", 20, kReadLeak},
-                    Planted{kConformance, "canary:wrong-key-loss", "model", "", "must be delivered",
-                            40, kWrongKeyLoss}));
+    testing::Values(Planted{kConformance, "canary:lazy-key", verdict::Oracle::kDisk, "D-01", "", 20,
+                            kLazyKey},
+                    Planted{kConformance, "canary:cipher-switch", verdict::Oracle::kDisk, "D-08",
+                            "", 20, kCipherSwitch},
+                    Planted{kConformance, "canary:kill-clear", verdict::Oracle::kDisk, "D-01", "",
+                            20, kKillClear},
+                    Planted{kConformance, "canary:read-leak", verdict::Oracle::kDisk, "D-01", "",
+                            20, kReadLeak},
+                    Planted{kConformance, "canary:wrong-key-loss", verdict::Oracle::kModel, "",
+                            "must be delivered", 40, kWrongKeyLoss}));
 
 }  // namespace
 }  // namespace atrest::shrink

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/scenario/print.h"
+#include "harness/scenario/verdict/requirement_traits.h"
 #include "harness/scenario/verdict/weight.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
@@ -20,7 +21,8 @@ using Speak = runner::ExecuteOptions::Oracles;
 constexpr char kJson[] = ".json";
 
 bool IsOfExpectations(const Fingerprint& failure) {
-  return failure.oracle == "expectation" || failure.oracle == "tampering";
+  return failure.oracle == verdict::Oracle::kExpectation ||
+         failure.oracle == verdict::Oracle::kTampering;
 }
 
 // Copies the target's files before one step.
@@ -48,7 +50,8 @@ bool IsSame(const Found& found, const Fingerprint& failure, const Scenario& scen
   Fingerprint seen = FingerprintOf(found.suite, found.finding);
   if (seen.requirement.empty() && failure.requirement == scenario.requirements.front())
     seen.requirement = failure.requirement;
-  if (seen.oracle == "disk") seen.suite = failure.suite;  // it speaks in all of them
+  if (seen.oracle == verdict::Oracle::kDisk)
+    seen.suite = failure.suite;  // it speaks in all of them
   return seen == failure;
 }
 
@@ -126,8 +129,8 @@ Result<std::optional<Fingerprint>> FailureOf(const Bench& bench, const Scenario&
   ATREST_ASSIGN(const auto executed, ExecuteOn(bench, scenario, false));
   auto failure = FingerprintOf(executed.verdict);
   // What the documentation says of the disk fails scenarios of every suite.
-  const bool is_documented = failure && failure->oracle == "disk" &&
-                             !verdict::IsOfAnyStore(failure->requirement) &&
+  const bool is_documented = failure && failure->oracle == verdict::Oracle::kDisk &&
+                             !verdict::TraitsOf(failure->requirement).any_store &&
                              verdict::SuiteOf(failure->requirement) == verdict::Suite::kConformance;
   if (is_documented) failure->suite = verdict::Suite::kConformance;
   return failure;

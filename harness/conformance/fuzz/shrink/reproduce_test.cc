@@ -68,7 +68,8 @@ TEST_F(ReproduceTest, WritesAScenarioThatFailsAndTheStoreBeforeIt) {
 }
 
 TEST_F(ReproduceTest, ATargetThatPassesLeavesNothing) {
-  const Fingerprint failure{verdict::Suite::kConformance, "fail", "disk", "D-01", ""};
+  const Fingerprint failure{verdict::Suite::kConformance, "fail", verdict::Oracle::kDisk, "D-01",
+                            ""};
   const auto minimum =
       Reproduce(On("inproc"), Twice(), failure, {}, files_, {"/found.json", "/before"});
   ASSERT_TRUE(minimum.ok());
@@ -87,7 +88,8 @@ TEST_F(ReproduceTest, AnExpectationStaysRight) {
   expected.receives = {{1, "first text of two", {}}, {2, "second text of two", {}}};
   scenario.expectations = {expected};
   const Bench bench = On("canary:nothing");
-  const Fingerprint failure{verdict::Suite::kConformance, "fail", "expectation", "D-01", ""};
+  const Fingerprint failure{verdict::Suite::kConformance, "fail", verdict::Oracle::kExpectation,
+                            "D-01", ""};
   scenario.suite = verdict::Suite::kHardening;
   Fingerprint in_hardening = failure;
   in_hardening.suite = scenario.suite;

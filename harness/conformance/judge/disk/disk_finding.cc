@@ -1,6 +1,16 @@
 #include "harness/conformance/judge/disk/disk_finding.h"
 
 namespace atrest::disktruth {
+namespace {
+
+// What is no file, such as "(output)", has no places that are the same in two runs.
+bool HasOffset(const Finding& finding) { return !finding.file.empty() && finding.file[0] != '('; }
+
+std::string FileAndOffsetOf(const Finding& finding) {
+  return finding.file + (HasOffset(finding) ? " at " + std::to_string(finding.offset) : "");
+}
+
+}  // namespace
 
 const char* NameOf(Check check) {
   switch (check) {
@@ -25,11 +35,23 @@ const char* NameOf(Check check) {
 std::string Describe(const Finding& finding) {
   std::string text = NameOf(finding.check);
   if (!finding.requirement.empty()) text += " (" + finding.requirement + ")";
-  if (!finding.file.empty()) text += " " + finding.file;
-  // What is no file, such as "(output)", has no places that are the same in two runs.
-  const bool is_file = !finding.file.empty() && finding.file[0] != '(';
-  if (is_file) text += " at " + std::to_string(finding.offset);
+  if (!finding.file.empty()) text += " " + FileAndOffsetOf(finding);
   return text + ": expected " + finding.expected + ", seen " + finding.seen;
+}
+
+verdict::Finding ForVerdict(const Finding& finding) {
+  return {.oracle = verdict::Oracle::kDisk,
+          .requirement = finding.requirement,
+          .level = finding.level,
+          .message = Describe(finding),
+          .place = FileAndOffsetOf(finding),
+          .expected = finding.expected,
+          .seen = finding.seen,
+          .since = finding.since,
+          .harm = finding.is_harmless ? std::optional(verdict::Harm::kNone) : std::nullopt,
+          .cause = finding.cause,
+          .file = finding.file,
+          .offset = HasOffset(finding) ? std::optional(finding.offset) : std::nullopt};
 }
 
 }  // namespace atrest::disktruth

@@ -27,10 +27,15 @@ struct Finding {
   std::string seen;
   std::string step;  // label of the look that found it
   verdict::Since since = verdict::Since::kSuite02;
+  bool is_harmless = false;  // It loses and exposes nothing, whatever its requirement is about.
+  const char* cause = "";    // As in verdict::Finding.
 };
 using Findings = std::vector<Finding>;
 
 // "CHECK (REQUIREMENT) FILE at OFFSET: expected EXPECTED, seen SEEN", one line.
 std::string Describe(const Finding& finding);
+
+// The form in which it leaves the disk oracle, with that line as its message.
+verdict::Finding ForVerdict(const Finding& finding);
 
 }  // namespace atrest::disktruth

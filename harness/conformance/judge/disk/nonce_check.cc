@@ -107,6 +107,7 @@ void NonceCheck::JudgeCounter(const SeenRecord& record, const Nonce& nonce, uint
   findings.push_back(At(record, Check::kNonces, "K-nonce-counter",
                         "a nonce with the counter " + Shown(from, to),
                         "the counter " + std::to_string(counter)));
+  findings.back().cause = verdict::kNonceCounterCause;
 }
 
 }  // namespace atrest::disktruth

@@ -41,6 +41,7 @@ void CheckOpened(const SeenRecord& record, const KeyRing& keys, Findings& findin
                                                      : "K-channel-key",
          off ? "data as it was published, as encryption is off" : ExpectedKeys(record, keys),
          "it opens under " + keys.Describe(opening)));
+  findings.back().is_harmless = true;
 }
 
 }  // namespace

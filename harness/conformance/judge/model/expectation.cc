@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "harness/conformance/judge/model/log_wording.h"
+#include "harness/scenario/verdict/requirement_traits.h"
+
 namespace atrest::oracle {
 namespace {
 
@@ -12,13 +15,32 @@ constexpr size_t kEnvelopeOverhead = 29;
 class Judgement {
  public:
   explicit Judgement(const Expectation& expectation) : expectation_(expectation) {}
-  void Fail(const std::string& message, const char* oracle = "expectation") {
-    findings_.push_back({oracle, expectation_.requirement, verdict::Level::kMust,
-                         "step \"" + expectation_.step + "\": " + message});
+  // The result is valid until the next failure.
+  Finding& Fail(const std::string& text, Oracle oracle = Oracle::kExpectation) {
+    const std::string step = "step \"" + expectation_.step + "\"";
+    return findings_.emplace_back(Finding{.oracle = oracle,
+                                          .requirement = expectation_.requirement,
+                                          .message = step + ": " + text,
+                                          .place = step,
+                                          .seen = text});
   }
-  void Lose(const std::string& message) {
-    Fail(message);
-    findings_.back().is_loss = true;
+  // TEXT is what lists match, and the other two are for people.
+  Finding& Fail(const std::string& text, const std::string& expected, const std::string& seen) {
+    Finding& finding = Fail(text);
+    finding.expected = expected;
+    finding.seen = seen;
+    return finding;
+  }
+  Finding& Expected(const std::string& expected, const std::string& seen,
+                    const char* verb = " is") {
+    return Fail(expected + verb + " expected, but " + seen, expected, seen);
+  }
+  // The same about one place in the store.
+  Finding& ExpectedAt(const std::string& where, const std::string& expected,
+                      const std::string& seen) {
+    Finding& finding = Fail(where + ": " + expected + " is expected, but " + seen, expected, seen);
+    finding.place += ", " + where;
+    return finding;
   }
   std::vector<Finding> Take() { return std::move(findings_); }
 
@@ -73,20 +95,20 @@ bool IsText(std::string_view expected, std::string_view text) {
 
 void JudgeStart(const Expectation& expected, const verdict::Started& seen, Judgement& judgement) {
   if (expected.started && *expected.started != seen.ok) {
-    judgement.Fail(seen.ok ? "a refusal is expected, but it started"
-                           : "a start is expected, but it refused: " + seen.refusal);
+    judgement.Expected(seen.ok ? "a refusal" : "a start",
+                       seen.ok ? "it started" : "it refused: " + seen.refusal);
   }
   if (expected.exit_code && expected.exit_code != seen.exit_code) {
-    judgement.Fail(
-        "exit code " + std::to_string(*expected.exit_code) + " is expected, but " +
-        (seen.exit_code ? "it is " + std::to_string(*seen.exit_code) : "it did not exit"));
+    judgement.Expected(
+        "exit code " + std::to_string(*expected.exit_code),
+        seen.exit_code ? "it is " + std::to_string(*seen.exit_code) : "it did not exit");
   }
   if (!expected.refusal) return;
   if (seen.ok) {
-    judgement.Fail("the refusal \"" + *expected.refusal + "\" is expected, but it started");
+    judgement.Expected("the refusal \"" + *expected.refusal + "\"", "it started");
   } else if (!IsText(*expected.refusal, seen.refusal)) {
-    judgement.Fail("the refusal \"" + *expected.refusal + "\" is expected, but it was \"" +
-                   seen.refusal + "\"");
+    judgement.Expected("the refusal \"" + *expected.refusal + "\"",
+                       "it was \"" + seen.refusal + "\"");
   }
 }
 
@@ -107,9 +129,9 @@ bool Matches(const scenario::ExpectedDelivery& expected, const verdict::Delivery
          std::ranges::includes(got.headers, expected.headers);
 }
 
-std::string Show(const verdict::Delivery& delivery) {
-  return "sequence " + std::to_string(delivery.sequence) +
-         " came: " + oracle::Show(delivery.payload) + " on " + delivery.subject;
+std::string Show(const verdict::Delivery& delivery, const char* verb) {
+  return "sequence " + std::to_string(delivery.sequence) + verb + oracle::Show(delivery.payload) +
+         " on " + delivery.subject;
 }
 
 std::string Show(const scenario::ExpectedDelivery& expected) {
@@ -123,7 +145,7 @@ std::string Show(const scenario::ExpectedDelivery& expected) {
 void JudgeReceives(std::vector<scenario::ExpectedDelivery> expected, const verdict::Read& seen,
                    const History& history, Judgement& judgement) {
   if (!seen.error.empty()) {
-    judgement.Fail("a subscription is expected, but it was refused: " + seen.error);
+    judgement.Expected("a subscription", "it was refused: " + seen.error);
     return;
   }
   const auto deliveries = FirstDeliveries(seen);
@@ -134,18 +156,20 @@ void JudgeReceives(std::vector<scenario::ExpectedDelivery> expected, const verdi
         OnPlatform(sealed->cipher, history, deliveries.front().subject, delivery.sequence);
   }
   for (size_t i = 0; i < std::max(expected.size(), deliveries.size()); ++i) {
-    if (i >= expected.size()) {
-      judgement.Fail("nothing more is expected, but " + Show(deliveries[i]));
-    } else if (i >= deliveries.size()) {
-      judgement.Fail(Show(expected[i]) + " is expected, but nothing more came");
-    } else if (!Matches(expected[i], deliveries[i])) {
-      // A message that is late is at the end, but one that was skipped is lost.
-      const bool is_skipped = deliveries[i].sequence > expected[i].sequence;
-      const std::string message = Show(expected[i]) + " is expected, but " + Show(deliveries[i]);
-      is_skipped ? judgement.Lose(message) : judgement.Fail(message);
-    } else {
-      continue;
+    const bool is_paired = i < expected.size() && i < deliveries.size();
+    if (is_paired && Matches(expected[i], deliveries[i])) continue;
+    const std::string wanted = i < expected.size() ? Show(expected[i]) : "nothing more";
+    if (i >= deliveries.size()) {
+      judgement.Fail(wanted + " is expected, but nothing more came", wanted,
+                     "nothing more was delivered");
+      return;
     }
+    Finding& finding =
+        judgement.Fail(wanted + " is expected, but " + Show(deliveries[i], " came: "), wanted,
+                       Show(deliveries[i], " was delivered as "));
+    // A message that is late is at the end, but one that was skipped is lost.
+    if (is_paired && deliveries[i].sequence > expected[i].sequence)
+      finding.harm = verdict::Harm::kLoss;
     return;
   }
 }
@@ -171,13 +195,17 @@ void JudgeAnswer(const std::string& expected, const verdict::Answered& seen, Jud
   const auto show = [](const std::string& error) {
     return error.empty() ? std::string("acceptance") : "the error \"" + error + "\"";
   };
-  judgement.Fail(show(expected) + " is expected, but it was " + show(seen.error));
+  judgement.Expected(show(expected), "it was " + show(seen.error));
 }
 
 void JudgeReply(const std::string& expected, const verdict::Reply& seen, Judgement& judgement) {
   if (seen.answered && expected == seen.bytes) return;
-  judgement.Fail("the reply " + oracle::Show(expected) + " is expected, but " +
-                 (seen.answered ? "it was " + oracle::Show(seen.bytes) : "none came"));
+  const std::string wanted = "the reply " + oracle::Show(expected);
+  if (seen.answered) {
+    judgement.Expected(wanted, "it was " + oracle::Show(seen.bytes));
+  } else {
+    judgement.Fail(wanted + " is expected, but none came", wanted, "there was none");
+  }
 }
 
 void JudgeLog(const char* level, const std::vector<std::string>& expected,
@@ -187,8 +215,12 @@ void JudgeLog(const char* level, const std::vector<std::string>& expected,
     if (line.level == level) logged.push_back(line.text);
   }
   if (logged == expected) return;
-  judgement.Fail(std::string(level) + " lines are expected to say " + List(expected) +
-                 ", but say " + List(logged));
+  Finding& finding = judgement.Fail(std::string(level) + " lines are expected to say " +
+                                    List(expected) + ", but say " + List(logged));
+  const auto first = [](const std::vector<std::string>& lines) {
+    return lines.empty() ? List(lines) : lines.front();
+  };
+  finding.cause = WordingDifference(first(expected), first(logged));
 }
 
 const verdict::DiskMessage* Find(const verdict::Disk& disk, const std::string& channel,
@@ -214,17 +246,21 @@ void JudgeNonce(const scenario::ExpectedDiskMessage& expected, const verdict::Di
                 const verdict::Disk& disk, const std::string& where, Judgement& judgement) {
   if (expected.nonce_counter &&
       (found.nonce.empty() || CounterOf(found.nonce) != *expected.nonce_counter)) {
-    judgement.Fail(where + ": the nonce counter " + std::to_string(*expected.nonce_counter) +
-                   " is expected, but it is " +
-                   (found.nonce.empty() ? "no nonce" : std::to_string(CounterOf(found.nonce))));
+    Finding& finding = judgement.ExpectedAt(
+        where, "the nonce counter " + std::to_string(*expected.nonce_counter),
+        "it is " + (found.nonce.empty() ? "no nonce" : std::to_string(CounterOf(found.nonce))));
+    finding.cause = verdict::kNonceCounterCause;
+    finding.record = where;
   }
   if (!expected.nonce_random_as) return;
   const auto* other = Find(disk, expected.channel, *expected.nonce_random_as);
   const auto random_of = [](const std::string& nonce) { return nonce.substr(0, kNonceRandomSize); };
   if (other == nullptr || found.nonce.empty() ||
       random_of(found.nonce) != random_of(other->nonce)) {
-    judgement.Fail(where + ": the random bytes of its nonce are expected to be those of sequence " +
-                   std::to_string(*expected.nonce_random_as) + ", but are not");
+    judgement
+        .Fail(where + ": the random bytes of its nonce are expected to be those of sequence " +
+              std::to_string(*expected.nonce_random_as) + ", but are not")
+        .record = where;
   }
 }
 
@@ -238,7 +274,7 @@ void JudgeMessage(const scenario::ExpectedDiskMessage& expected, const verdict::
   }
   const auto differ = [&](const std::string& what, const std::string& wanted,
                           const std::string& got) {
-    judgement.Fail(where + ": " + what + " " + wanted + " is expected, but it is " + got);
+    judgement.ExpectedAt(where, what + " " + wanted, "it is " + got).record = where;
   };
   const auto or_none = [](const std::string& name) { return name.empty() ? "none" : name; };
   if (expected.cipher) {
@@ -283,12 +319,12 @@ void JudgeEntry(const scenario::ExpectedLogEntry& expected, const verdict::Disk&
   if (!is_there) return;
   const auto or_none = [](const std::string& name) { return name.empty() ? "none" : name; };
   if (expected.cipher && *expected.cipher != found->cipher) {
-    judgement.Fail(where + ": cipher " + or_none(*expected.cipher) + " is expected, but it is " +
-                   or_none(found->cipher));
+    judgement.ExpectedAt(where, "cipher " + or_none(*expected.cipher),
+                         "it is " + or_none(found->cipher));
   }
   if (expected.opened_by && *expected.opened_by != found->opened_by) {
-    judgement.Fail(where + ": opened by " + List(*expected.opened_by) + " is expected, but it is " +
-                   List(found->opened_by));
+    judgement.ExpectedAt(where, "opened by " + List(*expected.opened_by),
+                         "it is " + List(found->opened_by));
   }
 }
 
@@ -299,9 +335,16 @@ void JudgeTexts(const Expectation& expected, const verdict::Disk& disk, Judgemen
     if (wanted == expected.texts.end() || wanted->second == found) continue;
     auto places = hit.contents;
     for (const std::string& name : hit.names) places.push_back("the name of " + name);
-    judgement.Fail(oracle::Show(hit.text) +
-                   (wanted->second ? " is expected on disk, but is nowhere"
-                                   : " must not be on disk, but stands in " + List(places)));
+    if (wanted->second) {
+      judgement.Fail(oracle::Show(hit.text) + " is expected on disk, but is nowhere");
+      continue;
+    }
+    const std::string owed = oracle::Show(hit.text) + " must not be on disk";
+    Finding& finding =
+        judgement.Fail(owed + ", but stands in " + List(places), owed, "it is in " + List(places));
+    // A search has found the text, whichever oracle has asked for it.
+    if (verdict::TraitsOf(expected.requirement).harm == verdict::Harm::kExposure)
+      finding.harm = verdict::Harm::kExposure;
   }
 }
 
@@ -313,8 +356,7 @@ void JudgeSizes(const Expectation& expected, const verdict::Disk& disk, Judgemen
     const auto found =
         std::ranges::find(disk.sizes, path, &std::pair<std::string, uint64_t>::first);
     const auto seen = found == disk.sizes.end() ? std::optional<uint64_t>() : found->second;
-    if (seen != size)
-      judgement.Fail(path + ": " + shown(size) + " is expected, but it is " + shown(seen));
+    if (seen != size) judgement.ExpectedAt(path, shown(size), "it is " + shown(seen));
   }
 }
 
@@ -323,23 +365,26 @@ void JudgeDisk(const Expectation& expected, const verdict::Disk& disk, const His
   for (const auto& message : expected.messages) JudgeMessage(message, disk, history, judgement);
   for (const auto& entry : expected.entries) JudgeEntry(entry, disk, judgement);
   if (expected.snapshots && *expected.snapshots != disk.snapshots) {
-    judgement.Fail(std::to_string(*expected.snapshots) + " snapshots are expected, but there are " +
-                   std::to_string(disk.snapshots));
+    judgement.Expected(std::to_string(*expected.snapshots) + " snapshots",
+                       "there are " + std::to_string(disk.snapshots), " are");
   }
   if (expected.configurations && *expected.configurations != disk.configurations) {
-    judgement.Fail(std::to_string(*expected.configurations) +
-                   " configurations in the Raft log are expected, but there are " +
-                   std::to_string(disk.configurations));
+    judgement.Expected(std::to_string(*expected.configurations) + " configurations in the Raft log",
+                       "there are " + std::to_string(disk.configurations), " are");
   }
   if (expected.damage) {
     std::vector<std::string> kinds;
     for (const verdict::DiskDamage& damage : disk.damage) kinds.push_back(damage.kind);
     if (kinds != *expected.damage)
-      judgement.Fail("damage " + List(*expected.damage) + " is expected, but it is " + List(kinds));
+      judgement.Expected("damage " + List(*expected.damage), "it is " + List(kinds));
   }
   if (expected.nonces_unique && *expected.nonces_unique != disk.nonce_reuse.empty()) {
-    judgement.Fail(*expected.nonces_unique ? "a nonce was used twice: " + List(disk.nonce_reuse)
-                                           : "a nonce used twice is expected, but none was");
+    if (*expected.nonces_unique) {
+      judgement.Fail("a nonce was used twice: " + List(disk.nonce_reuse)).symptom =
+          verdict::kNonceReuseSymptom;
+    } else {
+      judgement.Expected("a nonce used twice", "none was");
+    }
   }
   JudgeTexts(expected, disk, judgement);
   JudgeSizes(expected, disk, judgement);
@@ -356,11 +401,11 @@ void JudgeTampering(const scenario::Read& read, const verdict::Read& seen, const
       return;
     case TamperingOutcome::kAcceptedSilently:
       judgement.Fail("accepted silently: something was delivered that was never published so",
-                     "tampering");
+                     Oracle::kTampering);
       return;
     case TamperingOutcome::kDataLost:
       judgement.Fail("data lost: a published message is missing, and nothing was reported",
-                     "tampering");
+                     Oracle::kTampering);
       return;
   }
 }
@@ -396,8 +441,8 @@ std::vector<Finding> Judge(const scenario::Expectation& expectation, const scena
   } else if (const auto* published = std::get_if<verdict::Published>(&seen.outcome)) {
     const bool all = published->acked == std::get<scenario::Publish>(action).payloads.size();
     if (expectation.published && *expectation.published != all) {
-      judgement.Fail(all ? "a refusal is expected, but all were acked"
-                         : "an ack is expected, but: " + published->error);
+      all ? judgement.Expected("a refusal", "all were acked")
+          : judgement.Fail("an ack is expected, but: " + published->error);
     }
     if (expectation.answer) JudgeAnswer(*expectation.answer, {published->error}, judgement);
   } else if (const auto* read = std::get_if<verdict::Read>(&seen.outcome)) {
@@ -408,7 +453,7 @@ std::vector<Finding> Judge(const scenario::Expectation& expectation, const scena
       JudgeTampering(std::get<scenario::Read>(action), *read, past, judgement);
     }
     if (expectation.tampering_noticed && !WasTold(*read, past))
-      judgement.Fail("accepted silently: the change was noticed by nothing", "tampering");
+      judgement.Fail("accepted silently: the change was noticed by nothing", Oracle::kTampering);
   } else if (const auto* answered = std::get_if<verdict::Answered>(&seen.outcome)) {
     if (expectation.answer) JudgeAnswer(*expectation.answer, *answered, judgement);
   } else if (const auto* reply = std::get_if<verdict::Reply>(&seen.outcome)) {

@@ -10,7 +10,7 @@ namespace {
 using Encryption = IdealMode::Encryption;
 
 Finding Blame(const char* requirement, const std::string& message) {
-  return {"ideal", requirement, verdict::Level::kShould, message};
+  return {Oracle::kIdeal, requirement, verdict::Level::kShould, message};
 }
 
 }  // namespace

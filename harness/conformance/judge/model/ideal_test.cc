@@ -76,7 +76,7 @@ class IdealTest : public testing::Test {
     if (!error.empty()) seen.log.push_back({"ERR", error});
     std::string all;
     for (const Finding& finding : ideal_.Observe(action, seen)) {
-      EXPECT_EQ(finding.oracle, "ideal");
+      EXPECT_EQ(finding.oracle, verdict::Oracle::kIdeal);
       EXPECT_FALSE(finding.message.empty());
       all += (all.empty() ? "" : " ") + finding.requirement;
     }

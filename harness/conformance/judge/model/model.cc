@@ -275,13 +275,14 @@ void Model::Follow(const scenario::Start& start, const verdict::Started& started
   if (!started.ok) is_interrupted_ = false;
   if (started.ok) FollowConversion();
   if (started.ok || may_refuse) return;
-  const std::string message = "the server must start, but refused: " + started.refusal;
   // The documentation does not speak of what a kill or a full disk leaves.
-  if (was_interrupted_) {
-    findings.push_back({"model", "H-starts-again", Level::kShould, message});
-  } else {
-    findings.push_back({"model", "", Level::kMust, message});
-  }
+  findings.push_back({.oracle = Oracle::kModel,
+                      .requirement = was_interrupted_ ? "H-starts-again" : "",
+                      .level = was_interrupted_ ? Level::kShould : Level::kMust,
+                      .message = "the server must start, but refused: " + started.refusal,
+                      .expected = "the server must start",
+                      .seen = "it refused: " + started.refusal,
+                      .symptom = "must start"});
 }
 
 // What a server of another cluster id, or with another polynomial, does with a store that is there
@@ -312,7 +313,7 @@ void Model::Follow(const scenario::Publish& publish, const verdict::Published& p
                    Findings& findings) {
   if (!scenario::OwnsChannel(partition_, publish.channel)) {
     if (published.acked == 0) return;
-    findings.push_back({"model", "K-partition-channels", Level::kMust,
+    findings.push_back({Oracle::kModel, "K-partition-channels", Level::kMust,
                         publish.channel + " is outside the partition, but a message was acked"});
   }
   Messages& messages = (*history_)[publish.channel];
@@ -353,9 +354,13 @@ void Model::JudgeRefusal(const scenario::Publish& publish, const verdict::Publis
   unclear_.insert(publish.channel);
   const bool is_owed = !may_refuse_ && publish.channel.size() <= kChannelNameMax;
   if (!is_owed || SomethingCannotBeRead()) return;
-  findings.push_back({"model", "", Level::kMust,
-                      "message " + std::to_string(published.acked + 1) + " to " + publish.channel +
-                          " must be acked, but was not: " + published.error});
+  const std::string owed = "message " + std::to_string(published.acked + 1) + " to " +
+                           publish.channel + " must be acked";
+  findings.push_back({.oracle = Oracle::kModel,
+                      .message = owed + ", but was not: " + published.error,
+                      .expected = owed,
+                      .seen = "it was not: " + published.error,
+                      .symptom = "must be acked"});
 }
 
 }  // namespace atrest::oracle

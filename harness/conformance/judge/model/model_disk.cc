@@ -6,7 +6,7 @@
 namespace atrest::oracle {
 namespace {
 
-using verdict::Level;
+using verdict::Harm;
 
 constexpr size_t kCanarySizeMin = 8;
 
@@ -18,6 +18,26 @@ std::string Join(const std::vector<std::string>& names) {
 
 bool Contains(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
+}
+
+// The message is RECORD followed by TEXT. Most of these findings expose nothing, even under D-01.
+Finding AboutStored(const std::string& record, const char* requirement, const std::string& text,
+                    Harm harm = Harm::kNone, const char* symptom = "") {
+  return {.oracle = Oracle::kDisk,
+          .requirement = requirement,
+          .message = record + " " + text,
+          .symptom = symptom,
+          .harm = harm,
+          .record = record};
+}
+
+// The message is "RECORD OWED, but SEEN".
+Finding StoredOtherwise(const std::string& record, const char* requirement, const std::string& owed,
+                        const std::string& seen) {
+  Finding finding = AboutStored(record, requirement, owed + ", but " + seen);
+  finding.expected = record + " " + owed;
+  finding.seen = "it " + seen;
+  return finding;
 }
 
 }  // namespace
@@ -61,16 +81,16 @@ void Model::JudgeDisk(const scenario::Inspect& inspect, const verdict::Disk& dis
       if (found != stored.end()) {
         JudgeCopies(channel, sequence, entry, inspect, found->second, findings);
       } else if (entry.certain) {
-        findings.push_back(
-            {"disk", "", Level::kMust,
-             channel + ":" + std::to_string(sequence) + " was acked, but is not on disk"});
+        findings.push_back(AboutStored(channel + ":" + std::to_string(sequence), "",
+                                       "was acked, but is not on disk", Harm::kLoss,
+                                       "is not on disk"));
       }
     }
   }
   const auto canaries = Canaries();
   for (const verdict::ScanHit& hit : disk.hits) {
     if (hit.contents.empty() || !std::ranges::binary_search(canaries, hit.text)) continue;
-    findings.push_back({"disk", "D-01", Level::kMust,
+    findings.push_back({Oracle::kDisk, "D-01", verdict::Level::kMust,
                         "the payload " + Show(hit.text) +
                             " was published with encryption on, but stands in " +
                             Join(hit.contents)});
@@ -84,24 +104,26 @@ void Model::JudgeCopies(const std::string& channel, uint64_t sequence, const Ent
                         const std::vector<const verdict::DiskMessage*>& copies,
                         Findings& findings) const {
   const std::string where = channel + ":" + std::to_string(sequence);
-  const auto fail = [&](const char* requirement, const std::string& message) {
-    findings.push_back({"disk", requirement, Level::kMust, where + " " + message});
-  };
   const verdict::DiskMessage& stored = *copies.back();
   if (stored.subject != channel) {
-    fail("D-09", "must be stored with its subject in clear, but has \"" + stored.subject + "\"");
+    findings.push_back(StoredOtherwise(where, "D-09", "must be stored with its subject in clear",
+                                       "has \"" + stored.subject + "\""));
   }
   if (entry.storage == Entry::Storage::kUnspecified || entry.payload.empty()) return;
   if (entry.storage == Entry::Storage::kPlain) {
     const bool same_size = stored.data_size == entry.payload.size();
     if (!same_size || (stored.cipher.empty() && stored.payload != entry.payload)) {
-      fail("", "was published without encryption, but is not stored as it is");
+      findings.push_back(AboutStored(where, "",
+                                     "was published without encryption, but is not stored as it is",
+                                     Harm::kNone, "is not stored as it is"));
     }
     return;
   }
   for (const verdict::DiskMessage* copy : copies) {
     if (copy->cipher.empty()) {
-      fail("D-01", "was published with encryption on, but is not stored sealed");
+      findings.push_back(
+          AboutStored(where, "D-01", "was published with encryption on, but is not stored sealed",
+                      copy->payload == entry.payload ? Harm::kExposure : Harm::kNone));
       return;
     }
   }
@@ -111,27 +133,30 @@ void Model::JudgeCopies(const std::string& channel, uint64_t sequence, const Ent
 void Model::JudgeSealed(const std::string& where, const Entry& entry,
                         const scenario::Inspect& inspect, const verdict::DiskMessage& stored,
                         Findings& findings) const {
-  const auto fail = [&](const char* requirement, const std::string& message) {
-    findings.push_back({"disk", requirement, Level::kMust, where + " " + message});
-  };
   if (!entry.cipher.empty() && stored.cipher != entry.cipher) {
-    fail(entry.cipher_chosen ? "D-08" : "D-07",
-         "must be sealed with " + entry.cipher + ", but is with " + stored.cipher);
+    findings.push_back(StoredOtherwise(where, entry.cipher_chosen ? "D-08" : "D-07",
+                                       "must be sealed with " + entry.cipher,
+                                       "is with " + stored.cipher));
   }
   for (const std::string& name : inspect.keys) {
     const bool opens = Contains(stored.opened_by, name);
     const bool is_the_key = keys_.at(name) == entry.key;
-    if (is_the_key && !opens) fail("D-01", "must open under the key <" + name + ">, but does not");
+    if (is_the_key && !opens) {
+      findings.push_back(
+          StoredOtherwise(where, "D-01", "must open under the key <" + name + ">", "does not"));
+    }
     if (!is_the_key && opens) {
-      fail("D-14", "opens under the key <" + name + ">, which it was not sealed with");
+      findings.push_back(AboutStored(
+          where, "D-14", "opens under the key <" + name + ">, which it was not sealed with"));
     }
     if (is_the_key && opens && stored.payload != entry.payload) {
-      fail("D-01",
-           "opens as " + Show(stored.payload.value_or("")) + " instead of " + Show(entry.payload));
+      findings.push_back(AboutStored(
+          where, "D-01",
+          "opens as " + Show(stored.payload.value_or("")) + " instead of " + Show(entry.payload)));
     }
   }
   if (stored.data_size <= entry.payload.size()) {
-    fail("D-16", "is not bigger on disk than its payload");
+    findings.push_back(AboutStored(where, "D-16", "is not bigger on disk than its payload"));
   }
 }
 

@@ -83,12 +83,21 @@ void Model::JudgeDoubtful(const scenario::Read& read, const verdict::Read& seen,
       std::ranges::any_of(doubt.sent, [&](const Entry& entry) {
         return !entry.certain && std::ranges::find(payloads, entry.payload) != payloads.end();
       });
+  const std::string from = read.channel + ":" + std::to_string(doubt.from);
   findings.push_back(
-      {"model", came_back ? "H-acked-kept" : "", came_back ? Level::kShould : Level::kMust,
-       "behind the interrupt, from " + read.channel + ":" + std::to_string(doubt.from) +
-           " on, those that were acked must be delivered in order, and nothing that "
-           "was not sent: " +
-           std::to_string(payloads.size()) + " came"});
+      {.oracle = Oracle::kModel,
+       .requirement = came_back ? "H-acked-kept" : "",
+       .level = came_back ? Level::kShould : Level::kMust,
+       .message = "behind the interrupt, from " + from +
+                  " on, those that were acked must be delivered in order, and nothing that "
+                  "was not sent: " +
+                  std::to_string(payloads.size()) + " came",
+       .place = "after the interrupt, from " + from + " on",
+       .expected = "the acknowledged messages in order, and nothing that was not published",
+       .seen = "a delivery of " + std::to_string(payloads.size()) +
+               (payloads.size() == 1 ? " message" : " messages") + " that does not match them",
+       .symptom = "must be delivered",
+       .record = from});
 }
 
 }  // namespace atrest::oracle

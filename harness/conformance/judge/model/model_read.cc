@@ -12,6 +12,26 @@ std::string Where(const std::string& channel, uint64_t sequence) {
   return channel + ":" + std::to_string(sequence);
 }
 
+// The message is RECORD followed by TEXT.
+Finding AboutDelivery(const std::string& record, const std::string& text, const char* symptom,
+                      const char* requirement = "", Level level = Level::kMust) {
+  return {.oracle = Oracle::kModel,
+          .requirement = requirement,
+          .level = level,
+          .message = record + " " + text,
+          .symptom = symptom,
+          .record = record};
+}
+
+// The message is "RECORD OWED, but SEEN".
+Finding DeliveredOtherwise(const std::string& record, const std::string& owed,
+                           const std::string& seen, const char* symptom, const char* requirement) {
+  Finding finding = AboutDelivery(record, owed + ", but " + seen, symptom, requirement);
+  finding.expected = record + " " + owed;
+  finding.seen = "it " + seen;
+  return finding;
+}
+
 }  // namespace
 
 void Model::JudgeRead(const scenario::Read& read, const verdict::Read& seen,
@@ -19,13 +39,15 @@ void Model::JudgeRead(const scenario::Read& read, const verdict::Read& seen,
   if (!IsJudged(read.channel)) return;
   if (!scenario::OwnsChannel(partition_, read.channel)) {
     if (!seen.error.empty()) return;
-    findings.push_back({"model", "K-partition-channels", Level::kMust,
+    findings.push_back({Oracle::kModel, "K-partition-channels", Level::kMust,
                         read.channel + " is outside the partition, but it was served"});
   }
   const bool may_refuse = may_refuse_ || is_interrupted_;
   if (!seen.error.empty() && !may_refuse && !SomethingCannotBeRead()) {
-    findings.push_back({"model", "", Level::kMust,
-                        "a subscription to " + read.channel + " was refused: " + seen.error});
+    findings.push_back(
+        {.oracle = Oracle::kModel,
+         .message = "a subscription to " + read.channel + " was refused: " + seen.error,
+         .symptom = "was refused"});
   }
   std::set<uint64_t> before;
   for (const verdict::Delivery& delivery : seen.deliveries) {
@@ -33,15 +55,12 @@ void Model::JudgeRead(const scenario::Read& read, const verdict::Read& seen,
     // Delivery is at least once: what is marked as redelivered may come again at any time.
     const bool again = delivery.redelivered && before.contains(delivery.sequence);
     if (!again && !before.empty() && delivery.sequence <= *before.rbegin()) {
-      const std::string message = Where(read.channel, delivery.sequence) +
-                                  " was delivered after sequence " +
-                                  std::to_string(*before.rbegin());
       // What was on its way when the server ended may have been given the sequence, too.
-      if (was_interrupted_) {
-        findings.push_back({"model", "H-sequence-once", Level::kShould, message});
-      } else {
-        findings.push_back({"model", "", Level::kMust, message});
-      }
+      findings.push_back(
+          AboutDelivery(Where(read.channel, delivery.sequence),
+                        "was delivered after sequence " + std::to_string(*before.rbegin()),
+                        "after sequence", was_interrupted_ ? "H-sequence-once" : "",
+                        was_interrupted_ ? Level::kShould : Level::kMust));
     }
     before.insert(delivery.sequence);
   }
@@ -55,28 +74,28 @@ void Model::JudgeDelivery(const std::string& channel, const verdict::Delivery& d
   const std::string where = Where(channel, delivery.sequence);
   const auto in_channel = history_->find(channel);
   if (in_channel == history_->end() || !in_channel->second.contains(delivery.sequence)) {
-    findings.push_back({"model", "", Level::kMust, where + " was delivered but never published"});
+    findings.push_back(
+        AboutDelivery(where, "was delivered but never published", "never published"));
     return;
   }
   const Entry& entry = in_channel->second.at(delivery.sequence);
   const Duty duty = DutyFor(entry);
   if (duty == Duty::kUnspecified) return;
   if (delivery.subject != channel) {
-    findings.push_back({"model", "", Level::kMust,
-                        where + " was delivered with the subject \"" + delivery.subject + "\""});
+    findings.push_back(AboutDelivery(
+        where, "was delivered with the subject \"" + delivery.subject + "\"", "with the subject"));
   }
   if (duty == Duty::kMustNotDeliver) {
-    findings.push_back(
-        {"model", "D-14", Level::kMust,
-         where + " was stored under another key and must not be delivered, but was, as " +
-             Show(delivery.payload)});
+    findings.push_back(DeliveredOtherwise(where,
+                                          "was stored under another key and must not be delivered",
+                                          "was, as " + Show(delivery.payload), "", "D-14"));
   } else if (delivery.payload != entry.payload) {
     const bool sealed = entry.storage == Entry::Storage::kSealed;
     const bool detected = !sealed && mode_.encryption == Mode::Encryption::kOn;
     const char* id = detected ? "D-12" : sealed && entry.cipher != mode_.cipher ? "D-13" : "";
-    findings.push_back({"model", id, Level::kMust,
-                        where + " must be delivered as " + Show(entry.payload) +
-                            ", but was delivered as " + Show(delivery.payload)});
+    findings.push_back(DeliveredOtherwise(where, "must be delivered as " + Show(entry.payload),
+                                          "was delivered as " + Show(delivery.payload),
+                                          "must be delivered", id));
   }
 }
 
@@ -103,16 +122,18 @@ void Model::JudgeMissing(const scenario::Read& read, const verdict::Read& seen,
     if (duty == Duty::kMustDeliver && entry.certain) {
       const bool other_cipher =
           entry.storage == Entry::Storage::kSealed && entry.cipher != mode_.cipher;
-      findings.push_back({"model", other_cipher ? "D-13" : "", Level::kMust,
-                          Where(read.channel, sequence) + " must be delivered, but was not"});
-      findings.back().is_loss = true;
+      findings.push_back(DeliveredOtherwise(Where(read.channel, sequence), "must be delivered",
+                                            "was not", "must be delivered",
+                                            other_cipher ? "D-13" : ""));
+      findings.back().harm = verdict::Harm::kLoss;
       return;
     }
     const bool visible = !entry.payload.empty() && entry.payload[0] != 1 && entry.payload[0] != 2;
     if (duty == Duty::kMayDeliver && visible && entry.certain) {
-      findings.push_back({"model", "D-12", Level::kShould,
-                          Where(read.channel, sequence) +
-                              " is visibly not encrypted and should be delivered, but was not"});
+      findings.push_back(
+          AboutDelivery(Where(read.channel, sequence),
+                        "is visibly not encrypted and should be delivered, but was not", "", "D-12",
+                        Level::kShould));
     }
     // What comes behind a message that could not be decrypted is not described.
     if (duty != Duty::kMustDeliver) return;

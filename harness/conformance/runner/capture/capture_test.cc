@@ -97,7 +97,7 @@ class CaptureTest : public testing::TestWithParam<const char*> {
     options.reference = reference.get();
     const auto executed =
         runner::ExecuteWith(scenarios.value().front(), *driver, suite, files_, options);
-    EXPECT_EQ(executed.verdict.kind, verdict::Kind::kPass) << executed.verdict.message;
+    EXPECT_EQ(executed.verdict.kind, verdict::Kind::kPass) << executed.verdict.primary.message;
   }
 
   env::PosixFileSystem disk_;

@@ -286,7 +286,8 @@ Result<Shown> Show(Scenario scenario, const driver::DriverFactory& make_driver, 
   options.observer = &recorder;
   const auto done = runner::ExecuteWith(scenario, *target, suite, fixtures, options).verdict;
   if (done.kind != verdict::Kind::kPass && done.kind != verdict::Kind::kRejectedAsExpected) {
-    return Status(Code::kInvalid, std::string(verdict::NameOf(done.kind)) + ": " + done.message);
+    return Status(Code::kInvalid,
+                  std::string(verdict::NameOf(done.kind)) + ": " + done.primary.message);
   }
   const auto published = PublishedIn(scenario);
   Shown shown;

@@ -130,9 +130,11 @@ class RecordAllTest : public RecordTest {
     ASSERT_TRUE(loaded.ok()) << scenario.id << ": " << loaded.status().message();
     const auto verdict = Executed(loaded.value(), target);
     // What the disk shows is found whatever is expected.
-    if (verdict.oracle == "disk" && Executed(scenario, target).oracle == "disk") return;
+    if (verdict.primary.oracle == verdict::Oracle::kDisk &&
+        Executed(scenario, target).primary.oracle == verdict::Oracle::kDisk)
+      return;
     EXPECT_TRUE(verdict.kind == Kind::kPass || verdict.kind == Kind::kRejectedAsExpected)
-        << scenario.id << ": " << verdict::NameOf(verdict.kind) << ": " << verdict.message;
+        << scenario.id << ": " << verdict::NameOf(verdict.kind) << ": " << verdict.primary.message;
   }
 };
 

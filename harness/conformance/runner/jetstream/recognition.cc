@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "harness/conformance/judge/disk/disk_finding.h"
 #include "harness/conformance/runner/jetstream/disk.h"
 
 namespace atrest::runner {
@@ -79,11 +80,12 @@ void ReportRecognition(Recognition recognition, verdict::RunSummary& summary) {
   const auto first =
       std::ranges::find(summary.verdicts, false, &verdict::Verdict::is_for_other_server);
   if (recognition != Recognition::kUnreadableBlocks || first == summary.verdicts.end()) return;
-  first->findings.push_back({verdict::Suite::kConformance, "disk", "J-key-files",
-                             "cipher (J-key-files): expected blocks that open with the configured "
-                             "key, seen blocks that only the server can read, in a trial before "
-                             "the first scenario",
-                             "", /*needs_strict=*/false});
+  verdict::Finding& finding = first->findings.emplace_back(disktruth::ForVerdict(
+      {disktruth::Check::kCipher, "J-key-files", verdict::Level::kMust, "", 0,
+       "blocks that open with the configured key",
+       "blocks that only the server can read, in a trial before the first scenario", ""}));
+  finding.suite = verdict::Suite::kConformance;
+  finding.needs_strict = false;
 }
 
 }  // namespace atrest::runner

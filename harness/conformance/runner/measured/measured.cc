@@ -48,8 +48,9 @@ Result<verdict::RunSummary> RunMeasured(const Suite& suite, const std::vector<Me
     if (verdict.kind == verdict::Kind::kRejectedAsExpected) verdict.kind = verdict::Kind::kPass;
     if (verdict.kind != verdict::Kind::kFail) return;
     // Nothing here is asked for by a requirement: it was measured.
-    verdict.oracle = kAnotherOracle;
-    verdict.requirement = "fixtures/" + verdict.scenario.substr(0, verdict.scenario.find('/'));
+    verdict.primary.oracle = verdict::Oracle::kMeasured;
+    verdict.primary.requirement =
+        "fixtures/" + verdict.scenario.substr(0, verdict.scenario.find('/'));
   };
   return Run(suite, scenarios, options, events, files, clock);
 }

@@ -42,7 +42,7 @@ void ExpectNoDifference(const verdict::RunSummary& summary) {
   for (const verdict::Verdict& verdict : summary.verdicts) {
     const bool as_measured =
         verdict.kind == verdict::Kind::kPass || verdict.kind == verdict::Kind::kSkipped;
-    EXPECT_TRUE(as_measured) << verdict.scenario << ": " << verdict.message;
+    EXPECT_TRUE(as_measured) << verdict.scenario << ": " << verdict.primary.message;
   }
 }
 
@@ -77,10 +77,10 @@ TEST(MeasuredTest, ATargetThatKeepsNothingDiffers) {
   const auto summary = Play(CasesOf("stores"), "canary:nothing");
   EXPECT_EQ(Ids(summary, verdict::Kind::kPass).size(), 0u);
   const verdict::Verdict& first = summary.verdicts.front();
-  EXPECT_EQ(first.message.substr(0, 60),
+  EXPECT_EQ(first.primary.message.substr(0, 60),
             "step \"step 3\": sequence 1 as hex 01dbb932b100000000000000013");
-  EXPECT_EQ(first.oracle, "measured");
-  EXPECT_EQ(first.requirement, "fixtures/stores");
+  EXPECT_EQ(first.primary.oracle, verdict::Oracle::kMeasured);
+  EXPECT_EQ(first.primary.requirement, "fixtures/stores");
   EXPECT_EQ(first.replay, "atrest measured " + first.scenario + " --target canary:nothing");
 }
 

@@ -1,8 +1,6 @@
 #include "harness/conformance/runner/own_format/adaptation.h"
 
 #include <algorithm>
-#include <span>
-#include <string_view>
 #include <utility>
 
 #include "harness/conformance/judge/disk/content_digest.h"
@@ -12,40 +10,12 @@
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/known_race.h"
+#include "harness/scenario/verdict/requirement_traits.h"
 #include "reference/base/assign.h"
 #include "reference/base/random.h"
 
 namespace atrest::runner {
 namespace {
-
-// Neither a client nor a search of the files can show that these hold.
-constexpr std::string_view kParserRequirements[] = {"D-07",
-                                                    "D-08",
-                                                    "D-09",
-                                                    "D-16",
-                                                    "H-unaccounted-bytes",
-                                                    "J-acked-stored",
-                                                    "J-cipher",
-                                                    "J-consumer-stored",
-                                                    "J-deleted",
-                                                    "J-erased",
-                                                    "J-file-keys",
-                                                    "J-index-encrypted",
-                                                    "J-key-derivation",
-                                                    "J-key-files",
-                                                    "J-state-encrypted",
-                                                    "H-js-checksums",
-                                                    "H-js-key-material",
-                                                    "H-js-keystream",
-                                                    "H-js-old-key",
-                                                    "H-js-raft-cipher",
-                                                    "H-js-random-keys",
-                                                    "H-js-random-nonces",
-                                                    "H-js-unique-keys",
-                                                    "H-js-unique-nonces"};
-// A scenario that is mainly about one of these shows nothing under another cipher.
-constexpr std::string_view kCipherRequirements[] = {"D-06", "D-08", "D-13", "J-cipher",
-                                                    "J-change-cipher"};
 
 constexpr char kFilesNotParsed[] =
     "The target has its own file format, so its files were searched for secrets but not parsed. "
@@ -59,9 +29,7 @@ constexpr char kNoncesNotRead[] =
 constexpr char kCipherWasReplaced[] =
     "The target does not offer a cipher that the scenario names, so its default was used.";
 
-bool IsListedIn(std::span<const std::string_view> list, const std::string& requirement) {
-  return std::ranges::find(list, requirement) != list.end();
-}
+bool NeedsFormat(const std::string& id) { return verdict::TraitsOf(id).needs_format; }
 
 template <typename Kind, typename Predicate>
 bool HasStepWhere(const scenario::Scenario& scenario, Predicate holds) {
@@ -116,7 +84,7 @@ bool HasObservableRequirement(const scenario::Scenario& scenario) {
     return !start.settings.key_option && !start.settings.key_variable;
   });
   return std::ranges::any_of(scenario.requirements, [&](const std::string& id) {
-    return id == "H-js-converted" ? begins_in_plaintext : !IsListedIn(kParserRequirements, id);
+    return id == "H-js-converted" ? begins_in_plaintext : !NeedsFormat(id);
   });
 }
 
@@ -232,8 +200,7 @@ std::optional<scenario::Step> Adaptation::WithDefaultCipher(
   });
   if (start == nullptr || !start->settings.cipher || !is_unimplemented ||
       scenario_.suite == verdict::Suite::kCompatibility ||
-      IsListedIn(kCipherRequirements, scenario_.requirements.front()) ||
-      scenario_.requirements.front() == "H-cipher-refused")
+      verdict::TraitsOf(scenario_.requirements.front()).needs_cipher)
     return std::nullopt;
   unchecked_.insert(kCipherWasReplaced);
   scenario::Start changed = *start;
@@ -271,12 +238,11 @@ void Adaptation::Conclude(verdict::Verdict& verdict) const {
   if (why.empty()) {
     // Reports count a pass for each requirement that the verdict cites.
     if (!HasObservableRequirement(scenario_)) return;
-    std::erase_if(verdict.requirements,
-                  [](const std::string& id) { return IsListedIn(kParserRequirements, id); });
+    std::erase_if(verdict.requirements, NeedsFormat);
     return;
   }
   verdict.kind = verdict::Kind::kSkipped;
-  verdict.message = "not checked: the scenario ran without a failure, but " + why;
+  verdict.primary.message = "not checked: the scenario ran without a failure, but " + why;
 }
 
 }  // namespace atrest::runner

@@ -94,26 +94,23 @@ Result<bool> StillDelivers(EnabledEncryption enabled, const scenario::Scenario& 
 
 }  // namespace
 
-Status CheckForPlaintextCopy(const scenario::Scenario& scenario, driver::Driver& finished,
-                             const driver::DriverFactory& make_driver, verdict::Verdict& verdict) {
-  const auto enabled = EnabledEncryptionOf(scenario);
-  if (!enabled || verdict.kind != verdict::Kind::kPass ||
-      !scenario::HasOwnFormat(finished.Info().capabilities) ||
+Result<ExperimentResult> FindPlaintextCopy(const ExperimentSetup& setup) {
+  driver::Driver& finished = setup.finished;
+  const auto enabled = EnabledEncryptionOf(setup.scenario);
+  if (!enabled || !scenario::HasOwnFormat(finished.Info().capabilities) ||
       !finished.files().Exists(finished.directory()))
-    return {};
+    return ExperimentResult();
   env::MemFileSystem copy;
   ATREST_TRY(env::CopyFolder(finished.files(), finished.directory(), copy, kSpoiledStore));
   ATREST_ASSIGN(auto plaintext, SpoilPlaintext(enabled->payload, copy));
-  if (!plaintext) return {};
-  ATREST_ASSIGN(const auto target, make_driver({}));
+  if (!plaintext) return ExperimentResult();
+  ATREST_ASSIGN(const auto target, setup.make_driver({}));
   ATREST_TRY(env::CopyFolder(copy, kSpoiledStore, target->files(), target->directory()));
-  ATREST_ASSIGN(const bool is_left_over, StillDelivers(*enabled, scenario, *target));
-  if (!is_left_over) return {};
+  ATREST_ASSIGN(const bool is_left_over, StillDelivers(*enabled, setup.scenario, *target));
+  if (!is_left_over) return ExperimentResult();
   plaintext->requirement = kPlaintextCopy;
   plaintext->expected = "no plaintext copy of a message that the store has converted";
-  verdict.findings.push_back(
-      {verdict::Suite::kHardening, "disk", kPlaintextCopy, disktruth::Describe(*plaintext)});
-  return {};
+  return ExperimentResult{.findings = {ForVerdict(*plaintext)}};
 }
 
 }  // namespace atrest::runner

@@ -6,18 +6,13 @@
 // Errors: a Status if the harness cannot act. Threads: none shared.
 #pragma once
 
-#include "harness/drivers/server/driver.h"
-#include "harness/scenario/scenario.h"
-#include "harness/scenario/verdict/verdict.h"
-#include "reference/base/status.h"
+#include "harness/conformance/runner/own_format/experiment.h"
 
 namespace atrest::runner {
 
 inline constexpr char kPlaintextCopy[] = "H-plaintext-copy";
 
-// Adds a further finding to `verdict`, which `finished` got for `scenario`. It does nothing unless
-// the scenario has passed, is about enabling encryption, and leaves the target stopped.
-Status CheckForPlaintextCopy(const scenario::Scenario& scenario, driver::Driver& finished,
-                             const driver::DriverFactory& make_driver, verdict::Verdict& verdict);
+// It concerns the scenarios that are about enabling encryption and leave the target stopped.
+Result<ExperimentResult> FindPlaintextCopy(const ExperimentSetup& setup);
 
 }  // namespace atrest::runner

@@ -67,7 +67,8 @@ TEST(HistoryShrinkTest, AFailureInThreeHundredStepsShrinksToItsCauseInFewExecuti
     EXPECT_TRUE(loaded.ok()) << loaded.status().message();
     return StepOfPlantedFailure(candidate);
   };
-  const Fingerprint failure{verdict::Suite::kConformance, "fail", "model", "J-kept", ""};
+  const Fingerprint failure{verdict::Suite::kConformance, "fail", verdict::Oracle::kModel, "J-kept",
+                            ""};
   size_t shrunk = 0;
   for (uint64_t seed = 0; seed < 100 && shrunk < 3; ++seed) {
     generate::HistoryOptions options{.steps = 300, .messages = 600, .swarm = false};

@@ -20,9 +20,23 @@ struct Objection {
   std::string text = {};
   verdict::Since since = verdict::Since::kSuite03;
   bool is_loss = false;
+  const char* symptom = "";  // As in verdict::Finding.
 
   explicit operator bool() const { return !text.empty(); }
 };
+
+// Objections that concern a whole stream or consumer. The text continues after its name.
+inline Objection AboutStream(const std::string& name, const std::string& text,
+                             verdict::Since since = verdict::Since::kSuite03) {
+  return {.text = "the stream " + name + text, .since = since, .symptom = "the stream"};
+}
+inline Objection AboutConsumer(const std::string& name, const std::string& stream,
+                               const std::string& text,
+                               verdict::Since since = verdict::Since::kSuite03) {
+  return {.text = "the consumer " + name + " of " + stream + text,
+          .since = since,
+          .symptom = "the consumer"};
+}
 
 enum class Presence {
   kPresent,

@@ -247,7 +247,9 @@ void JetstreamModel::StartAll(const scenario::Settings& settings, const verdict:
       (settings.key_option || settings.key_variable) && startup_.node.key.empty();
   if (!seen.ok && !may_refuse_ && !has_empty_key) {
     Report(has_run(true) || has_run(false) ? ChangeOf(contents_.encryption) : Change::kNone,
-           {"the server must start, and refused: " + seen.refusal, verdict::Since::kSuite02});
+           {.text = "the server must start, and refused: " + seen.refusal,
+            .since = verdict::Since::kSuite02,
+            .symptom = "must start"});
   }
   // After an interrupted change of the key, the previous key may still be needed.
   const bool has_finished = seen.ok && !(is_interrupted_ && settings.previous_key);
@@ -290,7 +292,8 @@ void JetstreamModel::StartSome(const std::vector<Node*>& nodes, const scenario::
   }
   if (!seen.ok) {
     is_silent_ = nodes.size() > 1;  // Which of them run is not known.
-    return Report(change, {"a node must start, and refused: " + seen.refusal});
+    return Report(change, {.text = "a node must start, and refused: " + seen.refusal,
+                           .symptom = "must start"});
   }
   for (Node* node : nodes) *node = startup_.node;
   contents_.encryption = {{}, startup_.node.cipher};
@@ -392,8 +395,12 @@ void JetstreamModel::Report(Change change, const Objection& objection) {
   constexpr const char* kRequirements[] = {"J-kept",          "J-upgrade",    "J-encrypt-later",
                                            "J-change-cipher", "J-change-key", "J-wrong-key"};
   if (!objection) return;
-  findings_.push_back({"model", kRequirements[static_cast<size_t>(change)], verdict::Level::kMust,
-                       objection.text, objection.since, objection.is_loss});
+  findings_.push_back({.oracle = Oracle::kModel,
+                       .requirement = kRequirements[static_cast<size_t>(change)],
+                       .message = objection.text,
+                       .symptom = objection.symptom,
+                       .since = objection.since,
+                       .harm = objection.is_loss ? verdict::Harm::kLoss : verdict::Harm::kNone});
 }
 
 void JetstreamModel::Report(const Protection& protection, Change change,

@@ -180,18 +180,18 @@ void JetstreamModel::Follow(const scenario::Read& read, const verdict::Read& see
     const bool is_of_others = std::ranges::any_of(
         contents_.streams, [&](const auto& entry) { return entry.first.second == read.channel; });
     if (former != contents_.former.end() && std::exchange(former->second, false))
-      Report(Change::kNone, {"the stream " + name + " was deleted and is back"});
+      Report(Change::kNone, AboutStream(name, " was deleted and is back"));
     if (former == contents_.former.end() && is_of_others)
-      Report(Change::kNone,
-             {"the stream " + name + " can be read, but only another account has it"});
+      Report(Change::kNone, AboutStream(name, " can be read, but only another account has it"));
     return;
   }
   if (!seen.error.empty()) {
     if (!IsServed(held->stream.config().replicas)) return;
     const std::string count = std::to_string(held->stream.log().at_least().count);
-    Report(*held, held->change,
-           {"the stream " + name + " is lost (messages: " + count + "): " + seen.error,
-            verdict::Since::kSuite02, /*is_loss=*/true});
+    Objection loss = AboutStream(name, " is lost (messages: " + count + "): " + seen.error,
+                                 verdict::Since::kSuite02);
+    loss.is_loss = true;
+    Report(*held, held->change, loss);
     return Forget(*held);
   }
   Report(*held, held->change, held->stream.JudgeRead(read, seen));
@@ -230,18 +230,20 @@ void JetstreamModel::Follow(const scenario::AwaitStream& step, const std::string
 // Streams
 
 void JetstreamModel::Follow(const scenario::MakeStream& step, const std::string& error) {
-  const std::string what = "the stream " + NameOf(step.stream);
   const bool must_succeed = IsServed(1) && IsValidConfig(step, nodes_.size()) && !step.sealed;
   if (Held* held = Find({account_, step.stream})) {
     const bool is_same = held->stream.config() == EffectiveConfig(step);
     if (!error.empty() && must_succeed && is_same && held->access == Access::kReadable) {
-      Report(*held, held->change,
-             {what + ", made as before, is refused: " + error, verdict::Since::kSuite02});
+      Objection refusal = AboutStream(NameOf(step.stream), ", made as before, is refused: " + error,
+                                      verdict::Since::kSuite02);
+      refusal.symptom = "made as before";
+      Report(*held, held->change, refusal);
     }
   } else if (error.empty()) {
     Add(JetstreamStream(step, NameOf(step.stream), now_));
   } else if (must_succeed && !IsInTheWay(step)) {
-    Report(Change::kNone, {what + " cannot be made: " + error, verdict::Since::kSuite02});
+    Report(Change::kNone,
+           AboutStream(NameOf(step.stream), " cannot be made: " + error, verdict::Since::kSuite02));
   } else if (NodesDown() > 0) {
     contents_.former[{account_, step.stream}] = false;  // The cluster may yet create it.
   }
@@ -302,7 +304,7 @@ void JetstreamModel::Follow(const scenario::RestoreStream& step, const std::stri
   } else if (is_known && IsServed(1) && !contents_.streams.contains(key) &&
              !IsInTheWay(backup->second.config())) {
     Report(Change::kNone,
-           {"the stream " + NameOf(step.stream) + " cannot be restored from its backup: " + error});
+           AboutStream(NameOf(step.stream), " cannot be restored from its backup: " + error));
   }
 }
 
@@ -382,8 +384,8 @@ void JetstreamModel::Follow(const scenario::Fetch& step, const verdict::Read& se
   } else if (stream.HasConsumer(step.consumer)) {
     if (IsServed(stream.ReplicasOf(step.consumer))) {
       Report(*held, held->consumer_change,
-             {"the consumer " + step.consumer + " of " + stream.name() + " is lost: " + seen.error,
-              verdict::Since::kSuite02});
+             AboutConsumer(step.consumer, stream.name(), " is lost: " + seen.error,
+                           verdict::Since::kSuite02));
     }
     stream.ForgetConsumer(step.consumer);
   }

@@ -199,7 +199,7 @@ TEST_F(JetstreamNodesTest, OnlyAPlacementIsFollowedAmongTheOptions) {
   EXPECT_NE(TryRead({}), "");
   stream_.options["max_age"] = "1";
   EXPECT_NE(Answer(scenario::UpdateStream{stream_}), "");
-  EXPECT_EQ(findings_.front().oracle, kUnchecked);
+  EXPECT_EQ(findings_.front().oracle, Oracle::kUnchecked);
   EXPECT_EQ(Read({}), "");
 }
 

@@ -181,7 +181,9 @@ Objection JetstreamStream::JudgeRefusal(const scenario::Publish& publish,
                                         const StreamMessage& message, const std::string& error) {
   if (!AdmissionOf(message).may_refuse && !MayRefuseBatch(publish, config_)) {
     DoubtAll();
-    return {"a message for " + name_ + " is refused: " + error, verdict::Since::kSuite02};
+    return {.text = "a message for " + name_ + " is refused: " + error,
+            .since = verdict::Since::kSuite02,
+            .symptom = "is refused"};
   }
   if (!IsApiError(error) || publish.batch == PublishBatch::kFast) AllowMore();
   // A cluster may remember the ID of a message that it goes on to refuse.
@@ -300,7 +302,7 @@ Objection JetstreamStream::Purge(const scenario::Purge& step, const std::string&
   if (config_.deny_purge && IsApiError(error)) return {};
   if (!error.empty()) {
     DoubtAll();
-    return {"the stream " + name_ + " cannot be purged: " + error};
+    return AboutStream(name_, " cannot be purged: " + error);
   }
   // Older releases take a purge before sequence 1 for a purge of everything.
   const bool is_vague = step.before == 1 || (step.keep != 0 && !IsComplete());
@@ -312,7 +314,7 @@ Objection JetstreamStream::Purge(const scenario::Purge& step, const std::string&
   if (step.before > last_ + 1) is_last_exact_ = false;
   Disturb(step.subject);
   if (!config_.deny_purge) return {};
-  return {"the stream " + name_ + " is purged although its configuration denies that"};
+  return AboutStream(name_, " is purged although its configuration denies that");
 }
 
 // Changes to the stream as a whole

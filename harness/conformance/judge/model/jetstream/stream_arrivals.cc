@@ -426,14 +426,13 @@ bool JetstreamStream::MustReach(const scenario::AwaitStream& step) const {
 
 std::optional<Objection> JetstreamStream::Await(const scenario::AwaitStream& step,
                                                 const std::string& error) {
-  const std::string what = "the stream " + name_;
   if (!error.empty()) {
     MakeRoomForArrivals();
     if (!MustReach(step)) return std::nullopt;
     std::string goal = "catch up with its origins";
     if (step.last_sequence) goal = "reach the sequence " + std::to_string(*step.last_sequence);
     if (step.messages) goal = "come to hold " + std::to_string(*step.messages) + " messages";
-    return Objection{what + " does not " + goal + ": " + error};
+    return AboutStream(name_, " does not " + goal + ": " + error);
   }
   if (step.last_sequence.value_or(0) != 0) Settle(*step.last_sequence);
   if (!step.last_sequence && !step.messages) Settle(0);
@@ -443,11 +442,12 @@ std::optional<Objection> JetstreamStream::Await(const scenario::AwaitStream& ste
     Settle(config_.mirror ? UINT64_MAX : last_ + arrivals_.size());
   MakeRoomForArrivals();
   if (!step.messages) return Objection();
-  const std::string holds = what + " holds " + std::to_string(*step.messages) + " messages, ";
+  const std::string holds = " holds " + std::to_string(*step.messages) + " messages, ";
   if (*step.messages < log_.at_least().count)
-    return Objection{holds + "but must hold at least " + std::to_string(log_.at_least().count)};
+    return AboutStream(name_,
+                       holds + "but must hold at least " + std::to_string(log_.at_least().count));
   if (*step.messages > at_most && !may_have_more_ && !repeats)
-    return Objection{holds + "but may hold at most " + std::to_string(at_most)};
+    return AboutStream(name_, holds + "but may hold at most " + std::to_string(at_most));
   if (*step.messages > log_.at_least().count) return Objection();
   for (const uint64_t sequence : log_.Select("")) {
     if (!log_.IsPresent(sequence))

@@ -64,7 +64,7 @@ TEST_F(JetstreamArrivalsTest, AMirrorThatWasOpenedBeforeItsOriginMayPause) {
   const verdict::LogLine line{"WRN", "cannot create mirror consumer: stream not found (10059)"};
   model_.Observe(scenario::Wait{1}, {verdict::Done{}, {line}});
   Answer(scenario::AwaitStream{"M"}, "stuck");
-  EXPECT_EQ(findings_.at(0).oracle, kUnchecked);
+  EXPECT_EQ(findings_.at(0).oracle, Oracle::kUnchecked);
   Restart();
   EXPECT_THAT(Answer(scenario::AwaitStream{"M"}, "stuck"), HasSubstr("does not catch up"));
 }
@@ -154,7 +154,7 @@ TEST_F(JetstreamArrivalsTest, TheLastMessageOfASubjectLeavesAMarker) {
 TEST_F(JetstreamArrivalsTest, AWaitThatTheModelCannotJudgeIsReportedAsUnchecked) {
   Do(stream_);
   EXPECT_NE(Answer(scenario::AwaitStream{"S", 5}, "stuck"), "");
-  EXPECT_EQ(findings_.front().oracle, kUnchecked);
+  EXPECT_EQ(findings_.front().oracle, Oracle::kUnchecked);
   EXPECT_THAT(Answer(scenario::AwaitStream{"S", 5}), EndsWith("but may hold at most 0"));
 }
 

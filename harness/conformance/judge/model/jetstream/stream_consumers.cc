@@ -24,7 +24,6 @@ Objection JetstreamStream::MakeConsumer(const scenario::MakeConsumer& step,
   const auto existing = consumers_.find(step.consumer);
   const auto former = former_consumers_.find(step.consumer);
   const bool is_unknown = former != former_consumers_.end() && !former->second;
-  const std::string what = "the consumer " + step.consumer + " of " + name_;
   if (!error.empty()) {
     const bool is_in_the_way =
         config_.retention == StreamRetention::kWorkQueue &&
@@ -34,7 +33,8 @@ Objection JetstreamStream::MakeConsumer(const scenario::MakeConsumer& step,
     if (existing != consumers_.end() || is_unknown || is_in_the_way ||
         !IsValidConsumer(step, config_))
       return {};
-    return {what + " cannot be made: " + error, verdict::Since::kSuite02};
+    return AboutConsumer(step.consumer, name_, " cannot be made: " + error,
+                         verdict::Since::kSuite02);
   }
   if (is_unknown) return {};  // It may have kept any part of its state.
   if (existing != consumers_.end()) {
@@ -54,7 +54,7 @@ Objection JetstreamStream::RemoveConsumer(const std::string& consumer, const std
   if (!error.empty()) {
     if (!HasConsumer(consumer)) return {};
     ForgetConsumer(consumer);
-    return {"the consumer " + consumer + " of " + name_ + " cannot be deleted: " + error};
+    return AboutConsumer(consumer, name_, " cannot be deleted: " + error);
   }
   consumers_.erase(consumer);
   former_consumers_[consumer] = true;
@@ -71,8 +71,8 @@ Objection JetstreamStream::PauseConsumer(const scenario::PauseConsumer& step,
     return {};
   }
   ForgetConsumer(step.consumer);
-  return {"the consumer " + step.consumer + " of " + name_ + " cannot be " +
-          (step.resume ? "resumed: " : "paused: ") + error};
+  return AboutConsumer(step.consumer, name_,
+                       (step.resume ? " cannot be resumed: " : " cannot be paused: ") + error);
 }
 
 uint64_t JetstreamStream::ReplicasOf(const std::string& consumer) const {

@@ -11,7 +11,9 @@ namespace atrest::oracle {
 namespace {
 
 // Known-failure lists match the messages of these checks, so they go before all others.
-Objection SinceSuite02(std::string text) { return {std::move(text), verdict::Since::kSuite02}; }
+Objection SinceSuite02(const char* symptom, std::string text) {
+  return {.text = std::move(text), .since = verdict::Since::kSuite02, .symptom = symptom};
+}
 
 Objection FirstOf(std::initializer_list<Objection> objections) {
   const Objection* first = nullptr;
@@ -84,7 +86,7 @@ void JetstreamStream::PlaceArrivals(const std::vector<verdict::Delivery>& delive
 }
 
 Objection JetstreamStream::JudgeDeliveries(const std::vector<verdict::Delivery>& deliveries) const {
-  Objection about_headers;
+  Objection about_headers{.symptom = "not as published"};
   for (const verdict::Delivery& delivery : deliveries) {
     const StreamMessage* message = log_.Find(delivery.sequence);
     const auto came = [&] {
@@ -92,11 +94,13 @@ Objection JetstreamStream::JudgeDeliveries(const std::vector<verdict::Delivery>&
              delivery.subject;
     };
     if (message == nullptr && may_have_more_) continue;
-    if (message == nullptr) return SinceSuite02("published by nobody: " + came());
+    if (message == nullptr)
+      return SinceSuite02("published by nobody", "published by nobody: " + came());
     if (message->subject != delivery.subject ||
         (message->is_payload_known && message->payload != delivery.payload)) {
-      return SinceSuite02("not as published: " + came() + ", and was " + Show(message->payload) +
-                          " on " + message->subject);
+      return SinceSuite02("not as published", "not as published: " + came() + ", and was " +
+                                                  Show(message->payload) + " on " +
+                                                  message->subject);
     }
     const std::string difference = HeaderDifference(*message, delivery);
     if (!about_headers && !difference.empty())
@@ -114,8 +118,9 @@ Objection JetstreamStream::JudgeGone(const std::vector<verdict::Delivery>& deliv
   }
   if (back.empty()) return {};
   const std::string clause = RemovalClause(log_.Find(back.front())->removal);
-  return {Listed("removed and back", back) + clause,
-          clause.empty() ? verdict::Since::kSuite02 : verdict::Since::kSuite03};
+  return {.text = Listed("removed and back", back) + clause,
+          .since = clause.empty() ? verdict::Since::kSuite02 : verdict::Since::kSuite03,
+          .symptom = "removed and back"};
 }
 
 // After a read of the whole stream, no arrival that has come can still be without a place.
@@ -133,8 +138,8 @@ Objection JetstreamStream::JudgeArrivals() {
                              : arrival.kind == Arrival::Kind::kScheduled
                                  ? "the scheduled message"
                                  : "the copy from " + arrival.origin;
-    objection.text = "the stream " + name_ + " lacks " + what + ": " + Show(message.payload) +
-                     " on " + message.subject;
+    objection = AboutStream(
+        name_, " lacks " + what + ": " + Show(message.payload) + " on " + message.subject);
   }
   if (missing > 1) objection.text += ", and " + std::to_string(missing - 1) + " more";
   if (std::erase_if(arrivals_, [](const Arrival& arrival) { return arrival.has_arrived; }) != 0)
@@ -189,8 +194,8 @@ Objection JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::
   Objection disorder;
   for (const verdict::Delivery& delivery : deliveries) {
     if (!disorder && !delivered.empty() && delivery.sequence <= *delivered.rbegin()) {
-      disorder = SinceSuite02("out of order: " + NameOf(delivery.sequence) + " came after " +
-                              NameOf(*delivered.rbegin()));
+      disorder = SinceSuite02("out of order", "out of order: " + NameOf(delivery.sequence) +
+                                                  " came after " + NameOf(*delivered.rbegin()));
     }
     delivered.insert(delivery.sequence);
   }
@@ -203,7 +208,8 @@ Objection JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::
   }
   const bool is_whole = from <= 1 && !is_cut;
   const bool is_copy = !lost.empty() && log_.Find(lost.front())->link != StreamMessage::kNoLink;
-  Objection loss = SinceSuite02(Listed(is_copy ? "copied and lost" : "acked and lost", lost));
+  const char* const symptom = is_copy ? "copied and lost" : "acked and lost";
+  Objection loss = SinceSuite02(symptom, Listed(symptom, lost));
   loss.is_loss = !is_copy;  // A copy may only be late.
   Objection objection = FirstOf({loss, JudgeGone(deliveries), JudgeDeliveries(deliveries), disorder,
                                  is_whole ? JudgeArrivals() : Objection()});
@@ -225,16 +231,17 @@ Objection JetstreamStream::JudgeFetch(const scenario::Fetch& fetch, const verdic
   const auto former = former_consumers_.find(fetch.consumer);
   Objection revived;
   if (former != former_consumers_.end() && former->second) {
-    revived.text = "the consumer " + fetch.consumer + " of " + name_ + " was deleted and is back";
+    revived = AboutConsumer(fetch.consumer, name_, " was deleted and is back");
     ForgetConsumer(fetch.consumer);
   }
-  Objection objection =
-      FirstOf({SinceSuite02(Listed("acked and handed out again", faults.acknowledged)),
-               JudgeGone(seen.deliveries),
-               SinceSuite02(Listed("not handed out", faults.missing)),
-               JudgeDeliveries(seen.deliveries),
-               revived,
-               {Listed(faults.other.what, faults.other.sequences)}});
+  Objection objection = FirstOf(
+      {SinceSuite02("acked and handed out",
+                    Listed("acked and handed out again", faults.acknowledged)),
+       JudgeGone(seen.deliveries),
+       SinceSuite02("not handed out", Listed("not handed out", faults.missing)),
+       JudgeDeliveries(seen.deliveries),
+       revived,
+       {.text = Listed(faults.other.what, faults.other.sequences), .symptom = faults.other.what}});
   // A delivery may be a consumer's last, and without acknowledgements it always is.
   for (const verdict::Delivery& delivery : seen.deliveries) {
     if (consumer != consumers_.end()) {

@@ -1,0 +1,240 @@
+#include "harness/conformance/policy/attempts.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "harness/base/text.h"
+#include "harness/conformance/policy/causes.h"
+#include "harness/scenario/verdict/known_race.h"
+#include "harness/scenario/verdict/message_pattern.h"
+
+namespace atrest::policy {
+namespace {
+
+using verdict::Harm;
+using verdict::Kind;
+
+constexpr size_t kCountedAttemptsMax = 3;
+constexpr size_t kConfirmationsMax = 3;
+constexpr size_t kDisturbedRepeatsMax = 2;
+// Test clusters have short Raft timeouts, so a busy machine can spoil several attempts in a row.
+constexpr size_t kElectionRepeatsMax = 4;
+
+// The gravest comes last.
+enum class AttemptResult { kClean, kUnanswered, kFailed, kHarmed };
+
+// The new failures, except for the differences of a target with its own format.
+std::vector<Failure> DoubtfulFailuresOf(const verdict::Verdict& verdict, const Mode& mode) {
+  std::vector<Failure> failures = NewFailuresOf(verdict);
+  std::erase_if(failures, [&](const Failure& failure) { return IsDifference(failure, mode); });
+  return failures;
+}
+
+AttemptResult ResultOfAttempt(const verdict::Verdict& verdict, const Mode& mode) {
+  AttemptResult result = AttemptResult::kClean;
+  for (const Failure& failure : DoubtfulFailuresOf(verdict, mode)) {
+    if (verdict::HarmOf(failure.finding()) != Harm::kNone) return AttemptResult::kHarmed;
+    result = std::max(result,
+                      failure.is_violation() ? AttemptResult::kFailed : AttemptResult::kUnanswered);
+  }
+  return result;
+}
+
+bool IsExposure(const Failure& failure) {
+  return verdict::HarmOf(failure.finding()) == Harm::kExposure;
+}
+
+bool WasReplaced(std::span<const Attempt> attempts, size_t index) {
+  return index + 1 < attempts.size() && attempts[index + 1].reason != Retry::kAlone;
+}
+
+// The attempts that no other has replaced.
+class CountedAttempts {
+ public:
+  CountedAttempts(std::span<const Attempt> attempts, const Mode& mode)
+      : attempts_(attempts), mode_(mode) {
+    for (size_t index = 0; index < attempts.size(); ++index) {
+      if (WasReplaced(attempts, index)) continue;
+      indices_.push_back(index);
+      results_.push_back(ResultOfAttempt(attempts[index].verdict, mode));
+    }
+  }
+
+  // After the second attempt, only a single failure that did no harm leaves the matter open.
+  bool AreEnough() const {
+    const bool is_open = Count(AttemptResult::kFailed) == 1 && Count(AttemptResult::kHarmed) == 0;
+    return results_.size() >= kCountedAttemptsMax || (results_.size() > 1 && !is_open);
+  }
+
+  // The index of the attempt whose verdict is reported.
+  size_t Deciding() const {
+    return Stays() ? Gravest() : IndexOf(std::ranges::min_element(results_));
+  }
+
+  // It is empty if only one attempt counts.
+  std::string Sentence() const {
+    if (results_.size() == 1) return "";
+    const bool has_failed = std::ranges::max(results_) >= AttemptResult::kFailed;
+    const size_t count = has_failed ? Count(AttemptResult::kFailed) + Count(AttemptResult::kHarmed)
+                                    : Count(AttemptResult::kUnanswered);
+    const verdict::Verdict& gravest = attempts_[Gravest()].verdict;
+    const std::string text = gravest.scenario + (has_failed ? " failed" : " gave no answer") +
+                             " in " + std::to_string(count) + " of " +
+                             Counted(results_.size(), "attempt");
+    const std::vector<Failure> failures = DoubtfulFailuresOf(gravest, mode_);
+    if (!Stays() && !failures.empty())
+      return text + ", which does not count: " + verdict::Summary(failures.front().finding());
+    if (count > 1 || Count(AttemptResult::kHarmed) == 0) return text + ".";
+    return text + ". A lost message or an exposed secret counts even if it is seen only once.";
+  }
+
+ private:
+  bool Stays() const {
+    return Count(AttemptResult::kHarmed) > 0 || Count(AttemptResult::kFailed) > 1 ||
+           Count(AttemptResult::kClean) == 0;
+  }
+  size_t Count(AttemptResult result) const {
+    return static_cast<size_t>(std::ranges::count(results_, result));
+  }
+  size_t IndexOf(std::vector<AttemptResult>::const_iterator result) const {
+    return indices_[static_cast<size_t>(result - results_.begin())];
+  }
+  size_t Gravest() const { return IndexOf(std::ranges::max_element(results_)); }
+
+  std::span<const Attempt> attempts_;
+  Mode mode_;
+  std::vector<size_t> indices_;
+  std::vector<AttemptResult> results_;
+};
+
+// A stalled machine costs a cluster its leader, and the exact expectations of compatibility are
+// those of a run without that. What the other suites ask for has to hold through any election.
+// In any suite, a new failure after a disturbance counts once it has been seen twice.
+Retry RetryForDisturbance(std::span<const Attempt> attempts, const Mode& mode) {
+  const Attempt& last = attempts.back();
+  const verdict::Verdict& verdict = last.verdict;
+  if (verdict.kind != Kind::kFail && verdict.kind != Kind::kUndecided) return Retry::kNone;
+  // The saved run then keeps the evidence.
+  if (mode.is_ci && std::ranges::any_of(NewFailuresOf(verdict), IsExposure)) return Retry::kNone;
+  size_t repeats = 0;
+  bool was_seen = false;
+  for (size_t at = attempts.size() - 1; at > 0; --at, ++repeats) {
+    const Retry reason = attempts[at].reason;
+    if (reason != Retry::kAfterElection && reason != Retry::kAfterDisturbance) break;
+    was_seen = was_seen || attempts[at - 1].verdict.primary.message == verdict.primary.message;
+  }
+  if (last.lost_leader && verdict.suite == verdict::Suite::kCompatibility)
+    return repeats < kElectionRepeatsMax ? Retry::kAfterElection : Retry::kNone;
+  const bool is_doubtful = !last.disturbance.empty() && !was_seen && verdict.primary.known.empty();
+  return is_doubtful && repeats < kDisturbedRepeatsMax ? Retry::kAfterDisturbance : Retry::kNone;
+}
+
+// The line for the trace that says why `replaced` was followed by an attempt with this reason.
+std::string WhyReplaced(const Attempt& replaced, Retry reason) {
+  const std::string& message = replaced.verdict.primary.message;
+  if (reason == Retry::kAfterElection)
+    return "in an earlier attempt a leader lost its role unasked: " + message;
+  if (reason == Retry::kAfterDisturbance)
+    return "an earlier attempt was disturbed (" + replaced.disturbance + "): " + message;
+  return reason == Retry::kMorePatiently ? "a first attempt timed out: " + message : "";
+}
+
+void KeepExposures(const verdict::Verdict& replaced, verdict::Verdict& verdict) {
+  for (const Failure& failure : NewFailuresOf(replaced)) {
+    const auto is_same = [&](const Failure& other) {
+      return verdict::IsSameDefect(other.finding(), failure.finding());
+    };
+    if (!IsExposure(failure) || std::ranges::any_of(FailuresOf(verdict), is_same)) continue;
+    verdict::Finding& kept = verdict.findings.emplace_back(failure.finding());
+    kept.suite = failure.suite();
+    kept.needs_strict = kept.suite != verdict::Suite::kConformance;
+  }
+}
+
+std::set<std::string> DoubtfulCausesOf(const verdict::Verdict& verdict, const Mode& mode) {
+  std::set<std::string> causes;
+  for (const Failure& failure : DoubtfulFailuresOf(verdict, mode))
+    causes.insert(CauseKeyOf(failure));
+  return causes;
+}
+
+// The indices of the verdicts that are not clean, the gravest first.
+std::vector<size_t> DoubtfulVerdicts(const verdict::RunSummary& summary) {
+  std::vector<size_t> indices;
+  for (const AttemptResult wanted :
+       {AttemptResult::kHarmed, AttemptResult::kFailed, AttemptResult::kUnanswered}) {
+    for (size_t index = 0; index < summary.verdicts.size(); ++index) {
+      if (ResultOfAttempt(summary.verdicts[index], ModeOf(summary)) == wanted)
+        indices.push_back(index);
+    }
+  }
+  return indices;
+}
+
+}  // namespace
+
+Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules) {
+  if (const Retry retry = RetryForDisturbance(attempts, rules.mode); retry != Retry::kNone)
+    return retry;
+  if (rules.is_alone)
+    return CountedAttempts(attempts, rules.mode).AreEnough() ? Retry::kNone : Retry::kAlone;
+  const auto made = [&](Retry reason) {
+    return static_cast<size_t>(std::ranges::count(attempts, reason, &Attempt::reason));
+  };
+  const verdict::Verdict& last = attempts.back().verdict;
+  if (last.kind == Kind::kTimeout) {
+    const bool is_harmed =
+        rules.mode.is_ci && ResultOfAttempt(last, rules.mode) == AttemptResult::kHarmed;
+    const bool is_believed = rules.trusts_timeouts || !last.primary.known.empty() || is_harmed ||
+                             made(Retry::kMorePatiently) > 0;
+    return is_believed ? Retry::kNone : Retry::kMorePatiently;
+  }
+  const bool may_yet_show =
+      rules.seeks_race && verdict::IsPass(last) && made(Retry::kForRace) + 1 < kRaceAttemptsMax;
+  return may_yet_show ? Retry::kForRace : Retry::kNone;
+}
+
+verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const AttemptRules& rules) {
+  const CountedAttempts counted(attempts, rules.mode);
+  const size_t deciding = counted.Deciding();
+  verdict::Verdict verdict = attempts[deciding].verdict;
+  verdict.attempts = counted.Sentence();
+  for (size_t at = deciding; at > 0 && WasReplaced(attempts, at - 1); --at) {
+    const std::string why = WhyReplaced(attempts[at - 1], attempts[at].reason);
+    if (!why.empty()) verdict.trace.insert(verdict.trace.begin(), why);
+  }
+  for (size_t at = 0; at < attempts.size(); ++at) {
+    if (WasReplaced(attempts, at)) KeepExposures(attempts[at].verdict, verdict);
+  }
+  return verdict;
+}
+
+void ConfirmFailures(const Confirm& confirm, verdict::RunSummary& summary) {
+  const Mode mode = ModeOf(summary);
+  std::set<std::string> confirmed_causes;
+  size_t confirmations = 0;
+  size_t unrepeated = 0;
+  for (const size_t index : DoubtfulVerdicts(summary)) {
+    verdict::Verdict& verdict = summary.verdicts[index];
+    if (confirmations == kConfirmationsMax ||
+        std::ranges::includes(confirmed_causes, DoubtfulCausesOf(verdict, mode))) {
+      ++unrepeated;
+      continue;
+    }
+    std::optional<verdict::Verdict> confirmed = confirm(index);
+    if (!confirmed) return;
+    verdict = *std::move(confirmed);
+    if (!verdict.attempts.empty()) summary.notices.push_back(verdict.attempts);
+    if (ResultOfAttempt(verdict, mode) == AttemptResult::kClean) continue;
+    ++confirmations;
+    confirmed_causes.merge(DoubtfulCausesOf(verdict, mode));
+  }
+  if (unrepeated > 0) {
+    summary.notices.push_back("The outcome was then certain, so atrest did not repeat " +
+                              Counted(unrepeated, "other scenario") + ".");
+  }
+}
+
+}  // namespace atrest::policy

@@ -1,0 +1,52 @@
+// When a scenario is run again, and what its attempts amount to. A busy machine can make a correct
+// server fail, but it cannot put a secret on the disk.
+// Threads: pure functions.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "harness/conformance/policy/failure.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::policy {
+
+// Why an attempt is made. Each reason but kAlone makes it replace the attempt before it.
+enum class Retry { kNone, kAfterElection, kAfterDisturbance, kMorePatiently, kForRace, kAlone };
+
+inline constexpr size_t kRaceAttemptsMax = 3;
+
+struct Attempt {
+  verdict::Verdict verdict;  // The lists have classified it.
+  Retry reason = Retry::kNone;
+  bool lost_leader = false;      // A leader lost its role although no step asked for that.
+  std::string disturbance = {};  // What else the driver has noticed; empty if nothing.
+};
+
+struct AttemptRules {
+  Mode mode = {};
+  bool trusts_timeouts = false;  // More patience has not helped in another scenario.
+  bool seeks_race = false;       // The run is for a defect that shows only if it loses a race.
+  bool is_alone = false;         // All scenarios have run, and this one is being confirmed.
+};
+
+// Returns kNone if the matter is settled, which it is after 15 attempts at the latest.
+// REQUIRES: there is at least one attempt.
+Retry NextAttempt(std::span<const Attempt> attempts, const AttemptRules& rules);
+
+// Of the attempts that were not replaced, a failure stays if it occurs twice, if it is a loss or an
+// exposure, or if none is clean. An exposure in a replaced attempt stays as an additional finding.
+verdict::Verdict VerdictOfAttempts(std::span<const Attempt> attempts, const AttemptRules& rules);
+
+// Makes the further attempts at the scenario of the verdict with this index, alone, and returns the
+// verdict of all of them. There is no result if the run must end.
+using Confirm = std::function<std::optional<verdict::Verdict>(size_t index)>;
+
+// Confirms each scenario with a new failure or without an answer, the gravest first. Once a few
+// have stayed, the outcome of the run is certain, and the others stay without being repeated.
+void ConfirmFailures(const Confirm& confirm, verdict::RunSummary& summary);
+
+}  // namespace atrest::policy

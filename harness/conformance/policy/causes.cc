@@ -1,0 +1,100 @@
+#include "harness/conformance/policy/causes.h"
+
+#include <algorithm>
+#include <cctype>
+#include <map>
+#include <utility>
+
+#include "harness/scenario/verdict/crash.h"
+#include "harness/scenario/verdict/message_pattern.h"
+
+namespace atrest::policy {
+namespace {
+
+using verdict::Kind;
+
+int RankOf(const Failure& failure) {
+  if (!failure.is_violation()) return failure.kind() == Kind::kHarnessError ? 1 : 2;
+  if (failure.suite() == verdict::Suite::kConformance) return 0;
+  return failure.suite() == verdict::Suite::kCompatibility ? 3 : 4;
+}
+
+bool IsWordPart(char c) {
+  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '.' || c == '-' ||
+         c == '/' || c == ':';
+}
+
+// What two values share that differ only in names and numbers: quoted texts and words with a digit
+// become one sign each.
+std::string Masked(const std::string& text) {
+  std::string pattern;
+  for (size_t at = 0; at < text.size();) {
+    if (text[at] == '"') {
+      const size_t end = std::min(text.find('"', at + 1), text.size() - 1);
+      pattern += '"';
+      at = end + 1;
+      continue;
+    }
+    size_t end = at;
+    while (end < text.size() && IsWordPart(text[end])) ++end;
+    const std::string word = text.substr(at, std::max<size_t>(end - at, 1));
+    pattern += word.find_first_of("0123456789") == std::string::npos ? word : "#";
+    at += word.size();
+  }
+  return pattern;
+}
+
+// A crash is shown under the weakest model, and then in the shortest workload.
+bool IsSimplerCrash(const verdict::Finding& a, const verdict::Finding& b) {
+  return a.crash && b.crash &&
+         std::pair(a.crash->model, a.crash->workload.size()) <
+             std::pair(b.crash->model, b.crash->workload.size());
+}
+
+}  // namespace
+
+std::string CauseKeyOf(const Failure& failure) {
+  const verdict::Finding& finding = failure.finding();
+  const std::string kind = verdict::ShownKind(failure.kind(), failure.suite()) + std::string("\n");
+  if (finding.crash) return kind + "crash\n" + finding.crash->cause;
+  if (!finding.cause.empty()) return kind + finding.cause;
+  // The files of different streams and nodes are alike if one entry of a list would cover them.
+  const std::string values = finding.oracle == verdict::Oracle::kDisk
+                                 ? verdict::MessagePattern(finding.message)
+                                 : finding.expected + '\n' + verdict::SeenOf(finding);
+  return kind + verdict::NameOf(finding.oracle) + '\n' + finding.requirement + '\n' +
+         Masked(values);
+}
+
+std::vector<Cause> CausesOf(const verdict::RunSummary& summary) {
+  const Mode mode = ModeOf(summary);
+  std::vector<Cause> causes;
+  std::map<std::string, size_t> by_key;
+  for (size_t index = 0; index < summary.verdicts.size(); ++index) {
+    for (const Failure& failure : NewFailuresOf(summary.verdicts[index])) {
+      // An inherited defect must not lend its name to a failure that only looks the same.
+      const auto [found, is_first] =
+          by_key.emplace(failure.finding().defect + '\n' + CauseKeyOf(failure), causes.size());
+      if (is_first) causes.push_back({failure});
+      Cause& cause = causes[found->second];
+      if (std::ranges::count(cause.members, index) == 0) cause.members.push_back(index);
+      if (IsSimplerCrash(failure.finding(), cause.example.finding())) {
+        cause.example = failure;
+        std::iter_swap(cause.members.begin(), std::ranges::find(cause.members, index));
+      }
+      cause.has_findings = cause.has_findings || !failure.is_primary();
+      cause.fails_run = cause.fails_run || FailsRun(failure, mode);
+    }
+  }
+  std::ranges::stable_sort(causes, [](const Cause& a, const Cause& b) {
+    if (RankOf(a.example) != RankOf(b.example)) return RankOf(a.example) < RankOf(b.example);
+    return a.members.size() > b.members.size();
+  });
+  return causes;
+}
+
+bool NeedsExplanation(const verdict::Verdict& verdict) {
+  return std::ranges::any_of(NewFailuresOf(verdict), &Failure::is_primary);
+}
+
+}  // namespace atrest::policy

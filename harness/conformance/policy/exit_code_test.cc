@@ -1,0 +1,135 @@
+#include "harness/conformance/policy/exit_code.h"
+
+#include <gtest/gtest.h>
+
+#include <csignal>
+
+namespace atrest::policy {
+namespace {
+
+using verdict::ExitCode;
+using verdict::Kind;
+using verdict::RunSummary;
+using verdict::Suite;
+using verdict::Verdict;
+
+RunSummary SummaryOf(const std::vector<std::pair<Suite, Kind>>& verdicts, bool strict = false) {
+  RunSummary summary;
+  summary.strict = strict;
+  for (const auto& [suite, kind] : verdicts) {
+    Verdict verdict;
+    verdict.suite = suite;
+    verdict.kind = kind;
+    summary.verdicts.push_back(verdict);
+  }
+  return summary;
+}
+
+constexpr auto kConf = Suite::kConformance;
+constexpr auto kComp = Suite::kCompatibility;
+constexpr auto kHard = Suite::kHardening;
+
+TEST(ExitCodeTest, TheGravestWins) {
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kPass}})), ExitCode::kAsExpected);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kRejectedAsExpected}})), ExitCode::kAsExpected);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kPass}, {kConf, Kind::kFail}})),
+            ExitCode::kConformanceFailed);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kCrashed}})), ExitCode::kConformanceFailed);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kComp, Kind::kCrashed}})), ExitCode::kConformanceFailed);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kFail}, {kConf, Kind::kTimeout}})),
+            ExitCode::kConformanceFailed);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kPass}, {kConf, Kind::kTimeout}})),
+            ExitCode::kUndecided);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kPass}, {kComp, Kind::kUndecided}})),
+            ExitCode::kUndecided);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kFail}, {kConf, Kind::kHarnessError}})),
+            ExitCode::kHarnessFailed);
+}
+
+TEST(ExitCodeTest, NothingRunIsNotSuccess) {
+  EXPECT_EQ(ExitCodeOf(SummaryOf({})), ExitCode::kNothingRun);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kSkipped}})), ExitCode::kNothingRun);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kSkipped}, {kConf, Kind::kPass}})),
+            ExitCode::kAsExpected);
+}
+
+TEST(ExitCodeTest, OtherSuitesCountOnlyWhenStrict) {
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kComp, Kind::kFail}})), ExitCode::kAsExpected);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kHard, Kind::kFail}})), ExitCode::kAsExpected);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kComp, Kind::kFail}}, true)), ExitCode::kCompatibilityDiffers);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kHard, Kind::kFail}}, true)), ExitCode::kHardeningFindings);
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kHard, Kind::kFail}, {kComp, Kind::kFail}}, true)),
+            ExitCode::kCompatibilityDiffers);
+}
+
+TEST(ExitCodeTest, ADisputeIsNeverAFailure) {
+  EXPECT_EQ(ExitCodeOf(SummaryOf({{kConf, Kind::kPass}, {kConf, Kind::kDisputed}})),
+            ExitCode::kAsExpected);
+}
+
+TEST(ExitCodeTest, AKnownFailureIsNone) {
+  for (const bool strict : {false, true}) {
+    RunSummary summary = SummaryOf({{kConf, Kind::kFail}, {kHard, Kind::kFail}}, strict);
+    for (Verdict& verdict : summary.verdicts) verdict.primary.known = "it is archived";
+    EXPECT_EQ(ExitCodeOf(summary), ExitCode::kAsExpected);
+    EXPECT_EQ(CountsOf(summary).known, 2u);
+    EXPECT_EQ(CountsOf(summary).failed, 0u);
+  }
+}
+
+TEST(ExitCodeTest, ARunThatWasEndedEarlySaysWhatAShellShows) {
+  for (const int signal : {SIGHUP, SIGINT, SIGTERM}) {
+    RunSummary summary = SummaryOf({{kConf, Kind::kFail}});
+    summary.interrupted = signal;
+    EXPECT_EQ(static_cast<int>(ExitCodeOf(summary)), 128 + signal);
+  }
+}
+
+TEST(ExitCodeTest, ADepartureFromTheListFailsTheRun) {
+  RunSummary summary = SummaryOf({{kHard, Kind::kPass}});
+  summary.departures = {{"a", "a: listed, but its verdict is pass"}};
+  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kConformanceFailed);
+  summary.verdicts.front().kind = Kind::kHarnessError;
+  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kHarnessFailed);
+}
+
+TEST(ExitCodeTest, AReadablePayloadCountsUnlessItIsPartOfAKnownDefect) {
+  const struct {
+    const char* listed_requirement;
+    const char* reason_for_payload;
+    ExitCode code;
+  } cases[] = {{"H-swap", "", ExitCode::kConformanceFailed},
+               {"H-swap", "it is listed too", ExitCode::kAsExpected},
+               {"D-01", "", ExitCode::kAsExpected}};
+  for (const auto& each : cases) {
+    RunSummary summary = SummaryOf({{kHard, Kind::kFail}});
+    Verdict& verdict = summary.verdicts.front();
+    verdict.primary = {.requirement = each.listed_requirement, .known = "it is listed"};
+    verdict.findings = {{.oracle = verdict::Oracle::kDisk,
+                         .requirement = "D-01",
+                         .known = each.reason_for_payload}};
+    EXPECT_EQ(ExitCodeOf(summary), each.code) << each.listed_requirement;
+  }
+}
+
+TEST(ExitCodeTest, ADifferenceOfAnOwnFormatCountsWithStrictButNotUnderCi) {
+  RunSummary summary = SummaryOf({{kComp, Kind::kFail}}, true);
+  summary.verdicts.front().primary.requirement = "K-start-silent";
+  summary.has_own_format = true;
+  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kCompatibilityDiffers);
+  summary.is_ci = true;
+  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kAsExpected);
+  summary.has_own_format = false;
+  EXPECT_EQ(ExitCodeOf(summary), ExitCode::kConformanceFailed);
+}
+
+TEST(CountsTest, AFailureIsCountedByItsSuite) {
+  const Counts counts =
+      CountsOf(SummaryOf({{kConf, Kind::kFail}, {kComp, Kind::kFail}, {kHard, Kind::kFail}}));
+  EXPECT_EQ(counts.failed, 1U);
+  EXPECT_EQ(counts.differs, 1U);
+  EXPECT_EQ(counts.findings, 1U);
+}
+
+}  // namespace
+}  // namespace atrest::policy

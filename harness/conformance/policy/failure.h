@@ -1,0 +1,64 @@
+// One thing that a verdict holds against the target or leaves open, and whether it fails the run.
+// docs/reference/runs.md gives the rules of this folder, and rules_test.cc checks them.
+// Ownership: a Failure points into its verdict, which must outlive it.
+// Threads: pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::policy {
+
+// What decides, besides the failures themselves, which of them count.
+struct Mode {
+  bool is_strict = false;
+  bool is_ci = false;
+  bool has_list = false;
+  bool has_own_format = false;
+};
+Mode ModeOf(const verdict::RunSummary& summary);
+
+// The primary finding of a verdict, or one of its additional findings.
+class Failure {
+ public:
+  explicit Failure(const verdict::Verdict& verdict) : Failure(verdict, verdict.primary) {}
+  Failure(const verdict::Verdict& verdict, const verdict::Finding& finding)
+      : verdict_(&verdict), finding_(&finding) {}
+
+  const verdict::Verdict& verdict() const { return *verdict_; }
+  const verdict::Finding& finding() const { return *finding_; }
+  bool is_primary() const { return finding_ == &verdict_->primary; }
+  bool is_new() const { return finding_->known.empty(); }
+  verdict::Kind kind() const { return is_primary() ? verdict_->kind : verdict::Kind::kFail; }
+  // Whether it blames the target. A timeout, for example, does not.
+  bool is_violation() const {
+    return kind() == verdict::Kind::kFail || kind() == verdict::Kind::kCrashed;
+  }
+  // The suite in which it counts. A readable payload counts as conformance in any scenario.
+  verdict::Suite suite() const;
+  // The command that shows it again.
+  const std::string& replay() const;
+
+ private:
+  const verdict::Verdict* verdict_;
+  const verdict::Finding* finding_;
+};
+
+// The primary finding comes first, unless the scenario has passed, was skipped or is disputed.
+// A scenario that has passed despite a known race counts as its defect.
+std::vector<Failure> FailuresOf(const verdict::Verdict& verdict);
+std::vector<Failure> NewFailuresOf(const verdict::Verdict& verdict);
+
+// Whether it shows only that a target with its own format differs from NATS Streaming.
+bool IsDifference(const Failure& failure, const Mode& mode);
+
+// Whether it keeps the exit code from being 0.
+bool FailsRun(const Failure& failure, const Mode& mode);
+
+// The verdicts that reports show. Scenarios for the other kind of server are left out, unless
+// nothing else was selected.
+std::vector<const verdict::Verdict*> Applicable(const verdict::RunSummary& summary);
+
+}  // namespace atrest::policy

@@ -1,0 +1,435 @@
+#include "harness/conformance/policy/known_failures.h"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <sstream>
+#include <utility>
+
+#include "harness/base/printable.h"
+#include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/glob.h"
+#include "harness/scenario/verdict/crash.h"
+#include "harness/scenario/verdict/known_race.h"
+#include "harness/scenario/verdict/message_pattern.h"
+#include "reference/base/saved_text.h"
+#include "reference/base/utf8.h"
+
+namespace atrest::policy {
+namespace {
+
+using suite::IsWorkload;
+using suite::MatchesGlob;
+
+constexpr char kBetween[] = " # ";
+constexpr std::string_view kSuiteMark = "Suite version:";
+
+std::vector<std::string> LinesOf(std::string_view text) {
+  std::vector<std::string> lines;
+  for (size_t at = 0; at < text.size();) {
+    const size_t end = std::min(text.find('\n', at), text.size());
+    lines.emplace_back(text.substr(at, end - at));
+    at = end + 1;
+  }
+  return lines;
+}
+
+// TEXT without the blanks and no-break spaces at its end, which nobody sees and editors take away.
+std::string WithoutBlankEnd(std::string text) {
+  constexpr std::string_view kNoBreakSpace = "\xC2\xA0";
+  for (;;) {
+    if (text.ends_with(' ') || text.ends_with('\t')) {
+      text.pop_back();
+    } else if (text.ends_with(kNoBreakSpace)) {
+      text.resize(text.size() - kNoBreakSpace.size());
+    } else {
+      return text;
+    }
+  }
+}
+
+// A line of comment without its sign.
+std::string Uncommented(const std::string& line) {
+  return line.substr(line.starts_with("# ") ? 2 : 1);
+}
+
+// The version in a comment LINE that is the mark of a suite version. Other comments may begin with
+// the same words, so the rest must be a number.
+std::optional<std::string> SuiteVersionIn(const std::string& line) {
+  const std::string text = line.substr(std::min(line.find_first_not_of("# \t"), line.size()));
+  if (!ToLower(text).starts_with(ToLower(std::string(kSuiteMark)))) return std::nullopt;
+  const size_t begin = text.find_first_not_of(" \t", kSuiteMark.size());
+  if (begin == std::string::npos || text.find_first_not_of("0123456789.", begin) != text.npos)
+    return std::nullopt;
+  return text.substr(begin);
+}
+
+std::string Commented(const std::string& text) {
+  std::string lines;
+  for (const std::string& line : LinesOf(text)) lines += (line.empty() ? "#" : "# " + line) + '\n';
+  return lines;
+}
+
+std::string InOneLine(std::string text) {
+  std::ranges::replace(text, '\n', ' ');
+  return text;
+}
+
+// Pages of reference/spec, which a list may cite by name alone, and three names that are not pages
+// there but that released versions accept.
+constexpr std::array<std::string_view, 7> kSpecification = {
+    "bug-catalogue.md", "clients.md",    "cluster.md", "documentation.md",
+    "options.md",       "standalone.md", "wire.md"};
+
+// The documents that the project has had: a list that cites one stays valid where it moved, and
+// where the programs are installed without any.
+constexpr std::array<std::string_view, 36> kDocuments = {
+    "CHANGELOG.md",
+    "CONTRIBUTING.md",
+    "README.md",
+    "docs/adapters.md",
+    "docs/clusters.md",
+    "docs/formats.md",
+    "docs/inspect-json.md",
+    "docs/jetstream-scenarios.md",
+    "docs/jetstream-versions.md",
+    "docs/reference-server.md",
+    "docs/reference/formats.md",
+    "docs/scenarios.md",
+    "docs/server-defects.md",
+    "docs/speed.md",
+    "docs/store-does-not-open.md",
+    "docs/test-a-server.md",
+    "fixtures/README.md",
+    "harness/driver/PROTOCOL.md",
+    "harness/generate/PROPERTIES.md",
+    "harness/inspect/INSPECT.md",
+    "harness/inspect/RAFT.md",
+    "harness/prove/MATRIX.md",
+    "harness/prove/README.md",
+    "harness/runner/RUNS.md",
+    "harness/shrink/README.md",
+    "harness/targets/README.md",
+    "reference/DEVIATIONS.md",
+    "reference/FAULTS.md",
+    "reference/README.md",
+    "reference/crypto/FORMAT.md",
+    "reference/raft/README.md",
+    "reference/raftlog/FORMAT.md",
+    "reference/sim/README.md",
+    "reference/store/FORMAT.md",
+    "scenarios/CHECKS.md",
+    "scenarios/LANGUAGE.md",
+};
+
+// A word without what belongs to the sentence around it.
+std::string Bare(const std::string& word) {
+  const size_t first = word.find_first_not_of("(\"'");
+  const size_t last = word.find_last_not_of(").,;:\"'");
+  return first == std::string::npos || last == std::string::npos || last < first
+             ? ""
+             : word.substr(first, last - first + 1);
+}
+
+// A reader must be able to look it up.
+bool HasLink(const std::string& reason, const KnownFailures::HasDocument& has_document) {
+  std::istringstream words(reason);
+  for (std::string word; words >> word;) {
+    word = Bare(word);
+    const size_t scheme = word.find("://");
+    if (scheme != std::string::npos && scheme > 0 && scheme + 3 < word.size()) return true;
+    word = word.substr(0, word.find('#'));
+    if (!word.ends_with(".md")) continue;
+    if (std::ranges::find(kSpecification, word) != kSpecification.end() ||
+        std::ranges::find(kDocuments, word) != kDocuments.end() || has_document(word))
+      return true;
+  }
+  return false;
+}
+
+void AddLine(std::string& text, const std::string& line) {
+  if (!text.empty()) text += '\n';
+  text += line;
+}
+
+}  // namespace
+
+Result<KnownFailures> KnownFailures::Parse(const std::string& file, std::string_view text,
+                                           const HasDocument& has_document) {
+  KnownFailures known;
+  std::string comment;   // what was last commented
+  bool is_open = false;  // that comment goes on in the next line
+  size_t number = 0;
+  const auto saved = SavedText(text);
+  if (!saved.ok()) return Status(Code::kInvalid, file + ": " + saved.status().message());
+  const auto fail = [&](const std::string& why) {
+    return Status(Code::kInvalid, file + ":" + std::to_string(number) + ": " + why);
+  };
+  for (const std::string& saved_line : LinesOf(saved.value())) {
+    const std::string line = WithoutBlankEnd(saved_line);
+    ++number;
+    if (line.starts_with('#')) {
+      if (const auto version = SuiteVersionIn(line)) {
+        if (!known.suite_version_.empty()) return fail("the suite version is given twice");
+        known.suite_version_ = *version;
+        continue;
+      }
+      if (!is_open) comment.clear();
+      AddLine(comment, Uncommented(line));
+      is_open = true;
+      continue;
+    }
+    is_open = false;
+    if (line.empty()) {
+      if (known.entries_.empty() && known.findings_.empty() && known.head_.empty())
+        known.head_ = comment;
+      comment.clear();
+      continue;
+    }
+    const size_t between = line.find(kBetween);
+    if (between == std::string::npos) return fail("an entry is \"ID # MESSAGE\"");
+    if (comment.empty()) return fail("no reason stands above the entry");
+    if (comment != kUnreviewed && !HasLink(comment, has_document))
+      return fail("the reason above has no link (a URL, or a document that is there)");
+    const Status added =
+        known.Add(line.substr(0, between), line.substr(between + sizeof kBetween - 1), comment);
+    if (!added.ok()) return fail(added.message());
+  }
+  if (known.entries_.empty() && known.findings_.empty() && known.head_.empty())
+    known.head_ = comment;
+  return known;
+}
+
+Status KnownFailures::Add(const std::string& subject, const std::string& message,
+                          const std::string& reason) {
+  std::istringstream words(subject);
+  FindingEntry finding{"", "", message, reason};
+  bool is_new = true;
+  if (!(words >> finding.scenarios >> finding.requirement)) {
+    is_new = entries_.emplace(subject, Entry{message, reason}).second;
+  } else if (std::string more; words >> more) {
+    return {Code::kInvalid, "an entry for a finding is \"SCENARIOS REQUIREMENT # PATTERN\""};
+  } else if (finding.requirement == kMayPass && subject.find_first_of("*?") != std::string::npos) {
+    return {Code::kInvalid, "a may-pass entry names one scenario, without * or ?"};
+  } else {
+    is_new = findings_.emplace(finding.Line(), finding).second;
+  }
+  const std::string race = finding.scenarios + ' ' + kMayPass + kBetween;
+  const auto next = findings_.lower_bound(race);
+  if (entries_.contains(finding.scenarios) && next != findings_.end() &&
+      next->first.starts_with(race))
+    return {Code::kInvalid, finding.scenarios + " is listed both with and without may-pass"};
+  return is_new ? Status() : Status(Code::kInvalid, subject + " is listed twice");
+}
+
+std::string KnownFailures::Listed(const std::string& message) {
+  return WithoutBlankEnd(report::Printable(message));
+}
+
+bool KnownFailures::IsUnasked(const verdict::Verdict& verdict) {
+  return verdict.kind == verdict::Kind::kSkipped &&
+         (verdict.needs_older_server || verdict.obstacle == verdict::Obstacle::kSetup);
+}
+
+// Only the messages of the disk oracle have this form.
+bool KnownFailures::MayBeUnseen(const Entry& entry, const verdict::Verdict& verdict) {
+  return verdict.has_recording_gaps && MatchesGlob("* (?-*)*: expected *, seen *", entry.message);
+}
+
+std::string KnownFailures::FindingEntry::Line() const {
+  return scenarios + ' ' + requirement + kBetween + pattern;
+}
+
+// A scenario that cites the requirement shows a case in which the server meets it. If an entry for
+// any scenario applied there too, nothing would notice that the defect has become worse.
+bool KnownFailures::FindingEntry::Matches(const verdict::Verdict& verdict,
+                                          const verdict::Finding& finding) const {
+  if (finding.requirement != requirement || !MatchesGlob(scenarios, verdict.scenario)) return false;
+  const auto& cited = verdict.requirements;
+  if (scenarios == kAnyScenario && std::ranges::find(cited, requirement) != cited.end())
+    return false;
+  const bool has_bare =
+      finding.crash && !finding.crash->is_comparison && !finding.crash->bare_message.empty();
+  return MatchesGlob(pattern, Listed(finding.message)) ||
+         (has_bare && MatchesGlob(pattern, Listed(finding.crash->bare_message)));
+}
+
+bool KnownFailures::FindingEntry::IsRaceOf(const verdict::Verdict& verdict) const {
+  if (requirement != kMayPass || scenarios != verdict.scenario) return false;
+  return verdict::IsPass(verdict) ||
+         (verdict::IsFailure(verdict) && MatchesGlob(pattern, Listed(verdict.primary.message)));
+}
+
+const KnownFailures::FindingEntry* KnownFailures::FindRace(const verdict::Verdict& verdict) const {
+  for (const auto& [line, entry] : findings_) {
+    if (entry.IsRaceOf(verdict)) return &entry;
+  }
+  return nullptr;
+}
+
+const KnownFailures::Entry* KnownFailures::FindFailure(const std::string& scenario,
+                                                       const std::string& message) const {
+  const auto found = entries_.find(scenario);
+  if (found == entries_.end()) return nullptr;
+  const std::string& listed = found->second.message;
+  const bool is_same =
+      origin_ == Origin::kOtherRelease
+          ? verdict::MessagePattern(Listed(message)) == verdict::MessagePattern(listed)
+          : Listed(message) == listed;
+  return is_same ? &found->second : nullptr;
+}
+
+const KnownFailures::FindingEntry* KnownFailures::FindFinding(
+    const verdict::Verdict& verdict, const verdict::Finding& finding) const {
+  for (const auto& [line, entry] : findings_) {
+    if (entry.Matches(verdict, finding)) return &entry;
+  }
+  return nullptr;
+}
+
+void KnownFailures::Mark(verdict::Verdict& verdict) const {
+  const Entry* listed = verdict::IsFailure(verdict)
+                            ? FindFailure(verdict.scenario, verdict.primary.message)
+                            : nullptr;
+  const FindingEntry* race = FindRace(verdict);
+  if (listed != nullptr) {
+    verdict.primary.known = InOneLine(listed->reason);
+  } else if (race != nullptr) {
+    verdict.primary.known = InOneLine(race->reason);
+  } else if (verdict.kind == verdict::Kind::kFail) {
+    if (const auto* entry = FindFinding(verdict, verdict.primary))
+      verdict.primary.known = InOneLine(entry->reason);
+  }
+  for (verdict::Finding& finding : verdict.findings) {
+    if (const auto* entry = FindFinding(verdict, finding)) finding.known = InOneLine(entry->reason);
+    // It may be a consequence of the listed failure, which the list's author has accepted.
+    if (listed != nullptr || (race != nullptr && verdict::IsFailure(verdict)))
+      finding.needs_strict = true;
+  }
+}
+
+bool KnownFailures::MayPass(const Entry& entry, const verdict::Verdict& verdict) const {
+  // A shipped list knows nothing of the user's older server, wrapper or target file.
+  const bool depends_on_user =
+      verdict.needs_older_server || verdict.kind == verdict::Kind::kSkipped;
+  return IsUnasked(verdict) || MayBeUnseen(entry, verdict) || origin_ == Origin::kOtherRelease ||
+         (origin_ == Origin::kShipped && depends_on_user);
+}
+
+std::set<std::string> KnownFailures::NamedScenarios() const {
+  std::set<std::string> named;
+  for (const auto& [id, entry] : entries_) named.insert(id);
+  for (const auto& [line, entry] : findings_) {
+    if (entry.scenarios.find_first_of("*?") == std::string::npos) named.insert(entry.scenarios);
+  }
+  std::erase_if(named, IsWorkload);
+  return named;
+}
+
+bool KnownFailures::HasWorkloads() const {
+  return std::ranges::any_of(entries_, [](const auto& item) { return IsWorkload(item.first); }) ||
+         std::ranges::any_of(findings_, [](const auto& item) { return IsWorkload(item.first); });
+}
+
+std::map<std::string, std::string> KnownFailures::Fixed(
+    const std::vector<verdict::Verdict>& verdicts) const {
+  std::map<std::string, std::string> fixed;
+  for (const verdict::Verdict& verdict : verdicts) {
+    const auto entry = entries_.find(verdict.scenario);
+    if (entry != entries_.end() && verdict::IsPass(verdict) && !MayBeUnseen(entry->second, verdict))
+      fixed[verdict.scenario] = InOneLine(entry->second.reason);
+  }
+  return fixed;
+}
+
+std::optional<verdict::Departure> KnownFailures::DepartureOf(
+    const verdict::Verdict& verdict) const {
+  if (!verdict.primary.known.empty() || verdict.kind == verdict::Kind::kHarnessError)
+    return std::nullopt;
+  // Nobody has promised that another release decides every scenario, or that a hook can run.
+  const bool is_undecided =
+      verdict.kind == verdict::Kind::kTimeout || verdict.kind == verdict::Kind::kUndecided;
+  if (is_undecided &&
+      (origin_ == Origin::kOtherRelease || verdict.obstacle == verdict::Obstacle::kSetup))
+    return std::nullopt;
+  const auto entry = entries_.find(verdict.scenario);
+  const bool is_listed = entry != entries_.end();
+  const std::string kind = verdict::ShownKind(verdict);
+  const auto departure = [&](const std::string& text) {
+    return verdict::Departure{verdict.scenario, verdict.scenario + ": " + text};
+  };
+  if (verdict::IsFailure(verdict)) {
+    return departure(kind + (is_listed ? " otherwise than listed: " : ", but not listed: ") +
+                     Listed(verdict.primary.message));
+  }
+  if (!is_listed || MayPass(entry->second, verdict)) return std::nullopt;
+  return departure("listed, but its verdict is " + kind);
+}
+
+std::vector<verdict::Departure> KnownFailures::UnknownScenarios(
+    const std::set<std::string>& all) const {
+  std::vector<verdict::Departure> departures;
+  for (const std::string& id : NamedScenarios()) {
+    if (!all.contains(id) && origin_ != Origin::kOtherRelease)
+      departures.push_back({id, id + ": listed, but there is no such scenario"});
+  }
+  return departures;
+}
+
+Status KnownFailures::MayUpdateFrom(const verdict::RunSummary& summary) {
+  if (!summary.trouble.empty())
+    return {Code::kInvalid, "the target was not ready for any scenario: " + summary.trouble};
+  if (summary.interrupted != 0) return {Code::kInvalid, "it was ended early"};
+  for (const verdict::Verdict& verdict : summary.verdicts) {
+    if (verdict.kind != verdict::Kind::kHarnessError && verdict.kind != verdict::Kind::kTimeout &&
+        verdict.kind != verdict::Kind::kUndecided)
+      continue;
+    // Only a person can tell a server that hangs from a slow machine, and list it.
+    if (verdict.kind == verdict::Kind::kTimeout && !verdict.primary.known.empty()) continue;
+    return {Code::kInvalid, verdict.scenario + ": " + verdict::ShownKind(verdict) + ": " +
+                                report::Printable(verdict.primary.message)};
+  }
+  return {};
+}
+
+std::vector<std::string> KnownFailures::ChangesFrom(const KnownFailures& before) const {
+  std::vector<std::string> lines;
+  for (const auto& [id, entry] : entries_) {
+    const auto was = before.entries_.find(id);
+    if (was == before.entries_.end()) {
+      lines.push_back("added: " + id + kBetween + entry.message);
+    } else if (was->second.message != entry.message) {
+      lines.push_back("changed: " + id + kBetween + entry.message +
+                      ", it was: " + was->second.message);
+    }
+  }
+  for (const auto& [id, entry] : before.entries_) {
+    if (!entries_.contains(id)) lines.push_back("dropped: " + id + kBetween + entry.message);
+  }
+  for (const auto& [line, entry] : findings_) {
+    if (!before.findings_.contains(line)) lines.push_back("added: " + line);
+  }
+  for (const auto& [line, entry] : before.findings_) {
+    if (!findings_.contains(line)) lines.push_back("dropped: " + line);
+  }
+  return lines;
+}
+
+std::string KnownFailures::Print() const {
+  std::map<std::string, std::string> blocks;  // reason -> lines
+  for (const auto& [id, entry] : entries_)
+    blocks[entry.reason] += id + kBetween + entry.message + '\n';
+  for (const auto& [line, entry] : findings_) blocks[entry.reason] += line + '\n';
+  std::vector<std::pair<std::string, std::string>> ordered;  // lines, reason
+  for (const auto& [reason, lines] : blocks) ordered.emplace_back(lines, reason);
+  std::ranges::sort(ordered, {}, [](const auto& block) {
+    return std::pair(block.second == kUnreviewed, block.first);
+  });
+  std::string text = Commented(head_);
+  if (!suite_version_.empty()) text += Commented(std::string(kSuiteMark) + " " + suite_version_);
+  for (const auto& [lines, reason] : ordered)
+    text += (text.empty() ? "" : "\n") + Commented(reason) + lines;
+  return text;
+}
+
+}  // namespace atrest::policy

@@ -1,0 +1,129 @@
+// The list of a target's known failures (scenarios/known_failures/TARGET.txt,
+// docs/test-a-server.md). It has three kinds of entry:
+//
+//   ID # MESSAGE                       The scenario must fail with exactly this message.
+//   ID may-pass # PATTERN              Its failure depends on a race, so a pass proves nothing.
+//   SCENARIOS REQUIREMENT # PATTERN    These scenarios may show this finding, but need not.
+//
+// A comment "Suite version: X.Y" above the entries says which suite the list was written for.
+// What it lists fails no run. An unlisted failure does, and so does an entry of the first kind
+// whose scenario passes, is skipped or fails differently.
+// Errors: kInvalid "FILE:LINE: why".
+// Threads: values.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/scenario/verdict/verdict.h"
+#include "reference/base/status.h"
+
+namespace atrest::policy {
+
+class KnownFailures {
+ public:
+  // Where a list comes from decides how closely a run must match it.
+  enum class Origin {
+    kUser,
+    kShipped,       // a listed upgrade may pass, because the user chooses the older server
+    kOtherRelease,  // any listed failure may pass, and its names and numbers may differ
+  };
+  static constexpr char kUnreviewed[] = "unreviewed";
+  static constexpr char kAnyScenario[] = "*";
+  static constexpr char kMayPass[] = "may-pass";
+
+  // HAS_DOCUMENT says whether a path that a reason names is there, below the root of the suite.
+  using HasDocument = std::function<bool(const std::string&)>;
+  static Result<KnownFailures> Parse(const std::string& file, std::string_view text,
+                                     const HasDocument& has_document);
+
+  void set_origin(Origin origin) { origin_ = origin; }
+  void set_head(const std::string& head) { head_ = head; }
+  // Empty if the list does not say.
+  const std::string& suite_version() const { return suite_version_; }
+  void set_suite_version(const std::string& version) { suite_version_ = version; }
+  // The scenarios that entries name by their id, and not by a pattern.
+  std::set<std::string> NamedScenarios() const;
+  // Whether an entry is for crash workloads. Runs without any leave these entries alone.
+  bool HasWorkloads() const;
+  Origin origin() const { return origin_; }
+
+  // Gives VERDICT, and each of its further findings, the reason of the entry that it matches.
+  // A scenario that may pass gets its reason even if it has passed.
+  void Mark(verdict::Verdict& verdict) const;
+
+  // How VERDICT, which is marked, is not as the list says.
+  std::optional<verdict::Departure> DepartureOf(const verdict::Verdict& verdict) const;
+  // The scenarios that the list names although they are not among ALL.
+  std::vector<verdict::Departure> UnknownScenarios(const std::set<std::string>& all) const;
+
+  // The reason of each scenario among VERDICTS that is listed as a certain failure but has passed.
+  std::map<std::string, std::string> Fixed(const std::vector<verdict::Verdict>& verdicts) const;
+
+  // Why no list may be made of SUMMARY: some verdict of it says nothing lasting of the target. OK
+  // for one that it may be made of.
+  static Status MayUpdateFrom(const verdict::RunSummary& summary);
+
+  // The list that VERDICTS, of all scenarios, agree with. An unchanged entry keeps its reason. A
+  // new one takes the reason that this list or the first of RELATED gives for the same defect, or
+  // else is "unreviewed". Entries for findings stay even if they did not show, as some depend on
+  // timing.
+  KnownFailures Updated(const std::vector<verdict::Verdict>& verdicts,
+                        const std::vector<KnownFailures>& related = {}) const;
+
+  // A line for each entry that was added to BEFORE, changed or dropped to come to this list.
+  std::vector<std::string> ChangesFrom(const KnownFailures& before) const;
+
+  // The entries for findings that none of VERDICTS shows.
+  std::vector<std::string> Unseen(const std::vector<verdict::Verdict>& verdicts) const;
+
+  // The file: entries by reason, both in order.
+  std::string Print() const;
+
+ private:
+  class Updater;
+
+  struct Entry {
+    std::string message;
+    std::string reason;  // its lines, without the signs of a comment
+  };
+  struct FindingEntry {
+    std::string scenarios;  // a glob pattern
+    std::string requirement;  // or kMayPass
+    std::string pattern;
+    std::string reason;
+
+    std::string Line() const;
+    bool Matches(const verdict::Verdict& verdict, const verdict::Finding& finding) const;
+    // Whether this is a may-pass entry that accepts VERDICT, which may be a failure or a pass.
+    bool IsRaceOf(const verdict::Verdict& verdict) const;
+  };
+
+  // A message as an entry has it.
+  static std::string Listed(const std::string& message);
+  // Whether it was skipped for lack of an older server, or of something else in the user's set-up.
+  static bool IsUnasked(const verdict::Verdict& verdict);
+  // Whether ENTRY may be of something on disk that the run of VERDICT could not see.
+  static bool MayBeUnseen(const Entry& entry, const verdict::Verdict& verdict);
+
+  Status Add(const std::string& subject, const std::string& message, const std::string& reason);
+  // The entry that lists MESSAGE as the failure of SCENARIO; null if there is none.
+  const Entry* FindFailure(const std::string& scenario, const std::string& message) const;
+  const FindingEntry* FindFinding(const verdict::Verdict& verdict,
+                                  const verdict::Finding& finding) const;
+  const FindingEntry* FindRace(const verdict::Verdict& verdict) const;
+  bool MayPass(const Entry& entry, const verdict::Verdict& verdict) const;
+
+  Origin origin_ = Origin::kUser;
+  std::string suite_version_;
+  std::string head_;                              // what stands above everything, as a comment
+  std::map<std::string, Entry> entries_;          // by id
+  std::map<std::string, FindingEntry> findings_;  // by line
+};
+
+}  // namespace atrest::policy

@@ -1,0 +1,227 @@
+// The entries of a known-failure list that name a finding, and lists of other releases.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "harness/conformance/policy/known_failures.h"
+#include "harness/conformance/policy/testing/departures.h"
+
+namespace atrest::policy {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using verdict::Kind;
+using verdict::Verdict;
+using Origin = KnownFailures::Origin;
+
+constexpr char kIndex[] = "clear (H-names) js/G/streams/A/msgs/index.db at 0: in plaintext";
+constexpr char kIndexEntry[] =
+    "H-names # clear (H-names) */streams/*/msgs/index.db at *: in plaintext\n";
+
+Result<KnownFailures> Read(const std::string& text) {
+  return KnownFailures::Parse("T.txt", text, [](const std::string&) { return true; });
+}
+
+KnownFailures List(const std::string& text, Origin origin = Origin::kUser) {
+  KnownFailures list = Read(text).value();
+  list.set_origin(origin);
+  return list;
+}
+
+std::string Anywhere() { return std::string("# Why: x.md\n* ") + kIndexEntry; }
+
+Verdict Passing(const std::string& id) {
+  Verdict verdict;
+  verdict.scenario = id;
+  verdict.requirements = {"J-kept"};
+  return verdict;
+}
+
+Verdict Failing(const std::string& id, const std::string& message) {
+  Verdict verdict = Passing(id);
+  verdict.kind = Kind::kFail;
+  verdict.primary.requirement = "J-kept";
+  verdict.primary.message = message;
+  return verdict;
+}
+
+Verdict With(Verdict verdict, const std::string& requirement, const std::string& message) {
+  verdict.findings.push_back(
+      {.oracle = verdict::Oracle::kDisk, .requirement = requirement, .message = message});
+  return verdict;
+}
+
+std::vector<Verdict> Several(int count, const std::string& requirement, const std::string& text) {
+  std::vector<Verdict> verdicts;
+  verdicts.reserve(static_cast<size_t>(count));
+  for (int i = 0; i < count; ++i)
+    verdicts.push_back(With(Passing("s" + std::to_string(i)), requirement, text));
+  return verdicts;
+}
+
+Verdict Marked(const KnownFailures& list, Verdict verdict) {
+  list.Mark(verdict);
+  return verdict;
+}
+
+TEST(KnownFindingsTest, AnEntryCoversItsDefectInAnyScenarioAndNothingElse) {
+  Verdict verdict = With(Passing("a"), "H-names", kIndex);
+  verdict = With(verdict, "H-names", "clear (H-names) js/G/streams/A/meta.inf at 0: in plaintext");
+  verdict = Marked(List(Anywhere()), With(verdict, "H-other", kIndex));
+  EXPECT_EQ(verdict.findings[0].known, "Why: x.md");
+  EXPECT_EQ(verdict.findings[1].known, "");
+  EXPECT_EQ(verdict.findings[2].known, "");
+  EXPECT_THAT(Departures(List(Anywhere()), {Passing("a")}, {"a"}), IsEmpty());
+}
+
+TEST(KnownFindingsTest, AnEntryForAnyScenarioDoesNotExcuseOneThatCitesTheRequirement) {
+  Verdict verdict = Failing("a", kIndex);
+  verdict.primary.requirement = "H-names";
+  EXPECT_EQ(Marked(List(Anywhere()), verdict).primary.known, "Why: x.md");
+  verdict.requirements = {"H-names"};
+  EXPECT_EQ(Marked(List(Anywhere()), verdict).primary.known, "");
+  EXPECT_EQ(Marked(List(std::string("# Own: x.md\na ") + kIndexEntry), verdict).primary.known,
+            "Own: x.md");
+}
+
+TEST(KnownFindingsTest, AListedFailureDoesNotHideAnotherFinding) {
+  Verdict verdict = With(Failing("a", "lost"), "J-encrypted", "plaintext");
+  verdict.findings[0].needs_strict = false;
+  verdict = Marked(List("# Why: x.md\na # lost\n"), verdict);
+  EXPECT_EQ(verdict.primary.known, "Why: x.md");
+  EXPECT_EQ(verdict.findings[0].known, "");
+  EXPECT_TRUE(verdict.findings[0].needs_strict);
+}
+
+TEST(KnownFindingsTest, MalformedAndStaleEntriesAreReported) {
+  EXPECT_THAT(Read("# x.md\n* H-a more # m\n").status().message(),
+              HasSubstr("T.txt:2: an entry for a finding is"));
+  EXPECT_EQ(Read("# x.md\n* H-a # m\n* H-a # m\n").status().message(),
+            "T.txt:3: * H-a is listed twice");
+  EXPECT_THAT(Departures(List("# x.md\ngone H-a # m\nb/* H-a # m\n"), {}, {"a"}),
+              ElementsAre("gone: listed, but there is no such scenario"));
+}
+
+TEST(KnownFindingsTest, UpdateWidensOnlyAWidespreadFinding) {
+  EXPECT_EQ(List("").Updated(Several(2, "H-names", kIndex)).Print(),
+            std::string("# unreviewed\ns0 ") + kIndexEntry + "s1 " + kIndexEntry);
+  EXPECT_EQ(List("").Updated(Several(80, "H-names", kIndex)).Print(),
+            std::string("# unreviewed\n* ") + kIndexEntry);
+  EXPECT_THAT(List("").Updated(Several(9, "H-secret-in-log", "a key")).Print(),
+              HasSubstr("\ns8 H-secret-in-log # a key\n"));
+  EXPECT_THAT(List("").Updated(Several(9, "J-acked-stored", "lost")).Print(),
+              HasSubstr("\ns8 J-acked-stored # lost\n"));
+}
+
+TEST(KnownFindingsTest, UpdateWidensAWeaknessOfARaftLogAtOnce) {
+  std::vector<Verdict> run = Several(1, "H-nonce", "a/_js_/_meta_/msgs/1.blk");
+  run[0].findings[0].file = "a/_js_/_meta_/msgs/1.blk";
+  EXPECT_EQ(List("").Updated(run).Print(), "# unreviewed\n* H-nonce # */_js_/_meta_/msgs/*.blk\n");
+}
+
+TEST(KnownFindingsTest, UpdateAdoptsAPatternForAFailureWhoseMessageVaries) {
+  const std::string text = "# Why: x.md\na J-kept # lost: *\n";
+  EXPECT_EQ(List("").Updated({Failing("a", "lost: one")}, {List(text)}).Print(), text);
+  EXPECT_EQ(List(text).Updated({Failing("a", "lost: two")}).Print(), text);
+}
+
+TEST(KnownFindingsTest, UpdateKeepsAFindingThatDidNotShow) {
+  const std::string text = "# The head.\n\n" + Anywhere();
+  EXPECT_EQ(List(text).Updated({Passing("a")}).Print(), text);
+  EXPECT_EQ(List(text).Unseen({Passing("a")}).size(), 1u);
+  EXPECT_EQ(List(text).Updated(Several(1, "H-names", kIndex)).Print(), text);
+  EXPECT_THAT(List(text).Unseen(Several(1, "H-names", kIndex)), IsEmpty());
+}
+
+TEST(KnownFindingsTest, UpdateTakesReasonsFromTheListsOfOtherReleases) {
+  const KnownFailures other =
+      List(Anywhere() + "\n# Lost: y.md\na # 3 are lost\nb # gone\n", Origin::kOtherRelease);
+  const std::vector<Verdict> run = {With(Failing("a", "4 are lost"), "H-names", kIndex),
+                                    Passing("b"), Failing("c", "gone")};
+  EXPECT_EQ(List("").Updated(run, {other}).Print(),
+            Anywhere() + "\n# Lost: y.md\na # 4 are lost\n\n# unreviewed\nc # gone\n");
+}
+
+TEST(KnownFindingsTest, AFailureByANewerCheckIsListedSoThatAnOlderSuiteMayPass) {
+  Verdict verdict = Failing("a", "3 files vanished");
+  verdict.primary.since = verdict::Since::kSuite03;
+  const KnownFailures list = List("").Updated({verdict});
+  EXPECT_EQ(list.Print(), "# unreviewed\na J-kept # * files vanished\n");
+  EXPECT_EQ(Marked(list, verdict).primary.known, "unreviewed");
+  EXPECT_THAT(Departures(list, {Passing("a")}, {"a"}), IsEmpty());
+}
+
+TEST(KnownFindingsTest, AListFitsRunsWithAndWithoutAnOlderServer) {
+  const std::string text = "# Why: x.md\nup # lost\n";
+  Verdict upgrade = Passing("up");
+  upgrade.needs_older_server = true;
+  EXPECT_THAT(Departures(List(text, Origin::kShipped), {upgrade}, {"up"}), IsEmpty());
+  EXPECT_EQ(Departures(List(text), {upgrade}, {"up"}).size(), 1u);
+  upgrade.kind = Kind::kSkipped;
+  EXPECT_THAT(Departures(List(text), {upgrade}, {"up"}), IsEmpty());
+  EXPECT_EQ(List(text).Updated({upgrade}).Print(), text);
+}
+
+TEST(KnownFindingsTest, OnlyNewFailuresDepartFromTheListOfAnotherRelease) {
+  const KnownFailures list =
+      List("# Why: x.md\na # 3 are lost\nb # lost\nc # lost\n", Origin::kOtherRelease);
+  Verdict slow = Passing("d");
+  slow.kind = Kind::kTimeout;
+  EXPECT_THAT(Departures(list,
+                         {Marked(list, Failing("a", "4 are lost")), Passing("b"),
+                          Marked(list, Failing("c", "in plaintext")), slow},
+                         {"a", "b", "c", "d"}),
+              ElementsAre("c: fail otherwise than listed: in plaintext"));
+}
+
+constexpr char kRaceList[] = "# Why: x.md\na may-pass # lost *\n";
+
+TEST(KnownRaceTest, AcceptsAPassAndTheListedFailureOnly) {
+  const auto is_known = [](Verdict verdict, Kind kind) {
+    verdict.kind = kind;
+    List(kRaceList).Mark(verdict);
+    EXPECT_EQ(Departures(List(kRaceList), {verdict}, {"a", "b"}).empty(),
+              !verdict.primary.known.empty() || !verdict::IsFailure(verdict));
+    return !verdict.primary.known.empty();
+  };
+  EXPECT_TRUE(is_known(Passing("a"), Kind::kPass));
+  EXPECT_TRUE(is_known(Failing("a", "lost 2"), Kind::kFail));
+  EXPECT_TRUE(is_known(Failing("a", "lost 2"), Kind::kCrashed));
+  EXPECT_FALSE(is_known(Failing("a", "other"), Kind::kFail));
+  EXPECT_FALSE(is_known(Failing("b", "lost 2"), Kind::kFail));
+  EXPECT_FALSE(is_known(Passing("a"), Kind::kSkipped));
+  EXPECT_FALSE(is_known(Passing("b"), Kind::kPass));
+}
+
+TEST(KnownRaceTest, APassExcusesNoFurtherFinding) {
+  Verdict verdict = With(Passing("a"), "J-kept", "lost 2");
+  verdict.findings[0].needs_strict = false;
+  List(kRaceList).Mark(verdict);
+  EXPECT_EQ(verdict.findings[0].known, "");
+  EXPECT_FALSE(verdict.findings[0].needs_strict);
+}
+
+TEST(KnownRaceTest, AnUpdateKeepsTheMarkAndTakesItFromARelatedList) {
+  const KnownFailures list = List(kRaceList);
+  EXPECT_EQ(list.Updated({Passing("a")}).Print(), kRaceList);
+  EXPECT_THAT(list.Unseen({Passing("a")}), ElementsAre("a may-pass # lost *"));
+  EXPECT_EQ(list.Updated({Failing("a", "lost 2")}).Print(), kRaceList);
+  EXPECT_THAT(list.Unseen({Failing("a", "lost 2")}), IsEmpty());
+  EXPECT_EQ(list.Updated({Failing("a", "other")}).Print(),
+            std::string(kRaceList) + "\n# unreviewed\na may-pass # other\n");
+  EXPECT_EQ(List("").Updated({Failing("a", "lost 2")}, {list}).Print(), kRaceList);
+  EXPECT_EQ(List("").Updated({Passing("a")}, {list}).Print(), "");
+}
+
+TEST(KnownRaceTest, RefusesAPatternAndAContradiction) {
+  EXPECT_THAT(Read("# x.md\na* may-pass # m\n").status().message(), HasSubstr("one scenario"));
+  for (const char* text : {"# x.md\na # m\na may-pass # m\n", "# x.md\na may-pass # m\na # m\n"})
+    EXPECT_EQ(Read(text).status().message(), "T.txt:3: a is listed both with and without may-pass");
+}
+
+}  // namespace
+}  // namespace atrest::policy

@@ -1,0 +1,265 @@
+#include "harness/conformance/policy/list_choice.h"
+
+#include <algorithm>
+#include <cctype>
+#include <iterator>
+#include <utility>
+#include <vector>
+
+#include "harness/base/parse_json.h"
+#include "harness/conformance/suite/release.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/sql.h"
+#include "reference/base/assign.h"
+
+namespace atrest::policy {
+namespace {
+
+using Origin = KnownFailures::Origin;
+
+constexpr char kListFolder[] = "scenarios/known_failures/";
+constexpr std::string_view kListEnding = ".txt";
+constexpr uint64_t kListBytesMax = uint64_t{16} << 20;
+
+// The lists of a target that has one for each release.
+struct ReleaseLists {
+  std::string release;             // Of the server that is tested; empty if it reports none.
+  std::string own;                 // The name of that release's list, which may not exist.
+  std::vector<std::string> files;  // Those that exist, the nearest release first.
+};
+
+class ListChooser {
+ public:
+  ListChooser(const ListRequest& request, const suite::Suite& suite, env::FileSystem& files)
+      : request_(request), suite_(suite), files_(files) {}
+
+  Result<Lists> Choose() {
+    if (request_.file == "none") return Lists();
+    ATREST_TRY(ChooseListInUse());
+    if (request_.of == ListsOf::kBoth && !is_adapter()) {
+      ATREST_ASSIGN(auto supplied, Supplied(ListsOf::kCrashes));
+      if (request_.is_update) {
+        std::ranges::move(supplied, std::back_inserter(lists_.related));
+      } else if (lists_.known && !lists_.known->HasWorkloads() && !supplied.empty()) {
+        lists_.of_workloads = std::move(supplied.front());
+      }
+    }
+    return std::move(lists_);
+  }
+
+  bool is_adapter() const { return request_.target.starts_with("stdio:"); }
+
+  // The supplied lists of one kind for the target's server, the nearest release first.
+  Result<std::vector<KnownFailures>> Supplied(ListsOf of) {
+    const std::string plain = FileOf(ShippedTarget(), of);
+    const auto version = [&] {
+      return suite::ReleaseIn(info().version) ? info().version : std::string("0.0.0");
+    };
+    std::vector<std::string> names = ByRelease(plain, version).files;
+    if (names.empty() && IsSupplied(plain)) names = {plain};
+    std::vector<KnownFailures> lists;
+    for (const std::string& name : names) {
+      ATREST_ASSIGN(auto list, Read(InRoot(name), name, Origin::kOtherRelease));
+      lists.push_back(std::move(list));
+    }
+    return lists;
+  }
+
+ private:
+  const driver::TargetInfo& info() {
+    if (!info_) info_ = request_.describe();
+    return *info_;
+  }
+  std::string InRoot(const std::string& name) const { return suite_.root() + "/" + name; }
+  bool IsSupplied(const std::string& name) const {
+    return !name.empty() && files_.Exists(InRoot(name));
+  }
+
+  // The list of a target that has a name, below the root; empty for a command. That of a target
+  // file is named after the file, wherever it lies.
+  std::string FileOf(const std::string& target, ListsOf of) const {
+    const size_t folder = request_.is_target_file(target) ? target.rfind('/') + 1 : 0;
+    std::string name;
+    for (const char c : target == "nats-server" ? "jetstream" : target.substr(folder)) {
+      if (c == '/' || c == ' ') return "";
+      const bool plain = std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '.';
+      name += plain ? c : '_';
+    }
+    return (kListFolder + std::string(of == ListsOf::kCrashes ? "crash/" : "") + name)
+        .append(kListEnding);
+  }
+
+  // `file` is the name that the target's list would have without a release.
+  ReleaseLists ByRelease(const std::string& file,
+                         const std::function<std::string()>& version) const {
+    if (file.empty()) return {};
+    const std::string stem = file.substr(0, file.size() - kListEnding.size()) + "-";
+    const auto name_of = [&](const std::string& release) {
+      return (stem + release).append(kListEnding);
+    };
+    const std::string folder = file.substr(0, file.rfind('/') + 1);
+    const auto all = files_.List(InRoot(folder.substr(0, folder.size() - 1)));
+    if (!all.ok()) return {};
+    std::vector<suite::Release> releases;
+    for (const auto& entry : all.value()) {
+      const std::string path = folder + entry.name;
+      if (!path.starts_with(stem) || !path.ends_with(kListEnding)) continue;
+      const auto release =
+          suite::ReleaseIn(path.substr(stem.size(), path.rfind('.') - stem.size()));
+      if (release && name_of(release->name) == path) releases.push_back(*release);
+    }
+    if (releases.empty()) return {};
+    const auto own = suite::ReleaseIn(version());
+    if (!own) return {"", name_of(""), {}};
+    suite::SortByDistance(*own, releases);
+    ReleaseLists lists{own->name, name_of(own->name), {}};
+    for (const suite::Release& release : releases) lists.files.push_back(name_of(release.name));
+    return lists;
+  }
+  ReleaseLists ByRelease(const std::string& file) {
+    return ByRelease(file, [&] { return info().version; });
+  }
+
+  // The target whose supplied lists describe this server. A target file has a name of its user's
+  // choice, so its kind of server decides. An adapter is no release of any server.
+  std::string ShippedTarget() {
+    const std::string& target = request_.target;
+    if (std::ranges::count(info().capabilities, scenario::kNeedsJetstream) > 0) return "jetstream";
+    if (!request_.is_target_file(target) && !target.starts_with("attach:")) return target;
+    return ListNameOf(info().is_reference ? "reference" : "nats-streaming-server",
+                      scenario::DatabaseAmong(info().capabilities));
+  }
+
+  // A target file that extends a supplied target has that target's lists.
+  std::string ExtendedTarget() const {
+    const std::string& target = request_.target;
+    if (!request_.is_target_file(target)) return target;
+    for (const std::string store : {"", scenario::kPostgres, scenario::kMysql}) {
+      std::string path = target;
+      const size_t suffix = store.empty() ? std::string::npos : path.rfind("-" + store);
+      if (suffix != std::string::npos) path.erase(suffix, store.size() + 1);
+      const auto text = env::ReadWhole(files_, path, kListBytesMax);
+      if (!text.ok()) continue;
+      const auto file = ParseJsonFile(path, AsText(text.value()));
+      if (!file.ok() || !file.value().contains("extends")) break;
+      const auto& base = file.value().at("extends");
+      if (base.is_string()) return ListNameOf(base.get<std::string>(), store);
+    }
+    return target;
+  }
+
+  Result<KnownFailures> Read(const std::string& path, const std::string& name,
+                             Origin origin) const {
+    ATREST_ASSIGN(const auto text, env::ReadWhole(files_, path, kListBytesMax));
+    const auto has_document = [&](const std::string& page) { return files_.Exists(InRoot(page)); };
+    ATREST_ASSIGN(auto list, KnownFailures::Parse(name, AsText(text), has_document));
+    list.set_origin(origin);
+    return list;
+  }
+
+  Status ChooseListInUse() {
+    const bool is_users = !request_.file.empty();
+    const bool is_update = request_.is_update;
+    // An inherited list is never updated.
+    const std::string own = FileOf(is_update ? request_.target : ExtendedTarget(), request_.of);
+    const ReleaseLists releases = !is_users || is_update ? ByRelease(own) : ReleaseLists();
+    const std::string& supplied = releases.own.empty() ? own : releases.own;
+    lists_.name = is_users ? request_.file : supplied;
+    lists_.path = is_users || supplied.empty() ? lists_.name : InRoot(supplied);
+    const bool is_there = !lists_.path.empty() && files_.Exists(lists_.path);
+    // Nobody expects a list of their own file among those that come with atrest.
+    if (is_update && !is_users && !is_there &&
+        (lists_.path.empty() || request_.is_target_file(request_.target)))
+      return {Code::kInvalid, "name the list of this target with --known-failures"};
+    if (is_there || (is_users && !is_update)) {
+      ATREST_ASSIGN(lists_.known, Read(lists_.path, lists_.name, OriginOfListInUse()));
+    } else if (is_update) {
+      KnownFailures& made = lists_.known.emplace();
+      if (!releases.release.empty())
+        made.set_head("Known failures of release " + releases.release + ".");
+    } else if (!releases.own.empty()) {
+      ATREST_TRY(BorrowNearest(releases));
+    }
+    for (const std::string& other : is_update ? releases.files : std::vector<std::string>()) {
+      if (other == lists_.name) continue;
+      ATREST_ASSIGN(auto list, Read(InRoot(other), other, Origin::kOtherRelease));
+      lists_.related.push_back(std::move(list));
+    }
+    if (!lists_.known || request_.of == ListsOf::kCrashes) return {};
+    ATREST_ASSIGN(const auto ids, suite_.Ids());
+    lists_.scenario_ids.emplace(ids.begin(), ids.end());
+    return is_users && !is_update ? Supplement(*lists_.known) : Status();
+  }
+
+  Origin OriginOfListInUse() {
+    if (!request_.file.empty()) return Origin::kUser;
+    // Many defects of the server that a supplied list describes show only in its own format.
+    const bool is_foreign = !request_.is_update && scenario::HasOwnFormat(info().capabilities);
+    return is_foreign ? Origin::kOtherRelease : Origin::kShipped;
+  }
+
+  Status BorrowNearest(const ReleaseLists& releases) {
+    if (releases.files.empty()) {
+      lists_.notice = "The server reports no version number, so no list of known defects was used.";
+    } else {
+      lists_.name = releases.files.front();
+      ATREST_ASSIGN(lists_.known, Read(InRoot(lists_.name), lists_.name, Origin::kOtherRelease));
+      lists_.notice = "There is no list of known defects for release " + releases.release +
+                      ", so the results were compared with that of the nearest release, " +
+                      lists_.name + ".";
+    }
+    lists_.notice +=
+        " To record a list for this server, run all scenarios with `--known-failures FILE " +
+        std::string(request_.of == ListsOf::kCrashes ? "--add-known" : "--update") + "`.";
+    return {};
+  }
+
+  Status Supplement(const KnownFailures& users) {
+    ATREST_ASSIGN(const auto version, SuiteOfList(users, suite_));
+    if (!version) return {};
+    const std::string plain = FileOf(ShippedTarget(), request_.of);
+    const ReleaseLists releases = ByRelease(plain);
+    const std::string file = releases.files.empty() ? plain : releases.files.front();
+    if (!IsSupplied(file)) return {};
+    const bool is_own = releases.files.empty() || file == releases.own;
+    ATREST_ASSIGN(auto shipped,
+                  Read(InRoot(file), file, is_own ? Origin::kShipped : Origin::kOtherRelease));
+    lists_.supplement.emplace(users, *version, std::move(shipped));
+    lists_.supplement_notice =
+        lists_.name + " was written for suite version " + version->version +
+        ", so newer scenarios and checks were compared with the shipped list " + file +
+        ". To add them to your list, run all scenarios with `--update`.";
+    return {};
+  }
+
+  const ListRequest& request_;
+  const suite::Suite& suite_;
+  env::FileSystem& files_;
+  std::optional<driver::TargetInfo> info_;
+  Lists lists_;
+};
+
+}  // namespace
+
+Result<Lists> ChooseLists(const ListRequest& request, const suite::Suite& suite,
+                          env::FileSystem& files) {
+  return ListChooser(request, suite, files).Choose();
+}
+
+Result<DefectRecord> RecordOf(const ListRequest& request, suite::ScorecardRules rules,
+                              const suite::Suite& suite, env::FileSystem& files) {
+  ListChooser chooser(request, suite, files);
+  if (chooser.is_adapter()) return DefectRecord();
+  ATREST_ASSIGN(auto lists, chooser.Supplied(ListsOf::kScenarios));
+  ATREST_ASSIGN(auto of_crashes, chooser.Supplied(ListsOf::kCrashes));
+  std::ranges::move(of_crashes, std::back_inserter(lists));
+  return DefectRecord(std::move(rules), std::move(lists));
+}
+
+std::string ListNameOf(const std::string& target, const std::string& store) {
+  if (store.empty()) return target;
+  const size_t end = target.ends_with(".json") ? target.rfind('.') : target.size();
+  return target.substr(0, end) + "-" + store + target.substr(end);
+}
+
+}  // namespace atrest::policy

@@ -1,0 +1,41 @@
+// What a run holds against its verdicts: the register of disputes, and the lists of known defects
+// that list_choice.h has chosen.
+// Threads: pure functions.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/policy/defect_record.h"
+#include "harness/conformance/policy/disputes.h"
+#include "harness/conformance/policy/known_failures.h"
+#include "harness/conformance/policy/list_supplement.h"
+#include "harness/scenario/verdict/verdict.h"
+
+namespace atrest::policy {
+
+struct Lists {
+  Disputes disputes = {};
+  DefectRecord record = {};
+  std::optional<KnownFailures> known = {};  // The list in use.
+  std::string name = {};                    // What reports call it.
+  std::string path = {};                    // Where --update writes it.
+  std::string notice = {};                  // Why it is not the release's own.
+  // The ids that it may name. Any scenario or file can be a workload, so crash tests have none.
+  std::optional<std::set<std::string>> scenario_ids = {};
+  std::optional<ListSupplement> supplement = {};
+  std::string supplement_notice = {};
+  std::optional<KnownFailures> of_workloads = {};  // A supplied list, beside the one in use.
+  std::vector<KnownFailures> related = {};         // Where --update looks for reasons.
+};
+
+// Says of each finding whether it is disputed, known or new, and which defect it is.
+void Classify(const Lists& lists, verdict::Verdict& verdict);
+
+// Gives a run of classified verdicts the name of its list, its departures from it, and notices.
+// Under --ci, a supplied list adds nothing to what fails a row.
+void CompareWithLists(const Lists& lists, verdict::RunSummary& summary);
+
+}  // namespace atrest::policy

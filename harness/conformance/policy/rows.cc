@@ -1,0 +1,205 @@
+#include "harness/conformance/policy/rows.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <tuple>
+#include <utility>
+
+#include "harness/conformance/policy/failure.h"
+#include "harness/conformance/policy/known_failures.h"
+#include "harness/conformance/suite/glob.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/verdict/crash.h"
+#include "harness/scenario/verdict/known_race.h"
+
+namespace atrest::policy {
+namespace {
+
+using suite::DefectCost;
+using verdict::Kind;
+using verdict::Verdict;
+
+bool HasPassed(const Verdict& verdict) {
+  return verdict::IsPass(verdict) && !verdict::PassedDespiteRace(verdict);
+}
+
+size_t& CounterFor(const Verdict& verdict, const Mode& mode, ScenarioCounts& counts) {
+  const Failure primary(verdict);
+  if (IsDifference(primary, mode)) return counts.differs;
+  if (!primary.is_new()) return counts.known;
+  if (HasPassed(verdict)) return counts.passed;
+  if (primary.is_violation()) return counts.failed;
+  if (verdict.kind == Kind::kSkipped) return counts.skipped;
+  return verdict.kind == Kind::kDisputed ? counts.disputed : counts.undecided;
+}
+
+// The id of the row whose feature the target lacks, if a skipped scenario shows that; else "".
+std::string RowOfMissingFeature(const Verdict& verdict, const verdict::RunSummary& summary) {
+  if (verdict.kind != Kind::kSkipped) return "";
+  // These two ask for nothing but both ciphers.
+  const bool is_plain_switch = verdict.scenario == "crypto/cipher_switch/aes_to_chacha" ||
+                               verdict.scenario == "crypto/cipher_switch/chacha_to_aes";
+  if (is_plain_switch && verdict.obstacle == verdict::Obstacle::kUnimplemented)
+    return "cipher-switch";
+  if (verdict.obstacle != verdict::Obstacle::kMissingFeature) return "";
+  if (verdict.feature == scenario::kNeedsKeyRotation) return "key-rotation";
+  // A server program may be able to form a cluster although its target file does not say how.
+  const bool describes_itself = summary.target.starts_with("stdio:") || summary.target == "inproc";
+  return describes_itself && verdict.feature == "nodes" ? "cluster" : "";
+}
+
+// The cost, the position in the register, and for a defect outside it, what identifies it.
+using DefectKey = std::tuple<DefectCost, size_t, std::string>;
+
+// What the verdicts say about a row, apart from what its Row holds.
+struct RowEvidence {
+  bool is_shown = false;         // A scenario that can prove the row has passed.
+  bool is_contradicted = false;  // Such a scenario has run and has not passed.
+  bool lacks_feature = false;
+  std::set<DefectKey> defects;
+
+  bool Costs(DefectCost cost) const {
+    return std::ranges::any_of(defects, [&](const auto& key) { return std::get<0>(key) == cost; });
+  }
+};
+
+RowResult ResultOfRow(const Row& row, const RowEvidence& evidence) {
+  if (!row.failing.empty()) return RowResult::kFails;
+  if (row.counts.undecided > 0) return RowResult::kUndecided;
+  if (!evidence.defects.empty()) return RowResult::kKnownDefects;
+  if (row.counts.run() == 0) return RowResult::kNotTested;
+  return evidence.is_shown ? RowResult::kHolds : RowResult::kPartlyTested;
+}
+
+class Scorer {
+ public:
+  Scorer(const suite::ScorecardRules& rules, const verdict::RunSummary& summary)
+      : rules_(rules), summary_(summary), mode_(ModeOf(summary)), evidence_(rules.rows.size()) {
+    score_.rows.resize(rules.rows.size());
+  }
+
+  void Add(const Verdict& verdict) {
+    ++CounterFor(verdict, mode_, score_.counts);
+    std::optional<size_t> own;
+    if (!rules_.rows.empty()) own = CountInRow(verdict);
+    for (const Failure& failure : FailuresOf(verdict)) {
+      // The comparison with an unencrypted store restates another failure of the same workload.
+      // Lists give it one reason for all workloads, so only that other failure names the defect.
+      const bool is_restated = failure.finding().crash && failure.finding().crash->is_comparison;
+      const bool affects_rows = failure.is_new() ? failure.is_violation() : !is_restated;
+      if (affects_rows && !IsDifference(failure, mode_)) AddViolation(failure, own);
+    }
+  }
+
+  Score Finish() {
+    // The scenarios for another kind of server count here, as they do nowhere else.
+    for (const Verdict& verdict : summary_.verdicts) {
+      if (const auto row = rules_.RowNamed(RowOfMissingFeature(verdict, summary_)))
+        evidence_[*row].lacks_feature = true;
+    }
+    for (size_t row = 0; row < score_.rows.size(); ++row) Conclude(row);
+    for (auto& [key, defect] : defects_) score_.defects.push_back(std::move(defect));
+    return std::move(score_);
+  }
+
+ private:
+  size_t CountInRow(const Verdict& verdict) {
+    const size_t row = rules_.RowOfScenario(verdict.scenario, verdict.requirements);
+    ++CounterFor(verdict, mode_, score_.rows[row].counts);
+    score_.rows[row].scenarios.insert(verdict.scenario);
+    // A compatibility scenario proves nothing, because it also passes by reproducing a weakness.
+    const auto& patterns = rules_.rows[row].evidence;
+    const auto matches = [&](const auto& it) { return suite::MatchesGlob(it, verdict.scenario); };
+    if (verdict.suite != verdict::Suite::kCompatibility && verdict.kind != Kind::kSkipped &&
+        std::ranges::none_of(rules_.rows[row].not_evidence, matches) &&
+        (patterns.empty() || std::ranges::any_of(patterns, matches)))
+      (HasPassed(verdict) ? evidence_[row].is_shown : evidence_[row].is_contradicted) = true;
+    return row;
+  }
+
+  std::optional<size_t> RowOfSubject(const verdict::Finding& violation,
+                                     const suite::Defect* defect) const {
+    if (defect != nullptr && !defect->row.empty()) return rules_.RowNamed(defect->row);
+    const auto row = rules_.RowOfRequirement(violation.requirement);
+    if (!row) return row;
+    const std::string& oracle = rules_.rows[*row].oracle;
+    const bool may_speak = oracle.empty() || oracle == verdict::NameOf(violation.oracle) ||
+                           violation.oracle == verdict::Oracle::kExperiment;
+    return may_speak ? row : std::nullopt;
+  }
+
+  // A registered weakness that shows in passing, such as a reused keystream, says nothing about the
+  // row of the scenario. Any other violation may, and therefore affects that row too.
+  void AddViolation(const Failure& failure, std::optional<size_t> own) {
+    const verdict::Finding& finding = failure.finding();
+    const std::string& scenario = failure.verdict().scenario;
+    const bool is_central = failure.is_primary() || finding.suite == verdict::Suite::kConformance;
+    const suite::Defect* defect = failure.is_new() ? nullptr : rules_.DefectOf(finding.known);
+    const DefectKey key = failure.is_new() ? DefectKey() : AddDefect(failure, defect);
+    const auto subject = RowOfSubject(finding, defect);
+    if (subject && defect != nullptr && !is_central) own.reset();
+    for (const std::optional<size_t>& index : {own, subject}) {
+      if (!index) continue;
+      Row& row = score_.rows[*index];
+      if (defect != nullptr) row.defects.insert(defect->id);
+      if (is_central || failure.is_new()) row.scenarios.insert(scenario);
+      if (!failure.is_new()) {
+        evidence_[*index].defects.insert(key);
+        continue;
+      }
+      row.failing.insert(scenario);
+      row.failing_suites.insert(failure.suite());
+      row.failing_subjects.insert(subject.value_or(*index));
+      row.fails_run = row.fails_run || FailsRun(failure, mode_);
+    }
+  }
+
+  DefectKey AddDefect(const Failure& failure, const suite::Defect* registered) {
+    const verdict::Finding& finding = failure.finding();
+    suite::Defect unrated = {.id = "", .summary = finding.known};
+    DefectKey key = {unrated.cost, 0, finding.known};
+    if (registered != nullptr) {
+      key = {registered->cost, static_cast<size_t>(registered - rules_.defects.data()), ""};
+    } else if (finding.known == KnownFailures::kUnreviewed) {
+      key = {unrated.cost, 1, finding.requirement};
+      const bool is_race = failure.is_primary() && verdict::PassedDespiteRace(failure.verdict());
+      unrated.summary =
+          (is_race ? verdict::ShownMessage(failure.verdict()) : verdict::Summary(finding)) +
+          " (unreviewed)";
+    }
+    const auto [entry, is_first] = defects_.try_emplace(key);
+    if (is_first) entry->second.defect = registered != nullptr ? *registered : unrated;
+    entry->second.scenarios.insert(failure.verdict().scenario);
+    return key;
+  }
+
+  void Conclude(size_t index) {
+    const RowEvidence& evidence = evidence_[index];
+    Row& row = score_.rows[index];
+    row.result = ResultOfRow(row, evidence);
+    row.is_unsupported = evidence.lacks_feature && (row.result == RowResult::kNotTested ||
+                                                    row.result == RowResult::kPartlyTested);
+    row.defect_count = evidence.defects.size();
+    row.loses_data = evidence.Costs(DefectCost::kDataLost);
+    row.holds_otherwise = !rules_.rows[index].evidence.empty() && evidence.is_shown &&
+                          !evidence.is_contradicted && !evidence.Costs(DefectCost::kUnrated);
+  }
+
+  const suite::ScorecardRules& rules_;
+  const verdict::RunSummary& summary_;
+  const Mode mode_;
+  Score score_;
+  std::vector<RowEvidence> evidence_;
+  std::map<DefectKey, ScoredDefect> defects_;
+};
+
+}  // namespace
+
+Score ScoreOf(const verdict::RunSummary& summary, const suite::ScorecardRules& rules) {
+  Scorer scorer(rules, summary);
+  for (const Verdict* verdict : Applicable(summary)) scorer.Add(*verdict);
+  return scorer.Finish();
+}
+
+}  // namespace atrest::policy

@@ -1,0 +1,37 @@
+// Checks that need more than the steps of a scenario, such as further targets or several starts.
+// They know no file format. To add one, write its function and give it a row in experiment.cc.
+// Errors: a Status if the harness cannot act. Threads: none shared.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/drivers/server/driver.h"
+#include "harness/scenario/scenario.h"
+#include "harness/scenario/verdict/verdict.h"
+#include "reference/base/status.h"
+
+namespace atrest::runner {
+
+struct ExperimentSetup {
+  const scenario::Scenario& scenario;
+  driver::Driver& finished;  // The target on which the scenario has passed.
+  const driver::DriverFactory& make_driver;
+};
+
+// It is empty for a scenario that the experiment does not concern.
+struct ExperimentResult {
+  std::vector<verdict::Finding> findings = {};
+  std::vector<std::string> unchecked = {};  // A sentence for each check that could not be made.
+  bool is_inconclusive = false;             // The scenario's own question has no answer.
+};
+
+// Runs the experiments that count in a suite version with these `checks`, and merges their results.
+Result<ExperimentResult> RunExperiments(const ExperimentSetup& setup, verdict::Since checks);
+
+// The first finding against a requirement that the scenario cites fails it, and the others are
+// additional findings. Without such a failure, an inconclusive result turns a pass into a skip.
+// A saved run keeps the result, because it cannot start the target again.
+void ApplyExperiments(const ExperimentResult& result, verdict::Verdict& verdict);
+
+}  // namespace atrest::runner

@@ -1,0 +1,43 @@
+// How the result of experiments changes a verdict, also after it was saved.
+#include "harness/conformance/runner/own_format/experiment.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/conformance/runner/verdict_json.h"
+
+namespace atrest::runner {
+namespace {
+
+class ExperimentResultTest : public testing::Test {
+ protected:
+  static verdict::Finding Against(const char* requirement) {
+    return verdict::Contrast(verdict::Oracle::kExperiment, requirement, "log", "none", "one");
+  }
+  static verdict::Verdict PassWith(const ExperimentResult& result) {
+    verdict::Verdict verdict;
+    verdict.requirements = {"H-nonce-reuse"};
+    ApplyExperiments(ExperimentsFrom(ToJson(result)).value(), verdict);
+    return Unpacked(Packed(verdict)).value();
+  }
+};
+
+TEST_F(ExperimentResultTest, OnlyAFindingThatTheScenarioCitesFailsIt) {
+  const verdict::Verdict verdict = PassWith(
+      {.findings = {Against("H-key-on-disk"), Against("H-nonce-reuse")}, .is_inconclusive = true});
+  EXPECT_EQ(verdict.kind, verdict::Kind::kFail);
+  EXPECT_EQ(verdict.primary.requirement, "H-nonce-reuse");
+  EXPECT_EQ(verdict.primary.seen, "one");
+  ASSERT_EQ(verdict.findings.size(), 1U);
+  EXPECT_EQ(verdict.findings.front().suite, verdict::Suite::kHardening);
+  EXPECT_EQ(HarmOf(verdict.findings.front()), verdict::Harm::kExposure);
+}
+
+TEST_F(ExperimentResultTest, WithoutEvidenceAScenarioDoesNotPass) {
+  EXPECT_EQ(PassWith({}).kind, verdict::Kind::kPass);
+  const verdict::Verdict verdict = PassWith({.unchecked = {"No files."}, .is_inconclusive = true});
+  EXPECT_EQ(verdict.kind, verdict::Kind::kSkipped);
+  EXPECT_EQ(verdict.unchecked, std::vector<std::string>{"No files."});
+}
+
+}  // namespace
+}  // namespace atrest::runner

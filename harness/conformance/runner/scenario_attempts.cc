@@ -1,0 +1,260 @@
+#include "harness/conformance/runner/scenario_attempts.h"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "harness/conformance/policy/attempts.h"
+#include "harness/conformance/runner/failure_recorder.h"
+#include "harness/conformance/runner/kept_run.h"
+#include "harness/conformance/runner/own_format/experiment.h"
+#include "harness/conformance/runner/record_evidence.h"
+#include "harness/conformance/runner/summary.h"
+#include "harness/drivers/process/interruption.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/print.h"
+
+namespace atrest::runner {
+namespace {
+
+using policy::Attempt;
+using policy::Retry;
+using scenario::Scenario;
+using verdict::Verdict;
+
+driver::DriverOptions DriverOptionsFor(const Scenario& scenario, const RunOptions& options) {
+  driver::DriverOptions made;
+  made.seed = options.seed;
+  if (!options.keep.empty()) made.directory = options.keep + "/" + scenario.id + "/store";
+  return made;
+}
+
+Verdict HarnessError(const Scenario& scenario, const std::string& message) {
+  Verdict verdict;
+  verdict.scenario = scenario.id;
+  verdict.title = scenario.title;
+  verdict.suite = scenario.suite;
+  verdict.level = scenario.level;
+  verdict.requirements = scenario.requirements;
+  verdict.kind = verdict::Kind::kHarnessError;
+  verdict.primary.message = message;
+  return verdict;
+}
+
+std::string CommandFor(const Scenario& scenario, const RunOptions& options) {
+  return (options.command.empty() ? "atrest run " + scenario.id : options.command) +
+         TargetArguments(options);
+}
+
+Verdict Settled(Verdict verdict, const RunOptions& options) {
+  if (options.settle) options.settle(verdict);
+  return verdict;
+}
+
+// Lets no step begin once somebody asks the run to end; else does what those below do, null for
+// nobody.
+class EndsEarly : public StepObserver {
+ public:
+  explicit EndsEarly(std::array<StepObserver*, 4> below) : below_(below) {}
+  Status Before(size_t index, driver::Driver& driver) override {
+    if (Interruption::Signal() != 0) return Status(Code::kInvalid, "the run was ended early");
+    for (StepObserver* observer : below_) {
+      if (observer != nullptr) ATREST_TRY(observer->Before(index, driver));
+    }
+    return Status();
+  }
+  Status After(size_t index, const scenario::Step& step,
+               const std::vector<verdict::Observation>& seen, driver::Driver& driver) override {
+    for (StepObserver* observer : below_) {
+      if (observer != nullptr) ATREST_TRY(observer->After(index, step, seen, driver));
+    }
+    return Status();
+  }
+
+ private:
+  std::array<StepObserver*, 4> below_;
+};
+
+// Adds to VERDICT what ANOTHER judge has against a scenario that would pass.
+void Ask(const AnotherJudge& another, const Scenario& scenario, Verdict& verdict) {
+  const bool passes =
+      verdict.kind == verdict::Kind::kPass || verdict.kind == verdict::Kind::kRejectedAsExpected;
+  const std::string difference = passes ? another.Difference() : "";
+  if (difference.empty()) return;
+  verdict.kind = verdict::Kind::kFail;
+  verdict.primary = {.oracle = verdict::Oracle::kMeasured,
+                     .requirement = scenario.requirements.front(),
+                     .message = difference};
+}
+
+// The file of SCENARIO, or as it would be written where it comes from none.
+std::string TextOf(const Scenario& scenario, const Suite& suite) {
+  const auto text = suite.TextOf(scenario.id);
+  return text.ok() ? text.value() : scenario::PrintScenario(scenario);
+}
+
+// VERDICT with the bytes that it speaks of.
+Verdict WithRecords(Verdict verdict, const Scenario& scenario, driver::Driver& driver) {
+  if (verdict.kind == verdict::Kind::kFail)
+    verdict.records = RecordsOf(verdict.primary, driver.files(), driver.directory(), scenario.keys);
+  return verdict;
+}
+
+std::string FolderFor(const Scenario& scenario, const RunContext& context) {
+  return context.options.keep + "/" + scenario.id;
+}
+
+SavedSecrets SecretsToHideIn(const Scenario& scenario, const RunOptions& options) {
+  return options.launcher ? SavedSecrets(options.launcher->secrets, scenario) : SavedSecrets();
+}
+
+Verdict JudgeOn(driver::Driver& driver, const Scenario& scenario, const RunContext& context,
+                Stopwatch* stopwatch = nullptr) {
+  const RunOptions& options = context.options;
+  ExecuteOptions execute;
+  execute.record = context.record;
+  execute.requirements = options.requirements;
+  execute.checks = suite::ChecksOf(options.suite_version);
+  const auto reference = ReferenceFor(scenario, driver.Info(), options.make_reference);
+  if (!reference.ok()) return HarnessError(scenario, reference.status().message());
+  execute.reference = reference.value().get();
+  std::optional<KeepObserver> keeper;
+  if (!options.keep.empty())
+    keeper.emplace(context.files, FolderFor(scenario, context), SecretsToHideIn(scenario, options));
+  const auto another = options.also ? options.also(scenario) : nullptr;
+  std::optional<FailureRecorder> recorder;
+  if (keeper && options.launcher) recorder.emplace(scenario, *options.launcher, context.suite);
+  EndsEarly observer(
+      {stopwatch, keeper ? &*keeper : nullptr, another.get(), recorder ? &*recorder : nullptr});
+  execute.observer = &observer;
+  Executed executed = ExecuteWith(scenario, driver, context.suite, context.files, execute);
+  Verdict& verdict = executed.verdict;
+  if (stopwatch != nullptr) stopwatch->Book(Profile::kJudging);
+  if (another) Ask(*another, scenario, verdict);
+  verdict.has_recording_gaps = verdict.has_recording_gaps || !context.record;
+  const auto experiments =
+      verdict.kind == verdict::Kind::kPass
+          ? RunExperiments({scenario, driver, options.make_driver}, execute.checks)
+          : ExperimentResult();
+  if (!experiments.ok()) return HarnessError(scenario, experiments.status().message());
+  ApplyExperiments(experiments.value(), verdict);
+  if (keeper) {
+    const Status kept =
+        keeper->End(TextOf(scenario, context.suite), verdict, driver, experiments.value());
+    if (!kept.ok()) return HarnessError(scenario, kept.message());
+  }
+  if (recorder) {
+    const Verdict settled = Settled(verdict, options);
+    const size_t step = executed.findings.empty() ? executed.last : executed.findings.front().step;
+    const Status saved =
+        recorder->Save(settled, step, driver, context.files, FolderFor(scenario, context));
+    if (!saved.ok()) return HarnessError(scenario, saved.message());
+  }
+  return WithRecords(std::move(verdict), scenario, driver);
+}
+
+Attempt TryOne(const Scenario& scenario, const RunContext& context, int patience) {
+  std::optional<Stopwatch> stopwatch;
+  if (context.options.profile != nullptr)
+    stopwatch.emplace(*context.options.profile, context.clock);
+  driver::DriverOptions made = DriverOptionsFor(scenario, context.options);
+  made.patience = patience;
+  // A directory kept by an earlier run would be opened as a store.
+  const Status cleared =
+      made.directory.empty() ? Status() : context.files.RemoveAll(FolderFor(scenario, context));
+  if (!cleared.ok()) return {HarnessError(scenario, cleared.message())};
+  auto driver = context.options.make_driver(made);
+  if (!driver.ok()) return {HarnessError(scenario, driver.status().message())};
+  Verdict verdict = JudgeOn(*driver.value(), scenario, context, stopwatch ? &*stopwatch : nullptr);
+  Attempt attempt{.verdict = std::move(verdict),
+                  .lost_leader = driver.value()->LostLeaderUnasked(),
+                  .disturbance = driver.value()->Disturbance()};
+  if (driver.value()->FormedNoCluster()) {
+    context.lessons.has_failed_to_form = true;
+  } else if (scenario.cluster && attempt.verdict.kind != verdict::Kind::kSkipped) {
+    context.lessons.has_formed_cluster = true;
+  }
+  if (made.directory.empty()) return attempt;
+  // The servers have worked in the saved store itself, so they must end first.
+  driver.value().reset();
+  const Status hidden =
+      SecretsToHideIn(scenario, context.options).HideInStore(context.files, made.directory);
+  return hidden.ok() ? attempt : Attempt{HarnessError(scenario, hidden.message())};
+}
+
+Verdict JudgeWithoutCluster(const Scenario& scenario, const RunContext& context) {
+  auto target = context.options.make_driver({});
+  if (!target.ok()) return HarnessError(scenario, target.status().message());
+  const std::vector<std::string> can = target.value()->Info().capabilities;
+  const auto has = [&](const std::string& need) { return std::ranges::count(can, need) > 0; };
+  const bool is_skipped =
+      !scenario::IsForKindOfServer(scenario, can) || !std::ranges::all_of(scenario.needs, has);
+  if (is_skipped) return JudgeOn(*target.value(), scenario, context);
+  return JudgeOn(*driver::AsUnformedCluster(std::move(target).value()), scenario, context);
+}
+
+bool LacksCluster(const Scenario& scenario, const RunContext& context) {
+  return scenario.cluster && context.lessons.FormsNoCluster();
+}
+
+Attempt MakeAttempt(const Scenario& scenario, const RunContext& context, int patience) {
+  const RunOptions& options = context.options;
+  if (IsExamined(scenario, options))
+    return {Settled(options.examine(scenario, context.doubtful == nullptr), options)};
+  Attempt attempt = LacksCluster(scenario, context)
+                        ? Attempt{JudgeWithoutCluster(scenario, context)}
+                        : TryOne(scenario, context, patience);
+  attempt.verdict.replay = CommandFor(scenario, options);
+  attempt.verdict = Settled(std::move(attempt.verdict), options);
+  return attempt;
+}
+
+// Whoever examines a scenario has a patience of its own.
+policy::AttemptRules RulesFor(const Scenario& scenario, const RunContext& context) {
+  const RunOptions& options = context.options;
+  return {.mode = context.mode,
+          .trusts_timeouts = context.lessons.has_blamed || LacksCluster(scenario, context) ||
+                             IsExamined(scenario, options),
+          .seeks_race = options.seeks_race && options.seeks_race(scenario),
+          .is_alone = context.doubtful != nullptr};
+}
+
+}  // namespace
+
+bool IsExamined(const Scenario& scenario, const RunOptions& options) {
+  return options.examine && (!options.is_examined || options.is_examined(scenario));
+}
+
+Verdict RunScenario(const Scenario& scenario, const RunContext& context) {
+  const int64_t began = context.clock.NowNs();
+  int patience = context.patience;
+  std::vector<Attempt> attempts = {context.doubtful != nullptr
+                                       ? Attempt{*context.doubtful}
+                                       : MakeAttempt(scenario, context, patience)};
+  while (Interruption::Signal() == 0) {
+    const Retry reason = policy::NextAttempt(attempts, RulesFor(scenario, context));
+    if (reason == Retry::kNone) break;
+    if (reason == Retry::kMorePatiently) patience *= kConfirmingPatience;
+    attempts.emplace_back(MakeAttempt(scenario, context, patience)).reason = reason;
+  }
+  Verdict verdict = policy::VerdictOfAttempts(attempts, RulesFor(scenario, context));
+  if (verdict.kind == verdict::Kind::kTimeout && patience != context.patience)
+    context.lessons.has_blamed = true;
+  verdict.seconds = SecondsOf(context.clock.NowNs() - began);
+  return verdict;
+}
+
+Verdict JudgeTrouble(driver::Driver& target, const Scenario& scenario, const RunContext& context) {
+  return Settled(JudgeOn(target, scenario, context), context.options);
+}
+
+Verdict LostVerdict(const Scenario& scenario, const std::string& why, const RunOptions& options) {
+  Verdict lost =
+      HarnessError(scenario, "the process that ran the scenario gave no verdict: " + why);
+  if (!IsExamined(scenario, options)) lost.replay = CommandFor(scenario, options);
+  return Settled(std::move(lost), options);
+}
+
+}  // namespace atrest::runner

@@ -1,0 +1,70 @@
+#include "harness/scenario/verdict/finding.h"
+
+#include "harness/scenario/verdict/crash.h"
+#include "harness/scenario/verdict/enum_names.h"
+#include "harness/scenario/verdict/requirement_traits.h"
+
+namespace atrest::verdict {
+namespace {
+
+constexpr Named<Oracle> kOracleNames[] = {
+    {Oracle::kNone, ""},
+    {Oracle::kExpectation, "expectation"},
+    {Oracle::kTampering, "tampering"},
+    {Oracle::kModel, "model"},
+    {Oracle::kIdeal, "ideal"},
+    {Oracle::kDisk, "disk"},
+    {Oracle::kReference, "reference"},
+    {Oracle::kReplicas, "replicas"},
+    {Oracle::kMeasured, "measured"},
+    {Oracle::kCrash, "crash"},
+    {Oracle::kExperiment, "experiment"},
+    {Oracle::kUnchecked, "unchecked"},
+};
+
+}  // namespace
+
+Finding Contrast(Oracle oracle, const std::string& requirement, const std::string& place,
+                 const std::string& expected, const std::string& seen) {
+  return {
+      .oracle = oracle,
+      .requirement = requirement,
+      .message = place + (place.empty() ? "" : ": ") + "expected " + expected + ", seen " + seen,
+      .place = place,
+      .expected = expected,
+      .seen = seen};
+}
+
+// The message of a crash is a pattern for lists, so people get a sentence instead.
+const std::string& SeenOf(const Finding& finding) {
+  if (finding.crash && !finding.crash->summary.empty()) return finding.crash->summary;
+  return finding.seen.empty() ? finding.message : finding.seen;
+}
+
+std::string Summary(const Finding& finding) {
+  if (finding.expected.empty()) return SeenOf(finding);
+  return "Expected: " + finding.expected + "; seen: " + SeenOf(finding);
+}
+
+Harm HarmOf(const Finding& finding) {
+  const bool reads_files = finding.oracle == Oracle::kDisk || finding.oracle == Oracle::kCrash ||
+                           finding.oracle == Oracle::kExperiment;
+  return finding.harm.value_or(reads_files ? TraitsOf(finding.requirement).harm : Harm::kNone);
+}
+
+bool IsReadablePayload(const Finding& finding) {
+  return HarmOf(finding) == Harm::kExposure &&
+         TraitsOf(finding.requirement).searches_for == Sought::kPayloads;
+}
+
+void CiteByDefault(const std::string& requirement, Finding& finding) {
+  if (!finding.requirement.empty()) return;
+  finding.harm = HarmOf(finding);
+  finding.requirement = requirement;
+}
+
+const char* NameOf(Oracle oracle) { return NameIn(kOracleNames, oracle); }
+
+bool Parse(const std::string& text, Oracle& oracle) { return FindIn(kOracleNames, text, oracle); }
+
+}  // namespace atrest::verdict

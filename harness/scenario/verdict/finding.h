@@ -1,0 +1,103 @@
+// What an oracle has against a target. The same type goes from the oracle to every report, so that
+// no code has to take a message apart.
+// Threads: values.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace atrest::verdict {
+
+enum class Suite { kConformance, kCompatibility, kHardening };
+enum class Level { kMust, kShould, kMay, kInfo };
+
+// The first suite version in which a check counts. A run of an earlier version ignores the check.
+enum class Since { kSuite02, kSuite03, kSuite06 };
+inline constexpr Since kLatestSuite = Since::kSuite06;
+
+enum class Oracle {
+  kNone,         // The target has crashed or given no answer, or the scenario was skipped.
+  kExpectation,  // The scenario's own expectations.
+  kTampering,    // Its expectation that damage is detected.
+  kModel,
+  kIdeal,  // The hardening model.
+  kDisk,
+  kReference,  // The comparison with the reference server.
+  kReplicas,
+  kMeasured,  // The comparison with recordings of the real server.
+  kCrash,
+  kExperiment,  // A check that starts further targets (runner/own_format/experiment.h).
+  kUnchecked,   // It is no failure: the message says which check could not be made.
+};
+
+// What a violation costs.
+enum class Harm { kNone, kLoss, kExposure };
+
+struct CrashExample;  // See crash.h.
+
+struct Finding {
+  // The oracle sets the members of this group.
+  Oracle oracle = Oracle::kNone;
+  std::string requirement = {};  // An oracle leaves it empty to mean the scenario's first.
+  Level level = Level::kMust;
+  // The whole finding in one line. Lists of known defects match it, so its wording is promised.
+  std::string message = {};
+  // The same for people. Each may be empty, and without `seen`, reports show the message.
+  std::string place = {};
+  std::string expected = {};
+  std::string seen = {};
+  // A constant phrase for the kind of failure, which stays the same while a scenario is shrunk.
+  std::string symptom = {};
+  Since since = Since::kSuite02;
+  std::optional<Harm> harm = {};  // It overrides the requirement's. Read it with HarmOf.
+  // If it is set, reports show all findings with this cause as one, whatever they violate.
+  std::string cause = {};
+  // The bytes that show it: a place in a file of the store, or a message as "CHANNEL:SEQUENCE".
+  std::string file = {};
+  std::optional<uint64_t> offset = {};
+  std::string record = {};
+  std::shared_ptr<const CrashExample> crash = {};  // Only crash tests set it.
+
+  // These two say where an additional finding counts. A primary one counts as its scenario does.
+  Suite suite = Suite::kHardening;
+  bool needs_strict = true;
+
+  // The policy sets these two.
+  std::string known = {};   // The reason that a list in use gives; empty if it is new.
+  std::string defect = {};  // Its id in the register of defects, whether or not it is listed.
+};
+
+// Findings that several oracles report, and that other code looks for.
+inline constexpr char kNonceCounterCause[] = "the nonces are counted differently";
+inline constexpr char kNonceReuseSymptom[] = "a nonce was used twice";
+inline constexpr char kRecordingGapSymptom[] = "a gap in the recording";
+
+// A finding with the message "PLACE: expected EXPECTED, seen SEEN".
+Finding Contrast(Oracle oracle, const std::string& requirement, const std::string& place,
+                 const std::string& expected, const std::string& seen);
+
+// What was seen, or else the message.
+const std::string& SeenOf(const Finding& finding);
+
+// The finding in one line for people, without its place.
+std::string Summary(const Finding& finding);
+
+// The oracles that read files name the requirement that their evidence violates, so they have its
+// harm. The others may cite the requirement of their scenario whatever has gone wrong.
+Harm HarmOf(const Finding& finding);
+
+// Whether a payload can be read although it was published with encryption on.
+bool IsReadablePayload(const Finding& finding);
+
+// Gives a finding without a requirement that of its scenario, but not that requirement's harm.
+void CiteByDefault(const std::string& requirement, Finding& finding);
+
+// The name in reports and saved runs, which is empty for kNone.
+const char* NameOf(Oracle oracle);
+// Returns false if the text is no such name.
+bool Parse(const std::string& text, Oracle& oracle);
+
+}  // namespace atrest::verdict
