@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/conformance/judge/model/log_wording.h"
+#include "harness/scenario/library_wording.h"
 #include "harness/scenario/verdict/requirement_traits.h"
 
 namespace atrest::oracle {
@@ -106,7 +107,8 @@ void JudgeStart(const Expectation& expected, const verdict::Started& seen, Judge
   if (!expected.refusal) return;
   if (seen.ok) {
     judgement.Expected("the refusal \"" + *expected.refusal + "\"", "it started");
-  } else if (!IsText(*expected.refusal, seen.refusal)) {
+  } else if (!IsText(*expected.refusal,
+                     scenario::WithLibraryWordingOf(*expected.refusal, seen.refusal))) {
     judgement.Expected("the refusal \"" + *expected.refusal + "\"",
                        "it was \"" + seen.refusal + "\"");
   }
@@ -214,7 +216,10 @@ void JudgeLog(const char* level, const std::vector<std::string>& expected,
   for (const verdict::LogLine& line : seen.log) {
     if (line.level == level) logged.push_back(line.text);
   }
-  if (logged == expected) return;
+  const auto is_same = [](const std::string& wanted, const std::string& line) {
+    return wanted == scenario::WithLibraryWordingOf(wanted, line);
+  };
+  if (std::ranges::equal(expected, logged, is_same)) return;
   Finding& finding = judgement.Fail(std::string(level) + " lines are expected to say " +
                                     List(expected) + ", but say " + List(logged));
   const auto first = [](const std::vector<std::string>& lines) {
