@@ -75,6 +75,10 @@ class Correct(unittest.TestCase):
             done = runs.call(ATREST, *command, "--target", CORRECT, "--answer-ms", "30000")
             self.assertEqual(done.returncode, 0, done.stdout)
 
+    def test_compare_accepts_what_may_differ(self):
+        done = runs.call(ATREST, "compare", "inproc", CORRECT, "--cases", "20", "--jobs", "2")
+        self.assertEqual(done.returncode, 0, done.stdout)
+
 
 class Faulty(unittest.TestCase):
     def test_each_fault_fails_its_row(self):

@@ -11,6 +11,7 @@
 #include "harness/conformance/targets/registry.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
+#include "harness/drivers/server/own_format.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -48,9 +49,8 @@ struct Counts {
 compare::Target TargetNamed(const std::string& name, const std::string& program, uint64_t seed,
                             const CompareArguments& arguments) {
   compare::Target target;
-  target.make = [name](const driver::DriverOptions& options) {
-    return driver::MakeDriver(name, options);
-  };
+  target.make = driver::WithCipherProbe(
+      [name](const driver::DriverOptions& options) { return driver::MakeDriver(name, options); });
   // Two seeds, so that what is random differs even between two runs of one program.
   target.options.seed = seed;
   target.options.targets = FindRoot(arguments.root) + "/harness/targets";

@@ -1,6 +1,6 @@
 atrest_library(harness_conformance_fuzz_compare
   SOURCES case.cc compare.cc disk_facts.cc facts.cc normaliser.cc observation_facts.cc pair_run.cc
-          result_facts.cc settling.cc side.cc
+          result_facts.cc settling.cc side.cc allowed_differences.cc
   TESTS case_test.cc compare_test.cc disk_facts_test.cc normaliser_test.cc settling_test.cc
         result_facts_test.cc
   DEPS harness_base harness_conformance_fuzz_generate harness_conformance_fuzz_shrink

@@ -4,10 +4,12 @@
 #include <map>
 #include <utility>
 
+#include "harness/conformance/fuzz/compare/allowed_differences.h"
 #include "harness/conformance/fuzz/compare/settling.h"
 #include "harness/conformance/fuzz/compare/side.h"
 #include "harness/conformance/judge/publish_tally.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/needs.h"
 #include "reference/base/assign.h"
 
 namespace atrest::compare {
@@ -27,6 +29,10 @@ bool MayDeliver(const scenario::Action& action) {
 bool HasStarted(const Side::Seen& seen) {
   const auto* started = std::get_if<verdict::Started>(&seen.front().outcome);
   return started != nullptr && started->ok;
+}
+
+bool HasRefused(const Side::Seen& seen) {
+  return std::holds_alternative<verdict::Started>(seen.front().outcome) && !HasStarted(seen);
 }
 
 // Why OUTCOME shows nothing of the target's behaviour, or "".
@@ -58,6 +64,7 @@ class PairRun {
         waits_together_(left_.LivesInRealTime() && right_.LivesInRealTime()),
         compares_records_(left_.HasKnownRecords() && right_.HasKnownRecords()) {
     if (compares_records_) return;
+    if (left_.HasOwnFormat() || right_.HasOwnFormat()) allowed_.emplace(one.scenario);
     left_.KeepToResults();
     right_.KeepToResults();
   }
@@ -97,6 +104,9 @@ class PairRun {
   }
 
   Status Do(size_t index, const Step& step) {
+    if (allowed_ && allowed_->NamesUnportableChannel(step.action)) return Status();
+    if (allowed_ && scenario::Is<scenario::Start>(step.action) && step.node.empty())
+      return StartWithOwnFormat(index, step);
     Note(step.action);
     ATREST_ASSIGN(auto left, left_.Perform(step));
     ATREST_ASSIGN(auto right, right_.Perform(ForTheOther(step)));
@@ -106,6 +116,40 @@ class PairRun {
     Compare(index, step, left, right);
     Follow(step, left.front());
     return Status();
+  }
+
+  // The store with its own format goes first. If it may refuse and does, the other target is not
+  // started, and if it lacks a setting, both use their default. The case can then go on.
+  Status StartWithOwnFormat(size_t index, Step step) {
+    const bool is_left_first = left_.HasOwnFormat();
+    Side& first = is_left_first ? left_ : right_;
+    Side& second = is_left_first ? right_ : left_;
+    scenario::Settings& settings = std::get<scenario::Start>(step.action).settings;
+    ATREST_ASSIGN(auto of_first, first.Perform(step));
+    for (auto& fallback : FallbacksOf(settings, scenario::IsOfJetstream(case_.scenario))) {
+      if (!std::holds_alternative<verdict::Unimplemented>(of_first.front().outcome)) break;
+      settings = std::move(fallback);
+      ATREST_ASSIGN(of_first, first.Perform(step));
+    }
+    const bool may_refuse = allowed_->MayRefuse(settings);
+    if (may_refuse && HasRefused(of_first)) {
+      outcome_.trace.push_back(std::to_string(index) + ". " + scenario::Describe(step.action) +
+                               " -> refused, as a store with its own format may");
+      return Status();
+    }
+    ATREST_ASSIGN(const auto of_second, second.Perform(step));
+    if (may_refuse && HasStarted(of_first) && HasRefused(of_second) && second.HasOwnFormat()) {
+      CutShort(index, "where only one target refuses a wrong or missing key");
+      return Status();
+    }
+    Compare(index, step, is_left_first ? of_first : of_second,
+            is_left_first ? of_second : of_first);
+    Follow(step, of_first.front());
+    return Status();
+  }
+
+  void CutShort(size_t index, const std::string& why) {
+    outcome_.cut_short = "compared only up to step " + std::to_string(index) + ", " + why;
   }
 
   // A wait that has passed for both when it has for one.
@@ -169,11 +213,21 @@ class PairRun {
     const auto* lacking = std::get_if<verdict::Unimplemented>(&left.front().outcome);
     if (lacking == nullptr) lacking = std::get_if<verdict::Unimplemented>(&right.front().outcome);
     const bool is_kill = scenario::Is<scenario::Kill>(step.action);
-    if (!unobserved.empty() && left.front().outcome.index() == right.front().outcome.index()) {
+    const auto* undecided = std::get_if<verdict::Undecided>(&left.front().outcome);
+    if (undecided == nullptr) undecided = std::get_if<verdict::Undecided>(&right.front().outcome);
+    const bool have_read = std::holds_alternative<verdict::Read>(left.front().outcome) &&
+                           std::holds_alternative<verdict::Read>(right.front().outcome);
+    if (undecided != nullptr) {
+      outcome_.inconclusive = undecided->why;
+    } else if (!unobserved.empty() &&
+               left.front().outcome.index() == right.front().outcome.index()) {
       outcome_.inconclusive = unobserved;
     } else if (mismatch && lacking != nullptr && (!compares_records_ || is_kill)) {
-      outcome_.cut_short = "compared only up to step " + std::to_string(index) +
-                           ", which one target cannot perform: " + lacking->why;
+      CutShort(index, "which one target cannot perform: " + lacking->why);
+    } else if (mismatch && have_read && allowed_ && allowed_->DependsOnConversion(channel)) {
+      // Unlike a subscription, a read leaves nothing behind that could differ later.
+      if (!scenario::Is<scenario::Read>(step.action))
+        CutShort(index, "where the deliveries depend on whether plaintext was converted");
     } else if (mismatch) {
       outcome_.difference = {index, *mismatch};
     }
@@ -182,6 +236,7 @@ class PairRun {
   // Both targets did the same, or the case has ended.
   void Follow(const Step& step, const Observation& seen) {
     publishes_.Add(seen.outcome);
+    if (allowed_) NoteAccepted(step.action, seen.outcome);
     if (const auto* started = std::get_if<verdict::Started>(&seen.outcome))
       is_running_ = started->ok;
     if (std::holds_alternative<scenario::Start>(step.action)) acks_by_itself_ = false;
@@ -190,6 +245,18 @@ class PairRun {
     const bool ends = scenario::Is<scenario::Stop, scenario::Kill>(step.action);
     if ((ends && is_of_all) || std::holds_alternative<verdict::Crashed>(seen.outcome))
       is_running_ = false;
+  }
+
+  void NoteAccepted(const scenario::Action& action, const verdict::Outcome& outcome) {
+    const auto* start = std::get_if<scenario::Start>(&action);
+    const auto* started = std::get_if<verdict::Started>(&outcome);
+    if (start != nullptr && started != nullptr && started->ok)
+      allowed_->NoteStarted(start->settings);
+    const auto* publish = std::get_if<scenario::Publish>(&action);
+    const auto* published = std::get_if<verdict::Published>(&outcome);
+    if (publish == nullptr || published == nullptr) return;
+    for (size_t i = 0; i < std::min<size_t>(published->acked, publish->payloads.size()); ++i)
+      allowed_->NoteStored(publish->channel, publish->payloads[i]);
   }
 
   Status CompareDisks(size_t index) {
@@ -206,6 +273,7 @@ class PairRun {
   Side right_;
   const bool waits_together_;
   const bool compares_records_;
+  std::optional<AllowedDifferences> allowed_;  // Set if a target has its own format.
   Settling settling_;
   judge::PublishTally publishes_;
   bool is_running_ = false;

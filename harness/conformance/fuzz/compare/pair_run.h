@@ -1,8 +1,9 @@
 // Performs one case on two fresh targets, step by step, and compares them after each: what was
 // seen, and, whenever both are stopped, every record on disk. Unless both have the files of NATS
-// Streaming, only results are compared (result_facts.h). The first difference ends the case. A
-// case is inconclusive where both targets leave their driver in doubt or do not answer, or where
-// the harness fails.
+// Streaming, only results are compared (result_facts.h), and a store with its own format may
+// differ in some of these (allowed_differences.h). The first other difference ends the case. A case
+// is inconclusive where a target leaves its driver in doubt, where both do not answer, or where the
+// harness fails.
 // Ownership: makes the drivers, which end with the run; the rest is borrowed.
 // Threads: one.
 #pragma once

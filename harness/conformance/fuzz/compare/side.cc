@@ -36,6 +36,8 @@ bool Side::HasKnownRecords() const {
   return std::ranges::count(driver_->Info().capabilities, scenario::kNeedsStanFiles) > 0;
 }
 
+bool Side::HasOwnFormat() const { return scenario::HasOwnFormat(driver_->Info().capabilities); }
+
 void Side::KeepToResults() { results_.emplace(scenario::IsOfJetstream(scenario_)); }
 
 Result<Side::Seen> Side::Perform(const scenario::Step& step) {
