@@ -97,6 +97,9 @@ class Suites(unittest.TestCase):
         self.assertEqual(verdicts.get(("compatibility", "differs"), []), PYTHON_DIFFERS)
 
 
+SMOKE_PASSED = "All checks passed. The target is ready for `atrest run`."
+
+
 def smoke(target, *options):
     """The exit code and the lines of atrest smoke."""
     done = subprocess.run([ATREST, "smoke", "--target", target, *options], check=False,
@@ -109,24 +112,24 @@ class Smoke(unittest.TestCase):
         for target in ("stdio:" + CPP_ADAPTER,
                        f"stdio:{sys.executable} adapters/python/adapter.py"):
             code, lines = smoke(target)
-            self.assertEqual((code, lines[-1]), (0, "all is well: `atrest run` is next"))
-            self.assertEqual([line for line in lines if line.startswith("wrong")], [])
+            self.assertEqual((code, lines[-1]), (0, SMOKE_PASSED))
+            self.assertEqual([line for line in lines if line.startswith("FAILED")], [])
 
     def test_each_wrong_thing_is_told_with_what_to_change(self):
         code, lines = smoke("stdio:python3 fixtures/adapters/misbehaving.py not-at-all")
         self.assertEqual(code, 1)
-        at = lines.index("wrong  delivers nothing old to a new subscription")
-        self.assertEqual(lines[at + 1], "         expected: nothing came")
-        self.assertTrue(lines[at + 2].startswith('         came:     1 "a text", 2 an empty'))
+        at = lines.index("FAILED delivers no old messages to a new subscription")
+        self.assertEqual(lines[at + 1], "         expected: no messages")
+        self.assertTrue(lines[at + 2].startswith('         seen:     1 "a text", 2 an empty'))
         self.assertTrue(lines[at + 3].startswith("         change:   "))
-        self.assertEqual(lines[-1], "something is wrong")
+        self.assertRegex(lines[-1], r"^\d+ checks? failed\.$")
 
     def test_one_that_ends_is_asked_no_more(self):
         code, lines = smoke("stdio:python3 fixtures/adapters/misbehaving.py exit-3")
         self.assertEqual(code, 1)
-        self.assertIn("         came:     the target ended: exit 3 instead of answering "
+        self.assertIn("         seen:     the target ended: exit 3 instead of answering "
                       '"publish"', lines)
-        self.assertEqual(lines[-2], "       nothing else can be asked")
+        self.assertEqual(lines[-2], "       the remaining checks were skipped")
 
     def test_a_target_that_is_not_there_is_usage(self):
         self.assertEqual(smoke("nobody")[0], 64)
@@ -156,7 +159,7 @@ class Attached(unittest.TestCase):
                                 hook + "start", "--stop-hook", hook + "stop", "--kill-hook",
                                 hook + "kill")
             self.assertEqual(list(pathlib.Path(directory).iterdir()), [])
-        self.assertEqual((code, lines[-1]), (0, "all is well: `atrest run` is next"))
+        self.assertEqual((code, lines[-1]), (0, SMOKE_PASSED))
         self.assertEqual([line for line in lines if line.startswith("-")], [])
 
     def test_without_hooks_every_scenario_is_skipped(self):

@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "harness/base/printable.h"
+#include "harness/base/text.h"
 #include "harness/cli/command.h"
 #include "harness/conformance/judge/trace.h"
 #include "harness/drivers/process/setup_error.h"
@@ -17,10 +18,10 @@
 
 namespace atrest::cli {
 
-// What is wrong: what was expected, what came, what to change.
+// A failed check: what was expected, what was seen, and what the user should change.
 struct Wrong {
   std::string expected;
-  std::string came;
+  std::string seen;
   std::string change;
 };
 // After which nothing else can be asked.
@@ -33,7 +34,25 @@ inline bool IsEnding(const verdict::Outcome& outcome) {
          std::holds_alternative<verdict::Undecided>(outcome);
 }
 
-// Prints a line for each obligation, and remembers whether all are kept.
+// Describes what a step has shown.
+inline std::string SeenText(const verdict::Observation& seen) {
+  if (const auto* read = std::get_if<verdict::Read>(&seen.outcome)) {
+    if (read->deliveries.empty() && read->error.empty()) return "no messages";
+  } else if (const auto* published = std::get_if<verdict::Published>(&seen.outcome)) {
+    return Counted(published->acked, "acknowledgement") +
+           (published->error.empty() ? "" : ", then: " + published->error);
+  }
+  return judge::Summarise(seen);
+}
+
+// Returns what to change after a step that ends the checks, which is `usual` unless a hook or a
+// wrapper may have failed.
+inline std::string ChangeAfter(const verdict::Outcome& ending, const std::string& usual) {
+  if (!std::holds_alternative<verdict::Undecided>(ending)) return usual;
+  return R"(the "hooks" or the wrapper, if one has failed; otherwise )" + usual;
+}
+
+// Prints a line for each check, and counts the failures.
 class Checks {
  public:
   // WHAT holds if TRY returns; it throws Wrong if it does not, Unimplemented if it is left out.
@@ -47,10 +66,10 @@ class Checks {
       Left(what, report::Printable(lacking.why));
     } catch (const Wrong& wrong) {
       Must(driver::SetupError());
-      all_ok_ = false;
-      std::cout << "wrong  " << what << '\n'
+      ++failures_;
+      std::cout << "FAILED " << what << '\n'
                 << "         expected: " << report::Printable(wrong.expected) << '\n'
-                << "         came:     " << report::Printable(wrong.came) << '\n'
+                << "         seen:     " << report::Printable(wrong.seen) << '\n'
                 << "         change:   " << report::Printable(wrong.change) << '\n';
       if (is_over_) throw Over();
     }
@@ -62,23 +81,25 @@ class Checks {
   verdict::Observation Seen(const Result<verdict::Observation>& seen) {
     if (!seen.ok()) {
       is_over_ = true;
-      throw Wrong{"that the harness can act", seen.status().message(),
+      throw Wrong{"that atrest can perform the step", seen.status().message(),
                   "the machine or the options"};
     }
     if (!IsEnding(seen.value().outcome)) return seen.value();
-    std::string came = judge::Summarise(seen.value());
-    for (const verdict::LogLine& line : seen.value().log) came += "; " + line.text;
-    Fail({"an answer", came, "what ends or holds up the target, or breaks the protocol"});
+    std::string text = SeenText(seen.value());
+    for (const verdict::LogLine& line : seen.value().log) text += "; " + line.text;
+    Fail({"an answer", text,
+          ChangeAfter(seen.value().outcome,
+                      "whatever makes the target exit, hang or violate the protocol")});
   }
   // As Wrong, and nothing can be asked afterwards.
   [[noreturn]] void Fail(const Wrong& wrong) {
     is_over_ = true;
     throw wrong;
   }
-  bool all_ok() const { return all_ok_; }
+  size_t failures() const { return failures_; }
 
  private:
-  bool all_ok_ = true;
+  size_t failures_ = 0;
   bool is_over_ = false;
 };
 

@@ -8,7 +8,6 @@
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/smoke_checks.h"
 #include "harness/cli/conformance/smoke_jetstream.h"
-#include "harness/conformance/judge/trace.h"
 #include "harness/conformance/runner/disk.h"
 #include "harness/drivers/stdio/adapter.h"
 #include "harness/drivers/stdio/messages.h"
@@ -91,14 +90,14 @@ class Smoke {
 
   // Of a new target.
   void Nodes() {
-    checks_.That("three nodes agree on a leader, which acks", [&] {
+    checks_.That("three nodes agree on a leader, which acknowledges a message", [&] {
       const Status made = driver_.MakeNodes({});
       if (!made.ok())
         checks_.Fail({"three nodes", made.message(), "\"cluster\" in the target file"});
       Start(settings_);
       Publish("smoke", {"to three nodes"});
     });
-    checks_.That("two of them go on without it, and have what was acked", [&] {
+    checks_.That("two nodes continue without the leader, and keep the acknowledged messages", [&] {
       const auto leader = driver_.NodesOf("leader");
       if (!leader.ok())
         checks_.Fail({"a leader", leader.status().message(), "\"leads\" in the target file"});
@@ -121,7 +120,7 @@ class Smoke {
   }
 
   void Hello() {
-    checks_.That("it is there, and says who it is and what it can do", [&] {
+    checks_.That("reports its name, version and capabilities", [&] {
       if (const auto trouble = driver_.Trouble()) checks_.Seen(*trouble);
       const auto& known = scenario::Capabilities();
       for (const std::string& capability : info_.capabilities) {
@@ -133,7 +132,7 @@ class Smoke {
       if (!Can("file") && !Can("memory"))
         throw Wrong{"the capability \"file\" or \"memory\"", "neither", "declare one"};
     });
-    std::cout << "         " << info_.name << ' ' << info_.version << ", can:";
+    std::cout << "         " << info_.name << ' ' << info_.version << ", capabilities:";
     for (const std::string& capability : info_.capabilities) std::cout << ' ' << capability;
     std::cout << '\n';
   }
@@ -144,7 +143,7 @@ class Smoke {
     const auto* started = std::get_if<verdict::Started>(&seen.outcome);
     if (started == nullptr || !started->ok)
       checks_.Fail(
-          {"a start", judge::Summarise(seen), "start with these settings, or declare less"});
+          {"a start", SeenText(seen), "start with these settings, or declare fewer capabilities"});
     is_started_ = true;
   }
   // A store with its own format may refuse files that were written with another key, or with none.
@@ -162,13 +161,13 @@ class Smoke {
     is_started_ = false;
     const auto seen = checks_.Seen(driver_.Stop());
     if (!std::holds_alternative<verdict::Done>(seen.outcome))
-      throw Wrong{"that it stops", judge::Summarise(seen), "close the store, without an error"};
+      throw Wrong{"that it stops", SeenText(seen), "close the store, without an error"};
   }
   void Publish(const std::string& channel, const std::vector<std::string>& payloads) {
     const auto seen = checks_.Seen(driver_.Publish({channel, payloads}));
     const auto* published = std::get_if<verdict::Published>(&seen.outcome);
     if (published == nullptr || published->acked != payloads.size())
-      throw Wrong{std::to_string(payloads.size()) + " acked", judge::Summarise(seen),
+      throw Wrong{Counted(payloads.size(), "acknowledgement"), SeenText(seen),
                   "store each payload and count it in \"acked\""};
   }
   void ExpectRead(const scenario::Read& read, const Deliveries& expected) {
@@ -178,8 +177,8 @@ class Smoke {
       return a.sequence == b.sequence && a.payload == b.payload && a.subject == b.subject;
     };
     if (got != nullptr && std::ranges::equal(got->deliveries, expected, same)) return;
-    const std::string came = judge::Summarise(seen);
-    const std::string wanted = judge::Summarise({verdict::Read{expected, ""}, {}});
+    const std::string came = SeenText(seen);
+    const std::string wanted = SeenText({verdict::Read{expected, ""}, {}});
     throw Wrong{wanted, came == wanted ? came + ", with other subjects" : came,
                 "sequences count from 1 in each channel; payloads are any bytes; the subject is "
                 "the channel"};
@@ -189,20 +188,20 @@ class Smoke {
     using From = scenario::Read::From;
     checks_.That("starts on an empty directory, store \"" + settings_.store + "\"",
                  [&] { Start(settings_); });
-    checks_.That("acks a text, an empty payload and one of every byte",
+    checks_.That("acknowledges a text, an empty payload and a binary payload",
                  [&] { Publish("smoke", payloads_); });
     stored_ = {{1, payloads_[0], "smoke"}, {2, "", "smoke"}, {3, payloads_[2], "smoke"}};
-    checks_.That("delivers them from the first", [&] { ExpectRead({"smoke"}, stored_); });
+    checks_.That("delivers them from the first message", [&] { ExpectRead({"smoke"}, stored_); });
     checks_.That("delivers from a sequence, and no more than asked for", [&] {
       ExpectRead({"smoke", From::kSequence, 2, 1}, {stored_[1]});
     });
-    checks_.That("delivers from the last", [&] {
+    checks_.That("delivers from the last message", [&] {
       ExpectRead({"smoke", From::kLast}, {stored_[2]});
     });
-    checks_.That("delivers nothing old to a new subscription", [&] {
+    checks_.That("delivers no old messages to a new subscription", [&] {
       ExpectRead({"smoke", From::kNew}, {});
     });
-    checks_.That("lets time pass", [&] { checks_.Seen(driver_.Wait({1})); });
+    checks_.That("completes a wait", [&] { checks_.Seen(driver_.Wait({1})); });
     checks_.That("stops", [&] { Stop(); });
   }
 
@@ -211,13 +210,13 @@ class Smoke {
       Start(settings_);
       ExpectRead({"smoke"}, stored_);
     });
-    checks_.That("goes on with the next sequence", [&] {
+    checks_.That("continues with the next sequence", [&] {
       Publish("smoke", {"four"});
       stored_.push_back({4, "four", "smoke"});
       ExpectRead({"smoke"}, stored_);
     });
     checks_.That("stops again", [&] { Stop(); });
-    Disk("has its messages in files of the format", "smoke", stored_.size());
+    Disk("stores its messages in the file format of NATS Streaming", "smoke", stored_.size());
   }
 
   verdict::Disk Look(const std::vector<std::string>& texts) {
@@ -230,7 +229,8 @@ class Smoke {
   }
 
   void Disk(const std::string& what, const std::string& channel, size_t count) {
-    if (!Can("format:stan-file-1")) return checks_.Left(what, "no format:stan-file-1");
+    if (!Can("format:stan-file-1"))
+      return checks_.Left(what, "needs the capability format:stan-file-1");
     if (Can("sql")) return checks_.Left(what, "the store is in a database");
     checks_.That(what, [&] {
       const auto disk = Look({});
@@ -240,13 +240,14 @@ class Smoke {
                     "what is written; `atrest inspect` shows it"};
       if (static_cast<size_t>(found) != count)
         throw Wrong{std::to_string(count) + " messages of channel " + channel,
-                    std::to_string(found), "flush before you ack and before you stop"};
+                    std::to_string(found), "flush before you acknowledge and before you stop"};
     });
   }
 
   void Kill() {
-    if (!Can("kill") || !Can("file")) return checks_.Left("survives a kill", "no kill");
-    checks_.That("has what was acked after a kill", [&] {
+    if (!Can("kill") || !Can("file"))
+      return checks_.Left("survives a kill", "needs the capability kill");
+    checks_.That("keeps acknowledged messages after a kill", [&] {
       Start(settings_);
       Publish("killed", {"before the kill"});
       const auto killed = checks_.Seen(driver_.Kill());
@@ -260,7 +261,7 @@ class Smoke {
   }
 
   void Refusal() {
-    checks_.That("refuses encryption without a key, and goes on", [&] {
+    checks_.That("refuses encryption without a key", [&] {
       scenario::Settings settings = settings_;
       settings.encrypt = true;
       if (is_started_) Stop();
@@ -270,8 +271,8 @@ class Smoke {
       if (!encrypts_) throw *lacking;
       const auto* started = std::get_if<verdict::Started>(&seen.outcome);
       if (started == nullptr || started->ok || started->refusal.empty())
-        checks_.Fail({"a refusal with its reason", judge::Summarise(seen),
-                      "answer \"error\"; the process stays"});
+        checks_.Fail({"a refusal with its reason", SeenText(seen),
+                      "respond with \"error\"; an adapter must keep running"});
     });
   }
 
@@ -286,36 +287,37 @@ class Smoke {
     checks_.That("stores and delivers with encryption on", [&] {
       EmptyOwnStore();
       Start(settings);
-      Publish("sealed", {kSecret});
-      ExpectRead({"sealed"}, {{1, kSecret, "sealed"}});
+      Publish("encrypted", {kSecret});
+      ExpectRead({"encrypted"}, {{1, kSecret, "encrypted"}});
       Stop();
     });
     if (!Can("file")) return;
     Secret();
-    checks_.That("delivers nothing under another key, and goes on", [&] {
+    checks_.That("delivers nothing under another key", [&] {
       settings.key_variable = kWrong;
       const auto seen = checks_.Seen(driver_.Start(settings, keys_));
       const auto* started = std::get_if<verdict::Started>(&seen.outcome);
       if (started != nullptr && !started->ok) return;  // also a way not to deliver it
       is_started_ = true;
-      ExpectRead({"sealed"}, {});
+      ExpectRead({"encrypted"}, {});
       Stop();
     });
   }
 
   void Secret() {
-    checks_.That("leaves no sealed payload in the clear", [&] {
+    checks_.That("stores no plaintext if it has a key", [&] {
       for (const verdict::ScanHit& hit : Look({kSecret}).hits) {
         if (!hit.contents.empty())
-          throw Wrong{"no file with the payload", hit.contents[0], "seal it before it is written"};
+          throw Wrong{"no file with the payload", hit.contents[0],
+                      "encrypt it before it is written"};
       }
     });
     if (!Can("format:stan-file-1") || Can("sql")) return;
-    checks_.That("seals with the key that was given", [&] {
+    checks_.That("encrypts with the key that was given", [&] {
       for (const verdict::DiskMessage& message : Look({}).messages) {
         const bool opens = message.opened_by == std::vector<std::string>{kRight};
-        if (message.channel == "sealed" && !opens)
-          throw Wrong{"a message that this key opens, and no other", "it does not",
+        if (message.channel == "encrypted" && !opens)
+          throw Wrong{"a message that only this key decrypts", "one that it does not decrypt",
                       "the key of the channel (docs/reference/formats.md has its derivation)"};
       }
     });
@@ -348,7 +350,7 @@ class Smoke {
                     "how these settings are given to the target, or leave them out"};
     });
     if (!lacking.empty())
-      checks_.Left("has no" + lacking, "scenarios with these settings are skipped");
+      checks_.Left("does not support" + lacking, "scenarios with these settings are skipped");
   }
 
   void ExpectAccepted(const scenario::ClientStep& step) {
@@ -356,13 +358,14 @@ class Smoke {
     if (const auto* lacking = std::get_if<verdict::Unimplemented>(&seen.outcome)) throw *lacking;
     const auto* answered = std::get_if<verdict::Answered>(&seen.outcome);
     if (answered == nullptr || !answered->error.empty())
-      throw Wrong{"that it is accepted: " + scenario::Describe(step), judge::Summarise(seen),
+      throw Wrong{"that it is accepted: " + scenario::Describe(step), SeenText(seen),
                   "do it, or do not declare \"client\""};
   }
 
   void Clients() {
-    if (!Can("client")) return checks_.Left("has clients that stay connected", "no client");
-    checks_.That("has clients that stay connected", [&] {
+    if (!Can("client"))
+      return checks_.Left("keeps clients connected", "needs the capability client");
+    checks_.That("keeps clients connected", [&] {
       EmptyOwnStore();
       Start(settings_);
       ExpectAccepted(scenario::Connect{"c"});
@@ -375,7 +378,7 @@ class Smoke {
       const auto seen = checks_.Seen(driver_.Act(scenario::Receive{"s"}));
       const auto* read = std::get_if<verdict::Read>(&seen.outcome);
       if (read == nullptr || read->deliveries.size() != 1)
-        throw Wrong{"one message", judge::Summarise(seen), "deliver to open subscriptions"};
+        throw Wrong{"one message", SeenText(seen), "deliver to open subscriptions"};
       ExpectAccepted(scenario::CloseSubscription{"s"});
       ExpectAccepted(scenario::Disconnect{"c"});
       Stop();
@@ -405,16 +408,17 @@ void SmokeProtocol(const std::string& command, int64_t answer_ms, Checks& checks
       checks.Seen(Observation{trouble->outcome, {}});
     return std::get<StdioAdapter::Json>(answer);
   };
-  checks.That("answers what it does not know with \"unimplemented\"", [&] {
+  checks.That("answers an unknown request with \"unimplemented\"", [&] {
     ask(driver::HelloRequest());
     const auto answer = ask({{"do", "no-such-request"}});
     if (driver::UnimplementedOf(answer).empty())
       throw Wrong{"\"unimplemented\" with a reason", JsonText(answer),
                   "the branch for unknown requests"};
   });
-  checks.That("ends when its standard input does", [&] {
+  checks.That("exits when its standard input is closed", [&] {
     if (!adapter.value()->EndsWithItsInput(StdioAdapter::Duration(answer_ms)))
-      throw Wrong{"that the process ends", "it runs on", "leave the loop at the end of the input"};
+      throw Wrong{"that the process exits", "it keeps running",
+                  "leave the loop at the end of the input"};
   });
 }
 
@@ -438,10 +442,14 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
     if (target.starts_with(kStdio))
       SmokeProtocol(target.substr(sizeof kStdio - 1), arguments.target.answer_ms, checks);
   } catch (const Over&) {
-    std::cout << "       nothing else can be asked\n";
+    std::cout << "       the remaining checks were skipped\n";
   }
-  std::cout << (checks.all_ok() ? "all is well: `atrest run` is next\n" : "something is wrong\n");
-  return checks.all_ok() ? ExitCode::kAsExpected : ExitCode::kConformanceFailed;
+  if (checks.failures() > 0) {
+    std::cout << Counted(checks.failures(), "check") << " failed.\n";
+    return ExitCode::kConformanceFailed;
+  }
+  std::cout << "All checks passed. The target is ready for `atrest run`.\n";
+  return ExitCode::kAsExpected;
 }
 
 }  // namespace

@@ -36,7 +36,7 @@ class JetstreamSmoke {
   void Run() {
     checks_.That("starts on an empty directory", [&] { StartFirst(); });
     std::cout << "         " << info_.name << ' ' << report::Printable(info_.version)
-              << ", can: " << Join(info_.capabilities, " ") << '\n';
+              << ", capabilities: " << Join(info_.capabilities, " ") << '\n';
     CheckMessages();
     CheckKill();
     CheckEncryption();
@@ -62,7 +62,8 @@ class JetstreamSmoke {
   verdict::Observation Perform(const scenario::Action& action, const char* change) {
     const auto seen = driver::Do(*driver_, action, keys_);
     if (seen.ok() && IsEnding(seen.value().outcome))
-      checks_.Fail({"an answer", judge::Summarise(seen.value()), change});
+      checks_.Fail(
+          {"an answer", SeenText(seen.value()), ChangeAfter(seen.value().outcome, change)});
     verdict::Observation observed = checks_.Seen(seen);
     if (const auto* lacking = std::get_if<verdict::Unimplemented>(&observed.outcome))
       throw *lacking;
@@ -73,7 +74,7 @@ class JetstreamSmoke {
   std::optional<std::string> TryStart(const scenario::Settings& settings) {
     const verdict::Observation seen = Perform(scenario::Start{settings}, kHowToGetReady);
     if (std::get<verdict::Started>(seen.outcome).ok) return std::nullopt;
-    return judge::Summarise(seen);
+    return SeenText(seen);
   }
 
   void Start(const scenario::Settings& settings, const char* change) {
@@ -106,13 +107,13 @@ class JetstreamSmoke {
     stream.replicas = replicas;
     const verdict::Observation seen = Perform(scenario::JetstreamStep(stream), change);
     if (!std::get<verdict::Answered>(seen.outcome).error.empty())
-      checks_.Fail({"a new stream", judge::Summarise(seen), change});
+      checks_.Fail({"a new stream", SeenText(seen), change});
   }
 
   void Publish(const std::string& payload, const char* change) {
     const verdict::Observation seen = Perform(scenario::Publish{kSmokeStream, {payload}}, change);
     if (std::get<verdict::Published>(seen.outcome).acked != 1)
-      throw Wrong{"an acknowledgement", judge::Summarise(seen), change};
+      throw Wrong{"an acknowledgement", SeenText(seen), change};
     published_.push_back(payload);
   }
 
@@ -120,7 +121,7 @@ class JetstreamSmoke {
     const verdict::Observation seen = Perform(scenario::Read{kSmokeStream}, change);
     const auto& deliveries = std::get<verdict::Read>(seen.outcome).deliveries;
     if (!std::ranges::equal(deliveries, payloads, {}, &verdict::Delivery::payload))
-      throw Wrong{Counted(payloads.size(), "message"), judge::Summarise(seen), change};
+      throw Wrong{Counted(payloads.size(), "message"), SeenText(seen), change};
   }
 
   verdict::Disk SearchStore() {
@@ -151,7 +152,7 @@ class JetstreamSmoke {
 
   void CheckKill() {
     constexpr char kHowToKill[] = R"("hooks.kill", or leave out the capability "kill")";
-    if (!Can("kill")) return checks_.Left("can be killed", "no kill");
+    if (!Can("kill")) return checks_.Left("can be killed", "needs the capability kill");
     checks_.That("can be killed, and starts again", [&] {
       UseEmptyStore();
       Start(usual_, kHowToStart);
@@ -218,7 +219,8 @@ class JetstreamSmoke {
         throw Wrong{"a start", Join(refusals, "; "), R"(these members of "options", or "config")"};
     });
     if (!lacking.empty())
-      checks_.Left("has no " + Join(lacking, " "), "scenarios with these settings are skipped");
+      checks_.Left("does not support " + Join(lacking, " "),
+                   "scenarios with these settings are skipped");
   }
 
   // A new account shows whether the reload has had an effect, whatever the server logs.
@@ -238,7 +240,7 @@ class JetstreamSmoke {
   }
 
   void CheckCluster() {
-    if (!Can("nodes")) return checks_.Left("forms a cluster", "no nodes");
+    if (!Can("nodes")) return checks_.Left("forms a cluster", "needs the capability nodes");
     checks_.That("forms a cluster of three nodes, which replicates a stream", [&] {
       UseEmptyStore();
       const scenario::Cluster cluster{3, {}, {}};
