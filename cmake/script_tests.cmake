@@ -161,6 +161,12 @@ atrest_python_test(foreign_server SCRIPT harness/tests/conformance/foreign_serve
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(containers SCRIPT harness/tests/conformance/container_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
+set(failing_hooks_test SCRIPT harness/tests/conformance/failing_hooks_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
+atrest_python_test(failing_hooks ${failing_hooks_test} JetstreamTest LABELS nats-server)
+atrest_python_test(failing_hooks_stan ${failing_hooks_test} StreamingTest)
+atrest_python_test(supplied_lists SCRIPT harness/tests/conformance/supplied_lists_test.py
+  ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
 atrest_python_test(cluster_target SCRIPT harness/conformance/targets/cluster_target_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(cluster_faults SCRIPT harness/tests/conformance/cluster_faults_test.py

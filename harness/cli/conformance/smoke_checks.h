@@ -45,11 +45,11 @@ inline std::string SeenText(const verdict::Observation& seen) {
   return judge::Summarise(seen);
 }
 
-// Returns what to change after a step that ends the checks, which is `usual` unless a hook or a
-// wrapper may have failed.
+// Returns what to change after a step that ends the checks: `usual`, unless a hook has failed.
 inline std::string ChangeAfter(const verdict::Outcome& ending, const std::string& usual) {
-  if (!std::holds_alternative<verdict::Undecided>(ending)) return usual;
-  return R"(the "hooks" or the wrapper, if one has failed; otherwise )" + usual;
+  const auto* undecided = std::get_if<verdict::Undecided>(&ending);
+  const bool is_of_setup = undecided != nullptr && undecided->is_of_setup;
+  return is_of_setup ? R"("hooks", or the wrapper or container engine in "program")" : usual;
 }
 
 // Prints a line for each check, and counts the failures.

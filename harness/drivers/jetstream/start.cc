@@ -124,6 +124,10 @@ class JetstreamServer : public Server {
   std::optional<ProcessEnd> Stop() override { return process_->Stop(); }
   void Kill() override { process_->Kill(); }
   bool HasSurvived() const override { return process_->HasSurvived(); }
+  std::string WhyUncontrolled() override {
+    return WithKeysHidden(keys_, process_->WhyUncontrolled());
+  }
+  bool MayBeRefusalOfHook() const override { return process_->MayBeRefusalOfHook(); }
   Reach FindReach() override { return process_->FindReach(); }
   bool HasOutputWithin(ChildProcess::Duration limit) override {
     return process_->HasOutputWithin(limit);
@@ -224,6 +228,7 @@ Result<verdict::Observation> ReloadServer(Node& node, const scenario::Reload& re
   const Status requested = server.RequestReload(settings);
   if (requested.code() == Code::kUnsupported)
     return node.Seen(verdict::Unimplemented{requested.message()});
+  if (!server.WhyUncontrolled().empty()) return node.Seen(verdict::Answered{""});
   ATREST_TRY(requested);
   const auto until = std::chrono::steady_clock::now() + server.ReloadMax();
   std::vector<verdict::LogLine> log;

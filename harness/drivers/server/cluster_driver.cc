@@ -178,7 +178,8 @@ Result<std::vector<verdict::Observation>> ClusterDriver::ActOn(
   auto seen = Observed(numbers, verdict::Done{});
   for (size_t i = 0; i < seen.size(); ++i) {
     if (std::holds_alternative<verdict::Done>(seen[i].outcome)) seen[i].outcome = EndOf(numbers[i]);
-    if (!ended[i].ok()) seen[i].outcome = OutcomeOfFailedEnd(ended[i]);
+    if (!ended[i].ok() && !std::holds_alternative<verdict::Undecided>(seen[i].outcome))
+      seen[i].outcome = OutcomeOfFailedEnd(ended[i]);
   }
   return seen;
 }
@@ -264,7 +265,11 @@ Result<verdict::Observation> ClusterDriver::Start(const scenario::Settings& sett
   }
   if (!refused && formed_no_cluster_) return Seen(verdict::TimedOut{kNoCluster});
   if (!refused) return Seen(verdict::Started{true, "", {}});
-  for (const size_t node : Which(/*are_up=*/true)) ATREST_TRY(End(node, nullptr));
+  for (const size_t node : Which(/*are_up=*/true)) {
+    const Status ended = End(node, nullptr);
+    if (ended.code() == Code::kInvalid) return Seen(OutcomeOfFailedEnd(ended));
+    ATREST_TRY(ended);
+  }
   return Seen(*refused);
 }
 

@@ -5,6 +5,18 @@
 #include "reference/base/assign.h"
 
 namespace atrest::driver {
+namespace {
+
+constexpr int kCommandNotExecutable = 126;
+constexpr int kCommandNotFound = 127;
+
+std::string MeaningOf(const ProcessEnd& end) {
+  if (end.code == kEngineFailed) return ", which means that a container engine has failed";
+  if (end.code == kCommandNotExecutable) return ", which means that a command cannot be executed";
+  return end.code == kCommandNotFound ? ", which means that a command was not found" : "";
+}
+
+}  // namespace
 
 std::string InstanceNameOf(const Place& place, const std::string& port) {
   return "atrest-" + port + (place.node.empty() ? "" : "-" + place.node);
@@ -35,6 +47,26 @@ Result<HookEnd> RunHook(const std::string& hook, const std::vector<std::string>&
   const auto end = child->WaitFor(kHookMax);
   if (!end) return Status(Code::kIo, "the hook does not end: " + secrets.Hidden(hook));
   return HookEnd{*end, secrets.Hidden(child->TakeOutput().err)};
+}
+
+bool CouldNotRun(const ProcessEnd& end) { return !MeaningOf(end).empty(); }
+
+std::string DescribeFailure(const std::string& subject, const ProcessEnd& end,
+                            const std::string& errors) {
+  const std::string line = errors.substr(0, errors.find('\n'));
+  return subject + " ended with " + Describe(end) + MeaningOf(end) +
+         (line.empty() ? "" : ": " + line);
+}
+
+std::optional<HookFailure> TryHook(const std::string& name, const std::string& hook,
+                                   const std::vector<std::string>& environment,
+                                   const Secrets& secrets) {
+  const std::string subject = "the " + name + " hook";
+  const auto ran = RunHook(hook, environment, secrets);
+  if (!ran.ok()) return HookFailure{subject + " failed: " + ran.status().message()};
+  const auto& [end, errors] = ran.value();
+  if (end.code == 0) return std::nullopt;
+  return HookFailure{DescribeFailure(subject, end, errors), CouldNotRun(end)};
 }
 
 }  // namespace atrest::driver

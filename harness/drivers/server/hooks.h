@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -33,5 +34,26 @@ struct HookEnd {
 // Waits for the hook, and then kills what it has left in its process group.
 Result<HookEnd> RunHook(const std::string& hook, const std::vector<std::string>& environment,
                         const Secrets& secrets = {});
+
+// The exit code with which `docker run`, `podman run` and `timeout` report their own failure.
+inline constexpr int kEngineFailed = 125;
+
+// Whether the exit code is that one, or one with which a shell says that it cannot run a command.
+bool CouldNotRun(const ProcessEnd& end);
+
+// `subject` is the hook or program that has ended, and `errors` is what it has said.
+std::string DescribeFailure(const std::string& subject, const ProcessEnd& end,
+                            const std::string& errors);
+
+struct HookFailure {
+  std::string why;
+  // Otherwise it may have failed only because the server had already ended.
+  bool could_not_run = false;
+};
+
+// Runs the hook that is called `name`, such as "stop". The result is empty if it succeeds.
+std::optional<HookFailure> TryHook(const std::string& name, const std::string& hook,
+                                   const std::vector<std::string>& environment,
+                                   const Secrets& secrets);
 
 }  // namespace atrest::driver

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "harness/drivers/process/call_log.h"
+#include "harness/drivers/process/temporary_folder.h"
 #include "harness/drivers/server/driver.h"
+#include "harness/drivers/server/hooks.h"
 #include "harness/drivers/server/slow_answer.h"
 #include "reference/env/posix_env.h"
 
@@ -80,10 +82,49 @@ void Node::NoteWhatIsHidden() {
 verdict::Observation Node::Refused(const ProcessEnd& end) {
   verdict::Observation seen;
   seen.log = TakeLog();
-  seen.outcome = verdict::Started{false, server_->RefusalText(), end.code};
+  const std::string text = server_->RefusalText();
+  seen.outcome = verdict::Started{false, text, end.code};
   if (end.signal) seen.outcome = verdict::Crashed{Describe(end)};
+  CheckControl(seen);
+  const bool is_doubtful = why_uncontrolled_.empty() && server_->MayBeRefusalOfHook();
   Forget();
+  // A node cannot be tried on another store, because it would join its cluster.
+  if (is_doubtful && !(place_.node.empty() && StartsOnEmptyStore())) {
+    why_uncontrolled_ = "no server ran: " + DescribeFailure("the start hook", end, text);
+    seen.outcome = verdict::Undecided{why_uncontrolled_, /*is_of_setup=*/true};
+  }
   return seen;
+}
+
+// A hook can fail with any exit code, for example with 2 if its script is missing. It then also
+// fails where a server has no reason to refuse.
+bool Node::StartsOnEmptyStore() const {
+  scenario::Settings plain;
+  if (std::ranges::count(target_.capabilities, "memory") > 0) {
+    plain.store = "memory";
+  } else if (!target_.database.empty()) {
+    return true;  // There is no other database to try.
+  }
+  // A server may insist on a key.
+  scenario::Settings keyed = plain;
+  keyed.key_option = "key";
+  for (const scenario::Settings& settings : {plain, keyed}) {
+    const auto folder = TemporaryFolder::Make();
+    if (!folder.ok()) return false;
+    Place place{folder.value().path() + "/store", folder.value().path()};
+    place.patience = place_.patience;
+    const auto server = start_(target_, place, settings, {{"key", "the key of a trial start"}});
+    if (!server.ok() || server.value()->refusal()) continue;
+    server.value()->Kill();
+    return true;
+  }
+  return false;
+}
+
+void Node::CheckControl(verdict::Observation& seen) {
+  if (why_uncontrolled_.empty()) why_uncontrolled_ = server_->WhyUncontrolled();
+  if (!why_uncontrolled_.empty())
+    seen.outcome = verdict::Undecided{why_uncontrolled_, /*is_of_setup=*/true};
 }
 
 std::optional<verdict::Observation> Node::RefusedByNow() {
@@ -103,6 +144,7 @@ verdict::Observation Node::Stop() {
   verdict::Observation seen;
   seen.log = TakeLog();
   if (!end) seen.outcome = verdict::TimedOut{"the server did not end when it was told to"};
+  CheckControl(seen);
   Forget();
   return seen;
 }
@@ -118,8 +160,10 @@ verdict::Observation Node::Kill() {
         "the server runs outside the processes that atrest has started, so a kill needs "
         "\"hooks.kill\" in the target file"};
   } else if (server_->HasSurvived()) {
-    seen.outcome = verdict::Undecided{"the server's port stayed open after the kill"};
+    seen.outcome =
+        verdict::Undecided{"the server's port stayed open after the kill", /*is_of_setup=*/true};
   }
+  CheckControl(seen);
   Forget();
   return seen;
 }
@@ -155,7 +199,10 @@ verdict::Observation Node::Seen(verdict::Outcome outcome, const Status& status) 
     Forget();
   } else if (end) {
     seen.outcome = verdict::Crashed{Describe(*end)};
+    CheckControl(seen);
     Forget();
+  } else if (server_ && !server_->WhyUncontrolled().empty()) {
+    CheckControl(seen);
   } else if (status.code() == Code::kTimeout) {
     seen.outcome = NoAnswerWithin(target_.answer_max * place_.patience);
   } else if (!status.ok()) {

@@ -57,6 +57,8 @@ class Node {
   // OUTCOME with what was logged; if the server has ended meanwhile, that is the outcome, unless by
   // an interrupt; a STATUS that is not ok leaves it undecided.
   verdict::Observation Seen(verdict::Outcome outcome, const Status& status = Status());
+  // Why no outcome counts any more (Server::WhyUncontrolled); "" while they do.
+  const std::string& why_uncontrolled() const { return why_uncontrolled_; }
   // What it wrote since the last call, as it is.
   std::string TakeOutput() { return std::exchange(output_, {}); }
 
@@ -96,6 +98,9 @@ class Node {
 
  private:
   verdict::Observation Refused(const ProcessEnd& end);
+  // Makes the outcome Undecided if a hook or a wrapper has failed. REQUIRES: runs().
+  void CheckControl(verdict::Observation& seen);
+  bool StartsOnEmptyStore() const;
   void Forget();
   void NoteWhatIsHidden();
   // Whether the run that ends now was over already.
@@ -110,6 +115,7 @@ class Node {
   std::shared_ptr<CallLog> gaps_;
   std::string output_;    // since it was taken
   std::string why_gone_;  // of an interrupted run's server; "" while it is there
+  std::string why_uncontrolled_;
   bool disk_is_full_ = false;
   bool has_failed_write_ = false;  // Of a server that is gone, since the last interrupt was armed.
   bool has_lost_database_ = false;

@@ -8,8 +8,8 @@
 
 #include "harness/drivers/process/reserved_port.h"
 #include "harness/drivers/process/setup_error.h"
-#include "harness/drivers/server/hooks.h"
 #include "harness/drivers/server/port_probe.h"
+#include "harness/drivers/server/target_security.h"
 
 namespace atrest::driver {
 namespace {
@@ -71,9 +71,27 @@ Server::Reach ServerControl::FindReach() {
           .can_kill = !is_outside || !hooks_.kill.empty()};
 }
 
-bool ServerControl::Run(const std::string& hook) const {
-  const auto ran = RunHook(hook, environment_);
-  return ran.ok() && ran.value().end.code == 0;
+std::optional<ProcessEnd> ServerControl::EndOfFailedWrapper() {
+  const auto end = child_.WaitFor({});
+  if (!end || !CouldNotRun(*end)) return std::nullopt;
+  if (FoundListener().owner == Listener::Owner::kChild) return std::nullopt;
+  // A script that waits twice for a server that it has ended gets 127 from its shell.
+  return is_over_ && end->code != kEngineFailed ? std::nullopt : end;
+}
+
+std::optional<HookFailure> ServerControl::Run(const char* name, const std::string& hook) const {
+  return TryHook(name, hook, environment_, SecurityOf(target_).secrets);
+}
+
+bool ServerControl::HasFailedToEnd(const std::optional<HookFailure>& failure) {
+  if (!failure || !is_ready_) return false;
+  if (!failure->could_not_run) {
+    const auto limit = kWrapperEndMax * patience_;
+    const auto end = child_.WaitFor(limit);
+    if (end && (has_port_ || !IsHandOver(*end)) && AwaitClosed(limit)) return false;
+  }
+  if (hook_failure_.empty()) hook_failure_ = failure->why;
+  return true;
 }
 
 bool ServerControl::AwaitClosed(ChildProcess::Duration limit) const {
@@ -99,16 +117,18 @@ std::optional<ProcessEnd> ServerControl::End(ChildProcess::Duration limit) {
   return std::nullopt;
 }
 
-bool ServerControl::RequestStop() {
-  if (!hooks_.stop.empty()) return Run(hooks_.stop);
-  child_.Signal(SIGTERM);
-  return true;
+ChildProcess::Duration ServerControl::RequestStop() {
+  const auto failure = hooks_.stop.empty() ? std::nullopt : Run("stop", hooks_.stop);
+  const bool has_failed = HasFailedToEnd(failure);
+  // A wrapper may pass the signal on, so that the store is closed and no server is left behind.
+  if (hooks_.stop.empty() || has_failed) child_.Signal(SIGTERM);
+  return (has_failed ? kWrapperEndMax : kOrderlyStopMax) * patience_;
 }
 
 std::optional<ProcessEnd> ServerControl::Stop() {
   const bool is_child = FoundListener().owner == Listener::Owner::kChild;
-  const ChildProcess::Duration limit = kOrderlyStopMax * patience_;
-  const auto end = child_.WaitFor(RequestStop() ? limit : kWrapperEndMax);
+  const ChildProcess::Duration limit = RequestStop();
+  const auto end = child_.WaitFor(limit);
   // A shell ends without passing the signal on.
   if (end) FoundListener().descendant.Signal(SIGTERM);
   is_over_ = end && AwaitDescendant(limit) && (is_child || AwaitClosed(limit));
@@ -124,13 +144,13 @@ void ServerControl::Kill() {
   const bool has_refused = !is_ready_ && end && hooks_.start.empty();
   const bool uses_hook = !hooks_.kill.empty() && !has_refused;
   if (uses_hook) {
-    const auto limit = Run(hooks_.kill) ? kKillEffectMax * patience_ : ChildProcess::Duration(0);
-    has_survived_ = is_ready_ && !AwaitClosed(limit);
+    has_survived_ = HasFailedToEnd(Run("kill", hooks_.kill)) ||
+                    (is_ready_ && !AwaitClosed(kKillEffectMax * patience_));
   }
   // A wrapper can pass on any signal but SIGKILL. Before a server is ready, any child may be one.
   if (!has_refused && (uses_hook ? has_survived_ : is_outside || !is_ready_)) {
-    RequestStop();
-    if (is_ready_) AwaitClosed(kOrderlyStopMax * patience_);
+    const auto limit = RequestStop();
+    if (is_ready_) AwaitClosed(limit);
   }
   if (is_outside || uses_hook || !is_ready_) child_.WaitFor(kWrapperEndMax * patience_);
   FoundListener().descendant.Signal(SIGKILL);
@@ -141,12 +161,17 @@ void ServerControl::Kill() {
   has_survived_ = true;
   NoteSetupError("the server on port " + std::to_string(port_) +
                  " still runs, because neither a signal nor a hook has ended it; end it yourself, "
-                 "and correct \"hooks.stop\" and \"hooks.kill\" (docs/reference/targets.md)");
+                 "and correct \"hooks.stop\" and \"hooks.kill\" (docs/reference/targets.md)" +
+                 (hook_failure_.empty() ? "" : "; " + hook_failure_));
 }
 
 Status ServerControl::Reload() {
-  if (!hooks_.reload.empty())
-    return Run(hooks_.reload) ? Status() : Status(Code::kIo, "the reload hook has failed");
+  if (!hooks_.reload.empty()) {
+    const auto failure = Run("reload", hooks_.reload);
+    if (!failure) return {};
+    hook_failure_ = failure->why;
+    return {Code::kIo, hook_failure_};
+  }
   // A wrapper that does not catch the signal would end instead of passing it on.
   if (!hooks_.start.empty() || (IsOutside() && !ProcessHandle(child_.pid()).Catches(SIGHUP)))
     return {Code::kUnsupported, "no signal reaches the server, and it has no \"hooks.reload\""};

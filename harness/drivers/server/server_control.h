@@ -14,6 +14,7 @@
 
 #include "harness/drivers/process/child_process.h"
 #include "harness/drivers/process/listener.h"
+#include "harness/drivers/server/hooks.h"
 #include "harness/drivers/server/server_process.h"
 #include "harness/drivers/server/target_file.h"
 
@@ -29,6 +30,10 @@ class ServerControl {
   void NoteReady();
   // Whether the child is a start hook that has left the server running, if it ended like this.
   bool IsHandOver(const ProcessEnd& end) const;
+  // Describes the first hook that has failed to end or to reload the server. It may be empty.
+  const std::string& hook_failure() const { return hook_failure_; }
+  // How the child has ended, if it may be a wrapper and its exit code is one for its own failure.
+  std::optional<ProcessEnd> EndOfFailedWrapper();
 
   // These are described in the class Server.
   Server::Reach FindReach();
@@ -41,10 +46,11 @@ class ServerControl {
  private:
   const Listener& FoundListener();
   bool IsOutside();
-  // Returns whether the hook has succeeded.
-  bool Run(const std::string& hook) const;
-  // Asks the server to stop, and returns whether the request was made.
-  bool RequestStop();
+  std::optional<HookFailure> Run(const char* name, const std::string& hook) const;
+  // Returns whether a hook has left the server running, and notes that as the hook's failure.
+  bool HasFailedToEnd(const std::optional<HookFailure>& failure);
+  // Asks the server to stop, and returns how long that is worth waiting for.
+  ChildProcess::Duration RequestStop();
   bool AwaitClosed(ChildProcess::Duration limit) const;
   bool AwaitDescendant(ChildProcess::Duration limit);
 
@@ -59,6 +65,7 @@ class ServerControl {
   bool has_port_ = false;  // A node of a NATS Streaming cluster has none.
   bool is_over_ = false;   // A stop or a kill has been completed.
   bool has_survived_ = false;
+  std::string hook_failure_;
 };
 
 }  // namespace atrest::driver

@@ -41,6 +41,7 @@ void ServerLog::AddLine(const std::string& line, bool keeps_plain) {
   const bool is_prefixed = parsed->text.starts_with(prefix_);
   if (is_prefixed) parsed->text.erase(0, prefix_.size());
   has_prefix_ = has_prefix_ || is_prefixed;
+  has_information_ = has_information_ || parsed->level == "INF";
   if (parsed->level == "FTL" && fatal_.empty()) fatal_ = parsed->text;
   if (parsed->level == "ERR" && !has_nats_format_) other_error_ = parsed->text;
   if (is_prefixed || (!has_nats_format_ && !has_prefix_)) new_.push_back(*std::move(parsed));

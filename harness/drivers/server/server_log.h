@@ -34,6 +34,8 @@ class ServerLog {
   const std::string& Complaint() const;
   // Whether any line had the format of the NATS servers.
   bool has_nats_format() const { return has_nats_format_; }
+  // Whether any line shows that a server ran. A shell or a container engine only reports errors.
+  bool shows_server() const { return has_nats_format_ || has_information_; }
   // Whether it has logged why it ends.
   bool HasFatal() const { return !fatal_.empty(); }
   // Whether a line with TEXT in it was ever logged.
@@ -47,6 +49,7 @@ class ServerLog {
   std::string unfinished_;
   std::string unfinished_output_;
   bool has_nats_format_ = false;
+  bool has_information_ = false;
   bool has_prefix_ = false;
   std::vector<verdict::LogLine> new_;
   std::vector<std::string> texts_;  // of all lines, until Take is called

@@ -165,10 +165,18 @@ verdict::Outcome ServerNodes::StartOf(size_t node) {
   return member.started;
 }
 
+verdict::Outcome ServerNodes::IfControlled(verdict::Outcome outcome) const {
+  for (size_t node = 0; node < size(); ++node) {
+    const std::string& why = members_[node]->node->why_uncontrolled();
+    if (!why.empty()) return verdict::Undecided{why, /*is_of_setup=*/true};
+  }
+  return outcome;
+}
+
 verdict::Observation ServerNodes::SeenOf(size_t node, verdict::Outcome outcome) {
   Member& member = *members_[node];
   if (member.node->runs()) Hear(member, member.node->TakeLog());
-  return {std::move(outcome), std::exchange(member.log, {})};
+  return {IfControlled(std::move(outcome)), std::exchange(member.log, {})};
 }
 
 bool ServerNodes::HasCrashed() {
@@ -190,6 +198,7 @@ verdict::Observation ServerNodes::Seen(verdict::Outcome outcome) {
     }
     std::ranges::move(std::exchange(member.log, {}), std::back_inserter(all.log));
   }
+  all.outcome = IfControlled(std::move(all.outcome));
   return all;
 }
 

@@ -93,6 +93,9 @@ class ServerNodes : public ClusterDriver {
 
  private:
   void Resume(size_t node);
+  // Returns Undecided instead of `outcome` once a hook or a wrapper of any node has failed, because
+  // steps also restart nodes that they do not name.
+  verdict::Outcome IfControlled(verdict::Outcome outcome) const;
   // These are in server_nodes_replicas.cc.
   Result<verdict::Outcome> Heal(bool restarts_all);
   Readings ReadThroughEach();

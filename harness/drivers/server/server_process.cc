@@ -190,11 +190,31 @@ void ServerProcess::CheckRefusal() {
     return;
   }
   // Once the hook has returned, only the log can show that the server has given up.
+  if (const ProcessEnd shown = EndShownByLog(); shown.code) refusal_ = shown;
+}
+
+// These are the exit codes of the NATS servers, which scenarios and lists of known defects quote.
+ProcessEnd ServerProcess::EndShownByLog() const {
   const std::string& complaint = log_.Complaint();
   const std::string& prefix = target_.refusal_prefix;
-  if (log_.HasFatal() || complaint.starts_with("panic: ") ||
-      (!prefix.empty() && complaint.starts_with(prefix)))
-    refusal_ = ProcessEnd{};
+  if (complaint.starts_with("panic: ")) return {2, {}};
+  if (log_.HasFatal() || (!prefix.empty() && complaint.starts_with(prefix))) return {1, {}};
+  return {};
+}
+
+std::string ServerProcess::WhyUncontrolled() {
+  if (!control_->hook_failure().empty()) return control_->hook_failure();
+  const auto end = control_->EndOfFailedWrapper();
+  if (!end) return "";
+  ReadOutput();
+  const bool has_hook = !target_.hooks.start.empty();
+  // A program that has logged why it ends is the server, and has chosen that code itself.
+  if (!has_hook && log_.HasFatal()) return "";
+  return DescribeFailure(has_hook ? "the start hook" : "the program", *end, log_.Complaint());
+}
+
+bool ServerProcess::MayBeRefusalOfHook() const {
+  return refusal_ && !target_.hooks.start.empty() && !log_.shows_server();
 }
 
 bool ServerProcess::Answers(const scenario::Settings& settings, bool is_overdue) const {
@@ -259,7 +279,13 @@ std::vector<verdict::LogLine> ServerProcess::TakeLog() {
 
 std::string ServerProcess::TakeOutput() { return std::exchange(raw_, {}); }
 
-std::optional<ProcessEnd> ServerProcess::End(Duration limit) { return control_->End(limit); }
+std::optional<ProcessEnd> ServerProcess::End(Duration limit) {
+  const auto end = control_->End(limit);
+  if (end != ProcessEnd{}) return end;
+  ReadOutput();
+  return EndShownByLog();
+}
+
 std::optional<ProcessEnd> ServerProcess::Stop() { return control_->Stop(); }
 void ServerProcess::Kill() { control_->Kill(); }
 bool ServerProcess::HasSurvived() const { return control_->has_survived(); }

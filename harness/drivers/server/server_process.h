@@ -88,6 +88,11 @@ class Server {
   virtual void Kill() = 0;
   // Whether its port stayed open after Kill.
   virtual bool HasSurvived() const { return false; }
+  // Describes a failure of a hook, a wrapper or a container engine, after which the server's state
+  // says nothing about the server. It is empty if there was none.
+  virtual std::string WhyUncontrolled() { return ""; }
+  // Whether a start hook has reported the refusal, and nothing shows that a server ran.
+  virtual bool MayBeRefusalOfHook() const { return false; }
   virtual Reach FindReach() { return {}; }
   // Whether it has written anything since its start, or does so within the limit.
   virtual bool HasOutputWithin(ChildProcess::Duration /*limit*/) { return true; }
@@ -128,6 +133,8 @@ class ServerProcess : public Server {
   std::optional<ProcessEnd> Stop() override;
   void Kill() override;
   bool HasSurvived() const override;
+  std::string WhyUncontrolled() override;
+  bool MayBeRefusalOfHook() const override;
   Reach FindReach() override;
   bool HasOutputWithin(ChildProcess::Duration limit) override;
   // Makes the server read its configuration again. It is kUnsupported if that cannot be asked.
@@ -146,6 +153,8 @@ class ServerProcess : public Server {
   Status WaitUntilReady(const scenario::Settings& settings);
   // Sets refusal_ if the start has failed.
   void CheckRefusal();
+  // For a server that a start hook has left in the background, whose exit code nobody sees.
+  ProcessEnd EndShownByLog() const;
   bool Answers(const scenario::Settings& settings, bool is_overdue) const;
   std::string TakeLogFileLines();
   void ReadOutput();

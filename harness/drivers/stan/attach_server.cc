@@ -98,6 +98,8 @@ class AttachedServer : public Server {
       if (!refusal_) return Status();
     } else {
       refusal_ = hook.value().end;
+      if (CouldNotRun(*refusal_))
+        hook_failure_ = DescribeFailure("the start hook", *refusal_, hook.value().errors);
     }
     ReadLog();
     log_.Append(hook.value().errors);
@@ -118,16 +120,30 @@ class AttachedServer : public Server {
   std::string TakeOutput() override { return std::exchange(output_, {}); }
   std::optional<ProcessEnd> End(Duration) override { return std::nullopt; }
   std::optional<ProcessEnd> Stop() override {
-    const auto hook = RunHook(hooks_.stop, told_);
-    if (!hook.ok() || hook.value().end.code != 0 || !AwaitClosed()) return std::nullopt;
-    return hook.value().end;
+    if (const auto failure = TryHook("stop", hooks_.stop, told_, secrets_)) {
+      hook_failure_ = failure->why;
+      Kill();
+      return std::nullopt;
+    }
+    return AwaitClosed() ? std::optional(ProcessEnd{0, {}}) : std::nullopt;
   }
   void Kill() override {
-    (void)RunHook(hooks_.kill.empty() ? hooks_.stop : hooks_.kill, told_);
+    const bool has_hook = !hooks_.kill.empty();
+    const auto failure =
+        TryHook(has_hook ? "kill" : "stop", has_hook ? hooks_.kill : hooks_.stop, told_, secrets_);
     has_survived_ = !AwaitClosed();
-    if (has_survived_ && !hooks_.kill.empty()) (void)RunHook(hooks_.stop, told_);
+    if (failure && (failure->could_not_run || has_survived_) && hook_failure_.empty())
+      hook_failure_ = failure->why;
+    if (has_survived_ && has_hook) (void)RunHook(hooks_.stop, told_);
+    // The next scenario would take this server for the one that it has started.
+    if (has_survived_ && !hook_failure_.empty() && !AwaitClosed())
+      NoteSetupError("the attached server still runs, so end it yourself: " + hook_failure_);
   }
   bool HasSurvived() const override { return has_survived_; }
+  std::string WhyUncontrolled() override { return hook_failure_; }
+  bool MayBeRefusalOfHook() const override {
+    return refusal_ && refusal_ != ProcessEnd{} && !log_.shows_server();
+  }
 
  private:
   bool AwaitClosed() const {
@@ -197,6 +213,7 @@ class AttachedServer : public Server {
   std::string output_;
   std::optional<ProcessEnd> refusal_;
   std::string refusal_text_;
+  std::string hook_failure_;
 };
 
 // Of a server at HOST of which nobody has said it.

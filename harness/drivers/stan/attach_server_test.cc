@@ -75,11 +75,21 @@ TEST(AttachServerTest, DoesNotAskForAnOlderServer) {
 
 TEST(AttachServerTest, AHookThatFailsHasRefused) {
   const FakeNats server;
-  const auto seen = Start(server, "echo 'no such store' >&2; exit 3");
+  const auto seen =
+      Start(server, "echo 'INFO starting' >>$ATREST_LOG; echo 'no such store' >&2; exit 3");
   ASSERT_TRUE(seen.ok()) << seen.status().message();
   const auto& started = std::get<verdict::Started>(seen.value().outcome);
   EXPECT_EQ(started.refusal, "no such store");
   EXPECT_EQ(started.exit_code, 3);
+}
+
+TEST(AttachServerTest, AHookThatStartsNoServerDecidesNothing) {
+  const FakeNats server;
+  for (const char* hook : {"exit 125", "/dev/null", "no-such-command", "sh /no/such/script"}) {
+    const auto seen = Start(server, hook);
+    ASSERT_TRUE(seen.ok()) << seen.status().message();
+    EXPECT_TRUE(std::holds_alternative<verdict::Undecided>(seen.value().outcome)) << hook;
+  }
 }
 
 }  // namespace
