@@ -35,6 +35,13 @@ def job_other_server(run: Run) -> None:
         test_with_servers(run, [program.resolve()])
 
 
+def check_lists_with_less_seen(run: Run, programs: Iterable[pathlib.Path]) -> None:
+    """The supplied lists must hold without a recording, and behind hooks."""
+    for program in programs:
+        run.step(ATREST, "run", "--ci", "--server", program, "--no-recording")
+        run.step(ATREST, "run", "--ci", "--server", program, "--target", "ci/servers/hooks.json")
+
+
 def job_jetstream(run: Run) -> None:
     """Run the scenarios, tests, rehearsals and fuzzing with each Debian release's nats-server."""
     run.install()
@@ -43,7 +50,10 @@ def job_jetstream(run: Run) -> None:
     with tempfile.TemporaryDirectory() as folder:
         servers, _ = jetstream_versions.fetch_all(pathlib.Path(folder))
         test_with_servers(run, servers.values())
+        check_lists_with_less_seen(run, servers.values())
     stan = run.options.against or ROOT / "build/release/bin/atrest-server"
+    run.step(ATREST, "run", "--ci", "--no-recording", "--target", "nats-streaming-server",
+             "--server", stan.resolve())
     run.step(sys.executable, "ci/servers/rehearsals.py", ATREST, stan.resolve())
     run.step(sys.executable, "ci/servers/jetstream_defects.py", ATREST)
 
