@@ -11,6 +11,7 @@
 #include "harness/conformance/prove/matrix.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/conformance/targets/registry.h"
+#include "harness/scenario/verdict/requirement_traits.h"
 #include "reference/env/posix_env.h"
 
 namespace atrest::cli {
@@ -74,9 +75,15 @@ void PrintScenarios(const Scenarios& scenarios, bool json) {
 
 void PrintRequirements(const suite::Suite& suite, const Scenarios& scenarios, bool json) {
   const auto as_json = [&](const scenario::Requirement& requirement) -> Json {
+    const verdict::RequirementTraits traits = verdict::TraitsOf(requirement.id);
+    const bool is_loss = traits.harm == verdict::Harm::kLoss;
     return {{"id", requirement.id},
             {"suite", verdict::NameOf(requirement.suite)},
             {"level", verdict::NameOf(requirement.level)},
+            {"harm", traits.harm == verdict::Harm::kNone ? "none"
+                     : is_loss                           ? "loss"
+                                                         : "exposure"},
+            {"needs_format", traits.needs_format},
             {"text", requirement.text},
             {"source", requirement.source},
             {"scenarios", ScenariosOf(requirement, scenarios)}};

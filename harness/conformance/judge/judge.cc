@@ -259,19 +259,18 @@ void Judge::NoteFurther(const Found& found) {
   const bool is_provoked = is_damaged_ && found.suite == verdict::Suite::kCompatibility;
   const bool is_noted = options_.checks >= verdict::Since::kSuite03 && !is_provoked &&
                         (applies_anywhere || Counts(found));
-  const bool is_leak = is_must && verdict::IsReadablePayload(finding);
-  if (found.disputed || !(is_noted || is_leak)) return;
+  // One readable payload fails any run, so the first is kept whatever the suite and its version.
+  const bool is_first_leak = is_must && verdict::IsReadablePayload(finding) &&
+                             std::ranges::none_of(verdict_.findings, verdict::IsReadablePayload);
+  const bool has_room = verdict_.findings.size() < kFindingsMax;
+  if (found.disputed || !((is_noted && has_room) || is_first_leak)) return;
   verdict::Finding further = finding;
   verdict::CiteByDefault(scenario_.requirements.front(), further);
   further.suite =
       verdict::SuiteOfFurtherFinding(further.requirement, finding.level, scenario_.suite);
   further.needs_strict = further.suite != verdict::Suite::kConformance;
-  // Lesser findings must not crowd out a leak.
-  const bool is_first_leak =
-      is_leak && std::ranges::none_of(verdict_.findings, verdict::IsReadablePayload);
   const auto is_same = [&](const verdict::Finding& other) { return IsSameDefect(other, further); };
-  if ((verdict_.findings.size() < kFindingsMax || is_first_leak) &&
-      std::ranges::none_of(verdict_.findings, is_same))
+  if (std::ranges::none_of(verdict_.findings, is_same))
     verdict_.findings.push_back(std::move(further));
 }
 

@@ -208,6 +208,20 @@ class Prompter : public StepObserver {
   KeptDriver& driver_;
 };
 
+// Earlier releases saved only the message, "CHECK (ID) PLACE: expected EXPECTED, seen SEEN".
+void RestoreMembers(verdict::Finding& finding) {
+  const auto between = [&](std::string_view before, std::string_view after) {
+    const std::string& text = finding.message;
+    const size_t found = text.find(before);
+    if (found == std::string::npos) return std::string();
+    const size_t begin = found + before.size();
+    return text.substr(begin, after.empty() ? std::string::npos : text.find(after, begin) - begin);
+  };
+  finding.place = between(") ", ": expected ");
+  finding.expected = between(": expected ", ", seen ");
+  finding.seen = between(", seen ", "");
+}
+
 }  // namespace
 
 Result<KeptScenario> KeptScenario::Read(env::FileSystem& files, const std::string& directory,
@@ -241,8 +255,10 @@ Result<ExperimentResult> KeptScenario::SavedExperiments() const {
   if (kept_.contains("experiments")) return ExperimentsFrom(kept_.at("experiments"));
   ExperimentResult result;
   for (verdict::Finding finding : verdict_.findings) {
+    if (finding.requirement != kPlaintextCopy) continue;
     finding.known.clear();
-    if (finding.requirement == kPlaintextCopy) result.findings.push_back(std::move(finding));
+    RestoreMembers(finding);
+    result.findings.push_back(std::move(finding));
   }
   return result;
 }

@@ -44,7 +44,7 @@ verdict::Finding ForVerdict(const Finding& finding) {
           .requirement = finding.requirement,
           .level = finding.level,
           .message = Describe(finding),
-          .place = FileAndOffsetOf(finding),
+          .place = finding.file == "(output)" ? "the server's output" : FileAndOffsetOf(finding),
           .expected = finding.expected,
           .seen = finding.seen,
           .since = finding.since,
