@@ -125,7 +125,7 @@ class Checks {
 
   void Say(Expectation& e, bool is_cluster) {
     SayOfServer(e);
-    SayOfClients(e, is_cluster);
+    SayOfClients(e);
     SayOfDisk(e, is_cluster);
     form_.May("errors", e.errors, kTexts);
     form_.May("warnings", e.warnings, kTexts);
@@ -137,9 +137,10 @@ class Checks {
     May(starts, "started", e.started, kFlag);
     May(starts, "refused", e.refusal, kText);
     May(starts, "exit", e.exit_code, kExit);
+    May(starts, "may_refuse", e.may_refuse, kFlag);
   }
 
-  void SayOfClients(Expectation& e, bool is_cluster) {
+  void SayOfClients(Expectation& e) {
     const bool publishes = Shows<verdict::Published>(action_);
     const bool is_of_stream = std::holds_alternative<JetstreamStep>(action_);
     const bool answers =
@@ -152,8 +153,6 @@ class Checks {
     May(Shows<verdict::Reply>(action_), "reply", e.reply, kBytes);
     May(Shows<verdict::Read>(action_), "receives", e.receives,
         kListOf<ExpectedDelivery, kDelivery>);
-    form_.Refuse(is_cluster && form_.Has("tampering"), "tampering",
-                 "of a cluster each delivery is expected by itself");
     std::optional<bool> noticed;
     if (e.tampering_detected) noticed = e.tampering_noticed;
     May(std::holds_alternative<Read>(action_), "tampering", noticed, kEither<bool, kTampering>);
@@ -196,6 +195,18 @@ class Checks {
   Form& form_;
 };
 
+// The model stops following a cluster at the first step on single nodes, other than an election or
+// an inspection. It knows the messages of `channel` only if all were published before.
+bool IsHistoryKnown(const Scenario& scenario, const std::string& channel) {
+  const auto first = std::ranges::find_if(scenario.steps, [](const Step& step) {
+    return !step.node.empty() && !Is<Elect, Inspect>(step.action);
+  });
+  return std::none_of(first, scenario.steps.end(), [&](const Step& step) {
+    const auto* publish = std::get_if<Publish>(&step.action);
+    return publish != nullptr && publish->channel == channel;
+  });
+}
+
 }  // namespace
 
 void SayChecks(Expectation& expectation, const Action& action, bool is_cluster, Form& form) {
@@ -214,6 +225,11 @@ Expectation ParseExpectation(JsonCursor cursor, const Scenario& scenario) {
                         scenario.requirements.end();
   form.Refuse(!is_cited, "requirement", "not among /requirement");
   SayChecks(expectation, found->action, scenario.cluster.has_value(), form);
+  form.Refuse(expectation.may_refuse && found->node.empty(), "may_refuse",
+              "only the start of a \"node\" may go either way");
+  form.Refuse(expectation.tampering_detected &&
+                  !IsHistoryKnown(scenario, std::get<Read>(found->action).channel),
+              "tampering", "the channel gets messages after a step on single nodes");
   cursor.Finish();
   // What checks something is written again.
   Json checks = Json::object();

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/own_cipher.h"
 #include "harness/scenario/partition.h"
 #include "harness/scenario/settings.h"
 #include "harness/scenario/sql.h"
@@ -29,9 +30,12 @@ bool IsForKindOfServer(const Scenario& scenario, const std::vector<std::string>&
   const bool is_jetstream = std::ranges::count(capabilities, kNeedsJetstream) > 0;
   const std::string has = DatabaseAmong(capabilities);
   const std::string wants = DatabaseAmong(scenario.needs);
-  const bool lacks_rotation = std::ranges::count(scenario.needs, kNeedsKeyRotation) > 0 &&
-                              std::ranges::count(capabilities, kNeedsKeyRotation) == 0;
-  return is_jetstream == IsOfJetstream(scenario) && !lacks_rotation &&
+  const auto lacks = [&](const char* name) {
+    return std::ranges::count(scenario.needs, name) > 0 &&
+           std::ranges::count(capabilities, name) == 0;
+  };
+  return is_jetstream == IsOfJetstream(scenario) && !lacks(kNeedsKeyRotation) &&
+         !lacks(kNeedsCipherSwitch) &&
          (!IsOfSql(scenario) || (!has.empty() && (wants.empty() || wants == has)));
 }
 
@@ -56,6 +60,7 @@ const std::vector<std::string>& Capabilities() {
                                                  kNeedsSql,
                                                  kPostgres,
                                                  kMysql,
+                                                 kNeedsCipherSwitch,
                                                  kNeedsKeyRotation,
                                                  kNeedsNodeFaults,
                                                  kNeedsPartitioning};
@@ -92,6 +97,8 @@ std::vector<std::string> NeedsOf(const Action& action) {
   if (!of_all.empty()) needed.push_back(of_all);
   if (const auto* start = std::get_if<Start>(&action)) {
     needed.push_back(start->settings.store);
+    if (OwnCipherIndex(start->settings.cipher.value_or("")))
+      needed.emplace_back(kNeedsCipherSwitch);
     for (const Setting& setting : AllSettings()) {
       const bool is_new = std::ranges::find(needed, setting.need) == needed.end();
       if (*setting.need != '\0' && is_new && IsGiven(start->settings, setting))

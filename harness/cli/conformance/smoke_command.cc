@@ -10,6 +10,7 @@
 #include "harness/cli/conformance/smoke_jetstream.h"
 #include "harness/conformance/runner/disk.h"
 #include "harness/drivers/stdio/adapter.h"
+#include "harness/drivers/stdio/driver.h"
 #include "harness/drivers/stdio/messages.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/settings.h"
@@ -85,6 +86,7 @@ class Smoke {
     Refusal();
     Sealed();
     Options();
+    OwnCiphers();
     Clients();
   }
 
@@ -332,6 +334,7 @@ class Smoke {
       for (const scenario::Setting& setting : scenario::AllSettings()) {
         const auto value = ValueToTry(setting);
         if (!value || (*setting.need != '\0' && !Can(setting.need))) continue;
+        if (setting.name == std::string_view("cipher") && !info_.ciphers.empty()) continue;
         scenario::Settings settings = settings_;
         scenario::Set(settings, setting, *value);
         if (setting.of_encryption) settings.encrypt = true;
@@ -351,6 +354,26 @@ class Smoke {
     });
     if (!lacking.empty())
       checks_.Left("does not support" + lacking, "scenarios with these settings are skipped");
+  }
+
+  // In a run, the refusal of a misspelt name would look like the refusal of a switch.
+  void OwnCiphers() {
+    static constexpr char kCheck[] = "the names in \"ciphers\"";
+    scenario::Settings settings = settings_;
+    settings.encrypt = true;
+    settings.key_variable = kRight;
+    for (const std::string& cipher : info_.ciphers) {
+      checks_.That("starts on an empty store with the cipher " + cipher, [&] {
+        EmptyOwnStore();
+        settings.cipher = cipher;
+        const auto seen = checks_.Seen(driver_.Start(settings, keys_));
+        const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+        if (started == nullptr) throw Wrong{"a start", "\"unimplemented\"", kCheck};
+        if (started->ok) Stop();
+        if (!started->ok || started->refused_switch)
+          throw Wrong{"a start", started->refused_switch.value_or(started->refusal), kCheck};
+      });
+    }
   }
 
   void ExpectAccepted(const scenario::ClientStep& step) {
@@ -398,9 +421,11 @@ class Smoke {
 };
 
 // What scenarios do not ask an adapter.
-void SmokeProtocol(const std::string& command, int64_t answer_ms, Checks& checks) {
+void SmokeProtocol(const std::string& command, const std::string& root, int64_t answer_ms,
+                   Checks& checks) {
   using driver::StdioAdapter;
-  auto adapter = StdioAdapter::Launch(command, StdioAdapter::Duration(answer_ms));
+  auto adapter = StdioAdapter::Launch(command, StdioAdapter::Duration(answer_ms), "", nullptr,
+                                      driver::StdioDriver::KitFolder(root));
   if (!adapter.ok()) return;
   const auto ask = [&](const StdioAdapter::Json& request) {
     const auto answer = adapter.value()->Ask(request);
@@ -440,7 +465,7 @@ ExitCode SmokeTarget(const SmokeArguments& arguments) {
       if (std::ranges::find(can, "nodes") != can.end()) Smoke(*ValueOr(make({})), checks).Nodes();
     }
     if (target.starts_with(kStdio))
-      SmokeProtocol(target.substr(sizeof kStdio - 1), arguments.target.answer_ms, checks);
+      SmokeProtocol(target.substr(sizeof kStdio - 1), root, arguments.target.answer_ms, checks);
   } catch (const Over&) {
     std::cout << "       the remaining checks were skipped\n";
   }

@@ -5,6 +5,7 @@
 
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/own_cipher.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
 
@@ -77,12 +78,13 @@ bool DiskFollower::HasOtherChecksums(const scenario::Action& action) const {
 }
 
 DiskFollower::DiskFollower(const scenario::Scenario& scenario, driver::Driver& driver)
-    : scenario_(scenario), recording_(driver) {
+    : scenario_(scenario), recording_(driver), derived_keys_(scenario.keys) {
   const auto capabilities = driver.Info().capabilities;
   const auto has = [&](const char* name) {
     return std::ranges::find(capabilities, name) != capabilities.end();
   };
   const bool is_own = scenario::HasOwnFormat(capabilities);
+  has_own_format_ = is_own;
   if (const std::string reuse = KeystreamRequirementOf(scenario); is_own && !reuse.empty()) {
     keystreams_ = std::make_unique<disktruth::KeystreamReuse>(reuse);
     tree_ = std::make_unique<DiskTree>(driver);
@@ -122,7 +124,8 @@ disktruth::Mode DiskFollower::ModeOf(const scenario::Settings& settings) const {
   if (mode.encrypt && name) mode.key = scenario_.keys.at(*name);
   mode.cipher_chosen = settings.cipher.has_value();
   mode.cipher = settings.cipher.value_or("");
-  const bool is_named = mode.cipher.empty() || mode.cipher == "AES" || mode.cipher == "CHACHA";
+  const bool is_named = mode.cipher.empty() || mode.cipher == "AES" || mode.cipher == "CHACHA" ||
+                        scenario::OwnCipherIndex(mode.cipher).has_value();
   const bool is_described = mode.encrypt ? !mode.key.empty() && is_named : !settings.key_option;
   mode.is_judged = is_described && !IsConfiguredElsewhere(settings);
   return mode;
@@ -143,6 +146,18 @@ bool DiskFollower::MakesNodesDiffer(const scenario::Step& step) const {
                                        std::ranges::any_of(scenario_.steps, may_store_plaintext));
 }
 
+void DiskFollower::Prepare(const std::vector<verdict::Observation>& seen) {
+  for (const verdict::Observation& one : seen) {
+    // The first observation of a server program has the output of all nodes. An adapter has none.
+    if (watch_ && has_own_format_ && &one != &seen.front() && seen.front().output.empty())
+      tree_->AddOutput(one);
+    for (const auto& [name, key] : derived_keys_.Add(one.derived_keys)) {
+      if (truth_) truth_->AddKey(name, key);
+      if (watch_) watch_->AddKey(name, key);
+    }
+  }
+}
+
 Result<std::vector<oracle::Finding>> DiskFollower::Observe(const scenario::Step& step,
                                                            const verdict::Observation& seen) {
   ATREST_ASSIGN(auto found, jetstream_ ? jetstream_->Observe(step, seen) : Look(step, seen));
@@ -153,6 +168,7 @@ Result<std::vector<oracle::Finding>> DiskFollower::Observe(const scenario::Step&
   for (const disktruth::Finding& finding : found) findings.push_back(ForVerdict(finding));
   for (const std::string& gap : gaps)
     findings.emplace_back(oracle::Unchecked(gap)).symptom = verdict::kRecordingGapSymptom;
+  for (const std::string& gap : derived_keys_.gaps()) findings.push_back(oracle::Unchecked(gap));
   return findings;
 }
 

@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/judge/derived_keys.h"
 #include "harness/conformance/judge/disk/clear_watch.h"
 #include "harness/conformance/judge/disk/disk_truth.h"
 #include "harness/conformance/judge/disk/keystream_reuse.h"
@@ -36,6 +37,8 @@ class DiskFollower {
  public:
   DiskFollower(const scenario::Scenario& scenario, driver::Driver& driver);
 
+  // Takes the derived keys and the logs of all nodes, before Observe gets the first observation.
+  void Prepare(const std::vector<verdict::Observation>& seen);
   // What is wrong on disk after this step, and was not said before.
   Result<std::vector<oracle::Finding>> Observe(const scenario::Step& step,
                                                const verdict::Observation& seen);
@@ -60,6 +63,8 @@ class DiskFollower {
   std::map<std::string, std::string> channels_;   // by named subscription
   std::unique_ptr<disktruth::KeystreamReuse> keystreams_;
   RecordingFollower recording_;
+  DerivedKeys derived_keys_;
+  bool has_own_format_ = false;
   bool is_sql_ = false;
   bool is_encrypting_ = false;  // By the last start.
   bool is_running_ = false;

@@ -135,8 +135,9 @@ bool Judge::EndsByOutcome(const Observation& seen) {
 bool Judge::CanDo(size_t index, const scenario::Step& step) {
   now_ = index;
   missed_kill_ = missed_kill_ || NeverCameToItsKill(step.action);
-  if (!was_refused_ || !NeedsServer(step.action)) return true;
-  is_unseen_ = is_unseen_ || !oracles_.FoundReasonToRefuse();
+  if (!NeedsServer(step.action) || !(was_refused_ || refused_nodes_.contains(step.node)))
+    return true;
+  is_unseen_ = is_unseen_ || (was_refused_ && !oracles_.FoundReasonToRefuse());
   if (options_.trace)
     verdict_.trace.push_back(scenario::Describe(step.action) + ": (the server does not run)");
   noted_ = now_ + 1;
@@ -159,6 +160,7 @@ Result<bool> Judge::Observe(const scenario::Step& step, const std::vector<Observ
     publishes_.Add(one.outcome);
   }
   NoteReports(step.action, seen);
+  NoteRefusedNodes(step, seen);
   is_damaged_ = is_damaged_ || scenario::Is<scenario::Tamper, scenario::Interrupt>(step.action);
   if (options_.trace) Note(step, seen);
   if (options_.oracles != Speak::kNone) {
@@ -189,6 +191,21 @@ void Judge::Note(const scenario::Step& step, const std::vector<Observation>& see
     verdict_.trace.push_back((one.node.empty() ? "" : one.node + ": ") +
                              scenario::Describe(step.action) + ": " + Summarise(one));
     NoteLog(one);
+  }
+}
+
+void Judge::NoteRefusedNodes(const scenario::Step& step, const std::vector<Observation>& seen) {
+  const bool may_refuse = std::ranges::any_of(scenario_.expectations, [&](const auto& expectation) {
+    return expectation.may_refuse && expectation.step == step.label;
+  });
+  for (const Observation& one : seen) {
+    const auto* started = std::get_if<verdict::Started>(&one.outcome);
+    if (started == nullptr) continue;
+    if (one.node.empty()) refused_nodes_.clear();
+    refused_nodes_.erase(one.node);
+    if (started->ok || !may_refuse) continue;
+    refused_nodes_.insert(one.node);
+    reported_ = true;
   }
 }
 
@@ -309,8 +326,8 @@ bool Judge::EndsByExpectation(const scenario::Step& step, const Observation& see
   bool start_is_expected = false;  // or its refusal: somebody speaks of it
   for (const scenario::Expectation& expectation : scenario_.expectations) {
     if (step.label.empty() || expectation.step != step.label) continue;
-    start_is_expected =
-        start_is_expected || expectation.started || expectation.refusal || expectation.exit_code;
+    start_is_expected = start_is_expected || expectation.started || expectation.refusal ||
+                        expectation.exit_code || expectation.may_refuse;
     // No requirement asks a JetStream server to report a message that damage has cost it.
     const bool may_lose = reported_ || scenario::IsOfJetstream(scenario_);
     auto findings = oracle::Judge(expectation, step.action, seen, {oracles_.history(), may_lose});

@@ -83,6 +83,7 @@ class Judge {
  private:
   bool NeverCameToItsKill(const scenario::Action& action);
   void Note(const scenario::Step& step, const std::vector<verdict::Observation>& seen);
+  void NoteRefusedNodes(const scenario::Step& step, const std::vector<verdict::Observation>& seen);
   void NoteLog(const verdict::Observation& seen);
   void NoteReports(const scenario::Action& action, const std::vector<verdict::Observation>& seen);
   bool Weigh(std::vector<Found> all, bool is_ending);
@@ -119,6 +120,7 @@ class Judge {
   bool was_refused_ = false;       // the last start, where oracles alone judge
   bool is_damaged_ = false;        // the scenario has tampered with the files
   std::string refusal_;
+  std::set<std::string> refused_nodes_;  // whose last start was refused, as `may_refuse` allows
   PublishTally publishes_;
   bool is_unseen_ = false;  // steps behind a start that was refused for its settings alone
   verdict::Verdict verdict_;

@@ -155,6 +155,7 @@ Status Oracles::AskClients(size_t index, const scenario::Action& action, const O
 
 Status Oracles::AskDisk(size_t index, const scenario::Step& step,
                         const std::vector<Observation>& seen, std::vector<Found>& found) {
+  disk_->Prepare(seen);
   ATREST_ASSIGN(auto on_disk, disk_->Observe(step, seen.front()));
   if (nodes_) {
     for (oracle::Finding& finding : nodes_->Observe(index, seen))

@@ -44,6 +44,9 @@ std::string RowOfMissingFeature(const Verdict& verdict, const verdict::RunSummar
     return "cipher-switch";
   if (verdict.obstacle != verdict::Obstacle::kMissingFeature) return "";
   if (verdict.feature == scenario::kNeedsKeyRotation) return "key-rotation";
+  // A target that names no ciphers of its own may still switch between those of NATS.
+  if (verdict.feature == scenario::kNeedsCipherSwitch && !verdict.is_for_other_server)
+    return "cipher-switch";
   // A server program may be able to form a cluster although its target file does not say how.
   const bool describes_itself = summary.target.starts_with("stdio:") || summary.target == "inproc";
   return describes_itself && verdict.feature == "nodes" ? "cluster" : "";

@@ -5,6 +5,7 @@ atrest_library(harness_conformance_runner
           workspace.cc jetstream/account_paths.cc
           own_format/adaptation.cc own_format/blind_damage.cc own_format/experiment.cc
           own_format/plaintext_copy.cc
+          own_format/cipher_switch.cc
           jetstream/recognition.cc
           jetstream/disk.cc measured/measured.cc measured/measured_damage.cc
           measured/measured_judge.cc measured/measured_stores.cc measured/measured_transcripts.cc

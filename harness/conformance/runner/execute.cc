@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "harness/conformance/runner/own_format/adaptation.h"
+#include "harness/conformance/runner/own_format/cipher_switch.h"
 #include "harness/conformance/runner/perform.h"
 #include "harness/drivers/process/setup_error.h"
 #include "harness/scenario/needs.h"
@@ -26,6 +27,7 @@ class Execution {
         suite_(suite),
         options_(options),
         performer_(scenario, driver, suite, fixtures),
+        cipher_switch_(driver.Info().ciphers),
         judge_(scenario, driver, options, OnReference(fixtures)) {}
 
   Executed Run() {
@@ -35,7 +37,9 @@ class Execution {
       for (size_t i = 0; i < scenario_.steps.size() && !EndsWith(i); ++i) {
       }
     }
-    return judge_.Conclude();
+    Executed executed = judge_.Conclude();
+    cipher_switch_.Conclude(executed.verdict);
+    return executed;
   }
 
  private:
@@ -117,6 +121,7 @@ class Execution {
     ATREST_ASSIGN(const auto seen, Perform(planned, replacement));
     ATREST_TRY(driver::SetupError());
     const scenario::Step& step = replacement ? *replacement : planned;
+    cipher_switch_.Observe(step, seen);
     if (options_.observer != nullptr)
       ATREST_TRY(options_.observer->After(index, step, seen, driver_));
     if (const auto* golden = std::get_if<scenario::UseGolden>(&step.action);
@@ -133,6 +138,7 @@ class Execution {
   const Suite& suite_;
   const ExecuteOptions& options_;
   Performer performer_;
+  CipherSwitch cipher_switch_;
   std::optional<Performer> beside_;  // on the reference
   judge::Judge judge_;
 };

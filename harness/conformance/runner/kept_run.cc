@@ -47,6 +47,7 @@ Status WriteHead(env::FileSystem& files, const std::string& directory, const Kep
                     {"name", head.info.name},
                     {"version", BytesToJson(head.info.version)},
                     {"capabilities", head.info.capabilities},
+                    {"ciphers", head.info.ciphers},
                     {"is_reference", head.info.is_reference},
                     {"platform", head.info.platform},
                     {"lacks", head.info.lacks},
@@ -78,6 +79,7 @@ Result<KeptHead> ReadHead(env::FileSystem& files, const std::string& directory) 
     head.info.name = json.at("name");
     head.info.version = json.at("version").is_string() ? json.at("version") : Json("?");
     head.info.capabilities = json.at("capabilities").get<std::vector<std::string>>();
+    head.info.ciphers = json.value("ciphers", std::vector<std::string>());
     head.info.is_reference = json.at("is_reference");
     // Runs that are kept without it were made and judged on one machine.
     head.info.platform = json.value("platform", head.info.platform);

@@ -23,6 +23,7 @@ struct Shower {
   Json operator()(const verdict::Started& s) const {
     Json json = {{"kind", "started"}, {"ok", s.ok}, {"refusal", BytesToJson(s.refusal)}};
     if (s.exit_code) json["exit"] = *s.exit_code;
+    if (s.refused_switch) json["refused_switch"] = BytesToJson(*s.refused_switch);
     return json;
   }
   Json operator()(const verdict::Published& p) const {
@@ -112,6 +113,8 @@ verdict::Replicas ReplicasFrom(const Json& json) {
 verdict::Started StartedFrom(const Json& json) {
   verdict::Started started{json.at("ok"), BytesFrom(json.at("refusal"))};
   if (json.contains("exit")) started.exit_code = json.at("exit").get<int>();
+  if (json.contains("refused_switch"))
+    started.refused_switch = BytesFrom(json.at("refused_switch"));
   return started;
 }
 
@@ -149,6 +152,7 @@ Json ToJson(const verdict::Observation& seen) {
   Json json = {{"outcome", std::visit(Shower{}, seen.outcome)}, {"log", Json::array()}};
   for (const verdict::LogLine& line : seen.log)
     json["log"].push_back({BytesToJson(line.level), BytesToJson(line.text)});
+  for (const std::string& key : seen.derived_keys) json["derived_keys"].push_back(BytesToJson(key));
   return json;
 }
 
@@ -158,6 +162,8 @@ Result<verdict::Observation> ObservationFrom(const Json& document) {
     seen.outcome = OutcomeFrom(document.at("outcome"));
     for (const Json& line : document.at("log"))
       seen.log.push_back({BytesFrom(line.at(0)), BytesFrom(line.at(1))});
+    for (const Json& key : document.value("derived_keys", Json::array()))
+      seen.derived_keys.push_back(BytesFrom(key));
     return seen;
   } catch (const std::exception& error) {
     return Status(Code::kInvalid, std::string("not an observation: ") + error.what());

@@ -1,5 +1,7 @@
 #include "harness/drivers/server/own_format.h"
 
+#include <algorithm>
+#include <iterator>
 #include <map>
 #include <memory>
 #include <optional>
@@ -8,6 +10,7 @@
 
 #include "harness/drivers/server/server_or_cluster.h"
 #include "harness/scenario/needs.h"
+#include "harness/scenario/own_cipher.h"
 #include "reference/base/assign.h"
 #include "reference/base/utf8.h"
 
@@ -52,6 +55,15 @@ std::optional<bool> WasStartAccepted(const verdict::Observation& seen) {
   return started == nullptr ? std::nullopt : std::optional(started->ok);
 }
 
+bool IsCipherOfNats(const std::string& cipher) {
+  const std::string name = ToLower(cipher);
+  return name == "aes" || name == "chacha" || name == "chachapoly";
+}
+
+verdict::Unimplemented LacksCipher(const std::string& cipher) {
+  return {"the target does not offer the cipher " + cipher};
+}
+
 // Whether the target offers each cipher that has been tried. Its drivers share this.
 using OfferedCiphers = std::map<std::string, bool>;
 
@@ -84,13 +96,10 @@ class CipherProbe : public DriverWrapper {
   Status ExplainRefusal(const scenario::Settings& settings, const Keys& keys,
                         verdict::Observation& seen) {
     const std::string cipher = settings.cipher.value_or("");
-    const std::string name = ToLower(cipher);
-    const bool is_documented = name == "aes" || name == "chacha" || name == "chachapoly";
-    if (!is_documented || WasStartAccepted(seen).value_or(true)) return {};
+    if (!IsCipherOfNats(cipher) || WasStartAccepted(seen).value_or(true)) return {};
     if (!offered_->contains(cipher)) ATREST_TRY(Probe(cipher, settings, keys));
     const auto known = offered_->find(cipher);
-    if (known != offered_->end() && !known->second)
-      seen.outcome = verdict::Unimplemented{"the target does not offer the cipher " + cipher};
+    if (known != offered_->end() && !known->second) seen.outcome = LacksCipher(cipher);
     return {};
   }
 
@@ -118,6 +127,93 @@ class CipherProbe : public DriverWrapper {
   const std::shared_ptr<OfferedCiphers> offered_;
 };
 
+class NamedCiphers : public DriverWrapper {
+ public:
+  NamedCiphers(Driver& wrapped, std::unique_ptr<Driver>&& owner)
+      : DriverWrapper(wrapped, std::move(owner)), ciphers_(wrapped.Info().ciphers) {}
+
+  Seen Start(const scenario::Settings& settings, const Keys& keys) override {
+    if (IsLacking(settings)) return verdict::Observation{LacksCipher(*settings.cipher), {}};
+    ATREST_ASSIGN(verdict::Observation seen, DriverWrapper::Start(Translated(settings), keys));
+    ATREST_TRY(FollowStart("", settings, keys, seen));
+    return seen;
+  }
+
+  Result<std::vector<verdict::Observation>> ActOn(const std::vector<std::string>& nodes,
+                                                  const scenario::Action& action,
+                                                  const Keys& keys) override {
+    const auto* start = std::get_if<scenario::Start>(&action);
+    if (start == nullptr) return DriverWrapper::ActOn(nodes, action, keys);
+    const scenario::Settings& settings = start->settings;
+    if (IsLacking(settings)) {
+      return std::vector(nodes.size(), verdict::Observation{LacksCipher(*settings.cipher), {}});
+    }
+    ATREST_ASSIGN(auto all,
+                  DriverWrapper::ActOn(nodes, scenario::Start{Translated(settings)}, keys));
+    for (size_t i = 0; i < std::min(nodes.size(), all.size()); ++i)
+      ATREST_TRY(FollowStart(nodes[i], settings, keys, all[i]));
+    return all;
+  }
+
+  // A refusal may now be due to the injected failure, so the present cipher is forgotten.
+  Seen Interrupt(const scenario::Interrupt& interrupt) override {
+    present_.clear();
+    return DriverWrapper::Interrupt(interrupt);
+  }
+
+ private:
+  static bool Encrypts(const scenario::Settings& settings) {
+    return settings.encrypt.value_or(false) || settings.key_option.has_value();
+  }
+
+  std::optional<std::string> CipherOf(const scenario::Settings& settings) const {
+    return scenario::SelectedCipher(ciphers_, settings.cipher.value_or(""));
+  }
+
+  // Any other unknown name reaches the target, which has to refuse it.
+  bool IsLacking(const scenario::Settings& settings) const {
+    return Encrypts(settings) && !CipherOf(settings) && IsCipherOfNats(*settings.cipher);
+  }
+
+  scenario::Settings Translated(scenario::Settings settings) const {
+    if (scenario::OwnCipherIndex(settings.cipher.value_or("")))
+      settings.cipher = CipherOf(settings);
+    return settings;
+  }
+
+  Seen StartOne(const std::string& node, const scenario::Settings& settings, const Keys& keys) {
+    if (node.empty()) return DriverWrapper::Start(settings, keys);
+    ATREST_ASSIGN(auto all, DriverWrapper::ActOn({node}, scenario::Start{settings}, keys));
+    return std::move(all.front());
+  }
+
+  // `node` is empty for the target as a whole.
+  Status FollowStart(const std::string& node, scenario::Settings settings, const Keys& keys,
+                     verdict::Observation& seen) {
+    const auto cipher = CipherOf(settings);
+    const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+    if (started == nullptr || !cipher || !Encrypts(settings) || settings.store != "file") return {};
+    if (started->ok) {
+      if (node.empty()) present_.clear();
+      present_[node] = *cipher;
+      return {};
+    }
+    const auto present = present_.find(present_.contains(node) ? node : "");
+    if (present == present_.end() || present->second == *cipher) return {};
+    settings.cipher = present->second;
+    ATREST_ASSIGN(verdict::Observation again, StartOne(node, settings, keys));
+    if (auto* restarted = std::get_if<verdict::Started>(&again.outcome); restarted && restarted->ok)
+      restarted->refused_switch = started->refusal;
+    seen.outcome = std::move(again.outcome);
+    std::ranges::move(again.log, std::back_inserter(seen.log));
+    std::ranges::move(again.derived_keys, std::back_inserter(seen.derived_keys));
+    return {};
+  }
+
+  const std::vector<std::string> ciphers_;
+  std::map<std::string, std::string> present_;  // The cipher of each node's last accepted start.
+};
+
 }  // namespace
 
 DriverFactory WithCipherProbe(DriverFactory make) {
@@ -125,9 +221,11 @@ DriverFactory WithCipherProbe(DriverFactory make) {
              const DriverOptions& options) -> Result<std::unique_ptr<Driver>> {
     ATREST_ASSIGN(auto made, make(options));
     if (!scenario::HasOwnFormat(made->Info().capabilities)) return made;
+    Driver& wrapped = *made;
+    if (!made->Info().ciphers.empty())
+      return std::unique_ptr<Driver>(std::make_unique<NamedCiphers>(wrapped, std::move(made)));
     DriverOptions empty = options;
     empty.directory.clear();
-    Driver& wrapped = *made;
     return std::unique_ptr<Driver>(std::make_unique<CipherProbe>(
         wrapped, std::move(made), [make, empty] { return make(empty); }, offered));
   };

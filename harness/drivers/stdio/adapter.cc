@@ -1,6 +1,7 @@
 #include "harness/drivers/stdio/adapter.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
@@ -64,6 +65,16 @@ size_t EndOfAssignments(const std::string& command) {
   }
 }
 
+// The kit comes last, so that a user's own copy of it takes precedence.
+std::vector<std::string> EnvironmentWithKit(const std::string& kit) {
+  if (kit.empty()) return EnvironmentWithout({});
+  const char* const given = std::getenv("PYTHONPATH");
+  const std::string before = given == nullptr || *given == '\0' ? "" : given + std::string(":");
+  std::vector<std::string> environment = EnvironmentWithout({"PYTHONPATH"});
+  environment.push_back("PYTHONPATH=" + before + kit);
+  return environment;
+}
+
 }  // namespace
 
 std::string Shown(std::string text) {
@@ -73,11 +84,12 @@ std::string Shown(std::string text) {
 
 Result<std::unique_ptr<StdioAdapter>> StdioAdapter::Launch(const std::string& command,
                                                            Duration limit, const std::string& store,
-                                                           std::shared_ptr<CallLog> calls) {
+                                                           std::shared_ptr<CallLog> calls,
+                                                           const std::string& kit) {
   // The shell gives its place to the adapter, so that signals and looks reach that.
   const size_t program = EndOfAssignments(command);
   const std::string line = command.substr(0, program) + " exec " + command.substr(program);
-  ChildProcess::Command shell{"/bin/sh", {"-c", line}, EnvironmentWithout({})};
+  ChildProcess::Command shell{"/bin/sh", {"-c", line}, EnvironmentWithKit(kit)};
   shell.has_input = true;
   shell.output_max = kOutputMax;
   shell.files.directory = store;

@@ -39,10 +39,12 @@ class StdioAdapter {
   static constexpr Duration kUsualFirst{500};
 
   // Runs COMMAND by the shell, so that it is quoted as there. STORE: the directory that an
-  // interrupt watches. If CALLS is set, the adapter's file system calls are recorded there.
+  // interrupt watches. If CALLS is set, the adapter's file system calls are recorded there. KIT is
+  // a folder to append to its PYTHONPATH.
   static Result<std::unique_ptr<StdioAdapter>> Launch(const std::string& command, Duration limit,
                                                       const std::string& store = "",
-                                                      std::shared_ptr<CallLog> calls = {});
+                                                      std::shared_ptr<CallLog> calls = {},
+                                                      const std::string& kit = "");
   // Closes the adapter's input, and kills what has not ended soon after.
   ~StdioAdapter();
 

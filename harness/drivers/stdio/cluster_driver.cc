@@ -30,6 +30,7 @@ verdict::Outcome StdioClusterDriver::Note(size_t node, StepResult seen) {
   verdict::Outcome outcome = verdict::Undecided{seen.status().message()};
   if (seen.ok()) {
     std::ranges::move(seen.value().log, std::back_inserter(members_[node].log));
+    std::ranges::move(seen.value().derived_keys, std::back_inserter(derived_keys_));
     outcome = std::move(seen.value().outcome);
   }
   const bool is_trouble = !seen.ok() || std::holds_alternative<verdict::Crashed>(outcome) ||
@@ -105,11 +106,14 @@ Status StdioClusterDriver::End(size_t node, const scenario::Kill* kill) {
 }
 
 verdict::Observation StdioClusterDriver::SeenOf(size_t node, verdict::Outcome outcome) {
-  return {std::move(outcome), std::exchange(members_[node].log, {})};
+  verdict::Observation seen{std::move(outcome), std::exchange(members_[node].log, {})};
+  seen.derived_keys = std::exchange(derived_keys_, {});
+  return seen;
 }
 
 verdict::Observation StdioClusterDriver::Seen(verdict::Outcome outcome) {
   verdict::Observation seen{trouble_.value_or(std::move(outcome)), {}};
+  seen.derived_keys = std::exchange(derived_keys_, {});
   for (Member& member : members_)
     std::ranges::move(std::exchange(member.log, {}), std::back_inserter(seen.log));
   return seen;

@@ -66,6 +66,7 @@ class StdioClusterDriver : public ClusterDriver {
   const std::unique_ptr<StdioDriver> adapter_;
   const uint64_t seed_;
   std::vector<Member> members_;
+  std::vector<std::string> derived_keys_;  // Those that no observation has passed on yet.
   ClusterStatus status_;
   bool is_status_stale_ = true;
   std::optional<verdict::Outcome> trouble_;

@@ -1,7 +1,9 @@
 #include "harness/drivers/stdio/driver.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <iterator>
+#include <system_error>
 
 #include "harness/drivers/process/call_log.h"
 #include "harness/drivers/server/server_or_cluster.h"
@@ -20,13 +22,26 @@ using Json = StdioAdapter::Json;
 // Of the lines of its standard error, which are no log of the target's.
 constexpr char kStderrLevel[] = "stderr";
 
+// An adapter, or a server that it starts, may have another working directory.
+std::string AsAbsolutePath(const std::string& path) {
+  if (path.starts_with('/')) return path;
+  std::error_code error;
+  const auto absolute = std::filesystem::weakly_canonical(std::filesystem::path(".") / path, error);
+  return error ? path : absolute.string();
+}
+
 }  // namespace
 
 StdioDriver::StdioDriver(std::string command, const DriverOptions& options, TemporaryFolder scratch)
     : command_(std::move(command)),
       options_(options),
       scratch_(std::move(scratch)),
-      store_(options.directory.empty() ? scratch_.path() + "/store" : options.directory) {}
+      store_(AsAbsolutePath(options.directory.empty() ? scratch_.path() + "/store"
+                                                      : options.directory)) {}
+
+std::string StdioDriver::KitFolder(const std::string& root) {
+  return AsAbsolutePath(root + "/adapters/kit");
+}
 
 Result<std::unique_ptr<Driver>> StdioDriver::Make(const std::string& command,
                                                   const DriverOptions& options) {
@@ -88,7 +103,8 @@ Result<std::optional<Observation>> StdioDriver::Launch() {
   adapter_.reset();
   auto adapter =
       StdioAdapter::Launch(command_, StdioAdapter::Duration(options_.answer_ms * options_.patience),
-                           store_, is_recorded_ ? calls_ : nullptr);
+                           store_, is_recorded_ ? calls_ : nullptr,
+                           KitFolder(options_.targets + "/../.."));
   if (!adapter.ok()) return adapter.status();
   adapter_ = std::move(adapter).value();
   const Observation seen = Asked(HelloRequest(), false, [this](const Json& answer) -> Outcome {
@@ -107,12 +123,13 @@ Result<std::optional<Observation>> StdioDriver::Launch() {
 template <typename Take>
 Observation StdioDriver::Asked(const Json& request, bool may_lack, Take take,
                                StdioAdapter::Duration more) {
-  const auto answered = adapter_->Ask(request, more);
+  auto answered = adapter_->Ask(request, more);
   if (const auto* trouble = std::get_if<driver::Trouble>(&answered)) return Seen(*trouble);
-  const Json& answer = std::get<Json>(answered);
+  Json& answer = std::get<Json>(answered);
   const std::string what = request.value("do", "");
   try {
     Observation seen;
+    seen.derived_keys = TakeDerivedKeys(answer);
     seen.log = LogOf(answer);
     const std::string lacking = UnimplementedOf(answer);
     if (!lacking.empty() && !may_lack)
@@ -175,8 +192,12 @@ Result<Observation> StdioDriver::Publish(const scenario::Publish& publish) {
                                     [](const Json& answer) { return PublishAnswer(answer, 1); }),
                               verdict::Published{0, kInterrupted});
     std::ranges::move(seen.log, std::back_inserter(all.log));
+    std::ranges::move(seen.derived_keys, std::back_inserter(all.derived_keys));
     const auto* result = std::get_if<verdict::Published>(&seen.outcome);
-    if (result == nullptr) return Observation{std::move(seen.outcome), std::move(all.log)};
+    if (result == nullptr) {
+      all.outcome = std::move(seen.outcome);
+      break;
+    }
     published.acked += result->acked;
     published.error = result->error;
     if (result->acked == 0) break;

@@ -28,6 +28,8 @@ class StdioDriver : public Driver {
   // An adapter with the capability "nodes" becomes a cluster when nodes are asked for.
   static Result<std::unique_ptr<Driver>> Make(const std::string& command,
                                               const DriverOptions& options);
+  // Where the adapter kit is, in a checkout and in the installed files.
+  static std::string KitFolder(const std::string& root);
 
   TargetInfo Info() const override { return info_; }
   std::optional<verdict::Observation> Trouble() const override { return trouble_; }

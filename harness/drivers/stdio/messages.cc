@@ -7,6 +7,8 @@
 #include "harness/base/print_json.h"
 #include "harness/drivers/server/fill_in.h"
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/needs.h"
+#include "harness/scenario/own_cipher.h"
 #include "harness/scenario/settings.h"
 #include "harness/stores/base64.h"
 
@@ -77,6 +79,17 @@ std::string ToBase64(std::string_view bytes) { return stores::ToBase64(AsBytes(b
 void RefuseError(const Json& answer) {
   if (Find(answer, "error") != nullptr)
     Expect("no \"error\", since this request cannot be refused,", answer);
+}
+
+std::vector<std::string> CiphersOf(const Json& hello) {
+  std::vector<std::string> ciphers;
+  if (Find(hello, "ciphers") == nullptr) return ciphers;
+  for (const std::string& name : NeedTexts(hello, "ciphers")) {
+    if (name.empty() || (!ciphers.empty() && scenario::SelectedCipher(ciphers, name)))
+      Expect("different names, none of them empty, as \"ciphers\"", hello.at("ciphers"));
+    ciphers.push_back(name);
+  }
+  return ciphers;
 }
 
 Json ToJson(const scenario::Settings& settings, const Keys& keys) {
@@ -192,6 +205,11 @@ TargetInfo HelloAnswer(const Json& answer) {
   if (info.name.empty() || info.version.empty())
     Expect("a \"name\" and a \"version\", not empty,", answer);
   info.capabilities = NeedTexts(answer, "capabilities");
+  // The format of NATS Streaming has the ciphers of NATS Streaming.
+  if (std::ranges::count(info.capabilities, scenario::kNeedsStanFiles) == 0)
+    info.ciphers = CiphersOf(answer);
+  std::erase(info.capabilities, scenario::kNeedsCipherSwitch);
+  if (info.ciphers.size() > 1) info.capabilities.emplace_back(scenario::kNeedsCipherSwitch);
   info.is_reference = Bool(answer, "is_reference", false);
   if (Find(answer, "platform") != nullptr) info.platform = PlatformNamed(Text(answer, "platform"));
   if (info.platform.empty())
@@ -265,6 +283,24 @@ std::vector<verdict::LogLine> LogOf(const Json& answer) {
     log.push_back({level, Text(line, "text")});
   }
   return log;
+}
+
+std::vector<std::string> TakeDerivedKeys(Json& answer) {
+  constexpr char kMember[] = "derived_keys";
+  constexpr char kNoKeys[] =
+      "a list of bytes in base64, with padding, was expected as \"derived_keys\"";
+  std::vector<std::string> keys;
+  const Json* const list = Find(answer, kMember);
+  if (list == nullptr) return keys;
+  if (!list->is_array()) throw BadAnswer{kNoKeys};
+  for (const Json& item : *list) {
+    const auto key =
+        item.is_string() ? stores::FromBase64(item.get_ref<const std::string&>()) : std::nullopt;
+    if (!key) throw BadAnswer{kNoKeys};
+    keys.emplace_back(AsText(*key));
+  }
+  answer.erase(kMember);
+  return keys;
 }
 
 std::string UnimplementedOf(const Json& answer) {

@@ -51,6 +51,8 @@ ClusterStatus StatusAnswer(const nlohmann::json& answer);
 verdict::Done DoneAnswer(const nlohmann::json& answer);
 
 std::vector<verdict::LogLine> LogOf(const nlohmann::json& answer);
+// Removes the keys from `answer`, so that no complaint about another member can show them.
+std::vector<std::string> TakeDerivedKeys(nlohmann::json& answer);
 // "" if it is not there.
 std::string UnimplementedOf(const nlohmann::json& answer);
 

@@ -39,7 +39,7 @@ class ReferenceTest(ProgramTest):
         self.assertEqual({each["message"] for each in skipped} - {
             f'the target lacks the capability "{name}"'
             for name in ("client", "raw", "program", "cluster", "nodes", "jetstream", "sql",
-                         "postgres", "mysql", "key_rotation")}, set())
+                         "postgres", "mysql", "key_rotation", "cipher_switch")}, set())
 
     def test_the_seed_changes_nothing_but_nonces(self):
         verdicts = [by_id(self.report("run", "--target", "inproc", "--seed", seed)[1])

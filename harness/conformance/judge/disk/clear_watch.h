@@ -44,6 +44,11 @@ class ClearWatch {
   void Send(const std::string& bytes) {
     if (!IsSealing()) canaries_.Allow(bytes);
   }
+  // A further key, which findings call NAME. The next look searches all files again.
+  void AddKey(const std::string& name, const std::string& key) {
+    canaries_.AddKey(name, key);
+    files_.clear();
+  }
   // Of a channel, client, durable or queue.
   void AddName(const std::string& name) { canaries_.AddClearName(name); }
 

@@ -79,6 +79,8 @@ class DiskTruth {
 
   // The secrets so far, for a search of other bytes than those of the tree.
   const CanaryCheck& canaries() const { return canaries_; }
+  // A further key to search for in what is written from now on. Findings call it NAME.
+  void AddKey(const std::string& name, const std::string& key) { canaries_.AddKey(name, key); }
 
  private:
   struct FileState {

@@ -5,6 +5,8 @@
 #include <optional>
 #include <vector>
 
+#include "harness/scenario/own_cipher.h"
+
 namespace atrest::oracle {
 namespace {
 
@@ -19,7 +21,7 @@ std::string Upper(std::string text) {
 bool IsNoCipher(const std::string& name) {
   const std::string upper = Upper(name);
   return !name.empty() && upper.find("AES") == std::string::npos &&
-         upper.find("CHACHA") == std::string::npos;
+         upper.find("CHACHA") == std::string::npos && !scenario::OwnCipherIndex(name);
 }
 
 // Configuration files and arguments say more than is read here: what they may say of encryption is

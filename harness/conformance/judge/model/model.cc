@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "harness/scenario/kinds.h"
+#include "harness/scenario/own_cipher.h"
 #include "harness/scenario/partition.h"
 #include "harness/scenario/sql.h"
 
@@ -114,7 +115,8 @@ Model::Mode Model::ModeOf(const scenario::Settings& settings) const {
   mode.cipher_chosen = !mode.cipher.empty();
   // D-06 names two, in capitals.
   const bool described =
-      !mode.key.empty() && (mode.cipher.empty() || mode.cipher == "AES" || mode.cipher == "CHACHA");
+      !mode.key.empty() && (mode.cipher.empty() || mode.cipher == "AES" ||
+                            mode.cipher == "CHACHA" || scenario::OwnCipherIndex(mode.cipher));
   mode.encryption = described ? Mode::Encryption::kOn : Mode::Encryption::kUnspecified;
   mode.is_complete = described;
   if (mode.cipher.empty()) mode.cipher = DefaultCipher(platform_);
