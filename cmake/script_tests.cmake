@@ -190,6 +190,11 @@ atrest_python_test(adapter_kit SCRIPT adapters/kit/atrest_adapter_test.py)
 atrest_python_test(sqlcipher SCRIPT adapters/testing/sqlcipher_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(replicated_log SCRIPT adapters/testing/replicated_log_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(faulty_log SCRIPT adapters/testing/faulty_log_test.py
+  ARGS "$<TARGET_FILE:atrest>")
+set(guide_test SCRIPT adapters/testing/guide_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(adapter_guide ${guide_test} Samples)
+atrest_python_test(adapter_guide_suite ${guide_test} WholeSuite LABELS long)
 atrest_python_test(server_process SCRIPT reference/server/server_test.py
   ARGS "$<TARGET_FILE:atrest-server>" LABELS nats-server)
 atrest_python_test(server_recording SCRIPT reference/server/recording_test.py

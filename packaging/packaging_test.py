@@ -65,6 +65,17 @@ class Installed(unittest.TestCase):
         self.assertIn("crypto/", listed)
         self.assertTrue((self.prefix / "share/atrest/monitoring/alerts.yml").exists())
 
+    def test_an_adapter_finds_the_installed_kit(self):
+        adapter = self.folder / "adapter.py"
+        adapter.write_text("import atrest_adapter\n"
+                           "class Found(atrest_adapter.Store):\n"
+                           "    version = atrest_adapter.__file__\n"
+                           "    capabilities = []\n"
+                           "atrest_adapter.serve(Found)\n")
+        text = run(self.atrest, "smoke", "--target", f"stdio:{sys.executable} -B adapter.py",
+                   "--answer-ms", "30000", cwd=self.folder, ok=None)
+        self.assertIn("moved here/share/atrest/adapters/kit/atrest_adapter.py", text)
+
     def test_the_installation_is_small(self):
         if "ATREST_SANITIZE:STRING=\n" not in (BUILD / "CMakeCache.txt").read_text():
             self.skipTest("sanitizers multiply the size of the programs")

@@ -1,4 +1,7 @@
-"""The SQLCipher example with one planted fault. Usage: faulty_sqlcipher.py CLASS"""
+"""The SQLCipher example with one planted fault. Usage: faulty_sqlcipher.py CLASS
+
+The faults derive from the interface of release 0.5, so they also test that it keeps working.
+"""
 import contextlib
 import os
 import sys
