@@ -63,11 +63,14 @@ class Turned {
     if (holds_.refusal) Add([](auto& e) { *e.refusal += " and more"; });
     if (holds_.exit_code) Add([](auto& e) { e.exit_code = 3 - *e.exit_code; });
     if (holds_.started) Add([](auto& e) { e.started = !*e.started; });
+    if (holds_.may_refuse) Add([](auto& e) { e.started = true; });
     if (holds_.errors) Add([](auto& e) { e.errors->push_back("never logged"); });
     if (holds_.warnings) Add([](auto& e) { e.warnings->push_back("never logged"); });
   }
   void OfClients() {
     if (holds_.published) Add([](auto& e) { e.published = !*e.published; });
+    // It has no opposite, so this shows only that its step is reached and judged.
+    if (holds_.tampering_detected) Add([](auto& e) { e.answer = "never answered"; });
     if (holds_.receives)
       Add([](auto& e) { e.receives->push_back({99, std::string("never published"), {}}); });
     if (holds_.receives && !holds_.receives->empty()) Add([](auto& e) { e.receives->pop_back(); });
