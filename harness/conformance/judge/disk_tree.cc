@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/conformance/judge/disk/content_stamp.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
 
@@ -72,6 +73,16 @@ class EnvTree : public stores::Tree {
   std::string directory_;
 };
 
+// The times of a file do not show what the target writes through a memory mapping.
+void StampByContents(const std::string& directory, std::vector<TreeEntry>& entries) {
+  for (TreeEntry& entry : entries) {
+    if (entry.kind == TreeEntry::Kind::kOpen) entry.stamp = 0;
+    if (entry.kind != TreeEntry::Kind::kStored) continue;
+    const uint64_t contents = disktruth::ContentStamp(directory + "/" + entry.path);
+    entry.stamp = (entry.stamp + contents) | 1;
+  }
+}
+
 }  // namespace
 
 void DiskTree::Open() {
@@ -105,6 +116,7 @@ Result<std::vector<TreeEntry>> DiskTree::List() {
              entry.path.find("/" + ignored_ + "/") != std::string::npos;
     });
   }
+  if (posix_ != nullptr) StampByContents(driver_.directory(), entries.value());
   if (!output_.empty()) {
     // It only grows: its size is all that changes.
     entries.value().push_back({kOutput, TreeEntry::Kind::kLog, output_.size(), output_.size(), 1});

@@ -2,7 +2,7 @@ atrest_library(harness_conformance_judge_disk
   SOURCES canary_check.cc cipher_check.cc clear_check.cc clear_watch.cc disk_finding.cc
           disk_truth.cc history.cc inflate.cc key_ring.cc keystream_reuse.cc nonce_check.cc
           records_check.cc structure_check.cc text_search.cc unescape.cc
-          random_names.cc write_search.cc jetstream/clear_check.cc
+          content_stamp.cc random_names.cc write_search.cc jetstream/clear_check.cc
           jetstream/history.cc jetstream/key_files.cc jetstream/keystreams.cc jetstream/truth.cc
           jetstream/audit.cc jetstream/data_keys.cc jetstream/file_check.cc jetstream/file_kinds.cc
           jetstream/randomness.cc jetstream/secret_search.cc jetstream/stopped_check.cc

@@ -170,6 +170,15 @@ bool LooksRandom(std::string_view text) {
   return changes * 5 >= text.size() * 2;
 }
 
+// Eight random letters and digits have 47 bits, so a short payload of that kind is no chance either.
+bool IsShortCanary(std::string_view text) {
+  const auto has = [&](char first, char last) {
+    return std::ranges::any_of(text, [&](char byte) { return byte >= first && byte <= last; });
+  };
+  return text.size() >= TextSearch::kPatternMin && text.size() < kSecretMin && LooksRandom(text) &&
+         has('a', 'z') && has('A', 'Z') && has('0', '9');
+}
+
 std::vector<std::string> PartsOf(const std::string& text) {
   if (text.size() <= kWholeMax) return {text};
   return {text.substr(0, kPartBytes), text.substr((text.size() - kPartBytes) / 2, kPartBytes),
@@ -194,14 +203,15 @@ std::string MakeCanary(uint64_t seed, size_t size) {
 }
 
 void CanaryCheck::AddPayload(const std::string& payload, const std::string& what) {
-  if (payload.size() < kSecretMin || allowed_.contains(payload)) return;
+  if ((payload.size() < kSecretMin && !IsShortCanary(payload)) || allowed_.contains(payload))
+    return;
   if (!by_payload_.try_emplace(payload, secrets_.size()).second) return;
   const std::string usual = "a payload of " + std::to_string(payload.size()) + " bytes";
   Add(payload, {what.empty() ? usual : what, false, true, payload});
 }
 
 void CanaryCheck::Allow(const std::string& payload) {
-  if (payload.size() < kSecretMin) return;
+  if (payload.size() < kSecretMin && !IsShortCanary(payload)) return;
   allowed_.insert(payload);
   const auto found = by_payload_.find(payload);
   if (found != by_payload_.end()) secrets_[found->second].active = false;
@@ -217,7 +227,7 @@ void CanaryCheck::Add(const std::string& text, Secret secret) {
   secrets_.push_back(std::move(secret));
   if (format_ == Format::kAny && !is_key && IsOneWord(text)) return;
   for (const std::string& part : PartsOf(text)) {
-    if (CannotBeChance(part)) AddForms(part, number);
+    if (CannotBeChance(part) || (!is_key && IsShortCanary(part))) AddForms(part, number);
   }
   if (format_ == Format::kAny && text.size() >= kPiecesMin && text.size() <= kWholeMax &&
       LooksRandom(text)) {

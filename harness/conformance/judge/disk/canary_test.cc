@@ -46,6 +46,13 @@ TEST_F(CanaryTest, InATemporaryFile) {
               ElementsAre("D-01a payload of 24 bytes, as it is"));
 }
 
+TEST_F(CanaryTest, AShortPayloadOnlyIfItLooksRandom) {
+  Store("foo", "Kx7wPz2Q");
+  Store("foo", "Order 0001");
+  EXPECT_THAT(Seen("index", "Kx7wPz2Q, Order 0001"),
+              ElementsAre("D-01a payload of 8 bytes, as it is"));
+}
+
 TEST_F(CanaryTest, InAFileThatWasRenamed) {
   EXPECT_THAT(Seen("foo/msgs.1.dat.bak", canary_),
               ElementsAre("D-01a payload of 24 bytes, as it is"));
