@@ -60,6 +60,7 @@ struct RowEvidence {
   bool is_shown = false;         // A scenario that can prove the row has passed.
   bool is_contradicted = false;  // Such a scenario has run and has not passed.
   bool lacks_feature = false;
+  bool lacks_experiment = false;
   std::set<DefectKey> defects;
 
   bool Costs(DefectCost cost) const {
@@ -72,7 +73,8 @@ RowResult ResultOfRow(const Row& row, const RowEvidence& evidence) {
   if (row.counts.undecided > 0) return RowResult::kUndecided;
   if (!evidence.defects.empty()) return RowResult::kKnownDefects;
   if (row.counts.run() == 0) return RowResult::kNotTested;
-  return evidence.is_shown ? RowResult::kHolds : RowResult::kPartlyTested;
+  return evidence.is_shown && !evidence.lacks_experiment ? RowResult::kHolds
+                                                         : RowResult::kPartlyTested;
 }
 
 class Scorer {
@@ -86,6 +88,7 @@ class Scorer {
     ++CounterFor(verdict, mode_, score_.counts);
     std::optional<size_t> own;
     if (!rules_.rows.empty()) own = CountInRow(verdict);
+    if (own) NoteInconclusiveExperiment(verdict, *own);
     for (const Failure& failure : FailuresOf(verdict)) {
       // The comparison with an unencrypted store restates another failure of the same workload.
       // Lists give it one reason for all workloads, so only that other failure names the defect.
@@ -119,6 +122,19 @@ class Scorer {
         (patterns.empty() || std::ranges::any_of(patterns, matches)))
       (HasPassed(verdict) ? evidence_[row].is_shown : evidence_[row].is_contradicted) = true;
     return row;
+  }
+
+  // It keeps the rows of the scenario and of its requirement from holding. In a known format, the
+  // disk oracle gives the evidence that the experiment could not.
+  void NoteInconclusiveExperiment(const Verdict& verdict, size_t own) {
+    if (!mode_.has_own_format || verdict.kind != Kind::kSkipped ||
+        verdict.primary.oracle != verdict::Oracle::kExperiment)
+      return;
+    const auto matches = [&](const auto& it) { return suite::MatchesGlob(it, verdict.scenario); };
+    if (std::ranges::any_of(rules_.rows[own].not_evidence, matches)) return;
+    evidence_[own].lacks_experiment = true;
+    for (const std::string& requirement : verdict.requirements)
+      evidence_[rules_.RowOfRequirement(requirement).value_or(own)].lacks_experiment = true;
   }
 
   std::optional<size_t> RowOfSubject(const verdict::Finding& violation,
@@ -186,7 +202,8 @@ class Scorer {
     row.defect_count = evidence.defects.size();
     row.loses_data = evidence.Costs(DefectCost::kDataLost);
     row.holds_otherwise = !rules_.rows[index].evidence.empty() && evidence.is_shown &&
-                          !evidence.is_contradicted && !evidence.Costs(DefectCost::kUnrated);
+                          !evidence.is_contradicted && !evidence.lacks_experiment &&
+                          !evidence.Costs(DefectCost::kUnrated);
   }
 
   const suite::ScorecardRules& rules_;

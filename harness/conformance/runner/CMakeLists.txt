@@ -4,8 +4,10 @@ atrest_library(harness_conformance_runner
           failure_recorder.cc failure_text.cc saved_secrets.cc scenario_attempts.cc
           workspace.cc jetstream/account_paths.cc
           own_format/adaptation.cc own_format/blind_damage.cc own_format/experiment.cc
-          own_format/plaintext_copy.cc
           own_format/cipher_switch.cc
+          own_format/plaintext_copy.cc own_format/alterations.cc own_format/altered_stores.cc
+          own_format/compare_ciphertexts.cc own_format/equal_runs.cc
+          own_format/scrambled_scenario.cc own_format/store_image.cc own_format/trial_target.cc
           jetstream/recognition.cc
           jetstream/disk.cc measured/measured.cc measured/measured_damage.cc
           measured/measured_judge.cc measured/measured_stores.cc measured/measured_transcripts.cc
@@ -13,7 +15,8 @@ atrest_library(harness_conformance_runner
         kill_ladder_test.cc misbehaving_test.cc other_platform_test.cc own_format_test.cc
         record_evidence_test.cc retry_test.cc runner_test.cc workspace_test.cc
         jetstream/disk_test.cc measured/measured_test.cc saved_secrets_test.cc
-        own_format/experiment_test.cc
+        own_format/experiment_test.cc own_format/alterations_test.cc own_format/equal_runs_test.cc
+        own_format/scrambled_scenario_test.cc
   DEPS harness_base harness_conformance_judge harness_conformance_suite harness_drivers_process
        harness_conformance_judge_disk harness_conformance_policy
        harness_conformance_report harness_conformance_reproduction

@@ -7,6 +7,7 @@
 
 #include "harness/conformance/runner/observation_json.h"
 #include "harness/conformance/runner/own_format/plaintext_copy.h"
+#include "harness/conformance/runner/own_format/scrambled_scenario.h"
 #include "harness/conformance/runner/recording_file.h"
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/verdict_json.h"
@@ -271,9 +272,14 @@ Result<verdict::Verdict> KeptScenario::Judge(const KeptHead& head, const Suite& 
   try {
     KeptDriver driver(*files_, folder_, kept_, head);
     ATREST_TRY(driver.Open());
-    Prompter prompter(scenario_, driver);
+    // The releases without experiments sent the texts as they are written.
+    const ScrambledScenario scrambled(
+        scenario_, kept_.contains("experiments") &&
+                       NeedsScrambling(scenario_, head.info, suite, options.checks));
+    Prompter prompter(scrambled.scenario(), driver);
     options.observer = &prompter;
-    auto verdict = ExecuteWith(scenario_, driver, suite, fixtures, options).verdict;
+    auto verdict = ExecuteWith(scrambled.scenario(), driver, suite, fixtures, options).verdict;
+    scrambled.RestoreMessages(verdict);
     ATREST_ASSIGN(const ExperimentResult experiments, SavedExperiments());
     ApplyExperiments(experiments, verdict);
     verdict.has_recording_gaps = verdict.has_recording_gaps || verdict_.has_recording_gaps;

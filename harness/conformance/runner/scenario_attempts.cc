@@ -10,6 +10,7 @@
 #include "harness/conformance/runner/failure_recorder.h"
 #include "harness/conformance/runner/kept_run.h"
 #include "harness/conformance/runner/own_format/experiment.h"
+#include "harness/conformance/runner/own_format/scrambled_scenario.h"
 #include "harness/conformance/runner/record_evidence.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/drivers/process/interruption.h"
@@ -110,9 +111,13 @@ SavedSecrets SecretsToHideIn(const Scenario& scenario, const RunOptions& options
   return options.launcher ? SavedSecrets(options.launcher->secrets, scenario) : SavedSecrets();
 }
 
-Verdict JudgeOn(driver::Driver& driver, const Scenario& scenario, const RunContext& context,
+Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContext& context,
                 Stopwatch* stopwatch = nullptr) {
   const RunOptions& options = context.options;
+  const ScrambledScenario scrambled(written,
+                                    NeedsScrambling(written, driver.Info(), context.suite,
+                                                    suite::ChecksOf(options.suite_version)));
+  const Scenario& scenario = scrambled.scenario();
   ExecuteOptions execute;
   execute.record = context.record;
   execute.requirements = options.requirements;
@@ -131,6 +136,7 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& scenario, const RunConte
   execute.observer = &observer;
   Executed executed = ExecuteWith(scenario, driver, context.suite, context.files, execute);
   Verdict& verdict = executed.verdict;
+  scrambled.RestoreMessages(verdict);
   if (stopwatch != nullptr) stopwatch->Book(Profile::kJudging);
   if (another) Ask(*another, scenario, verdict);
   verdict.has_recording_gaps = verdict.has_recording_gaps || !context.record;

@@ -170,7 +170,7 @@ bool LooksRandom(std::string_view text) {
   return changes * 5 >= text.size() * 2;
 }
 
-// Eight random letters and digits have 47 bits, so a short payload of that kind is no chance either.
+// Eight random letters and digits have 47 bits, so such a payload cannot occur by chance.
 bool IsShortCanary(std::string_view text) {
   const auto has = [&](char first, char last) {
     return std::ranges::any_of(text, [&](char byte) { return byte >= first && byte <= last; });

@@ -18,8 +18,8 @@ bool IsLetterOrDigit(uint8_t byte) {
          (byte >= 'a' && byte <= 'z');
 }
 
-// Replacing a letter or digit by the next one keeps base64 and hexadecimal well-formed, so that the
-// change reaches the cipher. Padding and preallocated space have no such pairs.
+}  // namespace
+
 std::vector<size_t> DamageCandidatesIn(ByteView bytes) {
   std::vector<size_t> offsets;
   for (size_t at = 0; at + 1 < bytes.size(); ++at) {
@@ -28,8 +28,6 @@ std::vector<size_t> DamageCandidatesIn(ByteView bytes) {
   }
   return offsets;
 }
-
-}  // namespace
 
 Result<scenario::Tamper> ChooseBlindDamage(env::FileSystem& files, const std::string& directory,
                                            uint64_t seed) {

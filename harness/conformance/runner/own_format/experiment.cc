@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "harness/conformance/runner/own_format/altered_stores.h"
+#include "harness/conformance/runner/own_format/compare_ciphertexts.h"
 #include "harness/conformance/runner/own_format/plaintext_copy.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/weight.h"
@@ -19,6 +21,11 @@ struct ExperimentRow {
 
 constexpr ExperimentRow kExperiments[] = {
     {FindPlaintextCopy, verdict::Since::kSuite03},
+    {CompareEqualPayloads, verdict::Since::kSuite06},
+    {CompareStoresAcrossKeys, verdict::Since::kSuite06},
+    {ExchangeFiles, verdict::Since::kSuite06},
+    {TryOldKeyOnLeftovers, verdict::Since::kSuite06},
+    {DamageEachFile, verdict::Since::kSuite06},
 };
 
 }  // namespace
@@ -56,7 +63,8 @@ void ApplyExperiments(const ExperimentResult& result, verdict::Verdict& verdict)
   }
   if (!result.is_inconclusive || !verdict::IsPass(verdict)) return;
   verdict.kind = verdict::Kind::kSkipped;
-  verdict.primary = {.message =
+  verdict.primary = {.oracle = verdict::Oracle::kExperiment,
+                     .message =
                          "not checked: the scenario ran without a failure, but it gave no "
                          "evidence for its question"};
 }
