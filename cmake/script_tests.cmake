@@ -188,6 +188,8 @@ atrest_python_test(adapters ${adapters_test} Session Smoke Quick Interrupted Att
 atrest_python_test(adapters_suites ${adapters_test} Suites LABELS long)
 atrest_python_test(adapter_kit SCRIPT adapters/kit/atrest_adapter_test.py)
 atrest_python_test(sqlcipher SCRIPT adapters/testing/sqlcipher_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(planted_store SCRIPT adapters/testing/planted_store_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(replicated_log SCRIPT adapters/testing/replicated_log_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(faulty_log SCRIPT adapters/testing/faulty_log_test.py
