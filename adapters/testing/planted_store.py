@@ -20,6 +20,7 @@ These traits keep the store correct, but resemble a fault from outside:
 
 These traits are faults:
   ecb                  The cipher is a block cipher in ECB mode, with a new key for each record.
+  second-is-ecb        The store names two ciphers of its own, and the second one is `ecb`.
   fixed-iv             All records have the same nonce.
   deterministic        The nonce is a digest of the message.
   restarting-nonce     The nonce is a counter that begins anew at each start.
@@ -256,12 +257,15 @@ class Adapter:
 
     def hello(self, request: dict) -> dict:
         rotation = ["key_rotation"] if "envelope" in TRAITS else []
-        return {"protocol": 1, "name": "planted-store", "version": "1",
+        ciphers = {"ciphers": ["AES", "BLOCKS"]} if "second-is-ecb" in TRAITS else {}
+        return {"protocol": 1, "name": "planted-store", "version": "1", **ciphers,
                 "capabilities": ["file", "kill", *rotation]}
 
     def start(self, request: dict) -> dict:
         settings = request["settings"]
-        if set(settings) - SETTINGS or settings.get("cipher", "AES") != "AES":
+        if settings.get("cipher") == "BLOCKS":
+            TRAITS.add("ecb")
+        elif set(settings) - SETTINGS or settings.get("cipher", "AES") != "AES":
             return {"unimplemented": "the store has one cipher and no tuning"}
         key = base64.b64decode(settings.get("key_variable") or settings.get("key_option") or "")
         if not settings.get("encrypt") and "key_option" not in settings:

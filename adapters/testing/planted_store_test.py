@@ -18,6 +18,7 @@ FOLDER = "crypto/ciphertexts/"
 SEALED = "crypto/any_format/payloads_are_sealed"
 MANY = "crypto/clear_on_disk/none_of_three_hundred"
 LEFTOVERS = "crypto/key_rotation/leftover_files"
+OTHER_CIPHERS = {FOLDER + "with_chacha", FOLDER + "with_second_cipher"}
 ROWS = {"D-01": "payloads", "H-equal-ciphertexts": "payloads", "A-key-dependent": "payloads",
         "A-key-required": "wrong-key", "H-old-key": "key-rotation", "H-damaged-file": "tampering"}
 
@@ -46,7 +47,7 @@ PLANTED = {
         ("late-plaintext", MANY, "D-01")],
     "An encoding in place of a cipher": [
         encoded("unencrypted compressed"), encoded("xor base64")],
-    "ECB": [equal("ecb", "equal_blocks")],
+    "ECB": [equal("ecb", "equal_blocks"), equal("second-is-ecb", "with_second_cipher")],
     "A fixed IV, or deterministic encryption": [
         equal("fixed-iv compressed base64", "equal_payloads"),
         equal("deterministic write-ahead backup padded headers", "equal_payloads")],
@@ -70,6 +71,7 @@ PLANTED = {
 PLANTED_ELSEWHERE = {
     "A payload in plaintext in any file": ("sqlcipher_test.py", "SearchIndex"),
     "A key in a file": ("../../harness/conformance/runner/own_format_test.cc", "with-key"),
+    "A declared data key in a file": ("faulty_log_test.py", "KeyInFile"),
     "A key in the log": ("sqlcipher_test.py", "LogsSettings"),
     "A replica in plaintext": ("replicated_log_test.py", "plain-catch-up"),
     "A plaintext store that ignores its new key": ("sqlcipher_test.py", "StaysPlaintext"),
@@ -114,7 +116,7 @@ class PlantedStore(unittest.TestCase):
     def test_correct_stores_pass_every_experiment(self):
         for done in run_each((traits, FOLDER[:-1], LEFTOVERS, SEALED) for traits in CORRECT):
             others = {name for name, one in done.scenarios.items() if one["verdict"] != "pass"}
-            self.assertEqual((done.code, others), (0, {FOLDER + "with_chacha"}), done.output)
+            self.assertEqual((done.code, others), (0, OTHER_CIPHERS), done.output)
             self.assertEqual({done.rows[row] for row in ("payloads", "key-rotation", "tampering")},
                              {"holds"})
 
