@@ -9,6 +9,7 @@
 #include "harness/base/printable.h"
 #include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/glob.h"
+#include "harness/scenario/library_wording.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/known_race.h"
 #include "harness/scenario/verdict/message_pattern.h"
@@ -272,10 +273,13 @@ const KnownFailures::Entry* KnownFailures::FindFailure(const std::string& scenar
   const auto found = entries_.find(scenario);
   if (found == entries_.end()) return nullptr;
   const std::string& listed = found->second.message;
+  const auto matches = [&](const std::string& seen) {
+    return origin_ == Origin::kOtherRelease
+               ? verdict::MessagePattern(seen) == verdict::MessagePattern(listed)
+               : seen == listed;
+  };
   const bool is_same =
-      origin_ == Origin::kOtherRelease
-          ? verdict::MessagePattern(Listed(message)) == verdict::MessagePattern(listed)
-          : Listed(message) == listed;
+      matches(Listed(message)) || matches(scenario::WithLibraryWordingOf(listed, Listed(message)));
   return is_same ? &found->second : nullptr;
 }
 

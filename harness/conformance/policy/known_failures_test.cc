@@ -55,6 +55,16 @@ TEST(KnownFailuresTest, WhatFailsAsListedIsMarkedWithItsReason) {
   EXPECT_THAT(DeparturesOf({verdict, Of("c", Kind::kPass)}), IsEmpty());
 }
 
+TEST(KnownFailuresTest, ALibraryMayAddDetailsToAListedMessage) {
+  const KnownFailures known = Parsed("# x.md\na # refused: file size too small\n");
+  auto reworded = Of("a", Kind::kFail, "refused: file size too small 4096");
+  known.Mark(reworded);
+  EXPECT_EQ(reworded.primary.known, "x.md");
+  auto other = Of("a", Kind::kFail, "refused: invalid database");
+  known.Mark(other);
+  EXPECT_EQ(other.primary.known, "");
+}
+
 TEST(KnownFailuresTest, ControlCharactersOfAMessageAreEscaped) {
   auto verdict = Of("a", Kind::kCrashed, "two\nlines");
   Parsed("# x.md\na # two\\x0alines\n").Mark(verdict);

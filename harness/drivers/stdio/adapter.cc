@@ -5,6 +5,7 @@
 
 #include "harness/base/parse_json.h"
 #include "harness/base/print_json.h"
+#include "harness/drivers/server/hooks.h"
 #include "harness/drivers/stdio/idle.h"
 
 namespace atrest::driver {
@@ -221,7 +222,12 @@ Trouble StdioAdapter::Fail(verdict::Outcome outcome) {
   TakeOutput();
   const bool cannot_run = crash != nullptr && last_id_ == 1 && end &&
                           (end->code == kNotExecutable || end->code == kNotFound);
-  if (cannot_run) outcome = Violated{"the command cannot be run: " + Shown(errors_)};
+  if (cannot_run) {
+    outcome = Violated{"the command cannot be run: " + Shown(errors_)};
+  } else if (crash != nullptr && end && end->code == kEngineFailed) {
+    const std::string why = "the adapter's wrapper or container engine failed (exit code 125): ";
+    outcome = verdict::Undecided{why + Shown(errors_), /*is_of_setup=*/true};
+  }
   trouble_ = Trouble{std::move(outcome)};
   unread_.clear();
   return *trouble_;

@@ -92,7 +92,7 @@ class AdapterTest(RunTest):
         self.assertEqual(dead, [])
 
 
-SCENARIO_CASES = "testsuite[@name!='further findings']/testcase"
+SCENARIO_CASES = "testsuite[@name!='further findings'][@name!='run']/testcase"
 # A server that hangs from its 60th start on, when some scenarios are over.
 HANGING_SERVER = """#!/bin/sh
 echo $$ >> "$STARTS"
@@ -126,6 +126,8 @@ class InterruptionTest(RunTest):
         self.assertEqual(document["counts"]["errors"], 0)
         self.assertRegex(printed, rf"\nINTERRUPTED: {done} of \d+ scenarios completed")
         self.assertEqual(len(ElementTree.parse(junit).findall(SCENARIO_CASES)), done)
+        error = ElementTree.parse(junit).find("testsuite[@name='run']/testcase/error")
+        self.assertEqual(error.get("type"), "undecided")
         self.assertIn("INTERRUPTED", page.read_text())
         # Whatever ended the program, its folder is removed behind it.
         wait_until(lambda: not list(temporary.iterdir()), "temporary files are left")
