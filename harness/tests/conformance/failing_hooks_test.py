@@ -147,6 +147,14 @@ class StreamingTest(HookTest):
                 self.assert_undecided(f"the {failing} hook ended with exit 125", STAN_RESTART,
                                       "--target", address, "--dir", self.folder, *hooks)
 
+    def test_an_adapter_whose_engine_fails(self):
+        for requests in (1, 4):
+            with self.subTest(requests):
+                adapter = f"{sys.executable} adapters/python/adapter.py"
+                engine = self.write("engine", f"sed -u {requests}q | {adapter}; exit 125")
+                self.assert_undecided("container engine failed", STAN_RESTART,
+                                      "--target", f"stdio:sh {engine}")
+
 
 if __name__ == "__main__":
     unittest.main()
