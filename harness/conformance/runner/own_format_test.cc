@@ -20,7 +20,7 @@ class OwnFormatTest : public testing::Test {
     EXPECT_EQ(scenarios.size(), 1U);
     const auto verdict = Execute(scenarios.front(), *driver, suite, files_);
     return verdict::NameOf(verdict.kind) +
-           (verdict.requirement.empty() ? "" : " " + verdict.requirement);
+           (verdict.primary.requirement.empty() ? "" : " " + verdict.primary.requirement);
   }
 
   env::PosixFileSystem files_;

@@ -64,7 +64,8 @@ TEST(TallyTest, WhatThereIsNoRoomForIsCounted) {
 
 TEST(TallyTest, AKindThatIsTooLongForItsRoomIsStillOneKind) {
   Tally tally;
-  const Fingerprint wordy{Suite::kHardening, std::string(500, 'k'), "", "", std::string(500, 'a')};
+  const Fingerprint wordy{Suite::kHardening, std::string(500, 'k'), verdict::Oracle::kNone, "",
+                          std::string(500, 'a')};
   tally.Note(wordy, false, "first", 7, 3, 5);
   tally.Note(wordy, false, "second", 8, 4, 6);
   ASSERT_EQ(tally.failure_count(), 1u);
