@@ -11,6 +11,7 @@
 #include "harness/scenario/needs.h"
 #include "harness/scenario/verdict/message_pattern.h"
 #include "harness/scenario/verdict/own_users.h"
+#include "harness/scenario/verdict/requirement_traits.h"
 #include "harness/scenario/verdict/skip_reasons.h"
 #include "harness/scenario/verdict/weight.h"
 
@@ -63,9 +64,18 @@ bool Fits(const scenario::Action& action, const verdict::Outcome& outcome) {
   return EndingOf(outcome) || outcome.index() == scenario::KindOf(action).outcome;
 }
 
-bool HasSetupFailed(const Observation& seen) {
+// Whether the harness gave up in the middle of a step, because a hook has failed or because the
+// server turned out to be beyond its reach. It then kills the server, wherever that is.
+bool WasAbandoned(const Observation& seen) {
   const auto* undecided = std::get_if<verdict::Undecided>(&seen.outcome);
-  return undecided != nullptr && undecided->is_of_setup;
+  return (undecided != nullptr && undecided->is_of_setup) ||
+         std::holds_alternative<verdict::Unimplemented>(seen.outcome);
+}
+
+bool CountsInAnyHistory(const verdict::Finding& finding) {
+  return finding.oracle == Oracle::kUnchecked ||
+         (verdict::HarmOf(finding) == verdict::Harm::kExposure &&
+          verdict::TraitsOf(finding.requirement).searches_for != verdict::Sought::kNothing);
 }
 
 bool NeedsServer(const scenario::Action& action) {
@@ -168,11 +178,10 @@ Result<bool> Judge::Observe(const scenario::Step& step, const std::vector<Observ
         seen, [](const auto& one) { return EndingOf(one.outcome).has_value(); });
     auto found = oracles_.Observe(now_, step, seen, is_ending);
     if (!found.ok()) return found.status();
-    // After a failure of the set-up, the files may be in any state. A secret in them is still one.
-    if (std::ranges::any_of(seen, HasSetupFailed)) {
-      std::erase_if(found.value(), [](const Found& one) {
-        return verdict::HarmOf(one.finding) != verdict::Harm::kExposure;
-      });
+    // The files are then in a state that no scenario or list describes. A secret in them is one.
+    if (std::ranges::any_of(seen, WasAbandoned)) {
+      std::erase_if(found.value(),
+                    [](const Found& one) { return !CountsInAnyHistory(one.finding); });
     }
     if (Weigh(std::move(found).value(), is_ending)) return true;
   }

@@ -18,6 +18,9 @@ HOOKS = program.ROOT / "ci/servers/hooks.json"
 # Their known defects show in temporary files, and in the server's exit code.
 SCENARIOS = ("jetstream/config/variable_cut_short", "jetstream/damage/short_consumer_state",
              "jetstream/backup/restore")
+# Behind hooks, the server is killed at a point that these scenarios do not name.
+ABANDONED = ("jetstream/interrupt/enable_encryption",
+             "jetstream/conversions/full_disk_encrypted_later")
 
 
 class ListsTest(unittest.TestCase):
@@ -50,6 +53,12 @@ class ServersTest(program.ProgramTest):
             with self.subTest(how):
                 done = self.ended(0, "run", "--ci", "--server", SERVER, *how, *SCENARIOS)
                 self.assertIn("js-24", done.stdout)
+
+    @unittest.skipUnless(SERVER, "there is no nats-server")
+    def test_a_start_that_cannot_be_interrupted_creates_no_failure(self):
+        done = self.ended(0, "run", "--ci", "--server", SERVER, "--target", HOOKS, *ABANDONED,
+                          "jetstream/restart/empty_then_written")
+        self.assertIn("so it cannot be interrupted (2)", done.stdout)
 
     def test_an_exit_code_that_is_not_seen_creates_no_failure(self):
         self.ended(0, "run", "--ci", "crypto/options/program/no_key",
