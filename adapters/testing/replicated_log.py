@@ -34,6 +34,11 @@ if FAULT != "only-chacha":
 NONCE_BYTES = 12
 
 
+def sync(path: str | pathlib.Path) -> None:
+    os.fsync(descriptor := os.open(path, os.O_RDONLY))
+    os.close(descriptor)
+
+
 class Node(Store):
     """It does not name its ciphers in `hello`, so atrest has to find out which it has."""
 
@@ -56,7 +61,12 @@ class Node(Store):
         if FAULT == "no-replay" and settings.node:
             self.path.unlink(missing_ok=True)
         self.path.touch()
-        self.replay([line.split(":") for line in self.path.read_text("latin-1").splitlines()])
+        sync(directory)
+        *lines, torn = self.path.read_text("latin-1").split("\n")
+        self.replay([line.split(":") for line in lines])
+        if torn:
+            self.report("WRN", "an incomplete record at the end of the log is dropped")
+            os.truncate(self.path, self.path.read_bytes().rfind(b"\n") + 1)
         nodes = [self, *self.peers()]
         longest = max((node.entries for node in nodes), key=len)
         for node in nodes:
@@ -100,7 +110,8 @@ class Node(Store):
             data = nonce + self.algorithms[cipher](self.key).encrypt(
                 nonce, data, b"%d" % len(self.entries))
         with self.path.open("a") as file:
-            print(f"{cipher}:{base64.b64encode(data).decode()}", file=file)
+            file.write(f"{cipher}:{base64.b64encode(data).decode()}\n")
+        sync(self.path)
         self.entries.append((channel, payload))
 
 

@@ -33,6 +33,10 @@ class ReplicatedLog(unittest.TestCase):
         self.assertEqual({done.rows[row] for row, _ in FAULTS.values()}, {"holds"})
         self.assertEqual(done.scenarios["cluster/nodes/keys/raft_log_sealed"]["verdict"], "pass")
 
+    def test_it_survives_crashes(self):
+        done = runs.call(ATREST, "run", "--ci", "--target", TARGET, "crash/stan/publish")
+        self.assertEqual(done.returncode, 0, done.stdout)
+
     def test_each_fault_fails_the_run_and_its_row(self):
         for fault, (row, scenario) in FAULTS.items():
             with self.subTest(fault):
