@@ -60,7 +60,8 @@ class Turned {
     change(all.back());
   }
   void OfStarts() {
-    if (holds_.refusal) Add([](auto& e) { *e.refusal += " and more"; });
+    // The end of a refusal may be a library's details, which are allowed to differ.
+    if (holds_.refusal) Add([](auto& e) { e.refusal->insert(0, "more and "); });
     if (holds_.exit_code) Add([](auto& e) { e.exit_code = 3 - *e.exit_code; });
     if (holds_.started) Add([](auto& e) { e.started = !*e.started; });
     if (holds_.may_refuse) Add([](auto& e) { e.started = true; });

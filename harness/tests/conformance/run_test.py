@@ -347,7 +347,10 @@ class VersionTest(RunTest):
         frozen["requirements"] = [each for each in frozen["requirements"] if each == "D-13"]
         self.version.write_text(json.dumps(frozen))
         document = self.run_version("canary:plain")[1]
-        oracles = {each["oracle"] for each in document["scenarios"] if each["verdict"] == "fail"}
+        # Like an expectation, an experiment is the question of the scenario that cites it.
+        experiments = ("H-equal-ciphertexts", "A-key-dependent")
+        oracles = {each["oracle"] for each in document["scenarios"]
+                   if each["verdict"] == "fail" and each["requirement"] not in experiments}
         self.assertNotIn("disk", oracles)
 
     def test_an_unknown_version_is_wrong_usage(self):
