@@ -9,7 +9,8 @@ An entry has these members:
     section    A key of SECTIONS.
     cost       A key of COSTS.
     summary    One sentence in plain text, which fits a line of the scorecard.
-    affects    The releases, or for an SQL store the databases.
+    releases   The ranges of releases that have it; see release_ranges.py.
+    affects    The same in words, with the condition. This script writes it.
 
 It also needs a reproducer, or the reason why none can exist:
 
@@ -18,6 +19,7 @@ It also needs a reproducer, or the reason why none can exist:
 
 The other members are optional:
 
+    condition                       What else it takes, such as "with MySQL".
     details, log, avoid, recover    Text, which may contain `code`.
     backend                         The database on which `atrest replay` tries an SQL defect.
     expected                        True if its scenarios pass on a server that has it.
@@ -26,7 +28,10 @@ The other members are optional:
 """
 import json
 import pathlib
+import re
 from typing import Any
+
+import release_ranges
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 REGISTER = ROOT / "scenarios/defects.json"
@@ -52,6 +57,20 @@ Defect = dict[str, Any]
 
 def load() -> list[Defect]:
     return list(json.loads(REGISTER.read_text(encoding="utf-8")))
+
+
+def with_affects(register: str) -> str:
+    """The text of the register, with each `affects` derived from `releases` and `condition`."""
+    entries = re.split(r'(?m)^(?=    "id": )', register)
+    for index, defect in enumerate(json.loads(register), 1):
+        if not defect.get("releases"):
+            raise ValueError(f"{defect['id']} needs releases")
+        words = release_ranges.in_words(defect["releases"], defect.get("condition", ""))
+        line = f'    "affects": {json.dumps(words)},\n'
+        rest = re.sub(r'(?m)^    "affects": .*\n', "", entries[index])
+        *_, before = re.finditer(r'(?m)^    "(releases|condition)": .*\n', rest)
+        entries[index] = rest[:before.end()] + line + rest[before.end():]
+    return "".join(entries)
 
 
 def table(defects: list[Defect]) -> str:
@@ -92,6 +111,7 @@ def pages(defects: list[Defect]) -> dict[pathlib.Path, str]:
 
 
 def main() -> None:
+    REGISTER.write_text(with_affects(REGISTER.read_text(encoding="utf-8")), encoding="utf-8")
     for page, text in pages(load()).items():
         page.write_text(text, encoding="utf-8")
         print(f"written: {page.relative_to(ROOT)}")

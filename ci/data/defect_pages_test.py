@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """The register of defects, the scorecard's rows, the shipped lists and the manual agree."""
 import fnmatch
-import functools
 import json
 import re
 import unittest
@@ -16,17 +15,20 @@ WORKLOADS = [f"crash/{path.parent.name}/{path.stem}{variant}" for variant in (""
              for path in (defect_pages.ROOT / "harness/workloads").glob("*/*.json")]
 
 
-@functools.cache
 def defects_of(reason):
     cited = re.findall(r"server-defects\.md#([\w-]+)", reason)
-    return [defect["id"] for defect in DEFECTS if defect["id"] in cited
-            or reason.startswith(tuple(defect.get("reasons", ())))]
+    return [defect["id"] for defect in DEFECTS if defect["id"] in cited]
 
 
 class DefectPagesTest(unittest.TestCase):
     def test_the_pages_are_up_to_date(self):
         for page, text in defect_pages.pages(DEFECTS).items():
             self.assertEqual(page.read_text(encoding="utf-8"), text, "run ci/data/defect_pages.py")
+
+    def test_affects_is_derived_from_the_ranges(self):
+        register = defect_pages.REGISTER.read_text(encoding="utf-8")
+        self.assertEqual(register, defect_pages.with_affects(register),
+                         "run ci/data/defect_pages.py")
 
     def test_each_defect_has_one_anchor(self):
         anchors = re.findall(r'<a id="(.*?)">', defect_pages.GUIDE.read_text(encoding="utf-8"))

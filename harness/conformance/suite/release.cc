@@ -28,6 +28,11 @@ auto DistanceOf(const Release& other, const Release& own) {
   return std::tuple(gaps, is_newer, rest, other.name != own.name, other.name);
 }
 
+std::optional<nats::Release> ExactRelease(std::string_view text) {
+  const auto release = nats::ParseRelease(text);
+  return release && release->ToString() == text ? release : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<Release> ReleaseIn(const std::string& text) {
@@ -44,6 +49,19 @@ void SortByDistance(const Release& own, std::vector<Release>& releases) {
   std::ranges::sort(releases, [&](const Release& left, const Release& right) {
     return DistanceOf(left, own) < DistanceOf(right, own);
   });
+}
+
+std::optional<ReleaseRange> ReleaseRange::Parse(std::string_view text) {
+  constexpr std::string_view kBetween = "..";
+  const size_t between = text.find(kBetween);
+  const auto first = ExactRelease(text.substr(0, between));
+  if (!first) return std::nullopt;
+  if (between == std::string_view::npos) return ReleaseRange{*first, first};
+  const std::string_view end = text.substr(between + kBetween.size());
+  if (end.empty()) return ReleaseRange{*first, std::nullopt};
+  const auto last = ExactRelease(end);
+  if (!last || *last < *first) return std::nullopt;
+  return ReleaseRange{*first, last};
 }
 
 }  // namespace atrest::suite

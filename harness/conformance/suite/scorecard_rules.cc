@@ -54,6 +54,23 @@ void ParseScorecardRow(JsonCursor& object, ScorecardRules& rules) {
                         .not_evidence = OptionalTexts(object, "not_evidence")});
 }
 
+// The supplied register has `affects` too, which ci/data/defect_pages.py derives from the ranges.
+void ParseReleases(JsonCursor& object, Defect& defect) {
+  std::string ranges;
+  for (const std::string& text : OptionalTexts(object, "releases")) {
+    const auto range = ReleaseRange::Parse(text);
+    if (!range) {
+      object.Fail('"' + text +
+                  "\" is not a range of releases such as 2.9.10, 2.12.15..2.14.5 or 2.15.1..");
+    }
+    defect.releases.push_back(*range);
+    ranges += (ranges.empty() ? "" : ", ") + text;
+  }
+  const std::string condition = OptionalText(object, "condition");
+  if (!condition.empty()) ranges += ranges.empty() ? condition : " (" + condition + ")";
+  if (defect.affects.empty()) defect.affects = ranges;
+}
+
 void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
   Defect defect = {.id = NewAnchor(object, rules.defects),
                    .summary = object.Need("summary").Text(),
@@ -67,6 +84,7 @@ void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
                    .workloads = OptionalTexts(object, "workloads"),
                    .no_reproducer = OptionalText(object, "no_reproducer"),
                    .backend = OptionalText(object, "backend")};
+  ParseReleases(object, defect);
   if (const auto expected = object.Find("expected")) defect.is_expected = expected->Bool();
   if (!verdict::FindIn(kDefectCosts, object.Need("cost").Text(), defect.cost))
     object.Fail("the cost must be data-lost, exposed or other");
@@ -104,6 +122,14 @@ std::string CitedAnchor(const std::string& reason) {
 }  // namespace
 
 const char* NameOf(DefectCost cost) { return verdict::NameIn(kDefectCosts, cost); }
+
+bool Defect::Affects(const std::string& release) const {
+  if (releases.empty()) return true;
+  const auto named = ReleaseIn(release);
+  return named && std::ranges::any_of(releases, [&](const ReleaseRange& range) {
+           return range.Contains(named->numbers);
+         });
+}
 
 Result<ScorecardRules> ScorecardRules::Load(env::FileSystem& files, const std::string& root) {
   ScorecardRules rules;

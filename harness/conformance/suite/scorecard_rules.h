@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/conformance/suite/release.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
 
@@ -35,6 +36,10 @@ enum class DefectCost { kDataLost, kExposed, kUnrated, kOther };
 const char* NameOf(DefectCost cost);
 
 struct Defect {
+  // Whether a release such as "2.14.5" or "v2.15.0-RC.1" has the defect. Without ranges, any
+  // release may have it. With them, a text that names no release does not.
+  bool Affects(const std::string& release) const;
+
   std::string id;  // Its anchor in the manual; empty if it is not in the register.
   DefectCost cost = DefectCost::kUnrated;
   std::string summary = {};
@@ -44,9 +49,10 @@ struct Defect {
   std::string recover = {};
   // If not empty, the defect counts in this row instead of the row of the violated requirement.
   std::string row = {};
-  // The beginnings of the reasons that lists give for it, if they do not cite its anchor.
+  // How the reasons for it begin in lists that users copied before the supplied ones cited ids.
   std::vector<std::string> reasons = {};
-  std::string affects = {};
+  std::vector<ReleaseRange> releases = {};
+  std::string affects = {};  // The releases in words, with any further condition.
   // Patterns for what reproduces it. If there are none, `no_reproducer` says why.
   std::vector<std::string> scenarios = {};
   std::vector<std::string> workloads = {};

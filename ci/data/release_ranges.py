@@ -1,0 +1,33 @@
+"""The releases that have a defect, as the member `releases` of scenarios/defects.json gives them.
+
+A range is one release ("2.9.10"), two that are both included ("2.12.15..2.14.5"), or a release and
+all later ones ("2.15.1.."). harness/conformance/suite/release.h reads the same notation.
+"""
+import re
+
+Numbers = tuple[int, ...]
+RANGE = re.compile(r"(\d+\.\d+\.\d+)(\.\.(\d+\.\d+\.\d+)?)?")
+
+
+def numbers_of(release: str) -> Numbers:
+    """A suffix such as "-RC.1" does not count."""
+    return tuple(int(number) for number in re.findall(r"\d+", release)[:3])
+
+
+def ends_of(text: str) -> tuple[str, str | None]:
+    """The first and the last release of a range. An open range has no last one."""
+    match = RANGE.fullmatch(text)
+    if not match or (match[3] and numbers_of(match[3]) < numbers_of(match[1])):
+        raise ValueError(f"{text} is not a range of releases")
+    return match[1], match[3] if match[2] else match[1]
+
+
+def contains(ranges: list[str], release: str) -> bool:
+    return any(numbers_of(first) <= numbers_of(release) <= numbers_of(last or release)
+               for first, last in map(ends_of, ranges))
+
+
+def in_words(ranges: list[str], condition: str = "") -> str:
+    words = ", ".join(first if first == last else f"{first} to {last}" if last
+                      else f"{first} and later" for first, last in map(ends_of, ranges))
+    return f"{words} ({condition})" if condition else words
