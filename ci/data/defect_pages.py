@@ -3,6 +3,7 @@
 
 To add a defect, add an entry to scenarios/defects.json and run this script. A list of known defects
 refers to the entry by citing its anchor in a reason, as in docs/server-defects.md#js-1.
+supplied_lists.py and ci/servers/register.py check the entry against the lists and real servers.
 An entry has these members:
 
     id         Its anchor. Reports print it, so it never changes and is never reused.
@@ -21,6 +22,9 @@ The other members are optional:
 
     condition                       What else it takes, such as "with MySQL".
     details, log, avoid, recover    Text, which may contain `code`.
+    scenario_releases               For a scenario that shows it only on some of its releases, their
+                                    ranges. Any other scenario that is named by its id must show
+                                    it on all; of a folder or a pattern, one scenario suffices.
     backend                         The database on which `atrest replay` tries an SQL defect.
     expected                        True if its scenarios pass on a server that has it.
     see                             URLs, and paths from the root of the repository.
@@ -84,11 +88,17 @@ def table(defects: list[Defect]) -> str:
     return text
 
 
+def reproducer(defect: Defect, name: str) -> str:
+    ranges = defect.get("scenario_releases", {}).get(name)
+    return f"`{name}` (on {release_ranges.in_words(ranges)})" if ranges else f"`{name}`"
+
+
 def entry(defect: Defect) -> str:
     facts = [f"{label}: {defect[name]}" for name, label in FACTS.items() if name in defect]
     for name in ("scenarios", "workloads"):
         if name in defect:
-            facts.append(f"{name.title()}: " + ", ".join(f"`{one}`" for one in defect[name]))
+            facts.append(f"{name.title()}: "
+                         + ", ".join(reproducer(defect, one) for one in defect[name]))
     for link in defect.get("see", ()):
         facts.append(f"See <{link}>." if "://" in link else f"See [the manual](../../{link}).")
     text = f"**{defect['summary']}** {defect.get('details', '')}".rstrip()
@@ -101,6 +111,8 @@ def pages(defects: list[Defect]) -> dict[pathlib.Path, str]:
     for defect in defects:
         if bool(defect.get("scenarios") or defect.get("workloads")) == ("no_reproducer" in defect):
             raise ValueError(f"{defect['id']} needs either a reproducer or no_reproducer")
+        if set(defect.get("scenario_releases", ())) - set(defect.get("scenarios", ())):
+            raise ValueError(f"scenario_releases of {defect['id']} names none of its scenarios")
         sections[SECTIONS[defect["section"]]].append(defect)
     texts = {page: page.read_text(encoding="utf-8").partition(MARK)[0] + MARK
              for page in (GUIDE, REFERENCE)}

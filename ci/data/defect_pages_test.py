@@ -11,13 +11,6 @@ import freeze_suite
 SCENARIOS = defect_pages.ROOT / "scenarios"
 DEFECTS = defect_pages.load()
 IDS = list(freeze_suite.scenario_files(defect_pages.ROOT))
-WORKLOADS = [f"crash/{path.parent.name}/{path.stem}{variant}" for variant in ("", "/always")
-             for path in (defect_pages.ROOT / "harness/workloads").glob("*/*.json")]
-
-
-def defects_of(reason):
-    cited = re.findall(r"server-defects\.md#([\w-]+)", reason)
-    return [defect["id"] for defect in DEFECTS if defect["id"] in cited]
 
 
 class DefectPagesTest(unittest.TestCase):
@@ -44,13 +37,6 @@ class DefectPagesTest(unittest.TestCase):
             line = f"  #{defect['id'].partition('-')[0]}-00 {defect['summary']}"
             self.assertLessEqual(len(line), 80, line)
 
-    def test_each_shipped_reason_refers_to_one_defect(self):
-        reasons = {reason for path in (SCENARIOS / "known_failures").rglob("*.txt")
-                   for reason in re.findall(r"^# (.*\n(?:#.*\n)*)[^#\n]", path.read_text(), re.M)}
-        self.assertGreater(len(reasons), 50)
-        for reason in reasons:
-            self.assertEqual(len(defects_of(reason)), 1, reason)
-
     def test_the_scenarios_of_each_defect_exist(self):
         for pattern in (one for defect in DEFECTS for one in defect.get("scenarios", ())):
             self.assertTrue(fnmatch.filter(IDS, pattern) + fnmatch.filter(IDS, pattern + "/*"),
@@ -63,22 +49,6 @@ class DefectPagesTest(unittest.TestCase):
                       defect_pages.pages([excused])[defect_pages.REFERENCE])
         for defect in (bare, {**bare, "scenarios": []}, {**excused, "workloads": ["crash/*"]}):
             self.assertRaises(ValueError, defect_pages.pages, [defect])
-
-    def test_a_shipped_list_has_a_reproducer_of_each_defect(self):
-        listed = [(reason, line.split()[0])
-                  for path in (SCENARIOS / "known_failures").rglob("*.txt")
-                  for reason, lines in re.findall(r"^# (.*\n(?:#.*\n)*)((?:[^#\n].*\n)+)",
-                                                  path.read_text(), re.M)
-                  for line in lines.splitlines()]
-        unlisted = []
-        for defect in (one for one in DEFECTS if not {"no_reproducer", "expected"} & set(one)):
-            entries = [entry for reason, entry in listed if defect["id"] in defects_of(reason)]
-            patterns = defect.get("scenarios", []) + defect.get("workloads", [])
-            names = [name for name in IDS + WORKLOADS for pattern in patterns
-                     if fnmatch.fnmatch(name, pattern) or name.startswith(pattern + "/")]
-            if not any(fnmatch.filter(names, entry) for entry in entries):
-                unlisted.append(defect["id"])
-        self.assertEqual(unlisted, [])
 
     def test_each_pattern_of_a_row_matches_something(self):
         register = json.loads((SCENARIOS / "requirements.json").read_text())

@@ -7,7 +7,7 @@ from collections.abc import Collection
 from typing import NoReturn
 
 from jobs import release, sanitizers
-from jobs.runner import NATS, USAGE
+from jobs.runner import USAGE
 
 
 class Parser(argparse.ArgumentParser):
@@ -32,9 +32,11 @@ def parse(arguments: list[str], jobs: Collection[str], description: str) -> argp
                              "tools-speed, transfer-speed: the nats-server; "
                              "other-server: the nats-server (default: Debian 13's)")
     parser.add_argument("--against", type=pathlib.Path, metavar="PROGRAM",
-                        help="speed, tools-speed, crosscheck, jetstream: nats-streaming-server")
-    parser.add_argument("--servers", nargs="+", default=[NATS], metavar="PROGRAM",
-                        help="crosscheck: the releases of nats-server (default: the installed one)")
+                        help="speed, tools-speed, crosscheck, jetstream, register: "
+                             "nats-streaming-server")
+    parser.add_argument("--servers", nargs="+", default=[], metavar="PROGRAM",
+                        help="crosscheck, register: the releases of nats-server (default: the "
+                             "installed one; for register, those of Debian's releases)")
     parser.add_argument("--histories", type=int, nargs=3, default=[200, 6, 50], metavar="N",
                         help="crosscheck: of single servers, clusters and STAN (default: 200 6 50)")
     parser.add_argument("--first-seed", type=int, default=int(time.time()), metavar="N",

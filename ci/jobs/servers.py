@@ -6,7 +6,7 @@ import sys
 import tempfile
 from collections.abc import Iterable
 
-from jobs.runner import ATREST, NOT_LONG, REPORTS, ROOT, Run
+from jobs.runner import ATREST, NATS, NOT_LONG, REPORTS, ROOT, Run
 
 sys.path.append(str(ROOT / "ci/servers"))
 import jetstream_versions  # noqa: E402
@@ -42,6 +42,16 @@ def check_lists_with_less_seen(run: Run, programs: Iterable[pathlib.Path]) -> No
         run.step(ATREST, "run", "--ci", "--server", program, "--target", "ci/servers/hooks.json")
 
 
+def job_register(run: Run) -> None:
+    """Replay every known defect on --servers, and record a release that has no lists yet."""
+    options = run.options
+    run.install()
+    run.build("release", "atrest")
+    given = ["--servers", *map(os.path.abspath, options.servers)] if options.servers else []
+    given += ["--against", os.path.abspath(options.against)] if options.against else []
+    run.step(sys.executable, "ci/servers/register.py", ATREST, *given)
+
+
 def job_jetstream(run: Run) -> None:
     """Run the scenarios, tests, rehearsals and fuzzing with each Debian release's nats-server."""
     run.install()
@@ -69,6 +79,6 @@ def job_crosscheck(run: Run) -> None:
     of_stan = ["--stan-server", against.resolve(), "--stan", stan] if against else []
     run.step("env", "TMPDIR=" + os.environ.get("TMPDIR", "/dev/shm"),
              "build/release/bin/atrest-crosscheck", "--atrest", ATREST,
-             "--server", *map(os.path.abspath, options.servers), "--seed", options.first_seed,
-             "--single", single, "--clusters", clusters, *of_stan,
+             "--server", *map(os.path.abspath, options.servers or [NATS]),
+             "--seed", options.first_seed, "--single", single, "--clusters", clusters, *of_stan,
              "--out", REPORTS / "crosscheck", "--json", REPORTS / "crosscheck.json")

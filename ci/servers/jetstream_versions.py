@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """Runs the JetStream scenarios on every nats-server that Debian has, and says which fails where.
 
-    ci/servers/jetstream_versions.py ATREST [--server PROGRAM]... [--update] [--jobs N] [PATTERN...]
+    ci/servers/jetstream_versions.py ATREST [--server PROGRAM]... [--jobs N] [PATTERN...]
 
 The servers come from Debian's archive by apt, into a temporary folder: nothing is installed. Each
 --server adds a release that Debian lacks. The older server of a run is the last release of the
 preceding series; upgrades between Debian's releases are run as well, and only reported. A version's
 known failures stand in scenarios/known_failures/jetstream-VERSION.txt: a departure from them fails
-the run, unless --update rewrites the list.
+the run. ci/servers/register.py writes these lists.
 
 Besides atrest's own reports it writes jetstream-versions.json, from which ci/data/jetstream_page.py
 makes docs/reference/results-by-release.md. Exit code: 0, or 1 if a run failed.
@@ -122,7 +122,6 @@ class Judge:
         command += ["--slow"]
         command += ["--older-server", self.servers[older]] if older else []
         command += ["--strict"] if is_listed else ["--known-failures", "none"]
-        command += ["--update"] if is_listed and self.options.update else []
         say(f"\n$ {' '.join(map(str, command))}")
         code = subprocess.run([str(part) for part in command], cwd=ROOT, check=False).returncode
         if code not in RESULTS:
@@ -156,7 +155,6 @@ def main(arguments: list[str]) -> int:
                         help="the scenarios (jetstream/*)")
     parser.add_argument("--server", type=pathlib.Path, action="append", default=[],
                         help="another nats-server program")
-    parser.add_argument("--update", action="store_true", help="rewrite the known-failure lists")
     parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="scenarios at a time")
     parser.add_argument("--reports", type=pathlib.Path, default=ROOT / "build" / "reports")
     options = parser.parse_args(arguments)

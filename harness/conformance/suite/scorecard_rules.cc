@@ -90,8 +90,8 @@ void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
     object.Fail("the cost must be data-lost, exposed or other");
   if (!defect.row.empty() && !rules.RowNamed(defect.row))
     object.Fail("the scorecard has no row " + defect.row);
-  // Only ci/data/defect_pages.py reads these.
-  for (const char* name : {"section", "log", "see"}) object.Find(name);
+  // Only the scripts in ci read these.
+  for (const char* name : {"section", "log", "see", "scenario_releases"}) object.Find(name);
   rules.defects.push_back(std::move(defect));
 }
 

@@ -7,6 +7,7 @@
 #include <array>
 #include <cstdlib>
 
+#include "harness/nats/newest_series.h"
 #include "harness/nats/release.h"
 
 namespace atrest::release {
@@ -137,7 +138,8 @@ constexpr Releases UpTo(const Release& first, const Release& end) {
   return {first, {end.major, end.minor - (end == kStrictRecovery ? 2 : 1), kAnyNumber}};
 }
 
-inline constexpr Releases kKnownReleases = {Since(9, 0), Series(kSeries15.minor).last};
+inline constexpr Releases kNewestKnown = Series(nats::kNewestSeries.minor);
+inline constexpr Releases kKnownReleases = {Since(9, 0), kNewestKnown.last};
 inline constexpr Releases kNeverReleased = Series(13);
 // These remove the directory of a consumer that they fail to load.
 inline constexpr Releases kDeleteFailedConsumers = UpTo(Since(11, 0), Since(15, 0));

@@ -68,13 +68,13 @@ Releases WritersOf(const Overview& overview, const js::SourceNotes& notes) {
 Releases ReleasesToJudge(const Releases& asked, Findings& findings) {
   if (!release::kKnownReleases.Contains(asked) || release::kNeverReleased.Contains(asked)) {
     Finding& finding = findings.emplace_back(Finding{ids::kUnknownRelease, Effect::kUnpredictable});
-    finding.cause =
-        "atrest knows the series 2.9 to 2.12, 2.14 and 2.15 of nats-server, and cannot "
-        "tell what " +
-        ToText(asked) + " does.";
+    finding.cause = "atrest knows the series " + ToText(release::kKnownReleases) +
+                    " of nats-server, except " + ToText(release::kNeverReleased) +
+                    ", and cannot tell what " + ToText(asked) + " does.";
     finding.advice = "Try that server on a copy of the store with `atrest rehearse`.";
   }
-  const Release first = std::clamp(asked.first, release::kKnownReleases.first, release::kSeries15);
+  const Release first =
+      std::clamp(asked.first, release::kKnownReleases.first, release::kNewestKnown.first);
   return {first, std::clamp(asked.last, first, release::kKnownReleases.last)};
 }
 

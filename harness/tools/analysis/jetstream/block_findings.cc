@@ -6,6 +6,7 @@
 #include "harness/stores/jetstream/source_notes.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/jetstream/stream_case.h"
+#include "harness/tools/analysis/releases.h"
 
 namespace atrest::analysis::jetstream {
 namespace {
@@ -263,8 +264,8 @@ void ReportOtherFiles(StreamCase& stream, bool is_locked) {
       AddReadError(stream, place);
     } else if (facts.files.unknown_versions.contains(place.file)) {
       stream.Add("unknown-format", Effect::kNotUnderstood, "",
-                 "A file has a format version that atrest does not know. A release later than "
-                 "2.15 may have written it.",
+                 "A file has a format version that atrest does not know. A release later than " +
+                     ToText(release::kNewestKnown) + " may have written it.",
                  Step::kNone);
     } else if (is(".idx") && place.bytes > 0) {
       stream.Add("damaged-block-index", Effect::kUnpredictable, "",

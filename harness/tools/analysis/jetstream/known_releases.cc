@@ -28,7 +28,7 @@ std::string WhyOffline(const StoredSettings& settings, const Release& release) {
            (level < release::kApiLevels.size()
                 ? "nats-server has since " +
                       ToText({release::kApiLevels.at(level), release::kApiLevels.at(level)})
-                : "no release up to 2.15 has");
+                : "no release up to " + ToText(release::kNewestKnown) + " has");
   }
   // The members are known up to 2.14. A later one comes with its API level, which was checked.
   if (!settings.unknown_member.empty() && settings.api_level < ApiLevelOf(release::kSeries15)) {

@@ -8,6 +8,7 @@
 #include <set>
 #include <string_view>
 
+#include "harness/nats/newest_series.h"
 #include "harness/nats/release.h"
 #include "harness/scenario/scenario.h"
 
@@ -15,7 +16,8 @@ namespace atrest::generate {
 
 using nats::Release;
 inline constexpr Release kOldestRelease = {2, 9, 0};
-inline constexpr Release kNewestRelease = {2, 15, 1};
+inline constexpr Release kNewestRelease = {nats::kNewestSeries.major, nats::kNewestSeries.minor,
+                                           9999};
 
 // Parses a text such as "nats-server: v2.14.5". A text without a version gives kOldestRelease.
 Release ReleaseIn(std::string_view version);

@@ -1,4 +1,4 @@
-// The kinds of file that nats-server 2.9 to 2.15 writes, recognised by their paths (formats.md
+// The kinds of file that nats-server writes from 2.9 on, recognised by their paths (formats.md
 // describes them). A temporary or discarded file has the kind of the file that it replaces or was.
 // Threads: values and pure functions.
 #pragma once
