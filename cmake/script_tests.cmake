@@ -145,6 +145,8 @@ atrest_python_test(ci_job ${ci_job_test} JetstreamTest LABELS nats-server)
 atrest_python_test(ci_job_reference ${ci_job_test} ReferenceTest)
 atrest_python_test(replay_defect SCRIPT harness/tests/conformance/replay_defect_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(replay_answer SCRIPT harness/tests/conformance/replay_answer_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(false_successes SCRIPT harness/tests/conformance/false_successes_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-server>" LABELS nats-server)
 atrest_python_test(older_lists SCRIPT harness/tests/conformance/older_lists_test.py

@@ -43,7 +43,8 @@ atrest_add_folders(conformance/bench/load)
 atrest_begin_union(harness_exploring)
 atrest_add_folders(conformance/sim conformance/targets conformance/runner/capture
                    conformance/fuzz/generate conformance/fuzz/shrink conformance/fuzz/campaign
-                   conformance/fuzz/compare conformance/crash conformance/prove conformance/bench)
+                   conformance/fuzz/compare conformance/crash conformance/prove conformance/bench
+                   conformance/answer)
 atrest_end_union()
 set(lightly_optimised harness_running harness_exploring harness_tools
     harness_conformance_bench_load)

@@ -137,8 +137,8 @@ constexpr VerbText kVerbs[] = {
     {"replay", kReproducers,
      "Runs one scenario file, such as a failure saved by `atrest fuzz --keep`, against the server "
      "under test (the target), and prints its steps and the server's log.\n\nGiven the ID of a "
-     "known "
-     "defect, it runs the tests of that defect, and says whether the server has it. See "
+     "known defect, it runs the tests of that defect, and says whether the server has it. With "
+     "--exit-code, a file gets the same three answers: present, absent or undecided. See "
      "docs/reproduce-a-bug.md."},
     {"minimise", kReproducers,
      "Removes and simplifies the steps of a failing scenario for as long as it still fails in the "
@@ -263,7 +263,7 @@ constexpr VerbExample kExamples[] = {
     {"replay",
      {"atrest replay js-1 --server ./nats-server", "Check whether a build has the defect js-1."}},
     {"replay",
-     {"atrest replay failing.json --server ./nats-server --keep kept",
+     {"atrest replay failing.json --server ./nats-server --exit-code --keep kept",
       "Run your own scenario, and save a report for the server's maintainers."}},
     {"replay",
      {"atrest replay scenarios/crypto/round_trip/aes_restart.json --target reference",
@@ -318,7 +318,7 @@ constexpr VerbExitCode kExitCodes[] = {
      {"1",
       "A conformance scenario failed, or the results do not match the list of known defects."}},
     {"crash", {"1", "A crash state breaks a requirement, and this is not a known defect."}},
-    {"replay", {"1", "A conformance check failed, or the server has the defect."}},
+    {"replay", {"1", "A conformance check failed. With an ID or --exit-code: the bug is present."}},
     {"fuzz measured", {"1", "A conformance check failed."}},
     {"run crash judge replay fuzz measured",
      {"2",

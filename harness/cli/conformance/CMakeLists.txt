@@ -1,6 +1,6 @@
 # The command `run`, without the crash workloads and the registry of targets.
 atrest_commands(harness_cli_run
-  SOURCES crash_reports.cc run_command.cc run_lists.cc run_reporters.cc run_scorecard.cc
+  SOURCES run_command.cc run_lists.cc run_reporters.cc run_scorecard.cc saved_reports.cc
           target_launcher.cc target_runs.cc
   DEPS harness_base harness_base_options harness_conformance_policy harness_conformance_report
        harness_conformance_runner
@@ -13,7 +13,9 @@ atrest_commands(harness_cli_conformance
           judge_command.cc list_command.cc measured_command.cc minimise_command.cc prove_command.cc
           record_command.cc registers.cc replay_command.cc replay_defect.cc run_workloads.cc
           scenario_file.cc simulate_command.cc smoke_command.cc smoke_jetstream.cc
-  DEPS harness_base harness_cli harness_conformance_bench harness_conformance_crash
+          answer_printer.cc replay_answer.cc
+  DEPS harness_base harness_cli harness_conformance_answer
+       harness_conformance_bench harness_conformance_crash
        harness_conformance_fuzz_campaign harness_conformance_fuzz_compare
        harness_conformance_fuzz_shrink harness_conformance_judge harness_conformance_judge_cluster
        harness_conformance_policy harness_conformance_prove harness_conformance_report

@@ -12,11 +12,11 @@
 #include <vector>
 
 #include "harness/cli/command.h"
-#include "harness/cli/conformance/crash_reports.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/conformance/run_workloads.h"
+#include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/target_launcher.h"
 #include "harness/conformance/crash/examine.h"
 #include "harness/conformance/crash/workloads.h"
@@ -250,7 +250,7 @@ class CrashCommand {
         ValueOr(runner::Run(suite_, workloads, options, reporters.Events(), files_, clock));
     const auto changes = arguments_.update ? lists.Update(summary) : std::vector<std::string>();
     lists.Conclude(summary);
-    NameDefectsInReports(summary, rules, files_);
+    NameDefectsInReports(summary, /*keep=*/"", rules, files_);
     reporters.Finish(summary);
     std::cout.flush();
     if (summary.interrupted != 0) runner::Interruption::EndBy(summary.interrupted);

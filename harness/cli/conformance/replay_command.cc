@@ -1,11 +1,19 @@
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
 #include <iostream>
 #include <memory>
 #include <optional>
 
+#include "harness/cli/conformance/replay_answer.h"
 #include "harness/cli/conformance/replay_defect.h"
 #include "harness/cli/conformance/run_lists.h"
+#include "harness/cli/conformance/run_scorecard.h"
+#include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/scenario_file.h"
 #include "harness/cli/conformance/target_runs.h"
+#include "harness/conformance/policy/causes.h"
 #include "harness/conformance/report/comparison.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/drivers/process/interruption.h"
@@ -20,14 +28,15 @@ struct ReplayArguments {
   TargetChoice choice;
   ReportArguments reports;
   runner::RunOptions options;
+  bool wants_answer = false;
+  std::string model;  // It is empty unless it was given.
+  std::string state;  // The folder of a saved crash state, whose workload is the file.
 };
 
 // What a failure's report says anyway is shown of a pass, too.
-void ShowSteps(const verdict::Verdict& verdict) {
-  const bool shown = verdict.kind != verdict::Kind::kPass &&
-                     verdict.kind != verdict::Kind::kRejectedAsExpected &&
-                     verdict.kind != verdict::Kind::kSkipped;
-  if (shown) return;
+void ShowSteps(const verdict::RunSummary& summary) {
+  if (!policy::CausesOf(summary).empty()) return;
+  const verdict::Verdict& verdict = summary.verdicts.back();
   for (const std::string& line : verdict.trace) std::cout << "    step  " << line << '\n';
   for (const std::string& line : verdict.log) std::cout << "    log   " << line << '\n';
 }
@@ -65,38 +74,104 @@ verdict::RunSummary ReplayFileOn(const TargetArguments& target, const ReplayArgu
     SetAsideRecordedFindings(*record, verdict);
   };
   env::SystemClock clock;
-  return ValueOr(runner::Run(file.suite(), {scenario}, options, events, file.files(), clock));
+  if (!arguments.wants_answer)
+    return ValueOr(runner::Run(file.suite(), {scenario}, options, events, file.files(), clock));
+  FileQuestion question{.scenario = scenario, .state = arguments.state};
+  if (!question.state.empty()) options.command = "atrest replay " + runner::Quoted(question.state);
+  options.command += options.strict ? " --exit-code --strict" : " --exit-code";
+  if (verdict::FindIn(verdict::kCrashModels, arguments.model, question.model))
+    options.command += " --model " + arguments.model;
+  verdict::RunSummary summary = AnswerFile(question, target, options, file.suite(), file.files());
+  events.starting(summary);
+  return summary;
 }
 
 ExitCode ReplayFile(const std::vector<TargetArguments>& targets, const ReplayArguments& arguments,
                     env::FileSystem& files) {
   const bool shows_steps =
       !arguments.reports.quiet && (targets.size() == 1 || arguments.reports.each);
+  const suite::ScorecardRules rules = DefectRulesOf(
+      ValueOr(suite::Suite::Open(files, FindRoot(arguments.file.root)), ExitCode::kHarnessFailed));
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
     verdict::RunSummary summary = ReplayFileOn(target, arguments, events);
-    if (!shows_steps || summary.verdicts.empty()) return summary;
-    ShowSteps(summary.verdicts.back());
+    NameDefectsInReports(summary, arguments.options.keep, rules, files);
+    if (!shows_steps || arguments.wants_answer || summary.verdicts.empty()) return summary;
+    ShowSteps(summary);
     const std::string before = shrink::StoreBeforeOf(arguments.file.file);
     if (files.Exists(before)) std::cout << "    the store before its last step: " << before << '\n';
     return summary;
   };
   ReportArguments reports = arguments.reports;
   reports.has_scorecard = false;
+  reports.quiet = reports.quiet || arguments.wants_answer;
   const auto runs = RunSideBySide(targets, reports, {}, run);
+  if (arguments.wants_answer) {
+    const std::string& name = arguments.state.empty() ? arguments.file.file : arguments.state;
+    PrintFileAnswers(name, runs, rules, arguments.reports, shows_steps);
+  }
   if (targets.size() > 1 && !reports.quiet) report::PrintComparison(runs, std::cout);
   return ExitCodeOrSignal(runs);
 }
 
-ExitCode Replay(ReplayArguments arguments) {
+// The folder of a saved failure stands for its crash state, or else for its scenario.
+void ResolveSavedFailure(ReplayArguments& arguments) {
+  env::PosixFileSystem files;
+  std::string& file = arguments.file.file;
+  const std::filesystem::path given = file;
+  const std::string folder =
+      given.filename() == "state.json" ? (given.parent_path() / ".").string() : file;
+  if (files.Exists(folder + "/state.json") && files.Exists(folder + "/workload.json")) {
+    arguments.state = folder;
+    file = folder + "/workload.json";
+  } else if (files.Exists(file + "/scenario.json")) {
+    file += "/scenario.json";
+  }
+}
+
+// A build may be too broken to say what it is. A path that leads to no program is a usage error.
+std::vector<TargetArguments> TargetsToAsk(const ReplayArguments& arguments) {
+  const TargetChoice& choice = arguments.choice;
+  const std::string root = FindRoot(arguments.file.root);
+  const auto is_program = [](const std::string& path) {
+    std::error_code error;
+    return std::filesystem::is_regular_file(path, error) && ::access(path.c_str(), X_OK) == 0;
+  };
+  try {
+    return TargetsOf(choice, root);
+  } catch (CommandError& error) {
+    if (arguments.wants_answer && choice.names.empty() && choice.common.hooks.start.empty() &&
+        !choice.servers.empty() && std::ranges::all_of(choice.servers, is_program))
+      error.code = ExitCode::kUndecided;
+    throw;
+  }
+}
+
+ExitCode ReplayAnything(ReplayArguments arguments) {
   arguments.options.seed = arguments.file.seed;
-  const std::vector<TargetArguments> targets = TargetsOf(arguments.choice, arguments.file.root);
+  if (arguments.wants_answer) ResolveSavedFailure(arguments);
+  const std::vector<TargetArguments> targets = TargetsToAsk(arguments);
   if (targets.size() > 1 && (!arguments.reports.junit.empty() || !arguments.options.keep.empty()))
     throw CommandError{ExitCode::kUsage, "--junit and --keep are for one target"};
   env::PosixFileSystem files;
   const std::string id = DefectIdIn(arguments.file.file);
   if (id.empty() || files.Exists(arguments.file.file)) return ReplayFile(targets, arguments, files);
+  if (!arguments.model.empty())
+    throw CommandError{ExitCode::kUsage, "--model is for a file, and not for the ID of a defect"};
   const runner::Interruption interruption;
   return ReplayDefect(id, targets, arguments.file.root, arguments.options, arguments.reports);
+}
+
+ExitCode Replay(const ReplayArguments& arguments) {
+  if (!arguments.model.empty() && !arguments.wants_answer)
+    throw CommandError{ExitCode::kUsage, "--model needs --exit-code; see also `atrest crash`"};
+  try {
+    return ReplayAnything(arguments);
+  } catch (CommandError& error) {
+    // This is also the code for a server that fails its first start.
+    if (arguments.wants_answer && error.code == ExitCode::kHarnessFailed)
+      error.code = ExitCode::kUndecided;
+    throw;
+  }
 }
 
 }  // namespace
@@ -106,13 +181,21 @@ void AddReplayCommand(options::Verb program, RunVerb& chosen) {
       program.Add("replay", "Run one scenario file, or reproduce a known defect by its ID");
   auto arguments = std::make_shared<ReplayArguments>();
   verb.Take("file", arguments->file.file,
-            "Path of the scenario file, or the ID of a known defect, such as js-1")
+            "Path of the scenario file, or the ID of a known defect, such as js-1. With "
+            "--exit-code, it may also be the folder of a saved failure")
       .Required();
   AddTargetOptions(verb, arguments->choice);
   AddSeedAndRootOptions(verb, arguments->file);
   verb.Take("--keep", arguments->options.keep,
             "Save the scenario and its store in DIR. A failure also gets a report for the server's "
             "maintainers");
+  verb.Flag("--exit-code", arguments->wants_answer,
+            "Exit with 1 if the server has the bug, with 0 if it does not, and with 2 if that is "
+            "undecided, for example because it cannot start. This holds in any suite");
+  verb.Take("--model", arguments->model,
+            "With --exit-code, the kind of crash for a file that is a crash workload, as in "
+            "`atrest crash` (default: xfs)")
+      .OneOf({"kill", "torn", "ext4", "xfs"});
   verb.Flag("--strict", arguments->options.strict,
             "Also fail if a compatibility or hardening check fails");
   AddReportOptions(verb, arguments->reports);

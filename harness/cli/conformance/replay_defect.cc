@@ -1,21 +1,19 @@
 #include "harness/cli/conformance/replay_defect.h"
 
 #include <algorithm>
-#include <iostream>
 #include <iterator>
 #include <utility>
 
-#include "harness/base/printable.h"
-#include "harness/cli/conformance/crash_reports.h"
+#include "harness/cli/conformance/answer_printer.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/conformance/run_workloads.h"
+#include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/target_runs.h"
+#include "harness/conformance/answer/controls.h"
+#include "harness/conformance/answer/file_question.h"
 #include "harness/conformance/policy/attempts.h"
 #include "harness/conformance/policy/exit_code.h"
-#include "harness/conformance/report/comparison.h"
-#include "harness/conformance/report/console_text.h"
-#include "harness/conformance/report/explanation.h"
 #include "harness/conformance/suite/choose.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/known_race.h"
@@ -99,7 +97,9 @@ class DefectTrial {
   DefectTrial& operator=(const DefectTrial&) = delete;
 
   verdict::RunSummary Run() {
-    summary_ = RunThese(Scenarios());
+    const std::vector<scenario::Scenario> scenarios = Scenarios();
+    summary_ = RunThese(scenarios);
+    CheckThatServerStarts(scenarios);
     const bool has_passed_race =
         std::ranges::any_of(summary_.verdicts, [&](const verdict::Verdict& verdict) {
           return verdict::IsPass(verdict) && record_.IsRace(verdict.scenario, defect_.id);
@@ -128,6 +128,22 @@ class DefectTrial {
   verdict::RunSummary RunThese(const std::vector<scenario::Scenario>& scenarios) {
     env::SystemClock clock;
     return ValueOr(runner::Run(suite_, scenarios, options_, {}, files_, clock));
+  }
+
+  // A server that never starts passes a scenario that expects a refusal, and may fail another one
+  // in the way that is on record.
+  void CheckThatServerStarts(const std::vector<scenario::Scenario>& scenarios) {
+    const auto answered = std::ranges::find_if(summary_.verdicts, [&](const auto& verdict) {
+      return verdict::IsPass(verdict) || DefectOfVerdict(verdict) == defect_.id;
+    });
+    if (answered == summary_.verdicts.end() || summary_.interrupted != 0) return;
+    const std::string why = answer::WhyServerCannotStart(
+        *std::ranges::find(scenarios, answered->scenario, &scenario::Scenario::id),
+        answer::TrialOn(options_.make_driver, suite_, files_));
+    if (why.empty()) return;
+    for (verdict::Verdict& verdict : summary_.verdicts) {
+      if (verdict.kind != verdict::Kind::kSkipped) answer::LeaveUndecided(why, verdict);
+    }
   }
 
   bool IsOver() const {
@@ -166,65 +182,6 @@ class DefectTrial {
   verdict::RunSummary summary_;
 };
 
-class AnswerPrinter {
- public:
-  AnswerPrinter(const suite::Defect& defect, const ReportArguments& reports)
-      : defect_(defect), style_(ConsoleStyleFor(reports)), is_quiet_(reports.quiet) {}
-
-  void Question() const {
-    Line(defect_.id + ": ", defect_.summary);
-    Line("Recorded for: ", defect_.affects);
-  }
-
-  // One failure is enough evidence.
-  void Evidence(verdict::RunSummary run) const {
-    const auto shown = std::ranges::find(run.verdicts, defect_.id, DefectOfVerdict);
-    if (is_quiet_ || shown == run.verdicts.end()) return;
-    run.verdicts = {verdict::Verdict(*shown)};
-    run.verdicts.front().primary.defect.clear();
-    report::PrintCauses(run, style_, std::cout);
-  }
-
-  void Answers(const std::vector<verdict::RunSummary>& runs) const {
-    if (!is_quiet_) std::cout << '\n';
-    for (const verdict::RunSummary& run : runs) Answer(run);
-    if (policy::ExitCodeOf(runs) != verdict::ExitCode::kConformanceFailed) return;
-    if (!defect_.avoid.empty()) Line("To avoid it: ", defect_.avoid);
-    if (!defect_.recover.empty()) Line("To recover: ", defect_.recover);
-  }
-
-  void Line(const std::string& head, const std::string& text) const {
-    if (is_quiet_) return;
-    std::cout << report::Paragraph(head, report::Printable(text), head.size(),
-                                   style_.is_terminal ? style_.width : 0)
-              << std::flush;
-  }
-
- private:
-  void Answer(const verdict::RunSummary& run) const {
-    const std::string name = report::TargetTitle(run);
-    const verdict::ExitCode code = policy::ExitCodeOf(run);
-    if (code == verdict::ExitCode::kConformanceFailed) {
-      Line("PRESENT    ", name + " has " + defect_.id + ".");
-    } else if (code == verdict::ExitCode::kAsExpected) {
-      Line("ABSENT     ", name + " does not show " + defect_.id + ".");
-    } else {
-      Line("UNDECIDED  ", name + " could not be tested for " + defect_.id + ".");
-      if (std::ranges::all_of(run.verdicts, &verdict::Verdict::is_for_other_server))
-        Line("  ", "The defect is one of another kind of server.");
-      for (const verdict::Verdict& verdict : run.verdicts) {
-        if (!verdict::IsPass(verdict) && !verdict.is_for_other_server)
-          Line("  ", verdict.scenario + ": " + verdict.primary.message);
-      }
-    }
-    for (const std::string& notice : run.notices) Line("  ", notice);
-  }
-
-  const suite::Defect& defect_;
-  const report::ConsoleStyle style_;
-  const bool is_quiet_;
-};
-
 }  // namespace
 
 std::string DefectIdIn(const std::string& word) {
@@ -248,8 +205,8 @@ verdict::ExitCode ReplayDefect(const std::string& id, std::vector<TargetArgument
     throw CommandError{verdict::ExitCode::kUsage, "there is no file and no known defect " + id +
                                                       "; " + rules.page + " lists the defects"};
   }
-  const AnswerPrinter printer(*defect, reports);
-  printer.Question();
+  const AnswerPrinter printer(id, reports);
+  printer.Describe(*defect);
   if (defect->scenarios.empty() && defect->workloads.empty()) {
     throw CommandError{verdict::ExitCode::kUndecided,
                        id + " has no reproducer. " + defect->no_reproducer};
@@ -261,15 +218,19 @@ verdict::ExitCode ReplayDefect(const std::string& id, std::vector<TargetArgument
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
     verdict::RunSummary summary =
         DefectTrial(*defect, suite, files, target, RunOptionsFor(target, root, options)).Run();
-    NameDefectsInReports(summary, rules, files);
+    NameDefectsInReports(summary, options.keep, rules, files);
     events.starting(summary);
-    if (targets.size() == 1 || reports.each) printer.Evidence(summary);
+    // One failure is enough evidence.
+    const auto shown = std::ranges::find(summary.verdicts, id, DefectOfVerdict);
+    if (shown != summary.verdicts.end() && (targets.size() == 1 || reports.each))
+      printer.Evidence(summary, *shown);
     return summary;
   };
   ReportArguments files_only = reports;
   files_only.quiet = true;
   const auto runs = RunSideBySide(targets, files_only, rules, run);
   printer.Answers(runs);
+  if (policy::ExitCodeOf(runs) == verdict::ExitCode::kConformanceFailed) printer.Advise(*defect);
   return ExitCodeOrSignal(runs);
 }
 

@@ -5,11 +5,11 @@
 #include <optional>
 
 #include "harness/cli/command.h"
-#include "harness/cli/conformance/crash_reports.h"
 #include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
 #include "harness/cli/conformance/run_scorecard.h"
 #include "harness/cli/conformance/run_workloads.h"
+#include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/target_runs.h"
 #include "harness/conformance/runner/jetstream/recognition.h"
 #include "harness/conformance/runner/run.h"
@@ -218,7 +218,7 @@ ExitCode RunScenarios(RunArguments arguments) {
     runner::ReportRecognition(recognition, summary);
     runner::AddBrokenClaims(suite, summary);
     lists.Conclude(summary);
-    NameDefectsInReports(summary, rules, files);
+    NameDefectsInReports(summary, options.keep, rules, files);
     return summary;
   };
   const runner::Interruption interruption;

@@ -45,28 +45,19 @@ std::vector<std::string> WorkloadIds(const suite::Suite& suite, env::FileSystem&
   return ids;
 }
 
-std::vector<scenario::Scenario> AddWorkloads(const TargetArguments& target,
-                                             const std::vector<std::string>& patterns,
-                                             const suite::Suite& suite, env::FileSystem& files,
-                                             runner::RunOptions& options) {
+void ExamineAsWorkloads(const TargetArguments& target, verdict::CrashModel model,
+                        const suite::Suite& suite, env::FileSystem& files,
+                        runner::RunOptions& options) {
   const auto probe = ValueOr(options.make_driver({}));
-  if (probe->Trouble()) return {};  // The run reports it.
   const driver::TargetInfo info = probe->Info();
-  auto workloads =
-      ValueOr(crash::ShippedWorkloads(suite, files), verdict::ExitCode::kHarnessFailed);
   const std::optional<verdict::Verdict> obstacle =
       CrashObstacleOf(*probe, target, *options.launcher);
-  std::erase_if(workloads, [&](const scenario::Scenario& workload) {
-    const auto matches = [&](const auto& it) { return suite::MatchesPattern(it, workload.id); };
-    return !scenario::IsForKindOfServer(workload, info.capabilities) ||
-           (!patterns.empty() && std::ranges::none_of(patterns, matches));
-  });
-
   crash::ExamineOptions examine{.compares_unencrypted = false,
                                 .keep = options.keep,
                                 .target_arguments = runner::TargetArguments(options),
                                 .release = runner::ReleaseOf(info),
                                 .launcher = *options.launcher};
+  examine.exploration.model = model;
   examine.exploration.judge.make_driver = options.make_driver;
   examine.exploration.judge.seed = options.seed;
   options.is_examined = [](const scenario::Scenario& one) { return suite::IsWorkload(one.id); };
@@ -81,6 +72,24 @@ std::vector<scenario::Scenario> AddWorkloads(const TargetArguments& target,
     if (!is_first) how.keep.clear();
     return crash::Examine(workload, how, suite, files);
   };
+}
+
+std::vector<scenario::Scenario> AddWorkloads(const TargetArguments& target,
+                                             const std::vector<std::string>& patterns,
+                                             const suite::Suite& suite, env::FileSystem& files,
+                                             runner::RunOptions& options) {
+  auto probe = ValueOr(options.make_driver({}));
+  if (probe->Trouble()) return {};  // The run reports it.
+  const driver::TargetInfo info = probe->Info();
+  probe.reset();
+  auto workloads =
+      ValueOr(crash::ShippedWorkloads(suite, files), verdict::ExitCode::kHarnessFailed);
+  std::erase_if(workloads, [&](const scenario::Scenario& workload) {
+    const auto matches = [&](const auto& it) { return suite::MatchesPattern(it, workload.id); };
+    return !scenario::IsForKindOfServer(workload, info.capabilities) ||
+           (!patterns.empty() && std::ranges::none_of(patterns, matches));
+  });
+  ExamineAsWorkloads(target, verdict::CrashModel::kXfs, suite, files, options);
   return workloads;
 }
 

@@ -73,7 +73,7 @@ reproduction::Failure FailureOf(const SymptomGroup& group,
                                          violation.text.substr(0, violation.text.find(": ")),
                                 .found_by = "crash test " + group.simplest.workload.id,
                                 .cause = example.summary,
-                                .command = "atrest crash --state .",
+                                .command = "atrest replay . --exit-code",
                                 .keys = group.simplest.workload.keys,
                                 .transcript = group.transcript,
                                 .first_store = "store"};

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/fuzz/generate/properties.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/loader.h"
@@ -117,6 +118,7 @@ Scenario Prepared(Scenario workload) {
   workload.expectations.clear();
   workload.suite = verdict::Suite::kConformance;
   workload.level = verdict::Level::kMust;
+  workload.requirements = {kAckedSurvives};
   std::erase(workload.needs, "interrupt");
   return workload;
 }

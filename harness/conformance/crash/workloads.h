@@ -28,7 +28,7 @@ Result<std::vector<scenario::Scenario>> ShippedWorkloads(const suite::Suite& sui
 scenario::Scenario GeneratedWorkload(uint64_t seed, const driver::TargetInfo& target);
 
 // WORKLOAD as it is recorded: with a step for each acknowledgement, with a stop at the end, and
-// without expectations, inspections and interrupts.
+// without expectations, inspections and interrupts. It cites a requirement of crash tests.
 scenario::Scenario Prepared(scenario::Scenario workload);
 
 // The same steps without encryption. There is no result if WORKLOAD never encrypts.

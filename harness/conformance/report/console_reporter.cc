@@ -79,7 +79,8 @@ class CausePrinter {
   CausePrinter(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out)
       : summary_(summary), style_(style), width_(style.is_terminal ? style.width : 0), out_(out) {}
 
-  void InFull(const Cause& cause) const {
+  // The steps and the log of a scenario are shown only with its first cause.
+  void InFull(const Cause& cause) {
     const Verdict& verdict = cause.example.verdict();
     const verdict::Finding& finding = cause.example.finding();
     out_ << '\n';
@@ -96,6 +97,7 @@ class CausePrinter {
     if (!finding.expected.empty()) Line("expected", finding.expected);
     Line(finding.expected.empty() ? "why" : "seen", verdict::SeenOf(finding));
     if (finding.crash) return Crash(cause.example);
+    if (!shown_.insert(&verdict).second) return Line("steps", "as above for " + verdict.scenario);
     const size_t first =
         verdict.trace.size() > kStepsMax ? verdict.trace.size() - kStepsMax : size_t{0};
     if (first > 0) Line("", "(" + Counted(first, "step") + " before these)");
@@ -146,6 +148,7 @@ class CausePrinter {
   const ConsoleStyle& style_;
   const size_t width_;
   std::ostream& out_;
+  std::set<const Verdict*> shown_;
 };
 
 void PrintList(const std::vector<std::string>& lines, size_t lines_max, std::ostream& out) {
@@ -199,7 +202,7 @@ void PrintNumbers(const RunSummary& summary, const ConsoleStyle& style, bool has
 // What fails the run in full. The rest has a line each where nothing worse is told.
 void PrintCauses(const RunSummary& summary, const ConsoleStyle& style, std::ostream& out) {
   const auto causes = policy::CausesOf(summary);
-  const CausePrinter printer(summary, style, out);
+  CausePrinter printer(summary, style, out);
   const bool has_grave = std::ranges::any_of(causes, &Cause::fails_run);
   const bool are_few = summary.verdicts.size() <= kFew;
   size_t in_full = 0;

@@ -57,6 +57,7 @@ struct Failure {
   std::string first_store = {};  // on the store in this subfolder, or on an empty store.
   std::optional<Leak> leak = {};
   bool is_silent = false;  // The lack of a warning since the last start is part of the failure.
+  bool asks_for_start = false;  // IsStartInQuestion holds for the step that shows the failure.
 };
 
 // Whether a script can perform the step. If it cannot, it has to begin with a later store.

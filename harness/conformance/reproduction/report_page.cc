@@ -79,7 +79,8 @@ std::string Instructions(const Failure& failure, const Launcher& launcher, const
     return ScriptInstructions(failure, script) + "\nWith atrest, run this in the folder:\n" +
            AtrestCommand(failure, launcher);
   }
-  return "\nRun this in the folder. It exits with 0 only if the test passes.\n" +
+  return "\nRun this in the folder. It exits with 1 if the server has the bug, with 0 if it does "
+         "not, and with 2 if that is undecided.\n" +
          AtrestCommand(failure, launcher) +
          (script.files.empty()
               ? ""

@@ -12,6 +12,7 @@
 #include "harness/conformance/reproduction/client_commands.h"
 #include "harness/conformance/reproduction/server_commands.h"
 #include "harness/conformance/reproduction/shell_functions.h"
+#include "harness/drivers/jetstream/requests.h"
 #include "harness/drivers/server/cluster_driver.h"
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/server_process.h"
@@ -39,6 +40,23 @@ constexpr char kByHand[] =
 std::string CommandWith(const std::string& name, std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), name);
   return BashCommand(std::move(arguments));
+}
+
+// Depending on its release, a server either refuses an unknown option or silently ignores it.
+std::string FeatureChecks(const scenario::Action& action) {
+  nlohmann::json config = nlohmann::json::object();
+  if (const auto* step = scenario::As<scenario::MakeStream>(action))
+    config = driver::StreamConfig(*step);
+  if (const auto* step = scenario::As<scenario::UpdateStream>(action))
+    config = driver::StreamConfig(*step);
+  if (const auto* step = scenario::As<scenario::MakeConsumer>(action))
+    config = driver::ConsumerConfig(*step);
+  std::string text;
+  for (const driver::JetstreamFeature& feature : driver::FeaturesIn(config)) {
+    text += BashCommand(
+        {"require_feature", feature.name, std::to_string(feature.since), feature.member});
+  }
+  return text;
 }
 
 class ScriptWriter {
@@ -179,8 +197,44 @@ class ScriptWriter {
         (scenario::Is<scenario::Stop, scenario::Kill>(step.action) ? SearchAfterStop() : "");
     if (!launcher_.program) return text + CommandWith("reported", step.answer);
     can_decide_ = can_decide_ || step.shows_failure;
-    return text + (step.has_ended ? "await_end\n" : "") +
-           CommandWith(step.shows_failure ? "failure" : "seen", step.answer);
+    return text + FeatureChecks(step.action) + (step.has_ended ? "await_end\n" : "") +
+           Comparison(index);
+  }
+
+  // A node of NATS Streaming cannot start alone, so it gets no control runs.
+  std::string Comparison(size_t index) {
+    const Exchange& step = failure_.transcript[index];
+    if (!step.shows_failure) return CommandWith("seen", step.answer);
+    const auto* start = scenario::As<scenario::Start>(step.action);
+    if (start == nullptr || (failure_.cluster && !is_jetstream_))
+      return CommandWith("failure", step.answer);
+    // If the reported run should have refused, the key itself may be what is wrong.
+    scenario::Settings plain;
+    plain.store = start->settings.store;
+    if (step.has_ended) {
+      plain.encrypt = start->settings.encrypt;
+      plain.key_option = start->settings.key_option;
+      plain.key_variable = start->settings.key_variable;
+    }
+    const auto command = servers_.For(plain, "");
+    if (!command.ok()) return CommandWith("failure", step.answer);
+    const bool has_run = std::any_of(
+        failure_.transcript.begin(), failure_.transcript.begin() + static_cast<ptrdiff_t>(index),
+        [](const Exchange& one) {
+          return !one.has_ended && scenario::Is<scenario::Start>(one.action);
+        });
+    const char* const counts = failure_.asks_for_start ? "always"
+                               : has_run               ? "if-crashed"
+                                                       : "never";
+    return BashCommand(
+        {"start_failure", FunctionFor(command.value()), counts, step.answer.front()});
+  }
+
+  // The name of the script's function that runs the command.
+  std::string FunctionFor(const ServerCommand& command) {
+    const auto index = std::ranges::find(commands_, command.text) - commands_.begin();
+    if (index == std::ssize(commands_)) commands_.push_back(command.text);
+    return "server_" + std::to_string(index + 1);
   }
 
   Result<std::string> OnAdapter(const scenario::Action& action) {
@@ -232,9 +286,7 @@ class ScriptWriter {
     for (const std::string& node : nodes) {
       ATREST_ASSIGN(const ServerCommand command, servers_.For(settings, node));
       configuration_ = command.configuration;
-      const auto index = std::ranges::find(commands_, command.text) - commands_.begin();
-      if (index == std::ssize(commands_)) commands_.push_back(command.text);
-      text += "start server_" + std::to_string(index + 1) + (node.empty() ? "" : " " + node) + "\n";
+      text += "start " + FunctionFor(command) + (node.empty() ? "" : " " + node) + "\n";
     }
     return text;
   }

@@ -1,5 +1,7 @@
 #include "harness/conformance/reproduction/transcript.h"
 
+#include <algorithm>
+
 #include "harness/base/text.h"
 #include "harness/conformance/reproduction/shell_text.h"
 #include "harness/stores/sealing.h"
@@ -76,6 +78,17 @@ Exchange ExchangeOf(const scenario::Action& action, const std::vector<verdict::O
     exchange.answer = AnswerLines(one.outcome);
   }
   return exchange;
+}
+
+bool IsStartInQuestion(const scenario::Scenario& scenario, const std::string& label) {
+  const auto& expectations = scenario.expectations;
+  const auto last = std::find_if(scenario.steps.rbegin(), scenario.steps.rend(), [&](auto& step) {
+    return std::ranges::count(expectations, step.label, &scenario::Expectation::step) > 0;
+  });
+  return last != scenario.steps.rend() && last->label == label &&
+         std::ranges::any_of(expectations, [&](const scenario::Expectation& wanted) {
+           return wanted.step == label && wanted.started == true;
+         });
 }
 
 std::string DescribeStep(const Exchange& exchange) {

@@ -27,6 +27,10 @@ Exchange ExchangeOf(const scenario::Action& action, const std::vector<verdict::O
 // The short hash that stands for a payload in an answer, or "" if it appears as text.
 std::string ShownHashOf(const std::string& payload);
 
+// Whether the last thing that a scenario expects is that the step with this label starts the server.
+// A refusal is then the bug, even if the settings alone cause it.
+bool IsStartInQuestion(const scenario::Scenario& scenario, const std::string& label);
+
 // "stop, on node a".
 std::string DescribeStep(const Exchange& exchange);
 

@@ -156,6 +156,8 @@ Status FailureRecorder::Save(const verdict::Verdict& verdict, size_t step, drive
     while (failure.transcript.size() > 1 && indices_[failure.transcript.size() - 1] > step)
       failure.transcript.pop_back();
     failure.transcript.back().shows_failure = true;
+    failure.asks_for_start =
+        reproduction::IsStartInQuestion(scenario_, scenario_.steps[step].label);
     failure.is_silent =
         (finding.oracle == Oracle::kIdeal || finding.oracle == Oracle::kTampering) &&
         !scenario_.cluster && IsSilentSinceStart(failure.transcript);

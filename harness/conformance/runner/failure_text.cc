@@ -93,8 +93,9 @@ void DescribeFailure(const verdict::Verdict& verdict, const scenario::Requiremen
   failure.found_by =
       "scenario " + verdict.scenario + ", " + NameOf(blamed.front().suite()) + " suite";
   failure.cause = CauseSentence(finding, failure.transcript);
-  failure.command =
-      "atrest replay " + (finding.defect.empty() ? "scenario.json --strict" : finding.defect);
+  const char* const own_file = blamed.front().is_primary() ? "scenario.json --exit-code"
+                                                           : "scenario.json --exit-code --strict";
+  failure.command = "atrest replay " + (finding.defect.empty() ? own_file : finding.defect);
 
   const scenario::Requirement* required = requirements.Find(finding.requirement);
   failure.expected = {{required == nullptr

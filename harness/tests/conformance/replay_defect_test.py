@@ -35,7 +35,7 @@ class ReferenceTest(ProgramTest):
         self.assertFalse((folder / "reproduce.sh").exists())
         [command] = [line for line in (folder / "REPORT.md").read_text().splitlines()
                      if line.startswith("    atrest replay ")]
-        self.ended(5, *shlex.split(command.replace("TARGET", "inproc"))[1:], "--root", ROOT,
+        self.ended(1, *shlex.split(command.replace("TARGET", "inproc"))[1:], "--root", ROOT,
                    cwd=folder)
 
 

@@ -37,6 +37,13 @@ api() {
   call "\$JS.API.$1"
 }
 
+# require_feature NAME MINOR-VERSION MEMBER: an older release may ignore the member of a
+# configuration, which is then missing from its reply.
+require_feature() {
+  [[ $json != *"\"$3\":"* && $greeting =~ \"version\":\"2\.([0-9]+) ]] || return 0
+  ((10#${BASH_REMATCH[1]} >= $2)) || give_up "The server is too old for $1 (2.$2 is needed)."
+}
+
 # Waits until a cluster has had the time to elect its leaders and to replicate.
 settle() {
   local answer until=$((SECONDS + limit)) limit=1

@@ -4,7 +4,7 @@
 nodes=(server)
 declare -A ports=() log_starts=()
 cluster_port=$((20000 + RANDOM % 1000 * 10))  # The first of the ports between nodes.
-port='' inbox='' login='' requests=0 probes_port=''
+port='' inbox='' login='' requests=0 probes_port='' last_start='' greeting=''
 
 # use_server PROGRAM [ARGUMENT...]: chooses the server. The arguments make it print its release.
 use_server() {
@@ -52,10 +52,37 @@ say_end_of() {
 # start FUNCTION [NODE]
 start() {
   local node=${2:-server}
-  was_ready=''
+  was_ready='' last_start=$1
   launch "$node" "$1" "$ready" && was_ready=yes && return
   ((${#answer[@]} == 0)) || return
   if is_running "$node"; then say 'no answer'; else say_end_of "$node"; fi
+}
+
+# starts_afresh FUNCTION: whether the server starts on an empty store, and does not end at once.
+starts_afresh() (
+  work=$work/control cluster_port=$((cluster_port + 5)) pids=()
+  trap 'halt KILL control; rm -rf "$work"' EXIT
+  mkdir -p "$work/store" && launch control "$1" "$ready" && sleep 0.3 && is_running control
+)
+
+# start_failure PLAIN-FUNCTION COUNTS LINE: the reported answer to a start that shows the failure.
+# A server that fails even on an empty store is broken, or refuses the settings. COUNTS says when
+# the latter is the failure itself: always, if-crashed or never.
+start_failure() {
+  [[ ${answer[*]} =~ ^(refused|crashed) ]] || { failure "$3"; return; }
+  answered "$3"
+  starts_afresh "$1" || give_up 'The server does not start even with plain settings.'
+  if [[ $3 == ok && ${answer[0]} == refused* ]]; then
+    ((++changed))
+  elif [[ ! $3 =~ ^(refused|crashed) ]]; then
+    ((++doubts))
+  elif [[ $2 == always || ($2 == if-crashed && ${answer[0]} == crashed*) ]]; then
+    ((++repeated))
+  else
+    starts_afresh "$last_start" ||
+      give_up 'The server does not start with these settings even on an empty store.'
+    ((++repeated))
+  fi
 }
 
 # stop SIGNAL [NODE...]
@@ -98,6 +125,7 @@ connect() {
   done
   port=${ports[$node]}
   { exec 3<>"/dev/tcp/127.0.0.1/$port"; } 2>/dev/null && read -r -t "$limit" -u 3 || return
+  greeting=$REPLY
   [[ $REPLY != *'"tls_required":true'* ]] || give_up 'The server requires TLS.'
   inbox=_INBOX.$RANDOM$RANDOM
   printf 'CONNECT {"verbose":false%s}\r\nSUB %s.> 1\r\n' "$features$login" "$inbox" >&3

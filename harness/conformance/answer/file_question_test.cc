@@ -1,0 +1,79 @@
+// Which failures of a scenario file are the bug that it asks about.
+#include "harness/conformance/answer/file_question.h"
+
+#include <gtest/gtest.h>
+
+#include "harness/conformance/policy/exit_code.h"
+
+namespace atrest::answer {
+namespace {
+
+class FileQuestionTest : public testing::Test {
+ protected:
+  FileQuestionTest() { scenario_.requirements = {"H-secret-in-log"}; }
+
+  int Answer(bool is_strict = false) {
+    verdict::RunSummary summary;
+    summary.is_ci = true;
+    KeepToQuestion(scenario_, is_strict, summary.verdicts.emplace_back(verdict_));
+    return static_cast<int>(policy::ExitCodeOf(summary));
+  }
+
+  scenario::Scenario scenario_;
+  verdict::Verdict verdict_;
+};
+
+TEST_F(FileQuestionTest, EachVerdictHasOneOfThreeAnswersInEverySuite) {
+  using verdict::Kind;
+  using verdict::Suite;
+  const std::pair<Kind, int> answers[] = {{Kind::kPass, 0},        {Kind::kRejectedAsExpected, 0},
+                                          {Kind::kFail, 1},        {Kind::kCrashed, 1},
+                                          {Kind::kSkipped, 2},     {Kind::kTimeout, 2},
+                                          {Kind::kDisputed, 2},    {Kind::kUndecided, 2},
+                                          {Kind::kHarnessError, 2}};
+  for (const Suite suite : {Suite::kConformance, Suite::kCompatibility, Suite::kHardening}) {
+    for (const auto& [kind, code] : answers) {
+      verdict_.suite = suite;
+      verdict_.kind = kind;
+      EXPECT_EQ(Answer(), code) << NameOf(suite) << ' ' << NameOf(kind);
+    }
+  }
+}
+
+TEST_F(FileQuestionTest, AHangCountsIfItIsOnRecord) {
+  verdict_.kind = verdict::Kind::kTimeout;
+  verdict_.primary.defect = "sql-16";
+  EXPECT_EQ(Answer(), 1);
+}
+
+TEST_F(FileQuestionTest, AWeaknessInPassingCountsOnlyIfItIsNewAndTheRunIsStrict) {
+  verdict_.findings = {{.oracle = verdict::Oracle::kDisk, .requirement = "H-js-keystream"}};
+  EXPECT_EQ(Answer(), 0);
+  EXPECT_EQ(Answer(/*is_strict=*/true), 1);
+  verdict_.findings.front().known = "js-30";
+  EXPECT_EQ(Answer(/*is_strict=*/true), 0);
+}
+
+TEST_F(FileQuestionTest, ACitedFindingCountsEvenIfTheScenarioDoesNotEnd) {
+  verdict_.kind = verdict::Kind::kTimeout;
+  verdict_.findings = {{.requirement = "H-secret-in-log", .known = "js-34"}};
+  EXPECT_EQ(Answer(), 1);
+}
+
+TEST_F(FileQuestionTest, AConformanceFindingCountsWithoutBeingCited) {
+  verdict_.findings = {
+      {.requirement = "J-kept", .suite = verdict::Suite::kConformance, .needs_strict = false}};
+  EXPECT_EQ(Answer(), 1);
+}
+
+TEST_F(FileQuestionTest, ARequirementOrALabelMakesACrashWorkload) {
+  EXPECT_FALSE(IsCrashWorkload(scenario_));
+  scenario_.steps = {{"crash-from", scenario::Stop{}}};
+  EXPECT_TRUE(IsCrashWorkload(scenario_));
+  scenario_.steps.clear();
+  scenario_.requirements.emplace_back("P6-recovers");
+  EXPECT_TRUE(IsCrashWorkload(scenario_));
+}
+
+}  // namespace
+}  // namespace atrest::answer
