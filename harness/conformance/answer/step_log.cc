@@ -61,7 +61,8 @@ Trial TrialOn(const driver::DriverFactory& make_driver, const suite::Suite& suit
     options.observer = &logger;
     options.record = false;
     const auto executed = runner::ExecuteWith(scenario, *target.value(), suite, files, options);
-    if (log.size() == scenario.steps.size()) return std::move(log.back());
+    if (!log.empty() && log.front().outcome != LoggedStep::Outcome::kAccepted) return log.front();
+    if (log.size() == scenario.steps.size()) return log.back();
     const bool has_reason = !log.empty() && !log.back().why.empty();
     return {{},
             LoggedStep::Outcome::kUnanswered,

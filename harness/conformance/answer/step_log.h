@@ -26,8 +26,8 @@ using StepLog = std::vector<LoggedStep>;
 // For RunOptions::also. It clears `log` and then fills it, and objects to nothing.
 std::unique_ptr<runner::AnotherJudge> LogInto(StepLog& log);
 
-// Performs a scenario on a fresh target without judging it, and returns the last step that was
-// done. If an earlier one has ended the scenario, the outcome is kUnanswered.
+// Performs a scenario that begins with a start on a fresh target, without judging it. It returns
+// that start if it fails, and otherwise the last step, which is kUnanswered if it was not reached.
 using Trial = std::function<LoggedStep(const scenario::Scenario&)>;
 Trial TrialOn(const driver::DriverFactory& make_driver, const suite::Suite& suite,
               env::FileSystem& files);
