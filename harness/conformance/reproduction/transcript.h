@@ -27,7 +27,7 @@ Exchange ExchangeOf(const scenario::Action& action, const std::vector<verdict::O
 // The short hash that stands for a payload in an answer, or "" if it appears as text.
 std::string ShownHashOf(const std::string& payload);
 
-// Whether the last thing that a scenario expects is that the step with this label starts the server.
+// Whether the scenario's last expectation is that the step with this label starts the server.
 // A refusal is then the bug, even if the settings alone cause it.
 bool IsStartInQuestion(const scenario::Scenario& scenario, const std::string& label);
 
