@@ -77,6 +77,8 @@ atrest_python_test(volumes SCRIPT harness/tests/tools/volumes_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(bench_program SCRIPT harness/tests/conformance/bench_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(key_setups SCRIPT harness/tests/tools/key_setups_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(stale_node SCRIPT harness/tests/tools/stale_node_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(changing_stores SCRIPT harness/tests/tools/changing_store_test.py

@@ -28,7 +28,7 @@ SERVER_THREAD = r"harness/embedded/server_thread\.(h|cc)"
 LIBRARIES = [
     (r"botan/", r"reference/crypto/.*", "Botan stays in reference/crypto"),
     (r"openssl/",
-     r"harness/stores/.*|harness/drivers/client/(certificate_files|nkey|transport)\.cc"
+     r"harness/stores/.*|harness/drivers/client/(certificate_files|nkey|transport(_test)?)\.cc"
      r"|reference/tls/.*",
      "OpenSSL serves the store readers, TLS and the client's logins, and no store that is judged"),
     (r"highwayhash/", r"harness/stores/jetstream/.*",

@@ -81,7 +81,8 @@ void AddKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& keys) {
 
 void AddAuditKeyOptions(options::Verb verb, std::vector<keys::GivenKey>& current,
                         std::vector<keys::GivenKey>& retired) {
-  AddKeySources(verb, "--key", "the current key", "", current);
+  AddKeySources(verb, "--key", "the current key",
+                ". If the nodes of a cluster have different keys, repeat it for each", current);
   AddKeySources(verb, "--retired-key", "a retired key",
                 ". The audit fails if it decrypts anything. Repeat it for each old key", retired);
 }

@@ -60,7 +60,7 @@ void TlsLayer::Received(ConnectionId id, ByteView bytes) {
   if (!plaintext_.empty()) user_.OnPlaintext(id, plaintext_);
   if (received.ok()) return;
   stream->has_failed = true;
-  if (session.is_established()) return user_.CloseSocket(id);
+  if (session.is_established()) return Close(id);
   user_.OnHandshake(id, {Handshake::Stage::kFailed, received.message()});
 }
 

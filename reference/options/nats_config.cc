@@ -22,7 +22,8 @@ struct Budget {
 
 bool IsSecret(std::string_view key) {
   const std::string lower = ToLower(key);
-  return lower == "encryption_key" || lower == "password" || lower == "pass" || lower == "token";
+  return lower.ends_with("key") || lower == "ek" || lower == "prev_ek" || lower == "password" ||
+         lower == "pass" || lower == "token";
 }
 
 std::string QuotedName(char quote) { return quote == '"' ? "double quoted" : "quoted"; }

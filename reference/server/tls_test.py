@@ -67,6 +67,14 @@ class ClientsTest(TlsCase):
                     self.assertTrue(nats.info["tls_required"] and nats.info["tls_verify"])
                     self.assert_streams(nats, version.name, os.urandom(200_000))
 
+    def test_close_notify_is_answered(self):
+        server = self.secured()
+        for version in (ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3):
+            context = self.pki.context()
+            context.minimum_version = context.maximum_version = version
+            with self.connect(server, context).socket.unwrap() as plain:
+                self.assertEqual(plain.recv(1), b"")
+
     def test_flags(self):
         p = self.pki
         server = self.start("-tlscert", p.server.cert, "-tlskey", p.server.key, "-tlsverify",

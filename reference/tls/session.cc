@@ -110,12 +110,13 @@ class OpensslSession final : public Session {
   // more input or the session has failed.
   template <typename Operation>
   bool Call(const Operation& operation) {
-    if (!failure_.ok()) return false;
+    if (!failure_.ok() && !is_closed_by_peer_) return false;
     ERR_clear_error();
     const int result = operation();
     const int error = SSL_get_error(ssl_.get(), result);
     if (error != SSL_ERROR_NONE && error != SSL_ERROR_WANT_READ) {
-      Fail(error == SSL_ERROR_ZERO_RETURN ? Status(Code::kIo, "EOF") : FirstOpensslError());
+      is_closed_by_peer_ = error == SSL_ERROR_ZERO_RETURN;
+      Fail(is_closed_by_peer_ ? Status(Code::kIo, "EOF") : FirstOpensslError());
       ERR_clear_error();
     }
     char* bytes = nullptr;
@@ -180,6 +181,7 @@ class OpensslSession final : public Session {
   Bytes output_;
   bool has_received_ = false;
   bool is_established_ = false;
+  bool is_closed_by_peer_ = false;  // The session can still send, and answer the close_notify.
   std::string peer_;
   Status failure_;
 };

@@ -2,6 +2,7 @@
 // Ownership: a Context is a shared handle, and its sessions keep it alive.
 // Errors: a Status, with Go's text where secured.md 2 gives one. kInvalid means that Go would fail
 // too, and kUnsupported that it might not. After an error, a session can only give its output.
+// After the peer's orderly close, it can also still send and close.
 // Threads: a context and its sessions belong to one thread.
 #pragma once
 

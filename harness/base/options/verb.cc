@@ -74,6 +74,12 @@ Option Verb::Once(const std::string& name, const std::function<void(const std::s
   return Option(app_->add_option_function<std::string>(name, take, help));
 }
 
+Option Verb::All(const std::string& name,
+                 const std::function<void(const std::vector<std::string>&)>& take,
+                 const std::string& help) const {
+  return Option(app_->add_option_function<std::vector<std::string>>(name, take, help)).OneEach();
+}
+
 Option Verb::Of(const std::string& name) const { return Option(app_->get_option(name)); }
 
 void Verb::Footer(const std::string& text) const { app_->footer(text); }

@@ -63,6 +63,10 @@ class Verb {
   // TAKE gets the one value after the whole command line has been read.
   Option Once(const std::string& name, const std::function<void(const std::string&)>& take,
               const std::string& help) const;
+  // The same for an option that may be repeated, with one value each time.
+  Option All(const std::string& name,
+             const std::function<void(const std::vector<std::string>&)>& take,
+             const std::string& help) const;
   // One that it has already.
   Option Of(const std::string& name) const;
 

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cstdint>
 #include <filesystem>
+#include <set>
 #include <system_error>
 
 #include "harness/cli/command.h"
@@ -16,11 +17,6 @@
 
 namespace atrest::cli {
 namespace {
-
-bool NamesConfigFile(const std::string& word) {
-  const std::string name = word.substr(0, word.find('=')).substr(word.starts_with("--") ? 1 : 0);
-  return name == "-c" || name == "-config" || name == "-sc" || name == "-stan_config";
-}
 
 uint64_t ParseByteCount(const std::string& text) {
   uint64_t count = 0;
@@ -35,6 +31,26 @@ uint64_t ParseByteCount(const std::string& text) {
   }
   throw CommandError{verdict::ExitCode::kUsage,
                      "--max-expanded: \"" + text + "\" is not a size such as 500M or 20G"};
+}
+
+// Of several files, the first becomes the server's option.
+void TakeConfig(const std::string& file, ConfigUse use, source::Request& request,
+                std::string* resolver) {
+  if (file.empty()) throw CommandError{verdict::ExitCode::kUsage, "--config: the value is empty"};
+  CheckIsNoDirectory(file);
+  if (use == ConfigUse::kServer) {
+    // NATS Streaming would refuse to start, which is no answer to a mistyped path.
+    if (::access(file.c_str(), R_OK) != 0)
+      throw CommandError{verdict::ExitCode::kUsage, "--config: cannot read " + file};
+    if (!request.config_file.empty()) return;
+    request.server_options = {"-c", file};  // Both servers have this option.
+    request.config_file = file;
+    return;
+  }
+  const source::Configured server = ValueOr(source::ApplyConfiguration(file, request));
+  if (use == ConfigUse::kKeysAndLimits && !server.is_jetstream && request.server_options.empty())
+    request.server_options = {"-c", file};
+  if (resolver != nullptr && resolver->empty() && server.is_operator_mode) *resolver = file;
 }
 
 }  // namespace
@@ -87,33 +103,27 @@ void CheckIsNoDirectory(const std::string& config) {
 
 void AddConfigOption(options::Verb verb, source::Request& request, ConfigUse use,
                      std::string* resolver) {
-  const auto take = [&request, use, resolver](const std::string& file) {
-    if (file.empty()) throw CommandError{verdict::ExitCode::kUsage, "--config: the value is empty"};
-    CheckIsNoDirectory(file);
-    if (use == ConfigUse::kServer) {
-      // NATS Streaming would refuse to start, which is no answer to a mistyped path.
-      if (::access(file.c_str(), R_OK) != 0)
-        throw CommandError{verdict::ExitCode::kUsage, "--config: cannot read " + file};
-      request.server_options = {"-c", file};  // Both servers have this option.
-      request.config_file = file;
-      return;
+  const auto take = [&request, use, resolver](const std::vector<std::string>& files) {
+    if (files.size() > 1) request.node_configs = files;
+    std::set<std::optional<stores::Cipher>> ciphers;
+    for (const std::string& file : files) {
+      TakeConfig(file, use, request, resolver);
+      ciphers.insert(request.jetstream_cipher);
     }
-    const source::Configured server = ValueOr(source::ApplyConfiguration(file, request));
-    if (use == ConfigUse::kKeysAndLimits && !server.is_jetstream)
-      request.server_options = {"-c", file};
-    if (resolver != nullptr && resolver->empty() && server.is_operator_mode) *resolver = file;
+    if (ciphers.size() > 1) request.jetstream_cipher.reset();
   };
   std::string help = "The server's configuration file, which supplies its keys";
   if (use == ConfigUse::kServer) help += " and settings";
   if (use == ConfigUse::kKeysAndLimits) help += ". The channel limits of NATS Streaming also apply";
-  verb.Once("--config", take, help);
+  verb.All("--config", take, help + ". For a cluster, it may be repeated for each node")
+      .Called("FILE");
 }
 
 void ServerWords::SplitInto(source::Request& request) const {
   const auto options = std::find_if(all.begin() + 1, all.end(),
                                     [](const std::string& word) { return word.starts_with('-'); });
   request.paths = {all.begin(), options};
-  if (!request.server_options.empty() && std::any_of(options, all.end(), NamesConfigFile)) {
+  if (!request.server_options.empty() && std::any_of(options, all.end(), source::NamesConfigFile)) {
     throw CommandError{verdict::ExitCode::kUsage,
                        "name the configuration file either with --config or after --, not both"};
   }

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -12,8 +13,10 @@
 #include <climits>
 #include <csignal>
 #include <cstring>
+#include <memory>
 
 #include "harness/drivers/client/connection.h"
+#include "reference/base/utf8.h"
 
 namespace atrest::client {
 namespace {
@@ -34,6 +37,43 @@ Status TlsFailure(const std::string& what) {
 }
 
 int TlsCallSize(size_t size) { return static_cast<int>(std::min<size_t>(size, INT_MAX)); }
+
+// Both are in lower case. As in Go, a wildcard stands for exactly the whole first label.
+bool NameCovers(const std::string& name, std::string host) {
+  if (name == host) return true;
+  if (host.ends_with('.')) host.pop_back();
+  const size_t dot = host.find('.');
+  return name == host || (dot > 0 && dot != std::string::npos && name == "*" + host.substr(dot));
+}
+
+// OpenSSL's own check also accepts a common name and a partial wildcard, and refuses *.DOMAIN if
+// that domain has only one label.
+bool NamesHost(const X509* certificate, const std::string& host) {
+  const std::unique_ptr<GENERAL_NAMES, void (*)(GENERAL_NAMES*)> names(
+      static_cast<GENERAL_NAMES*>(
+          X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr)),
+      GENERAL_NAMES_free);
+  for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
+    int type = 0;
+    const auto* name = static_cast<const ASN1_STRING*>(
+        GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names.get(), i), &type));
+    if (type != GEN_DNS) continue;
+    const ByteView text(ASN1_STRING_get0_data(name), static_cast<size_t>(ASN1_STRING_length(name)));
+    if (NameCovers(ToLower(AsText(text)), ToLower(host))) return true;
+  }
+  return false;
+}
+
+// The name of the host is the one that the session has asked the server for.
+int VerifyHostName(int is_valid, X509_STORE_CTX* store) {
+  if (is_valid != 1 || X509_STORE_CTX_get_error_depth(store) != 0) return is_valid;
+  const auto* session =
+      static_cast<SSL*>(X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  const char* const host = SSL_get_servername(session, TLSEXT_NAMETYPE_host_name);
+  if (host != nullptr && NamesHost(X509_STORE_CTX_get0_cert(store), host)) return 1;
+  X509_STORE_CTX_set_error(store, X509_V_ERR_HOSTNAME_MISMATCH);
+  return 0;
+}
 
 }  // namespace
 
@@ -76,7 +116,7 @@ Status Transport::StartTls(const TlsContext& context, std::string host,
   session_ = SSL_new(context.get());
   if (session_ == nullptr || SSL_set_fd(session_, fd_) != 1) return TlsFailure("TLS failed");
   if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(session_), host.c_str()) != 1) {
-    if (SSL_set1_host(session_, host.c_str()) != 1) return TlsFailure("TLS failed");
+    SSL_set_verify(session_, SSL_get_verify_mode(session_), VerifyHostName);
     SSL_ctrl(session_, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host.data());
   }
   const auto until = std::chrono::steady_clock::now() + limit;

@@ -31,7 +31,8 @@ class Transport {
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
-  // Performs the handshake, and checks that the server's certificate names `host`.
+  // Performs the handshake, and checks that the server's certificate has `host` among its
+  // alternative names. As in Go, its common name never counts.
   Status StartTls(const TlsContext& context, std::string host, std::chrono::milliseconds limit);
 
   // These two behave like recv and send on a non-blocking socket. After EAGAIN, a write must be

@@ -5,9 +5,12 @@
 #include <set>
 #include <sstream>
 #include <string>
+#include <variant>
 
 #include "harness/base/text_peeling.h"
 #include "harness/stores/keys/key_readings.h"
+#include "harness/stores/keys/known_key.h"
+#include "reference/options/nats_config.h"
 
 namespace atrest::keys {
 namespace {
@@ -91,6 +94,33 @@ Result<stores::Secret> WithOnlyOneKey(const stores::Secret& file) {
                   "server's configuration with --config");
   }
   return settings == 1 && has_comment ? stores::Secret(AsBytes(active)) : file;
+}
+
+std::optional<std::string> StringInVariable(const std::string& value) {
+  const auto parsed = server::ParseConfig("pk=" + value, server::ConfigSource());
+  if (!parsed.ok() || parsed.value().empty()) return std::nullopt;
+  const auto* text = std::get_if<std::string>(&parsed.value().front().value.data);
+  return text == nullptr ? std::nullopt : std::optional(*text);
+}
+
+std::string QuotingAdvice(const std::string& name) {
+  return "Put quotes inside the variable's value, as in " + name +
+         R"(='"KEY"', with a backslash before any " or \ in the key. Do not put them around $)" +
+         name + " in the configuration, because the server would then use that text as its key.";
+}
+
+std::optional<std::string> WarningAboutNewKey(const stores::Secret& key) {
+  if (const auto kind = WhyKnown(key)) {
+    return "Warning: the new key is " + std::string(Describe(*kind)) +
+           ", which anybody knows, so the new store fails an audit. Use a secret key.";
+  }
+  const std::string text(AsText(key.view()));
+  // Nobody puts a binary key into a variable.
+  const auto is_control = [](unsigned char c) { return std::iscntrl(c) != 0; };
+  if (std::ranges::any_of(text, is_control) || StringInVariable(text) == text) return std::nullopt;
+  return "Warning: if the server's configuration takes the new key from an environment variable, "
+         "the server cannot parse it as it is. " +
+         QuotingAdvice("JS_KEY");
 }
 
 }  // namespace atrest::keys

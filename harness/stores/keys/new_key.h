@@ -1,8 +1,11 @@
 // Decides which bytes of a key file are the key, if the key has not encrypted anything yet and so
 // cannot be tried. The result is one of the readings of key_readings.h.
 // Errors: kInvalid if the file could mean several keys. No message contains a part of the file.
-// Threads: a pure function.
+// Threads: pure functions.
 #pragma once
+
+#include <optional>
+#include <string>
 
 #include "harness/stores/sealing.h"
 #include "reference/base/status.h"
@@ -21,5 +24,14 @@ Result<NewKey> ReadNewKey(const stores::Secret& file);
 // Returns a FILE of settings without its comment lines, which may hold old keys, and any other file
 // unchanged. Fails if the settings have several keys.
 Result<stores::Secret> WithOnlyOneKey(const stores::Secret& file);
+
+// Returns the string that a server takes from an environment variable with this VALUE. A server
+// parses the value like a part of its configuration, and does not start unless it finds a string.
+std::optional<std::string> StringInVariable(const std::string& value);
+// Says how to quote a key so that a server takes it unchanged from the variable NAME.
+std::string QuotingAdvice(const std::string& name);
+
+// Returns whole sentences if anybody knows KEY, or if a server would misread it in a variable.
+std::optional<std::string> WarningAboutNewKey(const stores::Secret& key);
 
 }  // namespace atrest::keys

@@ -22,10 +22,10 @@ SEED = "SUAAAAICAMCAKBQHBAEQUCYMBUHA6EARCIJRIFIWC4MBSGQ3DQOR4H776Y"
 PUBLIC_KEY = "UAB2CB576PHBBPQ5ODORRZ2LYCMWPZGWGCN2KDK7DXOIMZASKUY3RLKK"
 
 
-def certificate_and_key():
+def certificate_and_key(names=(x509.IPAddress(ipaddress.ip_address("127.0.0.1")),)):
     key = ec.generate_private_key(ec.SECP256R1())
-    name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "test")])
-    address = x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address("127.0.0.1"))])
+    name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "localhost")])
+    address = x509.SubjectAlternativeName(names)
     certificate = x509.CertificateBuilder(
         name, name, key.public_key(), 1, datetime.datetime(2020, 1, 1),
         datetime.datetime(2120, 1, 1)).add_extension(address, False).sign(key, hashes.SHA256())
@@ -115,6 +115,14 @@ class MoveTargetTest(program.ProgramTest):
         self.assertIn("certificate", self.move(64, "--tls-first", "--tls-ca", stranger, port=port))
         self.move(0, "--tls-ca", identity, start="tls://", port=port)
         self.assertEqual(40, self.client().ask("STREAM.INFO.c")["state"]["messages"])
+
+    def test_the_common_name_is_not_the_name_of_the_host(self):
+        other = x509.IPAddress(ipaddress.ip_address("192.0.2.7"))
+        for number, (code, name) in enumerate(((64, other), (0, x509.DNSName("LocalHost")))):
+            identity = self.write("server.pem", certificate_and_key([name]))
+            self.serve(f'tls {{ cert_file: "{identity}", key_file: "{identity}" }}', str(number))
+            self.ended(code, "move", self.store.folder, "--tls-ca", identity, "--to",
+                       f"tls://localhost:{self.server.port}")
 
     def test_a_domain_behind_a_leaf_node(self):
         self.serve('leafnodes { listen: "127.0.0.1:-1" }', jetstream="domain: hub")

@@ -1,5 +1,6 @@
 #include "harness/tools/analysis/commands.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 
@@ -9,7 +10,7 @@
 namespace atrest::analysis {
 namespace {
 
-constexpr std::string_view kConfigOption = " --config ";
+constexpr std::string_view kConfigOption = "--config ";
 
 // A source is "--key", or an option followed by the name of a file or variable.
 std::string KeyOption(const std::string& source) {
@@ -25,34 +26,65 @@ std::string PathWord(const std::string& path) {
   return report::ShellWord(path.starts_with('-') ? "./" + path : path);
 }
 
+bool IsConfig(const std::string& source) { return source.starts_with(kConfigOption); }
+
+// The configurations come last, unless MORE replaces them.
+std::string CommandText(std::string_view verb, const std::string& store,
+                        const std::vector<std::string>& key_sources, std::string_view more) {
+  std::string text = "atrest " + std::string(verb) + " " + PathWord(store);
+  std::string configs;
+  for (const std::string& source : key_sources)
+    (IsConfig(source) ? configs : text) += " " + KeyOption(source);
+  if (more.find(kConfigOption) == std::string_view::npos) text += configs;
+  return more.empty() ? text : text + " " + std::string(more);
+}
+
 }  // namespace
 
 Commands::Commands(const std::string& store, const std::vector<keys::GivenKey>& keys)
     : store_(store) {
   while (store_.size() > 1 && store_.ends_with('/')) store_.pop_back();
-  std::string config;  // One file can supply two keys. It is named once, and last.
   for (const keys::GivenKey& key : keys) {
-    const std::string option = " " + KeyOption(key.source);
-    if (option.starts_with(kConfigOption)) {
-      config = option;
-    } else {
-      key_options_ += option;
-    }
+    // One file can supply two keys.
+    if (!IsConfig(key.source) || std::ranges::count(key_sources_, key.source) == 0)
+      key_sources_.push_back(key.source);
   }
-  key_options_ += config;
+}
+
+Commands Commands::OfNode(const std::string& directory, const std::string& key_name,
+                          const std::string& config) const {
+  Commands own = *this;
+  own.node_ = directory;
+  std::vector<std::string>& sources = own.key_sources_of_node_ = key_sources_;
+  std::erase_if(sources, [&](const std::string& source) {
+    return IsConfig(source) && source.substr(kConfigOption.size()) != config;
+  });
+  std::stable_partition(sources.begin(), sources.end(), [&](const std::string& source) {
+    return key_name.find("(" + source + ")") == std::string::npos;
+  });
+  return own;
 }
 
 std::string Commands::Of(std::string_view verb, std::string_view more) const {
-  const std::string rest = more.empty() ? "" : " " + std::string(more);
-  const bool has_config = rest.find(kConfigOption) != std::string::npos;
-  return "atrest " + std::string(verb) + " " + PathWord(store_) +
-         (has_config ? key_options_.substr(0, key_options_.rfind(kConfigOption)) : key_options_) +
-         rest;
+  return CommandText(verb, store_, key_sources_, more);
+}
+
+std::string Commands::OfOneNode(std::string_view verb, std::string_view more) const {
+  return is_of_node() ? CommandText(verb, store_ + "/" + node_, key_sources_of_node_, more)
+                      : Of(verb, more);
 }
 
 std::string Commands::Rescue(std::string_view more) const {
-  return Of("rescue",
-            "--out " + Beside(".rescued") + (more.empty() ? "" : " ") + std::string(more));
+  std::string suffix = (is_of_node() ? "." + node_ : "") + ".rescued";
+  std::ranges::replace(suffix, '/', '.');
+  return OfOneNode("rescue",
+                   "--out " + Beside(suffix) + (more.empty() ? "" : " ") + std::string(more));
+}
+
+std::string Commands::Reseal(std::string_view more) const { return OfOneNode("reseal", more); }
+
+std::string Commands::RescueForSingleServer() const {
+  return Of("rescue", "--out " + Beside(".rescued") + " --single-server");
 }
 
 std::string WithRescueForReseal(std::string command) {

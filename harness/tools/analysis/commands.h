@@ -21,14 +21,26 @@ class Commands {
   // `rescue` into a new directory beside the store, and `export` into a file beside it.
   std::string Rescue(std::string_view more = {}) const;
   std::string Export() const;
+  std::string Reseal(std::string_view more) const;
+  // `rescue` of all nodes into one store.
+  std::string RescueForSingleServer() const;
+
+  // For a store that holds several nodes: commands whose Rescue and Reseal take only the node in
+  // DIRECTORY, with its CONFIG file, or else with the key of this NamedKey::name last.
+  Commands OfNode(const std::string& directory, const std::string& key_name,
+                  const std::string& config) const;
+  bool is_of_node() const { return !node_.empty(); }
   // The quoted path of FILE, which is relative to the store.
   std::string Path(const std::string& file) const;
 
  private:
+  std::string OfOneNode(std::string_view verb, std::string_view more) const;
   std::string Beside(std::string_view suffix) const;
 
   std::string store_ = "STORE";
-  std::string key_options_;
+  std::vector<std::string> key_sources_;
+  std::string node_;
+  std::vector<std::string> key_sources_of_node_;
 };
 
 // `reseal` refuses a JetStream store that lacks data. `rescue` accepts it, with the same options.

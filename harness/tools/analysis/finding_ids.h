@@ -7,6 +7,7 @@ namespace atrest::analysis::ids {
 
 inline constexpr char kChangedConsumer[] = "changed-consumer";
 inline constexpr char kChangedWhileRead[] = "changed-while-read";
+inline constexpr char kConfigurationRefused[] = "configuration-refused";
 inline constexpr char kConsumerAhead[] = "consumer-ahead";
 inline constexpr char kConsumerAheadOfNode[] = "consumer-ahead-of-node";
 inline constexpr char kCopyAheadOfOrigin[] = "copy-ahead-of-origin";

@@ -1,6 +1,6 @@
 atrest_library(harness_tools_audit
-  SOURCES changing_store.cc coverage.cc directories.cc keys.cc ledger.cc server_log.cc
-          stray_files.cc
+  SOURCES changing_store.cc coverage.cc directories.cc key_causes.cc keys.cc ledger.cc
+          server_log.cc stray_files.cc
           jetstream/audit.cc jetstream/backups.cc jetstream/blocks.cc jetstream/metadata_files.cc
           jetstream/nonce_uses.cc jetstream/owners.cc jetstream/plaintext_search.cc
           jetstream/cluster.cc jetstream/seeds.cc

@@ -72,7 +72,7 @@ void Ledger::Enter(const Part& part, const std::string& file, uint64_t size, Tal
   for (const auto& [cause, amount] : tally.causes_) account.causes[cause].Add({amount, 1, {file}});
   for (const auto& [cipher, amount] : tally.ciphers_)
     account.ciphers[cipher].Add({amount, 1, {file}});
-  for (const auto& [key, amount] : tally.keys_) keys_[key] += amount;
+  for (const auto& [key, amount] : tally.keys_) account.keys[key].Add({amount, 1, {file}});
 }
 
 void Ledger::EnterUnread(const Part& part, const std::string& file, uint64_t size,
@@ -95,9 +95,25 @@ void Ledger::NoteLimit(std::string sentence) {
   limits_.insert(std::move(sentence));
 }
 
+void Ledger::Blame(const Part& part, const stores::NamedKey& key, const Cause& cause) {
+  PartAccount& account = parts_.at(part);
+  const auto found = account.keys.find(&key);
+  if (found == account.keys.end()) return;
+  account.causes[&cause].Add(found->second);
+  if (cause.byte_class != ByteClass::kRetiredKey) return;
+  const Amount& moved = found->second.amount;
+  account.classes[ByteClass::kRetiredKey] += moved;
+  account.classes[ByteClass::kCurrentKey].bytes -= moved.bytes;
+  account.classes[ByteClass::kCurrentKey].messages -= moved.messages;
+}
+
 Amount Ledger::DecryptedBy(const stores::NamedKey& key) const {
-  const auto found = keys_.find(&key);
-  return found == keys_.end() ? Amount() : found->second;
+  Amount sum;
+  for (const auto& [part, account] : parts_) {
+    if (const auto found = account.keys.find(&key); found != account.keys.end())
+      sum += found->second.amount;
+  }
+  return sum;
 }
 
 }  // namespace atrest::audit

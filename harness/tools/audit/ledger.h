@@ -98,7 +98,8 @@ struct PartAccount {
   uint64_t files = 0;
   ByCause causes = {};
   std::map<stores::Cipher, Occurrence> ciphers = {};  // Of the current key.
-  ByCause reused_nonces = {};                         // Amount::messages counts the repeated uses.
+  std::map<const stores::NamedKey*, Occurrence> keys = {};
+  ByCause reused_nonces = {};  // Amount::messages counts the repeated uses.
 };
 
 class Ledger {
@@ -117,6 +118,9 @@ class Ledger {
   void NoteLimit(std::string sentence);
 
   // These must not be called while a thread enters.
+  // Gives CAUSE to what KEY has decrypted in PART. If the cause has the class of retired keys, the
+  // bytes move there from that of the current key.
+  void Blame(const Part& part, const stores::NamedKey& key, const Cause& cause);
   const std::map<Part, PartAccount>& parts() const { return parts_; }
   Amount DecryptedBy(const stores::NamedKey& key) const;
   const std::set<std::string>& limits() const { return limits_; }
@@ -126,7 +130,6 @@ class Ledger {
 
   std::mutex mutex_;
   std::map<Part, PartAccount> parts_;
-  std::map<const stores::NamedKey*, Amount> keys_;
   std::set<std::string> limits_;
   std::string last_file_;
 };

@@ -7,12 +7,13 @@
 #include "harness/stores/sql/channels.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
+#include "harness/tools/analysis/jetstream/config/key_variables.h"
 #include "harness/tools/analysis/sql/analyze.h"
 #include "harness/tools/analysis/stan/access/access.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/source/configuration.h"
+#include "harness/tools/source/known_keys.h"
 #include "harness/tools/source/stan/analysis.h"
-#include "harness/tools/source/stan/wiped_keys.h"
 #include "harness/tools/source/store_access.h"
 #include "harness/tools/source/store_in_use.h"
 #include "reference/base/assign.h"
@@ -29,12 +30,11 @@ Result<Analysis> AnalyzeJetStream(const Source& source, const Request& request, 
   if (purpose == Purpose::kServer) {
     ATREST_ASSIGN(const StoreAccess access, StoreAccess::Of(source.name));
     ATREST_TRY(access.CheckIsReadable());
-    if (!request.server_options.empty()) {
-      ATREST_ASSIGN(asked.config, analysis::ReadServerConfig(request.server_options));
-    }
   }
   ListedStore listed(source, request, true);
   ATREST_TRY(listed.List());
+  if (purpose == Purpose::kServer)
+    ATREST_TRY(ConfigureJetStream(source, listed.store(), request, asked));
   ATREST_ASSIGN(Analysis found, analysis::jetstream::Analyze(listed.store(), asked));
   // The server that made a backup served its messages, whatever older releases would do to them.
   if (purpose == Purpose::kMessages && listed.is_backup() && !request.releases)
@@ -47,6 +47,7 @@ Result<Analysis> AnalyzeJetStream(const Source& source, const Request& request, 
     if (purpose == Purpose::kServer && finding.id == analysis::ids::kOnlyKeyForm)
       finding.effect = Effect::kUnpredictable;
   }
+  if (purpose == Purpose::kServer) AddKnownKeyFindings(source, request, found);
   return found;
 }
 
@@ -73,7 +74,7 @@ Result<Analysis> AnalyzeSql(const Source& source, const Request& request, Purpos
   if (purpose == Purpose::kServer) {
     analysis::AddStanAccess(StartedHere(request.server_options),
                             stores::sql::ServerInfoOf(source.rows->tables()), found.value());
-    AddWipedKeyFindings(source, request, found.value());
+    AddKnownKeyFindings(source, request, found.value());
   }
   if (purpose != Purpose::kUnnoticedLosses) return found;
   std::erase_if(found.value().findings, [](const Finding& finding) {
@@ -95,7 +96,7 @@ Result<Analyzed> WithoutDiagnosis(Result<Analysis> found) {
   return Analyzed{std::move(found).value()};
 }
 
-Result<Analyzed> AnalyzeOnce(const Source& source, const Request& request, Purpose purpose) {
+Result<Analyzed> AnalyzeByKind(const Source& source, const Request& request, Purpose purpose) {
   switch (source.kind) {
     case Kind::kJetStream:
       return WithoutDiagnosis(AnalyzeJetStream(source, request, purpose));
@@ -111,6 +112,28 @@ Result<Analyzed> AnalyzeOnce(const Source& source, const Request& request, Purpo
   }
 }
 
+void AdviseQuotes(const std::string& config, Analysis& result) {
+  const auto key = analysis::UnparsableKeyOf(config);
+  if (!key) return;
+  for (Finding& finding : result.findings) {
+    if (finding.id != analysis::ids::kConfigurationRefused &&
+        finding.id != analysis::ids::kStartRefused)
+      continue;
+    finding.advice = key->advice;
+    finding.command.clear();
+    result.next = {key->advice};
+  }
+}
+
+Result<Analyzed> AnalyzeOnce(const Source& source, const Request& request, Purpose purpose) {
+  ATREST_ASSIGN(Analyzed found, AnalyzeByKind(source, request, purpose));
+  if (purpose != Purpose::kServer || !analysis::PreventsStart(found.analysis.findings))
+    return found;
+  for (const std::string& config : ConfigFilesOf(request)) AdviseQuotes(config, found.analysis);
+  if (found.diagnosis) found.diagnosis->analysis = found.analysis;
+  return found;
+}
+
 bool IsViewed(const Source& source, const Request& request) {
   const auto is_covered = [&](const std::string& path) { return request.view->Covers(path); };
   return request.view && ((!source.rows && is_covered(source.name)) ||
@@ -122,7 +145,10 @@ bool IsViewed(const Source& source, const Request& request) {
 analysis::Question QuestionAbout(const Source& source, const Request& request) {
   // The suggested commands get their keys from where this one did.
   std::vector<keys::GivenKey> keys = request.keys;
-  if (!request.config_file.empty()) {
+  if (!request.config_file.empty() && !request.node_configs.empty()) {
+    for (const std::string& file : request.node_configs)
+      keys.push_back({stores::Secret(), "--config " + file});
+  } else if (!request.config_file.empty()) {
     Request configured = request;
     if (ApplyConfiguration(request.config_file, configured).ok()) keys = std::move(configured.keys);
   }

@@ -1,9 +1,12 @@
 #include "harness/tools/source/configuration.h"
 
 #include <cstdlib>
+#include <set>
 
 #include "harness/base/text.h"
-#include "harness/tools/analysis/jetstream/config/server_config.h"
+#include "harness/tools/analysis/jetstream/config/key_variables.h"
+#include "harness/tools/analysis/jetstream/node_servers.h"
+#include "harness/tools/source/node_configs.h"
 #include "reference/base/assign.h"
 
 namespace atrest::source {
@@ -31,7 +34,7 @@ Status ApplyJetStreamFile(const analysis::ServerConfig& config, Request& request
   if (config.has_tpm_key && !has_own_keys)
     return {Code::kInvalid, "the server gets its key from a TPM; add --key-file"};
   if (!config.refusal.empty() && !config.encryption.has_key())
-    return {Code::kInvalid, config.refusal};
+    return RefusedConfiguration({config.file}, config.refusal);
   const std::string unset = UnsetKeyVariables(config);
   if (!has_own_keys && !unset.empty()) return KeyVariableIsUnset(unset);
   const analysis::EncryptionConfig& it = config.encryption;
@@ -49,7 +52,7 @@ Status ApplyJetStreamFile(const analysis::ServerConfig& config, Request& request
 
 Status ApplyStanFile(const std::string& file, Request& request) {
   const forecast::Choice choice = forecast::ChooseServer(".", StartedHere({"-sc", file}));
-  if (!choice.refusal.empty()) return {Code::kInvalid, choice.refusal};
+  if (!choice.refusal.empty()) return RefusedConfiguration({file}, choice.refusal);
   if (request.crc_polynomial == stores::Checksum::kIeee)
     request.crc_polynomial = static_cast<uint32_t>(choice.options.file_crc_polynomial);
   const std::string key = StanKeyOf(choice);
@@ -60,6 +63,60 @@ Status ApplyStanFile(const std::string& file, Request& request) {
 }
 
 }  // namespace
+
+bool NamesConfigFile(const std::string& word) {
+  const std::string name = word.substr(0, word.find('=')).substr(word.starts_with("--") ? 1 : 0);
+  return name == "-c" || name == "-config" || name == "-sc" || name == "-stan_config";
+}
+
+std::vector<std::string> ConfigFilesOf(const Request& request) {
+  if (!request.node_configs.empty()) return request.node_configs;
+  const std::vector<std::string>& words = request.server_options;
+  std::vector<std::string> files;
+  for (size_t i = 0; i < words.size(); ++i) {
+    if (!NamesConfigFile(words[i])) continue;
+    if (const size_t sign = words[i].find('='); sign != std::string::npos) {
+      files.push_back(words[i].substr(sign + 1));
+    } else if (i + 1 < words.size()) {
+      files.push_back(words[i + 1]);
+    }
+  }
+  return files;
+}
+
+Status RefusedConfiguration(const std::vector<std::string>& files, const std::string& refusal) {
+  for (const std::string& file : files) {
+    if (const auto key = analysis::UnparsableKeyOf(file))
+      return {Code::kInvalid, key->refusal + ". " + key->advice};
+  }
+  return {Code::kInvalid, refusal};
+}
+
+std::vector<std::string> JetStreamNodesIn(const stores::StoreToRead& store) {
+  std::set<std::string> names;
+  for (const stores::jetstream::StreamFolder& folder : stores::jetstream::FoldersOf(store))
+    names.insert(analysis::jetstream::NodeNameOf(folder));
+  return {names.begin(), names.end()};
+}
+
+Status ConfigureJetStream(const Source& source, const stores::StoreToRead& store,
+                          const Request& request, analysis::jetstream::Request& asked) {
+  if (request.server_options.empty()) return Status();
+  if (request.node_configs.empty()) {
+    ATREST_ASSIGN(asked.config, analysis::ReadServerConfig(request.server_options));
+    return Status();
+  }
+  const std::vector<std::string> names = JetStreamNodesIn(store);
+  std::vector<std::string> directories;
+  directories.reserve(names.size());
+  for (const std::string& name : names) directories.push_back(source.name + "/" + name);
+  ATREST_ASSIGN(const std::vector<Request> nodes, ForEachNode(request, directories));
+  for (size_t i = 0; i < names.size(); ++i) {
+    ATREST_ASSIGN(asked.node_configs[names[i]],
+                  analysis::ReadServerConfig(nodes[i].server_options));
+  }
+  return Status();
+}
 
 std::string UnsetKeyVariables(const analysis::ServerConfig& config) {
   // A key whose variable is not set reads as an empty one.

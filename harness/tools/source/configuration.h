@@ -5,9 +5,10 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
-#include "harness/tools/analysis/jetstream/config/server_config.h"
-#include "harness/tools/source/request.h"
+#include "harness/tools/analysis/jetstream/analyze.h"
+#include "harness/tools/source/source.h"
 
 namespace atrest::source {
 
@@ -20,6 +21,20 @@ struct Configured {
 // polynomial or the cipher. A key that is not available here is an error only if REQUEST has no key
 // of its own.
 Result<Configured> ApplyConfiguration(const std::string& file, Request& request);
+
+// Whether WORD is an option with which either server is given a configuration file.
+bool NamesConfigFile(const std::string& word);
+// Returns the files of --config, and those that the server's options name.
+std::vector<std::string> ConfigFilesOf(const Request& request);
+// Returns the error for a server that refuses the FILES of its configuration with this REFUSAL. If
+// it cannot parse a key from a variable, the error says how to quote that key instead.
+Status RefusedConfiguration(const std::vector<std::string>& files, const std::string& refusal);
+
+// Returns the names (NodeNameOf) of the nodes in a JetStream STORE.
+std::vector<std::string> JetStreamNodesIn(const stores::StoreToRead& store);
+// Reads the configurations of REQUEST into ASKED, for the nodes in the STORE of SOURCE.
+Status ConfigureJetStream(const Source& source, const stores::StoreToRead& store,
+                          const Request& request, analysis::jetstream::Request& asked);
 
 // Returns "A or B" if a key is missing because one of these variables is not set, and otherwise "".
 std::string UnsetKeyVariables(const analysis::ServerConfig& config);

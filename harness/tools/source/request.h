@@ -37,6 +37,8 @@ struct Request {
 
   std::vector<std::string> server_options = {};
   std::string config_file = {};  // The file of --config, if its keys have not been added to KEYS.
+  // The files of --config if there are several. The two members above then have the first.
+  std::vector<std::string> node_configs = {};
   // The last of KEYS is the server's configured key. No other form of it may encrypt a new store.
   bool has_configured_key = false;
   std::optional<stores::Cipher> jetstream_cipher = {};  // From the server's configuration.

@@ -10,17 +10,20 @@
 #include <utility>
 
 #include "harness/stores/archive/mounts.h"
+#include "harness/stores/keys/known_key.h"
 #include "harness/stores/raftlog/node_log.h"
 #include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/jetstream/config/server_config.h"
 #include "harness/tools/audit/changing_store.h"
 #include "harness/tools/audit/directories.h"
+#include "harness/tools/audit/key_causes.h"
 #include "harness/tools/audit/report/formats.h"
 #include "harness/tools/audit/sql/audit.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/source/configuration.h"
+#include "harness/tools/source/known_keys.h"
+#include "harness/tools/source/node_configs.h"
 #include "harness/tools/source/stan/node_directories.h"
-#include "harness/tools/source/stan/wiped_keys.h"
 #include "harness/tools/tasks/audit_advice.h"
 #include "harness/tools/tasks/new_store.h"
 #include "reference/base/assign.h"
@@ -35,55 +38,100 @@ constexpr audit::Cause kMissingRaftLog{
     "raft-log-not-given", audit::ByteClass::kUnknown, audit::Remedy::kReread,
     "A node of a NATS Streaming cluster also keeps messages in its Raft log. Give the Raft "
     "directory (-cluster_log_path) of each node with --raft-log."};
-constexpr audit::Cause kMixedKeyForms{
-    "mixed-key-forms", audit::ByteClass::kUnknown, audit::Remedy::kReseal,
-    "The data is encrypted under several forms of the given key. For a server these are different "
-    "keys, and only one of them can be current."};
-constexpr audit::Cause kWipedCurrentKey{
-    "wiped-key", audit::ByteClass::kUnknown, audit::Remedy::kReseal,
-    "The current key consists only of `x` characters, so anybody can guess it. The Go library of "
-    "NATS Streaming leaves such a key in options that are used a second time."};
 
 constexpr char kWipedKeyName[] = "`x` characters, left by Go options that were used twice";
-constexpr char kConfiguredKey[] = "key of the configuration";
-constexpr char kConfiguredPreviousKey[] = "prev_key of the configuration";
 
 // A server that has no streams yet has only created directories.
 bool IsOfJetStream(const Source& store) {
   return store.kind == Kind::kJetStream || stores::IsJetStreamStoreDir(store.name);
 }
 
+// CONFIG_NAME is what the report calls the configuration of REQUEST.
 Result<audit::ConfiguredKeys> ReadConfiguredKeys(const Source& store,
-                                                 const std::vector<std::string>& options,
+                                                 const source::Request& request,
+                                                 const std::string& config_name,
                                                  audit::Coverage& coverage) {
+  const std::vector<std::string>& options = request.server_options;
+  const auto refuse = [&](const std::string& refusal) {
+    return source::RefusedConfiguration(ConfigFilesOf(request), refusal);
+  };
+  const auto named = [&](const std::string& key, const char* setting) {
+    return keys::GivenKey{stores::Secret(AsBytes(key)), setting + (" of " + config_name)};
+  };
   audit::ConfiguredKeys found;
   if (options.empty()) return found;
   if (!IsOfJetStream(store)) {
     const forecast::Choice server =
         forecast::ChooseServer(store.name, source::StartedHere(options));
-    if (!server.refusal.empty()) return Status(Code::kInvalid, server.refusal);
+    if (!server.refusal.empty()) return refuse(server.refusal);
     const std::string key = source::StanKeyOf(server);
-    if (!key.empty()) found.current = {stores::Secret(AsBytes(key)), kConfiguredKey};
-    coverage.lacks_configured_key = key.empty();
+    if (!key.empty()) found.current = named(key, "key");
+    coverage.lacks_configured_key |= key.empty();
     return found;
   }
   ATREST_ASSIGN(const analysis::ServerConfig config, analysis::ReadServerConfig(options));
-  if (!config.refusal.empty()) return Status(Code::kInvalid, config.refusal);
+  if (!config.refusal.empty()) return refuse(config.refusal);
   const analysis::EncryptionConfig& it = config.encryption;
   if (const std::string unset = source::UnsetKeyVariables(config); !unset.empty())
     return Status(Code::kInvalid, "the configuration takes a key from the environment variable " +
                                       unset + ", which is not set here");
-  if (it.has_key()) found.current = {stores::Secret(AsBytes(*it.key)), kConfiguredKey};
+  if (it.has_key()) found.current = named(*it.key, "key");
   if (it.previous_key && !it.previous_key->empty() && it.previous_key != it.key)
-    found.previous = {stores::Secret(AsBytes(*it.previous_key)), kConfiguredPreviousKey};
-  coverage.lacks_configured_key = !it.has_key() && !config.has_tpm_key;
+    found.previous = named(*it.previous_key, "prev_key");
+  coverage.lacks_configured_key |= !it.has_key() && !config.has_tpm_key;
   return found;
 }
 
 void AddConfiguredKeys(const audit::ConfiguredKeys& configured,
                        std::vector<keys::GivenKey>& current, std::vector<keys::GivenKey>& retired) {
   if (configured.current) current.push_back(*configured.current);
-  if (configured.previous) retired.push_back(*configured.previous);
+  if (!configured.previous) return;
+  const auto is_same = [&](const keys::GivenKey& it) { return it.key == configured.previous->key; };
+  if (std::ranges::none_of(retired, is_same)) retired.push_back(*configured.previous);
+}
+
+Result<std::vector<audit::Node>> FindNodes(const source::Sources& sources,
+                                           const source::Request& request) {
+  std::vector<audit::Node> nodes;
+  for (const Source& store : sources.nodes) {
+    nodes.push_back({{store.name}});
+    if (!store.raft_logs.empty()) nodes.back().directories.push_back(store.raft_logs.front());
+  }
+  for (size_t i = 0; sources.nodes.empty() && i < sources.raft_logs.size(); ++i)
+    nodes.push_back({{sources.raft_logs[i]}});
+  for (const Source& store : sources.others) {
+    source::ListedStore listed(store, request, true);
+    ATREST_TRY(listed.List());
+    const std::vector<std::string> names = source::JetStreamNodesIn(listed.store());
+    for (const std::string& name : names) nodes.push_back({{store.name + "/" + name}});
+    if (names.empty()) nodes.push_back({{store.name}});
+  }
+  return nodes;
+}
+
+// The stores are searched for nodes only if there may be a key for each.
+Result<std::vector<audit::Node>> ConfigureNodes(const source::Sources& sources,
+                                                const source::Request& request,
+                                                audit::Coverage& coverage) {
+  const Source& first = sources.named.front();
+  const bool has_own_configs = !request.node_configs.empty();
+  std::vector<audit::Node> nodes;
+  if (has_own_configs || request.keys.size() > 1) {
+    ATREST_ASSIGN(nodes, FindNodes(sources, request));
+  }
+  if (nodes.empty()) nodes.push_back({{first.name}});
+  std::vector<std::string> stores;
+  stores.reserve(nodes.size());
+  for (const audit::Node& node : nodes) stores.push_back(node.directories.front());
+  ATREST_ASSIGN(const auto requests, ForEachNode(request, stores));
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    const std::string name = has_own_configs ? requests[i].config_file : "the configuration";
+    auto configured = ReadConfiguredKeys(sources.others.empty() ? first : sources.others.front(),
+                                         requests[i], name, coverage);
+    ATREST_TRY(configured.status().WithPrefix(has_own_configs ? name + ": " : ""));
+    nodes[i].configured = std::move(configured).value();
+  }
+  return nodes;
 }
 
 // An archive that the user has named is audited as a whole, and not only the store in it.
@@ -159,18 +207,9 @@ void EnterMissingRaftLogs(const std::map<std::string, std::string>& nodes, audit
   for (const auto& [name, id] : nodes) ledger.EnterUnread({name}, name, 0, kMissingRaftLog);
 }
 
-// A key with and without its newline are two keys, of which a server has only one.
-void EnterMixedKeyForms(const Source& first, const audit::Keys& keys, audit::Ledger& ledger) {
-  const auto is_used = [&](const stores::NamedKey& form) {
-    return !keys.IsRetired(form) && ledger.DecryptedBy(form).bytes > 0;
-  };
-  if (std::ranges::count_if(keys.all(), is_used) > 1)
-    ledger.EnterUnread({first.name}, first.name, 0, kMixedKeyForms);
-}
-
-// Nobody has to be given a wiped key, so data under it counts as data under a retired key. Returns
-// whether TASK has gained such a key.
-bool RetireWipedKeys(const std::vector<Source>& stores, const audit::Ledger& ledger,
+// Nobody has to be given a key that anybody knows, so data under it counts as data under a retired
+// key. Returns whether TASK has gained such a key.
+bool RetireKnownKeys(const std::vector<Source>& stores, const audit::Ledger& ledger,
                      AuditTask& task) {
   const auto is_locked = [](const auto& it) { return it.second.causes.contains(&audit::kLocked); };
   if (std::ranges::none_of(ledger.parts(), is_locked)) return false;
@@ -178,21 +217,16 @@ bool RetireWipedKeys(const std::vector<Source>& stores, const audit::Ledger& led
   known.keys.insert(known.keys.end(), task.retired_keys.begin(), task.retired_keys.end());
   const size_t before = known.keys.size();
   for (const Source& store : stores) {
-    for (const keys::GivenKey& found : source::FindWipedKeys(store, known)) {
+    for (const keys::GivenKey& found : source::FindKnownKeys(store, known)) {
       const stores::NamedKeys forms = exporting::AllReadings(known.keys);
       if (std::ranges::count(forms, found.key, &stores::NamedKey::key) > 0) continue;
       known.keys.push_back(found);
-      task.retired_keys.push_back({found.key, kWipedKeyName});
+      const std::string text(AsText(found.key.view()));
+      task.retired_keys.push_back(
+          {found.key, keys::IsWipedKey(found.key) ? kWipedKeyName : kGuessedKeyPrefix + text});
     }
   }
   return known.keys.size() > before;
-}
-
-void EnterWipedCurrentKey(const Source& store, const audit::Keys& keys, audit::Ledger& ledger) {
-  for (const stores::NamedKey& form : keys.all()) {
-    if (!keys.IsRetired(form) && source::IsWipedKey(form.key) && ledger.DecryptedBy(form).bytes > 0)
-      return ledger.EnterUnread({store.name}, store.name, 0, kWipedCurrentKey);
-  }
 }
 
 Outcome OutcomeOfAudit(audit::Answer answer) {
@@ -246,9 +280,11 @@ Ending Audit(AuditTask task, const Console& console) {
   }
   const Source& first = sources.named.front();
   const bool is_sql = first.kind == Kind::kStanSql;
-  ATREST_ASSIGN(const audit::ConfiguredKeys configured,
-                ReadConfiguredKeys(first, request.server_options, coverage));
-  AddConfiguredKeys(configured, task.source.keys, task.retired_keys);
+  ATREST_ASSIGN(const auto nodes, ConfigureNodes(sources, request, coverage));
+  std::vector<audit::ConfiguredKeys> configured;
+  for (const audit::Node& node : nodes)
+    AddConfiguredKeys(configured.emplace_back(node.configured), task.source.keys,
+                      task.retired_keys);
   ATREST_ASSIGN(audit::Keys keys, audit::Keys::Of(request.keys, task.retired_keys, configured));
   const std::vector<std::string> directories = DirectoriesToAudit(sources, request);
   std::vector<std::string> names = directories;
@@ -264,18 +300,22 @@ Ending Audit(AuditTask task, const Console& console) {
   };
   ATREST_ASSIGN(auto filled, AuditChangingStore(request.view.get(), pass));
   const std::vector<Source>& stan_stores = is_sql ? sources.named : sources.nodes;
-  if (RetireWipedKeys(stan_stores, *filled, task)) {
+  std::vector<Source> stores = stan_stores;
+  stores.insert(stores.end(), sources.others.begin(), sources.others.end());
+  if (RetireKnownKeys(stores, *filled, task)) {
     ATREST_ASSIGN(keys, audit::Keys::Of(request.keys, task.retired_keys, configured));
     ATREST_ASSIGN(filled, AuditChangingStore(request.view.get(), pass));
   }
   audit::Ledger& ledger = *filled;
-  if (!stan_stores.empty()) EnterWipedCurrentKey(stan_stores.front(), keys, ledger);
+  const audit::OwnKeys own_keys = EnterKeysOfOtherNodes(nodes, keys, ledger);
+  EnterKnownKeys(stores.empty() ? first.name : stores.front().name, sources.others.empty(), keys,
+                 ledger);
   const std::map<std::string, std::string> stan_nodes = StanNodeIds(stan_stores, request);
   EnterMissingRaftLogs(stan_nodes, ledger);
   NoteStanCluster(sources, stan_nodes, coverage);
-  EnterMixedKeyForms(first, keys, ledger);
+  EnterMixedKeyForms(first.name, keys, ledger);
   audit::Report report =
-      Conclude(ledger, keys, task.policy, RewriteCommandOf(task, first, keys, ledger));
+      Conclude(ledger, keys, task.policy, RewriteCommandOf(task, first, keys, own_keys, ledger));
   AddCoverage(coverage, report);
   report.sources = std::move(names);
   report.time_ns = env::SystemClock().NowNs();
@@ -296,8 +336,10 @@ std::string EncryptionStatement(const Source& store, const source::Request& requ
   std::vector<keys::GivenKey> given = request.keys;
   // The analysis has already reported a configuration that cannot be read.
   audit::Coverage unused;
-  const auto configured = ReadConfiguredKeys(store, request.server_options, unused);
-  if (configured.ok()) AddConfiguredKeys(configured.value(), given, given);
+  for (const source::Request& node : ForEachConfig(request)) {
+    const auto configured = ReadConfiguredKeys(store, node, "", unused);
+    if (configured.ok()) AddConfiguredKeys(configured.value(), given, given);
+  }
   const audit::Keys keys(exporting::AllReadings(given));
   std::vector<std::string> directories;
   if (store.kind != Kind::kStanSql) directories.push_back(WholeOf(store, request));
@@ -310,6 +352,7 @@ std::string EncryptionStatement(const Source& store, const source::Request& requ
   const Status status = FillLedger(store, directories, request, settings);
   if (!status.ok()) return "Whether the store is encrypted is unknown: " + status.message() + ".";
   if (store.kind != Kind::kJetStream) EnterMissingRaftLogs(StanNodeIds({store}, request), ledger);
+  BlameKnownKeys(store.kind != Kind::kJetStream, keys, ledger);
   return Statement(ledger, keys);
 }
 

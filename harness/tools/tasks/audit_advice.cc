@@ -8,13 +8,14 @@
 
 #include "harness/base/shell_word.h"
 #include "harness/stores/archive/mounts.h"
+#include "harness/stores/keys/known_key.h"
 #include "harness/stores/keys/new_key.h"
 #include "harness/tools/analysis/commands.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/audit/stan/causes.h"
 #include "harness/tools/reseal/jetstream/reseal.h"
 #include "harness/tools/source/analysis.h"
-#include "harness/tools/source/stan/wiped_keys.h"
+#include "harness/tools/source/configuration.h"
 #include "harness/tools/source/store_access.h"
 
 namespace atrest::tasks {
@@ -25,32 +26,60 @@ std::string QuotedPath(const std::string& path) { return analysis::Commands(path
 // The other commands take all keys through the same options.
 keys::GivenKey AsKeyOption(keys::GivenKey key, const char* placeholder) {
   constexpr std::string_view kRetired = "--retired-";
-  if (source::IsWipedKey(key.key) && !key.source.starts_with("--"))
+  if (key.source.starts_with(kGuessedKeyPrefix) ||
+      (keys::IsWipedKey(key.key) && !key.source.starts_with("--")))
     return {key.key, "--key " + std::string(AsText(key.key.view()))};
   if (key.source.starts_with(kRetired)) key.source.replace(0, kRetired.size(), "--");
   if (!key.source.starts_with("--key-")) key.source = std::string("--key-file ") + placeholder;
   return key;
 }
 
-// The user's own file is named only if reseal would take from it the key that the store has.
-std::string NewKeyFile(const AuditTask& task, const audit::Keys& forms,
+// The user's own file is named only if reseal would take from it the key that the store has, or
+// the secret that a known key stands for. OWN is the store's key if the nodes have different ones.
+std::string NewKeyFile(const AuditTask& task, const audit::Keys& forms, const stores::NamedKey* own,
                        const audit::Ledger& ledger) {
   constexpr std::string_view kOption = "--key-file ";
-  constexpr char kPlaceholder[] = "FILE_WITH_ONLY_THE_KEY";
-  if (task.source.keys.empty() || !task.source.keys.front().source.starts_with(kOption))
-    return kPlaceholder;
-  const keys::GivenKey& given = task.source.keys.front();
-  const std::string file = given.source.substr(kOption.size());
-  const auto taken = keys::ReadNewKey(given.key);
-  std::error_code error;
-  if (taken.ok() && source::IsWipedKey(taken.value().key)) return kPlaceholder;
-  if (!taken.ok() || !std::filesystem::is_regular_file(file, error)) return kPlaceholder;
-  if (forms.is_configured() && forms.all().front().key != taken.value().key) return kPlaceholder;
-  const bool uses_other_form = std::ranges::any_of(forms.all(), [&](const stores::NamedKey& form) {
-    return !forms.IsRetired(form) && ledger.DecryptedBy(form).bytes > 0 &&
-           form.key != taken.value().key;
-  });
-  return uses_other_form ? kPlaceholder : report::ShellWord(file);
+  std::vector<const stores::NamedKey*> needed;
+  if (own != nullptr) needed.push_back(own);
+  for (const stores::NamedKey& form : forms.all()) {
+    if (forms.has_several() || forms.IsRetired(form) || keys::WhyKnown(form.key)) continue;
+    const bool is_configured = forms.is_configured() && &form == forms.all().data();
+    if (is_configured || ledger.DecryptedBy(form).bytes > 0) needed.push_back(&form);
+  }
+  for (const keys::GivenKey& given : task.source.keys) {
+    if (!given.source.starts_with(kOption) || (forms.has_several() && own == nullptr)) continue;
+    const std::string file = given.source.substr(kOption.size());
+    const auto taken = keys::ReadNewKey(given.key);
+    std::error_code error;
+    if (!taken.ok() || !std::filesystem::is_regular_file(file, error)) continue;
+    const stores::Secret& key = taken.value().key;
+    if (!keys::IsWipedKey(key) && !keys::WhyKnown(key) &&
+        std::ranges::all_of(needed, [&](const auto* form) { return form->key == key; }))
+      return report::ShellWord(file);
+  }
+  return "FILE_WITH_ONLY_THE_KEY";
+}
+
+// Returns the options that give the other commands every key of TASK, with the current ones last.
+std::vector<keys::GivenKey> KeyOptionsOf(const AuditTask& task, const audit::Keys& forms) {
+  const source::Request& request = task.source;
+  const bool has_known = std::ranges::any_of(
+      request.keys, [](auto& it) { return keys::WhyKnown(it.key).has_value(); });
+  const bool names_configs = !request.config_file.empty() && (has_known || forms.has_several());
+  std::vector<keys::GivenKey> options;
+  for (const keys::GivenKey& key : task.retired_keys) {
+    if (!names_configs || !key.source.starts_with("prev_key"))
+      options.push_back(AsKeyOption(key, "OLD_KEY_FILE"));
+  }
+  for (const keys::GivenKey& key : request.keys) {
+    if (!names_configs || key.source.starts_with("--"))
+      options.push_back(AsKeyOption(key, "KEY_FILE"));
+    if (!forms.has_several() && !has_known) break;
+  }
+  if (!names_configs) return options;
+  for (const std::string& file : ConfigFilesOf(request))
+    options.push_back({stores::Secret(), "--config " + file});
+  return options;
 }
 
 // A part of a JetStream store cannot be rewritten on its own.
@@ -73,18 +102,16 @@ bool StopsResealOfStan(const analysis::Finding& finding) {
 class RewriteAdvice {
  public:
   RewriteAdvice(const AuditTask& task, const source::Source& first, const audit::Keys& forms,
-                const audit::Ledger& ledger)
-      : first_(first),
+                const audit::OwnKeys& own_keys, const audit::Ledger& ledger)
+      : task_(task),
+        first_(first),
         request_(task.source),
+        forms_(forms),
+        own_keys_(own_keys),
         ledger_(ledger),
-        new_key_("--new-key-file " + NewKeyFile(task, forms, ledger)) {
+        keys_(KeyOptionsOf(task, forms)) {
     const source::Request& request = task.source;
     request_.keys.insert(request_.keys.begin(), task.retired_keys.begin(), task.retired_keys.end());
-    for (const keys::GivenKey& key : task.retired_keys)
-      keys_.push_back(AsKeyOption(key, "OLD_KEY_FILE"));
-    if (!request.keys.empty()) keys_.push_back(AsKeyOption(request.keys.front(), "KEY_FILE"));
-    if (task.policy.cipher)
-      new_key_ += std::string(" --cipher ") + stores::NameOf(*task.policy.cipher);
     if (request.crc_polynomial != stores::Checksum::kIeee)
       reading_ += " --crc-poly " + std::to_string(request.crc_polynomial);
     if (!request.schema.empty()) reading_ += " --schema " + report::ShellWord(request.schema);
@@ -92,6 +119,10 @@ class RewriteAdvice {
 
   std::string operator()(const std::string& store, bool needs_rescue) {
     if (!commands_.contains(store)) {
+      const stores::NamedKey* own = own_keys_.contains(store) ? own_keys_.at(store) : nullptr;
+      new_key_ = "--new-key-file " + NewKeyFile(task_, forms_, own, ledger_);
+      if (task_.policy.cipher)
+        new_key_ += std::string(" --cipher ") + stores::NameOf(*task_.policy.cipher);
       commands_[store] = Has(store, audit::stan::kNames) ? ForStan(store, needs_rescue)
                                                          : ForJetStream(store, needs_rescue);
     }
@@ -208,12 +239,15 @@ class RewriteAdvice {
                             as_stored ? " --as-stored" : "");
   }
 
+  const AuditTask& task_;
   const source::Source& first_;
   source::Request request_;  // With the retired keys too.
+  const audit::Keys& forms_;
+  const audit::OwnKeys& own_keys_;
   const audit::Ledger& ledger_;
   std::vector<keys::GivenKey> keys_;
   // These two are quoted options.
-  std::string new_key_;
+  std::string new_key_;  // For the store that is being advised on.
   std::string reading_;
   std::map<std::string, std::string> commands_;  // By store.
   std::set<std::string> outputs_;
@@ -222,8 +256,9 @@ class RewriteAdvice {
 }  // namespace
 
 audit::RewriteCommand RewriteCommandOf(const AuditTask& task, const source::Source& first,
-                                       const audit::Keys& keys, const audit::Ledger& ledger) {
-  return RewriteAdvice(task, first, keys, ledger);
+                                       const audit::Keys& keys, const audit::OwnKeys& own_keys,
+                                       const audit::Ledger& ledger) {
+  return RewriteAdvice(task, first, keys, own_keys, ledger);
 }
 
 }  // namespace atrest::tasks

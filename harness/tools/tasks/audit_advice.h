@@ -4,12 +4,17 @@
 // Ownership: the arguments are borrowed by the result. Threads: one.
 #pragma once
 
+#include "harness/tools/audit/key_causes.h"
 #include "harness/tools/tasks/audit.h"
 
 namespace atrest::tasks {
 
+// The name of a known key that the audit has found by itself is this, followed by the key.
+inline constexpr char kGuessedKeyPrefix[] = "the text ";
+
 // FIRST is the first source of TASK, and LEDGER is what the audit has found with KEYS.
 audit::RewriteCommand RewriteCommandOf(const AuditTask& task, const source::Source& first,
-                                       const audit::Keys& keys, const audit::Ledger& ledger);
+                                       const audit::Keys& keys, const audit::OwnKeys& own_keys,
+                                       const audit::Ledger& ledger);
 
 }  // namespace atrest::tasks

@@ -8,7 +8,6 @@
 #include "harness/stores/archive/mounts.h"
 #include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/finding_kinds.h"
-#include "harness/tools/analysis/jetstream/config/server_config.h"
 #include "harness/tools/analysis/jetstream/key_use.h"
 #include "harness/tools/analysis/next_step.h"
 #include "harness/tools/analysis/report.h"
@@ -18,6 +17,8 @@
 #include "harness/tools/inspect/stan/json.h"
 #include "harness/tools/inspect/stan/text.h"
 #include "harness/tools/source/analysis.h"
+#include "harness/tools/source/configuration.h"
+#include "harness/tools/source/node_configs.h"
 #include "harness/tools/source/store_access.h"
 #include "harness/tools/tasks/audit.h"
 #include "harness/tools/tasks/raft_inspection.h"
@@ -67,10 +68,9 @@ Status PrintJetStream(const Source& store, const analysis::Analysis& found,
   if (!inspection.json && !inspection.messages) return Status();
   source::ListedStore listed(store, inspection.source, true);
   ATREST_TRY(listed.List());
-  if (!inspection.source.server_options.empty()) {
-    ATREST_ASSIGN(const auto config, analysis::ReadServerConfig(inspection.source.server_options));
-    listed.store().keys = analysis::jetstream::WithConfiguredKeys(listed.store().keys, &config);
-  }
+  analysis::jetstream::Request servers;
+  ATREST_TRY(ConfigureJetStream(store, listed.store(), inspection.source, servers));
+  listed.store().keys = analysis::jetstream::WithConfiguredKeys(listed.store().keys, servers);
   if (!inspection.json)
     return inspect::ListRecords(listed.store(), inspection.payloads, console.out);
   const std::string member = "\"analysis\": " + JsonText(analysis::AnalysisJson(found));
@@ -180,10 +180,21 @@ Ending InspectNodes(const std::vector<Source>& nodes, const Inspection& inspecti
                     const Console& console) {
   if (nodes.size() > 1 && inspection.json)
     return Status(Code::kInvalid, "--json reports on one node; name only one store");
+  std::vector<std::string> directories;
+  directories.reserve(nodes.size());
+  for (const Source& node : nodes) directories.push_back(node.name);
+  ATREST_ASSIGN(const auto requests, ForEachNode(inspection.source, directories));
   Outcome worst = Outcome::kComplete;
-  for (const Source& node : nodes) {
-    if (&node != &nodes.front()) console.out << "\n";
-    Ending ending = InspectStore(node, inspection, console);
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    if (i > 0) console.out << "\n";
+    Inspection own = inspection;
+    own.source = requests[i];
+    // The node is compared with the Raft logs of the others, which have their own keys.
+    for (const source::Request& other : requests) {
+      if (other.config_file == own.source.config_file) continue;
+      if (const auto key = ConfiguredStanKey(other)) own.source.keys.push_back(*key);
+    }
+    Ending ending = InspectStore(nodes[i], own, console);
     if (!ending.error.empty()) return ending;
     worst = std::max(worst, ending.outcome);
   }
@@ -229,7 +240,10 @@ Ending Inspect(const Inspection& inspection, const Console& console) {
                   "can be compared. Name a lost Raft directory with --raft-log. To supply a key, "
                   "use --key-file");
   }
-  return InspectStore(sources.named.front(), inspection, console);
+  const Source& store = sources.named.front();
+  if (store.kind != Kind::kJetStream)
+    ATREST_TRY(ForEachNode(inspection.source, {store.name}).status());
+  return InspectStore(store, inspection, console);
 }
 
 }  // namespace atrest::tasks

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <utility>
 
 #include "harness/tools/common/new_key.h"
 #include "harness/tools/common/opener.h"
@@ -94,6 +95,14 @@ Result<stores::NamedKey> KeyToEncryptWith(const NewKey& key) {
   stores::NamedKey typed = rescue::AsTyped(exporting::AllReadings({key.given}));
   typed.name = "the new key " + typed.name.substr(typed.name.find('('));
   return typed;
+}
+
+void WarnOfNewKey(const NewStore& output, std::vector<std::string>& notes) {
+  if (!output.key) return;
+  const auto typed = KeyToEncryptWith(*output.key);
+  if (!typed.ok()) return;
+  if (auto warning = keys::WarningAboutNewKey(typed.value().key))
+    notes.insert(notes.begin(), *std::move(warning));
 }
 
 Ending NotWritten(const Status& failure) {

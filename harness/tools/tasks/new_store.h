@@ -50,6 +50,8 @@ Status AddSkippedLinks(const std::string& store, std::vector<std::string>& to_ch
 Status CheckIsNotBlank(const keys::GivenKey& key);
 // The form of KEY that a person would type, under the name "the new key".
 Result<stores::NamedKey> KeyToEncryptWith(const NewKey& key);
+// Adds to NOTES what the operator should know about the key of OUTPUT, if it has a new one.
+void WarnOfNewKey(const NewStore& output, std::vector<std::string>& notes);
 // The target of OUT if it is a link, "." or "..", because other outputs are named after it.
 Result<std::string> WithoutLink(std::string out);
 

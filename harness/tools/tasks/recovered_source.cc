@@ -62,7 +62,7 @@ Status RecoveredSource::Open() {
   for (const source::Source& store : stores_) ATREST_TRY(CheckIsOfJetStream(store));
   request_.question = QuestionAbout(stores_.front(), given);
   request_.for_single_server = true;
-  request_.has_earlier_key = given.keys.size() > 1;
+  request_.has_earlier_key = given.keys.size() > 1 && given.node_configs.empty();
   request_.names = given.paths;
   ATREST_ASSIGN(request_.configurations,
                 ReadStreamConfigurations(choice_.configurations, given.releases));

@@ -37,6 +37,18 @@ Ending RescueSqlStore(const source::Source& sql, const RescueTask& task, const C
   return RescueSql(sql, task.source, task.output, console);
 }
 
+// Lets the current key of any configuration among KEYS encrypt the new store. The rescue takes the
+// first of STANDING that decrypts its input, so a node keeps its own key.
+void PreferKeyOfNode(const std::vector<keys::GivenKey>& keys, stores::NamedKeys& standing) {
+  stores::NamedKeys configured;
+  for (size_t i = 0; i < keys.size(); ++i) {
+    const bool is_previous = i + 1 < keys.size() && keys[i + 1].source == keys[i].source;
+    if (keys[i].source.starts_with("--config ") && !is_previous)
+      configured.push_back(exporting::ReadingsOf(keys, i).front());
+  }
+  if (!configured.empty()) standing = std::move(configured);
+}
+
 class FileRescue {
  public:
   FileRescue(const RescueTask& task, const Console& console) : task_(task), console_(console) {}
@@ -55,6 +67,7 @@ class FileRescue {
     if (!written.is_complete()) return written;
     if (task_.output.key && task_.output.key->doubt)
       report_.to_check.push_back(*task_.output.key->doubt);
+    WarnOfNewKey(task_.output, report_.notes);
     for (const source::Source& store : stores_)
       ATREST_TRY(AddSkippedLinks(store.name, report_.to_check));
     NoteUseOfSource(task_.source, report_);
@@ -141,7 +154,7 @@ class FileRescue {
       ATREST_ASSIGN(auto rewind, rescue::ParseRewind(text));
       request.rewinds.push_back(std::move(rewind));
     }
-    request.has_earlier_key = given.keys.size() > 1;
+    request.has_earlier_key = given.keys.size() > 1 && given.node_configs.empty();
     if (task_.output.key) given.keys.push_back(task_.output.key->given);
     if (!given.keys.empty()) ATREST_TRY(CheckIsNotBlank(given.keys.back()));
     std::deque<source::ListedStore> listed;
@@ -156,6 +169,8 @@ class FileRescue {
       request.standing = exporting::ReadingsOf(given.keys, given.keys.size() - 1);
     if (given.has_configured_key && !task_.output.key)
       std::erase_if(request.standing, [](const stores::NamedKey& key) { return !key.is_exact; });
+    if (!given.node_configs.empty() && !task_.output.key)
+      PreferKeyOfNode(given.keys, request.standing);
     env::SystemEntropy entropy;
     rescue::JetstreamRescue work(request, out, entropy);
     Ending ending = TakeReport(work.Run());

@@ -59,6 +59,7 @@ Ending WriteResealed(const source::Source& store, const ResealTask& task,
   AddUseOfSource(task.source, summary.judgement.carried_over);
   if (task.output.key && task.output.key->doubt)
     summary.to_check.push_back(*task.output.key->doubt);
+  WarnOfNewKey(task.output, summary.notes);
   ATREST_TRY(AddSkippedLinks(store.name, summary.to_check));
   return PrintReseal(request, summary, task.output, console);
 }

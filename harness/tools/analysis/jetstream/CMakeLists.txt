@@ -4,7 +4,7 @@ atrest_library(harness_tools_analysis_jetstream
           metafile_findings.cc plaintext_findings.cc recovery_findings.cc release_findings.cc
           store_findings.cc stored_settings.cc stream_case.cc stream_outcome.cc
           cluster_findings.cc replica_comparison.cc replica_findings.cc
-          account_findings.cc
+          account_findings.cc node_servers.cc
           origin_comparison.cc repeated_copies.cc
   TESTS analyze_test.cc cluster_findings_test.cc recorded_servers_test.cc
   DEPS harness_base harness_nats harness_stores harness_stores_jetstream harness_tools_analysis

@@ -1,10 +1,13 @@
 // The analysis reads the metadata of the store twice. The first pass finds out which releases can
-// have written the store and which key its server has. The second judges each stream by that.
+// have written the store and which key each of its servers has. The second judges each stream by that.
 #include "harness/tools/analysis/jetstream/analyze.h"
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <mutex>
+#include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -12,7 +15,7 @@
 #include "harness/tools/analysis/finding_kinds.h"
 #include "harness/tools/analysis/jetstream/assumptions.h"
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
-#include "harness/tools/analysis/jetstream/key_use.h"
+#include "harness/tools/analysis/jetstream/node_servers.h"
 #include "harness/tools/analysis/jetstream/origin_comparison.h"
 #include "harness/tools/analysis/jetstream/plaintext_findings.h"
 #include "harness/tools/analysis/jetstream/release_findings.h"
@@ -31,7 +34,7 @@ constexpr size_t kBlocksToShare = 8;
 
 struct Overview {
   WriterEvidence writer = {};
-  KeyUse keys = {};
+  std::map<std::string, KeyUse> keys = {};  // By NodeNameOf.
   // These have an element for each folder.
   std::vector<StoredSettings> settings = {};
   std::vector<std::vector<uint64_t>> plaintext_blocks = {};
@@ -50,7 +53,7 @@ Overview ReadOverview(const stores::StoreToRead& store,
     overview.plaintext_blocks[i] = PlaintextBlocksOf(folders[i], files);
     const std::lock_guard lock(mutex);
     overview.writer.Add(folders[i], files, overview.settings[i]);
-    overview.keys.Add(folders[i], files);
+    overview.keys[NodeNameOf(folders[i])].Add(folders[i], files);
   });
   return overview;
 }
@@ -126,16 +129,18 @@ class BlockProgress {
   uint64_t bytes_ = 0;
 };
 
+using ContextOf = std::function<StoreContext(const js::StreamFolder&)>;
+
 std::vector<AnalysedStream> AnalyzeFolders(const stores::StoreToRead& store,
                                            const std::vector<js::StreamFolder>& folders,
                                            const std::vector<Surroundings>& surroundings,
-                                           const StoreContext& context) {
+                                           const ContextOf& context_of) {
   std::vector<AnalysedStream> results(folders.size());
   BlockProgress progress(store.workers, folders);
   const auto analyze = [&](size_t i, size_t threads) {
     const stores::StoreToRead part{
         store.tree, {}, store.place, store.keys, progress.ForStream(threads)};
-    results[i] = AnalyzeFolder(part, folders[i], surroundings[i], context);
+    results[i] = AnalyzeFolder(part, folders[i], surroundings[i], context_of(folders[i]));
   };
   store.workers.ForEach(folders.size(), [&](size_t i) {
     if (folders[i].blocks.size() < kBlocksToShare) analyze(i, 1);
@@ -146,12 +151,29 @@ std::vector<AnalysedStream> AnalyzeFolders(const stores::StoreToRead& store,
   return results;
 }
 
-void AddConfigurationFindings(const ServerConfig& config, const std::vector<Releases>& ranges,
+// Returns each configuration of REQUEST once.
+std::vector<const ServerConfig*> ConfigsOf(const Request& request) {
+  std::vector<const ServerConfig*> configs;
+  if (request.config) configs.push_back(&*request.config);
+  std::set<std::string> files;
+  for (const auto& [node, config] : request.node_configs) {
+    if (files.insert(config.file).second) configs.push_back(&config);
+  }
+  return configs;
+}
+
+void AddConfigurationFindings(const Request& request, const std::vector<Releases>& ranges,
                               Analysis& analysis) {
-  FindingsByRelease by_release(ranges);
-  for (const Releases& range : ranges) by_release.Add(StartFindings(config, range.first));
-  Append(std::move(by_release).Combined(), analysis.findings);
-  AddConfigurationDoubts(config, analysis.findings);
+  for (const ServerConfig* config : ConfigsOf(request)) {
+    FindingsByRelease by_release(ranges);
+    for (const Releases& range : ranges) by_release.Add(StartFindings(*config, range.first));
+    Findings found = std::move(by_release).Combined();
+    AddConfigurationDoubts(*config, found);
+    for (Finding& finding : found) {
+      if (!request.node_configs.empty()) finding.cause.insert(0, config->file + ": ");
+    }
+    Append(std::move(found), analysis.findings);
+  }
 }
 
 void AddSourceFindings(const js::SourceNotes& notes, const std::vector<js::StreamFolder>& folders,
@@ -201,56 +223,58 @@ Result<Analysis> Analyze(const stores::StoreToRead& store, const Request& reques
 }
 
 Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout& layout,
-                         const Request& asked) {
-  // An incomplete configuration yields its keys and its own findings, but none about the streams.
-  Request request = asked;
-  if (request.config && !request.config->IsComplete()) request.config.reset();
-  const ServerConfig* config = request.config ? &*request.config : nullptr;
-  if (config != nullptr && !config->refusal.empty()) config = nullptr;
-  const stores::StoreToRead store{
-      given.tree, given.files, given.place,
-      WithConfiguredKeys(given.keys, asked.config ? &*asked.config : nullptr), given.workers};
+                         const Request& request) {
+  const stores::StoreToRead store{given.tree, given.files, given.place,
+                                  WithConfiguredKeys(given.keys, request), given.workers};
   const Overview overview = ReadOverview(store, layout.folders);
   const Releases writers = WritersOf(overview, js::NotesOf(store.tree));
 
   Analysis analysis{"nats-server", request.question.releases.value_or(writers)};
   analysis.remarks.push_back({"Store", "It was written by nats-server " + ToText(writers) + "."});
-  if (overview.keys.files > 0) {
-    analysis.findings =
-        PlaintextFindings(store.tree, layout, overview.plaintext_blocks, request.question.commands);
-  }
-  DescribeKeys(overview.keys, store.keys, writers, analysis);
-  const std::vector<Releases> ranges =
-      AlikeRanges(ReleasesToJudge(analysis.releases, analysis.findings));
-  if (asked.config) AddConfigurationFindings(*asked.config, ranges, analysis);
-  std::vector<Surroundings> surroundings =
-      SurveySurroundings(store, layout.folders, overview.settings, request, analysis.findings);
-  NoteTemporaryBlocks(layout, surroundings);
-  const AssumedServer server = AssumeServer(overview.keys, store.keys, config);
   js::Keyring keys(store.keys);
   const js::ClusterNodes nodes(store, layout.folders, keys);
+  const NodeServers servers(request, store.keys, overview.keys, nodes.nodes().size() > 1,
+                            analysis.findings);
+  KeyUse use;
+  for (const auto& [name, of_node] : overview.keys) use.AddNode(of_node);
+  if (use.files > 0) {
+    Append(PlaintextFindings(store.tree, layout, overview.plaintext_blocks, servers,
+                             request.question.commands),
+           analysis.findings);
+  }
+  DescribeKeys(use, store.keys, writers, analysis);
+  const std::vector<Releases> ranges =
+      AlikeRanges(ReleasesToJudge(analysis.releases, analysis.findings));
+  AddConfigurationFindings(request, ranges, analysis);
+  std::vector<Surroundings> surroundings =
+      SurveySurroundings(store, layout.folders, overview.settings, servers, analysis.findings);
+  NoteTemporaryBlocks(layout, surroundings);
   ReplicaComparison replicas;
-  OriginComparison origins(store, layout.folders, nodes, server);
+  OriginComparison origins(store, layout.folders, nodes, servers);
   const StreamObserver observe = [&](const auto& folder, const auto& files, const auto& scan) {
     if (nodes.nodes().size() > 1) replicas.Add(folder, files, scan);
     origins.Add(folder, files, scan);
     if (request.observe) request.observe(folder, files, scan);
   };
-  const StoreContext context{request.question, server, ranges, observe, nodes};
+  const ContextOf context_of = [&](const js::StreamFolder& folder) {
+    const NodeServer& node = servers.Of(folder);
+    return StoreContext{node.request.question, node.server, ranges, observe, nodes};
+  };
   std::vector<AnalysedStream> results =
-      AnalyzeFolders(store, layout.folders, surroundings, context);
+      AnalyzeFolders(store, layout.folders, surroundings, context_of);
   for (size_t i = 0; i < results.size(); ++i) {
     if (!layout.folders[i].is_raft) analysis.streams.push_back(std::move(results[i].outcome));
     Append(std::move(results[i].findings), analysis.findings);
   }
   replicas.Report(analysis.findings);
   origins.Report(request.question, ranges, analysis);
-  AddNodeFindings(nodes, layout.folders, request, analysis.findings);
+  AddNodeFindings(nodes, layout.folders, servers, analysis.findings);
   AddOtherFileFindings(layout, analysis.findings);
   AddSourceFindings(js::NotesOf(store.tree), layout.folders, request.question.commands, analysis);
   ApplyFailedStart(analysis);
-  StateAssumptions({request, overview.keys, given.keys, store.keys, server, nodes}, analysis);
-  if (asked.config) AskForVariablesFirst(*asked.config, analysis.findings);
+  StateAssumptions({request, given.keys, store.keys, servers, nodes}, analysis);
+  for (const ServerConfig* config : ConfigsOf(request))
+    AskForVariablesFirst(*config, analysis.findings);
   return analysis;
 }
 

@@ -6,7 +6,9 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
+#include <string>
 
 #include "harness/stores/format.h"
 #include "harness/stores/jetstream/stream_scan.h"
@@ -21,12 +23,13 @@ using StreamObserver = std::function<void(const stores::jetstream::StreamFolder&
 
 struct Request {
   Question question = {};
-  // Without a configuration, the server is taken to fit the store: it has the store's accounts and
-  // cipher, no limits, and the one given key that decrypts most of the store.
+  // Without a configuration, each node's server is taken to fit its store: it has the store's
+  // accounts and cipher, no limits, and the one given key that decrypts most of that store.
   std::optional<ServerConfig> config = {};
   bool check_store_dir = true;  // Whether the store must lie in the configuration's store_dir.
   // If set, it is shown what was read of each stream. Several threads may call it at once.
   StreamObserver observe = {};
+  std::map<std::string, ServerConfig> node_configs = {};  // By NodeNameOf. They replace `config`.
 };
 
 // STORE.files must have been listed with PosixTree::Options::follow_links.

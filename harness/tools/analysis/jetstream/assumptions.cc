@@ -1,6 +1,7 @@
 #include "harness/tools/analysis/jetstream/assumptions.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -10,24 +11,32 @@
 namespace atrest::analysis::jetstream {
 namespace {
 
-const stores::NamedKey* KeyOfServer(const Premises& premises) {
-  const auto found = std::ranges::find(premises.keys, premises.server.key, &stores::NamedKey::key);
-  return premises.server.key.empty() || found == premises.keys.end() ? nullptr : &*found;
+std::string NodeInWords(const std::string& name) {
+  return "node in " + (name.empty() ? "." : name);
 }
 
-std::string KeyAssumption(const Premises& premises) {
-  const AssumedServer& server = premises.server;
-  const stores::NamedKey* key = KeyOfServer(premises);
+// ASSUME returns a sentence about a server without its subject. It is said of each node, unless it
+// is the same for all.
+template <typename Assume>
+std::string OfEachNode(const NodeServers& servers, const Assume& assume) {
+  std::set<std::string> distinct;
+  std::vector<std::string> sentences;
+  for (const auto& [name, node] : servers.all())
+    sentences.push_back("The " + NodeInWords(name) + " " + *distinct.insert(assume(node)).first);
+  return distinct.size() == 1 ? "The server " + *distinct.begin() : Join(sentences, " ");
+}
+
+std::string KeyAssumption(const NodeServer& node, const stores::NamedKeys& given_keys) {
+  const AssumedServer& server = node.server;
+  const stores::NamedKey* key = node.key;
   if (server.config == nullptr) {
-    if (!server.has_key) return "The server has no key.";
-    return key == nullptr ? "The server has the store's key, which was not given."
-                          : "The server has " + key->name + ".";
+    if (!server.has_key) return "has no key.";
+    return key == nullptr ? "has the store's key, which was not given." : "has " + key->name + ".";
   }
-  if (!server.has_key) return "The server has no key, as its configuration says.";
-  const bool is_given = key != nullptr && std::ranges::count(premises.given_keys, key->key,
-                                                             &stores::NamedKey::key) > 0;
-  return "The server has the key of its configuration" +
-         (is_given ? ", which is " + key->name : "") +
+  if (!server.has_key) return "has no key, as its configuration says.";
+  const bool is_given =
+      key != nullptr && std::ranges::count(given_keys, key->key, &stores::NamedKey::key) > 0;
+  return "has the key of its configuration" + (is_given ? ", which is " + key->name : "") +
          (server.previous_key.empty() ? "." : ", and its prev_key.");
 }
 
@@ -44,14 +53,15 @@ std::string NodesAssumption(const stores::jetstream::ClusterNodes& nodes) {
          Join(names) + (names.size() < nodes.nodes().size() ? " and more." : ".");
 }
 
-std::string SettingsAssumption(const ServerConfig* config) {
+std::string SettingsAssumption(const NodeServer& node) {
+  const ServerConfig* config = node.server.config;
   if (config == nullptr) {
-    return "The server has the accounts and the cipher of the store, and no limits, because no "
+    return "has the accounts and the cipher of the store, and no limits, because no "
            "configuration was applied.";
   }
   const std::string source =
       config->file.empty() ? "the given options" : "the configuration in " + config->file;
-  std::string text = "The server runs with " + source + ".";
+  std::string text = "runs with " + source + ".";
   if (!config->not_understood.empty())
     text += " These settings were left out: " + Join(config->not_understood) + ".";
   if (!config->unset_variables.empty())
@@ -60,38 +70,62 @@ std::string SettingsAssumption(const ServerConfig* config) {
   return text;
 }
 
-// Returns the given key that decrypts the whole store, if the configuration lacks it.
-const stores::NamedKey* KeyMissingFromConfiguration(const Premises& premises) {
-  const KeyUse& use = premises.use;
-  if (premises.server.config == nullptr || use.opened.size() != 1) return nullptr;
+// Returns the given key that decrypts the whole store of NODE, if its configuration lacks it.
+const stores::NamedKey* KeyMissingFromConfiguration(const NodeServer& node) {
+  const KeyUse& use = node.use;
+  if (node.server.config == nullptr || use.opened.size() != 1) return nullptr;
   const auto& [key, count] = *use.opened.begin();
-  const bool is_configured =
-      key->key == premises.server.key || key->key == premises.server.previous_key;
+  const bool is_configured = key->key == node.server.key || key->key == node.server.previous_key;
   return is_configured || count + use.damaged < use.files ? nullptr : key;
+}
+
+std::optional<NextStep> StepForMissingKeys(const NodeServers& servers) {
+  std::set<const stores::NamedKey*> keys;
+  std::vector<std::string> changes;
+  for (const auto& [name, node] : servers.all()) {
+    const stores::NamedKey* missing = KeyMissingFromConfiguration(node);
+    keys.insert(missing);
+    if (missing != nullptr)
+      changes.push_back(missing->name + " into the configuration of the " + NodeInWords(name));
+  }
+  if (changes.empty()) return std::nullopt;
+  if (keys.size() > 1) {
+    return NextStep{"Put " + Join(changes, ", and ") +
+                    ", and run this command again with one --config for each node. The stores "
+                    "themselves need no change for that."};
+  }
+  return NextStep{"Put " + (*keys.begin())->name +
+                  " into the server's configuration as `key`, and run this command again. The "
+                  "store itself needs no change for that."};
 }
 
 }  // namespace
 
 void StateAssumptions(const Premises& premises, Analysis& analysis) {
   const Question& question = premises.request.question;
+  const NodeServers& servers = premises.servers;
   analysis.assumptions = {
-      KeyAssumption(premises),
+      OfEachNode(servers,
+                 [&](const auto& node) { return KeyAssumption(node, premises.given_keys); }),
       question.releases ? "The server is nats-server " + ToText(analysis.releases) + "."
                         : "The server is a release that can have written the store: " +
                               ToText(analysis.releases) + ".",
-      NodesAssumption(premises.nodes), SettingsAssumption(premises.server.config)};
-  if (const stores::NamedKey* missing = KeyMissingFromConfiguration(premises)) {
-    analysis.next = {"Put " + missing->name +
-                     " into the server's configuration as `key`, and run this command again. The "
-                     "store itself needs no change for that."};
-    return;
+      NodesAssumption(premises.nodes), OfEachNode(servers, SettingsAssumption)};
+  analysis.next = StepForMissingKeys(servers);
+  std::set<const stores::NamedKey*> keys;
+  for (const auto& [name, node] : servers.all()) {
+    if (node.server.config == nullptr && node.key != nullptr) keys.insert(node.key);
   }
-  const stores::NamedKey* key = KeyOfServer(premises);
   const bool is_choice_of_keys =
       std::ranges::count_if(premises.keys, &stores::NamedKey::is_exact) > 1;
-  if (premises.server.config == nullptr && key != nullptr && analysis.answer() == Answer::kSafe &&
-      (is_choice_of_keys || !NextStepOf(analysis.findings)))
-    analysis.next = ConfirmKey(key->name, question.commands);
+  if (keys.empty() || analysis.answer() != Answer::kSafe ||
+      (!is_choice_of_keys && NextStepOf(analysis.findings)))
+    return;
+  analysis.next = ConfirmKey((*keys.begin())->name, question.commands);
+  if (keys.size() == 1) return;
+  analysis.next->advice =
+      "Configure each node with its own key, as assumed above, unless it has that key already. To "
+      "check the configurations, run this command with one --config for each node:";
 }
 
 }  // namespace atrest::analysis::jetstream

@@ -1,20 +1,19 @@
-// What the analysis of a JetStream store assumes about its server, and the steps that follow from
+// What the analysis of a JetStream store assumes about its servers, and the steps that follow from
 // the keys alone.
 // Threads: pure functions.
 #pragma once
 
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
-#include "harness/tools/analysis/jetstream/key_use.h"
+#include "harness/tools/analysis/jetstream/node_servers.h"
 
 namespace atrest::analysis::jetstream {
 
 struct Premises {
   const Request& request;
-  const KeyUse& use;
   const stores::NamedKeys& given_keys;
   const stores::NamedKeys& keys;  // The given ones, and those of the configuration.
-  const AssumedServer& server;
+  const NodeServers& servers;
   const stores::jetstream::ClusterNodes& nodes;
 };
 

@@ -24,7 +24,7 @@ class NodeCheck {
       : node_(node), stored_(stored), request_(request), findings_(findings) {}
 
   // ANYWHERE are the streams that some node in the store has.
-  void Run(const std::set<std::string>& anywhere, bool is_only_node) {
+  void Run(const std::set<std::string>& anywhere, bool is_only_node, bool has_own_config) {
     for (const auto& [owner, group] : node_.groups) CheckFiles(*group);
     const bool is_complete = !node_.metadata.empty() && node_.metadata.front().group.is_complete();
     for (const auto& group : node_.unassigned) {
@@ -44,7 +44,7 @@ class NodeCheck {
     }
     if (is_complete) CheckPlacement(node_.metadata.front(), anywhere);
     if (request_.config && !request_.config->ClusteredBy().empty())
-      CheckConfiguration(*request_.config, is_only_node);
+      CheckConfiguration(*request_.config, has_own_config);
   }
 
  private:
@@ -133,7 +133,7 @@ class NodeCheck {
     }
   }
 
-  void CheckConfiguration(const ServerConfig& config, bool is_only_node) {
+  void CheckConfiguration(const ServerConfig& config, bool is_own) {
     const js::ClusterNode::Metadata& metadata = node_.metadata.front();
     const js::StreamFolder& folder = metadata.files->folder;
     const std::string account = config.system_account.empty() ? "$SYS" : config.system_account;
@@ -146,7 +146,7 @@ class NodeCheck {
                                  "streams about 30 seconds later.");
       finding.advice = "Keep the system account that the store was written with.";
       finding.command.clear();
-    } else if (is_only_node && !stored_.empty() && !config.server_name.empty() && peers &&
+    } else if (is_own && !stored_.empty() && !config.server_name.empty() && peers &&
                !PossibleIds(metadata.group).empty() &&
                !PossibleIds(metadata.group).contains(PeerIdOf(config.server_name))) {
       Finding& finding = Add(
@@ -194,7 +194,7 @@ void RecommendSingleServer(const Commands& commands, Finding& finding) {
       commands.Of("restore", "--to URL") +
       "`. Or write a store for a single server with the command below. Either command needs the "
       "directories of all nodes.";
-  finding.command = commands.Rescue("--single-server");
+  finding.command = commands.RescueForSingleServer();
 }
 
 std::vector<uint64_t> EmptyBlocksWithoutKey(const js::StreamFolder& group,
@@ -237,20 +237,26 @@ Findings GroupBlockFindings(const js::StreamFolder& group, const js::StreamFiles
 }
 
 void AddNodeFindings(const js::ClusterNodes& nodes, const std::vector<js::StreamFolder>& folders,
-                     const Request& request, Findings& findings) {
-  // A server without a cluster reads no Raft group.
-  if (request.config && request.config->ClusteredBy().empty()) return;
+                     const NodeServers& servers, Findings& findings) {
   StoredByNode stored;
+  std::map<std::string, const NodeServer*> server_of;
   std::set<std::string> anywhere;
   for (const js::StreamFolder& folder : folders) {
-    const auto directory = folder.is_raft ? std::nullopt : js::NodeDirectoryOf(folder);
-    if (!directory) continue;
+    const auto directory = js::NodeDirectoryOf(folder);
+    if (directory) server_of[*directory] = &servers.Of(folder);
+    if (!directory || folder.is_raft) continue;
     const std::string name = js::QualifiedName(folder.account, folder.stream);
     stored[*directory].insert(name);
     anywhere.insert(name);
   }
-  for (const auto& [directory, node] : nodes.nodes())
-    NodeCheck(node, stored[directory], request, findings).Run(anywhere, nodes.nodes().size() == 1);
+  const bool is_only_node = nodes.nodes().size() == 1;
+  for (const auto& [directory, node] : nodes.nodes()) {
+    const NodeServer& own = *server_of.at(directory);
+    // A server without a cluster reads no Raft group.
+    if (own.request.config && own.request.config->ClusteredBy().empty()) continue;
+    NodeCheck(node, stored[directory], own.request, findings)
+        .Run(anywhere, is_only_node, is_only_node || own.has_own_config);
+  }
 }
 
 }  // namespace atrest::analysis::jetstream

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/stores/jetstream/cluster_nodes.h"
-#include "harness/tools/analysis/jetstream/stream_case.h"
+#include "harness/tools/analysis/jetstream/node_servers.h"
 
 namespace atrest::analysis::jetstream {
 
@@ -29,7 +29,7 @@ Findings GroupBlockFindings(const stores::jetstream::StreamFolder& group,
 // The findings about each node as a whole. FOLDERS are those of the store.
 void AddNodeFindings(const stores::jetstream::ClusterNodes& nodes,
                      const std::vector<stores::jetstream::StreamFolder>& folders,
-                     const Request& request, Findings& findings);
+                     const NodeServers& servers, Findings& findings);
 
 // What follows if a replica lacks messages that the others have, in whole sentences.
 inline constexpr char kGapSpreads[] =

@@ -100,14 +100,27 @@ void KeyUse::Add(const js::StreamFolder& folder, const js::StreamFiles& stream) 
   if (files == before && !folder.is_raft && !stream.meta.json.empty()) ++plaintext_streams;
 }
 
-stores::NamedKeys WithConfiguredKeys(stores::NamedKeys keys, const ServerConfig* config) {
-  if (config == nullptr) return keys;
-  const auto add = [&](const char* name, const stores::Secret& secret) {
+void KeyUse::AddNode(const KeyUse& node) {
+  files += node.files;
+  damaged += node.damaged;
+  plaintext_streams += node.plaintext_streams;
+  has_mixed_ciphers |= node.ciphers.size() > 1;
+  for (const auto& [key, count] : node.opened) opened[key] += count;
+  for (const auto& [key, count] : node.opened_of_streams) opened_of_streams[key] += count;
+}
+
+stores::NamedKeys WithConfiguredKeys(stores::NamedKeys keys, const Request& request) {
+  const auto add = [&](const std::string& name, const stores::Secret& secret) {
     const auto is_same = [&](const stores::NamedKey& key) { return key.key == secret; };
     if (!secret.empty() && std::ranges::none_of(keys, is_same)) keys.push_back({name, secret});
   };
-  add("key of the configuration", SecretOf(config->encryption.key));
-  add("key of the configuration (prev_key)", SecretOf(config->encryption.previous_key));
+  const auto add_both = [&](const std::string& name, const EncryptionConfig& config) {
+    add(name, SecretOf(config.key));
+    add(name + " (prev_key)", SecretOf(config.previous_key));
+  };
+  if (request.config) add_both("key of the configuration", request.config->encryption);
+  for (const auto& [node, config] : request.node_configs)
+    add_both("key of " + config.file, config.encryption);
   return keys;
 }
 
@@ -115,7 +128,7 @@ AssumedServer AssumeServer(const KeyUse& use, const stores::NamedKeys& keys,
                            const ServerConfig* config) {
   AssumedServer server{config};
   server.knows_keys = !keys.empty();
-  server.opens_anything = !use.opened.empty();
+  server.opens_own_node = !use.opened.empty();
   if (config != nullptr) {
     server.has_key = config->encryption.has_key();
     server.key = SecretOf(config->encryption.key);
@@ -139,7 +152,7 @@ void DescribeKeys(const KeyUse& use, const stores::NamedKeys& keys, const Releas
   if (use.files == 0) return;
   say("The store has " + Counted(use.files, "key file") +
       ", which a server decrypts with the `key` in its configuration.");
-  if (use.ciphers.size() > 1)
+  if (use.has_mixed_ciphers)
     say("A server uses one cipher, so a change of the cipher was interrupted or is incomplete.");
   if (use.plaintext_streams > 0) {
     say("It also has " + Counted(use.plaintext_streams, "stream") +
@@ -175,9 +188,11 @@ Findings GroupKeyFindings(const js::StreamFolder& group, const js::StreamFiles& 
                                          : ids::kNoKeyFits;
     finding.effect = Effect::kNotUnderstood;
     finding.cause = "No given key decrypts a Raft group of the cluster.";
-    if (server.opens_anything) {
+    if (server.opens_own_node) {
       finding.cause +=
           " A key rotation with prev_key can leave it encrypted with the previous key.";
+    } else if (server.opens_anything) {
+      finding.cause += " Each node may have its own key, and that of this node is missing.";
     }
     step = Step::kFindKey;
   } else if (fit == KeyFit::kOtherKey || (fit == KeyFit::kPreviousKey && opens_key_first)) {

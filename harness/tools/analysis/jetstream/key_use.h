@@ -19,12 +19,15 @@ struct KeyUse {
   std::map<stores::Cipher, uint64_t> ciphers = {};
   uint64_t plaintext_streams = 0;
 
+  bool has_mixed_ciphers = false;  // Whether the streams of one node have both.
+
+  void AddNode(const KeyUse& node);
   void Add(const stores::jetstream::StreamFolder& folder,
            const stores::jetstream::StreamFiles& files);
 };
 
-// KEYS and, unless they are among them, the key and the prev_key of CONFIG.
-stores::NamedKeys WithConfiguredKeys(stores::NamedKeys keys, const ServerConfig* config);
+// KEYS and, unless they are among them, the key and the prev_key of each configuration in REQUEST.
+stores::NamedKeys WithConfiguredKeys(stores::NamedKeys keys, const Request& request);
 
 // CONFIG may be null; see Request::config.
 AssumedServer AssumeServer(const KeyUse& use, const stores::NamedKeys& keys,

@@ -354,8 +354,8 @@ class OriginJudge {
 
 OriginComparison::OriginComparison(const stores::StoreToRead& store,
                                    const std::vector<js::StreamFolder>& folders,
-                                   const js::ClusterNodes& nodes, const AssumedServer& server)
-    : store_(store), nodes_(nodes), server_(server) {
+                                   const js::ClusterNodes& nodes, const NodeServers& servers)
+    : store_(store), nodes_(nodes), servers_(servers) {
   for (const js::StreamFolder& folder : folders) {
     if (!folder.is_raft) names_.insert(folder.stream);
   }
@@ -376,8 +376,9 @@ void OriginComparison::Add(const js::StreamFolder& folder, const js::StreamFiles
   copy.is_readable =
       settings.is_readable() && std::ranges::none_of(scan.blocks, &js::BlockScan::is_locked);
   // A cluster takes the creation time from its metadata.
+  const AssumedServer& server = servers_.Of(folder).server;
   copy.is_converted =
-      !scan.rules.is_in_cluster && (files.meta.key ? IsConverted(files, server_) : server_.has_key);
+      !scan.rules.is_in_cluster && (files.meta.key ? IsConverted(files, server) : server.has_key);
   if (settings.has_origin()) {
     const js::StreamBlocks blocks{store_.tree, folder, files};
     const js::Recovery recovery = js::Recover(files, scan, {release::kKnownReleases.last});

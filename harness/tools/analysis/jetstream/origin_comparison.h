@@ -14,6 +14,7 @@
 #include "harness/stores/jetstream/cluster_nodes.h"
 #include "harness/stores/jetstream/origins.h"
 #include "harness/tools/analysis/analysis.h"
+#include "harness/tools/analysis/jetstream/node_servers.h"
 #include "harness/tools/analysis/jetstream/repeated_copies.h"
 #include "harness/tools/analysis/jetstream/stream_case.h"
 
@@ -37,7 +38,7 @@ class OriginComparison {
  public:
   OriginComparison(const stores::StoreToRead& store,
                    const std::vector<stores::jetstream::StreamFolder>& folders,
-                   const stores::jetstream::ClusterNodes& nodes, const AssumedServer& server);
+                   const stores::jetstream::ClusterNodes& nodes, const NodeServers& servers);
 
   // FOLDER is one of the constructor's folders.
   void Add(const stores::jetstream::StreamFolder& folder,
@@ -48,7 +49,7 @@ class OriginComparison {
  private:
   const stores::StoreToRead& store_;
   const stores::jetstream::ClusterNodes& nodes_;
-  const AssumedServer& server_;
+  const NodeServers& servers_;
   std::set<std::string> names_;  // Of all streams, without their accounts.
   std::mutex mutex_;
   std::map<std::string, LinkedCopy> copies_;  // By StreamFolder::shown.

@@ -18,7 +18,8 @@ std::vector<uint64_t> PlaintextBlocksOf(const js::StreamFolder& folder,
 
 Findings PlaintextFindings(stores::Tree& tree, const js::StoreLayout& layout,
                            const std::vector<std::vector<uint64_t>>& blocks,
-                           const Commands& commands) {
+                           const NodeServers& servers, const Commands& commands) {
+  constexpr char kOptions[] = "--new-key-file KEY_FILE --out NEW_DIR";
   Findings findings;
   const auto add = [&](const char* id, const std::string& file, const char* cause) -> Finding& {
     Finding& finding = findings.emplace_back(Finding{id, Effect::kHarmless});
@@ -27,7 +28,7 @@ Findings PlaintextFindings(stores::Tree& tree, const js::StoreLayout& layout,
     finding.advice =
         "Write a copy in which everything is encrypted, start the server on it, and delete this "
         "store. You may keep the same key.";
-    finding.command = commands.Of("reseal", "--new-key-file KEY_FILE --out NEW_DIR");
+    finding.command = commands.Reseal(kOptions);
     return finding;
   };
   for (size_t i = 0; i < layout.folders.size(); ++i) {
@@ -39,6 +40,7 @@ Findings PlaintextFindings(stores::Tree& tree, const js::StoreLayout& layout,
               "After encryption is enabled or a backup is restored, some releases encrypt an old "
               "block only when they load it.");
       finding.folder = folder.path;
+      finding.command = servers.Of(folder).request.question.commands.Reseal(kOptions);
       if (!folder.is_raft) finding.stream = folder.shown;
     }
   }

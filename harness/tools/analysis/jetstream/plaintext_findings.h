@@ -9,6 +9,7 @@
 
 #include "harness/stores/jetstream/stream_files.h"
 #include "harness/tools/analysis/analysis.h"
+#include "harness/tools/analysis/jetstream/node_servers.h"
 
 namespace atrest::analysis::jetstream {
 
@@ -19,6 +20,6 @@ std::vector<uint64_t> PlaintextBlocksOf(const stores::jetstream::StreamFolder& f
 // Returns a finding for each file. BLOCKS has the result of PlaintextBlocksOf for each folder.
 Findings PlaintextFindings(stores::Tree& tree, const stores::jetstream::StoreLayout& layout,
                            const std::vector<std::vector<uint64_t>>& blocks,
-                           const Commands& commands);
+                           const NodeServers& servers, const Commands& commands);
 
 }  // namespace atrest::analysis::jetstream

@@ -11,6 +11,7 @@
 #include "harness/base/shell_word.h"
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/config_check.h"
+#include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/analysis/jetstream/account_findings.h"
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/jetstream/config/security_settings.h"
@@ -43,14 +44,13 @@ Finding AboutStream(const js::StreamFolder& folder, const char* id, std::string 
 // Decides for each stream whether the server looks where it lies.
 class PlaceCheck {
  public:
-  PlaceCheck(const stores::StoreToRead& store, const Request& request)
+  explicit PlaceCheck(const stores::StoreToRead& store)
       : store_(store),
-        request_(request),
         is_store_dir_(std::ranges::any_of(store.files, [](const stores::TreeEntry& entry) {
           return entry.path.starts_with("jetstream/");
         })) {}
 
-  std::optional<Finding> WhyNotFound(const js::StreamFolder& folder) const {
+  std::optional<Finding> WhyNotFound(const js::StreamFolder& folder, const Request& request) const {
     const std::optional<std::string> store_dir = StoreDirOf(store_, folder);
     if (store_dir && is_store_dir_ && *store_dir != store_.place) {
       const std::string below =
@@ -58,7 +58,7 @@ class PlaceCheck {
       return AboutStream(folder, "misplaced-stream",
                          "The stream lies too deep. A server whose store_dir is this directory "
                          "reads only jetstream/ACCOUNT/streams/STREAM, and starts without it.",
-                         "Set store_dir to " + request_.question.commands.Path(below) +
+                         "Set store_dir to " + request.question.commands.Path(below) +
                              ", or move the accounts' directories.");
     }
     if (!store_dir) {
@@ -67,10 +67,10 @@ class PlaceCheck {
                       "The stream does not lie where a server looks for it, which is "
                       "STORE_DIR/jetstream/ACCOUNT/streams/STREAM.",
                       "Move the directories to such a path, or write a copy that has it.");
-      finding.command = request_.question.commands.Rescue();
+      finding.command = request.question.commands.Rescue();
       return finding;
     }
-    return request_.config ? WhyNotConfigured(folder, *request_.config) : std::nullopt;
+    return request.config ? WhyNotConfigured(folder, *request.config) : std::nullopt;
   }
 
  private:
@@ -95,7 +95,6 @@ class PlaceCheck {
   }
 
   const stores::StoreToRead& store_;
-  const Request& request_;
   const bool is_store_dir_;
 };
 
@@ -146,11 +145,9 @@ class LoadedStreams {
   int64_t reserved_ = 0;
 };
 
-void CheckStoreDir(const std::set<std::string>& store_dirs, const Request& request,
-                   Findings& findings) {
-  if (!request.config || !request.check_store_dir || store_dirs.size() != 1) return;
+void CheckStoreDir(const std::string& store_dir, const Request& request, Findings& findings) {
+  if (!request.config || !request.check_store_dir) return;
   const ServerConfig& config = *request.config;
-  const std::string& store_dir = *store_dirs.begin();
   const StoreDirMatch match = MatchStoreDir(config, store_dir);
   if (match == StoreDirMatch::kSame || !config.refusal.empty() || !config.has_jetstream) return;
   const bool is_unset = match == StoreDirMatch::kUnset;
@@ -168,6 +165,23 @@ void CheckStoreDir(const std::set<std::string>& store_dirs, const Request& reque
   finding.command =
       request.question.commands.Of("inspect", server + " -sd " + report::ShellWord(store_dir));
   findings.push_back(std::move(finding));
+}
+
+// Several nodes are taken for copies, unless one lies where its own configuration says.
+void CheckStoreDirs(const std::map<std::string, const NodeServer*>& nodes, Findings& findings) {
+  if (nodes.size() == 1)
+    return CheckStoreDir(nodes.begin()->first, nodes.begin()->second->request, findings);
+  const auto match_of = [](const auto& node) {
+    return node.second->has_own_config ? MatchStoreDir(*node.second->given_config, node.first)
+                                       : StoreDirMatch::kUnset;
+  };
+  if (std::ranges::count(nodes, StoreDirMatch::kSame, match_of) == 0) return;
+  for (const auto& [store_dir, node] : nodes) {
+    if (!node->has_own_config) continue;
+    Request alone = node->request;
+    alone.question.commands = Commands(store_dir, {});
+    CheckStoreDir(store_dir, alone, findings);
+  }
 }
 
 std::string UnsetVariablesText(const std::vector<std::string>& names) {
@@ -208,19 +222,20 @@ void AddVariableFindings(const ServerConfig& config, Findings& findings) {
 std::vector<Surroundings> SurveySurroundings(const stores::StoreToRead& store,
                                              const std::vector<js::StreamFolder>& folders,
                                              const std::vector<StoredSettings>& settings,
-                                             const Request& request, Findings& findings) {
+                                             const NodeServers& servers, Findings& findings) {
   std::set<std::optional<std::string>> nodes;
   for (const js::StreamFolder& folder : folders) {
     if (folder.is_raft) nodes.insert(StoreDirOf(store, folder));
   }
-  const PlaceCheck places(store, request);
-  const ServerConfig* config = request.config ? &*request.config : nullptr;
-  std::map<std::string, LoadedStreams> servers;
-  std::set<std::string> store_dirs;
+  const PlaceCheck places(store);
+  std::map<std::string, LoadedStreams> loaded;
+  std::map<std::string, const NodeServer*> store_dirs;
   std::set<std::string> searched;
   std::vector<Surroundings> all(folders.size());
   for (size_t i = 0; i < folders.size(); ++i) {
     if (folders[i].is_raft) continue;
+    const NodeServer& node = servers.Of(folders[i]);
+    const ServerConfig* config = node.request.config ? &*node.request.config : nullptr;
     const std::optional<std::string> store_dir = StoreDirOf(store, folders[i]);
     if (const auto directory = js::NodeDirectoryOf(folders[i]);
         directory && !store.place.empty() && searched.insert(*directory).second &&
@@ -228,14 +243,14 @@ std::vector<Surroundings> SurveySurroundings(const stores::StoreToRead& store,
       nodes.insert(store_dir);
     }
     all[i].is_in_cluster = nodes.contains(store_dir);
-    if (auto finding = places.WhyNotFound(folders[i])) {
+    if (auto finding = places.WhyNotFound(folders[i], node.request)) {
       all[i].is_misplaced = true;
       findings.push_back(std::move(*finding));
     } else if (store_dir) {
-      store_dirs.insert(*store_dir);
+      store_dirs[*store_dir] = &node;
       // A renamed copy of a stream is not loaded, and so is no rival of its original.
       if (folders[i].stream != folders[i].name) continue;
-      LoadedStreams& server = servers[*store_dir];
+      LoadedStreams& server = loaded[*store_dir];
       if (auto of_account = server.CheckAccount(folders[i], settings[i], config)) {
         all[i].is_misplaced = of_account->effect == Effect::kNotServed;
         findings.push_back(std::move(*of_account));
@@ -243,8 +258,9 @@ std::vector<Surroundings> SurveySurroundings(const stores::StoreToRead& store,
       if (!all[i].is_misplaced) server.Load(folders[i], settings[i], config, all[i]);
     }
   }
-  CheckStoreDir(store_dirs, request, findings);
-  AddAccountNames(store, folders, config, findings);
+  CheckStoreDirs(store_dirs, findings);
+  const std::optional<ServerConfig>& config = servers.all().begin()->second.request.config;
+  AddAccountNames(store, folders, config ? &*config : nullptr, findings);
   return all;
 }
 
@@ -315,7 +331,7 @@ Findings StartFindings(const ServerConfig& config, const Release& release) {
           "the operator's JWT demands nats-server " + ToText({demanded, demanded}) + " or later";
   }
   if (refusal.empty()) return {};
-  Finding finding{"configuration-refused", Effect::kNoStart};
+  Finding finding{ids::kConfigurationRefused, Effect::kNoStart};
   finding.cause = "A server does not start with this configuration: " + refusal + ".";
   finding.advice = "Correct the configuration.";
   return {finding};

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "harness/stores/jetstream/stream_folders.h"
-#include "harness/tools/analysis/jetstream/stream_case.h"
+#include "harness/tools/analysis/jetstream/node_servers.h"
 
 namespace atrest::analysis::jetstream {
 
@@ -13,7 +13,7 @@ namespace atrest::analysis::jetstream {
 // about the streams that a server does not look for.
 std::vector<Surroundings> SurveySurroundings(
     const stores::StoreToRead& store, const std::vector<stores::jetstream::StreamFolder>& folders,
-    const std::vector<StoredSettings>& settings, const Request& request, Findings& findings);
+    const std::vector<StoredSettings>& settings, const NodeServers& servers, Findings& findings);
 
 // SURROUNDINGS has an element for each folder of LAYOUT.
 void NoteTemporaryBlocks(const stores::jetstream::StoreLayout& layout,

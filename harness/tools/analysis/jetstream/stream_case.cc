@@ -76,6 +76,8 @@ void Recommend(Step step, const Commands& commands, Finding& finding) {
   const auto set = [&](const char* advice, std::string command) {
     finding.advice = advice;
     finding.command = std::move(command);
+    if (commands.is_of_node() && step != Step::kFindKey && step != Step::kExport)
+      finding.advice += " The command is for one node. Run it separately for each affected node.";
   };
   switch (step) {
     case Step::kNone:
@@ -96,14 +98,18 @@ void Recommend(Step step, const Commands& commands, Finding& finding) {
     case Step::kRescueWithOlderCopy:
       return set(
           "Save what is left in a repaired copy. If you have a backup or another node's store, "
-          "name it after the store, and what is lost here is taken from it.",
+          "name it after the store, and what is lost here is taken from it. Such a merged copy "
+          "is a store for a single server; to fill a cluster from several copies, use `atrest "
+          "restore`.",
           commands.Rescue());
     case Step::kReseal:
       return set("Change the encryption without a server, and start the server on the result.",
-                 commands.Of("reseal", "--new-key-file NEW_KEY_FILE --out NEW_DIR"));
+                 commands.Reseal("--new-key-file NEW_KEY_FILE --out NEW_DIR"));
     case Step::kFindKey:
-      return set("Find the missing key before any server opens this store.",
-                 commands.Of("inspect", "--key-file KEY_FILE"));
+      return set(
+          "Find the missing key before any server opens this store. If the server's "
+          "configuration has had a variable in quotes, the key is that text itself.",
+          commands.Of("inspect", "--key-file KEY_FILE"));
     case Step::kExport:
       return set("If you need these messages, export them before a server opens the store.",
                  commands.Export());

@@ -36,6 +36,7 @@ struct AssumedServer {
   stores::Cipher cipher = stores::Cipher::kChaCha;
   bool knows_keys = false;      // Whether any key was given or configured.
   bool opens_anything = false;  // Whether one of them decrypts a key file of the store.
+  bool opens_own_node = false;  // The same for the files of this server's node.
 
   KeyFit FitOf(const stores::jetstream::KeyFile& file) const;
 };

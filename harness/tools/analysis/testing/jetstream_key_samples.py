@@ -1,6 +1,7 @@
 """Samples of JetStream stores with missing or wrong keys, and of changes of the encryption."""
 import pathlib
 import shutil
+import subprocess
 
 from jetstream_edits import KEY, ROTATED_KEY, STREAMS, configured, golden, inspect
 from samples import FIXTURES, Arguments, Bench, sample
@@ -38,6 +39,21 @@ def second_key_that_decrypts_nothing(_: Bench) -> Arguments:
 @sample("locked-consumer:not_understood")
 def rotated_store_with_only_the_new_key(_: Bench) -> Arguments:
     return inspect(ROTATED, "--key", ROTATED_KEY)
+
+
+@sample("known-key:harmless")
+def variable_in_quotes(bench: Bench) -> Arguments:
+    return inspect(ENCRYPTED, *configured(bench, ENCRYPTED, 'key: "$JS_KEY"'))
+
+
+@sample("node-without-configuration:unpredictable")
+def configuration_of_only_one_node(bench: Bench) -> Arguments:
+    nodes = bench.copy("jetstream/2.15.1/cluster-aes/store")
+    (nodes / "n3").rename(bench.folder / "n3")
+    subprocess.run([bench.atrest, "reseal", bench.folder / "n3", "--key", KEY, "--new-key-file",
+                    bench.write("own.key", "own key"), "--out", nodes / "n3"],
+                   check=True, capture_output=True)
+    return inspect(nodes, *configured(bench, nodes / "n1", f'key: "{KEY}"', "server_name: n1"))
 
 
 def store_of_two_keys(bench: Bench) -> pathlib.Path:

@@ -30,7 +30,10 @@ OwnedFile DescribeFile(stores::TreeEntry entry, const js::StreamFolder& folder, 
 
 // A directory may hold the stores of several nodes.
 Part PartOf(const Directory& directory, const js::StreamFolder& folder) {
-  const size_t end = ("/" + folder.path).find("/jetstream/");
+  size_t end = ("/" + folder.path).find("/jetstream/");
+  // A copy of a node's directory "jetstream" may have another name.
+  const std::string within = folder.account + (folder.is_raft ? "/_js_/" : "/streams/");
+  if (end == std::string::npos) end = ("/" + folder.path).rfind("/" + within);
   const bool is_below = end != std::string::npos && end > 0;
   return {directory.PathOf(is_below ? folder.path.substr(0, end - 1) : ""),
           folder.is_raft ? Part::Kind::kJetStreamRaftGroup : Part::Kind::kStream,

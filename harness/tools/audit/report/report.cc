@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/base/text.h"
+#include "harness/stores/keys/known_key.h"
 #include "harness/tools/audit/report/wording.h"
 
 namespace atrest::audit {
@@ -28,6 +29,7 @@ constexpr const char* kGeneralLimits[] = {
 
 ExposureKind KindOfClass(ByteClass which) {
   if (which == ByteClass::kPlaintextPayload) return ExposureKind::kPlaintextPayload;
+  if (which == ByteClass::kCurrentKey) return ExposureKind::kKnownKey;
   if (which == ByteClass::kRetiredKey) return ExposureKind::kRetiredKey;
   return which == ByteClass::kPlaintextMetadata ? ExposureKind::kPlaintextMetadata
                                                 : ExposureKind::kUnknown;
@@ -121,6 +123,10 @@ std::string SummaryOfFailure(const Report& report) {
                              : Counted(it.messages, "message is", "messages are")) +
            " stored in plaintext.";
   });
+  say(ExposureKind::kKnownKey, [](Amount it) {
+    return it.bytes == 0 ? "The current key is one that anybody knows."
+                         : "A key that anybody knows decrypts " + SizeText(it.bytes) + ".";
+  });
   say(ExposureKind::kRetiredKey,
       [](Amount it) { return "A retired key still decrypts " + SizeText(it.bytes) + "."; });
   say(ExposureKind::kOtherCipher,
@@ -153,10 +159,23 @@ std::string SummaryOfPass(const Report& report, const Keys& keys) {
   if (!DecryptsAnything(report))
     return "The audited files hold no payloads, so the key could not be confirmed.";
   return std::string("Every payload and header is encrypted under the current key") +
+         (keys.has_several() ? " of its node" : "") +
          (keys.has_retired() ? ", and no retired key decrypts anything." : ".");
 }
 
-std::vector<Step> StepsOf(const Report& report, const Keys& keys, const Ledger& ledger) {
+std::string AdviceOnMissingKey(const Report& report, const Keys& keys) {
+  if (!keys.has_current()) return "To prove encryption, give the current key with --key-file.";
+  std::string advice =
+      "Check the current key, give every earlier key with --retired-key-file, and repeat the "
+      "audit.";
+  if (!DecryptsAnything(report)) {
+    advice +=
+        " If the server's configuration has had a variable in quotes, the key is that text itself.";
+  }
+  return advice;
+}
+
+std::vector<Step> StepsForKeys(const Report& report, const Keys& keys, const Ledger& ledger) {
   std::vector<Step> steps;
   for (const stores::NamedKey& key : keys.all()) {
     if (!keys.IsMisread(key) || ledger.DecryptedBy(key).bytes == 0) continue;
@@ -164,11 +183,24 @@ std::vector<Step> StepsOf(const Report& report, const Keys& keys, const Ledger& 
                      ". Correct the key before you restart the server, and repeat the audit."});
   }
   if (steps.empty() && Needs(report, Remedy::kGiveKey)) {
-    steps.push_back({keys.has_current()
-                         ? "Check the current key, give every earlier key with --retired-key-file, "
-                           "and repeat the audit."
-                         : "To prove encryption, give the current key with --key-file."});
+    steps.push_back({AdviceOnMissingKey(report, keys)});
+    for (const stores::NamedKey& key : keys.all()) {
+      const auto kind = keys::WhyKnown(key.key);
+      if (kind && key.is_exact && keys.IsRetired(key) && ledger.DecryptedBy(key).bytes == 0)
+        steps.back().advice += " The retired key (" + key.name + ") is " + Describe(*kind) + ".";
+    }
   }
+  if (Decisive(report, ExposureKind::kKnownKey).files > 0) {
+    steps.push_back(
+        {"Use a secret key, and refer to its variable as $NAME, without quotes or braces. Data "
+         "that is under the known key must be resealed before the server gets the secret one. "
+         "Treat every copy of that data as plaintext."});
+  }
+  return steps;
+}
+
+std::vector<Step> StepsOf(const Report& report, const Keys& keys, const Ledger& ledger) {
+  std::vector<Step> steps = StepsForKeys(report, keys, ledger);
   if (Needs(report, Remedy::kReread)) {
     steps.push_back({"Repeat the audit on a complete and readable store."});
   }
@@ -247,6 +279,8 @@ std::string Statement(const Ledger& ledger, const Keys& keys) {
   if (exposed > 0 && Needs(report, Remedy::kGiveKey))
     return "The store is at most PARTLY encrypted: " + plaintext + hint;
   if (exposed > 0 || WasWrittenWithoutKey(report)) return "The store is not encrypted.";
+  if (Decisive(report, ExposureKind::kKnownKey).amount.bytes > 0)
+    return "The store is NOT PROTECTED, because anybody knows its key." + hint;
   if (const uint64_t unknown = Decisive(report, ExposureKind::kUnknown).files; unknown > 0) {
     return "No plaintext payload was seen, but encryption is not proved for " +
            Counted(unknown, "file") + "." + hint;

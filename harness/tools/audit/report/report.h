@@ -47,9 +47,10 @@ struct Gap {
 
 // All occurrences of one cause.
 struct Exposure {
-  // The first four are classes of bytes. The order is that of importance.
+  // The order is that of importance.
   enum class Kind {
     kPlaintextPayload,
+    kKnownKey,  // Its causes have the class of the current key, even if the key is retired.
     kRetiredKey,
     kUnknown,
     kPlaintextMetadata,

@@ -25,8 +25,9 @@ Names NamesOf(ByteClass which) {
 }
 
 Names NamesOf(Exposure::Kind kind) {
-  const std::array<Names, 6> names = {{
+  const std::array<Names, 7> names = {{
       NamesOf(ByteClass::kPlaintextPayload),
+      {"known_key", "Known key"},
       NamesOf(ByteClass::kRetiredKey),
       NamesOf(ByteClass::kUnknown),
       NamesOf(ByteClass::kPlaintextMetadata),

@@ -30,7 +30,8 @@ Status CheckKeys(const StreamCopy& copy) {
 Status RefuseFor(const Finding& finding) {
   return {Code::kCorrupt,
           analysis::WorstFindingText({finding}) +
-              " Repair the store with `atrest rescue`, then reseal the repaired store"};
+              " Repair the store with `atrest rescue`, then reseal the repaired store. "
+              "In a cluster, do this for each node separately"};
 }
 
 // A damaged Raft group is copied as it is, and reported by the analysis of the copy.

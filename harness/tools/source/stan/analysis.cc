@@ -12,7 +12,7 @@
 #include "harness/tools/analysis/stan/access/access.h"
 #include "harness/tools/inspect/diagnosis/next_steps.h"
 #include "harness/tools/source/configuration.h"
-#include "harness/tools/source/stan/wiped_keys.h"
+#include "harness/tools/source/known_keys.h"
 #include "harness/tools/source/store_access.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
@@ -150,8 +150,7 @@ Result<Analyzed> AnalyzeStanFiles(const Source& source, const Request& request, 
   }
   asked.has_same_limits = request.has_same_limits;
   ATREST_ASSIGN(Analyzed analyzed, AnalyzeStanServer(files, asked));
-  const diagnosis::StoreSummary& summary = analyzed.diagnosis->summary;
-  if (summary.sealed() > 0) AddWipedKeyFindings(source, request, analyzed.analysis);
+  AddKnownKeyFindings(source, request, analyzed.analysis);
   if (files.Exists(source.name + "/" + stores::kLostAndFound)) {
     analyzed.analysis.assumptions.settings +=
         " The server's user may write to lost+found, or the server does not start.";

@@ -328,6 +328,7 @@ Ending ResealSql(const source::Source& input, const source::Request& given, cons
   reseal::Summary summary;
   summary.to_check = std::move(written.copied.to_check);
   summary.notes = SqlCopyNotes(input);
+  WarnOfNewKey(output, summary.notes);
   for (const rescue::Rescued& channel : written.copied.channels) {
     summary.messages[channel.name] = channel.messages;
     for (const std::string& it : channel.to_check)

@@ -11,6 +11,7 @@
 #include "harness/base/input_file.h"
 #include "harness/tools/analysis/jetstream/config/config_text.h"
 #include "harness/tools/analysis/jetstream/config/file_settings.h"
+#include "harness/tools/analysis/jetstream/config/key_variables.h"
 #include "harness/tools/analysis/jetstream/config/security_settings.h"
 #include "harness/tools/analysis/jetstream/config/setting_check.h"
 #include "reference/base/assign.h"
@@ -184,6 +185,11 @@ Result<ServerConfig> ReadServerConfig(const std::vector<std::string>& options,
     if (members.ok()) operator_settings = ApplyFileSettings(members.value(), config);
     if (members.ok()) config.security = CheckSecuritySettings(members.value());
     if (config.refusal.empty()) config.refusal = members.status().message();
+    // The parser's own message may quote the key.
+    if (const auto key = UnparsableKeyOf(path)) {
+      config.refusal = key->refusal;
+      config.unset_variables.clear();
+    }
   }
   if (parsed.ok()) ATREST_TRY(ApplyServerFlags(options, config));
   config.file = path;

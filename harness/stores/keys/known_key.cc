@@ -1,0 +1,163 @@
+#include "harness/stores/keys/known_key.h"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/base/text_peeling.h"
+#include "reference/base/utf8.h"
+
+namespace atrest::keys {
+namespace {
+
+using Brackets = std::pair<std::string_view, std::string_view>;
+
+constexpr size_t kKnownKeyBytesMax = 256;
+constexpr size_t kNowhere = std::string_view::npos;
+
+// A random key hardly ever has these at both ends, so any text may stand between them.
+constexpr Brackets kTemplateBrackets[] = {{"${{", "}}"}, {"{{", "}}"}, {"${", "}"},  {"$(", ")"},
+                                          {"{%", "%}"},  {"<%", "%>"}, {"<<", ">>"}, {"((", "))"},
+                                          {"[[", "]]"},  {"#{", "}#"}, {"#{", "}"},  {"%{", "}"}};
+// These count only around words.
+constexpr Brackets kVariableBrackets[] = {{"$env:", ""}, {"$", ""},  {"%(", ")s"},   {"%", "%"},
+                                          {"@@", "@@"},  {"@", "@"}, {"__", "__"},   {"{", "}"},
+                                          {"`", "`"},    {"<", ">"}, {"vault:", ""}, {"op://", ""},
+                                          {"ref+", ""},  {"[", "]"}};
+
+// A placeholder consists of these words, and has at least one of the first list.
+constexpr std::string_view kRequests[] = {
+    "change",   "replace",     "insert", "enter",  "fill",      "your",  "here",   "todo",
+    "tbd",      "fixme",       "setme",  "notset", "unset",     "dummy", "sample", "example",
+    "redacted", "placeholder", "null",   "nil",    "undefined", "none"};
+constexpr std::string_view kFillers[] = {
+    "a",      "an",        "the",       "me",         "my",    "it",     "this",       "in",
+    "on",     "to",        "be",        "d",          "with",  "for",    "before",     "please",
+    "now",    "put",       "goes",      "own",        "real",  "actual", "random",     "strong",
+    "secure", "long",      "super",     "very",       "new",   "old",    "prev",       "default",
+    "key",    "secret",    "password",  "passphrase", "value", "string", "enc",        "encryption",
+    "js",     "jetstream", "nats",      "streaming",  "stan",  "prod",   "production", "deploy",
+    "use",    "char",      "character", "byte",       "bit",   "s",      "base",       "hex"};
+// The manual of nats-server shows this key.
+constexpr std::string_view kDocumentedKey = "6dYfBV0zzEkR3vxZCNjxmnVh/aIqgid1";
+
+bool IsDigit(char c) { return c >= '0' && c <= '9'; }
+bool IsUpper(char c) { return c >= 'A' && c <= 'Z'; }
+bool IsLower(char c) { return c >= 'a' && c <= 'z'; }
+bool IsLetter(char c) { return IsUpper(c) || IsLower(c); }
+bool IsSeparator(char c) { return std::string_view(" _-.,:/#+").find(c) != kNowhere; }
+
+// Whether TEXT looks like names or prose. Random text changes often between cases and digits.
+bool IsWords(std::string_view text) {
+  constexpr size_t kChangesMax = 2;
+  const auto is_allowed = [](char c) { return IsLetter(c) || IsDigit(c) || IsSeparator(c); };
+  if (!std::ranges::all_of(text, is_allowed)) return false;
+  const std::string lower = ToLower(text);
+  if (lower.find("_key") != kNowhere || lower.find("secret") != kNowhere || text.ends_with("Key"))
+    return true;
+  size_t humps = 0;
+  size_t numbers = 0;
+  for (size_t i = 1; i < text.size(); ++i) {
+    if (IsLower(text[i - 1]) && IsUpper(text[i])) ++humps;
+    if (IsLetter(text[i - 1]) && IsDigit(text[i])) ++numbers;
+  }
+  constexpr ptrdiff_t kDigitsMax = 4;
+  constexpr size_t kWordBytesMax = 15;
+  const bool is_one_word = std::ranges::none_of(text, IsSeparator);
+  return humps + numbers <= kChangesMax && (humps == 0 || numbers == 0) &&
+         std::ranges::count_if(text, IsDigit) <= kDigitsMax &&
+         (!is_one_word || text.size() <= kWordBytesMax || lower.ends_with("key"));
+}
+
+// Whether TEXT has a template, and nothing beside its templates that could be a secret.
+bool IsTemplate(std::string text) {
+  bool has_template = false;
+  for (const auto& [open, close] : kTemplateBrackets) {
+    for (size_t begin = text.find(open); begin != kNowhere; begin = text.find(open)) {
+      const size_t end = text.find(close, begin + open.size() + 1);
+      if (end == kNowhere) break;
+      text.replace(begin, end + close.size() - begin, " ");
+      has_template = true;
+    }
+  }
+  // A nested or an escaped template leaves these.
+  std::erase_if(text, [](char c) { return c == '}' || c == ')' || c == '$'; });
+  return has_template && IsWords(text);
+}
+
+// Whether TEXT joins words and variables in capitals, as prod-$JS_KEY and $A$B do.
+bool JoinsVariables(std::string text) {
+  bool has_variable = false;
+  for (size_t at = text.find('$'); at != kNowhere; at = text.find('$')) {
+    if (at + 2 >= text.size() || !IsUpper(text[at + 1]) || IsLower(text[at + 2])) return false;
+    if (!has_variable && at > 0 && !IsSeparator(text[at - 1])) return false;
+    text[at] = ' ';
+    has_variable = true;
+  }
+  return has_variable && IsWords(text);
+}
+
+std::optional<KnownKey> KindOfBracketed(std::string_view text) {
+  // Several tools escape a dollar sign in one of these ways.
+  if (text.starts_with("$$") || text.starts_with("\\$")) text.remove_prefix(1);
+  for (const auto& [open, close] : kVariableBrackets) {
+    if (text.size() <= open.size() + close.size() || !text.starts_with(open) ||
+        !text.ends_with(close))
+      continue;
+    const std::string_view inner =
+        text.substr(open.size(), text.size() - open.size() - close.size());
+    if (!IsWords(inner) || (open == "$" && !IsLetter(inner.front()) && inner.front() != '_'))
+      continue;
+    return open == "<" || open == "[" ? KnownKey::kPlaceholder : KnownKey::kUnexpanded;
+  }
+  return std::nullopt;
+}
+
+bool IsPlaceholder(std::string_view text) {
+  constexpr ptrdiff_t kDigitsMax = 4;
+  constexpr size_t kMaskBytesMin = 3;
+  if (text == kDocumentedKey) return true;
+  if (text.size() >= kMaskBytesMin && text.find_first_not_of("xX*.-") == kNowhere) return true;
+  std::string letters = ToLower(text);
+  std::erase_if(letters, [](char c) { return IsDigit(c) || IsSeparator(c) || c == '!'; });
+  if (std::ranges::count_if(text, IsDigit) > kDigitsMax) return false;
+  // What each prefix of the letters consists of.
+  enum Prefix { kOtherText, kOnlyFillers, kHasRequest };
+  std::vector<Prefix> prefixes(letters.size() + 1, kOtherText);
+  // The name of a variable, such as JS_KEY, has lost its dollar sign.
+  const bool is_name = text.ends_with("_KEY") && std::ranges::none_of(text, IsLower);
+  prefixes.front() = is_name ? kHasRequest : kOnlyFillers;
+  for (size_t at = 0; at < letters.size(); ++at) {
+    if (prefixes[at] == kOtherText) continue;
+    const auto extend = [&](std::string_view word, Prefix kind) {
+      if (letters.compare(at, word.size(), word) == 0)
+        prefixes[at + word.size()] = std::max(prefixes[at + word.size()], kind);
+    };
+    for (const std::string_view word : kRequests) extend(word, kHasRequest);
+    for (const std::string_view word : kFillers) extend(word, prefixes[at]);
+  }
+  return prefixes.back() == kHasRequest;
+}
+
+}  // namespace
+
+std::optional<KnownKey> WhyKnown(const stores::Secret& key) {
+  if (key.view().size() > kKnownKeyBytesMax) return std::nullopt;
+  std::string text(AsText(key.view()));
+  for (const auto peel : {WithoutBom, WithoutLineEnd, WithoutBlanks, WithoutQuotes})
+    text = peel(text).value_or(text);
+  if (IsTemplate(text) || JoinsVariables(text)) return KnownKey::kUnexpanded;
+  return IsPlaceholder(text) ? KnownKey::kPlaceholder : KindOfBracketed(text);
+}
+
+bool IsWipedKey(const stores::Secret& key) {
+  return !key.empty() && AsText(key.view()).find_first_not_of('x') == kNowhere;
+}
+
+const char* Describe(KnownKey kind) {
+  return kind == KnownKey::kUnexpanded ? "an unexpanded variable or template" : "a placeholder";
+}
+
+}  // namespace atrest::keys

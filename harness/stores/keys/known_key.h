@@ -1,0 +1,26 @@
+// Recognises a key that anybody knows: text that was meant to be replaced with a secret. This does
+// not rate the strength of a key, and a random key that contains `$` or braces is not reported.
+// Threads: pure functions.
+#pragma once
+
+#include <optional>
+
+#include "harness/stores/sealing.h"
+
+namespace atrest::keys {
+
+enum class KnownKey {
+  kUnexpanded,   // A variable or a template, such as $JS_KEY or {{ .Values.key }}.
+  kPlaceholder,  // Such as <your-key> or changeme.
+};
+
+// Whitespace and quotes around KEY are ignored.
+std::optional<KnownKey> WhyKnown(const stores::Secret& key);
+
+// Whether KEY consists of `x` characters, as the Go library of NATS Streaming leaves it.
+bool IsWipedKey(const stores::Secret& key);
+
+// Returns "an unexpanded variable or template" or "a placeholder".
+const char* Describe(KnownKey kind);
+
+}  // namespace atrest::keys
