@@ -76,7 +76,8 @@ class KnownKeyCases:
 
     def test_the_text_is_tried_if_only_the_secret_is_given(self):
         self.store_under("$VAULT_7")
-        for options in (("--key-env", "VAULT_7"), ("--key-file", "secret"), self.config("$VAULT_7")):
+        for options in (("--key-env", "VAULT_7"), ("--key-file", "secret"),
+                        self.config("$VAULT_7")):
             self.assertIn("unexpanded-key", self.failures("store", *options, VAULT_7=SECRET))
             done = program.atrest("inspect", "store", *options, "--check", cwd=self.folder,
                                   VAULT_7=SECRET)
@@ -120,7 +121,7 @@ class JetStreamKnownKeyTest(KnownKeyCases, KeyCase):
 
 class StanKnownKeyTest(KnownKeyCases, KeyCase):
     PLAIN = FIXTURES / "stores/plaintext/store"
-    CONFIG = "streaming {\nid: gold\nstore: file\ndir: store\nencryption_key: %s\n}\n"
+    CONFIG = "streaming {\nstore: file\ndir: store\nencryption_key: %s\n}\n"
 
 
 class JetStreamNodesTest(KeyCase):
@@ -157,6 +158,10 @@ class JetStreamNodesTest(KeyCase):
     def test_a_rescued_node_keeps_the_key_of_its_configuration(self):
         self.run_here(0, "rescue", "all/n2", *self.configs, "--out", "rescued")
         self.json(PASS, "audit", "rescued", "--config", "n2.conf", "--cipher", "chacha")
+
+    def test_a_retired_key_fails_on_the_node_that_is_still_configured_with_it(self):
+        self.assertEqual(self.failures("all", *self.configs, "--retired-key-file", "n1.key"),
+                         {"retired-key"})
 
     def test_exchanged_keys_are_found(self):
         self.configure("n1", "key: key-of-n3, cipher: aes")
@@ -210,6 +215,8 @@ class StanNodesTest(KeyCase):
         for options in (keys, configs):
             self.assertEqual(self.text(0, "inspect", "all", *options, "--check").count(" SAFE."), 3)
             self.json(PASS, "audit", "all", *options, "--complete")
+        self.run_here(0, "rescue", "all", *configs, "--out", "rescued")
+        self.json(PASS, "audit", "rescued/a", "--key", "first")
         configure("a", "second")
         configure("b", "first")
         self.assertIn("NOT SAFE", self.text(1, "inspect", "all", *configs, "--exit-code"))

@@ -49,19 +49,26 @@ Commands::Commands(const std::string& store, const std::vector<keys::GivenKey>& 
     if (!IsConfig(key.source) || std::ranges::count(key_sources_, key.source) == 0)
       key_sources_.push_back(key.source);
   }
+  key_sources_of_node_ = key_sources_;
 }
 
 Commands Commands::OfNode(const std::string& directory, const std::string& key_name,
                           const std::string& config) const {
   Commands own = *this;
   own.node_ = directory;
-  std::vector<std::string>& sources = own.key_sources_of_node_ = key_sources_;
-  std::erase_if(sources, [&](const std::string& source) {
-    return IsConfig(source) && source.substr(kConfigOption.size()) != config;
-  });
-  std::stable_partition(sources.begin(), sources.end(), [&](const std::string& source) {
-    return key_name.find("(" + source + ")") == std::string::npos;
-  });
+  std::vector<std::string>& sources = own.key_sources_of_node_;
+  const auto is_own = [&](const std::string& source) {
+    return config.empty() ? key_name.find("(" + source + ")") != std::string::npos
+                          : source == std::string(kConfigOption) + config;
+  };
+  const auto found = std::ranges::find_if(sources, is_own);
+  // `rescue` prefers the first configuration that fits, and otherwise takes the last key.
+  if (found != sources.end() && IsConfig(*found)) {
+    std::rotate(sources.begin(), found, found + 1);
+  } else if (found != sources.end()) {
+    std::rotate(found, found + 1, sources.end());
+    if (own.is_of_node()) std::erase_if(sources, IsConfig);
+  }
   return own;
 }
 
@@ -70,8 +77,8 @@ std::string Commands::Of(std::string_view verb, std::string_view more) const {
 }
 
 std::string Commands::OfOneNode(std::string_view verb, std::string_view more) const {
-  return is_of_node() ? CommandText(verb, store_ + "/" + node_, key_sources_of_node_, more)
-                      : Of(verb, more);
+  return CommandText(verb, is_of_node() ? store_ + "/" + node_ : store_, key_sources_of_node_,
+                     more);
 }
 
 std::string Commands::Rescue(std::string_view more) const {

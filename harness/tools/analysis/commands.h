@@ -25,8 +25,8 @@ class Commands {
   // `rescue` of all nodes into one store.
   std::string RescueForSingleServer() const;
 
-  // For a store that holds several nodes: commands whose Rescue and Reseal take only the node in
-  // DIRECTORY, with its CONFIG file, or else with the key of this NamedKey::name last.
+  // Returns commands whose Rescue and Reseal take only the node in DIRECTORY, which is empty for
+  // the whole store. Rescue keeps the key of its CONFIG file, or else the one with KEY_NAME.
   Commands OfNode(const std::string& directory, const std::string& key_name,
                   const std::string& config) const;
   bool is_of_node() const { return !node_.empty(); }

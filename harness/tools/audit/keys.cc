@@ -81,7 +81,11 @@ Result<Keys> Keys::Of(const std::vector<keys::GivenKey>& current,
   for (const ConfiguredKeys& node : configured) {
     if (!node.current) continue;
     const stores::NamedKeys exact = {FormsOf(*node.current).front()};
-    if (!ShareAForm(result.all_, exact)) result.AddKey(exact, false);
+    // A node may still be configured with the key that the user has retired for its cluster.
+    const bool is_retired = configured.size() > 1 && std::ranges::any_of(retired, [&](auto& it) {
+                              return it.source.starts_with("--") && ShareAForm(FormsOf(it), exact);
+                            });
+    if (!is_retired && !ShareAForm(result.all_, exact)) result.AddKey(exact, false);
   }
   const size_t configured_keys = result.all_.size();
   result.is_configured_ = configured_keys > 0;

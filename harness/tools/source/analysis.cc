@@ -126,7 +126,11 @@ void AdviseQuotes(const std::string& config, Analysis& result) {
 }
 
 Result<Analyzed> AnalyzeOnce(const Source& source, const Request& request, Purpose purpose) {
-  ATREST_ASSIGN(Analyzed found, AnalyzeByKind(source, request, purpose));
+  auto analyzed = AnalyzeByKind(source, request, purpose);
+  // NATS Streaming takes a key that begins with a dollar sign for a variable that is not set.
+  if (purpose == Purpose::kServer && analyzed.status().code() == Code::kInvalid)
+    return RefusedConfiguration(ConfigFilesOf(request), analyzed.status().message());
+  ATREST_ASSIGN(Analyzed found, std::move(analyzed));
   if (purpose != Purpose::kServer || !analysis::PreventsStart(found.analysis.findings))
     return found;
   for (const std::string& config : ConfigFilesOf(request)) AdviseQuotes(config, found.analysis);

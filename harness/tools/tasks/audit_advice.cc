@@ -65,7 +65,8 @@ std::vector<keys::GivenKey> KeyOptionsOf(const AuditTask& task, const audit::Key
   const source::Request& request = task.source;
   const bool has_known = std::ranges::any_of(
       request.keys, [](auto& it) { return keys::WhyKnown(it.key).has_value(); });
-  const bool names_configs = !request.config_file.empty() && (has_known || forms.has_several());
+  const bool names_configs =
+      !request.config_file.empty() && (has_known || !request.node_configs.empty());
   std::vector<keys::GivenKey> options;
   for (const keys::GivenKey& key : task.retired_keys) {
     if (!names_configs || !key.source.starts_with("prev_key"))

@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <filesystem>
 #include <memory>
+#include <set>
 #include <utility>
 
+#include "harness/stores/keys/known_key.h"
 #include "harness/stores/sql/channels.h"
 #include "harness/stores/sql/database_rows.h"
+#include "harness/tools/analysis/jetstream/config/key_variables.h"
 #include "harness/tools/common/opener.h"
 #include "harness/tools/rehearse/jetstream/plan.h"
 #include "harness/tools/rehearse/rehearsal.h"
@@ -15,6 +18,7 @@
 #include "harness/tools/rehearse/stan/plan.h"
 #include "harness/tools/rehearse/store_copies.h"
 #include "harness/tools/source/analysis.h"
+#include "harness/tools/source/configuration.h"
 #include "harness/tools/source/place.h"
 #include "harness/tools/source/store_in_use.h"
 #include "harness/tools/tasks/inspect.h"
@@ -125,6 +129,32 @@ rehearse::Setup SetupOf(const RehearseTask& task, const stores::Workers& workers
   return setup;
 }
 
+// Returns the key that a planned node is configured with, or "".
+std::string PlannedKeyOf(const RehearseTask& task, size_t node, bool is_jetstream) {
+  std::vector<std::string> options = task.source.server_options;
+  if (!task.configs.empty()) options.insert(options.end(), {"-c", ConfigOfNode(task, node)});
+  if (!is_jetstream)
+    return source::StanKeyOf(forecast::ChooseServer("store", source::StartedHere(options)));
+  const auto config = analysis::ReadServerConfig(options);
+  return config.ok() ? config.value().encryption.key.value_or("") : "";
+}
+
+void AddKeyNotes(const RehearseTask& task, bool is_jetstream, Result<rehearse::Rehearsal>& done) {
+  if (!done.ok()) return;
+  std::set<std::string> notes;
+  for (size_t node = 0; node < task.source.paths.size(); ++node) {
+    if (const auto key = analysis::UnparsableKeyOf(ConfigOfNode(task, node))) {
+      notes.insert("The server does not start, because " + key->refusal + ". " + key->advice);
+    } else if (const auto kind = keys::WhyKnown(
+                   stores::Secret(AsBytes(PlannedKeyOf(task, node, is_jetstream))))) {
+      notes.insert("The planned key is " + std::string(Describe(*kind)) +
+                   ", so anybody could decrypt the store. Use a secret key, and refer to its "
+                   "variable as $NAME, without quotes or braces.");
+    }
+  }
+  done.value().notes.insert(done.value().notes.begin(), notes.begin(), notes.end());
+}
+
 Ending PrintRehearsal(const Result<rehearse::Rehearsal>& done, const analysis::Commands& commands,
                       const RehearseTask& task, const Console& console) {
   if (done.status().code() == Code::kInvalid) return done.status();
@@ -157,7 +187,8 @@ Ending RehearseSql(const source::Source& sql, const RehearseTask& task, const Co
   ATREST_ASSIGN(const auto plan, rehearse::StanPlan::Make(std::move(planned)));
   rehearse::ForgetDatabaseEnvironment();
   rehearse::DatabaseCopy copy(*sql.rows, setup.progress);
-  const auto done = rehearse::Rehearse([&] { return copy.Make(); }, *plan);
+  auto done = rehearse::Rehearse([&] { return copy.Make(); }, *plan);
+  AddKeyNotes(task, false, done);
   Ending ending = PrintRehearsal(done, QuestionAbout(sql, asked).commands, task, console);
   // The copy has a standard schema, so a server can start on it although it would not on the store.
   if (done.ok() && analysis::PreventsStart(done.value().findings))
@@ -207,6 +238,7 @@ Ending RehearseFiles(const std::vector<source::Source>& stores, const RehearseTa
   }
   if (done.ok() && task.source.view && task.source.view->is_in_use())
     done.value().findings.push_back(source::StoreInUse());
+  AddKeyNotes(task, is_jetstream, done);
   return PrintRehearsal(done, setup.questions.front().commands, task, console);
 }
 

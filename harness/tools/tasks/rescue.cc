@@ -41,11 +41,18 @@ Ending RescueSqlStore(const source::Source& sql, const RescueTask& task, const C
 // first of STANDING that decrypts its input, so a node keeps its own key.
 void PreferKeyOfNode(const std::vector<keys::GivenKey>& keys, stores::NamedKeys& standing) {
   stores::NamedKeys configured;
+  std::vector<stores::Secret> previous;
   for (size_t i = 0; i < keys.size(); ++i) {
-    const bool is_previous = i + 1 < keys.size() && keys[i + 1].source == keys[i].source;
-    if (keys[i].source.starts_with("--config ") && !is_previous)
+    if (!keys[i].source.starts_with("--config ")) continue;
+    if (i + 1 < keys.size() && keys[i + 1].source == keys[i].source) {
+      previous.push_back(keys[i].key);
+    } else {
       configured.push_back(exporting::ReadingsOf(keys, i).front());
+    }
   }
+  // A node in a rotation has data under both of its keys.
+  std::stable_partition(configured.begin(), configured.end(),
+                        [&](const auto& it) { return std::ranges::count(previous, it.key) == 0; });
   if (!configured.empty()) standing = std::move(configured);
 }
 
@@ -190,7 +197,7 @@ class FileRescue {
     rescue::StanRequest request{
         {}, exporting::AllReadings(given.keys), given.crc_polynomial, source::FileWorkers(given)};
     for (const source::Source& store : stores_) request.directories.push_back(store.name);
-    if (given.has_configured_key) {
+    if (given.has_configured_key && given.node_configs.empty()) {
       const auto own = std::ranges::find_if(
           request.keys, [&](const auto& it) { return it.key == given.keys.back().key; });
       request.configured_key = static_cast<stores::KeyNumber>(own - request.keys.begin() + 1);

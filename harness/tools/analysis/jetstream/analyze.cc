@@ -233,7 +233,7 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   analysis.remarks.push_back({"Store", "It was written by nats-server " + ToText(writers) + "."});
   js::Keyring keys(store.keys);
   const js::ClusterNodes nodes(store, layout.folders, keys);
-  const NodeServers servers(request, store.keys, overview.keys, nodes.nodes().size() > 1,
+  const NodeServers servers(request, store.keys, overview.keys, nodes.nodes().size(),
                             analysis.findings);
   KeyUse use;
   for (const auto& [name, of_node] : overview.keys) use.AddNode(of_node);

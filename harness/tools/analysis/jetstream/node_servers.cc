@@ -42,9 +42,10 @@ std::string NodeNameOf(const stores::jetstream::StreamFolder& folder) {
 }
 
 NodeServers::NodeServers(const Request& request, const stores::NamedKeys& keys,
-                         const std::map<std::string, KeyUse>& uses, bool is_cluster,
+                         const std::map<std::string, KeyUse>& uses, size_t cluster_nodes,
                          Findings& findings) {
   for (const auto& [name, use] : uses) nodes_[name].use = use;
+  const bool is_cluster = cluster_nodes > 1;
   if (nodes_.empty()) nodes_.try_emplace("");
   const bool opens_anything =
       std::ranges::any_of(uses, [](const auto& node) { return !node.second.opened.empty(); });
@@ -68,9 +69,11 @@ NodeServers::NodeServers(const Request& request, const stores::NamedKeys& keys,
     node.server.opens_anything = opens_anything;
     const auto key = std::ranges::find(keys, node.server.key, &stores::NamedKey::key);
     if (!node.server.key.empty() && key != keys.end()) node.key = &*key;
-    if (!is_cluster) continue;
+    // With two keys on a lone node, the order of the user says which one it is to keep.
+    if (!is_cluster && (cluster_nodes == 0 || node.use.opened.size() > 1)) continue;
     node.request.question.commands = request.question.commands.OfNode(
-        name, node.key == nullptr ? "" : node.key->name, given == nullptr ? "" : given->file);
+        is_cluster ? name : "", node.key == nullptr ? "" : node.key->name,
+        is_cluster && given != nullptr ? given->file : "");
   }
 }
 

@@ -25,9 +25,9 @@ struct NodeServer {
 
 class NodeServers {
  public:
-  // USES are by NodeNameOf, and refer to KEYS.
+  // USES are by NodeNameOf, and refer to KEYS. CLUSTER_NODES of them have Raft groups.
   NodeServers(const Request& request, const stores::NamedKeys& keys,
-              const std::map<std::string, KeyUse>& uses, bool is_cluster, Findings& findings);
+              const std::map<std::string, KeyUse>& uses, size_t cluster_nodes, Findings& findings);
   NodeServers(const NodeServers&) = delete;
   NodeServers& operator=(const NodeServers&) = delete;
 

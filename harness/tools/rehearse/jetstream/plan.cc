@@ -9,7 +9,6 @@
 
 #include "harness/base/printable.h"
 #include "harness/drivers/process/child_process.h"
-#include "harness/stores/keys/known_key.h"
 #include "harness/tools/analysis/jetstream/config/config_text.h"
 #include "harness/tools/analysis/jetstream/config/key_variables.h"
 #include "harness/tools/analysis/jetstream/config/operator_config.h"
@@ -89,11 +88,6 @@ Result<std::string> RefusalOf(const std::string& program, const std::string& fil
 }
 
 bool HasKey(const JetstreamConfig& config) { return config.planned.encryption.has_key(); }
-
-bool HasKnownKey(const JetstreamConfig& config) {
-  const std::string key = config.planned.encryption.key.value_or("");
-  return keys::WhyKnown(stores::Secret(AsBytes(key))).has_value();
-}
 
 std::vector<std::string> OperatorNotes(const JetstreamConfig& config,
                                        const std::set<std::string>& stored) {
@@ -309,11 +303,6 @@ std::vector<Trial> JetstreamPlan::Trials() const { return trials_; }
 
 Evidence JetstreamPlan::Look() const {
   if (!refused_config_.empty()) {
-    for (const JetstreamConfig& config : configs_) {
-      if (const auto key = analysis::UnparsableKeyOf(config.planned.file))
-        return {"The server rejects its configuration, because " + key->refusal + ". " +
-                key->advice};
-    }
     return {
         "The server rejects its configuration before it looks at the store. The files that "
         "the configuration names must also exist on this machine."};
@@ -344,11 +333,6 @@ std::vector<std::string> JetstreamPlan::Notes() const {
   if (!configs_.front().planned.file.empty() && configs_.front().planned.store_dir.empty()) {
     notes.emplace_back(
         "The plan has no store_dir. Give the server one, or it uses a temporary directory.");
-  }
-  if (std::ranges::any_of(configs_, HasKnownKey)) {
-    notes.emplace_back(
-        "The planned key is an unexpanded variable, a template or a placeholder, so anybody could "
-        "decrypt the store. Use a secret key, and write a variable as $NAME, without quotes.");
   }
   if (joins_cluster()) {
     notes.emplace_back(
