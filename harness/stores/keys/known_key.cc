@@ -17,7 +17,7 @@ using Brackets = std::pair<std::string_view, std::string_view>;
 constexpr size_t kKnownKeyBytesMax = 256;
 constexpr size_t kNowhere = std::string_view::npos;
 
-// A random key hardly ever has these at both ends, so any text may stand between them.
+// These enclose an expression.
 constexpr Brackets kTemplateBrackets[] = {{"${{", "}}"}, {"{{", "}}"}, {"${", "}"},  {"$(", ")"},
                                           {"{%", "%}"},  {"<%", "%>"}, {"<<", ">>"}, {"((", "))"},
                                           {"[[", "]]"},  {"#{", "}#"}, {"#{", "}"},  {"%{", "}"}};
@@ -39,7 +39,8 @@ constexpr std::string_view kFillers[] = {
     "secure", "long",      "super",     "very",       "new",   "old",    "prev",       "default",
     "key",    "secret",    "password",  "passphrase", "value", "string", "enc",        "encryption",
     "js",     "jetstream", "nats",      "streaming",  "stan",  "prod",   "production", "deploy",
-    "use",    "char",      "character", "byte",       "bit",   "s",      "base",       "hex"};
+    "use",    "char",      "character", "byte",       "bit",   "s",      "base",       "hex",
+    "aes",    "chacha"};
 // The manual of nats-server shows this key.
 constexpr std::string_view kDocumentedKey = "6dYfBV0zzEkR3vxZCNjxmnVh/aIqgid1";
 
@@ -47,28 +48,42 @@ bool IsDigit(char c) { return c >= '0' && c <= '9'; }
 bool IsUpper(char c) { return c >= 'A' && c <= 'Z'; }
 bool IsLower(char c) { return c >= 'a' && c <= 'z'; }
 bool IsLetter(char c) { return IsUpper(c) || IsLower(c); }
-bool IsSeparator(char c) { return std::string_view(" _-.,:/#+").find(c) != kNowhere; }
+bool IsInName(char c) { return IsLetter(c) || IsDigit(c) || c == '_' || c == '.'; }
+bool IsSeparator(char c) { return std::string_view(" _-.,:/#").find(c) != kNowhere; }
 
 // Whether TEXT looks like names or prose. Random text changes often between cases and digits.
 bool IsWords(std::string_view text) {
   constexpr size_t kChangesMax = 2;
+  constexpr ptrdiff_t kDigitsMax = 4;
+  constexpr size_t kWordBytesMax = 15;
   const auto is_allowed = [](char c) { return IsLetter(c) || IsDigit(c) || IsSeparator(c); };
   if (!std::ranges::all_of(text, is_allowed)) return false;
   const std::string lower = ToLower(text);
-  if (lower.find("_key") != kNowhere || lower.find("secret") != kNowhere || text.ends_with("Key"))
-    return true;
+  for (const char* word : {"_key", "-key", " key", "secret"}) {
+    if (lower.find(word) != kNowhere) return true;
+  }
+  if (text.ends_with("Key")) return true;
   size_t humps = 0;
   size_t numbers = 0;
   for (size_t i = 1; i < text.size(); ++i) {
+    const bool starts_word = i + 1 < text.size() && IsLower(text[i + 1]);
+    if (IsUpper(text[i]) && IsUpper(text[i - 1]) && starts_word) return false;
+    if (IsUpper(text[i]) && IsLower(text[i - 1]) && !starts_word) return false;
     if (IsLower(text[i - 1]) && IsUpper(text[i])) ++humps;
     if (IsLetter(text[i - 1]) && IsDigit(text[i])) ++numbers;
   }
-  constexpr ptrdiff_t kDigitsMax = 4;
-  constexpr size_t kWordBytesMax = 15;
-  const bool is_one_word = std::ranges::none_of(text, IsSeparator);
-  return humps + numbers <= kChangesMax && (humps == 0 || numbers == 0) &&
+  const bool has_lower = std::ranges::any_of(text, IsLower);
+  const bool has_both_cases = has_lower && std::ranges::any_of(text, IsUpper);
+  const bool has_words = text.find_first_of(" _-./") != kNowhere || !has_lower;
+  return humps + numbers <= kChangesMax && (numbers == 0 || !has_both_cases) &&
          std::ranges::count_if(text, IsDigit) <= kDigitsMax &&
-         (!is_one_word || text.size() <= kWordBytesMax || lower.ends_with("key"));
+         (has_words || text.size() <= kWordBytesMax || lower.ends_with("key"));
+}
+
+// Whether the text in a template begins with a name, which a default value or arguments may follow.
+bool BeginsWithName(std::string_view text) {
+  text.remove_prefix(std::min(text.size(), text.find_first_not_of(" .-=@$(")));
+  return !text.empty() && IsWords(text.substr(0, text.find_first_of(" :|[(")));
 }
 
 // Whether TEXT has a template, and nothing beside its templates that could be a secret.
@@ -76,27 +91,33 @@ bool IsTemplate(std::string text) {
   bool has_template = false;
   for (const auto& [open, close] : kTemplateBrackets) {
     for (size_t begin = text.find(open); begin != kNowhere; begin = text.find(open)) {
-      const size_t end = text.find(close, begin + open.size() + 1);
+      const size_t inner = begin + open.size();
+      const size_t end = text.find(close, inner + 1);
       if (end == kNowhere) break;
+      const std::string content = text.substr(inner, end - inner);
+      // A random key is hardly ever enclosed in this way.
+      const bool is_evident = begin == 0 && end + close.size() == text.size() &&
+                              (close.size() > 1 || std::ranges::all_of(content, IsInName));
+      if (!is_evident && !BeginsWithName(content)) break;
       text.replace(begin, end + close.size() - begin, " ");
       has_template = true;
     }
   }
   // A nested or an escaped template leaves these.
-  std::erase_if(text, [](char c) { return c == '}' || c == ')' || c == '$'; });
+  std::erase_if(text, [](char c) { return c == '}' || c == ')' || c == '$' || c == '\\'; });
   return has_template && IsWords(text);
 }
 
 // Whether TEXT joins words and variables in capitals, as prod-$JS_KEY and $A$B do.
 bool JoinsVariables(std::string text) {
-  bool has_variable = false;
-  for (size_t at = text.find('$'); at != kNowhere; at = text.find('$')) {
-    if (at + 2 >= text.size() || !IsUpper(text[at + 1]) || IsLower(text[at + 2])) return false;
-    if (!has_variable && at > 0 && !IsSeparator(text[at - 1])) return false;
+  const size_t first = text.find('$');
+  if (first == kNowhere || (first > 0 && !IsSeparator(text[first - 1]))) return false;
+  for (size_t at = first; at != kNowhere; at = text.find('$')) {
+    const std::string name = text.substr(at + 1, text.find_first_of("$ -.:/", at + 1) - at - 1);
+    if (name.empty() || !IsUpper(name.front()) || std::ranges::any_of(name, IsLower)) return false;
     text[at] = ' ';
-    has_variable = true;
   }
-  return has_variable && IsWords(text);
+  return IsWords(text);
 }
 
 std::optional<KnownKey> KindOfBracketed(std::string_view text) {

@@ -44,6 +44,12 @@ TEST(KnownKeyTest, RecognisesVariablesAndTemplates) {
                            "prod-${JS_KEY}",
                            "prod-$JS_KEY",
                            "$PART_A$PART_B",
+                           "{{- index .Values \"js-key\" -}}",
+                           "${var.js_key}",
+                           "{{ .Values.jetStream.encryptionAtRest.passPhrase }}",
+                           "${natsJS2Pass}",
+                           "$NATSPASSPHRASEVALUE",
+                           "${env:JS_KEY}",
                            "vault:secret/data/nats#key",
                            "\"$JS_KEY\"\r\n",
                            "'${JS_KEY}'",
@@ -56,6 +62,7 @@ TEST(KnownKeyTest, RecognisesPlaceholders) {
                            "<your 32 byte key>",
                            "<ENCRYPTION_KEY>",
                            "<no value>",
+                           "<Insert AES256 key>",
                            "[REDACTED]",
                            "changeme",
                            "CHANGE_ME",
@@ -112,7 +119,7 @@ TEST(KnownKeyTest, ReportsNoRandomPassword) {
     const stores::Digest32 random = stores::Sha256({AsBytes(std::to_string(i))});
     std::string password = i % 2 == 0 ? "$" : "";
     for (size_t at = 0; at < kLength; ++at) password += kAlphabet[random[at] % kAlphabet.size()];
-    EXPECT_EQ(KindOfText(password), std::nullopt) << password;
+    EXPECT_FALSE(KindOfText(password)) << password;
   }
 }
 
