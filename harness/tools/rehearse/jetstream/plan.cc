@@ -10,6 +10,7 @@
 #include "harness/base/printable.h"
 #include "harness/drivers/process/child_process.h"
 #include "harness/tools/analysis/jetstream/config/config_text.h"
+#include "harness/tools/analysis/jetstream/config/key_variables.h"
 #include "harness/tools/analysis/jetstream/config/operator_config.h"
 #include "harness/tools/rehearse/jetstream/findings.h"
 #include "harness/tools/rehearse/jetstream/reader.h"
@@ -177,6 +178,9 @@ Status JetstreamPlan::Configure(const Node& node) {
   ATREST_ASSIGN(JetstreamConfig read, ReadJetstreamConfig(node.config_file, planned_.options));
   JetstreamConfig& config = configs_.emplace_back(std::move(read));
   analysis::ServerConfig& planned = config.planned;
+  // The program's own message may quote such a key.
+  if (refused_config_.empty() && analysis::UnparsableKeyOf(planned.file))
+    refused_config_ = planned.refusal;
   if (!planned.file.empty() && refused_config_.empty()) ATREST_TRY(CheckFile(planned));
   if (refused_config_.empty()) refused_config_ = planned.refusal;
   is_complete_ = is_complete_ && planned.IsComplete();
