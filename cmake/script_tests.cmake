@@ -91,6 +91,8 @@ atrest_python_test(restore_program SCRIPT harness/tests/tools/restore_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(returned_messages SCRIPT harness/tests/tools/returned_messages_test.py
   ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(miswritten_blocks SCRIPT harness/tests/tools/miswritten_blocks_test.py
+  ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(conservation SCRIPT harness/tests/tools/conservation_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(restore_origins SCRIPT harness/tests/tools/origins_test.py

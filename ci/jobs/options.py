@@ -34,7 +34,8 @@ def parse(arguments: list[str], jobs: Collection[str], description: str) -> argp
     parser.add_argument("--against", type=pathlib.Path, metavar="PROGRAM",
                         help="speed, tools-speed, crosscheck, jetstream: nats-streaming-server")
     parser.add_argument("--servers", nargs="+", default=[NATS], metavar="PROGRAM",
-                        help="crosscheck: the releases of nats-server (default: the installed one)")
+                        help="crosscheck, rescued-defects: the releases of nats-server "
+                             "(default: the installed one)")
     parser.add_argument("--histories", type=int, nargs=3, default=[200, 6, 50], metavar="N",
                         help="crosscheck: of single servers, clusters and STAN (default: 200 6 50)")
     parser.add_argument("--first-seed", type=int, default=int(time.time()), metavar="N",

@@ -58,6 +58,14 @@ def job_jetstream(run: Run) -> None:
     run.step(sys.executable, "ci/servers/jetstream_defects.py", ATREST)
 
 
+def job_rescued_defects(run: Run) -> None:
+    """Try inspect and rescue on what each data-losing defect of the given servers leaves."""
+    run.install()
+    run.build("release", "atrest")
+    run.step(sys.executable, "ci/servers/rescued_defects.py", ATREST,
+             *map(os.path.abspath, run.options.servers))
+
+
 def job_crosscheck(run: Run) -> None:
     """Check the store tools against real servers on generated histories."""
     options = run.options

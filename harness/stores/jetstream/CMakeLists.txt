@@ -1,6 +1,6 @@
 atrest_library(harness_stores_jetstream
   SOURCES backup.cc message_archive.cc s2_file.cc store_tree.cc
-          block.cc block_file.cc config_check.cc
+          block.cc block_file.cc miswritten.cc config_check.cc
           consumer_state.cc doubts.cc evictions.cc gaps.cc index.cc index_check.cc
           leftovers.cc message_fates.cc overwrites.cc recovery.cc sequences.cc stream_rules.cc
           stream_scan.cc
@@ -11,7 +11,7 @@ atrest_library(harness_stores_jetstream
           stream_operations.cc log_scan.cc divergence.cc
           origins.cc
   TESTS block_test.cc recovery_test.cc stream_scan_test.cc config_check_test.cc s2_test.cc
-        stream_log_test.cc
+        stream_log_test.cc miswritten_test.cc
         backup_test.cc
   DEPS harness_base harness_nats harness_stores harness_stores_archive reference_base reference_env
        atrest::highwayhash nlohmann_json::nlohmann_json OpenSSL::Crypto

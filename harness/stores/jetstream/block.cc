@@ -32,15 +32,19 @@ bool HasWrongHeaderSize(ByteView header, ByteView data) {
 
 }  // namespace
 
-bool BeginsLikeRecord(Source& file) {
+uint64_t RecordSizeOf(ByteView bytes) {
   constexpr int64_t kYear2020Ns = 1'577'836'800'000'000'000;
-  if (file.size() < kHeadBytes) return false;
-  const ByteView head = file.At(0, kHeadBytes);
-  const uint32_t size = LoadLe32(head.data()) & ~kHasHeaders;
-  const uint64_t sequence = LoadLe64(&head[4]) & ~(kErased | kTombstone);
-  const auto time = static_cast<int64_t>(LoadLe64(&head[12]));
-  return size >= kRecordBytesMin && size <= kRecordMax && sequence >> 48 == 0 &&
-         (time == 0 || time > kYear2020Ns);
+  if (bytes.size() < kHeadBytes) return 0;
+  const uint32_t size = LoadLe32(bytes.data()) & ~kHasHeaders;
+  const uint64_t sequence = LoadLe64(&bytes[4]) & ~(kErased | kTombstone);
+  const auto time = static_cast<int64_t>(LoadLe64(&bytes[12]));
+  const bool may_be = size >= kRecordBytesMin && size <= kRecordMax && sequence >> 48 == 0 &&
+                      (time == 0 || time > kYear2020Ns);
+  return may_be ? size : 0;
+}
+
+bool BeginsLikeRecord(Source& file) {
+  return file.size() >= kHeadBytes && RecordSizeOf(file.At(0, kHeadBytes)) > 0;
 }
 
 BlockWalk::BlockWalk(Source& file, const std::string& stream, uint64_t number)
@@ -48,6 +52,11 @@ BlockWalk::BlockWalk(Source& file, const std::string& stream, uint64_t number)
       hash_(stream + "-" + std::to_string(number)),
       // Where bytes only look like records, each try costs a hash of them.
       tries_left_(kTriesMax * file.size()) {}
+
+BlockWalk::BlockWalk(RecordSource& file, const std::string& stream, uint64_t number)
+    : BlockWalk(static_cast<Source&>(file), stream, number) {
+  decoder_ = &file;
+}
 
 std::optional<FoundMessage> BlockWalk::RecordAt(uint64_t offset, std::string& why) {
   const uint64_t left = file_.size() - offset;
@@ -123,6 +132,13 @@ bool BlockWalk::Next(std::optional<FoundMessage>& message, std::optional<Unread>
   if (!message || !message->is_right) {
     // Its size may be what is wrong.
     at_ = NextRight(begin + 1, end);
+    if (at_ == end && decoder_ != nullptr && decoder_->DecodeAgainFrom(begin)) {
+      message = RecordAt(begin, why);
+      if (message) {
+        at_ = end_of_record_;
+        return true;
+      }
+    }
     if (!message || at_ < end) {
       message.reset();
       if (why.empty()) why = "the checksum is wrong, and another record begins within it";

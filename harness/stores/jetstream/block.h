@@ -24,10 +24,22 @@ inline constexpr uint64_t kRecordBytesMin = 30;
 // Ciphertext almost never passes.
 bool BeginsLikeRecord(Source& file);
 
+// The size of the record that BYTES begin like, or 0.
+uint64_t RecordSizeOf(ByteView bytes);
+
+// Records that may be encoded in another way from some place on.
+class RecordSource : public Source {
+ public:
+  // No intact record begins at or after OFFSET. Returns whether another decoding has now replaced
+  // the bytes from there on. The size stays the same.
+  virtual bool DecodeAgainFrom(uint64_t offset) = 0;
+};
+
 class BlockWalk {
  public:
   // FILE is borrowed. STREAM: its bare name, without the account.
   BlockWalk(Source& file, const std::string& stream, uint64_t number);
+  BlockWalk(RecordSource& file, const std::string& stream, uint64_t number);
 
   // Sets MESSAGE but for its stream, file and is_deleted, or UNREAD likewise, and returns true;
   // false at the end. Views are valid until the next call.
@@ -43,6 +55,7 @@ class BlockWalk {
   uint64_t NextRight(uint64_t from, uint64_t end);
 
   Source& file_;
+  RecordSource* decoder_ = nullptr;  // FILE, if it can decode again.
   NamedHash hash_;
   Bytes hashed_;
   uint64_t at_ = 0;

@@ -62,9 +62,7 @@ void ScanLog(const StoreToRead& store, const StreamFolder& folder, const StreamF
   const auto visit_records = [&](bool with_unindexed, const StoredStream::Visitor& visit) {
     for (const BlockScan& block : scan.blocks) {
       if (block.messages.empty()) continue;
-      const KeyFile* key = files.KeyOfBlock(block.number);
-      BlockFile file(store.tree, folder.BlockEntry(block.number),
-                     key != nullptr ? &key->opened->seed : nullptr);
+      BlockFile file(store.tree, folder, files, block.number);
       BlockWalk walk(file.records(), folder.stream, block.number);
       std::optional<FoundMessage> message;
       std::optional<Unread> unread;

@@ -159,7 +159,7 @@ void StreamBlocks::Read(uint64_t number,
                         const std::function<void(const FoundMessage&)>& visit) const {
   const KeyFile* key = files.KeyOfBlock(number);
   if (key != nullptr && !key->opened) return;
-  BlockFile file(tree, folder.BlockEntry(number), key != nullptr ? &key->opened->seed : nullptr);
+  BlockFile file(tree, folder, files, number);
   BlockWalk walk(file.records(), folder.stream, number);
   std::optional<FoundMessage> message;
   std::optional<Unread> unread;

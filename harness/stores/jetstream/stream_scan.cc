@@ -89,11 +89,12 @@ class BlockScanner {
       if (block_.is_locked) damage_.back().is_locked = key->cipher.has_value();
       return;
     }
-    BlockFile file(context_.store.tree, entry_, key != nullptr ? &key->opened->seed : nullptr);
+    BlockFile file(context_.store.tree, context_.folder, context_.files, block_.number);
     block_.is_compressed = file.is_compressed();
     const S2Stream& trouble = file.trouble();
     if (!trouble.why.empty()) NoteGarbage(trouble.at, entry_.size - trouble.at, trouble.why);
     Walk(file);
+    block_.form = file.form();
     block_.last_hash = file.LastHash();
     block_.is_undecipherable = key != nullptr && block_.intact_records == 0 &&
                                !block_.is_compressed && file.status().ok() &&
@@ -131,6 +132,7 @@ class BlockScanner {
           damage_.back().is_tail = damage_.back().offset == at;
       } else if (message->is_right) {
         Add(*message, walk.at() - at);
+        if (file.form() == BlockForm::kRegular) block_.last_regular = block_.last.sequence;
       } else {
         Note(at, walk.at() - at, "the record's checksum is wrong");
       }

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "harness/stores/format.h"
+#include "harness/stores/jetstream/block_form.h"
 #include "harness/stores/jetstream/sequences.h"
 #include "harness/stores/jetstream/stream_files.h"
 #include "harness/stores/jetstream/stream_log.h"
@@ -92,6 +93,10 @@ struct BlockScan {
   uint64_t duplicates = 0;    // Further copies of records, which are not in `messages`.
   uint64_t out_of_order = 0;  // Other messages that follow a higher or equal sequence.
   Sequences repeated = {};    // The sequences of both.
+
+  // The records of an irregular form count as intact, although a server cannot read them.
+  BlockForm form = BlockForm::kRegular;
+  uint64_t last_regular = 0;  // The highest sequence before the first of those records.
 };
 
 // The messages that seem to have been evicted, although no tombstone or index shows it.

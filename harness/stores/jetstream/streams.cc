@@ -79,8 +79,7 @@ class StreamReader {
     const KeyFile* key = files_.KeyOfBlock(block.number);
     if (key != nullptr && !key->opened) return {};
     const auto open = [&] {
-      return std::make_unique<BlockFile>(store_.tree, folder_.BlockEntry(block.number),
-                                         key != nullptr ? &key->opened->seed : nullptr);
+      return std::make_unique<BlockFile>(store_.tree, folder_, files_, block.number);
     };
     auto file = open();
     if (!is_ahead || block.damage) return {std::move(file)};

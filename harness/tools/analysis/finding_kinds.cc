@@ -153,6 +153,7 @@ constexpr FindingKind kFindingKinds[] = {
     {"missing-rows"},
     {"missing-slice"},
     {"missing-subscriptions", kOnlySubscriptions},
+    {"miswritten-block"},
     {"nats-server-replaced"},
     {"needs-newer-release"},
     {"never-committed"},

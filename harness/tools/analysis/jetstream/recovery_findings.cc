@@ -94,14 +94,56 @@ void CheckEmptyBlock(StreamCase& stream, const js::BlockScan& block) {
   }
 }
 
+const char* CauseOf(js::BlockForm form) {
+  switch (form) {
+    case js::BlockForm::kWrongLayers:
+      return "A block was compressed in the wrong way, as releases 2.10 and 2.11 do after a purge "
+             "(js-79). A server EMPTIES the block when it first reads it.";
+    case js::BlockForm::kAppended:
+      return "A server has written records into a compressed block (js-5, js-43), and can no "
+             "longer decompress it.";
+    case js::BlockForm::kFalseHeader:
+      return "The size of a block's first record reads like a compression header (js-42). Releases "
+             "2.10 to 2.14 then cannot read the block.";
+    default:
+      return "A server has written the last records of a block with the wrong part of its "
+             "keystream, or with none (js-58). A server takes them for damaged and DELETES them.";
+  }
+}
+
+void ReportIrregularBlock(StreamCase& stream, const js::BlockScan& block) {
+  const uint64_t count = stream.recovery.served.SharedWith(block.messages)
+                             .Within({block.last_regular + 1, UINT64_MAX})
+                             .size();
+  Finding& finding = stream.Add("miswritten-block", Effect::kDeleted, BlockFileName(block),
+                                CauseOf(block.form), Step::kRescue);
+  finding.messages = count;
+  stream.Lose(count, 1);
+  if (block.form != js::BlockForm::kFalseHeader) return;
+  finding.advice = "Use nats-server 2.15 or later, or export the messages.";
+  finding.command.clear();
+}
+
+bool IsIrregularFor(const Release& release, const js::BlockScan& block) {
+  if (block.form != js::BlockForm::kFalseHeader) return block.form != js::BlockForm::kRegular;
+  return release >= release::kHasStreamIndex && release < release::kSeries15;
+}
+
+void CheckDecompression(StreamCase& stream, const js::BlockScan& block) {
+  if (stream.release < release::kStrictRecovery || !RebuildsIndex(stream)) return;
+  stream.Refuse("damaged-compression", Effect::kDeleted, BlockFileName(block),
+                "A server that fails to decompress a block while it rebuilds the index DELETES "
+                "the whole stream.",
+                Step::kRescue);
+}
+
 void CheckBlock(StreamCase& stream, const js::BlockScan& block) {
   const js::StreamFiles& files = stream.facts.files;
   const js::KeyFile* key = files.KeyOfBlock(block.number);
   const Release& release = stream.release;
   if (block.file_bytes == 0) {
     CheckEmptyBlock(stream, block);
-  } else if (files.plaintext_block_keys.contains(block.number)) {
-    if (!stream.server.has_key) return;
+  } else if (files.plaintext_block_keys.contains(block.number) && stream.server.has_key) {
     LoseBlock(stream, block, "interrupted-encryption",
               "A block has a key file but is in plaintext. The server was ended while it enabled "
               "encryption, or a release before 2.11.6 wrote to a stream that was empty at its "
@@ -112,6 +154,9 @@ void CheckBlock(StreamCase& stream, const js::BlockScan& block) {
               "A key rotation or the encryption of the store was interrupted: this block needs " +
                   key->opened->by->name + ", which the server lacks. A server loses its messages.",
               Step::kRescueWithBothKeys);
+  } else if (IsIrregularFor(release, block)) {
+    ReportIrregularBlock(stream, block);
+    if (block.form == js::BlockForm::kAppended) CheckDecompression(stream, block);
   } else if (block.is_compressed && release < release::kHasStreamIndex) {
     LoseBlock(stream, block, "downgrade-compressed",
               "Releases before 2.10 cannot read a compressed block, and lose its messages.",
@@ -122,12 +167,8 @@ void CheckBlock(StreamCase& stream, const js::BlockScan& block) {
               "Releases 2.10.0 to 2.11.6 DESTROY a compressed block when they encrypt it or change "
               "its key or cipher.",
               Step::kReseal);
-  } else if (block.is_compressed && block.damage && block.damage->sequence_before_garbage &&
-             release >= release::kStrictRecovery && RebuildsIndex(stream)) {
-    stream.Refuse("damaged-compression", Effect::kDeleted, BlockFileName(block),
-                  "A server that fails to decompress a block while it rebuilds the index DELETES "
-                  "the whole stream.",
-                  Step::kRescue);
+  } else if (block.is_compressed && block.damage && block.damage->sequence_before_garbage) {
+    CheckDecompression(stream, block);
   }
 }
 
@@ -143,6 +184,7 @@ void CheckLastBlock(StreamCase& stream) {
     highest = std::max(highest, block.highest.sequence);
   }
   if (last == nullptr || !last->is_compressed || stream.release < release::kHasStreamIndex) return;
+  if (last->form != js::BlockForm::kRegular) return;
   if (IsBlockConverted(stream, *last) && RebuildsIndex(stream)) return;
   if (RebuildsIndex(stream) && stream.recovery.last_before_log > highest) return;
   const bool deletes_all = stream.release >= release::kStrictRecovery && facts.files.meta.key;

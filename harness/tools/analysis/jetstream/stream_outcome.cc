@@ -25,9 +25,7 @@ int64_t TimeOf(const StreamFacts& facts, uint64_t sequence) {
       facts.scan.blocks, [&](const js::BlockScan& it) { return it.messages.Contains(sequence); });
   if (block == facts.scan.blocks.end()) return 0;
   if (block->last.sequence == sequence) return block->last.timestamp_ns;
-  const js::KeyFile* key = facts.files.KeyOfBlock(block->number);
-  js::BlockFile file(facts.tree, facts.folder.BlockEntry(block->number),
-                     key != nullptr && key->opened ? &key->opened->seed : nullptr);
+  js::BlockFile file(facts.tree, facts.folder, facts.files, block->number);
   js::BlockWalk walk(file.records(), facts.folder.stream, block->number);
   std::optional<stores::FoundMessage> message;
   std::optional<stores::Unread> unread;

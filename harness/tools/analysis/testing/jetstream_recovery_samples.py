@@ -74,6 +74,12 @@ def kill_after_a_block_was_compressed(_: Bench) -> Arguments:
     return inspect(JETSTREAM / "crashes/last-block-compressed/store", "--key", "crash-key-one")
 
 
+@sample("miswritten-block:deleted", without=("undecipherable-block",))
+def purge_into_a_compressed_block(bench: Bench) -> Arguments:
+    stores = bench.copy("jetstream/used/miswritten-blocks.tar.xz")
+    return inspect(stores / "purged-aes/store", "--key", "a-long-enough-key")
+
+
 @sample("damaged-compression:deleted")
 def flipped_bit_in_a_compressed_block(bench: Bench) -> Arguments:
     store, stream = golden(bench, "2.15.1/s2-plain", "CMP")

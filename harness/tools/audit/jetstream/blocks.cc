@@ -35,11 +35,11 @@ uint64_t MessagesIn(const stores::FoundMessage& record, const js::StreamFolder& 
 }
 
 bool DecryptsBeginning(const FileAudit& audit, const js::Seed& seed) {
-  constexpr uint64_t kBeginningBytes = 32;
+  constexpr uint64_t kBeginningBytes = 80;  // Of a record, even within a compressed chunk.
   stores::TreeEntry beginning = audit.file.entry;
   beginning.size = std::min(beginning.size, kBeginningBytes);
-  js::BlockFile file(audit.tree, beginning, &seed);
-  return file.is_compressed() || js::BeginsLikeRecord(file.records());
+  js::BlockFile file(audit.tree, beginning, {"", 0, &seed}, false);
+  return js::IsCompressed(audit.tree, beginning, &seed) || js::BeginsLikeRecord(file.records());
 }
 
 // Blocks have no authentication tag. A record counts as decrypted if its checksum is then right.
@@ -50,7 +50,9 @@ class BlockAuditor {
       : audit_(audit),
         seed_(seed),
         number_(number),
-        block_(audit.tree, audit.file.entry, seed != nullptr ? &seed->seed : nullptr) {}
+        block_(audit.tree, audit.file.entry,
+               {audit.owner.folder.stream, number, seed != nullptr ? &seed->seed : nullptr},
+               false) {}
 
   void Run() {
     Walk();
@@ -75,7 +77,7 @@ class BlockAuditor {
     std::optional<stores::FoundMessage> record;
     std::optional<stores::Unread> unread;
     uint64_t end = 0;  // Of the last intact record.
-    while (walk.Next(record, unread)) {
+    while (walk.Next(record, unread) && !block_.has_plaintext_tail()) {
       if (!record || !record->is_right) continue;
       Count(*record, walk.at() - record->offset);
       if (record->offset > end && !block_.is_compressed()) SearchStored(end, record->offset);

@@ -107,10 +107,11 @@ bool MatchBlockIndexes(const StreamFiles& files, const StreamScan& scan) {
 }
 
 bool AreBlocksIntact(const StreamScan& scan) {
-  const bool is_ordered = std::ranges::all_of(scan.blocks, [](const BlockScan& block) {
-    return block.duplicates == 0 && block.out_of_order == 0;
+  const bool is_regular = std::ranges::all_of(scan.blocks, [](const BlockScan& block) {
+    return block.duplicates == 0 && block.out_of_order == 0 &&
+           block.form == stores::jetstream::BlockForm::kRegular;
   });
-  return is_ordered && scan.damage.empty() && scan.missing.empty() &&
+  return is_regular && scan.damage.empty() && scan.missing.empty() &&
          scan.rewritten_blocks.empty() && !scan.has_grown && !EndsCompressed(scan);
 }
 

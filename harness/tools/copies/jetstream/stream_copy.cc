@@ -264,8 +264,7 @@ bool CopyCursor::NextBlock() {
   const auto open = [&](uint64_t number) -> std::unique_ptr<BlockFile> {
     const KeyFile* key = copy_.files.KeyOfBlock(number);
     if (key != nullptr && !key->opened) return nullptr;
-    return std::make_unique<BlockFile>(copy_.store->tree, copy_.folder.BlockEntry(number),
-                                       key != nullptr ? &key->opened->seed : nullptr);
+    return std::make_unique<BlockFile>(copy_.store->tree, copy_.folder, copy_.files, number);
   };
   for (file_.reset(); file_ == nullptr && next_block_ < blocks_.size(); ++next_block_) {
     if (ahead_.empty()) {

@@ -30,7 +30,7 @@ Status SaveOfBlock(const StreamCopy& copy, uint64_t number, const std::string& s
       ATREST_TRY(SaveAsStored(tree, *file, copy.store_name, stream, why, lost));
     return SaveAsStored(tree, entry, copy.store_name, stream, why, lost);
   }
-  stores::jetstream::BlockFile file(tree, entry, key != nullptr ? &key->opened->seed : nullptr);
+  stores::jetstream::BlockFile file(tree, copy.folder, copy.files, number);
   if (!file.trouble().why.empty())
     ATREST_TRY(SaveAsStored(tree, entry, copy.store_name, stream, file.trouble().why, lost));
   stores::jetstream::BlockWalk walk(file.records(), copy.folder.stream, number);
