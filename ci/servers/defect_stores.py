@@ -63,6 +63,7 @@ class Saved:
     keys: list[str]
     acknowledged: Messages
     removed: dict[str, set[int]] = dataclasses.field(default_factory=dict)
+    last_sequences: dict[str, int] = dataclasses.field(default_factory=dict)
     stream_configs: list[Json] = dataclasses.field(default_factory=list)
     restarted: str = ""  # The name of a node, if only that one is about to start.
     of_backup: bool = False
@@ -137,6 +138,7 @@ def follow(steps: list[Json], observed: list[Json], moment: Moment, saved: Saved
     name = made["stream"]
     saved.acknowledged[name] = {number: tests[number] for number in tests.keys() - removed}
     saved.removed[name] = removed
+    saved.last_sequences[name] = max(tests, default=0)
     saved.stream_configs.append({"name": name, "storage": "file",
                                  "subjects": sorted(set(subjects.values())) or [name]})
 
@@ -232,7 +234,7 @@ def of_workloads(atrest: pathlib.Path, defect: str, workloads: list[str], server
         found.append(Saved(
             os.path.relpath(state, folder / "kept"), [state], list(keys.values()),
             {it["name"]: {number: has_digest(value) for number, value in it["messages"]}
-             for it in owed}))
+             for it in owed}, last_sequences={it["name"]: it["last_sequence"] for it in owed}))
     return found
 
 

@@ -138,8 +138,8 @@ def publish_one(port: int, saved: Saved, stream: str) -> set[str]:
     if config["max_msgs_per_subject"] > 0 and subject == config["subjects"][0]:
         return set()
     sequence = ask(port, subject, b"new").get("seq")
-    used = {*saved.acknowledged[stream], *saved.removed.get(stream, ())}
-    return {f"{stream}:{sequence} is used again"} if sequence in used else set()
+    is_used = sequence is not None and sequence <= saved.last_sequences[stream]
+    return {f"{stream}:{sequence} is used again"} if is_used else set()
 
 
 def served_wrongly(server: pathlib.Path, configs: list[pathlib.Path], saved: Saved) -> set[str]:
@@ -203,9 +203,14 @@ class Trial:
             store = self.folder / "nodes"
             for node in nodes:
                 shutil.copytree(node / "store", store / node.name)
+        # Another store_dir alone would make the answer unknown.
+        own = store / nodes[0].name if len(nodes) > 1 else store
+        config = self.folder / "inspected.conf"
+        config.write_text(re.sub(r'store_dir: *"[^"]*"', lambda _: f"store_dir: {json.dumps(str(own))}",
+                                 (nodes[0] / "server.conf").read_text()))
         # Its peers may run with other settings than a node that starts alone.
-        config = [] if self.saved.restarted else ["--config", nodes[0] / "server.conf"]
-        return self.tool("inspect", "--check", store, *config, "--server-version", self.version)
+        more = [] if self.saved.restarted else ["--config", config]
+        return self.tool("inspect", "--check", store, *more, "--server-version", self.version)
 
     def rescue(self, node: pathlib.Path, others: list[pathlib.Path], version: str) -> int:
         """Writes the rescued store of NODE, under the key of its next start or else the first."""

@@ -138,6 +138,7 @@ constexpr FindingKind kFindingKinds[] = {
     {"lost-block-key"},
     {"lost-configuration"},
     {"lost-consumer"},
+    {"lost-last-sequence"},
     {"lost-messages", kReportedByReading | kInStanReport},
     {ids::kLostPosition},
     {"lowered-limits"},

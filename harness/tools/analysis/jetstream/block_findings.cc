@@ -208,6 +208,14 @@ void ReportSequences(StreamCase& stream) {
                "interrupted, or the files were removed. A server numbers new messages from 1.",
                Step::kRescueWithOlderCopy);
   }
+  if (scan.blocks.size() == 1 && scan.blocks[0].number > 1 && scan.blocks[0].file_bytes == 0 &&
+      scan.last.sequence == 0 && !facts.files.is_index_intact && !scan.rules.is_replica) {
+    stream.Add("lost-last-sequence", Effect::kNotUnderstood, FileOfBlock(scan.blocks[0].number),
+               "The stream's only block is empty, and no index has its last sequence, as after a "
+               "crash during a purge. If the stream has ever had messages, a server uses their "
+               "sequences again.",
+               Step::kRescueWithOlderCopy);
+  }
   for (const js::SequenceRange& gap : scan.unexplained_gaps) {
     if (gap.first > scan.last.sequence) {
       stream.Add("full-last-block", Effect::kNotUnderstood, FileOfBlock(scan.blocks.back().number),

@@ -55,6 +55,15 @@ def missing_block_that_the_index_lists(bench: Bench) -> Arguments:
     return inspect(store)
 
 
+@sample("lost-last-sequence:not_understood")
+def power_loss_after_a_purge_has_begun_its_block(bench: Bench) -> Arguments:
+    store, orders = golden(bench, "2.15.1/plain")
+    shutil.rmtree(orders / "obs")
+    (orders / "__new_msgs__").mkdir()
+    (orders / "__new_msgs__/2.blk").touch()
+    return inspect(store)
+
+
 @sample("unexplained-gap:not_understood")
 def missing_block_without_an_index(bench: Bench) -> Arguments:
     store, stream = golden(bench, "2.10.27/blocks-aes", "BLK")

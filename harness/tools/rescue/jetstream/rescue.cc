@@ -495,6 +495,10 @@ void JetstreamRescue::SayNext() {
       report_.next.emplace_back(
           "The input has no Raft groups (_js_). If it is a cluster node that has lost them, start "
           "it only after the other nodes, and only if they list its streams.");
+    } else if (is_merged_ && copies_.front().is_of_node) {
+      report_.next.emplace_back(
+          "It can replace the store of a single node only while the other nodes are running and "
+          "list its streams.");
     }
   } else {
     report_.next.emplace_back(
