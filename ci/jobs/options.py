@@ -35,8 +35,8 @@ def parse(arguments: list[str], jobs: Collection[str], description: str) -> argp
                         help="speed, tools-speed, crosscheck, jetstream, register: "
                              "nats-streaming-server")
     parser.add_argument("--servers", nargs="+", default=[], metavar="PROGRAM",
-                        help="crosscheck, register: the releases of nats-server (default: the "
-                             "installed one; for register, those of Debian's releases)")
+                        help="crosscheck, register, rescued-defects: the releases of nats-server "
+                             "(default: the installed one; for register, those of Debian)")
     parser.add_argument("--histories", type=int, nargs=3, default=[200, 6, 50], metavar="N",
                         help="crosscheck: of single servers, clusters and STAN (default: 200 6 50)")
     parser.add_argument("--first-seed", type=int, default=int(time.time()), metavar="N",
