@@ -71,7 +71,7 @@ TEST(KnownKeyTest, RecognisesPlaceholders) {
                            "change-me-in-production",
                            "REPLACE_WITH_YOUR_KEY",
                            "your-encryption-key-here",
-                           "TODO",
+                           "todo",
                            "placeholder",
                            "null",
                            "undefined",

@@ -183,7 +183,7 @@ class StanKeySearch : public stores::MessageVisitor {
   uint64_t misses_ = 0;
 };
 
-// Returns the keys that the servers of REQUEST are configured with, and the names of their settings.
+// Returns the keys that the servers of REQUEST are configured with, named after their settings.
 std::vector<keys::GivenKey> KeysOfServers(const Source& source, const Request& request) {
   std::vector<keys::GivenKey> found;
   const auto add = [&](const std::string& key, const std::string& name) {

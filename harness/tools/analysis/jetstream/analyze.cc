@@ -1,5 +1,5 @@
 // The analysis reads the metadata of the store twice. The first pass finds out which releases can
-// have written the store and which key each of its servers has. The second judges each stream by that.
+// have written the store and which key each server has. The second judges each stream by that.
 #include "harness/tools/analysis/jetstream/analyze.h"
 
 #include <algorithm>
