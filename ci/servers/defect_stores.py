@@ -7,13 +7,28 @@ import re
 import shlex
 import shutil
 import subprocess
-import sys
 from typing import Any, Callable, Iterator, NamedTuple
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LISTS = ROOT / "scenarios/known_failures"
 RUN_MAX_S = 3600
 ATTEMPTS = 3  # Some defects depend on a race.
+# Copies the store of the server that is about to start, and those of its peers. This is a shell
+# script because atrest scales its timeouts with the time that a start takes.
+SAVE_BEFORE_START = r"""config=${!#} pattern='store_dir: *"([^"]*)"'
+if [[ -f $config && $# -gt 1 && $(<"$config") =~ $pattern ]]; then
+  printf -v store %b "${BASH_REMATCH[1]}"
+  if [[ $store == "$folder"/* ]]; then
+    node=${store##*/} number=1
+    while [[ -e $folder/starts/$node/$number ]]; do number=$((number + 1)); done
+    saved=$folder/starts/$node/$number
+    mkdir -p "$saved" && cp "$config" "$saved/server.conf"
+    # The first start has no store, and a running peer can remove a file meanwhile.
+    cp -a "$store" "$saved/store" 2>/dev/null
+    [[ $node == store ]] || cp -a "${store%/*}" "$saved/peers" 2>/dev/null
+  fi
+fi
+"""
 
 Json = dict[str, Any]
 # For each stream and sequence, a test of whether a payload is the acknowledged one.
@@ -75,29 +90,10 @@ def setting(config: str, name: str) -> str:
     return found[1].encode().decode("unicode_escape") if found else ""
 
 
-def save_before_start(folder: pathlib.Path, arguments: list[str]) -> None:
-    """Copies the store of the server that is about to start, and those of its peers."""
-    if "-c" not in arguments:
-        return
-    config = pathlib.Path(arguments[arguments.index("-c") + 1])
-    store = pathlib.Path(setting(config.read_text(encoding="utf-8"), "store_dir"))
-    if folder not in store.parents:
-        return
-    earlier = list(folder.glob(f"starts/{store.name}/*"))
-    saved = folder / "starts" / store.name / str(len(earlier) + 1)
-    saved.mkdir(parents=True)
-    shutil.copy(config, saved / "server.conf")
-    # A running peer can remove a file meanwhile, and the first start has no store.
-    for source, name in ((store, "store"), (store.parent, "peers")):
-        if name == "store" or store.name != "store":
-            subprocess.run(["cp", "-a", source, saved / name], stderr=subprocess.DEVNULL,
-                           check=False)
-
-
 def saving_server(folder: pathlib.Path, server: pathlib.Path, name: str) -> pathlib.Path:
     program = folder / name
-    save = shlex.join([sys.executable, "-S", str(pathlib.Path(__file__).resolve()), str(folder)])
-    program.write_text(f'#!/bin/sh\n{save} "$@" && exec {shlex.quote(str(server))} "$@"\n')
+    program.write_text(f"#!/bin/bash\nfolder={shlex.quote(str(folder))}\n{SAVE_BEFORE_START}"
+                       f'exec {shlex.quote(str(server))} "$@"\n')
     program.chmod(0o755)
     return program
 
@@ -236,7 +232,3 @@ def of_workloads(atrest: pathlib.Path, defect: str, workloads: list[str], server
             {it["name"]: {number: has_digest(value) for number, value in it["messages"]}
              for it in owed}, last_sequences={it["name"]: it["last_sequence"] for it in owed}))
     return found
-
-
-if __name__ == "__main__":
-    save_before_start(pathlib.Path(sys.argv[1]), sys.argv[2:])

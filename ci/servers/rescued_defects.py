@@ -14,7 +14,7 @@ two starts. These words of the advice decide what is done and what must hold:
     `--single-server`, `--stream-config` Rescue gets that option.
     "another node"                       Rescue also gets the store of a peer.
     "later release"                      The latest SERVER serves the result.
-    "No file shows"                      Neither command has to notice the loss.
+    "only notes the return"              Removed messages may return, and the answer be SAFE.
 
 Exit code: 0 if all of this holds, and at least one defect was tried.
 """
@@ -79,7 +79,8 @@ def settled(port: int, subject: str, request: Json | bytes = b"",
         time.sleep(0.2)
 
 
-def write_config(node: pathlib.Path, store: pathlib.Path, key: str, is_single: bool) -> pathlib.Path:
+def write_config(node: pathlib.Path, store: pathlib.Path, key: str,
+                 is_single: bool) -> pathlib.Path:
     """The node's configuration, with the encryption that STORE has."""
     sizes = {path.stat().st_size for path in store.glob("jetstream/*/streams/*/meta.key")}
     encryption = f"key: {json.dumps(key)}, cipher: {'aes' if 64 in sizes else 'chacha'}"
@@ -206,7 +207,8 @@ class Trial:
         # Another store_dir alone would make the answer unknown.
         own = store / nodes[0].name if len(nodes) > 1 else store
         config = self.folder / "inspected.conf"
-        config.write_text(re.sub(r'store_dir: *"[^"]*"', lambda _: f"store_dir: {json.dumps(str(own))}",
+        place = f"store_dir: {json.dumps(str(own))}"
+        config.write_text(re.sub(r'store_dir: *"[^"]*"', lambda _: place,
                                  (nodes[0] / "server.conf").read_text()))
         # Its peers may run with other settings than a node that starts alone.
         more = [] if self.saved.restarted else ["--config", config]
@@ -231,10 +233,10 @@ class Trial:
 
     def run(self) -> Outcome:
         saved = self.saved
-        is_noticeable = "No file shows" not in self.advice
         inspected = self.inspect()
-        faults = [f"inspect exits with {inspected}"] if inspected not in (1, 2) and (
-            is_noticeable or inspected != 0) else []
+        may_return = "only notes the return" in self.advice
+        is_noticed = inspected in (1, 2) or (inspected == 0 and may_return)
+        faults = [] if is_noticed else [f"inspect exits with {inspected}"]
         version = list(self.servers)[-1] if "later release" in self.advice else self.version
         is_single = "`--single-server`" in self.advice or len(saved.nodes) == 1
         codes, configs = [], []
@@ -245,11 +247,13 @@ class Trial:
             else:
                 merged = others if is_single or "another node" in self.advice else []
                 codes.append(self.rescue(node, merged, version))
-            configs.append(write_config(node, self.folder / node.name, self.key_of(node), is_single))
+            configs.append(
+                write_config(node, self.folder / node.name, self.key_of(node), is_single))
         wrong = served_wrongly(self.servers[version], configs, saved)
-        if max(codes) > 3 or (wrong and max(codes) == 0 and is_noticeable):
+        wrong = {it for it in wrong if not (may_return and it.endswith("has returned"))}
+        if max(codes) > 3 or (wrong and max(codes) == 0):
             faults.append(f"rescue exits with {max(codes)}")
-        remark = ", ".join(sorted(wrong)[:4]) + (f" ({len(wrong)} in all)" if wrong else "all served")
+        remark = f"{', '.join(sorted(wrong)[:4])} ({len(wrong)} in all)" if wrong else "all served"
         return Outcome(f"{saved.name} on {self.version}", not wrong, faults,
                        f"inspect {inspected}, rescue {max(codes)}, {remark}")
 
@@ -258,7 +262,8 @@ def reproducers(defect: Json) -> list[str]:
     """The scenarios of DEFECT, and "crash" for its workloads."""
     names = [path.relative_to(ROOT / "scenarios").with_suffix("").as_posix()
              for path in sorted(ROOT.glob("scenarios/jetstream/**/*.json"))]
-    return [name for pattern in defect.get("scenarios", []) for name in fnmatch.filter(names, pattern)
+    return [name for pattern in defect.get("scenarios", [])
+            for name in fnmatch.filter(names, pattern)
             if name.removeprefix("jetstream/") not in defect_stores.NOT_TRIED
             ] + (["crash"] if "workloads" in defect else [])
 
@@ -279,6 +284,8 @@ def outcomes_of(options: argparse.Namespace, defect: Json, name: str) -> list[Ou
         for number, saved in enumerate(stores, 1):
             outcomes.append(Trial(options, defect.get("recover", ""), saved, version,
                                   folder / f"trial-{number}").run())
+            print(f"{defect['id']} {outcomes[-1].name}: {outcomes[-1].remark}\n", end="",
+                  flush=True)
         if stores and not options.every_release:
             break
     return outcomes
@@ -327,8 +334,8 @@ def main() -> int:
                 continue
             faults = [f"{it.name}: {fault}" for it in outcomes for fault in it.faults]
             faults += filter(None, [mistake_in(defect.get("recover", ""), outcomes)])
-            print(name, *(f"{it.name}: {it.remark}" for it in outcomes),
-                  *(f"FAILED: {fault}" for fault in faults), sep="\n  ", flush=True)
+            for fault in faults:
+                print(f"FAILED {name} {fault}", flush=True)
             summary["fully recovered"] += [name] * all(it.is_complete for it in outcomes)
             summary["failed"] += [name] * bool(faults)
     for label, names in summary.items():
