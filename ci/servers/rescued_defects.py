@@ -13,6 +13,7 @@ two starts. These words of the advice decide what is done and what must hold:
     neither                              Rescue does not recover all of the entry's stores.
     `--single-server`, `--stream-config` Rescue gets that option.
     "another node"                       Rescue also gets the store of a peer.
+    "an intact node alone"               Rescue gets only the node with the most stored messages.
     "later release"                      The latest SERVER serves the result.
     "only notes the return"              Removed messages may return, and the answer be SAFE.
 
@@ -177,6 +178,10 @@ def make_backup(server: pathlib.Path, saved: Saved, folder: pathlib.Path) -> pat
     return backup
 
 
+def stored_bytes(node: pathlib.Path, pattern: str) -> int:
+    return sum(path.stat().st_size for path in (node / "store").rglob(pattern) if path.is_file())
+
+
 class Trial:
     """The tools and the real server on one saved store. Their files are kept in FOLDER."""
 
@@ -233,6 +238,9 @@ class Trial:
 
     def run(self) -> Outcome:
         saved = self.saved
+        name = f"{saved.name} on {self.version}"
+        if not any(stored_bytes(node, "*") for node in saved.nodes):
+            return Outcome(name, False, [], "the server has already deleted every file")
         inspected = self.inspect()
         may_return = "only notes the return" in self.advice
         is_noticed = inspected in (1, 2) or (inspected == 0 and may_return)
@@ -240,8 +248,11 @@ class Trial:
         version = list(self.servers)[-1] if "later release" in self.advice else self.version
         is_single = "`--single-server`" in self.advice or len(saved.nodes) == 1
         codes, configs = [], []
-        for node in saved.nodes[:1] if is_single else saved.nodes:
-            others = [it for it in saved.nodes if it != node]
+        nodes = saved.nodes
+        if "an intact node alone" in self.advice:
+            nodes = [max(nodes, key=lambda node: stored_bytes(node, "streams/*/msgs/*.blk"))]
+        for node in nodes[:1] if is_single else nodes:
+            others = [it for it in nodes if it != node]
             if not is_single and saved.restarted not in ("", node.name):
                 shutil.copytree(node / "store", self.folder / node.name)
             else:
@@ -254,7 +265,7 @@ class Trial:
         if max(codes) > 3 or (wrong and max(codes) == 0):
             faults.append(f"rescue exits with {max(codes)}")
         remark = f"{', '.join(sorted(wrong)[:4])} ({len(wrong)} in all)" if wrong else "all served"
-        return Outcome(f"{saved.name} on {self.version}", not wrong, faults,
+        return Outcome(name, not wrong, faults,
                        f"inspect {inspected}, rescue {max(codes)}, {remark}")
 
 

@@ -1,5 +1,4 @@
 """Every command that reads blocks, on those that real servers have written but cannot read."""
-import base64
 import json
 import tarfile
 import unittest
@@ -19,8 +18,7 @@ class MiswrittenBlocksTest(program.ProgramTest):
 
     def assert_holds_all(self, case, source, *key):
         lines = map(json.loads, self.ended(0, "export", source, *key).stdout.splitlines())
-        found = {str(line["sequence"]): base64.b64decode(line["payload"]).decode()
-                 for line in lines}
+        found = {str(line["sequence"]): line["payload"] for line in lines}
         self.assertEqual(found, json.loads((case / "acknowledged.json").read_text()))
 
     def test_inspect_names_the_cause_and_export_gives_every_message(self):
