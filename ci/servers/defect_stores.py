@@ -20,6 +20,8 @@ if [[ -f $config && $# -gt 1 && $(<"$config") =~ $pattern ]]; then
   printf -v store %b "${BASH_REMATCH[1]}"
   if [[ $store == "$folder"/* ]]; then
     node=${store##*/} number=1
+    # The count begins again if atrest repeats the scenario or its first start.
+    [[ -d $store/jetstream ]] || rm -rf "$folder/starts/$node"
     while [[ -e $folder/starts/$node/$number ]]; do number=$((number + 1)); done
     saved=$folder/starts/$node/$number
     mkdir -p "$saved" && cp "$config" "$saved/server.conf"
