@@ -20,7 +20,7 @@ if [[ -f $config && $# -gt 1 && $(<"$config") =~ $pattern ]]; then
   printf -v store %b "${BASH_REMATCH[1]}"
   if [[ $store == "$folder"/* ]]; then
     node=${store##*/} number=1
-    # The count begins again if atrest repeats the scenario or its first start.
+    # The count begins again if atrest repeats the first start.
     [[ -d $store/jetstream ]] || rm -rf "$folder/starts/$node"
     while [[ -e $folder/starts/$node/$number ]]; do number=$((number + 1)); done
     saved=$folder/starts/$node/$number
@@ -141,16 +141,20 @@ def follow(steps: list[Json], observed: list[Json], moment: Moment, saved: Saved
                                  "subjects": sorted(set(subjects.values())) or [name]})
 
 
-def at_moment(name: str, folder: pathlib.Path) -> Saved:
+def at_moment(name: str, folder: pathlib.Path) -> Saved | None:
+    """None if the scenario has failed before that moment."""
     kept = folder / "kept" / name
     scenario = json.loads((kept / "scenario.json").read_text())
     moment = MOMENTS.get(name.removeprefix("jetstream/"), Moment())
     steps = scenario["steps"]
     starts = [i for i, step in enumerate(steps) if "start" in step or "check_replicas" in step]
     starts = starts[:moment.start]
+    observed = json.loads((kept / "kept.json").read_text())["steps"]
+    if len(observed) <= starts[-1]:
+        return None
     saved = Saved(name, [], list(scenario.get("keys", {}).values()), {},
                   of_backup=moment.of_backup)
-    follow(steps[:starts[-1]], json.loads((kept / "kept.json").read_text())["steps"], moment, saved)
+    follow(steps[:starts[-1]], observed, moment, saved)
 
     def folder_of(node: str) -> pathlib.Path:
         count = sum(steps[i].get("node", "all") in ("all", node) for i in starts)
@@ -197,8 +201,9 @@ def of_scenario(atrest: pathlib.Path, defect: str, name: str, servers: list[path
         command: list[object] = [atrest, "run", name, "--slow", "--strict"]
         for option, server in zip(("server", "older-server"), servers):
             command += ["--" + option, saving_server(folder, server, option)]
-        if any(finding["defect"] == defect for finding in findings_of(command, folder)):
-            return [at_moment(name, folder)]
+        is_shown = any(finding["defect"] == defect for finding in findings_of(command, folder))
+        if is_shown and (saved := at_moment(name, folder)):
+            return [saved]
     return []
 
 
