@@ -106,7 +106,10 @@ class Trial:
             return ""
         if self.needs_older_server() and not self.server.older:
             return "it needs a server of an earlier series"
-        certain = set(supplied_lists.written_for(self.defect, self.server.release)) - self.races
+        named = set(supplied_lists.written_for(self.defect, self.server.release))
+        if not named and set(self.reproducers()) <= set(self.defect.get("scenario_releases", ())):
+            return "none of its scenarios is for this release"
+        certain = named - self.races
         if self.answer == ABSENT and self.races.intersection(self.reproducers()) and not certain:
             return "it depends on a race, which did not occur"
         return ""

@@ -6,7 +6,7 @@
 It runs `atrest replay ID` for each defect on each server. The older server of an upgrade is the
 newest given one of an earlier series. The check fails where a release shows a defect outside its
 ranges, where a release within them does not, or where a scenario that the register names for the
-defect does not show it. A defect that the lists mark as a race is only reported if it stays away.
+defect does not show it. A race that does not occur is only reported as not confirmed.
 
 For a release without lists, it first writes them, adjusts the ranges and the pages of defects, and
 reports what was fixed and what is new. Exit code: 0 if the register, the lists and the servers

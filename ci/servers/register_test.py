@@ -81,6 +81,11 @@ class TrialTest(unittest.TestCase):
         self.assert_fault(tried(defect(scenarios=[FIRST, SECOND]), replay(ABSENT), races=[FIRST]),
                           "nothing shows it")
 
+    def test_a_release_without_a_scenario_is_reported_as_not_confirmed(self):
+        trial = tried(defect(scenario_releases={FIRST: ["2.15.1.."]}), replay(ABSENT))
+        self.assertEqual(trial.faults(), [])
+        self.assertIn("none of its scenarios", trial.excuse())
+
     def test_an_upgrade_is_demanded_only_with_an_older_server(self):
         upgrade = defect(scenarios=[UPGRADE])
         alone = tried(upgrade, replay(UNDECIDED))

@@ -11,7 +11,7 @@ from defect_pages import ROOT, Defect
 from defect_replay import ABSENT, PRESENT, Server, Trial
 
 # The folder of each list, the command that updates it, and its first comment.
-KINDS = (("", ("run", "jetstream/*", "--strict", "--update"), "Known failures"),
+KINDS = (("", ("run", "--strict", "--update"), "Known failures"),
          ("crash", ("crash", "--add-known"), "Known crash findings"))
 # With any other exit code, atrest has left the list as it was.
 UPDATED = (0, 1, 4, 5)
