@@ -105,8 +105,8 @@ class NewReleaseTest(unittest.TestCase):
         (self.folder / "crash").mkdir()
         for path in release_lists.paths_of(OLD.release, self.folder):
             path.write_text("# Of 2.14.5.\n" + "".join(
-                f"\n# docs/server-defects.md#js-{number}\n{FIRST} J-kept # {text}\n"
-                for number, text in ((1, "fixed"), (2, "remains"), (3, "race"))))
+                f"\n# docs/server-defects.md#{name}\n{FIRST} J-kept # {text}\n"
+                for name, text in (("js-1", "fixed"), ("js-2", "remains"), ("js-3", "race"))))
         self.paths = release_lists.paths_of(NEW.release, self.folder)
         self.trials = [
             tried(defect("js-1"), replay(ABSENT), server=NEW),

@@ -54,9 +54,9 @@ TEST(DefectRegisterTest, AMalformedRangeIsNamedInTheError) {
 
 TEST(DefectRegisterTest, AListThatWasCopiedBeforeItCitedIdsStillFindsItsDefect) {
   const ScorecardRules rules = RegisterWith(R"(, "reasons": ["It loses data"])").value();
-  EXPECT_NE(rules.DefectOf("Anything: docs/server-defects.md#my-1"), nullptr);
-  EXPECT_NE(rules.DefectOf("It loses data: docs/server-defects.md"), nullptr);
-  EXPECT_EQ(rules.DefectOf("Anything: docs/server-defects.md#my-10"), nullptr);
+  EXPECT_NE(rules.DefectOf("Anything: " + rules.page + "#my-1"), nullptr);
+  EXPECT_NE(rules.DefectOf("It loses data: " + rules.page), nullptr);
+  EXPECT_EQ(rules.DefectOf("Anything: " + rules.page + "#my-10"), nullptr);
 }
 
 }  // namespace
