@@ -9,6 +9,7 @@ import release_ranges
 import supplied_lists
 from defect_pages import ROOT, Defect
 from defect_replay import ABSENT, PRESENT, Server, Trial
+from jetstream_versions import predecessor
 
 # The folder of each list, the command that updates it, and its first comment.
 KINDS = (("", ("run", "--strict", "--update"), "Known failures"),
@@ -64,11 +65,13 @@ def write_lists(server: Server, trials: list[Trial], run: Command, folder: pathl
     for path, (subfolder, command, title) in zip(paths_of(server.release, folder), KINDS):
         is_missing = not path.exists()
         if is_missing:
-            earlier = supplied_lists.preceding(server.release, listed_releases(path.parent))
+            releases = listed_releases(path.parent)
+            earlier = supplied_lists.preceding(server.release, releases)
             model = supplied_lists.read(path.with_name(f"jetstream-{earlier}.txt"))
-            older = [] if subfolder else [server.older.release] if server.older else model.older
+            origin = server.older.release if server.older else predecessor(server.release, releases)
+            older = [origin] if origin and not subfolder else []
             head = f"{title} of nats-server {server.release}"
-            head += f", with {' or '.join(older)} as the older server" if older else ""
+            head += f", with {origin} as the older server" if older else ""
             path.write_text(first_draft(model, head, older, trials), encoding="utf-8")
         elif not rewrites:
             continue
@@ -124,6 +127,8 @@ def changes(server: Server, trials: list[Trial], lists: list[supplied_lists.List
                                         for entry in one.entries if not entry.defects],
              "Not confirmed": [f"{trial.defect['id']}: {trial.excuse()}" for trial in trials
                                if trial.excuse()]}
+    if not server.older:
+        parts["Not confirmed"].append("upgrades: no server of an earlier series was given")
     return f"nats-server {server.release}, compared with {earlier}\n" + "".join(
         f"  {title}:" + ("".join(f"\n    {line}" for line in lines) or " none") + "\n"
         for title, lines in parts.items())
