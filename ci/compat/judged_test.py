@@ -98,6 +98,8 @@ def lines_of(value: Any, path: str) -> Iterator[str]:
 def judge(atrest: str, arguments: list[str], folder: pathlib.Path) -> list[str]:
     """All outputs of one case, with whatever differs between two calls masked."""
     environment = {name: os.environ[name] for name in os.environ if name.endswith("SAN_OPTIONS")}
+    # The length of the checkout's path would otherwise decide where a heading wraps.
+    environment["ATREST_DOCS_URL"] = "docs"
     done = subprocess.run(
         [atrest, "judge", *arguments, "--root", promises.ROOT, "--json-file", "report.json",
          "--junit", "junit.xml"], cwd=folder, env=environment, check=False, text=True,
