@@ -150,6 +150,8 @@ atrest_python_test(saved_failures SCRIPT harness/tests/conformance/saved_failure
 set(ci_job_test SCRIPT harness/tests/conformance/ci_job_test.py ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(ci_job ${ci_job_test} JetstreamTest LABELS nats-server)
 atrest_python_test(ci_job_reference ${ci_job_test} ReferenceTest)
+atrest_python_test(known_defects SCRIPT harness/tests/conformance/known_defects_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(replay_defect SCRIPT harness/tests/conformance/replay_defect_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(replay_answer SCRIPT harness/tests/conformance/replay_answer_test.py

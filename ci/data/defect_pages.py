@@ -18,6 +18,11 @@ It also needs a reproducer, or the reason why none can exist:
     scenarios, workloads            What reproduces it, with `atrest run` and `atrest crash`.
     no_reproducer                   The reason, in one sentence.
 
+It needs at least one of these two, which docs/reference/known-defects.md defines:
+
+    signature                       The forms in which it shows in any history.
+    tied                            Why it is recognised only in its scenarios, in one sentence.
+
 The other members are optional:
 
     condition                       What else it takes, such as "with MySQL".
@@ -54,7 +59,8 @@ SECTIONS = {
 }
 COSTS = {"data-lost": "loss", "exposed": "exposure", "other": "other"}
 FACTS = {"affects": "Affects", "log": "The log has", "avoid": "To avoid it",
-         "recover": "To recover", "no_reproducer": "It has no reproducer"}
+         "recover": "To recover", "no_reproducer": "It has no reproducer",
+         "tied": "It is recognised only in its scenarios"}
 
 Defect = dict[str, Any]
 

@@ -59,6 +59,7 @@ MOMENTS = {
     "interrupt/change_cipher": Moment(3),
     "interrupt/change_key": Moment(3),
     "interrupt/enable_encryption": Moment(3),
+    "keys/rotation_of_old_stream": Moment(4),
     "kill/two_limits": Moment(evicted=(2, 3)),
     "limits/per_subject_after_deletes": Moment(evicted=(3,)),
     "purges/subject_kill": Moment(3),
@@ -68,8 +69,10 @@ MOMENTS = {
     "retention/interest_dead_letters": Moment(evicted=(2,)),
     "upgrade/emptied_plaintext_stream": Moment(evicted=(1, 2)),
 }
-# Its messages are published through MQTT, which acknowledges no sequences.
-NOT_TRIED = {"mqtt/qos2_restart"}
+NOT_TRIED = {
+    "mqtt/qos2_restart",  # MQTT acknowledges no sequences.
+    "purges/keep_after_last_deleted",  # The purge itself does the harm, and not a start.
+}
 
 
 @dataclasses.dataclass

@@ -67,7 +67,7 @@ def campaign(options: argparse.Namespace, servers: jetstream_versions.Servers, v
     command = [options.atrest, "fuzz", "--target", "jetstream", "--server", servers[version],
                "--property", f"property/jetstream/{focus}", "--seed", options.seed,
                "--cases", CASES[focus], "--jobs", options.jobs, "--keep", keep,
-               "--shrink-time", SHRINK_S, "--json", report]
+               "--shrink-time", SHRINK_S, "--json", report, "--known-failures", "none"]
     for older in list(servers)[:list(servers).index(version)][-1:]:
         command += ["--older-server", servers[older]]
     with open(keep / "campaign.txt", "wb") as said:

@@ -5,7 +5,10 @@
 
 #include "harness/base/text.h"
 #include "harness/cli/command.h"
+#include "harness/cli/conformance/run_lists.h"
 #include "harness/cli/conformance/run_reporters.h"
+#include "harness/cli/conformance/run_scorecard.h"
+#include "harness/cli/conformance/saved_reports.h"
 #include "harness/cli/conformance/target_launcher.h"
 #include "harness/cli/number_values.h"
 #include "harness/cli/output_file.h"
@@ -22,6 +25,7 @@ namespace {
 using verdict::ExitCode;
 
 constexpr int64_t kMsPerSecond = 1000;
+constexpr int64_t kNanosecondsPerMs = 1'000'000;
 constexpr int64_t kJetstreamCaseFactor = 10;
 constexpr int64_t kNodeFaultCaseFactor = 30;  // Such a case may be repeated with doubled limits.
 constexpr char kReference[] = "inproc";
@@ -34,6 +38,7 @@ struct FuzzArguments {
   std::string root;
   std::string keep;  // "": failures are not made small
   std::string json;
+  std::string known;  // "none" makes every failure new.
   size_t steps = 20;
   uint64_t messages = 0;
   std::string features;
@@ -91,6 +96,7 @@ void SayTarget(const FuzzArguments& arguments, campaign::Report& report) {
   if (arguments.messages != 0)
     report.fuzz_arguments += " --message-count " + std::to_string(arguments.messages);
   if (!arguments.features.empty()) report.fuzz_arguments += " --features " + arguments.features;
+  if (!arguments.known.empty()) report.fuzz_arguments += " --known-failures none";
   if (arguments.has_case_time)
     report.fuzz_arguments += " --case-time " + std::to_string(arguments.jobs.case_ms);
 }
@@ -118,28 +124,47 @@ std::vector<std::pair<std::string, std::string>> OptionsOf(const FuzzArguments& 
   return all;
 }
 
+// Reduces the failures with these indices in the tally, within the time that is left.
+void Reduce(const std::vector<size_t>& indices, const campaign::Cases& cases,
+            const campaign::ReduceOptions& options, campaign::JobsOutcome& outcome,
+            campaign::Report& report) {
+  if (indices.empty() || options.time_ms <= 0) return;
+  env::PosixFileSystem files;
+  env::SystemClock clock;
+  std::vector<campaign::Failure> failures;
+  for (const size_t index : indices) failures.push_back(outcome.tally.failure(index));
+  auto all = campaign::ReduceAll(failures, cases, options, files, clock);
+  for (size_t i = 0; i < all.size(); ++i) {
+    // What was found is reported all the same.
+    if (outcome.failed.ok()) outcome.failed = all[i].status();
+    if (all[i].ok() && !all[i].value().file.empty())
+      report.reduced[indices[i]] = std::move(all[i]).value();
+  }
+}
+
+// The known defects get only the time that the new failures leave.
 void ReduceFailures(const FuzzArguments& arguments, const campaign::Cases& cases,
                     campaign::JobsOutcome& outcome, campaign::Report& report) {
   if (arguments.keep.empty() || arguments.shrink_s <= 0 || outcome.interrupted) return;
-  env::PosixFileSystem files;
-  env::SystemClock clock;
-  const campaign::Tally& tally = outcome.tally;
-  const auto order = campaign::InOrder(tally);
-  std::vector<campaign::Failure> failures;
-  for (const size_t index : order) failures.push_back(tally.failure(index));
+  std::vector<size_t> fresh;
+  std::vector<size_t> known;
+  for (const size_t index : campaign::InOrder(outcome.tally))
+    (outcome.tally.failure(index).is_new() ? fresh : known).push_back(index);
   campaign::ReduceOptions options;
   options.directory = arguments.keep;
   options.launcher = *LauncherFor(arguments.target, FindRoot(arguments.root));
   options.time_ms = arguments.shrink_s * kMsPerSecond;
   options.jobs = arguments.jobs.jobs;
   options.grace_ms = std::max(options.grace_ms, arguments.jobs.case_ms);
-  auto all = campaign::ReduceAll(failures, cases, options, files, clock);
-  for (size_t i = 0; i < all.size(); ++i) {
-    // What was found is reported all the same.
-    if (outcome.failed.ok()) outcome.failed = all[i].status();
-    if (all[i].ok() && !all[i].value().file.empty())
-      report.reduced[order[i]] = std::move(all[i]).value();
-  }
+  env::SystemClock clock;
+  const int64_t began = clock.NowNs();
+  Reduce(fresh, cases, options, outcome, report);
+  options.time_ms -= (clock.NowNs() - began) / kNanosecondsPerMs;
+  Reduce(known, cases, options, outcome, report);
+  env::PosixFileSystem files;
+  const suite::ScorecardRules rules = DefectRulesOf(cases.suite());
+  for (const auto& [index, reduced] : report.reduced)
+    NameDefectInReport(reduced.report, outcome.tally.failure(index).defect.str(), rules, files);
 }
 
 // What the target says of itself. One that does not get ready is judged for that, and no further.
@@ -194,7 +219,27 @@ generate::Features FeaturesOf(const campaign::CaseOptions& options) {
   return features;
 }
 
+// The generator steers around the same defects that the campaign recognises.
+void LearnKnownDefects(const FuzzArguments& arguments, const suite::Suite& suite,
+                       const driver::TargetInfo& info, campaign::CaseOptions& options,
+                       campaign::Report& report) {
+  if (!arguments.known.empty()) return;
+  report.excuses_known = !info.is_reference;
+  const TargetArguments& target = arguments.target;
+  options.known = RecordOf(suite, ListNameOf(target.name, target.store), [&] { return info; });
+  if (const auto older = options.generate.history.older_server)
+    options.known.AddRelease(older->ToString());
+  for (const suite::Defect* defect : options.known.Present()) {
+    options.generate.defects.insert(defect->id);
+    report.summaries[defect->id] = defect->summary;
+  }
+}
+
 ExitCode Fuzz(FuzzArguments arguments) {
+  if (!arguments.known.empty() && arguments.known != "none") {
+    throw CommandError{ExitCode::kUsage,
+                       "a list names scenarios, so fuzz accepts only --known-failures none"};
+  }
   ParseShard(arguments.shard, arguments.jobs);
   std::vector<std::string> known;
   for (const generate::Property& property : generate::Properties()) known.emplace_back(property.id);
@@ -230,6 +275,7 @@ ExitCode Fuzz(FuzzArguments arguments) {
   }
 
   campaign::Report report;
+  LearnKnownDefects(arguments, suite, info, options, report);
   report.options = OptionsOf(arguments, info.version);
   SayTarget(arguments, report);
   report.capabilities = options.generate.capabilities;
@@ -252,7 +298,9 @@ ExitCode Fuzz(FuzzArguments arguments) {
   if (driver::SetupError().ok()) ReduceFailures(arguments, cases, *outcome, report);
   Must(driver::SetupError());
   campaign::PrintReport(report, std::cout);
-  if (arguments.keep.empty() && arguments.shrink_s > 0 && report.outcome->tally.failure_count() > 0)
+  const auto order = campaign::InOrder(outcome->tally);
+  const bool has_new = !order.empty() && outcome->tally.failure(order.front()).is_new();
+  if (arguments.keep.empty() && arguments.shrink_s > 0 && has_new)
     std::cout << "With --keep DIR, each failure is reduced and saved with a report.\n";
   std::cout << std::flush;
   if (json.is_wanted()) json.Finish(campaign::JsonOf(report));
@@ -311,6 +359,9 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--keep", arguments->keep,
             "For each kind of failure, save a reduced scenario in DIR, together with a copy of "
             "the store from before the failure");
+  verb.Take("--known-failures", arguments->known,
+            "With the value none, treat the known defects of the server's release as new failures, "
+            "and do not steer around them");
   verb.Take("--shrink-time", arguments->shrink_s,
             "Total time limit for reducing failures with --keep; 0 turns reduction off")
       .Called(kSeconds)

@@ -1,7 +1,7 @@
 atrest_library(harness_conformance_crash
   SOURCES disk_replay.cc examine.cc exploration.cc image.cc ledger.cc owed.cc recorded_run.cc
           recovery.cc saved_state.cc state_judge.cc states.cc symptoms.cc tool_checks.cc
-          tool_worker.cc witnesses.cc workloads.cc crash_text.cc
+          tool_worker.cc witnesses.cc workloads.cc crash_text.cc harm_extent.cc
   TESTS state_judge_test.cc states_test.cc symptoms_test.cc witnesses_test.cc
   DEPS harness_base harness_conformance_fuzz_generate harness_conformance_judge_disk
        harness_conformance_judge_model harness_conformance_runner harness_conformance_suite

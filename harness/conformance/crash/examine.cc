@@ -10,6 +10,7 @@
 #include "harness/conformance/crash/crash_text.h"
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/crash/workloads.h"
+#include "harness/scenario/history_facts.h"
 #include "harness/scenario/verdict/weight.h"
 #include "reference/base/assign.h"
 
@@ -65,6 +66,10 @@ class Examination {
     verdict.trace.clear();
     verdict.log.clear();
     const Status gathered = Gather(explored);
+    const std::vector<scenario::StepResult> results(workload_.steps.size(),
+                                                    {scenario::StepResult::Kind::kFaulted});
+    verdict.history = std::make_shared<const verdict::History>(FactsOf(workload_, results));
+    verdict.survey = findings_;
     AddFindings(std::move(findings_), verdict);
     if (gathered.code() == Code::kUnsupported) {
       verdict.unchecked.push_back("The store tools were not crash-tested: " + gathered.message());
@@ -91,6 +96,8 @@ class Examination {
       ATREST_TRY(Save(group));
       if (needs_encryption && !only_encrypted) only_encrypted = example;
       findings_.push_back(FindingOf(group.violation.requirement, group.message, example));
+      findings_.back().scope = std::make_shared<const verdict::Scope>(group.scope);
+      findings_.back().step = example.workload.size() - 1;
     }
     if (only_encrypted) {
       only_encrypted->cause =

@@ -9,6 +9,7 @@
 
 #include "harness/base/text.h"
 #include "harness/conformance/crash/crash_text.h"
+#include "harness/conformance/crash/harm_extent.h"
 #include "harness/conformance/crash/ledger.h"
 #include "harness/conformance/crash/recorded_run.h"
 #include "harness/conformance/crash/requirements.h"
@@ -303,6 +304,7 @@ void Explorer::Group() {
     return std::tie(x.crash.model, x.crash.loss, x.point) <
            std::tie(y.crash.model, y.crash.loss, y.point);
   });
+  const HarmExtent extent(workload_);
   std::map<std::string, size_t> by_symptom;
   for (const Sighting& sighting : sightings_) {
     const Violation& violation = sighting.violation;
@@ -310,6 +312,7 @@ void Explorer::Group() {
                             (IsRefusedForLostData(sighting) ? "+" : "");
     const auto [entry, is_new] = by_symptom.emplace(key, result_.groups.size());
     if (is_new) result_.groups.push_back(GroupOf(sighting));
+    extent.Widen(violation, is_new, result_.groups[entry->second].scope);
     verdict::CrashExample& example = result_.groups[entry->second].simplest.example;
     ++example.states;
     if (std::ranges::find(example.points, sighting.point) == example.points.end())

@@ -13,6 +13,7 @@
 #include "harness/conformance/crash/state_judge.h"
 #include "harness/conformance/crash/states.h"
 #include "harness/conformance/suite/suite.h"
+#include "harness/scenario/verdict/circumstances.h"
 #include "harness/scenario/verdict/crash.h"
 #include "harness/scenario/verdict/verdict.h"
 
@@ -34,6 +35,7 @@ struct SymptomGroup {
   std::string message = {};  // The finding, in one line.
   SavedState simplest = {};  // Its example is complete, except for the control and the command.
   reproduction::Transcript transcript = {};  // What the server did on the simplest state.
+  verdict::Scope scope = {};  // The stream of the simplest state, and the worst extent of all.
 };
 
 struct Exploration {

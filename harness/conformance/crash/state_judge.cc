@@ -187,7 +187,11 @@ Result<StateVerdict> StateJudge::Judge(const Image& state, const std::vector<Mom
   if (!symptoms.empty()) {
     const Symptom& gravest = symptoms.front();
     verdict.violations.push_back({RequirementOf(gravest, moments[moment].rests_on_acks),
-                                  gravest.text, "", moment, MarkOf(gravest)});
+                                  gravest.text, "", moment, MarkOf(gravest), gravest.stream});
+    Violation& violation = verdict.violations.back();
+    if (gravest.kind == Symptom::Kind::kMessagesLost) violation.lost = gravest.lost;
+    violation.has_other_streams = std::ranges::any_of(
+        symptoms, [&](const Symptom& other) { return other.stream != gravest.stream; });
   }
   if (const std::string file = excused_.plaintext ? "" : PlaintextIn(state); !file.empty())
     verdict.violations.push_back(

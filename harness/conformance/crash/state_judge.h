@@ -44,6 +44,9 @@ struct Violation {
   // logs, or the call or the lost file that has led to the state.
   enum class Mark { kNone, kWarning, kTrigger };
   Mark mark = Mark::kNone;
+  std::string stream = {};          // As in Owed; empty if it concerns the whole server.
+  std::vector<uint64_t> lost = {};  // As in Symptom, if the stream itself is served.
+  bool has_other_streams = false;   // The state has harmed them too.
 };
 
 struct StateVerdict {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/conformance/judge/jetstream/survey.h"
 #include "harness/conformance/judge/model/expectation.h"
 #include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/replica_oracle.h"
@@ -98,6 +99,20 @@ bool Contains(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
 
+bool IsWarning(const verdict::LogLine& line) {
+  return line.level == "WRN" || line.level == "ERR" || line.level == "FTL";
+}
+
+bool HasFailed(const Observation& seen) {
+  if (const auto* started = std::get_if<verdict::Started>(&seen.outcome)) return !started->ok;
+  if (const auto* published = std::get_if<verdict::Published>(&seen.outcome))
+    return published->acked == 0 && !published->error.empty();
+  if (const auto* read = std::get_if<verdict::Read>(&seen.outcome)) return !read->error.empty();
+  if (const auto* answer = std::get_if<verdict::Answered>(&seen.outcome))
+    return !answer->error.empty();
+  return EndingOf(seen.outcome).has_value();
+}
+
 bool IsOnDisk(const Found& found) {
   return found.finding.oracle == Oracle::kDisk && !found.by_model;
 }
@@ -169,6 +184,7 @@ Result<bool> Judge::Observe(const scenario::Step& step, const std::vector<Observ
       return Status(Code::kInvalid, "the driver gave an outcome of another kind of step");
     publishes_.Add(one.outcome);
   }
+  NoteResult(seen);
   NoteReports(step.action, seen);
   NoteRefusedNodes(step, seen);
   is_damaged_ = is_damaged_ || scenario::Is<scenario::Tamper, scenario::Interrupt>(step.action);
@@ -218,6 +234,17 @@ void Judge::NoteRefusedNodes(const scenario::Step& step, const std::vector<Obser
   }
 }
 
+void Judge::NoteResult(const std::vector<Observation>& seen) {
+  using Result = scenario::StepResult::Kind;
+  results_.resize(results_.size() > now_ ? results_.size() + 1 : now_ + 1);
+  results_.back().kind = std::ranges::any_of(seen, HasFailed) ? Result::kFailed : Result::kRight;
+  for (const Observation& one : seen) {
+    for (const verdict::LogLine& line : one.log) {
+      if (IsWarning(line)) results_.back().warnings.push_back(line.text);
+    }
+  }
+}
+
 void Judge::NoteLog(const Observation& seen) {
   for (const verdict::LogLine& line : seen.log)
     verdict_.log.push_back("[" + line.level + "] " + line.text);
@@ -229,7 +256,7 @@ void Judge::NoteReports(const scenario::Action& action, const std::vector<Observ
   if (afresh) reported_ = false;
   for (const Observation& one : seen) {
     for (const verdict::LogLine& line : one.log) {
-      if (line.level == "WRN" || line.level == "ERR" || line.level == "FTL") reported_ = true;
+      if (IsWarning(line)) reported_ = true;
     }
   }
 }
@@ -242,6 +269,7 @@ bool Judge::Weigh(std::vector<Found> all, bool is_ending) {
   bool is_over = false;
   for (Found& found : all) {
     if (found.finding.since > options_.checks) continue;
+    found.finding.step = found.step;
     if (found.finding.oracle == Oracle::kUnchecked) {
       if (found.finding.symptom == verdict::kRecordingGapSymptom)
         verdict_.has_recording_gaps = true;
@@ -318,8 +346,9 @@ bool Judge::Counts(const Found& found) const {
                          : verdict::CountsAmongAnswers(found.suite, finding.level, asked);
 }
 
-// The first of each kind.
+// The first of each kind. Of JetStream all are kept, because a known defect may explain only some.
 void Judge::Gather(Found found) {
+  constexpr size_t kGatheredMax = 2000;
   const verdict::Level level = found.finding.level;
   if (level != verdict::Level::kMust && level != verdict::Level::kShould) return;
   const bool is_known = std::ranges::any_of(found_, [&](const Found& other) {
@@ -327,7 +356,8 @@ void Judge::Gather(Found found) {
            other.finding.requirement == found.finding.requirement &&
            other.disputed == found.disputed;
   });
-  if (!is_known) found_.push_back(std::move(found));
+  const bool keeps_all = oracles_.survey() != nullptr && found_.size() < kGatheredMax;
+  if (!is_known || keeps_all) found_.push_back(std::move(found));
 }
 
 // Whether the scenario is over after this step, by its expectations, with the verdict set.
@@ -415,6 +445,44 @@ bool Judge::HasTestedNothing() const {
          std::ranges::none_of(scenario_.steps, injects_fault);
 }
 
+std::vector<scenario::Step> Judge::SurveyReads() {
+  const Survey* survey = oracles_.survey();
+  if (survey == nullptr || oracles_.is_lost() || options_.oracles != Speak::kOfSuite ||
+      options_.checks < verdict::Since::kSuite06)
+    return {};
+  const bool has_lost = !is_damaged_ && !survey->findings().empty();
+  const bool has_ended_early = verdict_.kind == Kind::kFail;
+  return has_ended_early || (has_lost && verdict_.kind == Kind::kPass)
+             ? survey->Reads()
+             : std::vector<scenario::Step>();
+}
+
+bool Judge::ObserveSurvey(const scenario::Step& step, const Observation& seen) {
+  if (EndingOf(seen.outcome) || !Fits(step.action, seen.outcome)) return false;
+  results_.resize(std::max(results_.size(), now_ + 1));
+  oracles_.survey()->Observe(results_.size(), step.action, seen, "");
+  NoteResult({seen});
+  surveyed_.push_back(step);
+  return !scenario::Is<scenario::Start>(step.action) || !HasFailed(seen);
+}
+
+void Judge::AttachCircumstances() {
+  using Result = scenario::StepResult::Kind;
+  if (const Survey* survey = oracles_.survey()) verdict_.survey = survey->findings();
+  for (const verdict::Finding& finding : verdict_.survey) {
+    Result& result = results_[finding.step].kind;
+    if (result == Result::kRight && finding.oracle == Oracle::kModel) result = Result::kFaulted;
+  }
+  if (surveyed_.empty()) {
+    verdict_.history = std::make_shared<const verdict::History>(History());
+    return;
+  }
+  scenario::Scenario whole = scenario_;
+  whole.steps.resize(results_.size() - surveyed_.size());
+  whole.steps.insert(whole.steps.end(), surveyed_.begin(), surveyed_.end());
+  verdict_.history = std::make_shared<const verdict::History>(scenario::FactsOf(whole, results_));
+}
+
 Judged Judge::Conclude() {
   const bool is_unseen = verdict_.kind == Kind::kUndecided && is_unseen_;
   if (verdict_.kind == Kind::kPass || verdict_.kind == Kind::kRejectedAsExpected || is_unseen)
@@ -422,6 +490,8 @@ Judged Judge::Conclude() {
   std::erase_if(verdict_.findings, [&](const verdict::Finding& finding) {
     return IsSameDefect(finding, verdict_.primary);
   });
+  if (verdict::IsFailure(verdict_) || !verdict_.findings.empty() || !found_.empty())
+    AttachCircumstances();
   return {std::move(verdict_), std::move(found_), now_, publishes_};
 }
 
@@ -457,6 +527,7 @@ void Judge::ConcludeWhatPassed() {
 }
 
 bool Judge::Fail(Found found) {
+  found.finding.step = found.step;
   Blame(found.finding);
   if (found.disputed) verdict_.kind = Kind::kDisputed;
   found_ = {std::move(found)};
@@ -479,7 +550,7 @@ void Judge::Blame(const oracle::Finding& finding) {
 
 bool Judge::End(Kind kind, const std::string& message) {
   verdict_.kind = kind;
-  verdict_.primary = {.message = message};
+  verdict_.primary = {.message = message, .step = now_};
   return true;
 }
 

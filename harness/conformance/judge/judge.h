@@ -16,6 +16,7 @@
 #include "harness/conformance/judge/oracles.h"
 #include "harness/conformance/judge/publish_tally.h"
 #include "harness/drivers/server/driver.h"
+#include "harness/scenario/history_facts.h"
 #include "harness/scenario/scenario.h"
 #include "harness/scenario/verdict/observation.h"
 #include "harness/scenario/verdict/verdict.h"
@@ -39,8 +40,8 @@ struct Options {
 
 struct Judged {
   verdict::Verdict verdict;
-  // With Oracles::kAll the first of each oracle and requirement; else the one that the verdict is
-  // about, if there is one.
+  // With Oracles::kAll all of JetStream, and otherwise the first of each oracle and requirement;
+  // else the one that the verdict is about, if there is one.
   std::vector<Found> findings;
   size_t last = 0;  // the step that the scenario ended with, an index
   PublishTally publishes = {};
@@ -77,6 +78,14 @@ class Judge {
   // Records that a check could not be made. SENTENCE appears in the reports.
   void NoteUnchecked(const std::string& sentence);
 
+  // The reads that show what remains after a failure; none if there is nothing to survey.
+  std::vector<scenario::Step> SurveyReads();
+  // Judges a step that follows the scenario. Only the member `survey` of the verdict is affected.
+  // Returns false if no more can follow.
+  bool ObserveSurvey(const scenario::Step& step, const verdict::Observation& seen);
+  // Of the steps so far.
+  verdict::History History() const { return scenario::FactsOf(scenario_, results_); }
+
   // After the last step.
   Judged Conclude();
 
@@ -84,6 +93,8 @@ class Judge {
   bool NeverCameToItsKill(const scenario::Action& action);
   void Note(const scenario::Step& step, const std::vector<verdict::Observation>& seen);
   void NoteRefusedNodes(const scenario::Step& step, const std::vector<verdict::Observation>& seen);
+  void NoteResult(const std::vector<verdict::Observation>& seen);
+  void AttachCircumstances();
   void NoteLog(const verdict::Observation& seen);
   void NoteReports(const scenario::Action& action, const std::vector<verdict::Observation>& seen);
   bool Weigh(std::vector<Found> all, bool is_ending);
@@ -122,6 +133,8 @@ class Judge {
   std::string refusal_;
   std::set<std::string> refused_nodes_;  // whose last start was refused, as `may_refuse` allows
   PublishTally publishes_;
+  std::vector<scenario::StepResult> results_;  // By the index of the step.
+  std::vector<scenario::Step> surveyed_;       // The steps that have followed the scenario.
   bool is_unseen_ = false;  // steps behind a start that was refused for its settings alone
   verdict::Verdict verdict_;
 };

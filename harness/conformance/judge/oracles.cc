@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/conformance/judge/jetstream/survey.h"
 #include "harness/conformance/judge/model/jetstream/model.h"
 #include "harness/conformance/judge/model/jetstream/rules.h"
 #include "harness/conformance/judge/replica_oracle.h"
@@ -23,6 +24,16 @@ namespace {
 bool HoldsUnderNodeFaults(const oracle::Finding& finding) {
   return finding.oracle == verdict::Oracle::kUnchecked ||
          verdict::TraitsOf(finding.requirement).searches_for != verdict::Sought::kNothing;
+}
+
+std::string WithoutExtension(const std::string& path) { return path.substr(0, path.rfind('.')); }
+
+// A file and the key file beside it need not fit each other once either has been tampered with.
+bool BlamesDamagedKey(const oracle::Finding& finding, const std::vector<std::string>& damaged) {
+  return finding.requirement == "J-key-files" &&
+         std::ranges::any_of(damaged, [&](const std::string& path) {
+           return WithoutExtension(finding.file).ends_with(path);
+         });
 }
 
 // Whether a later check_replicas judges the effect of the step.
@@ -52,6 +63,7 @@ Oracles::Oracles(const scenario::Scenario& scenario, driver::Driver& target, boo
   if (scenario::IsOfJetstream(scenario)) {
     jetstream_ = std::make_unique<oracle::JetstreamModel>(
         scenario.keys, scenario.cluster ? scenario.cluster->nodes : 1);
+    survey_ = std::make_unique<Survey>(*jetstream_);
     return;
   }
   if (disk && scenario.cluster) nodes_.emplace(scenario, target);
@@ -114,7 +126,7 @@ void Oracles::AskReplicas(size_t index, const scenario::Step& step,
 void Oracles::AskJetstream(size_t index, const scenario::Action& action, const Observation& seen,
                            const std::string& node, std::vector<Found>& found) {
   const bool is_start = std::holds_alternative<scenario::Start>(action);
-  for (oracle::Finding& finding : jetstream_->Observe(action, seen, node)) {
+  for (oracle::Finding& finding : survey_->Observe(index, action, seen, node)) {
     found.push_back(
         {index, verdict::Suite::kConformance, std::move(finding), false, true, is_start});
   }
@@ -161,14 +173,24 @@ Status Oracles::AskDisk(size_t index, const scenario::Step& step,
     for (oracle::Finding& finding : nodes_->Observe(index, seen))
       on_disk.push_back(std::move(finding));
   }
-  tampered_ = tampered_ || std::holds_alternative<scenario::Tamper>(step.action);
+  if (const auto* tamper = std::get_if<scenario::Tamper>(&step.action)) {
+    tampered_ = true;
+    for (const scenario::TamperOperation& operation : tamper->operations) {
+      const std::string file = std::visit([](const auto& one) { return one.file; }, operation);
+      if (file != "." && !std::holds_alternative<scenario::SaveCopy>(operation))
+        damaged_files_.push_back(WithoutExtension(file));
+    }
+  }
   for (oracle::Finding& finding : on_disk) {
     if (replicas_ && !HoldsUnderNodeFaults(finding)) continue;
+    if (BlamesDamagedKey(finding, damaged_files_)) continue;
     // What is lost behind damage is for those who ask what damage may do.
     const bool is_loss =
         finding.level == verdict::Level::kMust &&
         (finding.requirement.empty() || verdict::TraitsOf(finding.requirement).any_store);
     if (tampered_ && is_loss) {
+      finding.step = index;
+      if (survey_ && verdict::HarmOf(finding) == verdict::Harm::kLoss) survey_->Add(finding);
       finding.requirement = "H-loss-reported";
       finding.level = verdict::Level::kShould;
     }

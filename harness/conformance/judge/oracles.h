@@ -28,6 +28,7 @@ class JetstreamModel;
 namespace atrest::judge {
 
 class ReplicaOracle;
+class Survey;
 
 class Oracles {
  public:
@@ -52,6 +53,10 @@ class Oracles {
   bool has_missed() const { return has_missed_; }
   // Why the replica oracle cannot let the scenario pass; empty if it can.
   std::string WhyUndecided() const;
+  // Null unless the scenario is of JetStream.
+  Survey* survey() { return survey_.get(); }
+  // Whether the models have stopped following the steps, because the nodes are no longer alike.
+  bool is_lost() const { return is_lost_; }
 
  private:
   void AskReplicas(size_t index, const scenario::Step& step,
@@ -65,12 +70,14 @@ class Oracles {
 
   // Of JetStream it is the one that speaks, and those behind it are silent.
   std::unique_ptr<oracle::JetstreamModel> jetstream_;
+  std::unique_ptr<Survey> survey_;  // The steps reach that model through this.
   oracle::Model model_;
   oracle::Ideal ideal_;
   std::optional<DiskFollower> disk_;
   std::optional<NodesFollower> nodes_;
   std::optional<ReferenceFollower> reference_;
   bool tampered_ = false;
+  std::vector<std::string> damaged_files_;  // Their paths, without the extension.
   bool is_lost_ = false;  // nodes are no longer alike
   bool has_missed_ = false;
   // A node seals its log as well, also while it holds no message: what it was started with before

@@ -1,4 +1,5 @@
-// Names the defect behind a failure, from the supplied lists of all releases of a server. The name
+// Names the defect behind a failure: from the supplied lists of all releases, which know
+// their scenarios, and from the signatures, which apply to any history (defect_match.h). The name
 // excuses nothing: only the list that is in use decides what fails a run.
 // Threads: values.
 #pragma once
@@ -7,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/policy/defect_match.h"
 #include "harness/conformance/policy/known_failures.h"
 #include "harness/conformance/suite/scorecard_rules.h"
 #include "harness/scenario/verdict/verdict.h"
@@ -17,19 +19,33 @@ class DefectRecord {
  public:
   DefectRecord() = default;
   // One message can mean different defects in two releases, so the nearest list must come first.
-  DefectRecord(suite::ScorecardRules rules, std::vector<KnownFailures> lists)
-      : rules_(std::move(rules)), lists_(std::move(lists)) {}
+  // Signatures apply only if `release` is that of the server.
+  DefectRecord(suite::ScorecardRules rules, std::vector<KnownFailures> lists,
+               const std::string& release = "")
+      : rules_(std::move(rules)), lists_(std::move(lists)), releases_{release} {}
+
+  // Another release takes part in the histories, as the older server of an upgrade.
+  void AddRelease(const std::string& release) { releases_.push_back(release); }
 
   // Sets the member `defect` of the verdict's failure and of its findings, where it is on record.
+  // If the survey shows more harm than that defect does, each excess becomes a new finding.
   void Name(verdict::Verdict& verdict) const;
+  // Matches the findings of a generated history, which no list can know.
+  std::vector<DefectMatch> Match(const verdict::History& history,
+                                 const std::vector<const verdict::Finding*>& findings) const;
   // The id of the defect that a list's reason cites; "" if there is none.
   std::string IdOf(const std::string& reason) const;
   // Whether a list says that the scenario shows the defect only if it loses a race.
   bool IsRace(const std::string& scenario, const std::string& defect) const;
+  // The defects of the server's release.
+  std::vector<const suite::Defect*> Present() const;
 
  private:
+  void NameFromLists(verdict::Verdict& verdict) const;
+
   suite::ScorecardRules rules_;
   std::vector<KnownFailures> lists_;
+  std::vector<std::string> releases_;
 };
 
 }  // namespace atrest::policy

@@ -49,6 +49,12 @@ class ListChooser {
 
   bool is_adapter() const { return request_.target.starts_with("stdio:"); }
 
+  // The version of the reference ends with the release of which it is a model.
+  std::string Release() {
+    const std::string& version = info().version;
+    return info().is_reference ? version.substr(version.rfind(' ') + 1) : version;
+  }
+
   // The supplied lists of one kind for the target's server, the nearest release first.
   Result<std::vector<KnownFailures>> Supplied(ListsOf of) {
     const std::string plain = FileOf(ShippedTarget(), of);
@@ -253,7 +259,7 @@ Result<DefectRecord> RecordOf(const ListRequest& request, suite::ScorecardRules 
   ATREST_ASSIGN(auto lists, chooser.Supplied(ListsOf::kScenarios));
   ATREST_ASSIGN(auto of_crashes, chooser.Supplied(ListsOf::kCrashes));
   std::ranges::move(of_crashes, std::back_inserter(lists));
-  return DefectRecord(std::move(rules), std::move(lists));
+  return DefectRecord(std::move(rules), std::move(lists), chooser.Release());
 }
 
 std::string ListNameOf(const std::string& target, const std::string& store) {

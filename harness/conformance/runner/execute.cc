@@ -6,10 +6,14 @@
 #include "harness/conformance/runner/own_format/adaptation.h"
 #include "harness/conformance/runner/own_format/cipher_switch.h"
 #include "harness/conformance/runner/perform.h"
+#include "harness/conformance/runner/survey_plan.h"
 #include "harness/drivers/process/setup_error.h"
+#include "harness/scenario/kinds.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
 #include "reference/base/assign.h"
+#include "reference/env/folders.h"
+#include "reference/env/mem_file_system.h"
 
 namespace atrest::runner {
 namespace {
@@ -36,6 +40,8 @@ class Execution {
         driver_.StartRecording();
       for (size_t i = 0; i < scenario_.steps.size() && !EndsWith(i); ++i) {
       }
+      // A survey that cannot be completed leaves the verdict as the scenario has made it.
+      if (options_.surveys && adaptation_ == nullptr) (void)Survey();
     }
     Executed executed = judge_.Conclude();
     cipher_switch_.Conclude(executed.verdict);
@@ -130,6 +136,37 @@ class Execution {
       judge_.Adopt(known);
     }
     return judge_.Observe(step, seen);
+  }
+
+  // A restart changes the store, so one that is to be saved gets its files back.
+  Status Survey() {
+    std::vector<scenario::Step> reads = judge_.SurveyReads();
+    if (reads.empty()) return {};
+    const auto steps = PlanSurvey(scenario_, judge_.History(), std::move(reads));
+    const bool restores = options_.survey_keeper != nullptr && !steps.empty() &&
+                          scenario::Is<scenario::Start>(steps.front().action);
+    if (!restores) return DoSurvey(steps);
+    constexpr char kCopy[] = "/store";
+    env::MemFileSystem memory;
+    ATREST_TRY(memory.MakeDirectories(kCopy));
+    ATREST_TRY(env::CopyFolder(driver_.files(), driver_.directory(), memory, kCopy));
+    ATREST_TRY(DoSurvey(steps));
+    ATREST_TRY(driver_.files().RemoveAll(driver_.directory()));
+    ATREST_TRY(driver_.files().MakeDirectories(driver_.directory()));
+    return env::CopyFolder(memory, kCopy, driver_.files(), driver_.directory());
+  }
+
+  Status DoSurvey(const std::vector<scenario::Step>& steps) {
+    StepObserver* const keeper = options_.survey_keeper;
+    size_t index = scenario_.steps.size();
+    for (const scenario::Step& step : steps) {
+      if (keeper != nullptr) ATREST_TRY(keeper->Before(index, driver_));
+      ATREST_ASSIGN(const auto seen, performer_.Perform(step, {}));
+      if (keeper != nullptr) ATREST_TRY(keeper->After(index, step, seen, driver_));
+      if (!judge_.ObserveSurvey(step, seen.front())) break;
+      ++index;
+    }
+    return {};
   }
 
   const scenario::Scenario& scenario_;

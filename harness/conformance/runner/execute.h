@@ -39,6 +39,10 @@ struct ExecuteOptions : judge::Options {
   driver::Driver* reference = nullptr;
   StepObserver* observer = nullptr;
   bool record = true;  // The target's file system calls are recorded for the disk oracle.
+  // After a failure, further steps establish what remains (judge/jetstream/survey.h).
+  bool surveys = false;
+  // Is told of those steps, whose indices follow the scenario's. The files are then put back.
+  StepObserver* survey_keeper = nullptr;
 };
 
 // FIXTURES is the file system that SUITE was opened on. The verdict's replay and seconds are left

@@ -200,8 +200,9 @@ class Prompter : public StepObserver {
   Prompter(const scenario::Scenario& scenario, KeptDriver& driver)
       : scenario_(scenario), driver_(driver) {}
   Status Before(size_t index, driver::Driver&) override {
-    const scenario::Action& action = scenario_.steps[index].action;
-    return driver_.Next(index, std::holds_alternative<scenario::Inspect>(action));
+    const bool inspects = index < scenario_.steps.size() &&
+                          std::holds_alternative<scenario::Inspect>(scenario_.steps[index].action);
+    return driver_.Next(index, inspects);
   }
 
  private:
@@ -277,9 +278,11 @@ Result<verdict::Verdict> KeptScenario::Judge(const KeptHead& head, const Suite& 
         scenario_, kept_.contains("experiments") &&
                        NeedsScrambling(scenario_, head.info, suite, options.checks));
     Prompter prompter(scrambled.scenario(), driver);
-    options.observer = &prompter;
+    options.observer = options.survey_keeper = &prompter;
+    options.surveys = true;
     auto verdict = ExecuteWith(scrambled.scenario(), driver, suite, fixtures, options).verdict;
     scrambled.RestoreMessages(verdict);
+    if (options.checks < verdict::Since::kSuite06) verdict.survey.clear();
     ATREST_ASSIGN(const ExperimentResult experiments, SavedExperiments());
     ApplyExperiments(experiments, verdict);
     verdict.has_recording_gaps = verdict.has_recording_gaps || verdict_.has_recording_gaps;

@@ -50,6 +50,7 @@ std::string CommandFor(const Scenario& scenario, const RunOptions& options) {
 }
 
 Verdict Settled(Verdict verdict, const RunOptions& options) {
+  if (suite::ChecksOf(options.suite_version) < verdict::Since::kSuite06) verdict.survey.clear();
   if (options.settle) options.settle(verdict);
   return verdict;
 }
@@ -134,6 +135,8 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   EndsEarly observer(
       {stopwatch, keeper ? &*keeper : nullptr, another.get(), recorder ? &*recorder : nullptr});
   execute.observer = &observer;
+  execute.surveys = true;
+  execute.survey_keeper = keeper ? &*keeper : nullptr;
   Executed executed = ExecuteWith(scenario, driver, context.suite, context.files, execute);
   Verdict& verdict = executed.verdict;
   scrambled.RestoreMessages(verdict);

@@ -85,6 +85,8 @@ void ParseDefect(JsonCursor& object, ScorecardRules& rules) {
                    .no_reproducer = OptionalText(object, "no_reproducer"),
                    .backend = OptionalText(object, "backend")};
   ParseReleases(object, defect);
+  if (const auto forms = object.Find("signature")) defect.signature = ParseSignature(*forms);
+  defect.tied = OptionalText(object, "tied");
   if (const auto expected = object.Find("expected")) defect.is_expected = expected->Bool();
   if (!verdict::FindIn(kDefectCosts, object.Need("cost").Text(), defect.cost))
     object.Fail("the cost must be data-lost, exposed or other");

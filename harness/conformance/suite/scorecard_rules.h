@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/conformance/suite/release.h"
+#include "harness/conformance/suite/signature.h"
 #include "reference/base/status.h"
 #include "reference/env/env.h"
 
@@ -59,6 +60,9 @@ struct Defect {
   std::string no_reproducer = {};
   std::string backend = {};  // The database that an SQL store needs to show it.
   bool is_expected = false;  // Its scenarios expect the defect, so they pass if the server has it.
+  std::vector<DefectForm> signature = {};
+  // Why it is recognised only in its scenarios. Its signature then merely bounds the harm there.
+  std::string tied = {};
 };
 
 struct ScorecardRules {

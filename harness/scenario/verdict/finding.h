@@ -3,6 +3,7 @@
 // Threads: values.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -37,6 +38,7 @@ enum class Oracle {
 enum class Harm { kNone, kLoss, kExposure };
 
 struct CrashExample;  // See crash.h.
+struct Scope;         // See circumstances.h.
 
 struct Finding {
   // The oracle sets the members of this group.
@@ -60,6 +62,9 @@ struct Finding {
   std::optional<uint64_t> offset = {};
   std::string record = {};
   std::shared_ptr<const CrashExample> crash = {};  // Only crash tests set it.
+  // The stream that it concerns, unless `file` tells, and the index of the step that showed it.
+  std::shared_ptr<const Scope> scope = {};
+  size_t step = 0;
 
   // These two say where an additional finding counts. A primary one counts as its scenario does.
   Suite suite = Suite::kHardening;

@@ -1,5 +1,5 @@
 atrest_library(harness_conformance_fuzz_campaign
-  SOURCES campaign_jobs.cc campaign_report.cc cases.cc reduce_failure.cc tally.cc
+  SOURCES campaign_jobs.cc campaign_report.cc cases.cc recognition.cc reduce_failure.cc tally.cc
   TESTS campaign_test.cc named_bugs_test.cc node_faults_test.cc rapidcheck_properties_test.cc
   DEPS harness_conformance_judge harness_base
        harness_conformance_fuzz_generate harness_conformance_fuzz_shrink harness_conformance_policy

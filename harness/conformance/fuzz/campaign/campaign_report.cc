@@ -1,10 +1,12 @@
 #include "harness/conformance/fuzz/campaign/campaign_report.h"
 
 #include <algorithm>
+#include <functional>
 #include <iomanip>
 #include <nlohmann/json.hpp>
 
 #include "harness/base/print_json.h"
+#include "harness/base/text.h"
 #include "harness/conformance/policy/exit_code.h"
 #include "harness/conformance/runner/summary.h"
 
@@ -44,6 +46,7 @@ Json ToJson(const Report& report, size_t index) {
                {"requirement", failure.requirement.str()},
                {"about", failure.about.str()},
                {"disputed", failure.disputed},
+               {"defect", failure.defect.str()},
                {"count", failure.count},
                {"first_seed", failure.seed},
                {"property", PropertyOf(failure).id},
@@ -59,6 +62,26 @@ Json ToJson(const Report& report, size_t index) {
   json["minimal"] = reduced->second.complete;
   if (!reduced->second.report.empty()) json["report"] = reduced->second.report;
   json["replay"] = ReplayCommand(report, reduced->second);
+  return json;
+}
+
+std::string SummaryOf(const Report& report, const std::string& defect) {
+  const auto found = report.summaries.find(defect);
+  return found == report.summaries.end() ? "" : found->second;
+}
+
+// The most frequent come first.
+std::vector<std::pair<std::string, uint64_t>> DefectCountsOf(const Tally& tally) {
+  const auto counts = tally.defects();
+  std::vector<std::pair<std::string, uint64_t>> ordered(counts.begin(), counts.end());
+  std::ranges::stable_sort(ordered, std::greater(), [](const auto& one) { return one.second; });
+  return ordered;
+}
+
+Json KnownDefectsOf(const Report& report) {
+  Json json = Json::array();
+  for (const auto& [id, cases] : DefectCountsOf(report.outcome->tally))
+    json.push_back({{"id", id}, {"cases", cases}, {"summary", SummaryOf(report, id)}});
   return json;
 }
 
@@ -119,6 +142,19 @@ void PrintFailure(const Report& report, size_t index, std::ostream& out) {
   if (!reduced.report.empty()) out << "  report: " << reduced.report << '\n';
 }
 
+void PrintKnownDefects(const Report& report, std::ostream& out) {
+  const auto counts = DefectCountsOf(report.outcome->tally);
+  if (!counts.empty()) out << "known defects:\n";
+  for (const auto& [id, cases] : counts)
+    out << "  " << id << " in " << Counted(cases, "case") << ": " << SummaryOf(report, id) << '\n';
+  for (const auto& [index, reduced] : report.reduced) {
+    const Failure& failure = report.outcome->tally.failure(index);
+    if (failure.is_new()) continue;
+    out << failure.defect.str() << ", ";
+    PrintFailure(report, index, out);
+  }
+}
+
 void PrintProperties(const Tally& tally, std::ostream& out) {
   const auto& all = generate::Properties();
   size_t asked = 0;
@@ -147,7 +183,9 @@ verdict::Verdict VerdictOf(const Failure& failure) {
 }
 
 // A dispute decides nothing, and blames nobody.
-bool Counts(const Failure& failure) { return !failure.disputed; }
+bool Counts(const Failure& failure, const Report& report) {
+  return !failure.disputed && (failure.is_new() || !report.excuses_known);
+}
 
 }  // namespace
 
@@ -158,9 +196,9 @@ std::vector<size_t> InOrder(const Tally& tally) {
     const Failure& first = tally.failure(a);
     const Failure& second = tally.failure(b);
     const auto key = [](const Failure& failure) {
-      return std::tuple(failure.disputed, failure.suite, failure.requirement.str(),
-                        std::string(NameOf(failure.oracle)), failure.kind.str(),
-                        failure.about.str());
+      return std::tuple(failure.defect.str(), failure.disputed, failure.suite,
+                        failure.requirement.str(), std::string(NameOf(failure.oracle)),
+                        failure.kind.str(), failure.about.str());
     };
     return key(first) < key(second);
   });
@@ -170,15 +208,22 @@ std::vector<size_t> InOrder(const Tally& tally) {
 void PrintReport(const Report& report, std::ostream& out) {
   const JobsOutcome& outcome = *report.outcome;
   const Tally& tally = outcome.tally;
-  for (const size_t index : InOrder(tally)) PrintFailure(report, index, out);
+  size_t new_kinds = 0;
+  for (const size_t index : InOrder(tally)) {
+    if (!tally.failure(index).is_new()) continue;
+    PrintFailure(report, index, out);
+    ++new_kinds;
+  }
+  PrintKnownDefects(report, out);
   PrintProperties(tally, out);
   const auto pairs = tally.coverage.Pairs(report.capabilities, report.features);
   if (!pairs.empty() && !HasOnlyNodeFaults(tally)) out << generate::CoverageText(pairs);
   out << tally.cases << " cases, " << tally.steps << " steps in " << std::fixed
       << std::setprecision(1) << outcome.seconds << " s (" << std::setprecision(0)
-      << CasesPerSecond(outcome) << " cases a second); " << tally.failure_count()
-      << " kinds of failures, " << tally.undecided << " cases undecided, " << tally.skipped
-      << " skipped" << (outcome.interrupted ? "; interrupted" : "") << '\n';
+      << CasesPerSecond(outcome) << " cases a second); " << new_kinds << " kinds of failures, "
+      << Counted(tally.defects().size(), "known defect") << ", " << tally.undecided
+      << " cases undecided, " << tally.skipped << " skipped"
+      << (outcome.interrupted ? "; interrupted" : "") << '\n';
   if (tally.undecided > 0) out << "undecided, for one: " << tally.undecided_why.str() << '\n';
   if (!outcome.failed.ok()) out << "ended early: " << outcome.failed.message() << '\n';
   if (tally.dropped > 0) out << tally.dropped << " failures of further kinds\n";
@@ -203,6 +248,7 @@ std::string JsonOf(const Report& report) {
                      {"seconds", outcome.seconds},
                      {"cases_per_second", CasesPerSecond(outcome)},
                      {"failures", failures},
+                     {"known_defects", KnownDefectsOf(report)},
                      {"dropped", tally.dropped},
                      {"properties", PropertiesOf(tally)},
                      {"coverage", CoverageOf(report)}};
@@ -217,7 +263,7 @@ verdict::ExitCode ExitCodeOf(const Report& report) {
   // Nobody knows of which suite those are for which there was no room: the gravest.
   if (tally.dropped > 0) summary.verdicts.push_back(VerdictOf(Failure()));
   for (size_t i = 0; i < tally.failure_count(); ++i) {
-    if (Counts(tally.failure(i))) summary.verdicts.push_back(VerdictOf(tally.failure(i)));
+    if (Counts(tally.failure(i), report)) summary.verdicts.push_back(VerdictOf(tally.failure(i)));
   }
   const uint64_t nothing = tally.undecided + tally.skipped;
   if (tally.cases > nothing) summary.verdicts.emplace_back();

@@ -1,7 +1,7 @@
 // What a campaign found, for people and as JSON, and as the summary of a run from which the exit
 // code follows (verdict.h). Layout of the JSON: an object with "options", "cases", "failures" (each
 // with its fingerprint, how often and from which seed on it came, the file of its reproduction and
-// the commands that repeat it), "properties" and "coverage".
+// the commands that repeat it), "known_defects", "properties" and "coverage".
 // Threads: pure functions.
 #pragma once
 
@@ -28,14 +28,17 @@ struct Report {
   const JobsOutcome* outcome = nullptr;
   std::set<std::string> capabilities;
   bool strict = false;
+  // The reference has the weaknesses of NATS Streaming on purpose, so they are only named.
+  bool excuses_known = true;
   size_t steps = 20;
   size_t history_steps = 0;
   generate::Features features;  // Those that the campaign's histories can use.
+  std::map<std::string, std::string> summaries;  // Of the known defects, by id.
   // By the index of the failure in the tally.
   std::map<size_t, Reduced> reduced;
 };
 
-// Indices of the tally's failures, the gravest first.
+// Indices of the tally's failures, the new ones first, and among those the gravest.
 std::vector<size_t> InOrder(const Tally& tally);
 
 void PrintReport(const Report& report, std::ostream& out);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/conformance/fuzz/campaign/recognition.h"
 #include "harness/conformance/judge/replica_oracle.h"
 #include "reference/base/assign.h"
 
@@ -9,23 +10,6 @@ namespace atrest::campaign {
 namespace {
 
 using verdict::Kind;
-
-shrink::Fingerprint FingerprintOf(const runner::Found& found) {
-  shrink::Fingerprint fingerprint = shrink::FingerprintOf(found.suite, found.finding);
-  if (found.disputed) fingerprint.kind = verdict::NameOf(Kind::kDisputed);
-  return fingerprint;
-}
-
-// What ended a case by itself, and is a failure whatever the oracles say.
-std::optional<shrink::Fingerprint> EndOf(const verdict::Verdict& verdict) {
-  const bool is_one = verdict.kind == Kind::kCrashed || verdict.kind == Kind::kTimeout ||
-                      verdict.kind == Kind::kHarnessError;
-  if (!is_one) return std::nullopt;
-  auto fingerprint = shrink::FingerprintOf(verdict);
-  // Whatever was asked for, a target must not end.
-  if (fingerprint) fingerprint->suite = verdict::Suite::kConformance;
-  return fingerprint;
-}
 
 bool Breaks(const generate::Property& property, const runner::Found& found) {
   if (found.disputed) return false;
@@ -121,15 +105,21 @@ Status Cases::Run(uint64_t seed, scenario::Scenario scenario, Tally& tally) cons
   }
   if (verdict.kind == Kind::kSkipped) ++tally.skipped;
   if (verdict.kind == Kind::kHarnessError) ++tally.harness_errors;
+  std::vector<CaseFailure> failures = FailuresOfCase(executed, options_.known);
+  ConfirmByShrinking(BenchFor(), scenario, options_.known, failures);
   bool broken = false;
-  for (const runner::Found& found : executed.findings) {
-    tally.Note(FingerprintOf(found), found.disputed, found.finding.message, seed, index,
-               found.step);
-    broken = broken || Breaks(property, found);
-  }
-  if (const auto end = EndOf(verdict)) {
-    tally.Note(*end, false, verdict.primary.message, seed, index, scenario.steps.size());
-    broken = true;
+  std::set<std::string> defects;
+  for (auto failure = failures.begin(); failure != failures.end(); ++failure) {
+    const std::string defect = failure->defect();
+    const auto is_same = [&](const CaseFailure& earlier) {
+      return earlier.fingerprint == failure->fingerprint && earlier.defect() == defect;
+    };
+    if (std::any_of(failures.begin(), failure, is_same)) continue;
+    const runner::Found* found = failure->found;
+    tally.Note(failure->fingerprint, found != nullptr && found->disputed, failure->message, seed,
+               index, found != nullptr ? failure->step : scenario.steps.size(), defect);
+    if (!defect.empty() && defects.insert(defect).second) tally.CountDefect(defect, 1);
+    broken = broken || (defect.empty() && (found == nullptr || Breaks(property, *found)));
   }
   ++tally.properties[index].cases;
   if (broken) ++tally.properties[index].broken;

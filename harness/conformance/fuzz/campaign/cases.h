@@ -15,6 +15,7 @@
 #include "harness/conformance/fuzz/campaign/tally.h"
 #include "harness/conformance/fuzz/generate/properties.h"
 #include "harness/conformance/fuzz/shrink/reproduce.h"
+#include "harness/conformance/policy/defect_record.h"
 #include "harness/conformance/runner/execute.h"
 #include "harness/conformance/suite/suite.h"
 #include "harness/drivers/server/driver.h"
@@ -31,6 +32,7 @@ struct CaseOptions {
   bool oracles = true;             // else the steps are only done
   std::vector<size_t> properties;  // PropertiesFor, at least one
   generate::GenerateOptions generate;
+  policy::DefectRecord known = {};  // By default, every failure is new.
 };
 
 // The properties that match one of PATTERNS (suite::MatchesPattern; none: all) and are for a
@@ -61,6 +63,7 @@ class Cases {
   }
 
   const suite::Suite& suite() const { return suite_; }
+  const policy::DefectRecord& known() const { return options_.known; }
 
  private:
   Result<runner::Executed> Execute(const scenario::Scenario& scenario, int patience = 1) const;

@@ -4,6 +4,7 @@
 #include <optional>
 #include <sstream>
 
+#include "harness/conformance/fuzz/campaign/recognition.h"
 #include "harness/conformance/fuzz/shrink/reproduce.h"
 #include "harness/conformance/runner/failure_recorder.h"
 #include "harness/conformance/runner/saved_secrets.h"
@@ -30,10 +31,14 @@ std::string ReportFolderOf(const Failure& failure, const ReduceOptions& options)
   return options.directory + "/" + NameOf(failure);
 }
 
+shrink::Bench BenchFor(const Failure& failure, const Cases& cases) {
+  return LookingFor(failure.defect.str(), cases.known(), cases.BenchFor());
+}
+
 // Executes the reduced scenario once more, and saves a report if it fails in the same way.
 Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, const Cases& cases,
                   const ReduceOptions& options, env::FileSystem& files) {
-  const shrink::Bench bench = cases.BenchFor();
+  const shrink::Bench bench = BenchFor(failure, cases);
   driver::DriverOptions made;
   made.seed = bench.seed;
   ATREST_ASSIGN(const auto target, bench.make_driver(made));
@@ -48,6 +53,7 @@ Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, co
   }
   auto executed = runner::ExecuteWith(scenario, *target, bench.suite, bench.fixtures, how);
   verdict::Verdict& verdict = executed.verdict;
+  bench.sift(executed);
   const auto found = std::ranges::find_if(executed.findings, [&](const runner::Found& one) {
     return shrink::FingerprintOf(failure.suite, one.finding) == failure.fingerprint();
   });
@@ -60,6 +66,7 @@ Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, co
              failure.kind.str() != verdict::NameOf(verdict.kind)) {
     return {};
   }
+  verdict.primary.defect = failure.defect.str();
   verdict.title = generate::Properties()[failure.property].sentence;
   const std::string folder = ReportFolderOf(failure, options);
   ATREST_TRY(files.MakeDirectories(folder));
@@ -90,8 +97,9 @@ Status ReduceHere(const Failure& failure, const Cases& cases, const ReduceOption
   limits.executions_max = std::max<uint64_t>(options.executions_max, 2 * given.steps.size());
   limits.time_ms = options.time_ms;
   limits.clock = &clock;
-  const auto minimum = shrink::Reproduce(cases.BenchFor(), given, fingerprint, limits, files,
-                                         {reduced.file, shrink::StoreBeforeOf(reduced.file)});
+  const auto minimum =
+      shrink::Reproduce(BenchFor(failure, cases), given, fingerprint, limits, files,
+                        {reduced.file, shrink::StoreBeforeOf(reduced.file)});
   if (!minimum.ok()) return minimum.status();
   ATREST_TRY(runner::SavedSecrets(options.launcher.secrets, minimum.value().scenario)
                  .HideInStore(files, shrink::StoreBeforeOf(reduced.file)));
@@ -130,7 +138,7 @@ std::string NameOf(const Failure& failure) {
   for (const std::string& part :
        {failure.requirement.str(), std::string(NameOf(failure.oracle)), failure.about.str(),
         failure.requirement.str().empty() ? failure.kind.str() : std::string(),
-        failure.disputed ? std::string("disputed") : std::string()}) {
+        failure.disputed ? std::string("disputed") : std::string(), failure.defect.str()}) {
     if (!part.empty()) name += "-" + part;
   }
   constexpr char kPlain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-";

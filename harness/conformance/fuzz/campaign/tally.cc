@@ -10,51 +10,65 @@ namespace atrest::campaign {
 
 static_assert(std::is_trivially_copyable_v<Tally>);
 
-Failure* Tally::Find(const shrink::Fingerprint& fingerprint, bool disputed) {
+// A known defect for which there is no room is still counted by its id.
+void Tally::Merge(const Failure& failure) {
+  const std::string defect = failure.defect.str();
+  const shrink::Fingerprint fingerprint = failure.fingerprint();
   for (size_t i = 0; i < failure_count_; ++i) {
-    if (failures_[i].disputed == disputed && failures_[i].Is(fingerprint)) return &failures_[i];
+    Failure& ours = failures_[i];
+    if (ours.disputed != failure.disputed || !(ours.defect == defect) || !ours.Is(fingerprint))
+      continue;
+    const uint64_t count = ours.count + failure.count;
+    if (failure.seed < ours.seed) ours = failure;
+    ours.count = count;
+    return;
   }
-  return nullptr;
+  if ((defect.empty() ? failure_count_ - known_count_ : known_count_) == kFailuresMax) {
+    if (defect.empty()) dropped += failure.count;
+    return;
+  }
+  failures_[failure_count_++] = failure;
+  if (!defect.empty()) ++known_count_;
 }
 
 void Tally::Note(const shrink::Fingerprint& fingerprint, bool disputed, const std::string& message,
-                 uint64_t seed, size_t property, size_t step) {
-  Failure* failure = Find(fingerprint, disputed);
-  if (failure == nullptr) {
-    if (failure_count_ == kFailuresMax) {
-      ++dropped;
-      return;
-    }
-    failure = &failures_[failure_count_];
-    failure->suite = fingerprint.suite;
-    failure->kind = fingerprint.kind;
-    failure->oracle = fingerprint.oracle;
-    failure->requirement = fingerprint.requirement;
-    failure->about = fingerprint.about;
-    failure->message = message;
-    failure->seed = seed;
-    failure->property = property;
-    failure->step = step;
-    failure->disputed = disputed;
-    ++failure_count_;
+                 uint64_t seed, size_t property, size_t step, const std::string& defect) {
+  Failure failure{};
+  failure.suite = fingerprint.suite;
+  failure.kind = fingerprint.kind;
+  failure.oracle = fingerprint.oracle;
+  failure.requirement = fingerprint.requirement;
+  failure.about = fingerprint.about;
+  failure.message = message;
+  failure.defect = defect;
+  failure.count = 1;
+  failure.seed = seed;
+  failure.property = property;
+  failure.step = step;
+  failure.disputed = disputed;
+  Merge(failure);
+}
+
+void Tally::CountDefect(const std::string& id, uint64_t more) {
+  for (DefectCount& count : defects_) {
+    if (count.cases > 0 && !(count.id == id)) continue;
+    count.id = id;
+    count.cases += more;
+    return;
   }
-  ++failure->count;
+}
+
+std::map<std::string, uint64_t> Tally::defects() const {
+  std::map<std::string, uint64_t> counts;
+  for (const DefectCount& count : defects_) {
+    if (count.cases > 0) counts[count.id.str()] = count.cases;
+  }
+  return counts;
 }
 
 void Tally::Add(const Tally& other) {
-  for (size_t i = 0; i < other.failure_count_; ++i) {
-    const Failure& theirs = other.failures_[i];
-    Failure* ours = Find(theirs.fingerprint(), theirs.disputed);
-    if (ours == nullptr && failure_count_ < kFailuresMax) {
-      failures_[failure_count_++] = theirs;
-    } else if (ours == nullptr) {
-      dropped += theirs.count;
-    } else {
-      const uint64_t count = ours->count + theirs.count;
-      if (theirs.seed < ours->seed) *ours = theirs;
-      ours->count = count;
-    }
-  }
+  for (size_t i = 0; i < other.failure_count_; ++i) Merge(other.failures_[i]);
+  for (const auto& [id, count] : other.defects()) CountDefect(id, count);
   dropped += other.dropped;
   cases += other.cases;
   steps += other.steps;

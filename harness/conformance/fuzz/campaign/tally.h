@@ -7,6 +7,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -41,12 +42,14 @@ struct Failure {
   FixedText<48> requirement;
   FixedText<96> about;
   FixedText<400> message;
+  FixedText<24> defect;  // The id of the known defect; empty if the failure is new.
   uint64_t count = 0;
   uint64_t seed = 0;    // of the first case
   size_t property = 0;  // of that case, an index of generate::Properties()
   size_t step = 0;      // of that case, an index
   bool disputed = false;
 
+  bool is_new() const { return defect == ""; }
   // Whether it is of FINGERPRINT, as far as there is room for that.
   bool Is(const shrink::Fingerprint& of) const {
     return suite == of.suite && kind == of.kind && oracle == of.oracle &&
@@ -59,12 +62,15 @@ struct Failure {
 
 class Tally {
  public:
+  // So many kinds of new failures are kept, and so many of known defects besides.
   static constexpr size_t kFailuresMax = 128;
   static constexpr size_t kPropertiesMax = 128;
 
   // A failure of the case SEED of PROPERTY; the first of a fingerprint is kept.
   void Note(const shrink::Fingerprint& fingerprint, bool disputed, const std::string& message,
-            uint64_t seed, size_t property, size_t step);
+            uint64_t seed, size_t property, size_t step, const std::string& defect = "");
+  // So many more cases have met a known defect.
+  void CountDefect(const std::string& id, uint64_t more);
   // What another job found. The lowest seed of a fingerprint is kept.
   void Add(const Tally& other);
 
@@ -74,6 +80,8 @@ class Tally {
 
   size_t failure_count() const { return failure_count_; }
   const Failure& failure(size_t index) const { return failures_[index]; }
+  // The number of cases that have met each known defect, by its id.
+  std::map<std::string, uint64_t> defects() const;
 
   // Failures of which none of the fields below speaks.
   uint64_t dropped = 0;
@@ -91,10 +99,17 @@ class Tally {
   generate::Coverage coverage;
 
  private:
-  Failure* Find(const shrink::Fingerprint& fingerprint, bool disputed);
+  struct DefectCount {
+    FixedText<24> id;
+    uint64_t cases = 0;
+  };
 
+  void Merge(const Failure& failure);
+
+  std::array<DefectCount, kFailuresMax> defects_{};  // Those in use come first.
   size_t failure_count_ = 0;
-  std::array<Failure, kFailuresMax> failures_{};  // last: only those that are there are packed
+  size_t known_count_ = 0;                            // Of the failures.
+  std::array<Failure, 2 * kFailuresMax> failures_{};  // last: only those that are there are packed
 };
 
 }  // namespace atrest::campaign

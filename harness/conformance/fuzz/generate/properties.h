@@ -59,6 +59,8 @@ struct GenerateOptions {
   std::set<std::string> capabilities;
   HistoryOptions history = {};  // The property decides on the cluster and on known defects.
   bool has_own_users = false;   // The target sets its users, so a scenario cannot set accounts.
+  // The ids of the target's known defects. Four of five stories of JetStream steer around them.
+  std::set<std::string> defects = {};
 };
 
 // The options of the histories of `property`, which must have histories.

@@ -13,6 +13,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/scenario/scenario.h"
@@ -62,6 +63,10 @@ class Story {
   // From now on names of channels that differ in case only are told as they are.
   void KeepNames() { keeps_names_ = true; }
 
+  // The story should not lead into the known defects with these ids.
+  void Avoid(std::set<std::string> defects) { avoided_ = std::move(defects); }
+  bool Avoids(const char* defect) const { return avoided_.contains(defect); }
+
   // Verbs. Stopping what does not run does nothing; Start ends what runs first.
   void Start(scenario::Settings settings);
   void Stop();
@@ -107,6 +112,7 @@ class Story {
   std::set<std::string> needs_;
   std::map<std::string, StoryChannel> channels_;
   std::set<std::string> copies_;
+  std::set<std::string> avoided_;
   std::map<std::string, std::string> names_;  // of channels, by their capitals
   bool keeps_names_ = false;
   uint64_t texts_ = 0;

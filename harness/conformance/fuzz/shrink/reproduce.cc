@@ -67,6 +67,7 @@ class Candidates {
     const bool of_a_step = failure_.kind == verdict::NameOf(verdict::Kind::kFail);
     auto executed = ExecuteOn(bench_, scenario, of_a_step && !IsOfExpectations(failure_));
     if (!executed.ok()) return std::nullopt;
+    if (bench_.sift) bench_.sift(executed.value());
     const auto step = of_a_step ? StepIn(executed.value(), scenario) : EndIn(executed.value());
     if (step && must_hold_ && !Holds(scenario)) return std::nullopt;
     return step;

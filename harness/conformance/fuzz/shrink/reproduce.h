@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -27,6 +28,8 @@ struct Bench {
   // expectations still asks for what is right. Empty: neither.
   driver::DriverFactory make_reference;
   uint64_t seed = 1;  // of the target's entropy
+  // If it is set, it removes from a candidate's result the failures that are not looked for.
+  std::function<void(runner::Executed&)> sift = {};
 };
 
 // Executes SCENARIO on a fresh target. With ALL_ORACLES every oracle speaks whatever the suite.

@@ -1,5 +1,9 @@
 #include "harness/conformance/judge/disk/disk_finding.h"
 
+#include <memory>
+
+#include "harness/scenario/verdict/circumstances.h"
+
 namespace atrest::disktruth {
 namespace {
 
@@ -51,7 +55,10 @@ verdict::Finding ForVerdict(const Finding& finding) {
           .harm = finding.is_harmless ? std::optional(verdict::Harm::kNone) : std::nullopt,
           .cause = finding.cause,
           .file = finding.file,
-          .offset = HasOffset(finding) ? std::optional(finding.offset) : std::nullopt};
+          .offset = HasOffset(finding) ? std::optional(finding.offset) : std::nullopt,
+          .scope = finding.stream.empty()
+                       ? nullptr
+                       : std::make_shared<const verdict::Scope>(verdict::Scope{finding.stream})};
 }
 
 }  // namespace atrest::disktruth

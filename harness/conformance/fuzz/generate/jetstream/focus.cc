@@ -2,12 +2,13 @@
 // again whenever they begin, publish, delete and consume; whoever runs the server stops or kills
 // it, upgrades it, changes the cipher or the key, switches encryption on or off, and at times gives
 // the wrong key or none, notices, and puts it right. Machines damage files.
+#include "harness/conformance/fuzz/generate/focus.h"
+
+#include <algorithm>
 #include <array>
 #include <string>
 #include <utility>
 #include <vector>
-
-#include "harness/conformance/fuzz/generate/focus.h"
 
 namespace atrest::generate::focus {
 namespace {
@@ -33,6 +34,7 @@ struct Events {
   bool upgrades = false;
   bool changes = false;
   bool mistakes = false;
+  bool cluster = false;
 };
 
 class Life {
@@ -43,7 +45,8 @@ class Life {
     for (size_t i = 0; i < count; ++i) applications_.push_back(Any(i));
     if (Happens(80)) settings_.key_option = kKey;
     if (Happens(50)) settings_.cipher = Happens(50) ? "AES" : "CHACHA";
-    if (events.upgrades && story.Can("older_server") && Happens(35)) settings_.server = "older";
+    if (events.upgrades && story.Can("older_server") && Happens(35) && !story.Avoids("js-22"))
+      settings_.server = "older";
     story_.Start(settings_);
     UseAll();
   }
@@ -54,24 +57,25 @@ class Life {
       UseAll();
     } while (!story_.IsFull());
     Restart();
-    LookAtAll();
+    LookAtAll(/*is_last=*/true);
   }
 
   // One thing happens to the server, and the applications look for their data.
   void Between() {
     const Settings before = settings_;
-    if (events_.mistakes && settings_.key_option && Happens(events_.changes ? 35 : 100)) {
+    const bool may_err = events_.mistakes && !(events_.cluster && story_.Avoids("js-20"));
+    if (may_err && settings_.key_option && Happens(events_.changes ? 35 : 100)) {
       Mistake();
       Restart();
       // The applications begin as ever, until somebody notices.
-      if (Happens(70)) MakeAll();
+      if (Happens(70) && !story_.Avoids("js-19")) MakeAll();
       settings_ = before;
     } else {
       Change();
       if (settings_.previous_key && Happens(30)) TakeBack();
     }
     Restart();
-    LookAtAll();
+    LookAtAll(/*is_last=*/events_.cluster);
   }
 
   void DamageServer() {
@@ -93,7 +97,13 @@ class Life {
   static constexpr size_t kApplicationsMax = 2;
 
   void Restart() {
-    events_.kills&& Happens(30) ? story_.Kill() : story_.Stop();
+    const bool may_kill = events_.kills && (has_stopped_ || !story_.Avoids("js-22"));
+    if (may_kill && Happens(30)) {
+      story_.Kill();
+    } else {
+      story_.Stop();
+      has_stopped_ = true;
+    }
     story_.Start(settings_);
   }
 
@@ -119,7 +129,9 @@ class Life {
 
   scenario::TamperOperation Damage(const std::string& file) {
     constexpr uint64_t kShortest = 8;  // bytes, of the files above
-    const uint64_t what = random_.Below(100);
+    const bool is_encrypted = settings_.key_option && !file.ends_with(".blk");
+    const uint64_t what =
+        is_encrypted && story_.Avoids("js-50") ? 60 + random_.Below(40) : random_.Below(100);
     if (what < 35) return scenario::Truncate{file, 0, {}};
     if (what < 60) return scenario::Truncate{file, kShortest, {}};
     if (what < 70) return scenario::Truncate{file, {}, 1};
@@ -145,7 +157,7 @@ class Life {
     if (kind >= 60) {
       constexpr uint64_t kSmallBlocks = 120'000;  // of 32,000 bytes
       made.stream.max_bytes = kSmallBlocks;
-      made.stream.compressed = kind >= 75;
+      made.stream.compressed = kind >= 75 && !story_.Avoids("js-23") && !story_.Avoids("js-43");
     }
     made.may_have_removed = kind < 40 || kind >= 60;
     return made;
@@ -159,12 +171,17 @@ class Life {
     if (!events_.changes) return;
     if (!settings_.key_option) {
       settings_.key_option = kKey;
-    } else if (what < 50) {
+    } else if (what < 50 || !MayChangeKey()) {
       settings_.cipher = settings_.cipher == "AES" ? "CHACHA" : "AES";
     } else if (what < 90) {
       settings_.previous_key = settings_.key_option;
       settings_.key_option = settings_.key_option == kKey ? kOtherKey : kKey;
     }
+  }
+
+  bool MayChangeKey() const {
+    return !story_.Avoids("js-18") ||
+           (!events_.cluster && std::ranges::none_of(applications_, &Application::has_consumer));
   }
 
   // A change of keys is tried and regretted: the old configuration comes back, and only then the
@@ -191,10 +208,11 @@ class Life {
     for (const Application& each : applications_) story_.Act(each.stream);
   }
 
-  void LookAtAll() {
+  // The last look misses nothing, because a known defect must not hide a larger loss.
+  void LookAtAll(bool is_last = false) {
     for (Application& each : applications_) {
-      if (Happens(85)) story_.ReadAll(each.stream.stream);
-      if (each.has_consumer && Happens(50)) Consume(each);
+      if (Happens(85) || is_last) story_.ReadAll(each.stream.stream);
+      if (each.has_consumer && (Happens(50) || is_last)) Consume(each);
     }
   }
 
@@ -202,6 +220,7 @@ class Life {
     MakeAll();
     for (Application& each : applications_) {
       for (uint64_t i = random_.Below(6); i > 0; --i) Use(each);
+      if (each.published == 0 && (story_.Avoids("js-21") || story_.Avoids("js-29"))) Publish(each);
     }
   }
 
@@ -210,10 +229,14 @@ class Life {
     const std::string& stream = each.stream.stream;
     if (each.published == 0 || what < 45) return Publish(each);
     if (each.stream.bucket) return;
+    // A removal can make room for the messages that a limit has removed.
+    const bool may_return = each.stream.max_bytes != 0 && (events_.kills || events_.changes);
+    if (may_return && story_.Avoids("js-16")) return Consume(each);
     each.may_have_removed = each.may_have_removed || what < 75;
     if (what < 60) {
       const uint64_t sequence = 1 + random_.Below(each.published);
-      story_.Act(scenario::RemoveMessages{stream, {sequence}, Happens(30)});
+      story_.Act(
+          scenario::RemoveMessages{stream, {sequence}, Happens(30) && !story_.Avoids("js-33")});
     } else if (what < 75) {
       story_.Act(scenario::Purge{stream, "", random_.Below(3)});
     } else {
@@ -251,6 +274,7 @@ class Life {
   const Events events_;
   std::vector<Application> applications_;
   Settings settings_;
+  bool has_stopped_ = false;
 };
 
 }  // namespace
@@ -262,8 +286,12 @@ void JetstreamMistakes(Story& story) { Life(story, {.mistakes = true}).Run(); }
 void JetstreamDamage(Story& story) { Life(story, {}).DamageServer(); }
 
 // Each start of a cluster takes seconds, so its stories have one event.
-void JetstreamClusterChanges(Story& story) { Life(story, {.changes = true}).Between(); }
-void JetstreamClusterMistakes(Story& story) { Life(story, {.mistakes = true}).Between(); }
+void JetstreamClusterChanges(Story& story) {
+  Life(story, {.changes = true, .cluster = true}).Between();
+}
+void JetstreamClusterMistakes(Story& story) {
+  Life(story, {.mistakes = true, .cluster = true}).Between();
+}
 void JetstreamClusterDamage(Story& story) { Life(story, {}).DamageNodes(); }
 
 }  // namespace atrest::generate::focus

@@ -78,13 +78,16 @@ std::vector<std::string> JetstreamHistory::Streams() const {
 }
 
 void JetstreamHistory::Judge(const std::string& stream, const Copies& copies, Findings& findings) {
+  const size_t earlier = findings.size();
   if (!copies.empty()) {
     JudgeStored(stream, copies, findings);
-    return JudgeDeleted(stream, copies, findings);
+    JudgeDeleted(stream, copies, findings);
+  } else {
+    if (IsNew(stream, 0))
+      ReportHistory("J-acked-stored", "files of stream " + stream, "none", findings);
+    for (const auto& [sequence, message] : streams_.at(stream)) IsNew(stream, sequence);
   }
-  if (IsNew(stream, 0))
-    ReportHistory("J-acked-stored", "files of stream " + stream, "none", findings);
-  for (const auto& [sequence, message] : streams_.at(stream)) IsNew(stream, sequence);
+  for (size_t i = earlier; i < findings.size(); ++i) findings[i].stream = stream;
 }
 
 void JetstreamHistory::JudgeStored(const std::string& stream, const Copies& copies,

@@ -5,6 +5,7 @@
 // Threads: values.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 
 namespace atrest::oracle {
@@ -19,6 +20,7 @@ struct StepClock {
 
   int64_t waited_ms = 0;
   int64_t allowed_ms = 0;  // It grows with every step, so it also puts steps in order.
+  size_t step = 0;         // Its index in the scenario.
 
   bool HasPassed(int64_t ms, const StepClock& since) const {
     return waited_ms - since.waited_ms >= ms;

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "harness/conformance/judge/model/jetstream/clock.h"
+#include "harness/scenario/verdict/circumstances.h"
 #include "harness/scenario/verdict/observation.h"
 #include "harness/scenario/verdict/verdict.h"
 
@@ -21,6 +22,7 @@ struct Objection {
   verdict::Since since = verdict::Since::kSuite03;
   bool is_loss = false;
   const char* symptom = "";  // As in verdict::Finding.
+  std::optional<verdict::LostMessages> lost = {};
 
   explicit operator bool() const { return !text.empty(); }
 };

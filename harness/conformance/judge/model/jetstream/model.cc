@@ -4,6 +4,7 @@
 #include <cctype>
 #include <initializer_list>
 #include <iterator>
+#include <memory>
 #include <string_view>
 
 #include "harness/conformance/judge/model/jetstream/rules.h"
@@ -391,22 +392,29 @@ void JetstreamModel::Follow(const scenario::Reload& reload, const std::string& e
 
 // Findings
 
-void JetstreamModel::Report(Change change, const Objection& objection) {
+void JetstreamModel::Report(Change change, const Objection& objection, verdict::Scope scope) {
   constexpr const char* kRequirements[] = {"J-kept",          "J-upgrade",    "J-encrypt-later",
                                            "J-change-cipher", "J-change-key", "J-wrong-key"};
   if (!objection) return;
+  scope.lost = objection.lost;
   findings_.push_back({.oracle = Oracle::kModel,
                        .requirement = kRequirements[static_cast<size_t>(change)],
                        .message = objection.text,
                        .symptom = objection.symptom,
                        .since = objection.since,
-                       .harm = objection.is_loss ? verdict::Harm::kLoss : verdict::Harm::kNone});
+                       .harm = objection.is_loss ? verdict::Harm::kLoss : verdict::Harm::kNone,
+                       .scope = std::make_shared<const verdict::Scope>(std::move(scope))});
 }
 
-void JetstreamModel::Report(const Protection& protection, Change change,
-                            const Objection& objection) {
+void JetstreamModel::Report(const Protection& protection, Change change, const Objection& objection,
+                            verdict::Scope scope) {
   const bool is_old = change == Change::kNone && protection.was_upgraded;
-  Report(is_old ? Change::kUpgrade : change, objection);
+  Report(is_old ? Change::kUpgrade : change, objection, std::move(scope));
+}
+
+void JetstreamModel::Report(const Held& held, Change change, const Objection& objection,
+                            const std::string& consumer) {
+  if (objection) Report(held, change, objection, verdict::Scope{held.stream.name(), consumer});
 }
 
 }  // namespace atrest::oracle

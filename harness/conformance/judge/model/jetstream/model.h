@@ -45,6 +45,9 @@ class JetstreamModel {
   std::vector<Finding> Observe(const scenario::Action& action, const verdict::Observation& seen,
                                const std::string& node = "");
 
+  // Findings say in which steps the messages that they miss were published.
+  void set_step(size_t index) { now_.step = index; }
+
   // Whether a start that was refused just now may have been so for what it found in its files.
   bool FoundReasonToRefuse() const { return may_refuse_; }
   // Whether it has given up judging, for one of the reasons above.
@@ -120,8 +123,11 @@ class JetstreamModel {
   uint64_t NodesDown() const;
   // Whether requests to something with so many replicas must be answered in the current account.
   bool IsServed(uint64_t replicas) const;
-  void Report(Change change, const Objection& objection);
-  void Report(const Protection& protection, Change change, const Objection& objection);
+  void Report(Change change, const Objection& objection, verdict::Scope scope = {});
+  void Report(const Protection& protection, Change change, const Objection& objection,
+              verdict::Scope scope = {});
+  void Report(const Held& held, Change change, const Objection& objection,
+              const std::string& consumer = "");
 
   // model_clients.cc
   void FollowClient(const scenario::Action& action, const verdict::Outcome& outcome);

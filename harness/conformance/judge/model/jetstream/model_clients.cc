@@ -180,7 +180,7 @@ void JetstreamModel::Follow(const scenario::Read& read, const verdict::Read& see
     const bool is_of_others = std::ranges::any_of(
         contents_.streams, [&](const auto& entry) { return entry.first.second == read.channel; });
     if (former != contents_.former.end() && std::exchange(former->second, false))
-      Report(Change::kNone, AboutStream(name, " was deleted and is back"));
+      Report(Change::kNone, AboutStream(name, " was deleted and is back"), {name});
     if (former == contents_.former.end() && is_of_others)
       Report(Change::kNone, AboutStream(name, " can be read, but only another account has it"));
     return;
@@ -243,7 +243,8 @@ void JetstreamModel::Follow(const scenario::MakeStream& step, const std::string&
     Add(JetstreamStream(step, NameOf(step.stream), now_));
   } else if (must_succeed && !IsInTheWay(step)) {
     Report(Change::kNone,
-           AboutStream(NameOf(step.stream), " cannot be made: " + error, verdict::Since::kSuite02));
+           AboutStream(NameOf(step.stream), " cannot be made: " + error, verdict::Since::kSuite02),
+           {NameOf(step.stream)});
   } else if (NodesDown() > 0) {
     contents_.former[{account_, step.stream}] = false;  // The cluster may yet create it.
   }
@@ -304,7 +305,8 @@ void JetstreamModel::Follow(const scenario::RestoreStream& step, const std::stri
   } else if (is_known && IsServed(1) && !contents_.streams.contains(key) &&
              !IsInTheWay(backup->second.config())) {
     Report(Change::kNone,
-           AboutStream(NameOf(step.stream), " cannot be restored from its backup: " + error));
+           AboutStream(NameOf(step.stream), " cannot be restored from its backup: " + error),
+           {NameOf(step.stream)});
   }
 }
 
@@ -359,14 +361,14 @@ void JetstreamModel::Follow(const scenario::RemoveConsumer& step, const std::str
   Held* held = Prepare(step.stream);
   if (held == nullptr) return;
   const Objection objection = held->stream.RemoveConsumer(step.consumer, error);
-  if (IsServed(1)) Report(*held, held->consumer_change, objection);
+  if (IsServed(1)) Report(*held, held->consumer_change, objection, step.consumer);
 }
 
 void JetstreamModel::Follow(const scenario::PauseConsumer& step, const std::string& error) {
   Held* held = Prepare(step.stream);
   if (held == nullptr) return;
   const Objection objection = held->stream.PauseConsumer(step, error);
-  if (IsServed(1)) Report(*held, held->consumer_change, objection);
+  if (IsServed(1)) Report(*held, held->consumer_change, objection, step.consumer);
 }
 
 void JetstreamModel::Follow(const scenario::AckFetched& step, const std::string& error) {
@@ -378,14 +380,15 @@ void JetstreamModel::Follow(const scenario::Fetch& step, const verdict::Read& se
   if (held == nullptr) return;
   JetstreamStream& stream = held->stream;
   if (seen.error.empty()) {
-    Report(*held, held->consumer_change, stream.JudgeFetch(step, seen));
+    Report(*held, held->consumer_change, stream.JudgeFetch(step, seen), step.consumer);
     Report(*held, held->change, stream.TakeLateObjection());
     held->consumer_change = Change::kNone;
   } else if (stream.HasConsumer(step.consumer)) {
     if (IsServed(stream.ReplicasOf(step.consumer))) {
       Report(*held, held->consumer_change,
              AboutConsumer(step.consumer, stream.name(), " is lost: " + seen.error,
-                           verdict::Since::kSuite02));
+                           verdict::Since::kSuite02),
+             step.consumer);
     }
     stream.ForgetConsumer(step.consumer);
   }

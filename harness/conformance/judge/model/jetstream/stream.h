@@ -174,6 +174,8 @@ class JetstreamStream {
   // stream_reads.cc
   std::string NameOf(uint64_t sequence) const;
   std::string Listed(const std::string& what, const std::vector<uint64_t>& sequences) const;
+  verdict::LostMessages ExtentOf(const std::vector<uint64_t>& lost,
+                                 const MessageLog::Sequences& delivered) const;
   void PlaceArrivals(const std::vector<verdict::Delivery>& deliveries);
   Objection JudgeDeliveries(const std::vector<verdict::Delivery>& deliveries) const;
   Objection JudgeArrivals();

@@ -5,6 +5,7 @@
 
 #include "harness/conformance/judge/model/finding.h"
 #include "harness/conformance/judge/model/jetstream/stream.h"
+#include "harness/scenario/history_facts.h"
 #include "harness/scenario/jetstream/buckets.h"
 
 namespace atrest::oracle {
@@ -45,6 +46,21 @@ std::string JetstreamStream::Listed(const std::string& what,
     text += ", " + Show(message->payload) + " on " + message->subject;
   if (sequences.size() > 1) text += ", and " + std::to_string(sequences.size() - 1) + " more";
   return text;
+}
+
+// REQUIRES: `lost` is ascending and not empty.
+verdict::LostMessages JetstreamStream::ExtentOf(const std::vector<uint64_t>& lost,
+                                                const MessageLog::Sequences& delivered) const {
+  uint64_t bytes = 0;
+  for (const uint64_t sequence : lost) bytes += log_.Find(sequence)->MinSize();
+  const auto next = delivered.lower_bound(lost.front());
+  const bool is_consecutive = next == delivered.end() || *next > lost.back();
+  return {.first_step = log_.Find(lost.front())->stored.step,
+          .last_step = log_.Find(lost.back())->stored.step,
+          .are_oldest = is_consecutive && next == delivered.begin(),
+          .include_newest = lost.back() >= last_,
+          .fit_one_block =
+              is_consecutive && (lost.size() == 1 || bytes <= scenario::BlockBytesMax(config_))};
 }
 
 // Gives each delivery with an unknown sequence to an arrival that has its contents, if any.
@@ -211,6 +227,7 @@ Objection JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::
   const char* const symptom = is_copy ? "copied and lost" : "acked and lost";
   Objection loss = SinceSuite02(symptom, Listed(symptom, lost));
   loss.is_loss = !is_copy;  // A copy may only be late.
+  if (!lost.empty()) loss.lost = ExtentOf(lost, delivered);
   Objection objection = FirstOf({loss, JudgeGone(deliveries), JudgeDeliveries(deliveries), disorder,
                                  is_whole ? JudgeArrivals() : Objection()});
   for (const uint64_t sequence : absent)

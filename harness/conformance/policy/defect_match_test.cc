@@ -1,0 +1,182 @@
+// Which findings the supplied signatures explain, and above all which they do not.
+#include "harness/conformance/policy/defect_match.h"
+
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/scenario/history_facts.h"
+#include "reference/env/mem_file_system.h"
+#include "reference/env/posix_env.h"
+
+namespace atrest::policy {
+namespace {
+
+constexpr char kStreamLost[] = "the stream A is lost (messages: 1): stream not found (10059)";
+
+class DefectMatchTest : public testing::Test {
+ protected:
+  DefectMatchTest() {
+    env::PosixFileSystem files;
+    rules_ = suite::ScorecardRules::Load(files, ".").value();
+    scenario_.keys = {{"K", "one key"}, {"L", "another key"}};
+    Start("K");
+    for (const char* name : {"A", "B"}) {
+      Add(scenario::MakeStream{.stream = name, .compressed = name[0] == 'A'});
+      Add(scenario::Publish{name, {"a payload"}});
+    }
+  }
+
+  void Add(scenario::Action action) {
+    scenario_.steps.push_back({"", std::move(action)});
+    results_.push_back({scenario::StepResult::Kind::kRight});
+  }
+  void Start(const std::string& key, const std::string& previous = "") {
+    scenario::Settings settings;
+    settings.key_option = key;
+    if (!previous.empty()) settings.previous_key = previous;
+    if (!results_.empty()) Add(scenario::Stop{});
+    Add(scenario::Start{settings});
+  }
+  void CreateUnderWrongKey() {
+    Start("L");
+    Add(scenario::MakeStream{"A"});
+    Start("K");
+  }
+
+  // Adds a step that shows the finding.
+  void See(const std::string& message, verdict::Scope scope) {
+    Add(scenario::Wait{});
+    findings_.push_back({.oracle = verdict::Oracle::kModel,
+                         .message = message,
+                         .scope = std::make_shared<const verdict::Scope>(std::move(scope)),
+                         .step = results_.size() - 1});
+  }
+
+  // The id for each finding, separated by spaces.
+  std::string Matched(const std::string& release) const {
+    std::vector<const verdict::Finding*> findings;
+    findings.reserve(findings_.size());
+    for (const verdict::Finding& finding : findings_) findings.push_back(&finding);
+    std::string ids;
+    for (const DefectMatch& match :
+         MatchDefects({rules_.defects, {release}}, FactsOf(scenario_, results_), findings)) {
+      ids += ids.empty() ? "" : " ";
+      ids += match.defect != nullptr     ? match.defect->id
+             : match.exceeded != nullptr ? "beyond:" + match.exceeded->id
+                                         : "new";
+    }
+    return ids;
+  }
+
+  suite::ScorecardRules rules_;
+  scenario::Scenario scenario_;
+  std::vector<scenario::StepResult> results_;
+  std::vector<verdict::Finding> findings_;
+};
+
+TEST_F(DefectMatchTest, EveryDefectIsDescribedOrSaysWhyNot) {
+  for (const suite::Defect& defect : rules_.defects)
+    EXPECT_TRUE(!defect.signature.empty() || !defect.tied.empty()) << defect.id;
+}
+
+TEST_F(DefectMatchTest, OnlyTheReleasesThatHaveADefectMatch) {
+  CreateUnderWrongKey();
+  See(kStreamLost, {"A"});
+  EXPECT_EQ(Matched("nats-server: v2.14.5"), "js-19");
+  EXPECT_EQ(Matched("2.9.10"), "new");
+  EXPECT_EQ(Matched("no version"), "new");
+}
+
+TEST_F(DefectMatchTest, ATriggerInOneStreamExplainsNothingInAnother) {
+  CreateUnderWrongKey();
+  See(kStreamLost, {"A"});
+  See("the stream B is lost (messages: 1): stream not found (10059)", {"B"});
+  EXPECT_EQ(Matched("2.14.5"), "js-19 new");
+}
+
+TEST_F(DefectMatchTest, ATriggerThatTheStreamHasSurvivedExplainsNoLaterLoss) {
+  CreateUnderWrongKey();
+  Add(scenario::Read{"A"});
+  Start("K");
+  See(kStreamLost, {"A"});
+  EXPECT_EQ(Matched("2.14.5"), "new");
+}
+
+TEST_F(DefectMatchTest, ATriggerDoesNotOutliveItsStream) {
+  CreateUnderWrongKey();
+  Add(scenario::RemoveStream{"A"});
+  Add(scenario::MakeStream{"A"});
+  See(kStreamLost, {"A"});
+  EXPECT_EQ(Matched("2.14.5"), "new");
+}
+
+TEST_F(DefectMatchTest, AnExposureIsNoConsequenceOfADestroyedStream) {
+  CreateUnderWrongKey();
+  See(kStreamLost, {"A"});
+  See("a message for A is refused: no responders", {"A"});
+  See("a payload is readable", {"A"});
+  findings_.back().harm = verdict::Harm::kExposure;
+  Add(scenario::Read{"A"});
+  See("a message for A is refused: no responders", {"A"});
+  EXPECT_EQ(Matched("2.14.5"), "js-19 js-19 new new");
+}
+
+TEST_F(DefectMatchTest, AKeyChangeCostsOnlyTheConsumersThatItFound) {
+  Add(scenario::MakeConsumer{"B", "old"});
+  Start("L", "K");
+  Add(scenario::MakeConsumer{"B", "young"});
+  See("the consumer old of B is lost: consumer not found (10014)", {"B", "old"});
+  See("the consumer young of B is lost: consumer not found (10014)", {"B", "young"});
+  See("acked and lost: B:1", {"B", "", verdict::LostMessages{}});
+  EXPECT_EQ(Matched("2.14.5"), "js-18 new new");
+}
+
+TEST_F(DefectMatchTest, MessagesBeyondTheBoundAreNew) {
+  Start("L", "K");
+  const size_t after_change = results_.size();
+  See("acked and lost: A:1", {"A", "", verdict::LostMessages{}});
+  See("acked and lost: A:1", {"A", "", verdict::LostMessages{.include_newest = true}});
+  See("acked and lost: A:1", {"A", "", verdict::LostMessages{.last_step = after_change}});
+  EXPECT_EQ(Matched("2.10.27"), "js-23 beyond:js-23 beyond:js-23");
+}
+
+TEST_F(DefectMatchTest, AFormWithALineOfTheLogNeedsIt) {
+  Add(scenario::Interrupt{});
+  Add(scenario::UpdateStream{{"A"}});
+  Start("K");
+  See(kStreamLost, {"A"});
+  EXPECT_EQ(Matched("2.14.5"), "new");
+  results_.back().warnings = {"Stream metafile \"meta.inf\": checksums do not match"};
+  EXPECT_EQ(Matched("2.14.5"), "js-3");
+}
+
+TEST_F(DefectMatchTest, ADefectThatIsTiedToItsScenariosMatchesNowhereElse) {
+  Start("K");
+  See("acked and lost: B:1", {"B", "", verdict::LostMessages{.fit_one_block = true}});
+  EXPECT_EQ(Matched("2.14.5"), "new");  // The bound of js-42 would fit.
+}
+
+TEST(SignatureTest, AMisspeltWordIsRefused) {
+  const std::pair<std::string, std::string> forms[] = {
+      {R"("findings": ["stream_gone"])", "no effect \"stream_gone\""},
+      {R"("findings": ["J-kept"], "history": ["kill|crash"])", "no fact \"crash\""},
+      {R"("findings": ["J-kept"], "harm": ["little"])", "no bound \"little\""},
+      {R"("findings": ["J-kept"], "histories": [])", "histories"}};
+  for (const auto& [form, complaint] : forms) {
+    env::MemFileSystem files;
+    ASSERT_TRUE(files.MakeDirectories("/suite/scenarios").ok());
+    const std::string text =
+        R"([{"id": "x-1", "cost": "other", "summary": "A defect.", "signature": [{)" + form +
+        "}]}]";
+    ASSERT_TRUE(env::WriteWhole(files, "/suite/scenarios/defects.json", AsBytes(text)).ok());
+    const auto rules = suite::ScorecardRules::Load(files, "/suite");
+    EXPECT_NE(rules.status().message().find(complaint), std::string::npos) << form;
+  }
+}
+
+}  // namespace
+}  // namespace atrest::policy

@@ -1,0 +1,345 @@
+#include "harness/scenario/history_facts.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "harness/scenario/jetstream/buckets.h"
+#include "harness/scenario/kinds.h"
+#include "harness/scenario/subject_match.h"
+
+namespace atrest::scenario {
+namespace {
+
+using verdict::Facts;
+
+// The name of a step's kind is a fact too.
+constexpr std::string_view kFactWords[] = {
+    // The step.
+    "failed", "removal", "erase", "purge_subject", "truncation", "damaged_block",
+    "damaged_block_key", "damaged_index", "damaged_configuration", "damaged_consumer",
+    "damaged_raft",
+    // The start.
+    "conversion", "encryption", "key_change", "cipher_change", "upgrade", "empty_key",
+    // The run of the server.
+    "cluster", "encrypted", "unreadable", "wrong_key", "no_key", "interrupted", "full_disk",
+    // The stream.
+    "compressed", "interest", "work_queue", "replicated", "total_limit", "subject_limit",
+    "first_sequence", "sealed", "mirror", "sourcing", "source_start", "never_written", "no_index",
+    "has_consumer", "max_deliver"};
+
+// The part of `path` after `folder` and before the next slash; empty if there is no such folder.
+std::string NameAfter(const std::string& path, std::string_view folder) {
+  const size_t at = path.find(folder);
+  if (at == std::string::npos) return "";
+  const size_t begin = at + folder.size();
+  return path.substr(begin, path.find('/', begin) - begin);
+}
+
+const char* DamageFactOf(const std::string& path) {
+  if (path.find("/_js_/") != std::string::npos) return "damaged_raft";
+  if (path.find("/obs/") != std::string::npos) return "damaged_consumer";
+  if (path.find("/meta.") != std::string::npos) return "damaged_configuration";
+  if (path.ends_with(".key")) return "damaged_block_key";
+  return path.ends_with(".db") || path.ends_with(".idx") ? "damaged_index" : "damaged_block";
+}
+
+struct StreamRecord {
+  MakeStream config = {};
+  std::string key = {};  // Its bytes; empty for plaintext.
+  std::string cipher = {};
+  const char* obstacle = nullptr;  // Why the running server cannot read it.
+  bool was_compressed = false;
+  bool was_written = false;
+  bool has_index = false;  // A server has been stopped in order since the first write.
+  std::map<std::string, bool> consumers = {};  // Whether each has max_deliver.
+
+  void AddTraits(Facts& facts) const {
+    using Retention = MakeStream::Retention;
+    const std::pair<const char*, bool> traits[] = {
+        {"compressed", was_compressed},
+        {"interest", config.retention == Retention::kInterest},
+        {"work_queue", config.retention == Retention::kWorkQueue},
+        {"replicated", config.replicas > 1},
+        {"total_limit", config.max_messages != 0 || config.max_bytes != 0},
+        {"subject_limit", config.max_messages_per_subject != 0},
+        {"first_sequence", config.first_sequence != 0},
+        {"sealed", config.sealed},
+        {"mirror", config.mirror.has_value()},
+        {"sourcing", !config.sources.empty()},
+        {"never_written", !was_written},
+        {"no_index", !has_index},
+        {"has_consumer", !consumers.empty()},
+        {"unreadable", obstacle != nullptr}};
+    for (const auto& [word, holds] : traits) {
+      if (holds) facts.insert(word);
+    }
+    if (obstacle != nullptr) facts.insert(obstacle);
+    for (const auto& [name, has_max_deliver] : consumers) {
+      facts.insert(kConsumerFact + name);
+      if (has_max_deliver) facts.insert("max_deliver");
+    }
+  }
+};
+
+class FactCollector {
+ public:
+  explicit FactCollector(const Scenario& scenario) : scenario_(scenario) { streams_[""]; }
+
+  verdict::Event Follow(const Step& step, const StepResult& result) {
+    using Kind = StepResult::Kind;
+    event_ = {.warnings = result.warnings};
+    kind_ = KindOf(step.action).name;
+    result_ = result.kind;
+    if (result_ == Kind::kFailed) event_.facts.insert("failed");
+    if (result_ != Kind::kOmitted) Apply(step.action);
+    if (scenario_.cluster) event_.facts.insert("cluster");
+    if (!key_.empty()) event_.facts.insert("encrypted");
+    if (interruption_ != nullptr) event_.facts.insert(interruption_);
+    for (const auto& [name, stream] : streams_) {
+      stream.AddTraits(event_.streams[name]);
+      AddOrigins(name, stream.config);
+    }
+    if (result_ != Kind::kOmitted) EndStep(step.action);
+    return std::move(event_);
+  }
+
+ private:
+  bool IsDone() const { return result_ != StepResult::Kind::kFailed; }
+
+  void AddOrigins(const std::string& name, const MakeStream& config) {
+    const std::string account = name.substr(0, name.find('/') + 1);
+    const auto add = [&](const StreamSource& source) {
+      event_.streams[name].insert(kOriginFact + account + source.name);
+      if (source.start_sequence != 0) event_.streams[name].insert("source_start");
+    };
+    if (config.mirror) add(*config.mirror);
+    for (const StreamSource& source : config.sources) add(source);
+  }
+
+  // Notes the step as one of this stream. Returns null if no step has created the stream.
+  StreamRecord* Touch(const std::string& stream, const std::vector<std::string>& more = {}) {
+    const auto found = streams_.find(QualifiedStream(account_, stream));
+    if (found == streams_.end()) return nullptr;
+    Facts& facts = event_.streams[found->first];
+    facts.insert(kind_);
+    facts.insert(more.begin(), more.end());
+    return &found->second;
+  }
+
+  void Apply(const Action& action) {
+    if (const auto* step = std::get_if<JetstreamStep>(&action))
+      return std::visit([this](const auto& one) { ApplyToStream(one); }, *step);
+    event_.streams[""].insert(kind_);
+    if (const auto* publish = As<Publish>(action)) return ApplyToStream(*publish);
+    if (const auto* read = As<Read>(action)) return ApplyToStream(*read);
+    event_.facts.insert(kind_);
+    if (const auto* start = As<Start>(action)) ApplyStart(start->settings);
+    if (const auto* tamper = As<Tamper>(action)) ApplyDamage(*tamper);
+    if (const auto* interrupt = As<Interrupt>(action))
+      interruption_ = interrupt->how == Interrupt::How::kKill ? "interrupted" : "full_disk";
+  }
+
+  void EndStep(const Action& action) {
+    if (const auto* removal = As<RemoveStream>(action); removal != nullptr && IsDone())
+      streams_.erase(QualifiedStream(account_, removal->stream));
+    if (!Is<Stop, Kill>(action)) return;
+    interruption_ = nullptr;
+    for (auto& [name, stream] : streams_)
+      stream.has_index = stream.has_index || (stream.was_written && Is<Stop>(action));
+    std::erase_if(streams_, [](const auto& named) { return named.second.config.memory; });
+  }
+
+  // A server converts what it can read, even if it then refuses to start.
+  void ApplyStart(const Settings& settings) {
+    const auto bytes_of = [&](const std::optional<std::string>& name) {
+      const auto found = scenario_.keys.find(name.value_or(""));
+      return found == scenario_.keys.end() ? std::string() : found->second;
+    };
+    const auto& name = settings.key_option ? settings.key_option : settings.key_variable;
+    key_ = bytes_of(name);
+    const std::string cipher = settings.cipher.value_or("chacha");
+    cipher_ = cipher.starts_with('a') || cipher.starts_with('A') ? "aes" : "chacha";
+    if (name && key_.empty()) event_.facts.insert("empty_key");
+    if (std::exchange(is_older_, settings.server.has_value()) && !is_older_)
+      event_.facts.insert("upgrade");
+    if (!std::exchange(has_started_, true)) streams_[""] = {.key = key_, .cipher = cipher_};
+    for (auto& [stream, record] : streams_)
+      Open(record, bytes_of(settings.previous_key), event_.streams[stream]);
+  }
+
+  void Open(StreamRecord& stream, const std::string& previous_key, Facts& facts) const {
+    const bool is_readable =
+        stream.key == key_ || (!key_.empty() && (stream.key.empty() || stream.key == previous_key));
+    stream.obstacle = is_readable ? nullptr : key_.empty() ? "no_key" : "wrong_key";
+    if (!is_readable) return;
+    if (stream.key != key_)
+      facts.insert({"conversion", stream.key.empty() ? "encryption" : "key_change"});
+    if (!stream.key.empty() && stream.cipher != cipher_)
+      facts.insert({"conversion", "cipher_change"});
+    stream.key = key_;
+    stream.cipher = cipher_;
+  }
+
+  void ApplyDamage(const Tamper& tamper) {
+    for (const TamperOperation& operation : tamper.operations) {
+      if (std::holds_alternative<SaveCopy>(operation)) continue;
+      const std::string file = std::visit([](const auto& one) { return one.file; }, operation);
+      Facts& facts = event_.streams[ScopeOfFile(file).stream];
+      facts.insert(DamageFactOf(file));
+      if (std::holds_alternative<Truncate>(operation)) facts.insert("truncation");
+    }
+  }
+
+  void ApplyToStream(const Publish& publish) {
+    const auto captures = [&](const std::string& own) { return IsSubjectOf(own, publish.channel); };
+    for (auto& [name, stream] : streams_) {
+      if (name != QualifiedStream(account_, stream.config.stream) ||
+          std::ranges::none_of(stream.config.subjects, captures))
+        continue;
+      Touch(stream.config.stream);
+      if (publish.headers.contains("Nats-Rollup")) event_.streams[name].insert("removal");
+      if (stream.obstacle == nullptr && publish.batch != Publish::Batch::kOpen && IsDone())
+        stream.was_written = true;
+    }
+  }
+
+  void ApplyToStream(const Read& read) {
+    const bool is_whole = read.from == From::kFirst && read.max == UINT64_MAX;
+    const StreamRecord* stream = Touch(read.channel);
+    if (stream == nullptr || stream->obstacle != nullptr) return;
+    if (is_whole && result_ == StepResult::Kind::kRight) Touch(read.channel, {kIntactFact});
+  }
+
+  void ApplyToStream(const MakeStream& made) {
+    if (Touch(made.stream) != nullptr || !IsDone()) return;
+    streams_[QualifiedStream(account_, made.stream)] = {.config = Resolved(made),
+                                                        .key = key_,
+                                                        .cipher = cipher_,
+                                                        .was_compressed = made.compressed};
+    Touch(made.stream, {kCreatedFact});
+  }
+
+  void ApplyToStream(const UpdateStream& update) {
+    StreamRecord* stream = Touch(update.stream);
+    if (stream == nullptr || !IsDone()) return;
+    stream->config = Resolved(update);
+    stream->was_compressed = stream->was_compressed || update.compressed;
+  }
+
+  void ApplyToStream(const RemoveMessages& removal) {
+    Touch(removal.stream, {"removal"});
+    if (removal.erase) Touch(removal.stream, {"erase"});
+  }
+
+  void ApplyToStream(const Purge& purge) {
+    Touch(purge.stream, {"removal"});
+    if (!purge.subject.empty()) Touch(purge.stream, {"purge_subject"});
+  }
+
+  void ApplyToStream(const PutObject& put) {
+    StreamRecord* stream = Touch(put.stream, {"publish", "removal"});
+    if (stream != nullptr && IsDone()) stream->was_written = true;
+  }
+
+  void ApplyToStream(const RemoveObject& removal) { Touch(removal.stream, {"removal"}); }
+
+  void ApplyToStream(const BackUpStream& backup) {
+    if (const StreamRecord* stream = Touch(backup.stream)) backups_[backup.copy] = *stream;
+  }
+
+  // The history of a restored stream includes what happened before its backup.
+  void ApplyToStream(const RestoreStream& restore) {
+    const auto backup = backups_.find(restore.copy);
+    if (backup == backups_.end()) return;
+    StreamRecord restored = backup->second;
+    restored.key = key_;
+    restored.cipher = cipher_;
+    restored.has_index = false;
+    streams_.try_emplace(QualifiedStream(account_, restore.stream), std::move(restored));
+    Touch(restore.stream);
+    event_.streams[""].insert(kind_);
+  }
+
+  void ApplyToStream(const MakeConsumer& made) {
+    StreamRecord* stream = Touch(made.stream);
+    if (stream != nullptr && IsDone()) stream->consumers[made.consumer] = made.max_deliver != 0;
+  }
+
+  void ApplyToStream(const RemoveConsumer& removal) {
+    StreamRecord* stream = Touch(removal.stream);
+    if (stream != nullptr && IsDone()) stream->consumers.erase(removal.consumer);
+  }
+
+  // A consumer that was created again gives the right answer too, unless it repeats a message.
+  void ApplyToStream(const Fetch& fetch) {
+    const StreamRecord* stream = Touch(fetch.stream);
+    if (stream != nullptr && stream->obstacle == nullptr && result_ == StepResult::Kind::kRight)
+      Touch(fetch.stream, {kIntactConsumerFact + fetch.consumer});
+  }
+
+  void ApplyToStream(const AckFetched& ack) {
+    const StreamRecord* stream = Touch(ack.stream);
+    if (stream != nullptr && stream->config.retention != MakeStream::Retention::kLimits)
+      Touch(ack.stream, {"removal"});
+  }
+
+  void ApplyToStream(const UseAccount& use) { account_ = use.account; }
+
+  template <typename Other>
+  void ApplyToStream(const Other& step) {
+    if constexpr (requires { step.stream; }) {
+      Touch(step.stream);
+    } else {
+      event_.facts.insert(kind_);
+    }
+  }
+
+  const Scenario& scenario_;
+  std::map<std::string, StreamRecord> streams_;
+  std::map<std::string, StreamRecord> backups_;
+  std::string account_ = kGlobalAccount;
+  std::string key_;  // These three are those of the latest start.
+  std::string cipher_;
+  bool is_older_ = false;
+  bool has_started_ = false;
+  const char* interruption_ = nullptr;
+  verdict::Event event_;  // These three are those of the current step.
+  std::string kind_;
+  StepResult::Kind result_ = StepResult::Kind::kOmitted;
+};
+
+}  // namespace
+
+verdict::History FactsOf(const Scenario& scenario, const std::vector<StepResult>& results) {
+  FactCollector collector(scenario);
+  verdict::History history;
+  for (size_t i = 0; i < std::min(results.size(), scenario.steps.size()); ++i)
+    history.events.push_back(collector.Follow(scenario.steps[i], results[i]));
+  return history;
+}
+
+bool IsFact(std::string_view word) {
+  return std::ranges::count(kFactWords, word) > 0 ||
+         std::ranges::any_of(StepKinds(), [&](const StepKind* kind) { return kind->name == word; });
+}
+
+std::string QualifiedStream(const std::string& account, const std::string& stream) {
+  return account.empty() || account == kGlobalAccount ? stream : account + "/" + stream;
+}
+
+verdict::Scope ScopeOfFile(const std::string& path) {
+  const std::string stream = NameAfter(path, "/streams/");
+  if (stream.empty()) return {};
+  return {QualifiedStream(NameAfter(path, "jetstream/"), stream), NameAfter(path, "/obs/")};
+}
+
+uint64_t BlockBytesMax(const MakeStream& config) {
+  constexpr uint64_t kSmallest = 32'000;
+  constexpr uint64_t kLargest = uint64_t{8} << 20;
+  // A block holds about a quarter of the limit, but the server has only a few fixed sizes.
+  return config.max_bytes != 0 && config.max_bytes / 4 < kSmallest ? kSmallest : kLargest;
+}
+
+}  // namespace atrest::scenario
