@@ -26,9 +26,9 @@ NATS_SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/u
 TIMEOUT_S = 500
 
 
-def github():
+def github(file="github.yml"):
     """The commands of the job, its variables, the files that it hands on, and what it caches."""
-    job = yaml.safe_load((FOLDER / "github.yml").read_text())["jobs"]["atrest"]
+    job = yaml.safe_load((FOLDER / file).read_text())["jobs"]["atrest"]
     paths = {step["uses"].partition("@")[0]: step["with"]["path"].split()
              for step in job["steps"] if "path" in step.get("with", {})}
     return ([step["run"] for step in job["steps"] if "run" in step], job["env"],
@@ -83,7 +83,7 @@ class ExamplesTest(unittest.TestCase):
         self.run_job(second, commands, variables, files)
         self.assertEqual((self.home / "builds").read_text(), "portable\n")
 
-    def run_job(self, project, commands, variables, files):
+    def run_commands(self, project, commands, variables):
         self.write(project / "build.sh", f"cp '{SERVER}' nats-streaming-server")
         environment = {**os.environ, **variables, "HOME": str(self.home), "TMPDIR": str(self.home),
                        "GITHUB_STEP_SUMMARY": str(project / "summary"),
@@ -93,6 +93,9 @@ class ExamplesTest(unittest.TestCase):
                                   capture_output=True, text=True, timeout=TIMEOUT_S,
                                   env=environment)
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def run_job(self, project, commands, variables, files):
+        self.run_commands(project, commands, variables)
         self.assertLessEqual({"atrest.html", "atrest.xml"}, set(files))
         for name in files:
             self.assertGreater((project / name).stat().st_size, 0, name)
@@ -105,6 +108,19 @@ class ExamplesTest(unittest.TestCase):
         summary = (self.home / "second/summary").read_text()
         self.assertIn("nats-server", summary)
         self.assertRegex(summary, r"(?i)\|.*payloads encrypted.*holds")
+
+    @unittest.skipUnless(NATS_SERVER, "there is no nats-server")
+    def test_github_nightly(self):
+        commands, variables, files, _ = github("github-nightly.yml")
+        # Two short cases stand for the hour.
+        self.write(self.home / "short", f"exec '{ATREST}' $(echo \"$@\" | sed 's/--cases [0-9]*/"
+                   f"--cases 2/; s/--shrink-time [^ ]*/--shrink-time 0/') --root '{ROOT}' "
+                   "--property property/jetstream/restarts")
+        with tarfile.open(self.home / "archive", "w:gz") as archive:
+            archive.add(self.home / "short", "atrest-1.0.0-amd64/bin/atrest")
+        self.run_commands(self.home, commands, {**variables, "GITHUB_RUN_NUMBER": "7"})
+        self.assertIn("atrest.json", files)
+        self.assertIn('"seed": "700000"', (self.home / "atrest.json").read_text())
 
     def test_gitlab(self):
         self.check(*gitlab())

@@ -1,0 +1,63 @@
+# Tests a fork of nats-server with new random histories every night. Copy it to
+# .github/workflows/atrest-nightly.yml and change what is marked. The known defects of the release
+# that the server reports are only counted. A new failure fails the job, and the artifacts then hold
+# a small scenario and a report for it. The job shares the cache of github.yml.
+name: encryption at rest, nightly
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+jobs:
+  atrest:
+    runs-on: ubuntu-latest
+    container: debian:13
+    timeout-minutes: 180
+    env:
+      ATREST_REPOSITORY: https://example.org/atrest.git # yours
+      ATREST_REVISION: COMMIT # yours: a commit or a tag after release 0.5, but not a branch
+    steps:
+      - uses: actions/checkout@v4
+      # The cache is found only if zstd is installed both when it is restored and when it is saved.
+      - name: Install packages
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates git python3 zstd
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+      - name: Build the server
+        run: go build -buildvcs=false -o nats-server . # yours
+      - uses: actions/cache/restore@v4
+        id: cache
+        with:
+          path: .atrest
+          key: atrest-${{ runner.arch }}-${{ env.ATREST_REVISION }}
+      - name: Build atrest, unless it is cached
+        run: |
+          if [ ! -x .atrest/bin/atrest ]; then
+            source=$(mktemp -d)
+            git clone --no-checkout "$ATREST_REPOSITORY" "$source"
+            git -C "$source" checkout "$ATREST_REVISION"
+            "$source/ci/run.py" portable
+            mkdir -p .atrest
+            tar -xzf "$source"/build/portable/atrest-*.tar.gz -C .atrest --strip-components=1
+          fi
+      # Saving here keeps the build even if the server then fails its tests.
+      - uses: actions/cache/save@v4
+        if: steps.cache.outputs.cache-hit != 'true'
+        with:
+          path: .atrest
+          key: ${{ steps.cache.outputs.cache-primary-key }}
+      # Each case adds 1 to the seed, so no two runs share a case.
+      - name: Test the server
+        run: |
+          .atrest/bin/atrest fuzz --server ./nats-server --strict --seed "${GITHUB_RUN_NUMBER}00000" \
+            --cases 100000 --time 1h --keep atrest-run --shrink-time 20m --json-file atrest.json
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: atrest
+          path: |
+            atrest.json
+            atrest-run
