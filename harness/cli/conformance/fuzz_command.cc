@@ -16,6 +16,7 @@
 #include "harness/conformance/runner/summary.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/setup_error.h"
+#include "harness/scenario/print.h"
 #include "harness/scenario/verdict/own_users.h"
 #include "reference/env/posix_env.h"
 
@@ -38,6 +39,7 @@ struct FuzzArguments {
   std::string root;
   std::string keep;  // "": failures are not made small
   std::string json;
+  std::string write_cases;
   std::string known;  // "none" makes every failure new.
   size_t steps = 20;
   uint64_t messages = 0;
@@ -235,6 +237,20 @@ void LearnKnownDefects(const FuzzArguments& arguments, const suite::Suite& suite
   }
 }
 
+void WriteCases(const campaign::Cases& cases, const FuzzArguments& arguments) {
+  env::PosixFileSystem files;
+  const campaign::JobOptions& jobs = arguments.jobs;
+  Must(files.MakeDirectories(arguments.write_cases), ExitCode::kUsage);
+  for (uint64_t i = jobs.shard; i < jobs.cases && runner::Interruption::Signal() == 0;
+       i += jobs.shards) {
+    const uint64_t seed = jobs.seed + i;
+    const std::string path = arguments.write_cases + "/" + std::to_string(seed) + ".json";
+    Must(env::WriteWhole(files, path, AsBytes(scenario::PrintScenario(cases.ScenarioOf(seed)))),
+         ExitCode::kUsage);
+  }
+  if (const int signal = runner::Interruption::Signal()) runner::Interruption::EndBy(signal);
+}
+
 ExitCode Fuzz(FuzzArguments arguments) {
   if (!arguments.known.empty() && arguments.known != "none") {
     throw CommandError{ExitCode::kUsage,
@@ -293,6 +309,10 @@ ExitCode Fuzz(FuzzArguments arguments) {
     return ExitCode::kNothingRun;
   }
   const campaign::Cases cases(suite, files, options);
+  if (!arguments.write_cases.empty()) {
+    WriteCases(cases, arguments);
+    return ExitCode::kAsExpected;
+  }
   const auto outcome = RunJobs(cases, arguments.jobs, clock);
   report.outcome = outcome.get();
   if (driver::SetupError().ok()) ReduceFailures(arguments, cases, *outcome, report);
@@ -359,6 +379,8 @@ void AddFuzzCommand(options::Verb program, RunVerb& chosen) {
   verb.Take("--keep", arguments->keep,
             "For each kind of failure, save a reduced scenario in DIR, together with a copy of "
             "the store from before the failure");
+  verb.Take("--write-cases", arguments->write_cases,
+            "Write each case to DIR as a scenario file named after its seed, and run none");
   verb.Take("--known-failures", arguments->known,
             "With the value none, treat the known defects of the server's release as new failures, "
             "and do not steer around them");

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/base/printable.h"
+#include "harness/conformance/suite/choose.h"
 #include "harness/conformance/targets/registry.h"
 #include "reference/env/posix_env.h"
 
@@ -57,8 +58,10 @@ Result<std::vector<std::string>> RunLists::Update(verdict::RunSummary& summary) 
     changes.push_back("kept, but not seen in this run: " + line);
   known = updated;
   for (verdict::Verdict& verdict : summary.verdicts) {
-    verdict.primary.known.clear();
-    for (verdict::Finding& finding : verdict.findings) finding.known.clear();
+    if (!suite::IsCorpus(verdict.scenario)) {
+      verdict.primary.known.clear();
+      for (verdict::Finding& finding : verdict.findings) finding.known.clear();
+    }
     known.Mark(verdict);
   }
   return changes;

@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/policy/failure.h"
+#include "harness/conformance/policy/lists.h"
 #include "harness/scenario/history_facts.h"
 #include "reference/env/mem_file_system.h"
 #include "reference/env/posix_env.h"
@@ -158,6 +160,28 @@ TEST_F(DefectMatchTest, ADefectThatIsTiedToItsScenariosMatchesNowhereElse) {
   Start("K");
   See("acked and lost: B:1", {"B", "", verdict::LostMessages{.fit_one_block = true}});
   EXPECT_EQ(Matched("2.14.5"), "new");  // The bound of js-42 would fit.
+}
+
+TEST_F(DefectMatchTest, OnlyInTheCorpusDoesAMatchAcceptAFailure) {
+  Start("L", "K");
+  See("acked and lost: A:1", {"A", "", verdict::LostMessages{}});
+  See("acked and lost: B:1", {"B", "", verdict::LostMessages{}});
+  const auto new_failures = [&](const std::string& id, const std::string& release, bool has_list) {
+    verdict::Verdict verdict;
+    verdict.scenario = id;
+    verdict.kind = verdict::Kind::kFail;
+    verdict.primary = findings_[0];
+    verdict.findings = {findings_[1]};
+    verdict.history = std::make_shared<const verdict::History>(FactsOf(scenario_, results_));
+    Lists lists{.record = DefectRecord(rules_, {}, release)};
+    if (has_list) lists.known.emplace();
+    Classify(lists, verdict);
+    return NewFailuresOf(verdict).size();
+  };
+  EXPECT_EQ(new_failures("jetstream/corpus/1", "2.10.27", true), 1U);  // B is not compressed.
+  EXPECT_EQ(new_failures("jetstream/corpus/1", "2.14.5", true), 2U);
+  EXPECT_EQ(new_failures("jetstream/corpus/1", "2.10.27", false), 2U);
+  EXPECT_EQ(new_failures("jetstream/keys/one", "2.10.27", true), 2U);
 }
 
 TEST(SignatureTest, AMisspeltWordIsRefused) {

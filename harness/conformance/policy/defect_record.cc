@@ -128,6 +128,19 @@ void DefectRecord::Name(Verdict& verdict) const {
   }
 }
 
+void DefectRecord::Accept(Verdict& verdict) const {
+  if (!verdict.history) return;
+  const std::vector<Finding*> reported = ReportedBy(verdict);
+  const std::vector<DefectMatch> matches =
+      Match(*verdict.history, {reported.begin(), reported.end()});
+  for (size_t i = 0; i < reported.size(); ++i) {
+    const suite::Defect* const defect = matches[i].defect;
+    if (defect == nullptr || matches[i].needs_shrinking || !reported[i]->known.empty()) continue;
+    reported[i]->known =
+        defect->summary + " docs/" + suite::ScorecardRules::kPage + "#" + defect->id;
+  }
+}
+
 void DefectRecord::NameFromLists(Verdict& verdict) const {
   const auto take_names = [&](const Verdict& marked) {
     if (verdict::IsFailure(verdict) && verdict.primary.defect.empty())

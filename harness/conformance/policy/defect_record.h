@@ -1,6 +1,6 @@
 // Names the defect behind a failure: from the supplied lists of all releases, which know
 // their scenarios, and from the signatures, which apply to any history (defect_match.h). The name
-// excuses nothing: only the list that is in use decides what fails a run.
+// excuses nothing: outside the corpus, only the list that is in use decides what fails a run.
 // Threads: values.
 #pragma once
 
@@ -30,6 +30,8 @@ class DefectRecord {
   // Sets the member `defect` of the verdict's failure and of its findings, where it is on record.
   // If the survey shows more harm than that defect does, each excess becomes a new finding.
   void Name(verdict::Verdict& verdict) const;
+  // Marks as known what a signature explains. This takes the place of list entries for the corpus.
+  void Accept(verdict::Verdict& verdict) const;
   // Matches the findings of a generated history, which no list can know.
   std::vector<DefectMatch> Match(const verdict::History& history,
                                  const std::vector<const verdict::Finding*>& findings) const;

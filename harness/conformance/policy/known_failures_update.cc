@@ -63,6 +63,11 @@ class KnownFailures::Updater {
     return std::ranges::find(verdict.requirements, requirement) != verdict.requirements.end();
   }
 
+  // In the corpus, the signatures of the defects accept findings.
+  static bool NeedsNoEntry(const Verdict& verdict, const verdict::Finding& finding) {
+    return suite::IsCorpus(verdict.scenario) && !finding.known.empty();
+  }
+
   // Keeps every entry for a finding, unless its scenario no longer exists.
   void KeepFindings(const std::vector<Verdict>& verdicts) {
     for (auto [line, entry] : before_.findings_) {
@@ -109,6 +114,7 @@ class KnownFailures::Updater {
     if (!is_failure) return;
     const verdict::Finding& own = verdict.primary;
     const bool is_listed = before_.FindFailure(verdict.scenario, own.message) != nullptr;
+    if (!is_listed && NeedsNoEntry(verdict, own)) return;
     const bool is_incidental =
         verdict.primary.oracle == verdict::Oracle::kDisk && !Cites(verdict, own.requirement);
     const bool has_pattern = std::ranges::any_of(sources_, [&](const KnownFailures* list) {
@@ -122,7 +128,7 @@ class KnownFailures::Updater {
   }
 
   void NoteFinding(const Verdict& verdict, const verdict::Finding& finding) {
-    if (list_.FindFinding(verdict, finding) != nullptr) return;
+    if (NeedsNoEntry(verdict, finding) || list_.FindFinding(verdict, finding) != nullptr) return;
     // A related list may have a pattern that somebody has adjusted.
     for (const KnownFailures* source : sources_) {
       const FindingEntry* entry = source->FindFinding(verdict, finding);

@@ -39,6 +39,7 @@ void MarkListed(const Lists& lists, verdict::Verdict& verdict) {
 void Classify(const Lists& lists, verdict::Verdict& verdict) {
   lists.disputes.Settle(verdict);
   MarkListed(lists, verdict);
+  if (lists.known && suite::IsCorpus(verdict.scenario)) lists.record.Accept(verdict);
   const size_t reported = verdict.findings.size();
   lists.record.Name(verdict);
   if (verdict.findings.size() == reported) return;

@@ -18,6 +18,9 @@ bool IsSlow(const std::string& path);
 // Whether an id or a pattern is that of crash workloads, which belong to no suite.
 inline bool IsWorkload(const std::string& path) { return path.starts_with("crash/"); }
 
+// Whether an id is that of a generated history in the fixed corpus.
+inline bool IsCorpus(const std::string& id) { return id.starts_with("jetstream/corpus/"); }
+
 // Few of SCENARIOS that cite every requirement that any of them cites, in their order: again and
 // again the one that cites most for what it costs. What a scenario costs is guessed from its steps
 // (a start costs most, a wait what it lasts) and its needs: those of fewer targets are dearer. The

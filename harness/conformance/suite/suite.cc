@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/glob.h"
 #include "harness/conformance/suite/release.h"
 #include "harness/scenario/loader.h"
@@ -62,6 +63,7 @@ Result<std::vector<scenario::Scenario>> Suite::Load(
   ATREST_ASSIGN(const auto ids, Ids());
   std::vector<scenario::Scenario> scenarios;
   for (const std::string& id : ids) {
+    if (IsCorpus(id) && !IsWanted(id, patterns)) continue;  // Large, and not written by hand.
     ATREST_ASSIGN(const auto json, TextOf(id));
     ATREST_ASSIGN(auto loaded,
                   scenario::LoadScenario("scenarios/" + id + kSuffix, id, json, requirements_));
