@@ -22,6 +22,8 @@ atrest_python_test(defect_pages_test SCRIPT ci/data/defect_pages_test.py)
 atrest_python_test(supplied_ranges SCRIPT ci/data/supplied_lists_test.py)
 atrest_python_test(register_job SCRIPT ci/servers/register_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(corpus_job SCRIPT ci/servers/corpus_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(citations SCRIPT ci/lint/citations.py)
 atrest_python_test(citations_test SCRIPT ci/lint/citations_test.py)
 atrest_python_test(printed_links SCRIPT ci/lint/printed_links_test.py)

@@ -26,24 +26,27 @@ def parse(arguments: list[str], jobs: Collection[str], description: str) -> argp
     parser.add_argument("--list", action="store_true", help="list the jobs and what they do")
     parser.add_argument("--no-install", action="store_true", help="do not install missing packages")
     parser.add_argument("--seconds", type=int, default=60,
-                        help="fuzz, stress, campaign: how long to run (default: 60)")
+                        help="fuzz, stress, campaign: how long to run; corpus: the CPU time that "
+                             "the added histories may take (default: 60)")
     parser.add_argument("--server", type=pathlib.Path, metavar="PROGRAM",
                         help="stress: the server to load (default: atrest-server); speed, "
-                             "tools-speed, transfer-speed: the nats-server; "
+                             "tools-speed, transfer-speed, corpus: the nats-server; "
                              "other-server: the nats-server (default: Debian 13's)")
     parser.add_argument("--against", type=pathlib.Path, metavar="PROGRAM",
                         help="speed, tools-speed, crosscheck, jetstream, register: "
                              "nats-streaming-server")
     parser.add_argument("--servers", nargs="+", default=[], metavar="PROGRAM",
                         help="crosscheck, register, rescued-defects: the releases of nats-server "
-                             "(default: the installed one; for register, those of Debian)")
+                             "(default: the installed one; for register, those of Debian); "
+                             "corpus: the releases on which a history must also hold")
     parser.add_argument("--histories", type=int, nargs=3, default=[200, 6, 50], metavar="N",
                         help="crosscheck: of single servers, clusters and STAN (default: 200 6 50)")
     parser.add_argument("--first-seed", type=int, default=int(time.time()), metavar="N",
-                        help="crosscheck: the seed of the first history (default: a fresh one)")
+                        help="crosscheck, corpus: the seed of the first history "
+                             "(default: a fresh one)")
     parser.add_argument("--scale", type=float, default=1, help="tools-speed: a factor on all sizes")
     parser.add_argument("--seeds", type=int, default=200,
-                        help="campaign: the number of seeds (default: 200)")
+                        help="campaign, corpus: the number of seeds (default: 200)")
     parser.add_argument("--tests", choices=sanitizers.TESTS, default="all",
                         help="asan, tsan: the tests to run (default: all); see CONTRIBUTING.md")
     parser.add_argument("--base", metavar="REV",

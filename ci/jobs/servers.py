@@ -6,7 +6,7 @@ import sys
 import tempfile
 from collections.abc import Iterable
 
-from jobs.runner import ATREST, NATS, NOT_LONG, REPORTS, ROOT, Run
+from jobs.runner import ATREST, NATS, NOT_LONG, REPORTS, ROOT, Failed, Run
 
 sys.path.append(str(ROOT / "ci/servers"))
 import jetstream_versions  # noqa: E402
@@ -50,6 +50,18 @@ def job_register(run: Run) -> None:
     given = ["--servers", *map(os.path.abspath, options.servers)] if options.servers else []
     given += ["--against", os.path.abspath(options.against)] if options.against else []
     run.step(sys.executable, "ci/servers/register.py", ATREST, *given)
+
+
+def job_corpus(run: Run) -> None:
+    """Add generated histories to the suite, by the coverage of the instrumented --server."""
+    options = run.options
+    if not options.server:
+        raise Failed("corpus needs --server, a nats-server built with Go's option -cover")
+    run.install()
+    run.build("release", "atrest")
+    run.step(sys.executable, "-u", "ci/servers/corpus.py", ATREST, options.server.resolve(),
+             "--candidates", options.seeds, "--first-seed", options.first_seed,
+             "--seconds", options.seconds, "--servers", *map(os.path.abspath, options.servers))
 
 
 def job_jetstream(run: Run) -> None:
