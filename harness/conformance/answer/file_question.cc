@@ -6,6 +6,7 @@
 #include "harness/conformance/crash/requirements.h"
 #include "harness/conformance/crash/workloads.h"
 #include "harness/conformance/policy/failure.h"
+#include "harness/conformance/runner/refusal/refusal_trial.h"
 
 namespace atrest::answer {
 
@@ -27,10 +28,12 @@ void KeepToQuestion(const scenario::Scenario& scenario, bool is_strict, verdict:
     verdict.primary = {.message = "the right behaviour is disputed: " + verdict.primary.message};
   }
   for (verdict::Finding& finding : verdict.findings) {
+    // The rule about refusals adds steps of its own, so even a strict run does not ask about it.
+    const bool counts_if_strict = is_strict && finding.requirement != runner::kRefusalRequirement;
     if (std::ranges::count(scenario.requirements, finding.requirement) > 0) {
       finding.known.clear();
     } else if (finding.known.empty() &&
-               !policy::FailsRun({verdict, finding}, {.is_strict = is_strict})) {
+               !policy::FailsRun({verdict, finding}, {.is_strict = counts_if_strict})) {
       finding.known = "The scenario does not ask about " + finding.requirement;
     }
   }

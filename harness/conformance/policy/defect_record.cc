@@ -81,7 +81,9 @@ class Assessment {
   }
 
   // A user's list that accepts a failure for a reason of its own promises nothing about its extent.
+  // An experiment has a store of its own, of which the survey knows nothing.
   bool IsBounded(const Finding& finding, const DefectRecord& record) const {
+    if (finding.oracle == verdict::Oracle::kExperiment) return false;
     const auto defect = std::ranges::find(defects_, finding.defect, &suite::Defect::id);
     return defect != defects_.end() && !defect->signature.empty() &&
            defect->cost != suite::DefectCost::kExposed &&

@@ -283,7 +283,10 @@ Result<verdict::Verdict> KeptScenario::Judge(const KeptHead& head, const Suite& 
     auto verdict = ExecuteWith(scrambled.scenario(), driver, suite, fixtures, options).verdict;
     scrambled.RestoreMessages(verdict);
     if (options.checks < verdict::Since::kSuite06) verdict.survey.clear();
-    ATREST_ASSIGN(const ExperimentResult experiments, SavedExperiments());
+    ATREST_ASSIGN(ExperimentResult experiments, SavedExperiments());
+    std::erase_if(experiments.findings, [&](const verdict::Finding& finding) {
+      return finding.since > std::max(options.checks, verdict::Since::kSuite03);
+    });
     ApplyExperiments(experiments, verdict);
     verdict.has_recording_gaps = verdict.has_recording_gaps || verdict_.has_recording_gaps;
     if (verdict.kind != verdict::Kind::kHarnessError) return verdict;

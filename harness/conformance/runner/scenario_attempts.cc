@@ -12,6 +12,7 @@
 #include "harness/conformance/runner/own_format/experiment.h"
 #include "harness/conformance/runner/own_format/scrambled_scenario.h"
 #include "harness/conformance/runner/record_evidence.h"
+#include "harness/conformance/runner/refusal/refusal_check.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/scenario/needs.h"
@@ -59,7 +60,7 @@ Verdict Settled(Verdict verdict, const RunOptions& options) {
 // nobody.
 class EndsEarly : public StepObserver {
  public:
-  explicit EndsEarly(std::array<StepObserver*, 4> below) : below_(below) {}
+  explicit EndsEarly(std::array<StepObserver*, 5> below) : below_(below) {}
   Status Before(size_t index, driver::Driver& driver) override {
     if (Interruption::Signal() != 0) return Status(Code::kInvalid, "the run was ended early");
     for (StepObserver* observer : below_) {
@@ -76,7 +77,7 @@ class EndsEarly : public StepObserver {
   }
 
  private:
-  std::array<StepObserver*, 4> below_;
+  std::array<StepObserver*, 5> below_;
 };
 
 // Adds to VERDICT what ANOTHER judge has against a scenario that would pass.
@@ -132,8 +133,9 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   const auto another = options.also ? options.also(scenario) : nullptr;
   std::optional<FailureRecorder> recorder;
   if (keeper && options.launcher) recorder.emplace(scenario, *options.launcher, context.suite);
-  EndsEarly observer(
-      {stopwatch, keeper ? &*keeper : nullptr, another.get(), recorder ? &*recorder : nullptr});
+  RefusalCheck refusal(scenario, execute.checks, /*may_sweep=*/true);
+  EndsEarly observer({stopwatch, keeper ? &*keeper : nullptr, another.get(),
+                      recorder ? &*recorder : nullptr, &refusal});
   execute.observer = &observer;
   execute.surveys = true;
   execute.survey_keeper = keeper ? &*keeper : nullptr;
@@ -143,11 +145,11 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   if (stopwatch != nullptr) stopwatch->Book(Profile::kJudging);
   if (another) Ask(*another, scenario, verdict);
   verdict.has_recording_gaps = verdict.has_recording_gaps || !context.record;
-  const auto experiments =
-      verdict.kind == verdict::Kind::kPass
-          ? RunExperiments({scenario, driver, options.make_driver}, execute.checks)
-          : ExperimentResult();
+  auto experiments = verdict.kind == verdict::Kind::kPass
+                         ? RunExperiments({scenario, driver, options.make_driver}, execute.checks)
+                         : ExperimentResult();
   if (!experiments.ok()) return HarnessError(scenario, experiments.status().message());
+  refusal.Conclude(driver, options.make_driver, verdict, experiments.value());
   ApplyExperiments(experiments.value(), verdict);
   if (keeper) {
     const Status kept =

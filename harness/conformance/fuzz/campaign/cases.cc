@@ -4,6 +4,7 @@
 
 #include "harness/conformance/fuzz/campaign/recognition.h"
 #include "harness/conformance/judge/replica_oracle.h"
+#include "harness/conformance/runner/refusal/refusal_check.h"
 #include "reference/base/assign.h"
 
 namespace atrest::campaign {
@@ -68,7 +69,8 @@ Result<runner::Executed> Cases::Execute(const scenario::Scenario& scenario, int 
     ATREST_ASSIGN(reference, options_.make_reference(made));
     how.reference = reference.get();
   }
-  return runner::ExecuteWith(scenario, *driver.value(), suite_, fixtures_, how);
+  return runner::ExecuteAndUndo(scenario, *driver.value(), options_.make_driver, suite_, fixtures_,
+                                how);
 }
 
 Status Cases::Run(uint64_t seed, Tally& tally) const { return Run(seed, ScenarioOf(seed), tally); }

@@ -7,6 +7,7 @@
 #include "harness/conformance/fuzz/campaign/recognition.h"
 #include "harness/conformance/fuzz/shrink/reproduce.h"
 #include "harness/conformance/runner/failure_recorder.h"
+#include "harness/conformance/runner/refusal/refusal_check.h"
 #include "harness/conformance/runner/saved_secrets.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
@@ -51,7 +52,8 @@ Status SaveReport(const Failure& failure, const scenario::Scenario& scenario, co
     ATREST_ASSIGN(reference, bench.make_reference(made));
     how.reference = reference.get();
   }
-  auto executed = runner::ExecuteWith(scenario, *target, bench.suite, bench.fixtures, how);
+  auto executed = runner::ExecuteAndUndo(scenario, *target, bench.make_driver, bench.suite,
+                                         bench.fixtures, how);
   verdict::Verdict& verdict = executed.verdict;
   bench.sift(executed);
   const auto found = std::ranges::find_if(executed.findings, [&](const runner::Found& one) {

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "harness/conformance/runner/refusal/refusal_check.h"
 #include "harness/scenario/print.h"
 #include "harness/scenario/verdict/requirement_traits.h"
 #include "harness/scenario/verdict/weight.h"
@@ -123,7 +124,8 @@ Result<Executed> ExecuteOn(const Bench& bench, const Scenario& scenario, bool al
     ATREST_ASSIGN(reference, bench.make_reference(made));
     options.reference = reference.get();
   }
-  return runner::ExecuteWith(scenario, *target, bench.suite, bench.fixtures, options);
+  return runner::ExecuteAndUndo(scenario, *target, bench.make_driver, bench.suite, bench.fixtures,
+                                options);
 }
 
 Result<std::optional<Fingerprint>> FailureOf(const Bench& bench, const Scenario& scenario) {

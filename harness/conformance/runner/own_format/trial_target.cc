@@ -113,7 +113,9 @@ Status TrialTarget::MakeDriver() {
   if (driver_->Trouble()) return CannotCheck("a second instance of the target did not get ready");
   if (setup_.scenario.cluster) ATREST_TRY(driver_->MakeNodes(*setup_.scenario.cluster));
   ATREST_ASSIGN(const StoreImage present, Files());
-  return present.files.empty() ? Status() : CannotCheck("the target has no second, empty store");
+  if (present.files.empty()) return {};
+  Discard();
+  return CannotCheck("the target has no second, empty store");
 }
 
 Result<StoreImage> TrialTarget::Files() {
@@ -137,11 +139,16 @@ Result<StoreImage> TrialTarget::Play(const std::function<Status(size_t)>& after)
   return image;
 }
 
-Result<Served> TrialTarget::Serve(const StoreImage& image, const Alteration& alteration,
-                                  const scenario::Settings& settings) {
+Result<driver::Driver*> TrialTarget::Load(const StoreImage& image, const Alteration& alteration) {
   ATREST_TRY(CheckNotInterrupted());
   ATREST_TRY(MakeDriver());
   ATREST_TRY(WriteStoreImage(image, alteration, driver_->files(), driver_->directory()));
+  return driver_.get();
+}
+
+Result<Served> TrialTarget::Serve(const StoreImage& image, const Alteration& alteration,
+                                  const scenario::Settings& settings) {
+  ATREST_TRY(Load(image, alteration).status());
   ATREST_ASSIGN(verdict::Observation seen, driver_->Start(settings, plan_.keys));
   Served served{{}, HasComplaint(seen)};
   if (const auto* started = std::get_if<verdict::Started>(&seen.outcome)) {

@@ -58,6 +58,8 @@ class TrialTarget {
   Result<StoreImage> Play(const std::function<Status(size_t)>& after);
   Result<StoreImage> Files();
 
+  // Gives the stopped target the altered image as its files.
+  Result<driver::Driver*> Load(const StoreImage& image, const Alteration& alteration);
   // Starts the target on the altered image with the keys of the plan, reads, and stops it.
   Result<Served> Serve(const StoreImage& image, const Alteration& alteration,
                        const scenario::Settings& settings);

@@ -1,0 +1,188 @@
+#include "harness/conformance/runner/refusal/refusal_check.h"
+
+#include <algorithm>
+#include <iterator>
+#include <memory>
+#include <utility>
+
+#include "harness/conformance/runner/refusal/file_sweep.h"
+#include "harness/conformance/runner/refusal/refusal_trial.h"
+#include "harness/scenario/kinds.h"
+#include "harness/scenario/sql.h"
+#include "harness/scenario/verdict/known_race.h"
+#include "reference/base/assign.h"
+
+namespace atrest::runner {
+namespace {
+
+constexpr size_t kEpisodesMax = 8;
+
+bool IsOnWholeTarget(const scenario::Step& step) { return step.node.empty() || step.node == "all"; }
+
+// A rollback is no damage: the server cannot tell it from its own earlier state.
+bool PutsFilesBack(const scenario::Action& action) {
+  const auto* tamper = scenario::As<scenario::Tamper>(action);
+  return scenario::Is<scenario::UseGolden>(action) ||
+         (tamper != nullptr && std::ranges::any_of(tamper->operations, [](const auto& operation) {
+            return std::holds_alternative<scenario::RestoreCopy>(operation);
+          }));
+}
+
+bool IsStartedOrDone(const verdict::Observation& seen) {
+  const auto* started = std::get_if<verdict::Started>(&seen.outcome);
+  return started != nullptr ? started->ok : !std::holds_alternative<verdict::Crashed>(seen.outcome);
+}
+
+class BothObservers : public StepObserver {
+ public:
+  BothObservers(StepObserver& first, StepObserver* second) : first_(first), second_(second) {}
+
+  Status Before(size_t index, driver::Driver& driver) override {
+    ATREST_TRY(first_.Before(index, driver));
+    return second_ == nullptr ? Status() : second_->Before(index, driver);
+  }
+  Status After(size_t index, const scenario::Step& step,
+               const std::vector<verdict::Observation>& seen, driver::Driver& driver) override {
+    ATREST_TRY(first_.After(index, step, seen, driver));
+    return second_ == nullptr ? Status() : second_->After(index, step, seen, driver);
+  }
+
+ private:
+  StepObserver& first_;
+  StepObserver* const second_;
+};
+
+bool CitesRefusalRule(const scenario::Scenario& scenario) {
+  return std::ranges::count(scenario.requirements, kRefusalRequirement) > 0;
+}
+
+}  // namespace
+
+RefusalCheck::RefusalCheck(const scenario::Scenario& scenario, verdict::Since checks,
+                           bool may_sweep)
+    : is_cited_(CitesRefusalRule(scenario) && checks >= verdict::Since::kSuite06) {
+  const bool tampers = std::ranges::any_of(scenario.steps, [](const scenario::Step& step) {
+    return scenario::Is<scenario::Tamper>(step.action);
+  });
+  // Each start of a cluster takes seconds.
+  if (!is_cited_ && (!tampers || scenario.cluster || checks < verdict::Since::kSuite06)) return;
+  performed_ = scenario;
+  for (size_t i = 0; i < scenario.steps.size() && !tampers && may_sweep; ++i) {
+    if (scenario::Is<scenario::Start>(scenario.steps[i].action)) swept_start_ = i;
+  }
+}
+
+std::optional<StoreImage> RefusalCheck::FilesOf(driver::Driver& driver) {
+  if (!scenario::DatabaseAmong(driver.Info().capabilities).empty()) {
+    why_unchecked_ = "an SQL store has no files of its own";
+    return std::nullopt;
+  }
+  auto image = ReadStoreImage(driver.files(), driver.directory());
+  if (image.ok() && !image.value().files.empty()) return std::move(image).value();
+  why_unchecked_ = image.ok() || image.status().code() == Code::kNotFound
+                       ? "the target has no files in the directory that it was given"
+                       : image.status().message();
+  return std::nullopt;
+}
+
+Status RefusalCheck::Before(size_t index, driver::Driver& driver) {
+  if (!performed_ || runs_ || episodes_.size() == kEpisodesMax) return {};
+  const scenario::Step& step = performed_->steps[index];
+  if (!intact_ && (scenario::Is<scenario::Tamper>(step.action) || index == swept_start_))
+    intact_ = FilesOf(driver);
+  if (!intact_ || !scenario::Is<scenario::Start>(step.action)) return {};
+  Episode episode{index, *std::exchange(intact_, std::nullopt), std::nullopt};
+  if (!IsOnWholeTarget(step)) return {};
+  if (index != swept_start_) {
+    auto damaged = ReadStoreImage(driver.files(), driver.directory());
+    if (!damaged.ok() || (damaged.value().files == episode.intact.files &&
+                          damaged.value().directories == episode.intact.directories))
+      return {};
+    episode.damaged = std::move(damaged).value();
+  }
+  episodes_.push_back(std::move(episode));
+  return {};
+}
+
+Status RefusalCheck::After(size_t index, const scenario::Step& step,
+                           const std::vector<verdict::Observation>& seen, driver::Driver&) {
+  using Kind = scenario::StepResult::Kind;
+  if (!performed_) return {};
+  performed_->steps[index] = step;  // A target with its own format may have got another.
+  const bool is_done = std::ranges::any_of(seen, IsStartedOrDone);
+  results_.resize(index + 1);
+  results_.back().kind = is_done ? Kind::kRight : Kind::kFailed;
+  if (PutsFilesBack(step.action)) intact_.reset();
+  if (scenario::Is<scenario::Start>(step.action) && is_done) runs_ = true;
+  if (IsOnWholeTarget(step) &&
+      (!is_done || scenario::Is<scenario::Stop, scenario::Kill>(step.action)))
+    runs_ = false;
+  return {};
+}
+
+Status RefusalCheck::Examine(const ExperimentSetup& setup, const Episode& episode,
+                             ExperimentResult& result) {
+  RefusalTrial trial(setup, episode.start, episode.intact);
+  if (is_cited_) ATREST_TRY(trial.CheckServes());
+  Status tried;
+  if (episode.damaged) {
+    ATREST_TRY(trial.Try(*episode.damaged));
+  } else {
+    // A target that hangs would cost its time limit for each file, so an error ends the sweep.
+    for (const SweptFile& damage : SweepOfFiles(episode.intact)) {
+      tried = trial.Try(WithSweptFile(episode.intact, damage));
+      if (!tried.ok()) break;
+    }
+  }
+  ATREST_ASSIGN(auto findings, trial.Conclude());
+  std::ranges::move(findings, std::back_inserter(result.findings));
+  return tried;
+}
+
+void RefusalCheck::Conclude(driver::Driver& finished, const driver::DriverFactory& make_driver,
+                            verdict::Verdict& verdict, ExperimentResult& result) {
+  using verdict::Kind;
+  const bool was_answered = verdict::IsPass(verdict) || verdict.kind == Kind::kFail ||
+                            verdict.kind == Kind::kCrashed || verdict.kind == Kind::kDisputed;
+  if (!performed_ || !was_answered) return;
+  // Hooks start every instance on the same port.
+  if (runs_ && !episodes_.empty() && !performed_->cluster) (void)finished.Kill();
+  const size_t earlier = result.findings.size();
+  bool has_gap = episodes_.empty();
+  for (const Episode& episode : episodes_) {
+    if (episode.start >= results_.size()) continue;
+    const Status examined = Examine({*performed_, finished, make_driver}, episode, result);
+    if (examined.ok()) continue;
+    has_gap = true;
+    why_unchecked_ = examined.message();
+  }
+  if (has_gap && is_cited_) {
+    result.is_inconclusive = true;
+    result.unchecked.push_back("The experiment for " + std::string(kRefusalRequirement) +
+                               " gave no evidence: " + why_unchecked_ + ".");
+  }
+  if (result.findings.size() > earlier && !verdict.history) {
+    verdict.history =
+        std::make_shared<const verdict::History>(scenario::FactsOf(*performed_, results_));
+  }
+}
+
+Executed ExecuteAndUndo(const scenario::Scenario& scenario, driver::Driver& driver,
+                        const driver::DriverFactory& make_driver, const Suite& suite,
+                        env::FileSystem& fixtures, ExecuteOptions options) {
+  if (!CitesRefusalRule(scenario) || options.oracles == ExecuteOptions::Oracles::kNone)
+    return ExecuteWith(scenario, driver, suite, fixtures, options);
+  RefusalCheck check(scenario, options.checks, /*may_sweep=*/false);
+  BothObservers observers(check, options.observer);
+  options.observer = &observers;
+  Executed executed = ExecuteWith(scenario, driver, suite, fixtures, options);
+  ExperimentResult result;
+  check.Conclude(driver, make_driver, executed.verdict, result);
+  for (const verdict::Finding& finding : result.findings)
+    executed.findings.push_back({finding.step, verdict::Suite::kHardening, finding});
+  if (options.oracles == ExecuteOptions::Oracles::kOfSuite && !result.findings.empty())
+    ApplyExperiments(result, executed.verdict);
+  return executed;
+}
+
+}  // namespace atrest::runner

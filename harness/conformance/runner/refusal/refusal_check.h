@@ -1,0 +1,59 @@
+// The rule that a refusal destroys nothing (docs/reference/refusals.md). The check watches a
+// scenario for damage, and then repeats each encounter with it on a second instance of the target.
+// Ownership: the scenario is borrowed.
+// Errors: what cannot be checked is reported as such, and only if the scenario cites the rule.
+// Threads: none shared.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/conformance/runner/execute.h"
+#include "harness/conformance/runner/own_format/experiment.h"
+#include "harness/conformance/runner/own_format/store_image.h"
+#include "harness/scenario/history_facts.h"
+
+namespace atrest::runner {
+
+class RefusalCheck : public StepObserver {
+ public:
+  // With `may_sweep`, a scenario that cites the rule and tampers with nothing has each of its files
+  // damaged in turn, before its last start.
+  RefusalCheck(const scenario::Scenario& scenario, verdict::Since checks, bool may_sweep);
+
+  Status Before(size_t index, driver::Driver& driver) override;
+  Status After(size_t index, const scenario::Step& step,
+               const std::vector<verdict::Observation>& seen, driver::Driver& driver) override;
+
+  // Adds its findings to `result`, and gives `verdict` the history that signatures need for them.
+  void Conclude(driver::Driver& finished, const driver::DriverFactory& make_driver,
+                verdict::Verdict& verdict, ExperimentResult& result);
+
+ private:
+  struct Episode {
+    size_t start = 0;  // The index of the step that meets the damage.
+    StoreImage intact;
+    std::optional<StoreImage> damaged;  // Without it, each file is damaged in turn.
+  };
+
+  std::optional<StoreImage> FilesOf(driver::Driver& driver);
+  Status Examine(const ExperimentSetup& setup, const Episode& episode, ExperimentResult& result);
+
+  const bool is_cited_;
+  std::optional<scenario::Scenario> performed_;  // It is absent if the rule does not apply.
+  std::optional<size_t> swept_start_;
+  std::vector<scenario::StepResult> results_;
+  std::optional<StoreImage> intact_;  // The files before the damage that no start has met yet.
+  std::vector<Episode> episodes_;
+  bool runs_ = false;
+  std::string why_unchecked_ = "no start of the whole target follows damage to its files";
+};
+
+// Like ExecuteWith. If the scenario cites the rule, the findings of the check follow the others.
+Executed ExecuteAndUndo(const scenario::Scenario& scenario, driver::Driver& driver,
+                        const driver::DriverFactory& make_driver, const Suite& suite,
+                        env::FileSystem& fixtures, ExecuteOptions options);
+
+}  // namespace atrest::runner

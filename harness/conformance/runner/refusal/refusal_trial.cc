@@ -1,0 +1,156 @@
+#include "harness/conformance/runner/refusal/refusal_trial.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "harness/scenario/history_facts.h"
+#include "harness/scenario/needs.h"
+#include "reference/base/assign.h"
+
+namespace atrest::runner {
+namespace {
+
+StoreKind StoreKindOf(const ExperimentSetup& setup) {
+  if (scenario::HasOwnFormat(setup.finished.Info().capabilities)) return StoreKind::kOwnFormat;
+  return scenario::IsOfJetstream(setup.scenario) ? StoreKind::kJetstream : StoreKind::kStan;
+}
+
+bool HoldsNothing(const Holdings& holdings) {
+  return std::ranges::all_of(holdings, &Holding::empty);
+}
+
+}  // namespace
+
+RefusalTrial::RefusalTrial(const ExperimentSetup& setup, size_t start, const StoreImage& intact)
+    : start_(start),
+      intact_(intact),
+      is_jetstream_(scenario::IsOfJetstream(setup.scenario)),
+      kind_(StoreKindOf(setup)),
+      encounter_(PlanEncounter(setup.scenario, start)),
+      plan_{{}, setup.scenario.keys, {}, /*seed=*/104},
+      target_(setup, plan_) {}
+
+// A crash is a way to refuse, so it is an outcome like the others.
+Result<verdict::Outcome> RefusalTrial::Do(driver::Driver& driver, const scenario::Action& action) {
+  if (has_crashed_) return verdict::Outcome(verdict::Crashed{});
+  ATREST_ASSIGN(verdict::Observation seen, driver::Do(driver, action, plan_.keys));
+  has_crashed_ = std::holds_alternative<verdict::Crashed>(seen.outcome);
+  const bool is_answer = has_crashed_ || std::holds_alternative<verdict::Done>(seen.outcome) ||
+                         std::holds_alternative<verdict::Started>(seen.outcome) ||
+                         std::holds_alternative<verdict::Answered>(seen.outcome) ||
+                         std::holds_alternative<verdict::Read>(seen.outcome);
+  if (is_answer) return std::move(seen.outcome);
+  return Status(Code::kUnsupported, "a second instance of the target gave no answer to a step");
+}
+
+Result<Holdings> RefusalTrial::RunOnce(driver::Driver& driver, const Encounter::Run& run,
+                                       bool reads_consumers) {
+  Holdings served(encounter_.probes.size());
+  ATREST_ASSIGN(const verdict::Outcome outcome, Do(driver, run.start));
+  const auto* started = std::get_if<verdict::Started>(&outcome);
+  if (started == nullptr || !started->ok) return served;
+  for (const scenario::Action& creation : run.creations) ATREST_TRY(Do(driver, creation).status());
+  for (size_t i = 0; i < served.size(); ++i) {
+    const StoreProbe& probe = encounter_.probes[i];
+    if (!probe.consumer.empty() && !reads_consumers) break;
+    for (const scenario::Action& action : probe.actions) {
+      ATREST_ASSIGN(const verdict::Outcome seen, Do(driver, action));
+      if (const auto* read = std::get_if<verdict::Read>(&seen)) served[i] = HoldingOf(probe, *read);
+    }
+  }
+  ATREST_TRY(Do(driver, scenario::Stop{}).status());
+  return served;
+}
+
+// A fetch would move its consumer, so only the messages are read.
+Result<StoreImage> RefusalTrial::Meet(const StoreImage& image, Holdings& served) {
+  if (std::exchange(has_crashed_, false)) target_.Discard();
+  ATREST_ASSIGN(driver::Driver* const driver, target_.Load(image, {}));
+  for (const Encounter::Run& run : encounter_.runs) {
+    ATREST_ASSIGN(served, RunOnce(*driver, run, /*reads_consumers=*/false));
+  }
+  return target_.Files();
+}
+
+Result<Holdings> RefusalTrial::Survey(const StoreImage& image) {
+  if (std::exchange(has_crashed_, false)) target_.Discard();
+  ATREST_ASSIGN(driver::Driver* const driver, target_.Load(image, {}));
+  return RunOnce(*driver, {encounter_.last_start}, /*reads_consumers=*/true);
+}
+
+Status RefusalTrial::CheckServes() {
+  if (!expected_) {
+    ATREST_ASSIGN(expected_, Survey(intact_));
+  }
+  if (std::ranges::any_of(*expected_, [](const Holding& one) { return !one.messages.empty(); }))
+    return {};
+  return {Code::kUnsupported, "the target delivers no message from an intact copy of its files"};
+}
+
+Status RefusalTrial::Try(const StoreImage& damaged) {
+  const auto attempt = [&]() -> Status {
+    Holdings met;
+    ATREST_ASSIGN(const StoreImage left, Meet(damaged, met));
+    const DamageUndo undo(intact_, damaged, left, kind_);
+    if (!undo.MayHaveDestroyed()) return {};
+    if (!expected_) {
+      ATREST_ASSIGN(expected_, Survey(intact_));
+    }
+    Holdings missing = *expected_;
+    Holdings unexcused = missing;
+    for (const StoreImage& repair : undo.Repairs()) {
+      if (HoldsNothing(unexcused)) return {};
+      ATREST_ASSIGN(const Holdings served, Survey(repair));
+      StrikeServed(served, missing);
+      unexcused = missing;
+      StrikeExcused(encounter_.probes, *expected_, met, undo.Allowance(), is_jetstream_, unexcused);
+    }
+    if (!HoldsNothing(unexcused))
+      losses_.push_back({undo.DescribeDamage(), undo.DescribeDestruction(), std::move(unexcused)});
+    return {};
+  };
+  const Status tried = attempt();
+  if (!tried.ok()) target_.Discard();
+  return tried;
+}
+
+// The control comes last, so it has also lost whatever has expired in the meantime.
+Result<std::vector<verdict::Finding>> RefusalTrial::Conclude() {
+  std::vector<verdict::Finding> findings;
+  if (losses_.empty()) return findings;
+  Holdings met;
+  ATREST_ASSIGN(const StoreImage left, Meet(intact_, met));
+  ATREST_ASSIGN(const Holdings control, Survey(left));
+  for (Loss& loss : losses_) {
+    StrikeUnserved(control, loss.missing);
+    for (size_t i = 0; i < control.size(); ++i) {
+      if (!loss.missing[i].empty()) findings.push_back(FindingOf(loss, i));
+    }
+  }
+  return findings;
+}
+
+verdict::Finding RefusalTrial::FindingOf(const Loss& loss, size_t probe) const {
+  const StoreProbe& asked = encounter_.probes[probe];
+  const std::string lost = DescribeLoss(asked, loss.missing[probe], is_jetstream_);
+  const bool creates = std::ranges::any_of(
+      encounter_.runs, [](const Encounter::Run& run) { return !run.creations.empty(); });
+  const std::string deed =
+      std::string(creates ? "a start and a repeated creation have " : "a start has ") +
+      loss.destruction;
+  return {.oracle = verdict::Oracle::kExperiment,
+          .requirement = kRefusalRequirement,
+          .level = verdict::Level::kShould,
+          .message = "undoing " + loss.damage + " does not bring back " + lost + ": " + deed,
+          .place = "after undoing " + loss.damage,
+          .expected = "everything back",
+          .seen = "the loss of " + lost + ", because " + deed,
+          .symptom = asked.consumer.empty() ? "messages destroyed" : "a consumer destroyed",
+          .since = verdict::Since::kSuite06,
+          .scope = std::make_shared<const verdict::Scope>(verdict::Scope{
+              scenario::QualifiedStream(asked.account, asked.stream), asked.consumer}),
+          .step = start_};
+}
+
+}  // namespace atrest::runner

@@ -1,0 +1,54 @@
+// Lets a second instance of the target meet damaged files, undoes the damage, and asks for
+// everything that the same steps leave in an undamaged store.
+// Errors: a Status says why there is no evidence. It never blames the target.
+// Threads: none shared.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+#include "harness/conformance/runner/own_format/trial_target.h"
+#include "harness/conformance/runner/refusal/holdings.h"
+
+namespace atrest::runner {
+
+inline constexpr char kRefusalRequirement[] = "H-refusal";
+
+class RefusalTrial {
+ public:
+  // `start` is the index of the step that starts the target on the damaged files.
+  RefusalTrial(const ExperimentSetup& setup, size_t start, const StoreImage& intact);
+
+  // Succeeds if the target serves a message from a copy of the intact files.
+  Status CheckServes();
+  Status Try(const StoreImage& damaged);
+  // A finding for each stream and each consumer that a call of Try has seen destroyed.
+  Result<std::vector<verdict::Finding>> Conclude();
+
+ private:
+  struct Loss {
+    std::string damage;
+    std::string destruction;
+    Holdings missing;
+  };
+
+  Result<StoreImage> Meet(const StoreImage& image, Holdings& served);
+  Result<Holdings> Survey(const StoreImage& image);
+  Result<Holdings> RunOnce(driver::Driver& driver, const Encounter::Run& run, bool reads_consumers);
+  Result<verdict::Outcome> Do(driver::Driver& driver, const scenario::Action& action);
+  verdict::Finding FindingOf(const Loss& loss, size_t probe) const;
+
+  const size_t start_;
+  const StoreImage& intact_;
+  const bool is_jetstream_;
+  const StoreKind kind_;
+  const Encounter encounter_;
+  TrialPlan plan_;
+  TrialTarget target_;
+  bool has_crashed_ = false;  // The instance of the target must be replaced.
+  std::optional<Holdings> expected_;
+  std::vector<Loss> losses_;
+};
+
+}  // namespace atrest::runner

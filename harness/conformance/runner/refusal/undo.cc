@@ -1,0 +1,200 @@
+#include "harness/conformance/runner/refusal/undo.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "harness/base/text.h"
+
+namespace atrest::runner {
+namespace {
+
+// So few bytes hold no record and no key, and as many equal bytes do not occur by chance.
+constexpr size_t kScrapBytes = 16;
+
+// Reverts each changed byte that is still among its neighbours, and adds the end that was cut off.
+std::string WithDamageReverted(std::string_view intact, std::string_view damaged,
+                               std::string_view left) {
+  if (left.starts_with(damaged)) return std::string(intact);
+  const auto is_unmoved = [&](size_t at) {
+    const size_t begin = at - std::min(at, kScrapBytes);
+    const size_t size = std::min({at + kScrapBytes, damaged.size(), left.size()}) - begin;
+    return left.substr(begin, size) == damaged.substr(begin, size);
+  };
+  std::string reverted(left);
+  for (size_t at = 0; at < std::min({intact.size(), damaged.size(), left.size()}); ++at) {
+    if (intact[at] != damaged[at] && is_unmoved(at)) reverted[at] = intact[at];
+  }
+  if (damaged.size() < intact.size() && damaged.size() <= left.size() && is_unmoved(damaged.size()))
+    reverted.replace(damaged.size(), std::string::npos, intact.substr(damaged.size()));
+  return reverted;
+}
+
+std::string FirstFewOf(std::vector<std::string> names, std::string_view separator) {
+  constexpr size_t kNamedMax = 4;
+  if (names.size() > kNamedMax) {
+    names.resize(kNamedMax);
+    names.emplace_back("...");
+  }
+  return Join(names, separator);
+}
+
+}  // namespace
+
+DamageUndo::DamageUndo(const StoreImage& intact, const StoreImage& damaged, const StoreImage& left,
+                       StoreKind kind)
+    : intact_(intact), damaged_(damaged), left_(left), kind_(kind) {
+  for (const auto& [path, bytes] : intact.files) {
+    if (IsDamaged(path)) damaged_paths_.push_back(path);
+  }
+  for (const auto& [path, bytes] : damaged.files) {
+    if (!intact.files.contains(path)) damaged_paths_.push_back(path);
+  }
+  undone_ = Undone();
+  for (const auto& [path, bytes] : intact.files) {
+    if (!IsIndex(path) && !HasSurvived(path) && undone_.ContentsOf(path) != bytes)
+      changed_.push_back(path);
+  }
+}
+
+bool DamageUndo::IsDamaged(const std::string& path) const {
+  return intact_.files.contains(path) != damaged_.files.contains(path) ||
+         intact_.ContentsOf(path) != damaged_.ContentsOf(path);
+}
+
+// Whether the damage has left nothing of the file that a server could destroy.
+bool DamageUndo::IsTaken(const std::string& path) const {
+  const size_t size = damaged_.ContentsOf(path).size();
+  return intact_.files.contains(path) &&
+         (!damaged_.files.contains(path) ||
+          (size <= kScrapBytes && size < intact_.ContentsOf(path).size()));
+}
+
+// A server derives these from the files of messages.
+bool DamageUndo::IsIndex(const std::string& path) const {
+  const bool is_of_messages =
+      path.find(kind_ == StoreKind::kStan ? "/msgs." : "/msgs/") != path.npos;
+  return kind_ != StoreKind::kOwnFormat && is_of_messages &&
+         (path.ends_with(".idx") || path.ends_with(".db") || path.ends_with(".fss"));
+}
+
+// Whether all bytes that the server found in the file are still there, or were moved aside.
+bool DamageUndo::HasSurvived(const std::string& path) const {
+  const std::string_view found = damaged_.ContentsOf(path);
+  if (left_.ContentsOf(path).starts_with(found)) return true;
+  return std::ranges::any_of(left_.files, [&](const auto& file) {
+    const std::string& name = file.first;
+    // nats-server gives such names to what it is about to delete.
+    const bool is_doomed = kind_ == StoreKind::kJetstream &&
+                           (name.find("/.") != name.npos || name.find("/__") != name.npos);
+    return file.second == found && !damaged_.files.contains(name) && !is_doomed;
+  });
+}
+
+bool DamageUndo::IsRewritten(const std::string& path) const {
+  return left_.files.contains(path) &&
+         !damaged_.ContentsOf(path).starts_with(left_.ContentsOf(path));
+}
+
+StoreImage DamageUndo::Undone() const {
+  StoreImage undone{left_.files, intact_.directories};
+  for (const std::string& path : damaged_paths_) {
+    if (!intact_.files.contains(path)) {
+      undone.files.erase(path);
+    } else if (IsTaken(path) || HasSurvived(path)) {
+      undone.files[path] = intact_.ContentsOf(path);
+    } else if (left_.files.contains(path)) {
+      undone.files[path] = WithDamageReverted(intact_.ContentsOf(path), damaged_.ContentsOf(path),
+                                              left_.ContentsOf(path));
+    }
+    // A key without its block is what a crash leaves, so a server has to remove it.
+    if (kind_ != StoreKind::kJetstream || !path.ends_with(".blk") || !IsTaken(path)) continue;
+    const std::string key = path.substr(0, path.rfind('.')) + ".key";
+    if (intact_.files.contains(key) && !IsDamaged(key)) undone.files[key] = intact_.ContentsOf(key);
+  }
+  return undone;
+}
+
+std::vector<StoreImage> DamageUndo::Repairs() const {
+  // This one also drops what the server has added, and has the earlier indexes.
+  StoreImage earliest = intact_;
+  for (const std::string& path : changed_) {
+    earliest.files.erase(path);
+    if (undone_.files.contains(path)) earliest.files[path] = undone_.ContentsOf(path);
+  }
+  // In an unknown format, any file that the server has rewritten may be an index.
+  const bool is_known = kind_ != StoreKind::kOwnFormat;
+  StoreImage without_indexes = is_known ? undone_ : earliest;
+  std::erase_if(without_indexes.files, [&](const auto& file) {
+    const std::string& path = file.first;
+    return is_known ? IsIndex(path) : !IsDamaged(path) && std::ranges::count(changed_, path) > 0;
+  });
+  std::vector<StoreImage> repairs;
+  const auto add = [&](const StoreImage& image) {
+    if (std::ranges::count(repairs, image.files, &StoreImage::files) == 0) repairs.push_back(image);
+  };
+  add(undone_);
+  add(earliest);
+  add(without_indexes);
+  // The server may have replaced a missing file with one that works.
+  const auto is_replaced = [&](const auto& path) { return IsTaken(path) && IsRewritten(path); };
+  if (std::ranges::any_of(damaged_paths_, is_replaced)) add(left_);
+  return repairs;
+}
+
+DamageAllowance DamageUndo::Allowance() const {
+  DamageAllowance allowance;
+  for (const std::string& path : damaged_paths_) {
+    if (IsIndex(path)) continue;
+    const size_t before = intact_.ContentsOf(path).size();
+    const size_t after = damaged_.ContentsOf(path).size();
+    const bool is_kept = HasSurvived(path);
+    allowance.bytes += before - std::min(before, after);
+    if ((after > 0 && after < before) || (after == before && !is_kept))
+      allowance.has_torn_record = true;
+    if (!is_kept && !left_.ContentsOf(path).empty()) allowance.has_trimmed_file = true;
+  }
+  return allowance;
+}
+
+std::string DamageUndo::Shown(const std::string& path) const {
+  constexpr std::string_view kStreams = "/streams/";
+  const size_t at = kind_ == StoreKind::kJetstream ? path.find(kStreams) : path.npos;
+  return at == path.npos ? path : path.substr(at + kStreams.size());
+}
+
+std::string DamageUndo::DescribeDamage() const {
+  std::vector<std::string> parts;
+  for (const std::string& path : damaged_paths_) {
+    const size_t before = intact_.ContentsOf(path).size();
+    const size_t after = damaged_.ContentsOf(path).size();
+    const char* what = "a change in ";
+    if (after != before) what = after < before ? "a cut of " : "an addition to ";
+    if (!damaged_.files.contains(path)) what = "the removal of ";
+    if (!intact_.files.contains(path)) what = "the creation of ";
+    parts.push_back(what + Shown(path));
+  }
+  return parts.empty() ? "a change to the directories" : FirstFewOf(std::move(parts), " and ");
+}
+
+// A conversion rewrites many files, so these are named only if nothing else explains a loss.
+std::string DamageUndo::DescribeDestruction() const {
+  std::vector<std::string> removed;
+  std::vector<std::string> truncated;
+  std::vector<std::string> rewritten;
+  for (const std::string& path : changed_) {
+    auto& names = IsRewritten(path) ? rewritten : left_.files.contains(path) ? truncated : removed;
+    names.push_back(Shown(path));
+  }
+  std::vector<std::string> parts;
+  const auto add = [&](const char* verb, const std::vector<std::string>& names) {
+    if (names.empty()) return;
+    parts.push_back(verb + Counted(names.size(), "file") + " (" + FirstFewOf(names, ", ") + ")");
+  };
+  add("removed ", removed);
+  add("truncated ", truncated);
+  if (parts.empty()) add("rewritten ", rewritten);
+  return Join(parts, " and ");
+}
+
+}  // namespace atrest::runner
