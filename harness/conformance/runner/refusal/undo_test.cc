@@ -133,10 +133,8 @@ TEST_F(DamageUndoTest, AConsumerMayMoveOnlyIfItsStreamWasShort) {
 }
 
 TEST_F(DamageUndoTest, ASweepSkipsPaddingAndMostFilesOfOneKind) {
-  const StoreImage image = {{{"1.log", "abcd" + std::string(4096, '\0')},
-                             {"2.log", "b"},
-                             {"3.log", "c"},
-                             {"lock", ""}}};
+  const StoreImage image = {
+      {{"1.log", "abcd" + std::string(4096, '\0')}, {"2.log", "b"}, {"3.log", "c"}, {"lock", ""}}};
   const std::vector<SweptFile> sweep = SweepOfFiles(image);
   ASSERT_EQ(sweep.size(), 6U);
   EXPECT_EQ(sweep.back().path, "3.log");
