@@ -10,7 +10,7 @@ import freeze_suite
 
 SCENARIOS = defect_pages.ROOT / "scenarios"
 DEFECTS = defect_pages.load()
-IDS = list(freeze_suite.scenario_files(defect_pages.ROOT))
+IDS = list(freeze_suite.scenario_documents(defect_pages.ROOT))
 
 
 class DefectPagesTest(unittest.TestCase):

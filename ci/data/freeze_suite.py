@@ -9,6 +9,7 @@ import json
 import pathlib
 import re
 import sys
+from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 USAGE = 64
@@ -25,6 +26,21 @@ def scenario_files(root):
     return files
 
 
+def old_variant(name: str) -> str:
+    """The id of a JetStream scenario's variant on old stores; any other id stays as it is."""
+    return re.sub("^jetstream/", "jetstream/old/", name)
+
+
+def scenario_documents(root: pathlib.Path) -> dict[str, dict[str, Any]]:
+    """The scenarios of a run without patterns, including the variants of old_stores.txt."""
+    documents = {name: json.loads(path.read_text(encoding="utf-8"))
+                 for name, path in scenario_files(root).items()}
+    listed = root / "scenarios/old_stores.txt"
+    lines = listed.read_text(encoding="utf-8").splitlines() if listed.exists() else []
+    return documents | {old_variant(name): documents[name] | {"old_stores": True}
+                        for name in lines if name in documents}
+
+
 def content_hash(document):
     """Of a JSON value, whatever its formatting; suite_version.h of the harness has the same."""
     canonical = json.dumps(document, sort_keys=True, separators=(",", ":"), ensure_ascii=False)
@@ -37,8 +53,8 @@ def frozen(root, version):
     return {
         "version": version,
         "requirements": sorted(each["id"] for each in requirements),
-        "scenarios": {name: content_hash(json.loads(path.read_text()))
-                      for name, path in scenario_files(root).items()},
+        "scenarios": {name: content_hash(document)
+                      for name, document in sorted(scenario_documents(root).items())},
     }
 
 

@@ -151,7 +151,7 @@ def section(heading: str, columns: dict[str, Run]) -> tuple[str, int]:
             others += 1
         else:
             label = LABELS.get(scenario.removeprefix("jetstream/"), title)
-            link = f"[{label}](../../scenarios/{scenario}.json)"
+            link = f"[{label}](../../scenarios/{scenario.replace('/old/', '/', 1)}.json)"
             rows.append(f"| {link} | " + " | ".join(cells) + " |\n")
     if not rows:
         return "", others

@@ -49,8 +49,7 @@ def simulated(root):
 def errors_in(root, awaited=frozenset()):
     """(file, why) of everything that is wrong below `root`."""
     requirements = {each["id"]: each for each in load(root / REGISTER)}
-    files = freeze_suite.scenario_files(root)
-    scenarios = {name: load(path) for name, path in files.items()}
+    scenarios = freeze_suite.scenario_documents(root)
     judged = simulated(root)
     yield from unknown(requirements, judged)
     yield from uncited(requirements, scenarios, awaited, judged)
@@ -111,10 +110,11 @@ def thawed(root, requirements, scenarios):
 
 
 def stale_entries(root, scenarios):
+    names = {*scenarios, *map(freeze_suite.old_variant, scenarios)}
     for path in sorted((root / "scenarios/known_failures").glob("*.txt")):
         for line in path.read_text().splitlines():
             name = line.partition(" ")[0]
-            if line and not line.startswith("#") and not fnmatch.filter(scenarios, name):
+            if line and not line.startswith("#") and not fnmatch.filter(names, name):
                 yield f"scenarios/known_failures/{path.name}", f"{name} is not a scenario"
 
 

@@ -1,7 +1,6 @@
 """Reads the lists in scenarios/known_failures, and holds the register of defects against them."""
 import fnmatch
 import functools
-import json
 import pathlib
 import re
 from collections.abc import Collection, Iterator
@@ -77,8 +76,8 @@ def preceding(release: str, releases: Collection[str]) -> str:
 @functools.cache
 def scenario_needs() -> dict[str, list[str]]:
     """What each scenario needs, by its id."""
-    return {name: json.loads(path.read_text(encoding="utf-8")).get("needs", [])
-            for name, path in freeze_suite.scenario_files(ROOT).items()}
+    return {name: document.get("needs", [])
+            for name, document in freeze_suite.scenario_documents(ROOT).items()}
 
 
 @functools.cache
@@ -97,7 +96,7 @@ def names_of(pattern: str) -> list[str]:
 
 
 def is_upgrade(scenario: str) -> bool:
-    return "older_server" in scenario_needs().get(scenario, [])
+    return "older_server" in scenario_needs().get(scenario.replace("/old/", "/", 1), [])
 
 
 def has(defect: Defect, release: str) -> bool:
@@ -123,7 +122,7 @@ def entries_of(defect: Defect, release: str, lists: list[List]) -> list[Entry]:
 def is_of_older(entry: Entry, defect: Defect, older: list[str]) -> bool:
     """Whether the entry may be for what an older server has left behind in an upgrade."""
     return (any(has(defect, release) for release in older)
-            and any(map(is_upgrade, names_of(entry.scenarios))))
+            and any(map(is_upgrade, [entry.scenarios, *names_of(entry.scenarios)])))
 
 
 def misplaced_entries(defects: list[Defect], one: List) -> Iterator[str]:

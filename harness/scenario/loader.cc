@@ -1,8 +1,11 @@
 #include "harness/scenario/loader.h"
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 #include "harness/scenario/expectations.h"
+#include "harness/scenario/jetstream/old_stores.h"
 #include "harness/scenario/json_cursor.h"
 #include "harness/scenario/kinds.h"
 #include "harness/scenario/members.h"
@@ -150,6 +153,16 @@ void ParseExpect(const JsonCursor& cursor, Scenario& scenario) {
   if (scenario.expectations.empty()) cursor.Fail("at least one expectation is expected");
 }
 
+Scenario Aged(const JsonCursor& cursor, Scenario scenario) {
+  std::optional<Scenario> aged = OnOldStores(std::move(scenario));
+  if (!aged) {
+    cursor.Fail(
+        "no stream can be given old blocks: that needs a restart, at least two messages, and a "
+        "stream whose duplicate window and sizes do not matter to the scenario");
+  }
+  return *std::move(aged);
+}
+
 }  // namespace
 
 Result<Scenario> LoadScenario(const std::string& file, const std::string& id, std::string_view json,
@@ -166,6 +179,8 @@ Result<Scenario> LoadScenario(const std::string& file, const std::string& id, st
     ParseSteps(steps, scenario);
     ParseExpect(cursor.Need("expect"), scenario);
     CheckSteps(steps, scenario);
+    if (const auto old = cursor.Find(kOldStores); old && old->Bool())
+      scenario = Aged(*old, std::move(scenario));
     cursor.Finish();
     return scenario;
   } catch (const LoadError& error) {

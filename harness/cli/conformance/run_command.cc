@@ -15,6 +15,7 @@
 #include "harness/conformance/runner/run.h"
 #include "harness/conformance/runner/summary.h"
 #include "harness/conformance/suite/choose.h"
+#include "harness/conformance/suite/old_variants.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/drivers/process/jobs.h"
 #include "harness/drivers/server/own_format.h"
@@ -160,6 +161,12 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
   constexpr size_t kSampleStep = 5;
   if (!arguments.suites.empty() && std::ranges::count(arguments.suites, "conformance") == 0) return;
   Scenarios workloads = AddWorkloads(target, arguments.patterns, suite, files, options);
+  // The workloads on old stores came with suite version 0.6.
+  if (suite::ChecksOf(options.suite_version) < verdict::Since::kSuite06) {
+    std::erase_if(workloads, [](const scenario::Scenario& workload) {
+      return workload.id.starts_with("crash/jetstream/old_");
+    });
+  }
   for (size_t i = 0; i < workloads.size(); i += arguments.quick ? kSampleStep : 1)
     scenarios.push_back(std::move(workloads[i]));
 }
@@ -168,7 +175,10 @@ void AddCiWorkloads(const RunArguments& arguments, const TargetArguments& target
 Scenarios Load(const RunArguments& arguments, const suite::Suite& suite,
                runner::RunOptions& options) {
   if (arguments.version.empty()) {
-    auto all = ValueOr(suite.Load(arguments.patterns), ExitCode::kHarnessFailed);
+    // A list that is rewritten also needs the variants that otherwise run only on request.
+    const std::vector<std::string> everything = {"*", std::string(suite::kOldFolder)};
+    auto all = ValueOr(suite.Load(arguments.update ? everything : arguments.patterns),
+                       ExitCode::kHarnessFailed);
     CheckPatterns(arguments, suite, all);
     return Chosen(arguments, suite, std::move(all), options.configuration);
   }
@@ -238,7 +248,8 @@ void AddRunCommand(options::Verb program, RunVerb& chosen) {
   auto arguments = std::make_shared<RunArguments>();
   verb.Take("scenario", arguments->patterns,
             "Scenario IDs, directories such as crypto/round_trip, or patterns with * and ? "
-            "(default: all scenarios)");
+            "(default: all scenarios). Name jetstream/old to run the JetStream scenarios on old "
+            "stores, whose closed blocks a start does not load; by default only some run so");
   verb.Flag("--ci", arguments->options.is_ci,
             "Run the whole CI job: the scenarios as with --strict, and the crash workloads. Each "
             "new failure is tried again alone. Exit with 0 if nothing is new, 1 if something is, "

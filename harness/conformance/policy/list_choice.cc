@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/base/parse_json.h"
+#include "harness/conformance/suite/old_variants.h"
 #include "harness/conformance/suite/release.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/sql.h"
@@ -194,6 +195,8 @@ class ListChooser {
     if (!lists_.known || request_.of == ListsOf::kCrashes) return {};
     ATREST_ASSIGN(const auto ids, suite_.Ids());
     lists_.scenario_ids.emplace(ids.begin(), ids.end());
+    // A list also covers the variants that run only on request.
+    for (const std::string& id : ids) lists_.scenario_ids->insert(suite::OldVariantOf(id));
     return is_users && !is_update ? Supplement(*lists_.known) : Status();
   }
 

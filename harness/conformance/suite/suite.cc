@@ -1,10 +1,16 @@
 #include "harness/conformance/suite/suite.h"
 
 #include <algorithm>
+#include <iterator>
+#include <optional>
 #include <sstream>
+#include <utility>
 
+#include "harness/conformance/suite/choose.h"
 #include "harness/conformance/suite/glob.h"
+#include "harness/conformance/suite/old_variants.h"
 #include "harness/conformance/suite/release.h"
+#include "harness/scenario/jetstream/old_stores.h"
 #include "harness/scenario/loader.h"
 #include "reference/base/assign.h"
 #include "reference/env/folders.h"
@@ -19,6 +25,7 @@ constexpr const char* kOtherFiles[] = {"requirements.json", "schema.json", "disp
                                        "clauses.json",      "checks.json", "kill_matrix.json",
                                        "scorecard.json",    "defects.json"};
 constexpr char kVersions[] = "suites/";
+constexpr char kRegularVariants[] = "/scenarios/old_stores.txt";
 
 // Whether the file at PATH below scenarios/ is a scenario.
 bool IsScenario(const std::string& path) {
@@ -30,6 +37,31 @@ bool IsWanted(const std::string& id, const std::vector<std::string>& patterns) {
   return patterns.empty() || std::ranges::any_of(patterns, [&](const std::string& pattern) {
            return MatchesPattern(pattern, id);
          });
+}
+
+// The lines of a file of ids, without comments. A missing file has none.
+Result<std::set<std::string>> ReadIds(env::FileSystem& files, const std::string& path) {
+  std::set<std::string> ids;
+  if (!files.Exists(path)) return ids;
+  ATREST_ASSIGN(const auto text, env::ReadWhole(files, path, kJsonMax));
+  std::istringstream lines{std::string(AsText(text))};
+  for (std::string line; std::getline(lines, line);) {
+    if (line.ends_with('\r')) line.pop_back();
+    if (!line.empty() && line[0] != '#') ids.insert(line);
+  }
+  return ids;
+}
+
+// Whether PATTERNS select the variant of the scenario ID. Only a pattern that names the folder of
+// the variants selects one that is not regular.
+bool IsVariantWanted(const std::string& id, bool is_regular,
+                     const std::vector<std::string>& patterns) {
+  const std::string variant = OldVariantOf(id);
+  if (variant.empty() || IsSlow(id)) return false;
+  if (is_regular) return IsWanted(variant, patterns);
+  return std::ranges::any_of(patterns, [&](const std::string& pattern) {
+    return IsOldVariant(pattern) && MatchesPattern(pattern, variant);
+  });
 }
 
 }  // namespace
@@ -54,19 +86,39 @@ Result<std::vector<std::string>> Suite::Ids() const {
   for (const std::string& path : paths) {
     if (IsScenario(path)) ids.push_back(path.substr(0, path.size() - sizeof(kSuffix) + 1));
   }
+  ATREST_ASSIGN(const auto regular, ReadIds(*files_, root_ + kRegularVariants));
+  std::vector<std::string> variants;
+  for (const std::string& id : ids) {
+    if (regular.contains(id)) variants.push_back(OldVariantOf(id));
+  }
+  ids.insert(std::ranges::find_if(ids, [](const std::string& id) { return id > kOldFolder; }),
+             variants.begin(), variants.end());
   return ids;
 }
 
 Result<std::vector<scenario::Scenario>> Suite::Load(
     const std::vector<std::string>& patterns) const {
   ATREST_ASSIGN(const auto ids, Ids());
+  ATREST_ASSIGN(const auto regular, ReadIds(*files_, root_ + kRegularVariants));
   std::vector<scenario::Scenario> scenarios;
+  std::vector<scenario::Scenario> variants;
   for (const std::string& id : ids) {
+    if (IsOldVariant(id)) continue;
     ATREST_ASSIGN(const auto json, TextOf(id));
     ATREST_ASSIGN(auto loaded,
                   scenario::LoadScenario("scenarios/" + id + kSuffix, id, json, requirements_));
+    if (!loaded.cluster && IsVariantWanted(id, regular.contains(id), patterns)) {
+      if (std::optional<scenario::Scenario> variant = scenario::OnOldStores(loaded)) {
+        variant->id = OldVariantOf(id);
+        variants.push_back(*std::move(variant));
+      }
+    }
     if (IsWanted(id, patterns)) scenarios.push_back(std::move(loaded));
   }
+  const auto place = std::ranges::find_if(
+      scenarios, [](const scenario::Scenario& scenario) { return scenario.id > kOldFolder; });
+  scenarios.insert(place, std::make_move_iterator(variants.begin()),
+                   std::make_move_iterator(variants.end()));
   return scenarios;
 }
 
@@ -92,9 +144,15 @@ Result<std::vector<scenario::Scenario>> Suite::LoadFrozen(
 }
 
 Result<std::string> Suite::TextOf(const std::string& id) const {
+  const bool is_variant = id.starts_with(kOldFolder);
+  const std::string file =
+      is_variant ? std::string(kJetstreamFolder) + id.substr(kOldFolder.size()) : id;
   ATREST_ASSIGN(const auto json,
-                env::ReadWhole(*files_, root_ + "/scenarios/" + id + kSuffix, kJsonMax));
-  return std::string(AsText(json));
+                env::ReadWhole(*files_, root_ + "/scenarios/" + file + kSuffix, kJsonMax));
+  std::string text(AsText(json));
+  if (const size_t brace = text.find('{'); is_variant && brace != std::string::npos)
+    text.insert(brace + 1, "\n  \"" + std::string(scenario::kOldStores) + "\": true,");
+  return text;
 }
 
 Result<SuiteVersion> Suite::Version(const std::string& name) const {
@@ -118,15 +176,7 @@ std::vector<std::string> Suite::VersionNames() const {
 }
 
 Result<std::set<std::string>> Suite::LoadQuick() const {
-  const std::string path = root_ + "/scenarios/quick.txt";
-  std::set<std::string> quick;
-  if (!files_->Exists(path)) return quick;
-  ATREST_ASSIGN(const auto text, env::ReadWhole(*files_, path, kJsonMax));
-  std::istringstream lines{std::string(AsText(text))};
-  for (std::string line; std::getline(lines, line);) {
-    if (!line.empty() && line[0] != '#') quick.insert(line);
-  }
-  return quick;
+  return ReadIds(*files_, root_ + "/scenarios/quick.txt");
 }
 
 // A comment gives the reason for the patterns that follow it.

@@ -37,8 +37,8 @@ Findings PlaintextFindings(stores::Tree& tree, const js::StoreLayout& layout,
       Finding& finding =
           add("plaintext-block", folder.BlockEntry(number).path,
               "Message blocks are in PLAINTEXT, so anyone can read their payloads without a key. "
-              "After encryption is enabled or a backup is restored, some releases encrypt an old "
-              "block only when they load it.");
+              "After encryption is enabled or a backup is restored, releases from 2.10 on encrypt "
+              "an old block only when they load it (js-28).");
       finding.folder = folder.path;
       finding.command = servers.Of(folder).request.question.commands.Reseal(kOptions);
       if (!folder.is_raft) finding.stream = folder.shown;

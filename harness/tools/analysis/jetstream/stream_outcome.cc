@@ -8,6 +8,7 @@
 #include "harness/stores/jetstream/block_file.h"
 #include "harness/tools/analysis/jetstream/cluster_findings.h"
 #include "harness/tools/analysis/jetstream/release_findings.h"
+#include "harness/tools/analysis/jetstream/unconverted_blocks.h"
 
 namespace atrest::analysis::jetstream {
 namespace {
@@ -103,6 +104,7 @@ AnalysedStream AnalyzeStream(const stores::StoreToRead& store, const js::StreamF
     AddMetafileFindings(stream);
     AddBlockFindings(stream);
     AddRecoveryFindings(stream);
+    AddUnconvertedBlockFindings(stream);
     AddConsumerFindings(stream);
     AddReplicaFindings(stream);
     const bool is_first = !recovered_by;

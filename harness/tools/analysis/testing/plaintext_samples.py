@@ -1,9 +1,11 @@
-"""Samples of plaintext in JetStream stores that have key files."""
+"""Samples of JetStream blocks that are in plaintext, or that a server does not convert."""
 import shutil
 
+from jetstream_edits import configured, golden, inspect, update
 from samples import FIXTURES, Arguments, Bench, sample
 
 ORDERS = "jetstream/$G/streams/ORDERS"
+LATER_KEY = "secret_of_key1_in_a_generated_history"
 
 
 @sample("plaintext-block:harmless", "plaintext-leftover:harmless")
@@ -14,3 +16,32 @@ def plaintext_block_and_its_stray_copy(bench: Bench) -> Arguments:
         shutil.copy(block, store / ORDERS / "msgs" / name)
     (store / ORDERS / "msgs/1.key").unlink()
     return ["inspect", store, "--key", "golden-key-1", "--json"]
+
+
+@sample("blocks-stay-plaintext:harmless")
+def first_key_for_an_old_stream(bench: Bench) -> Arguments:
+    store, _ = golden(bench, "2.15.1/blocks-plain")
+    return inspect(store, *configured(bench, store, 'key: "a first key"'), release="2.15.1")
+
+
+@sample("conversion-deadline:harmless", without=("blocks-stay-plaintext",))
+def first_key_for_a_stream_with_a_long_window(bench: Bench) -> Arguments:
+    store, stream = golden(bench, "2.15.1/blocks-plain", "BLK")
+    update(stream, duplicate_window=100 * 365 * 86400 * 10**9)
+    return inspect(store, *configured(bench, store, 'key: "a first key"'), release="2.15.1")
+
+
+def change_with_a_plaintext_index(bench: Bench, settings: str) -> Arguments:
+    store = bench.copy("jetstream/used/2.15.1-plaintext-index.tar.xz") / "store"
+    accounts = "accounts { SALES { jetstream: enabled } }"
+    return inspect(store, *configured(bench, store, settings, accounts), release="2.15.1")
+
+
+@sample("blocks-keep-previous-key:deleted")
+def key_change_of_an_old_stream_that_was_encrypted_later(bench: Bench) -> Arguments:
+    return change_with_a_plaintext_index(bench, f'key: "the next key"\nprev_key: "{LATER_KEY}"')
+
+
+@sample("blocks-keep-cipher:harmless")
+def cipher_change_of_an_old_stream_that_was_encrypted_later(bench: Bench) -> Arguments:
+    return change_with_a_plaintext_index(bench, f'key: "{LATER_KEY}"\ncipher: aes')

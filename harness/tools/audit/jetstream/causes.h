@@ -12,7 +12,7 @@ inline constexpr Cause kUnencryptedStream{
     "encryption if its key is empty."};
 inline constexpr Cause kUnconvertedBlock{
     "plaintext-block", ByteClass::kPlaintextPayload, Remedy::kReseal,
-    "An encrypted stream has message blocks in plaintext. nats-server 2.10 and 2.11 leave old "
+    "An encrypted stream has message blocks in plaintext. From 2.10 on, nats-server leaves old "
     "blocks as they are when encryption is enabled, and releases up to 2.14 do so when they "
     "restore a backup.",
     "js-28"};
