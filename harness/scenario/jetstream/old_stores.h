@@ -1,6 +1,6 @@
 // Turns a JetStream scenario into one on old stores. A starting server loads the blocks within a
-// stream's duplicate window, so the closed blocks of a real store stay unloaded, and those of a test
-// store do not. The rules are in docs/reference/jetstream-scenarios.md#old-stores.
+// stream's duplicate window, so the closed blocks of a real store stay unloaded, but not those of a
+// test store. The rules are in docs/reference/jetstream-scenarios.md#old-stores.
 // Threads: pure functions.
 #pragma once
 

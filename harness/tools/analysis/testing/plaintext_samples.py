@@ -1,11 +1,11 @@
 """Samples of JetStream blocks that are in plaintext, or that a server does not convert."""
 import shutil
 
-from jetstream_edits import configured, golden, inspect, update
+from jetstream_edits import KEY, configured, golden, inspect, update
+from jetstream_seal import highway, open_file, open_key_file
 from samples import FIXTURES, Arguments, Bench, sample
 
 ORDERS = "jetstream/$G/streams/ORDERS"
-LATER_KEY = "secret_of_key1_in_a_generated_history"
 
 
 @sample("plaintext-block:harmless", "plaintext-leftover:harmless")
@@ -32,16 +32,20 @@ def first_key_for_a_stream_with_a_long_window(bench: Bench) -> Arguments:
 
 
 def change_with_a_plaintext_index(bench: Bench, settings: str) -> Arguments:
-    store = bench.copy("jetstream/used/2.15.1-plaintext-index.tar.xz") / "store"
-    accounts = "accounts { SALES { jetstream: enabled } }"
-    return inspect(store, *configured(bench, store, settings, accounts), release="2.15.1")
+    store, stream = golden(bench, "2.15.1/blocks-aes", "BLK")
+    seed = open_key_file((stream / "meta.key").read_bytes(), KEY.encode(), "$G", "BLK")
+    index = stream / "msgs/index.db"
+    plaintext = open_file(seed, index.read_bytes()[:-8]) if seed else None
+    assert plaintext
+    index.write_bytes(plaintext + highway("BLK", plaintext))
+    return inspect(store, *configured(bench, store, settings), release="2.15.1")
 
 
 @sample("blocks-keep-previous-key:deleted")
 def key_change_of_an_old_stream_that_was_encrypted_later(bench: Bench) -> Arguments:
-    return change_with_a_plaintext_index(bench, f'key: "the next key"\nprev_key: "{LATER_KEY}"')
+    return change_with_a_plaintext_index(bench, f'key: "the next key"\nprev_key: "{KEY}"')
 
 
 @sample("blocks-keep-cipher:harmless")
 def cipher_change_of_an_old_stream_that_was_encrypted_later(bench: Bench) -> Arguments:
-    return change_with_a_plaintext_index(bench, f'key: "{LATER_KEY}"\ncipher: aes')
+    return change_with_a_plaintext_index(bench, f'key: "{KEY}"\ncipher: chacha')
