@@ -1,6 +1,8 @@
-"""Samples of plaintext in JetStream stores that have key files."""
+"""Samples of JetStream blocks that are in plaintext, or that a server does not convert."""
 import shutil
 
+from jetstream_edits import KEY, configured, golden, inspect, update
+from jetstream_seal import highway, open_file, open_key_file
 from samples import FIXTURES, Arguments, Bench, sample
 
 ORDERS = "jetstream/$G/streams/ORDERS"
@@ -14,3 +16,36 @@ def plaintext_block_and_its_stray_copy(bench: Bench) -> Arguments:
         shutil.copy(block, store / ORDERS / "msgs" / name)
     (store / ORDERS / "msgs/1.key").unlink()
     return ["inspect", store, "--key", "golden-key-1", "--json"]
+
+
+@sample("blocks-stay-plaintext:harmless")
+def first_key_for_an_old_stream(bench: Bench) -> Arguments:
+    store, _ = golden(bench, "2.15.1/blocks-plain")
+    return inspect(store, *configured(bench, store, 'key: "a first key"'), release="2.15.1")
+
+
+@sample("conversion-deadline:harmless", without=("blocks-stay-plaintext",))
+def first_key_for_a_stream_with_a_long_window(bench: Bench) -> Arguments:
+    store, stream = golden(bench, "2.15.1/blocks-plain", "BLK")
+    update(stream, duplicate_window=100 * 365 * 86400 * 10**9)
+    return inspect(store, *configured(bench, store, 'key: "a first key"'), release="2.15.1")
+
+
+def change_with_a_plaintext_index(bench: Bench, settings: str) -> Arguments:
+    store, stream = golden(bench, "2.15.1/blocks-aes", "BLK")
+    seed = open_key_file((stream / "meta.key").read_bytes(), KEY.encode(), "$G", "BLK")
+    index = stream / "msgs/index.db"
+    plaintext = open_file(seed, index.read_bytes()[:-8]) if seed else None
+    assert plaintext
+    index.write_bytes(plaintext + highway("BLK", plaintext))
+    return inspect(store, *configured(bench, store, settings), release="2.15.1")
+
+
+@sample("blocks-keep-previous-key:deleted")
+def key_change_of_an_old_stream_that_was_encrypted_later(bench: Bench) -> Arguments:
+    return change_with_a_plaintext_index(bench, f'key: "the next key"\nprev_key: "{KEY}"')
+
+
+@sample("blocks-keep-cipher:harmless")
+def cipher_change_of_an_old_stream_that_was_encrypted_later(bench: Bench) -> Arguments:
+    return change_with_a_plaintext_index(bench, f'key: "{KEY}"\ncipher: chacha')
