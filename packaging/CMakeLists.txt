@@ -16,6 +16,8 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios DESTINATION ${data})
 foreach(fixture IN ITEMS cluster damage stores transcripts)
   install(DIRECTORY ${PROJECT_SOURCE_DIR}/fixtures/${fixture} DESTINATION ${data}/fixtures)
 endforeach()
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/fixtures/jetstream/2.9.10/aes/store
+        DESTINATION ${data}/fixtures/jetstream/2.9.10/aes)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/harness/targets ${PROJECT_SOURCE_DIR}/harness/workloads
         DESTINATION ${data}/harness FILES_MATCHING PATTERN "*.json")
 install(DIRECTORY monitoring DESTINATION ${data} PATTERN "*_test.yml" EXCLUDE)

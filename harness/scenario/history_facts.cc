@@ -112,7 +112,8 @@ class FactCollector {
     const std::string account = name.substr(0, name.find('/') + 1);
     const auto add = [&](const StreamSource& source) {
       event_.streams[name].insert(kOriginFact + account + source.name);
-      if (source.start_sequence != 0) event_.streams[name].insert("source_start");
+      if (source.start_sequence != 0 || !source.start_time.empty())
+        event_.streams[name].insert("source_start");
     };
     if (config.mirror) add(*config.mirror);
     for (const StreamSource& source : config.sources) add(source);

@@ -64,6 +64,8 @@ constexpr Setting kSettings[] = {
     {"log_file", kSwitch, kNeedsJetstream, false, false, &Settings::log_file},
     {"sync_interval", kName, kNeedsJetstream, false, false, &Settings::sync_interval},
     {"domain", kName, kNeedsJetstream, false, false, &Settings::domain},
+    {"tuning", kWord, kNeedsJetstream, false, false, &Settings::tuning, kTunings},
+    {"fips", kSwitch, kNeedsJetstream, false, false, &Settings::fips},
 };
 
 constexpr Limit kLimits[] = {

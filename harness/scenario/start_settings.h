@@ -21,6 +21,7 @@ inline constexpr const char* kKeySources[] = {"escaped",
                                               "include",
                                               "missing_environment"};
 inline constexpr const char* kLogLevels[] = {"info", "debug", "trace"};
+inline constexpr const char* kTunings[] = {"limits", "snapshots", "queues"};
 
 // Limits of one channel by name (settings.h); one that is not there inherits.
 using ChannelLimits = std::map<std::string, uint64_t>;
@@ -81,6 +82,9 @@ struct Settings {
   std::optional<bool> log_file;
   std::optional<std::string> sync_interval;  // "always", or a duration such as "100ms".
   std::optional<std::string> domain;
+  // One of kTunings: further options of the section "jetstream" that change no answer to a client.
+  std::optional<std::string> tuning;
+  std::optional<bool> fips;  // The server runs in Go's FIPS 140 mode.
 
   bool operator==(const Settings&) const = default;
 };

@@ -63,6 +63,7 @@ Setup PlanChange(const Trial& trial, const Servers& servers) {
     UseNewKey(setup);
   } else if (change < 7 && !is_stan) {
     setup.target.program = servers.releases[trial.other].program;
+    settings.tuning = {};  // The other release may lack its options.
     if (PredatesRotation(servers, trial.other)) {
       DropPreviousKey(settings);
       settings.sync_interval = {};

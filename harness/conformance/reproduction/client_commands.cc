@@ -99,6 +99,9 @@ std::string ConsumerCommands(const scenario::Action& action) {
   if (const auto* step = As<scenario::PauseConsumer>(action))
     return BashCommand({"api", "CONSUMER.PAUSE." + step->stream + "." + step->consumer,
                         step->resume ? "" : R"({"pause_until":"2200-01-01T00:00:00Z"})"});
+  if (const auto* step = As<scenario::ResetConsumer>(action))
+    return ApiCommand("CONSUMER.RESET." + step->stream + "." + step->consumer,
+                      {{"seq", step->start_sequence}});
   if (const auto* step = As<scenario::Fetch>(action))
     return BashCommand({"fetch", step->stream, step->consumer, to_string(step->max)});
   if (const auto* step = As<scenario::AckFetched>(action)) {

@@ -146,6 +146,7 @@ std::string Suite::WhyOnlyForFiles(const std::string& id) const {
 }
 
 Result<std::vector<scenario::KnownMessage>> Suite::KnownContents(const std::string& golden) const {
+  if (IsOfJetstream(golden)) return std::vector<scenario::KnownMessage>();
   const std::string stores = root_ + "/fixtures/stores/";
   const std::string plans_file = stores + "plans.json";
   const std::string expect_file = stores + golden + "/expect.json";

@@ -78,6 +78,8 @@ JetstreamClients::Answer JetstreamClients::Do(const scenario::JetstreamStep& ste
       return AnswerOf(std::move(published), status);
     } else if constexpr (std::is_same_v<Kind, scenario::Fetch> ||
                          std::is_same_v<Kind, scenario::GetObject> ||
+                         std::is_same_v<Kind, scenario::LookUp> ||
+                         std::is_same_v<Kind, scenario::ListStream> ||
                          std::is_same_v<Kind, scenario::MqttReceive>) {
       verdict::Read read;
       const Status status = this->Perform(each, read);

@@ -64,6 +64,8 @@ class JetstreamClients {
   // answers. kUnsupported means that the server is too old. Any other error is a trouble.
   static bool IsAnswer(const Status& status);
   static Answer AnswerOf(verdict::Outcome outcome, const Status& status);
+  // Decodes the answer to STREAM.MSG.GET.
+  static Result<verdict::Delivery> DeliveryIn(const nlohmann::json& answer);
   Result<client::Connection*> Connection();
   // Returns kUnsupported if the server is older than the feature.
   Status Require(const JetstreamFeature& feature);
@@ -103,10 +105,19 @@ class JetstreamClients {
   Status Perform(const scenario::GetObject& step, verdict::Read& read);
   Status Write(const scenario::ObjectWrites& writes);
 
+  // clients_lookups.cc
+  Status Perform(const scenario::LookUp& step, verdict::Read& read);
+  Status Perform(const scenario::ListStream& step, verdict::Read& read);
+  Result<nlohmann::json> RequestFor(const scenario::LookUp& step);
+  Result<std::string> TimeFrom(const std::string& stream, uint64_t sequence);
+  Status GetDirectly(const std::string& stream, const nlohmann::json& request,
+                     Deliveries& deliveries);
+
   // clients_consumers.cc
   Status Perform(const scenario::MakeConsumer& step);
   Status Perform(const scenario::RemoveConsumer& step);
   Status Perform(const scenario::PauseConsumer& step);
+  Status Perform(const scenario::ResetConsumer& step);
   Status Perform(const scenario::Fetch& step, verdict::Read& read);
   Status Perform(const scenario::AckFetched& step);
   Result<std::vector<client::Received>> Pull(const scenario::Fetch& step);

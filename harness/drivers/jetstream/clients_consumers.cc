@@ -48,6 +48,13 @@ Status JetstreamClients::Perform(const scenario::PauseConsumer& step) {
   return Ask("CONSUMER.PAUSE." + step.stream + "." + step.consumer, request).status();
 }
 
+Status JetstreamClients::Perform(const scenario::ResetConsumer& step) {
+  ATREST_TRY(Require({"resets of consumers", 14}));
+  acks_.erase({account_, step.stream, step.consumer});
+  const Json request = {{"seq", step.start_sequence}};
+  return Ask("CONSUMER.RESET." + step.stream + "." + step.consumer, request).status();
+}
+
 // A pull ends with a status message. A consumer that holds messages back may send none; then the
 // pull ends when nothing has arrived both before and after the consumer has confirmed that state.
 Result<std::vector<client::Received>> JetstreamClients::Pull(const scenario::Fetch& step) {

@@ -39,16 +39,16 @@ Status CountAck(const client::Answered& ack, uint64_t count, verdict::Published&
   return Status();
 }
 
-Result<verdict::Delivery> DeliveryIn(const Json& answer) {
+Status UnaskedMessage() { return Status(Code::kIo, "a message came that was not asked for"); }
+
+}  // namespace
+
+Result<verdict::Delivery> JetstreamClients::DeliveryIn(const Json& answer) {
   auto message = client::MessageIn(answer);
   if (!message) return Status(Code::kIo, "a message that was read has no payload in Base64");
   return verdict::Delivery{message->sequence, std::move(message->payload),
                            std::move(message->subject), false, message->Headers()};
 }
-
-Status UnaskedMessage() { return Status(Code::kIo, "a message came that was not asked for"); }
-
-}  // namespace
 
 Status JetstreamClients::Perform(const scenario::Publish& step, verdict::Published& published) {
   using Batch = scenario::Publish::Batch;

@@ -17,7 +17,7 @@ using Json = nlohmann::json;
 
 constexpr client::Duration kStreamPollInterval(15);
 constexpr uint64_t kBackupChunkSize = uint64_t{64} * 1024;
-constexpr size_t kBackupChunksMax = 16'384;
+constexpr size_t kBackupChunksMax = 65'536;
 
 // The filter of a mirror or a source. Steps give it at most one transform.
 std::string FilterOf(const Json& origin) {
@@ -133,7 +133,8 @@ Status JetstreamClients::Perform(const scenario::BackUpStream& step) {
   const Json request = {{"deliver_subject", inbox->subject()},
                         {"no_consumers", !step.consumers},
                         {"chunk_size", kBackupChunkSize}};
-  ATREST_ASSIGN(const Json begun, Ask("STREAM.SNAPSHOT." + step.stream, request));
+  ATREST_ASSIGN(const Json begun,
+                Ask("STREAM.SNAPSHOT." + step.stream, WithOptions(request, step.options)));
   Backup backup{JsonText(Json{{"config", client::PartOf(begun, "config")},
                               {"state", client::PartOf(begun, "state")}}),
                 {}};

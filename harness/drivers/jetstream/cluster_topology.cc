@@ -26,12 +26,8 @@ Status JetstreamClusterDriver::AskForChange(const std::string& stream, const std
   JetstreamClients client(target_.answer_max * patience_);
   client.Meet(asked->node->server().endpoint());
   (void)client.Do(scenario::UseAccount{is_of_system ? system.value_or("") : clients_.account()});
-  if (is_move) {
-    const std::string subject = "ACCOUNT.STREAM.MOVE." + clients_.account() + "." + stream;
-    return client.Ask(subject, {{"server", peer}}).status();
-  }
-  const std::string subject = stream.empty() ? "SERVER.REMOVE" : "STREAM.PEER.REMOVE." + stream;
-  return client.Ask(subject, {{"peer", peer}}).status();
+  const auto [subject, request] = PeerRequest(clients_.account(), stream, peer, is_move);
+  return client.Ask(subject, request).status();
 }
 
 std::string JetstreamClusterDriver::WhyNotReplaced(const ClusterState& before,

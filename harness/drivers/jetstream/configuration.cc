@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <iterator>
 #include <optional>
 #include <utility>
 
@@ -22,6 +23,18 @@ constexpr char kAnonymousUser[] = "atrest.anonymous";  // No account's name has 
 // These options, and no others that are written here, were added in 2.10.
 constexpr std::string_view kOptionsSince210[] = {"prev_key", "prev_ek", "prev_encryption_key",
                                                  "sync_interval"};
+
+// The lines for each of scenario::kTunings. No scenario comes near these limits.
+constexpr const char* kTuningLines[] = {
+    " max_file_store: 64GB\n max_memory_store: 8GB\n max_outstanding_catchup: 1MB\n"
+    " limits {\n  max_ack_pending: 1000000\n  max_ha_assets: 10000\n"
+    "  max_request_batch: 1000000000\n  duplicate_window: \"24h\"\n }\n",
+    " meta_compact: 2\n meta_compact_size: 1KB\n meta_compact_sync: true\n",
+    " strict: true\n max_concurrent_io: 4\n request_queue_limit: 20000\n info_queue_limit: 20000\n"
+    " max_buffered_msgs: 200000\n max_buffered_size: 256MB\n"
+    " limits {\n  batch {\n   max_inflight_per_stream: 100\n   max_inflight_total: 2000\n"
+    "   max_msgs: 1000\n   timeout: \"20s\"\n  }\n }\n"};
+static_assert(std::size(kTuningLines) == std::size(scenario::kTunings));
 
 // The key or the previous key, and how the configuration supplies it.
 struct KeyMember {
@@ -95,6 +108,9 @@ Status AddJetstreamSection(const Settings& settings, const Keys& keys,
   if (settings.sync_interval)
     text += " sync_interval: " + QuotedForNats(*settings.sync_interval) + "\n";
   if (settings.domain) text += " domain: " + QuotedForNats(*settings.domain) + "\n";
+  for (size_t i = 0; i < std::size(kTuningLines); ++i) {
+    if (settings.tuning == scenario::kTunings[i]) text += kTuningLines[i];
+  }
   made.text += text + "}\n";
   return {};
 }
@@ -162,12 +178,13 @@ Result<Configuration> ConfigurationOf(const Settings& settings, const Keys& keys
   if (own.find("jetstream") == std::string::npos) {
     ATREST_TRY(AddJetstreamSection(settings, keys, resources, made));
   } else if (!KeyMembersOf(settings, keys, resources).empty() || settings.cipher ||
-             settings.encrypt || settings.sync_interval || settings.domain ||
+             settings.encrypt || settings.sync_interval || settings.domain || settings.tuning ||
              settings.config->find("{store}") == std::string::npos) {
     return Status(Code::kInvalid,
                   "a configuration with a section \"jetstream\" of its own has all of it, also "
                   "the keys and store_dir: {store}");
   }
+  if (settings.fips.value_or(false)) made.environment["GODEBUG"] = "fips140=on";
   // Release 2.9 needs a name for MQTT. A name further down, such as a node's, replaces this one.
   if (settings.mqtt.value_or(false)) made.text += "server_name: atrest\n";
   made.text += own;

@@ -22,6 +22,7 @@ constexpr JetstreamFeature kConfigFeatures[] = {
     {"a first sequence", 10, "first_seq"},
     {"subject transforms", 10, "subject_transform"},
     {"metadata", 10, "metadata"},
+    {"limits for consumers", 10, "consumer_limits"},
     {"consumers with several filters", 10, "filter_subjects"},
     {"message TTLs", 11, "allow_msg_ttl"},
     {"delete markers", 11, "subject_delete_marker_ttl"},
@@ -45,6 +46,7 @@ Json MappingConfig(const scenario::SubjectMapping& mapping) {
 Json SourceConfig(const scenario::StreamSource& source) {
   Json config = {{"name", source.name}};
   SetIfGiven(config, "opt_start_seq", source.start_sequence);
+  SetIfGiven(config, "opt_start_time", source.start_time);
   if (source.transform_to.empty()) {
     SetIfGiven(config, "filter_subject", source.filter);
   } else {
@@ -83,14 +85,14 @@ void AddStreamSwitches(const scenario::MakeStream& s, Json& config) {
   SetIfGiven(config, "sealed", s.sealed);
 }
 
-Json WithOptions(Json config, const scenario::ServerOptions& options) {
-  for (const auto& [name, value] : options) config[name] = Json::parse(value);
-  return config;
-}
-
 bool HasTransforms(const Json& source) { return source.contains("subject_transforms"); }
 
 }  // namespace
+
+Json WithOptions(Json request, const scenario::ServerOptions& options) {
+  for (const auto& [name, value] : options) request[name] = Json::parse(value);
+  return request;
+}
 
 Json StreamConfig(const scenario::MakeStream& step) {
   constexpr const char* kRetentions[] = {"limits", "workqueue", "interest"};
@@ -135,6 +137,12 @@ Json ConsumerConfig(const scenario::MakeConsumer& step) {
   SetIfGiven(config, "num_replicas", step.replicas);
   if (step.ephemeral) config["inactive_threshold"] = kEphemeralLifeMs * kNanosecondsPerMs;
   return WithOptions(std::move(config), step.options);
+}
+
+std::pair<std::string, Json> PeerRequest(const std::string& account, const std::string& stream,
+                                         const std::string& peer, bool is_move) {
+  if (is_move) return {"ACCOUNT.STREAM.MOVE." + account + "." + stream, Json{{"server", peer}}};
+  return {stream.empty() ? "SERVER.REMOVE" : "STREAM.PEER.REMOVE." + stream, Json{{"peer", peer}}};
 }
 
 bool JetstreamFeature::IsMissingFrom(const std::string& version) const {

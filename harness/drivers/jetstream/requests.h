@@ -5,6 +5,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/scenario/jetstream/steps.h"
@@ -13,6 +14,13 @@ namespace atrest::driver {
 
 nlohmann::json StreamConfig(const scenario::MakeStream& step);
 nlohmann::json ConsumerConfig(const scenario::MakeConsumer& step);
+nlohmann::json WithOptions(nlohmann::json request, const scenario::ServerOptions& options);
+
+// The request that moves a replica away from `peer`, removes it there, or (without `stream`)
+// removes the node. The first member is its endpoint.
+std::pair<std::string, nlohmann::json> PeerRequest(const std::string& account,
+                                                   const std::string& stream,
+                                                   const std::string& peer, bool is_move);
 
 // Something that not every supported release of the server has.
 struct JetstreamFeature {

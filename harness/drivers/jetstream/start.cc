@@ -13,6 +13,7 @@
 #include "harness/drivers/process/reserved_port.h"
 #include "harness/drivers/server/fill_in.h"
 #include "harness/drivers/server/target_security.h"
+#include "harness/nats/release.h"
 #include "harness/scenario/settings.h"
 #include "reference/base/assign.h"
 #include "reference/env/posix_env.h"
@@ -30,6 +31,12 @@ constexpr char kNotReloaded[] = "Failed to reload server configuration";
 constexpr std::chrono::milliseconds kSilentReloadMax(2'000);
 constexpr size_t kHiddenKeyMin = 4;  // Shorter keys occur in ordinary words.
 
+// Older releases ignore the mode.
+bool KnowsFipsMode(const TargetFile& target) {
+  const auto release = nats::ServerReleaseIn(JetstreamVersionOf(target));
+  return release && *release >= nats::Release(2, 11, 11) && *release != nats::Release(2, 12, 0);
+}
+
 // A server process together with its configuration and its additional ports.
 class JetstreamServer : public Server {
  public:
@@ -44,6 +51,9 @@ class JetstreamServer : public Server {
   Status Start() {
     if (target_.config.empty() && !more_.empty())
       return {Code::kUnsupported, "a node needs a configuration file, and the target takes none"};
+    const bool is_fips = settings_.fips.value_or(false);
+    if (is_fips && !KnowsFipsMode(target_))
+      return {Code::kUnsupported, "the server is too old for the FIPS mode (2.11.11 is needed)"};
     ATREST_ASSIGN(const JetstreamLaunch launch, Configure(settings_));
     environment_ = launch.configuration.environment;
     for (const auto& [name, value] : environment_) target_.environment[name] = value;
@@ -56,6 +66,8 @@ class JetstreamServer : public Server {
     place_.log_file = LogFile();
     (void)files_.RemoveAll(LogFile());
     ATREST_ASSIGN(process_, ServerProcess::Start(target_, place_, given, keys_));
+    if (is_fips && !refusal() && !FindReach().can_trace)
+      return {Code::kUnsupported, "the variable for the FIPS mode may not have reached the server"};
     const bool wants_log = settings_.log.value_or("info") != "info";
     if (wants_log && !refusal() && !WasInterrupted() && !HasOutputWithin(answer_max()))
       return {Code::kUnsupported, "no output of the server reaches atrest"};
@@ -211,6 +223,9 @@ ServerStarter JetstreamStarter(std::function<std::string()> more) {
         if (!option.empty())
           return Status(Code::kUnsupported, "the server has no option " + option);
       }
+      if (settings.tuning && refusal.find("unknown field") != std::string::npos)
+        return Status(Code::kUnsupported,
+                      "the server is too old for the tuning " + *settings.tuning);
       if (!refusal.ends_with(kPortTaken) || attempt == kStartAttempts)
         return std::unique_ptr<Server>(std::move(server));
     }

@@ -98,7 +98,31 @@ struct JetstreamDescriber {
     return list.text;
   }
   std::string operator()(const BackUpStream& s) const {
-    return "back up " + s.stream + " as " + s.copy + (s.consumers ? "" : ", without consumers");
+    OptionList list{"back up " + s.stream + " as " + s.copy};
+    list.Flag(!s.consumers, "without consumers");
+    list.Add(s.options);
+    return list.text;
+  }
+  std::string operator()(const LookUp& s) const {
+    constexpr const char* kWanted[] = {"the next message", "the last message",
+                                       "the last message of each subject"};
+    OptionList list{std::string("look up ") + kWanted[static_cast<size_t>(s.find)] + " in " +
+                    s.stream};
+    for (const std::string& filter : s.filters) list.text += ", for " + filter;
+    const std::string bound = s.by_time ? "the time of sequence " : "sequence ";
+    list.Flag(s.start_sequence != 0, "from " + bound + std::to_string(s.start_sequence));
+    list.Flag(s.before != 0, "before " + bound + std::to_string(s.before));
+    list.Flag(s.max > 1, std::to_string(s.max) + " at most");
+    list.Flag(s.direct, "directly");
+    return list.text;
+  }
+  std::string operator()(const ListStream& s) const {
+    return "list the subjects and deleted messages of " + s.stream +
+           (s.subject.empty() ? "" : ", for " + s.subject);
+  }
+  std::string operator()(const ResetConsumer& s) const {
+    return "reset consumer " + s.consumer + " of " + s.stream + " to sequence " +
+           std::to_string(s.start_sequence);
   }
   std::string operator()(const RestoreStream& s) const {
     return "restore " + s.stream + " from " + s.copy;

@@ -21,6 +21,7 @@ constexpr const char* kRetentions[] = {"limits", "workqueue", "interest"};
 constexpr const char* kDiscards[] = {"old", "new", "new_per_subject"};
 constexpr const char* kDelivers[] = {"all", "last", "new", "last_per_subject"};
 constexpr const char* kAckPolicies[] = {"explicit", "all", "none"};
+constexpr const char* kFinds[] = {"next", "last", "last_per_subject"};
 constexpr const char* kReplies[] = {"ack", "nak", "term", "progress"};
 
 ServerOptions ReadServerOptions(const JsonCursor& cursor) {
@@ -47,6 +48,9 @@ void SourceMembers(StreamSource& source, Form& form) {
   form.May("filter", source.filter, kText);
   form.May("start_sequence", source.start_sequence, kNumber);
   form.May("transform_to", source.transform_to, kText);
+  form.May("start_time", source.start_time, kText);
+  form.Refuse(source.start_sequence != 0 && !source.start_time.empty(), "",
+              "either \"start_sequence\" or \"start_time\" is expected");
 }
 
 void MappingMembers(SubjectMapping& mapping, Form& form) {
@@ -137,9 +141,35 @@ void StepMembers(AwaitStream& s, Form& form) {
   form.May("last_sequence", s.last_sequence, kNumber);
 }
 
+void StepMembers(LookUp& s, Form& form) {
+  form.May("find", s.find, kOneOf<LookUp::Find, kFinds>);
+  form.May("filters", s.filters, kTextList);
+  form.May("start_sequence", s.start_sequence, kNumber);
+  form.May("max", s.max, kNumber, LookUp().max);
+  form.May("before", s.before, kNumber);
+  form.May("by_time", s.by_time, kFlag);
+  form.May("direct", s.direct, kFlag);
+  const bool is_per_subject = s.find == LookUp::Find::kLastPerSubject;
+  form.Refuse(s.max == 0, "max", "at least one message is expected");
+  form.Refuse(s.find != LookUp::Find::kNext && (s.start_sequence != 0 || s.max != 1), "",
+              "only \"next\" takes \"start_sequence\" and \"max\"");
+  form.Refuse(!is_per_subject && (s.before != 0 || s.filters.size() > 1), "",
+              "only \"last_per_subject\" takes \"before\" and several filters");
+  form.Refuse(s.before == 1, "before", "no message is before the sequence 1");
+  form.Refuse(s.by_time && s.start_sequence + s.before == 0, "by_time",
+              "\"start_sequence\" or \"before\" is missing");
+  form.Refuse(!s.direct && (is_per_subject || s.max > 1), "",
+              "only a \"direct\" lookup can find several messages");
+}
+
+void StepMembers(ListStream& s, Form& form) { form.May("subject", s.subject, kText); }
+
 void StepMembers(BackUpStream& s, Form& form) {
   form.NeedName("copy", s.copy);
   form.May("consumers", s.consumers, kFlag, true);
+  form.May("options", s.options, kServerOptions);
+  form.Refuse(s.options.contains("deliver_subject") || s.options.contains("no_consumers"),
+              "options", "the step itself gives \"deliver_subject\" and \"no_consumers\"");
 }
 
 void StepMembers(RestoreStream& s, Form& form) { form.NeedName("copy", s.copy); }
@@ -166,6 +196,11 @@ void StepMembers(MakeConsumer& s, Form& form) {
 void StepMembers(RemoveConsumer&, Form&) {}
 
 void StepMembers(PauseConsumer& s, Form& form) { form.May("resume", s.resume, kFlag); }
+
+void StepMembers(ResetConsumer& s, Form& form) {
+  form.May("start_sequence", s.start_sequence, kNumber, ResetConsumer().start_sequence);
+  form.Refuse(s.start_sequence == 0, "start_sequence", "sequences begin at 1");
+}
 
 void StepMembers(Fetch& s, Form& form) {
   form.May("max", s.max, kNumber, Fetch().max);

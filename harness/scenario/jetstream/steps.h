@@ -23,6 +23,7 @@ struct StreamSource {
   std::string filter = {};        // Empty for all subjects.
   uint64_t start_sequence = 0;    // 0 for the first message.
   std::string transform_to = {};  // If not empty, the subjects that match `filter` become this.
+  std::string start_time = {};    // In RFC 3339 notation; empty for the first message.
 
   bool operator==(const StreamSource&) const = default;
 };
@@ -116,11 +117,36 @@ struct AwaitStream {
   std::optional<uint64_t> last_sequence = {};  // Its last sequence is at least this.
 };
 
+// Lets the server search a stream. The outcome is verdict::Read, without a delivery if no message
+// matches. Only kLastPerSubject takes several filters; it and a `max` above 1 need `direct`.
+struct LookUp {
+  enum class Find { kNext, kLast, kLastPerSubject };
+  std::string stream;
+  Find find = Find::kNext;
+  std::vector<std::string> filters = {};  // Empty for all subjects.
+  uint64_t start_sequence = 0;            // kNext finds at most `max` messages from here on.
+  uint64_t max = 1;
+  uint64_t before = 0;  // If not 0, kLastPerSubject ignores the messages from this sequence on.
+  // In place of `start_sequence` or `before`, the server is given the time of the first message
+  // from that sequence on.
+  bool by_time = false;
+  bool direct = false;  // Any replica or mirror may answer. The stream needs `allow_direct`.
+};
+
+// Asks for the details of a stream's state. The outcome is verdict::Read. Each subject that matches
+// has a delivery with the sequence 0 and its number of messages as the payload. Each deleted
+// sequence between the first and the last message has one without a subject.
+struct ListStream {
+  std::string stream;
+  std::string subject = {};  // Empty for all subjects; it may have wildcards.
+};
+
 // Takes a snapshot of a stream through the API. The driver keeps it in memory as `copy`.
 struct BackUpStream {
   std::string stream;
   std::string copy;
   bool consumers = true;
+  ServerOptions options = {};  // Members of the request.
 };
 
 // Restores a snapshot, in the current account. The stream must have its old name and not exist.
@@ -162,6 +188,13 @@ struct PauseConsumer {
   std::string stream;
   std::string consumer;
   bool resume = false;
+};
+
+// Makes a consumer forget its deliveries and acknowledgements, and go on from this sequence.
+struct ResetConsumer {
+  std::string stream;
+  std::string consumer;
+  uint64_t start_sequence = 1;
 };
 
 // Pulls the messages that are available, at most `max`. The outcome is verdict::Read.
@@ -267,6 +300,7 @@ using JetstreamStep =
     std::variant<MakeStream, RemoveStream, RemoveMessages, Purge, MakeConsumer, Fetch, AckFetched,
                  Reload, UpdateStream, AwaitStream, BackUpStream, RestoreStream, RemoveConsumer,
                  PauseConsumer, PutObject, GetObject, RemoveObject, UseAccount, MqttPublish,
-                 MqttReceive, StepDown, Monitor, RemovePeer, MoveStream>;
+                 MqttReceive, StepDown, Monitor, RemovePeer, MoveStream, LookUp, ListStream,
+                 ResetConsumer>;
 
 }  // namespace atrest::scenario

@@ -6,6 +6,7 @@ atrest_library(harness_conformance_fuzz_generate
           jetstream/feature_coverage.cc jetstream/features.cc jetstream/focus.cc
           jetstream/history.cc jetstream/known_defects.cc jetstream/message_actions.cc
           jetstream/mqtt_actions.cc jetstream/server_actions.cc jetstream/stream_actions.cc
-          jetstream/stream_state.cc node_faults.cc
+          jetstream/stream_state.cc node_faults.cc jetstream/lookup_actions.cc
+          jetstream/refusal_actions.cc
   TESTS coverage_test.cc generate_scenarios_test.cc jetstream/history_test.cc
   DEPS harness_base harness_nats harness_scenario harness_scenario_verdict reference_base)

@@ -79,6 +79,7 @@ class Story {
   void Read(scenario::Read read);
   void ReadAll(const std::string& channel) { Read({channel}); }
   void Wait(int64_t ms);  // only where time passes at no cost
+  void Sleep(int64_t ms) { Push(scenario::Wait{ms}); }  // on any target
   void Interrupt(scenario::Interrupt interrupt);
   void Tamper(std::vector<scenario::TamperOperation> operations, const std::string& node = "");
   void Inspect();

@@ -23,6 +23,10 @@ void RemoveStream(Draft& draft, StreamState& stream);
 // message_actions.cc
 // Writes to the stream in the way that suits its kind.
 void Write(Draft& draft, StreamState& stream);
+// Publishes enough, on several subjects, to close two or three small blocks.
+void CloseBlocks(Draft& draft, StreamState& stream);
+// Publishes with a header Nats-Expected-* whose condition holds.
+void PublishOnCondition(Draft& draft, StreamState& stream);
 void PublishDuplicate(Draft& draft, StreamState& stream);
 void PublishRollup(Draft& draft, StreamState& stream);
 void PublishWithTtl(Draft& draft, StreamState& stream);
@@ -36,11 +40,22 @@ void ReadWhole(Draft& draft, StreamState& stream);
 // Waits until a mirror or a sourcing stream has caught up.
 void AwaitCopies(Draft& draft, StreamState& stream);
 
+// lookup_actions.cc
+void LookUpMessages(Draft& draft, StreamState& stream);
+void ListState(Draft& draft, StreamState& stream);
+// Reads through a consumer with filters, which is removed again.
+void Browse(Draft& draft, StreamState& stream);
+
+// refusal_actions.cc
+// Sends a request that the server must refuse, and that must change nothing.
+void AskInVain(Draft& draft, StreamState& stream);
+
 // consumer_actions.cc
 void CreateConsumer(Draft& draft, StreamState& stream);
 void Consume(Draft& draft, StreamState& stream);
 void ChangeConsumer(Draft& draft, StreamState& stream);
 void PauseOrResume(Draft& draft, StreamState& stream);
+void ResetConsumer(Draft& draft, StreamState& stream);
 void RemoveConsumers(Draft& draft, StreamState& stream);
 
 // mqtt_actions.cc

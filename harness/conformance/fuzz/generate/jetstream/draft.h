@@ -15,6 +15,7 @@
 
 #include "harness/conformance/fuzz/generate/jetstream/history.h"
 #include "harness/conformance/fuzz/generate/jetstream/stream_state.h"
+#include "harness/scenario/jetstream/neutral_options.h"
 #include "reference/base/random.h"
 
 namespace atrest::generate::history {
@@ -22,6 +23,10 @@ namespace atrest::generate::history {
 inline constexpr uint64_t kClusterNodes = 3;
 inline constexpr uint64_t kSubjectsPerStream = 6;
 inline constexpr int64_t kHourMs = 3'600'000;
+// No message is redelivered because of the time that a run takes.
+inline constexpr int64_t kAckWaitSeconds = 3600;
+// Below 128,000 bytes, a limit makes the server use its smallest blocks.
+inline constexpr uint64_t kSmallBlocksLimit = 120'000;
 
 // What MQTT clients have left in one account.
 struct MqttState {
@@ -70,6 +75,8 @@ struct Draft {
   std::vector<std::string> Payloads(const std::string& about, uint64_t count, uint64_t size);
   // Returns a random number of messages for a publish, such that the history reaches its total.
   uint64_t Burst();
+  // Returns some of the options, of those that the running server has.
+  scenario::ServerOptions SomeOf(const std::vector<scenario::NeutralOptions>& offered);
 
   StreamState* Find(const std::string& in_account, const std::string& name);
   // Whether a mirror or a sourcing stream copies from `stream`.

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string_view>
@@ -55,12 +56,18 @@ enum class Feature {
   kRedeliveries,
   kPauses,
   kMqtt,
+  kLookUps,
+  kRefusals,
+  kResets,
+  kRareOptions,
+  kOldStores,
   // What operators do while the server runs.
   kSettings,
   kStepDowns,
   kNodeRestarts,
   kTopology,
   kIdleTime,
+  kTuning,
   // What happens between two runs of the server.
   kStops,
   kKills,
@@ -71,6 +78,11 @@ enum class Feature {
 };
 inline constexpr size_t kFeatureCount = static_cast<size_t>(Feature::kUpgrades) + 1;
 inline constexpr size_t kFirstRestartFeature = static_cast<size_t>(Feature::kStops);
+
+// A server that starts loads only the blocks within a stream's duplicate window. A stream with this
+// window is old, in that sense, once the second time has passed.
+inline constexpr int64_t kOldStoreWindowMs = 100;
+inline constexpr int64_t kAgeingMs = 150;
 
 using Features = std::set<Feature>;
 

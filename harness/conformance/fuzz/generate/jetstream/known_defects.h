@@ -14,6 +14,12 @@ bool MayErase(const Draft& draft, const StreamState& stream);
 bool MayChangeLimitPerSubject(const Draft& draft, const StreamState& stream);
 bool MayRestore(const Draft& draft);
 bool MayUseMqtt(const HistoryOptions& options);
+bool MayRefuseMessage(const Draft& draft);
+bool MayExpectWrongId(const Draft& draft, const StreamState& stream);
+// Whether the run must end in order, if the next one changes the key.
+bool MustStopBeforeKeyChange(const Draft& draft);
+// Whether the stream must be read after the start that enables encryption.
+bool MustReadAfterEncryption(const Draft& draft, const StreamState& stream);
 
 // Adds the steps after which the store survives a restart.
 void PrepareForRestart(Draft& draft);

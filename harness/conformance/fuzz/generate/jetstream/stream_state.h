@@ -35,9 +35,12 @@ struct StreamState {
   // The subject to which clients publish for the item or key `number`, and a filter for it.
   std::string Subject(uint64_t number) const;
   std::string Filter(uint64_t number) const;
+  std::string WildcardFilter(uint64_t number) const;
 
   bool copies() const { return config.mirror || !config.sources.empty(); }
   bool expires_soon() const;
+  // Whether a start leaves its closed blocks alone.
+  bool is_old() const;
   // Whether clients publish ordinary messages to it.
   bool is_writable() const;
   bool is_bucket_or_store() const { return config.bucket || config.object_store; }
@@ -45,6 +48,8 @@ struct StreamState {
   // Whether the stream would accept the message, given its policy for discarding.
   bool Accepts(const scenario::Publish& publish, const std::string& payload) const;
   void Store(const scenario::Publish& publish, const std::string& payload);
+  // A client has added something that is not tracked, or is about to be stored.
+  void NoteWrite();
   void Remove(uint64_t sequence);
   void Purge(const scenario::Purge& purge);
   void ApplyLimits();
@@ -78,6 +83,10 @@ struct StreamState {
   uint64_t superseded = 0;
   uint64_t superseded_bytes = 0;
   bool has_index = false;  // The server has been stopped since the stream was first written.
+  // Late encryption and a restore leave the index in plaintext, until a write and an orderly stop.
+  enum class PlainIndex { kNo, kYes, kUntilStop };
+  PlainIndex plain_index = PlainIndex::kNo;
+  bool has_conditions = false;  // A message has a header Nats-Expected-*, which a copy may check.
 
  private:
   uint64_t BytesOf(const scenario::Publish& publish, const std::string& payload) const;

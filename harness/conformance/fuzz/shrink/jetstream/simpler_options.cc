@@ -96,11 +96,13 @@ std::vector<OptionReset> AllOptionResets() {
       WithoutHeaders("Nats-Rollup"),
       WithoutHeaders("Nats-TTL"),
       WithoutHeaders("Nats-Schedule"),
+      WithoutHeaders("Nats-Expected"),
       ToDefault(&scenario::Publish::batch),
       OneSourceOnly,
       InSources(&scenario::StreamSource::transform_to),
       InSources(&scenario::StreamSource::filter),
       InSources(&scenario::StreamSource::start_sequence),
+      InSources(&scenario::StreamSource::start_time),
       OrdinaryQos,
   };
   AppendResets(
@@ -128,7 +130,9 @@ std::vector<OptionReset> AllOptionResets() {
                       &scenario::PutObject::description, &scenario::PutObject::chunk_size,
                       &scenario::MqttPublish::retain, &scenario::MqttReceive::qos,
                       &scenario::MqttReceive::ack, &scenario::StepDown::consumer,
-                      &scenario::Reload::changes));
+                      &scenario::Reload::changes, &scenario::BackUpStream::options,
+                      &scenario::LookUp::by_time, &scenario::LookUp::filters,
+                      &scenario::ListStream::subject));
   return all;
 }
 

@@ -99,6 +99,14 @@ void JetstreamConsumer::Update(const ConsumerConfig& config, uint64_t last) {
   config_ = config;
 }
 
+void JetstreamConsumer::Reset(uint64_t start_sequence, uint64_t last) {
+  first_ = std::min(start_sequence, last + 1);
+  promised_ = next_ = start_sequence;
+  pending_.clear();
+  for (auto* sequences : {&acknowledged_, &recent_, &doubtful_}) sequences->clear();
+  reset_ = ResetState::kFresh;
+}
+
 const char* JetstreamConsumer::FaultOf(const verdict::Delivery& delivery,
                                        const StepClock& now) const {
   if (is_paused_) return "delivered although the consumer is paused";
@@ -118,6 +126,7 @@ const char* JetstreamConsumer::FaultOf(const verdict::Delivery& delivery,
 }
 
 void JetstreamConsumer::Deliver(uint64_t sequence, const StepClock& now) {
+  if (reset_ == ResetState::kFresh) reset_ = ResetState::kFollowedByDelivery;
   const bool is_doubtful =
       acknowledged_.erase(sequence) + recent_.erase(sequence) + doubtful_.erase(sequence) > 0;
   next_ = next_ == kUnknownPosition ? sequence + 1 : std::max(next_, sequence + 1);
@@ -246,6 +255,7 @@ bool JetstreamConsumer::Interrupt(bool is_killed, const StepClock& now) {
     if (!pending.is_recorded) pending.is_certain = pending.is_known = false;
     pending.is_due = false;
   }
+  if (reset_ == ResetState::kFollowedByDelivery && !is_killed) reset_ = ResetState::kRecorded;
   must_skip_ = false;  // Which messages were the last of their subjects is not recorded.
   return may_forget;
 }

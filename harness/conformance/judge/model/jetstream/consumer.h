@@ -42,6 +42,10 @@ class JetstreamConsumer {
 
   void Update(const scenario::MakeConsumer& config, uint64_t last);
   void Pause(bool is_paused) { is_paused_ = is_paused; }
+  // LAST is the last known sequence of the stream.
+  void Reset(uint64_t start_sequence, uint64_t last);
+  // A reset is recorded like a delivery. Until then, an interruption may bring the old state back.
+  bool may_lose_reset() const { return reset_ != ResetState::kRecorded; }
   // Follows a fetch of at most MAX messages. Afterwards the consumer is taken to be as it was seen.
   Faults Fetch(const std::vector<verdict::Delivery>& deliveries, uint64_t max,
                const MessageLog& log, const StepClock& now);
@@ -54,6 +58,7 @@ class JetstreamConsumer {
   void Resume(const StepClock& now);
 
  private:
+  enum class ResetState { kRecorded, kFresh, kFollowedByDelivery };
   struct Pending {
     StepClock delivered;
     StepClock timer;  // Its ack wait began no later than this.
@@ -90,6 +95,7 @@ class JetstreamConsumer {
   std::set<uint64_t> doubtful_;      // Acknowledged or pending.
   StepClock last_acknowledgement_;
   bool is_paused_ = false;
+  ResetState reset_ = ResetState::kRecorded;
   bool was_reconfigured_ = false;  // Its earlier deliveries followed other rules.
 };
 

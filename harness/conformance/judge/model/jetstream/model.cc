@@ -146,7 +146,9 @@ JetstreamModel::Startup JetstreamModel::StartupOf(const scenario::Settings& sett
   const std::string cipher = CanonicalCipher(settings.cipher.value_or("chacha"));
   Startup startup{{key, key.empty() ? "" : cipher, true, settings.server.has_value(), true}, {""}};
   if (!key.empty()) startup.readable.insert({key, previous});
-  startup.is_unspecified = !settings.arguments.empty() || HasOwnSection(settings) ||
+  // The FIPS mode forbids ChaCha, which is also the default.
+  const bool is_forbidden = settings.fips.value_or(false) && cipher != "aes";
+  startup.is_unspecified = is_forbidden || !settings.arguments.empty() || HasOwnSection(settings) ||
                            cipher.empty() || !HasKnownSpellings(settings) ||
                            !IsReadVerbatim(key, settings.key_source) ||
                            !IsReadVerbatim(previous, settings.previous_key_source);

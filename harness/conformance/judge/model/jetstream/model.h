@@ -159,6 +159,10 @@ class JetstreamModel {
   void Follow(const scenario::RemoveConsumer& step, const std::string& error);
   void Follow(const scenario::PauseConsumer& step, const std::string& error);
   void Follow(const scenario::AckFetched& step, const std::string& error);
+  void Follow(const scenario::ResetConsumer& step, const std::string& error);
+  void Follow(const scenario::LookUp& step, const verdict::Read& seen);
+  void Follow(const scenario::ListStream& step, const verdict::Read& seen);
+  bool MayBeMirrored(const std::string& stream) const;
   void Follow(const scenario::Fetch& step, const verdict::Read& seen);
   void Follow(const scenario::PutObject& step, const std::string& error);
   void Follow(const scenario::RemoveObject& step, const std::string& error);

@@ -28,7 +28,7 @@ void JetstreamModel::FollowClient(const scenario::Action& action, const verdict:
   const auto follow = [&](const auto& step) {
     using Step = std::decay_t<decltype(step)>;
     if constexpr (kIsOneOf<Step, scenario::Read, scenario::Fetch, scenario::GetObject,
-                           scenario::MqttReceive>) {
+                           scenario::MqttReceive, scenario::LookUp, scenario::ListStream>) {
       Follow(step, std::get<verdict::Read>(outcome));
     } else if constexpr (kIsOneOf<Step, scenario::Publish, scenario::MqttPublish>) {
       Follow(step, std::get<verdict::Published>(outcome));
@@ -200,6 +200,32 @@ void JetstreamModel::Follow(const scenario::Read& read, const verdict::Read& see
   if (is_whole) held->change = Change::kNone;
 }
 
+bool JetstreamModel::MayBeMirrored(const std::string& stream) const {
+  const auto is_forgotten = [](const auto& entry) { return !entry.second; };
+  return std::ranges::any_of(contents_.former, is_forgotten) ||
+         std::ranges::any_of(contents_.streams, [&](const auto& entry) {
+           const auto& mirror = entry.second.stream.config().mirror;
+           return entry.first.first == account_ && mirror && mirror->name == stream;
+         });
+}
+
+// A mirror or a replica that is behind may answer a direct lookup.
+void JetstreamModel::Follow(const scenario::LookUp& step, const verdict::Read& seen) {
+  Held* held = Prepare(step.stream);
+  if (held == nullptr) return;
+  if (step.direct &&
+      (!held->stream.config().allow_direct || nodes_.size() > 1 || MayBeMirrored(step.stream)))
+    return;
+  if (!seen.error.empty()) return Follow(scenario::Read{step.stream}, seen);
+  Report(*held, held->change, held->stream.JudgeLookUp(step, seen));
+}
+
+void JetstreamModel::Follow(const scenario::ListStream& step, const verdict::Read& seen) {
+  if (!seen.error.empty()) return Follow(scenario::Read{step.stream}, seen);
+  if (Held* held = Prepare(step.stream))
+    Report(*held, held->change, held->stream.JudgeListing(step, seen));
+}
+
 void JetstreamModel::Follow(const scenario::RemoveMessages& step, const std::string& error) {
   if (Held* held = Prepare(step.stream))
     return Judge(*held, error, held->stream.Remove(step, error));
@@ -256,6 +282,12 @@ void JetstreamModel::Follow(const scenario::UpdateStream& step, const std::strin
     held = Find({account_, step.stream});
     if (held != nullptr && error.empty()) Forget(*held);
   } else if (error.empty()) {
+    const std::string reason = WhyUpdateIsForbidden(held->stream.config(), step);
+    if (!reason.empty()) {
+      Report(*held, held->change,
+             AboutStream(held->stream.name(), " is updated although " + reason,
+                         verdict::Since::kSuite06));
+    }
     held->stream.Update(step);
     NoteCopier(held->stream);
   } else if (!IsServed(1)) {
@@ -368,6 +400,13 @@ void JetstreamModel::Follow(const scenario::PauseConsumer& step, const std::stri
   Held* held = Prepare(step.stream);
   if (held == nullptr) return;
   const Objection objection = held->stream.PauseConsumer(step, error);
+  if (IsServed(1)) Report(*held, held->consumer_change, objection, step.consumer);
+}
+
+void JetstreamModel::Follow(const scenario::ResetConsumer& step, const std::string& error) {
+  Held* held = Prepare(step.stream);
+  if (held == nullptr) return;
+  const Objection objection = held->stream.ResetConsumer(step, error);
   if (IsServed(1)) Report(*held, held->consumer_change, objection, step.consumer);
 }
 

@@ -4,6 +4,7 @@
 
 #include "harness/conformance/judge/model/jetstream/subjects.h"
 #include "harness/scenario/jetstream/buckets.h"
+#include "harness/scenario/jetstream/neutral_options.h"
 #include "harness/scenario/kinds.h"
 
 namespace atrest::oracle {
@@ -142,7 +143,7 @@ bool IsValidConfig(const StreamConfig& config, uint64_t nodes) {
                               c.retention == StreamConfig::Retention::kLimits;
   const bool conflicts[] = {
       c.replicas > nodes,
-      !c.options.empty(),
+      !scenario::OtherOptionsOf(c).empty(),
       HasOverlap(c.subjects),
       is_below(c.max_age_ms, std::max(kDurationMinMs, c.duplicate_window_ms)),
       is_below(c.duplicate_window_ms, kDurationMinMs),
@@ -160,12 +161,22 @@ bool IsValidConfig(const StreamConfig& config, uint64_t nodes) {
 
 bool IsValidUpdate(const StreamConfig& from, const StreamConfig& to) {
   const auto keeps = [&](bool StreamConfig::*option) { return !(from.*option) || to.*option; };
-  return !from.sealed && from.memory == to.memory && from.retention == to.retention &&
-         from.mirror == to.mirror && from.republish == to.republish &&
-         from.first_sequence == to.first_sequence && from.allow_counters == to.allow_counters &&
-         from.async_persist == to.async_persist && from.allow_ttl == to.allow_ttl &&
-         keeps(&StreamConfig::deny_delete) && keeps(&StreamConfig::deny_purge) &&
-         keeps(&StreamConfig::allow_schedules);
+  const auto keeps_option = [&](const char* name) {
+    return from.options.contains(name) == to.options.contains(name);
+  };
+  return keeps_option("max_consumers") && keeps_option("consumer_limits") && !from.sealed &&
+         from.memory == to.memory && from.retention == to.retention && from.mirror == to.mirror &&
+         from.republish == to.republish && from.first_sequence == to.first_sequence &&
+         from.allow_counters == to.allow_counters && from.async_persist == to.async_persist &&
+         from.allow_ttl == to.allow_ttl && keeps(&StreamConfig::deny_delete) &&
+         keeps(&StreamConfig::deny_purge) && keeps(&StreamConfig::allow_schedules);
+}
+
+std::string WhyUpdateIsForbidden(const StreamConfig& from, const StreamConfig& to) {
+  if (from.memory != to.memory) return "its kind of storage cannot change";
+  if (from.sealed && !to.sealed) return "it is sealed";
+  if (from.deny_delete && !EffectiveConfig(to).deny_delete) return "it denies deletes for good";
+  return "";
 }
 
 bool IsValidConsumer(const scenario::MakeConsumer& consumer, const StreamConfig& stream) {
@@ -173,7 +184,8 @@ bool IsValidConsumer(const scenario::MakeConsumer& consumer, const StreamConfig&
   const bool has_acks = consumer.ack_policy != Consumer::AckPolicy::kNone;
   const bool suits_queue = consumer.ack_policy == Consumer::AckPolicy::kExplicit &&
                            consumer.deliver == Consumer::Deliver::kAll &&
-                           consumer.start_sequence == 0;
+                           consumer.start_sequence == 0 &&
+                           !consumer.options.contains("deliver_policy");
   const bool keeps_all = stream.retention == StreamConfig::Retention::kLimits;
   // Older releases want a filter that matches the stream's own subjects.
   const bool has_foreign_filter = std::ranges::any_of(consumer.filters, [&](const auto& filter) {
@@ -187,6 +199,7 @@ bool IsValidConsumer(const scenario::MakeConsumer& consumer, const StreamConfig&
       !has_acks && consumer.max_ack_pending != 0,
       consumer.deliver == Consumer::Deliver::kLastPerSubject && consumer.filters.empty(),
       has_foreign_filter,
+      stream.options.contains("consumer_limits") && (!has_acks || consumer.max_ack_pending != 0),
       HasOverlap(consumer.filters),
   };
   return std::ranges::none_of(conflicts, [](bool conflict) { return conflict; });
@@ -224,9 +237,12 @@ bool MayRefuseBatch(const scenario::Publish& publish, const StreamConfig& config
 bool HasUnknownOptions(const scenario::Action& action) {
   const StreamConfig* config = scenario::As<scenario::UpdateStream>(action);
   if (config == nullptr) config = scenario::As<StreamConfig>(action);
-  if (config != nullptr) return config->options.size() > config->options.count("placement");
+  if (config != nullptr) {
+    const scenario::ServerOptions others = scenario::OtherOptionsOf(*config);
+    return others.size() > others.count("placement");
+  }
   const auto* consumer = scenario::As<scenario::MakeConsumer>(action);
-  return consumer != nullptr && !consumer->options.empty();
+  return consumer != nullptr && !scenario::OtherOptionsOf(*consumer).empty();
 }
 
 }  // namespace atrest::oracle

@@ -19,6 +19,8 @@ scenario::MakeStream EffectiveConfig(const scenario::MakeStream& config);
 bool IsValidConfig(const scenario::MakeStream& config, uint64_t nodes);
 // Whether it must accept the change between two valid configurations.
 bool IsValidUpdate(const scenario::MakeStream& from, const scenario::MakeStream& to);
+// Why it must refuse to change the effective configuration FROM; empty if it may accept TO.
+std::string WhyUpdateIsForbidden(const scenario::MakeStream& from, const scenario::MakeStream& to);
 // Whether it must accept a new consumer, unless the consumers of a work queue overlap.
 bool IsValidConsumer(const scenario::MakeConsumer& consumer, const scenario::MakeStream& stream);
 
@@ -39,7 +41,7 @@ Admission Admit(const StreamMessage& message, const AdmissionState& state);
 bool MayRefuseBatch(const scenario::Publish& publish, const scenario::MakeStream& config);
 
 // Whether the step sends `options` whose effect the model does not know. They may also affect other
-// streams. Only a stream's placement is known to change nothing that clients see.
+// streams. A stream's placement and the values in neutral_options.h change nothing that clients see.
 bool HasUnknownOptions(const scenario::Action& action);
 
 }  // namespace atrest::oracle

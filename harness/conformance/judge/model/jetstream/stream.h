@@ -77,6 +77,7 @@ class JetstreamStream {
   Objection MakeConsumer(const scenario::MakeConsumer& step, const std::string& error);
   Objection RemoveConsumer(const std::string& consumer, const std::string& error);
   Objection PauseConsumer(const scenario::PauseConsumer& step, const std::string& error);
+  Objection ResetConsumer(const scenario::ResetConsumer& step, const std::string& error);
   void Reply(const scenario::AckFetched& step, const std::string& error);
   bool HasConsumer(const std::string& consumer) const { return consumers_.contains(consumer); }
   // The replicas of a consumer; those of the stream if it is unknown.
@@ -102,6 +103,8 @@ class JetstreamStream {
 
   Objection JudgeRead(const scenario::Read& read, const verdict::Read& seen);
   Objection JudgeFetch(const scenario::Fetch& fetch, const verdict::Read& seen);
+  Objection JudgeLookUp(const scenario::LookUp& step, const verdict::Read& seen);
+  Objection JudgeListing(const scenario::ListStream& step, const verdict::Read& seen) const;
   Objection JudgeObject(const scenario::GetObject& get, const verdict::Read& seen) const;
 
  private:
@@ -181,6 +184,9 @@ class JetstreamStream {
   Objection JudgeArrivals();
   Objection JudgeGone(const std::vector<verdict::Delivery>& deliveries) const;
   void Adopt(const verdict::Delivery& delivery);
+  Objection AboutLoss(const std::vector<uint64_t>& lost,
+                      const MessageLog::Sequences& delivered) const;
+  std::vector<uint64_t> MissedBy(const scenario::LookUp& step, const verdict::Read& seen) const;
 
   std::string name_;
   scenario::MakeStream config_;

@@ -15,6 +15,7 @@ constexpr int64_t kDistantMs = 3'600'000;
 // A schedule for a year before the first has fired, and one for the second or later never does.
 constexpr std::string_view kPastSchedule = "@at 2025";
 constexpr std::string_view kDistantSchedule = "@at 2090";
+constexpr std::string_view kBeforeEveryMessage = "2020";
 
 bool HasServerHeader(const MessageHeaders& headers) {
   return std::ranges::any_of(headers,
@@ -55,6 +56,8 @@ void JetstreamStream::LinkOrigins() {
     link.is_opaque = config_.allow_counters || std::ranges::any_of(links_, [&](const Link& other) {
                        return other.is_removed && other.source.name == source.name;
                      });
+    // The model reads no clock, so it knows only that no message is older than this.
+    if (source.start_time >= kBeforeEveryMessage) link.is_opaque = true;
     links_.push_back(std::move(link));
   }
 }

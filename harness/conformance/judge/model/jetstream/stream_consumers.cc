@@ -75,6 +75,24 @@ Objection JetstreamStream::PauseConsumer(const scenario::PauseConsumer& step,
                        (step.resume ? " cannot be resumed: " : " cannot be paused: ") + error);
 }
 
+// Only a consumer that begins at the first message can be reset to any sequence.
+Objection JetstreamStream::ResetConsumer(const scenario::ResetConsumer& step,
+                                         const std::string& error) {
+  const auto found = consumers_.find(step.consumer);
+  if (found == consumers_.end()) return {};
+  const scenario::MakeConsumer& config = found->second.config();
+  const bool is_plain = config.deliver == scenario::MakeConsumer::Deliver::kAll &&
+                        config.start_sequence == 0 && !config.options.contains("deliver_policy") &&
+                        config_.retention == StreamRetention::kLimits;
+  if (is_plain && error.empty()) {
+    found->second.Reset(step.start_sequence, last_);
+    return {};
+  }
+  ForgetConsumer(step.consumer);
+  if (!is_plain) return {};
+  return AboutConsumer(step.consumer, name_, " cannot be reset: " + error);
+}
+
 uint64_t JetstreamStream::ReplicasOf(const std::string& consumer) const {
   const auto found = consumers_.find(consumer);
   if (found == consumers_.end()) return config_.replicas;
@@ -155,7 +173,8 @@ bool JetstreamStream::InterruptConsumers(RunEnd end) {
   std::vector<std::string> transient;
   for (auto& [name, consumer] : consumers_) {
     may_forget |= consumer.Interrupt(end == RunEnd::kKill || end == RunEnd::kNodeKill, now_);
-    if (consumer.config().memory || consumer.config().ephemeral) transient.push_back(name);
+    if (consumer.config().memory || consumer.config().ephemeral || consumer.may_lose_reset())
+      transient.push_back(name);
   }
   for (const std::string& name : transient) ForgetConsumer(name);
   return may_forget;

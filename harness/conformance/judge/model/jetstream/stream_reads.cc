@@ -5,6 +5,7 @@
 
 #include "harness/conformance/judge/model/finding.h"
 #include "harness/conformance/judge/model/jetstream/stream.h"
+#include "harness/conformance/judge/model/jetstream/subjects.h"
 #include "harness/scenario/history_facts.h"
 #include "harness/scenario/jetstream/buckets.h"
 
@@ -22,6 +23,12 @@ Objection FirstOf(std::initializer_list<Objection> objections) {
     if (objection && (first == nullptr || objection.since < first->since)) first = &objection;
   }
   return first == nullptr ? Objection() : *first;
+}
+
+bool IsWantedBy(const scenario::LookUp& step, const std::string& subject) {
+  return step.filters.empty() || std::ranges::any_of(step.filters, [&](const std::string& filter) {
+           return IsSubjectOf(filter, subject);
+         });
 }
 
 // The number of chunks that the description of an object names.
@@ -196,6 +203,16 @@ void JetstreamStream::Adopt(const verdict::Delivery& delivery) {
   last_ = std::max(last_, delivery.sequence);
 }
 
+Objection JetstreamStream::AboutLoss(const std::vector<uint64_t>& lost,
+                                     const MessageLog::Sequences& delivered) const {
+  const bool is_copy = !lost.empty() && log_.Find(lost.front())->link != StreamMessage::kNoLink;
+  const char* const symptom = is_copy ? "copied and lost" : "acked and lost";
+  Objection loss = SinceSuite02(symptom, Listed(symptom, lost));
+  loss.is_loss = !is_copy;  // A copy may only be late.
+  if (!lost.empty()) loss.lost = ExtentOf(lost, delivered);
+  return loss;
+}
+
 Objection JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::Read& seen) {
   using From = scenario::From;
   const std::vector<verdict::Delivery>& deliveries = seen.deliveries;
@@ -223,11 +240,7 @@ Objection JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::
     if (log_.IsPresent(*at)) lost.push_back(*at);
   }
   const bool is_whole = from <= 1 && !is_cut;
-  const bool is_copy = !lost.empty() && log_.Find(lost.front())->link != StreamMessage::kNoLink;
-  const char* const symptom = is_copy ? "copied and lost" : "acked and lost";
-  Objection loss = SinceSuite02(symptom, Listed(symptom, lost));
-  loss.is_loss = !is_copy;  // A copy may only be late.
-  if (!lost.empty()) loss.lost = ExtentOf(lost, delivered);
+  const Objection loss = AboutLoss(lost, delivered);
   Objection objection = FirstOf({loss, JudgeGone(deliveries), JudgeDeliveries(deliveries), disorder,
                                  is_whole ? JudgeArrivals() : Objection()});
   for (const uint64_t sequence : absent)
@@ -237,6 +250,96 @@ Objection JetstreamStream::JudgeRead(const scenario::Read& read, const verdict::
   // What arrived during the read may have displaced what the read had already seen.
   if (!was_complete) log_.EnforceAllLimits();
   return objection;
+}
+
+// Returns the messages that the lookup had to find and did not, in ascending order.
+std::vector<uint64_t> JetstreamStream::MissedBy(const scenario::LookUp& step,
+                                                const verdict::Read& seen) const {
+  using Find = scenario::LookUp::Find;
+  // The messages of a batch may have one time, and a message that leaves may end the answer early.
+  const bool has_equal_times = config_.allow_atomic || config_.allow_fast_batches || HasArrivals();
+  const bool is_at_rest = IsComplete() && log_.at_least().count == log_.at_most().count;
+  if (step.find == Find::kLastPerSubject && (!is_at_rest || (step.by_time && has_equal_times)))
+    return {};
+  const auto group_of = [&](const std::string& subject) {
+    return step.find == Find::kLastPerSubject ? subject : std::string();
+  };
+  MessageLog::Sequences delivered;
+  std::map<std::string, uint64_t> newest;
+  for (const verdict::Delivery& delivery : seen.deliveries) {
+    delivered.insert(delivery.sequence);
+    newest[group_of(delivery.subject)] = delivery.sequence;
+  }
+  const bool is_cut = seen.deliveries.size() >= step.max;
+  std::vector<uint64_t> missed;
+  for (auto at = log_.live().rbegin(); at != log_.live().rend(); ++at) {
+    const std::string& subject = log_.Find(*at)->subject;
+    if (!log_.IsPresent(*at) || !IsWantedBy(step, subject) || *at < step.start_sequence ||
+        (step.before != 0 && *at >= step.before) || delivered.contains(*at))
+      continue;
+    uint64_t& last = newest[group_of(subject)];
+    if (step.find == Find::kNext ? !is_cut || *at < last : *at > last) missed.push_back(*at);
+    if (step.find != Find::kNext) last = std::max(last, *at);
+  }
+  std::ranges::reverse(missed);
+  return missed;
+}
+
+Objection JetstreamStream::JudgeLookUp(const scenario::LookUp& step, const verdict::Read& seen) {
+  const bool was_complete = IsComplete();
+  PlaceArrivals(seen.deliveries);
+  MessageLog::Sequences delivered;
+  std::vector<uint64_t> unwanted;
+  for (const verdict::Delivery& delivery : seen.deliveries) {
+    delivered.insert(delivery.sequence);
+    const bool is_outside = delivery.sequence < step.start_sequence ||
+                            (step.before != 0 && delivery.sequence >= step.before);
+    if (!IsWantedBy(step, delivery.subject) || (is_outside && !step.by_time))
+      unwanted.push_back(delivery.sequence);
+  }
+  const std::vector<uint64_t> missed = MissedBy(step, seen);
+  Objection objection = FirstOf({AboutLoss(missed, delivered),
+                                 JudgeGone(seen.deliveries),
+                                 JudgeDeliveries(seen.deliveries),
+                                 {.text = Listed("found but not asked for", unwanted),
+                                  .symptom = "found but not asked for"}});
+  // Only the search may be at fault, so a read may still find them.
+  for (const uint64_t sequence : missed) log_.Doubt(sequence);
+  for (const verdict::Delivery& delivery : seen.deliveries) Adopt(delivery);
+  if (!was_complete) log_.EnforceAllLimits();
+  return objection;
+}
+
+Objection JetstreamStream::JudgeListing(const scenario::ListStream& step,
+                                        const verdict::Read& seen) const {
+  struct Count {
+    uint64_t listed = 0;
+    uint64_t at_least = 0;
+    uint64_t at_most = 0;
+  };
+  std::map<std::string, Count> counts;
+  std::vector<uint64_t> lost;
+  for (const verdict::Delivery& entry : seen.deliveries) {
+    if (entry.sequence == 0)
+      counts[entry.subject].listed = std::strtoull(entry.payload.c_str(), nullptr, 10);
+    if (log_.IsPresent(entry.sequence)) lost.push_back(entry.sequence);
+  }
+  if (!lost.empty()) return AboutLoss(lost, {});
+  for (const uint64_t sequence : log_.Select(step.subject)) {
+    Count& count = counts[log_.Find(sequence)->subject];
+    count.at_least += log_.IsPresent(sequence) ? 1 : 0;
+    ++count.at_most;
+  }
+  for (const auto& [subject, count] : counts) {
+    const bool is_low = count.listed < count.at_least;
+    if (!is_low && (count.listed <= count.at_most || !IsComplete())) continue;
+    const char* const symptom = is_low ? "too few messages listed" : "too many messages listed";
+    return {.text = std::string(symptom) + ": " + name_ + " has " + std::to_string(count.listed) +
+                    " on " + subject + (is_low ? ", and must have " : ", and may have ") +
+                    std::to_string(is_low ? count.at_least : count.at_most),
+            .symptom = symptom};
+  }
+  return {};
 }
 
 Objection JetstreamStream::JudgeFetch(const scenario::Fetch& fetch, const verdict::Read& seen) {

@@ -1,0 +1,140 @@
+// The steps that let the server search a stream or list its state.
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "harness/base/print_json.h"
+#include "harness/drivers/client/jetstream/api.h"
+#include "harness/drivers/jetstream/clients.h"
+#include "reference/base/assign.h"
+
+namespace atrest::driver {
+namespace {
+
+using Json = nlohmann::json;
+
+constexpr uint64_t kLookUpBytesMax = uint64_t{24} << 20;
+constexpr uint64_t kLookUpMessagesMax = 1'000'000;
+constexpr char kAfterEveryMessage[] = "2200-01-01T00:00:00Z";
+
+// Removes the value that the server has added to a header, and returns it. The message may have a
+// header of the same name, whose value comes first.
+std::string TakeAddedHeader(std::map<std::string, std::string>& headers, const char* name) {
+  const auto found = headers.find(name);
+  if (found == headers.end()) return "";
+  const size_t comma = found->second.rfind(", ");
+  if (comma == std::string::npos) return headers.extract(found).mapped();
+  std::string added = found->second.substr(comma + 2);
+  found->second.resize(comma);
+  return added;
+}
+
+verdict::Delivery DirectDelivery(client::Received answer, bool is_of_batch) {
+  verdict::Delivery delivery{0, std::move(answer.payload), "", false, std::move(answer.headers)};
+  const auto take = [&](const char* name) { return TakeAddedHeader(delivery.headers, name); };
+  delivery.sequence = std::strtoull(take("Nats-Sequence").c_str(), nullptr, 10);
+  delivery.subject = take("Nats-Subject");
+  for (const char* name : {"Nats-Stream", "Nats-Time-Stamp"}) take(name);
+  if (!is_of_batch) return delivery;
+  for (const char* name : {"Nats-Num-Pending", "Nats-Last-Sequence"}) take(name);
+  return delivery;
+}
+
+Status TooManyResults() {
+  return Status(Code::kUnsupported, "the result is larger than one answer of the server can be");
+}
+
+}  // namespace
+
+Status JetstreamClients::Perform(const scenario::LookUp& step, verdict::Read& read) {
+  if (step.by_time) ATREST_TRY(Require({"lookups by time", 11}));
+  if (step.max > 1 || step.find == scenario::LookUp::Find::kLastPerSubject)
+    ATREST_TRY(Require({"lookups of several messages", 11}));
+  ATREST_ASSIGN(const Json request, RequestFor(step));
+  if (step.direct) return GetDirectly(step.stream, request, read.deliveries);
+  const auto answer = Ask("STREAM.MSG.GET." + step.stream, request);
+  if (answer.status().peer_code() == client::kMessageNotFound) return Status();
+  ATREST_TRY(answer.status());
+  ATREST_ASSIGN(verdict::Delivery delivery, DeliveryIn(answer.value()));
+  read.deliveries.push_back(std::move(delivery));
+  return Status();
+}
+
+Result<Json> JetstreamClients::RequestFor(const scenario::LookUp& step) {
+  using Find = scenario::LookUp::Find;
+  std::vector<std::string> filters = step.filters;
+  if (filters.empty()) filters.emplace_back(">");
+  Json request = Json::object();
+  std::string time;
+  if (step.by_time) {
+    ATREST_ASSIGN(time, TimeFrom(step.stream, std::max(step.start_sequence, step.before)));
+  }
+  if (step.find == Find::kLast) {
+    request["last_by_subj"] = filters.front();
+  } else if (step.find == Find::kNext) {
+    request["next_by_subj"] = filters.front();
+    if (step.by_time) request["start_time"] = time;
+    if (!step.by_time) request["seq"] = std::max<uint64_t>(step.start_sequence, 1);
+    if (step.max > 1) request["batch"] = std::min(step.max, kLookUpMessagesMax);
+    if (step.max > 1) request["max_bytes"] = 2 * kLookUpBytesMax;
+  } else {
+    request["multi_last"] = filters;
+    if (step.by_time) request["up_to_time"] = time;
+    if (!step.by_time && step.before != 0) request["up_to_seq"] = step.before - 1;
+  }
+  return request;
+}
+
+// Returns the time of the first message from `sequence` on.
+Result<std::string> JetstreamClients::TimeFrom(const std::string& stream, uint64_t sequence) {
+  const auto next = Ask("STREAM.MSG.GET." + stream, {{"seq", sequence}, {"next_by_subj", ">"}});
+  if (next.status().peer_code() == client::kMessageNotFound) return std::string(kAfterEveryMessage);
+  ATREST_TRY(next.status());
+  return client::TextOf(client::PartOf(next.value(), "message"), "time");
+}
+
+// A batch ends with the status 204, and 404 means that nothing matches.
+Status JetstreamClients::GetDirectly(const std::string& stream, const Json& request,
+                                     Deliveries& deliveries) {
+  ATREST_ASSIGN(client::Connection* const connection, Connection());
+  ATREST_ASSIGN(const auto inbox, connection->Listen());
+  // Clients of buckets name the key in the subject of the request.
+  const std::string key = client::TextOf(request, "last_by_subj");
+  const bool names_key = !key.empty() && key.find_first_of("*>") == std::string::npos;
+  const std::string payload = names_key ? "" : JsonText(request);
+  ATREST_TRY(
+      connection->Send(client::ApiSubject("DIRECT.GET." + stream + (names_key ? "." + key : "")),
+                       inbox->subject(), {}, AsBytes(payload)));
+  const bool is_batch = request.contains("batch") || request.contains("multi_last");
+  for (uint64_t bytes = 0; bytes < kLookUpBytesMax && deliveries.size() < kLookUpMessagesMax;) {
+    ATREST_ASSIGN(client::Received answer, inbox->Require(answer_max_));
+    if (!answer.headers.contains("Nats-Sequence")) {
+      if (answer.status == "204" || answer.status == "404") return Status();
+      if (answer.status == "413") break;
+      return Status(Code::kInvalid, "the lookup ended with the status " + answer.status);
+    }
+    bytes += answer.payload.size();
+    deliveries.push_back(DirectDelivery(std::move(answer), is_batch));
+    if (!is_batch) return Status();
+  }
+  return TooManyResults();
+}
+
+Status JetstreamClients::Perform(const scenario::ListStream& step, verdict::Read& read) {
+  const Json request = {{"subjects_filter", step.subject.empty() ? ">" : step.subject},
+                        {"deleted_details", true}};
+  ATREST_ASSIGN(const Json info, Ask("STREAM.INFO." + step.stream, request));
+  const Json& subjects = client::PartOf(client::PartOf(info, "state"), "subjects");
+  if (client::NumberOf(info, "total") > subjects.size()) return TooManyResults();
+  if (subjects.is_object()) {
+    for (const auto& [subject, count] : subjects.items())
+      read.deliveries.push_back({0, JsonText(count), subject});
+  }
+  for (const uint64_t sequence : client::StateIn(info).deleted)
+    read.deliveries.push_back({sequence, "", ""});
+  return Status();
+}
+
+}  // namespace atrest::driver
