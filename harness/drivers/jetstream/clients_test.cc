@@ -82,6 +82,35 @@ TEST_F(JetstreamClientsTest, ALongStreamWithHolesIsReadInOrder) {
   EXPECT_EQ(Payloads(scenario::Read{"S", scenario::From::kFirst, 0, 70}), payloads);
 }
 
+TEST_F(JetstreamClientsTest, ALookUpGivesTheMessageAsItWasPublishedAndAListingItsGaps) {
+  using Find = scenario::LookUp::Find;
+  Start();
+  scenario::MakeStream stream{"S"};
+  stream.allow_direct = true;
+  Fill(stream, {"a", "b"});
+  scenario::Publish publish{"S", {"c"}};
+  publish.headers = {{"colour", "red, blue"}};
+  ASSERT_EQ(Perform<verdict::Published>(publish).error, "");
+  ASSERT_EQ(ErrorOf(scenario::RemoveMessages{"S", {2}}), "");
+  for (scenario::LookUp step :
+       {scenario::LookUp{"S", Find::kNext, {}, 2}, scenario::LookUp{"S", Find::kLast, {"S"}}}) {
+    for (const bool is_direct : {false, true}) {
+      step.direct = is_direct;
+      const auto found = Perform<verdict::Read>(JetstreamStep(step)).deliveries;
+      ASSERT_EQ(found.size(), 1U);
+      EXPECT_EQ(found[0].sequence, 3U);
+      EXPECT_EQ(found[0].subject, "S");
+      EXPECT_EQ(found[0].headers, publish.headers);
+    }
+    step.filters = {"other"};
+    EXPECT_EQ(Payloads(JetstreamStep(step)), Strings{});
+  }
+  const auto listed = Perform<verdict::Read>(JetstreamStep(scenario::ListStream{"S"})).deliveries;
+  ASSERT_EQ(listed.size(), 2U);
+  EXPECT_EQ(listed[0].payload, "2");
+  EXPECT_EQ(listed[1].sequence, 2U);
+}
+
 TEST_F(JetstreamClientsTest, MirrorsAndSourcesAreAwaitedAndAnUpdateAppliesItsLimit) {
   Start();
   Fill({"S"}, {"a", "b"});

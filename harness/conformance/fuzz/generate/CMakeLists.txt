@@ -9,4 +9,6 @@ atrest_library(harness_conformance_fuzz_generate
           jetstream/stream_state.cc node_faults.cc jetstream/lookup_actions.cc
           jetstream/refusal_actions.cc
   TESTS coverage_test.cc generate_scenarios_test.cc jetstream/history_test.cc
-  DEPS harness_base harness_nats harness_scenario harness_scenario_verdict reference_base)
+        jetstream/vocabulary_test.cc
+  DEPS harness_base harness_nats harness_scenario harness_scenario_verdict reference_base
+  TEST_DEPS harness_drivers_client harness_drivers_jetstream nlohmann_json::nlohmann_json)

@@ -27,6 +27,7 @@ class FakeNats {
     std::string subject;
     std::string reply;
     std::string payload;
+    std::string headers = {};  // In wire format.
   };
 
   class Client {
@@ -55,6 +56,13 @@ class FakeNats {
       }
       return is_for_some;
     }
+    void DeliverStatus(const std::string& subject, int status) const {
+      for (const auto& [sid, pattern] : subscriptions_) {
+        if (!Matches(pattern, subject)) continue;
+        Send("HMSG " + subject + " " + sid + " 16 16\r\nNATS/1.0 " + std::to_string(status) +
+             "\r\n\r\n\r\n");
+      }
+    }
     void End() const { ::shutdown(fd_, SHUT_RDWR); }
 
    private:
@@ -79,7 +87,8 @@ class FakeNats {
   // Whether it has dealt with the message, which is else delivered.
   using Handler = std::function<bool(Client&, const Message&)>;
 
-  explicit FakeNats(Handler handler = {}) : handler_(std::move(handler)) {
+  explicit FakeNats(Handler handler = {}, std::string version = "2.9.0")
+      : handler_(std::move(handler)), version_(std::move(version)) {
     listener_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     sockaddr_in address{};
     address.sin_family = AF_INET;
@@ -110,10 +119,6 @@ class FakeNats {
   }
 
  private:
-  static constexpr char kInfo[] =
-      "INFO {\"server_id\":\"fake\",\"version\":\"2.9.0\",\"proto\":1,\"headers\":true,"
-      "\"max_payload\":67108864}\r\n";
-
   void Accept() {
     for (int fd; (fd = ::accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC)) >= 0;) {
       const std::lock_guard lock(mutex_);
@@ -124,7 +129,8 @@ class FakeNats {
   }
 
   void Serve(Client& client) {
-    client.Send(kInfo);
+    client.Send(R"(INFO {"server_id":"fake","version":")" + version_ +
+                R"(","proto":1,"headers":true,"max_payload":67108864})" + "\r\n");
     std::string unread;
     char bytes[65536];
     for (ssize_t n; (n = ::recv(client.fd_, bytes, sizeof bytes, 0)) > 0;) {
@@ -144,10 +150,13 @@ class FakeNats {
     std::vector<std::string> words;
     for (std::string word; line >> word;) words.push_back(word);
     size_t taken = end + 2;
-    if (what == "PUB" && words.size() >= 2) {
+    const size_t sizes = what == "HPUB" ? 2 : 1;
+    if ((what == "PUB" || what == "HPUB") && words.size() > sizes) {
       const size_t size = std::stoul(words.back());
+      const size_t head = what == "HPUB" ? std::stoul(words[words.size() - 2]) : 0;
       if (unread.size() < taken + size + 2) return false;
-      const Message message{words[0], words.size() > 2 ? words[1] : "", unread.substr(taken, size)};
+      const Message message{words[0], words.size() > sizes + 1 ? words[1] : "",
+                            unread.substr(taken + head, size - head), unread.substr(taken, head)};
       taken += size + 2;
       Route(client, message);
     } else if (what == "SUB" && words.size() >= 2) {
@@ -164,13 +173,11 @@ class FakeNats {
   void Route(Client& client, const Message& message) {
     if (handler_ && handler_(client, message)) return;
     if (client.Deliver(message.subject, message.payload) || message.reply.empty()) return;
-    for (const auto& [sid, pattern] : client.subscriptions_) {
-      if (Client::Matches(pattern, message.reply))
-        client.Send("HMSG " + message.reply + " " + sid + " 16 16\r\nNATS/1.0 503\r\n\r\n\r\n");
-    }
+    client.DeliverStatus(message.reply, 503);
   }
 
   const Handler handler_;
+  const std::string version_;
   int listener_ = -1;
   uint16_t port_ = 0;
   std::mutex mutex_;  // of what follows, while the accepter runs

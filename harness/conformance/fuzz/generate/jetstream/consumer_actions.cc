@@ -14,8 +14,6 @@ using scenario::MakeConsumer;
 using Retention = scenario::MakeStream::Retention;
 
 constexpr size_t kConsumersMax = 3;
-// No message is redelivered because of the time that a run takes.
-constexpr int64_t kAckWaitSeconds = 3600;
 constexpr uint64_t kDefaultMaxAckPending = 1000;
 constexpr uint64_t kFetchMax = 30;
 constexpr uint64_t kFetchEverything = 10'000;
@@ -53,6 +51,8 @@ MakeConsumer AnyConsumer(Draft& draft, const StreamState& stream, const std::str
   }
   if (draft.Chance(25)) made.description = draft.Text("consumer description");
   if (draft.IsAtLeast(10) && draft.Chance(20)) made.metadata["team"] = draft.Text("consumer team");
+  if (draft.Uses(Feature::kRareOptions, 50) && stream.config.retention == Retention::kLimits)
+    made.options = draft.SomeOf(scenario::NeutralOptionsFor(made));
   return made;
 }
 
@@ -181,6 +181,25 @@ void PauseOrResume(Draft& draft, StreamState& stream) {
   auto& [name, consumer] = draft.AnyIn(stream.consumers);
   draft.AddFor(stream, scenario::PauseConsumer{stream.config.stream, name, consumer.is_paused});
   consumer.is_paused = !consumer.is_paused;
+}
+
+void ResetConsumer(Draft& draft, StreamState& stream) {
+  if (stream.consumers.empty()) CreateConsumer(draft, stream);
+  if (stream.consumers.empty() || stream.messages.empty() ||
+      stream.config.retention != Retention::kLimits)
+    return;
+  ConsumerState& consumer = draft.AnyIn(stream.consumers).second;
+  const MakeConsumer& config = consumer.config;
+  if (config.deliver != MakeConsumer::Deliver::kAll || config.start_sequence != 0 ||
+      config.options.contains("deliver_policy"))
+    return;
+  const uint64_t sequence = draft.AnyIn(stream.messages).first;
+  draft.AddFor(stream, scenario::ResetConsumer{config.stream, config.consumer, sequence});
+  consumer.delivered = sequence - 1;
+  consumer.pending.clear();
+  consumer.fetched.clear();
+  consumer.rejected.clear();
+  FetchSome(draft, stream, consumer);
 }
 
 void RemoveConsumers(Draft& draft, StreamState& stream) {

@@ -44,6 +44,15 @@ uint64_t Draft::Burst() {
   return Between(1, 2 * mean + 1);
 }
 
+scenario::ServerOptions Draft::SomeOf(const std::vector<scenario::NeutralOptions>& offered) {
+  scenario::ServerOptions chosen;
+  for (const scenario::NeutralOptions& neutral : offered) {
+    if (IsAtLeast(neutral.since) && Chance(50))
+      chosen.insert(neutral.options.begin(), neutral.options.end());
+  }
+  return chosen;
+}
+
 StreamState* Draft::Find(const std::string& in_account, const std::string& name) {
   const auto found = std::ranges::find_if(streams, [&](const StreamState& stream) {
     return stream.account == in_account && stream.config.stream == name;

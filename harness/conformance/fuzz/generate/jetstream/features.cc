@@ -48,11 +48,17 @@ constexpr FeatureRow kFeatureRows[] = {
     {"redeliveries"},
     {"pauses", 11},
     {"mqtt"},
+    {"lookups"},
+    {"refusals"},
+    {"resets", 14},
+    {"rare_options"},
+    {"old_stores"},
     {"settings"},
     {"step_downs"},
     {"node_restarts"},
     {"topology"},
     {"idle_time", 10},
+    {"tuning"},
     {"stops"},
     {"kills"},
     {"cipher_changes"},
@@ -82,6 +88,7 @@ class FeatureFinder {
   void Look(const scenario::Start& start) {
     const scenario::Settings& now = start.settings;
     Add(Feature::kSettings, now.key_source || now.key_spelling || now.log || now.sync_interval);
+    Add(Feature::kTuning, now.tuning.has_value());
     if (previous_ == nullptr) return;
     const bool was_encrypted = previous_->key_option.has_value();
     Add(Feature::kCipherChanges, was_encrypted && now.cipher != previous_->cipher);
@@ -97,8 +104,10 @@ class FeatureFinder {
   }
   void Look(const scenario::Publish& publish) {
     using Batch = scenario::Publish::Batch;
-    for (const auto& [name, value] : publish.headers)
+    for (const auto& [name, value] : publish.headers) {
       Add(Feature::kHeaders, !name.starts_with("Nats-") && !name.starts_with("KV-"));
+      Add(Feature::kRefusals, name.starts_with("Nats-Expected-"));
+    }
     size_t small_bytes = 0;
     for (const std::string& payload : publish.payloads) {
       Add(Feature::kLargePayloads, payload.size() >= kLargePayloadMin);
@@ -127,6 +136,8 @@ class FeatureFinder {
     Add(Feature::kSources, !made.sources.empty());
     Add(Feature::kTransforms, made.transform || made.republish);
     Add(Feature::kAsyncPersist, made.async_persist);
+    Add(Feature::kRareOptions, !made.options.empty());
+    Add(Feature::kOldStores, made.duplicate_window_ms == kOldStoreWindowMs);
   }
   void Look(const scenario::UpdateStream&) { Add(Feature::kUpdates); }
   void Look(const scenario::RemoveStream&) { Add(Feature::kStreamRemovals); }
@@ -146,7 +157,10 @@ class FeatureFinder {
   void Look(const scenario::StepDown&) { Add(Feature::kStepDowns); }
   void Look(const scenario::RemovePeer&) { Add(Feature::kTopology); }
   void Look(const scenario::MoveStream&) { Add(Feature::kTopology); }
-  void Look(const scenario::Wait&) { Add(Feature::kIdleTime); }
+  void Look(const scenario::LookUp&) { Add(Feature::kLookUps); }
+  void Look(const scenario::ListStream&) { Add(Feature::kLookUps); }
+  void Look(const scenario::ResetConsumer&) { Add(Feature::kResets); }
+  void Look(const scenario::Wait& wait) { Add(Feature::kIdleTime, wait.ms > kAgeingMs); }
   template <typename Other>
   void Look(const Other&) {}
 
@@ -181,7 +195,8 @@ Release IntroducedIn(Feature feature) {
 }
 
 Features WithPrerequisites(Features features) {
-  for (const Feature feature : {Feature::kRetention, Feature::kRedeliveries, Feature::kPauses}) {
+  for (const Feature feature :
+       {Feature::kRetention, Feature::kRedeliveries, Feature::kPauses, Feature::kResets}) {
     if (features.contains(feature)) features.insert(Feature::kConsumers);
   }
   if (features.contains(Feature::kIdleTime)) features.insert(Feature::kSettings);

@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/fuzz/generate/jetstream/features.h"
+
 namespace atrest::generate::focus {
 namespace {
 
@@ -26,6 +28,11 @@ struct Application {
   bool may_have_removed = false;  // so that its first block may be gone
   uint64_t published = 0;
   uint64_t fetched = 0;
+  // These two concern a stream that is old (features.h) when encryption is enabled.
+  bool has_plain_blocks = false;
+  bool has_plain_index = false;
+
+  bool is_old() const { return stream.duplicate_window_ms == kOldStoreWindowMs; }
 };
 
 // What happens between two runs. One loss hides the next, so most properties have one kind of it.
@@ -79,6 +86,7 @@ class Life {
   }
 
   void DamageServer() {
+    LetStreamsAge();
     story_.Stop();
     story_.Tamper({Damage(AnyFileOfStream())});
     story_.Start(settings_);
@@ -87,6 +95,7 @@ class Life {
 
   // As where the power fails for all nodes: each has a damage of its own.
   void DamageNodes() {
+    LetStreamsAge();
     story_.Stop();
     for (const char* node : {"a", "b", "c"})
       story_.Tamper({Damage(Happens(75) ? AnyFileOfRaft() : AnyFileOfStream())}, node);
@@ -96,8 +105,15 @@ class Life {
  private:
   static constexpr size_t kApplicationsMax = 2;
 
+  void LetStreamsAge() {
+    if (std::ranges::any_of(applications_, &Application::is_old)) story_.Sleep(kAgeingMs);
+  }
+
   void Restart() {
-    const bool may_kill = events_.kills && (has_stopped_ || !story_.Avoids("js-22"));
+    LetStreamsAge();
+    const bool may_kill =
+        events_.kills && (has_stopped_ || !story_.Avoids("js-22")) && !must_write_index_;
+    must_write_index_ = false;
     if (may_kill && Happens(30)) {
       story_.Kill();
     } else {
@@ -158,6 +174,7 @@ class Life {
       constexpr uint64_t kSmallBlocks = 120'000;  // of 32,000 bytes
       made.stream.max_bytes = kSmallBlocks;
       made.stream.compressed = kind >= 75 && !story_.Avoids("js-23") && !story_.Avoids("js-43");
+      if (Happens(65)) made.stream.duplicate_window_ms = kOldStoreWindowMs;
     }
     made.may_have_removed = kind < 40 || kind >= 60;
     return made;
@@ -171,6 +188,8 @@ class Life {
     if (!events_.changes) return;
     if (!settings_.key_option) {
       settings_.key_option = kKey;
+      for (Application& each : applications_)
+        each.has_plain_blocks = each.has_plain_index = each.is_old();
     } else if (what < 50 || !MayChangeKey()) {
       settings_.cipher = settings_.cipher == "AES" ? "CHACHA" : "AES";
     } else if (what < 90) {
@@ -211,7 +230,15 @@ class Life {
   // The last look misses nothing, because a known defect must not hide a larger loss.
   void LookAtAll(bool is_last = false) {
     for (Application& each : applications_) {
-      if (Happens(85) || is_last) story_.ReadAll(each.stream.stream);
+      const bool must_convert =
+          std::exchange(each.has_plain_blocks, false) && story_.Avoids("js-28");
+      // What is done to an old stream next should meet blocks that are not loaded.
+      if (Happens(each.is_old() ? 30 : 85) || is_last || must_convert) {
+        story_.ReadAll(each.stream.stream);
+      } else if (each.is_old() && each.published != 0 && Happens(40)) {
+        story_.Read(
+            {each.stream.stream, scenario::From::kSequence, 1 + random_.Below(each.published), 1});
+      }
       if (each.has_consumer && (Happens(50) || is_last)) Consume(each);
     }
   }
@@ -221,6 +248,11 @@ class Life {
     for (Application& each : applications_) {
       for (uint64_t i = random_.Below(6); i > 0; --i) Use(each);
       if (each.published == 0 && (story_.Avoids("js-21") || story_.Avoids("js-29"))) Publish(each);
+      // A write and an orderly stop encrypt the index, which a key change would otherwise trust.
+      if (std::exchange(each.has_plain_index, false) && story_.Avoids("js-81")) {
+        Publish(each);
+        must_write_index_ = true;
+      }
     }
   }
 
@@ -247,7 +279,8 @@ class Life {
   void Publish(Application& each) {
     constexpr size_t kLong = 12'000;
     std::vector<std::string> payloads;
-    for (uint64_t i = 1 + random_.Below(4); i > 0; --i) {
+    const uint64_t least = each.is_old() && each.published == 0 ? 5 : 1;
+    for (uint64_t i = least + random_.Below(4); i > 0; --i) {
       std::string payload = story_.Text();
       // Three of these close a block of a stream with a limit.
       if (each.stream.max_bytes != 0) payload.resize(kLong, '.');
@@ -275,6 +308,7 @@ class Life {
   std::vector<Application> applications_;
   Settings settings_;
   bool has_stopped_ = false;
+  bool must_write_index_ = false;
 };
 
 }  // namespace

@@ -52,6 +52,13 @@ constexpr WeightedAction kWeightedActions[] = {
     {2, Feature::kFullBlocks, nullptr, history::FillAndCompactBlock},
     {4, Feature::kTopology, history::MoveReplica},
     {2, Feature::kIdleTime, nullptr, history::AwaitSyncTimer},
+    {24, Feature::kLookUps, history::LookUpMessages},
+    {4, Feature::kLookUps, history::ListState},
+    {8, Feature::kLookUps, history::Browse},
+    {14, Feature::kRefusals, history::AskInVain},
+    {6, Feature::kRefusals, history::PublishOnCondition},
+    {6, Feature::kResets, history::ResetConsumer},
+    {4, Feature::kOldStores, history::CloseBlocks},
 };
 
 // The mean number of steps between two restarts. A cluster takes seconds to start.

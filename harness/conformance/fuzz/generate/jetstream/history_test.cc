@@ -83,7 +83,8 @@ TEST(HistoryTest, TheLoaderAcceptsHistoriesAndTheyUseEveryStepAndMember) {
       "all none max_deliver max_ack_pending ephemeral resume nak term progress chunk_size qos "
       "retain release session ack remove_key previous_key server key_spelling "
       "previous_key_spelling key_source previous_key_source accounts system_account mqtt "
-      "monitoring log log_file sync_interval domain elect kill wait");
+      "monitoring log log_file sync_interval domain elect kill wait tuning start_time options find "
+      "by_time direct");
   std::set<std::string> missing = {std::istream_iterator<std::string>(words), {}};
   std::set<size_t> kinds;
   for (const Scenario& history : SampleHistories()) {
@@ -176,6 +177,30 @@ TEST(HistoryTest, WhatLeavesPlaintextOnDiskIsDoneOnlyOnRequest) {
   EXPECT_EQ(UsedBy(GenerateHistory(1, options)), Features{Feature::kStops});
   options.known_leaks = true;
   EXPECT_TRUE(std::ranges::includes(UsedBy(GenerateHistory(1, options)), leaking));
+}
+
+TEST(HistoryTest, OldStreamsAgeBeforeEachRestartAndAreOftenLeftUnread) {
+  const Features chosen = {Feature::kOldStores, Feature::kHeaders, Feature::kStops};
+  const Scenario history = GenerateHistory(1, {.steps = 400, .features = chosen, .swarm = false});
+  std::set<std::string> old;
+  size_t unread = 0;
+  for (size_t at = 1; at + 2 < history.steps.size(); ++at) {
+    const scenario::Action& action = history.steps[at].action;
+    const auto* made = As<scenario::MakeStream>(action);
+    if (made != nullptr && made->duplicate_window_ms == kOldStoreWindowMs)
+      old.insert(made->subjects.at(0).substr(0, made->subjects.at(0).find('.')));
+    // Whether a repetition is a duplicate would depend on the speed of the machine.
+    const auto* publish = As<scenario::Publish>(action);
+    if (publish != nullptr && publish->headers.contains("Nats-Msg-Id") &&
+        old.contains(publish->channel.substr(0, publish->channel.find('.')))) {
+      EXPECT_EQ(publish->payloads.size(), 1U);
+    }
+    if (old.empty() || !scenario::Is<scenario::Stop>(action)) continue;
+    const auto* wait = As<scenario::Wait>(history.steps[at - 1].action);
+    EXPECT_TRUE(wait != nullptr && wait->ms > kOldStoreWindowMs) << at;
+    unread += scenario::Is<scenario::Read>(history.steps[at + 2].action) ? 0 : 1;
+  }
+  EXPECT_GT(unread, 1U);
 }
 
 TEST(HistoryTest, ASeedIsTheSameHistoryEverywhere) {

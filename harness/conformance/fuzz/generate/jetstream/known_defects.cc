@@ -34,6 +34,11 @@ void FillEmptyStreams(Draft& draft) {
   }
 }
 
+// A key change trusts an index in plaintext, and then skips the closed blocks of an old stream.
+bool HasPlainIndex(const StreamState& stream) {
+  return stream.is_old() && stream.plain_index == StreamState::PlainIndex::kYes;
+}
+
 bool IsHarmedByConversion(const Draft& draft, const StreamState& stream) {
   if (stream.config.memory) return false;
   const bool loses_blocks = stream.was_compressed && draft.release() < Release{2, 11, 7};
@@ -92,6 +97,28 @@ bool MayUpgrade(const Draft& draft) {
 // Some of the streams that the server creates for MQTT stay empty.
 bool MayUseMqtt(const HistoryOptions& options) { return !MishandlesEmptyStreams(options); }
 
+// Release 2.9 stores other messages twice when it replays a rejected one from its Raft log.
+bool MayRefuseMessage(const Draft& draft) {
+  return draft.options.known_defects || !draft.options.cluster || draft.IsAtLeast(10);
+}
+
+// From 2.14 on, this refusal stops a replicated stream.
+bool MayExpectWrongId(const Draft& draft, const StreamState& stream) {
+  return draft.options.known_defects || stream.config.replicas == 1 || !draft.IsAtLeast(14);
+}
+
+bool MustStopBeforeKeyChange(const Draft& draft) {
+  return !draft.options.known_defects &&
+         std::ranges::any_of(draft.streams, [](const StreamState& stream) {
+           return stream.is_old() && stream.plain_index != StreamState::PlainIndex::kNo;
+         });
+}
+
+// Closed blocks stay in plaintext until they are loaded. From 2.12 on, a start loads young ones.
+bool MustReadAfterEncryption(const Draft& draft, const StreamState& stream) {
+  return !draft.options.known_leaks && (!draft.IsAtLeast(12) || stream.is_old());
+}
+
 void PrepareForRestart(Draft& draft) {
   if (!MishandlesEmptyStreams(draft.options)) return;
   FillEmptyStreams(draft);
@@ -109,8 +136,11 @@ bool PrepareForConversion(Draft& draft, Feature change) {
   // Some of the streams that the server creates for MQTT have never had a message.
   if (!draft.mqtt.empty()) return false;
   FillEmptyStreams(draft);
+  for (StreamState& stream : draft.streams) {
+    if (is_key_change && HasPlainIndex(stream)) Write(draft, stream);
+  }
   const auto is_harmed = [&](const StreamState& stream) {
-    return IsHarmedByConversion(draft, stream);
+    return IsHarmedByConversion(draft, stream) || (is_key_change && HasPlainIndex(stream));
   };
   const auto must_stay = [&](const StreamState& stream) {
     return is_harmed(stream) && (draft.IsOrigin(stream) || !draft.Has(Feature::kStreamRemovals));

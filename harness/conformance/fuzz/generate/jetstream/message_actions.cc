@@ -46,6 +46,9 @@ void PublishBurst(Draft& draft, StreamState& stream) {
   if (is_unlimited && stream.bytes < kLargeStreamBytesMax && draft.Chance(70)) {
     count = draft.Between(1, 3);
     size = draft.Between(100'000, 900'000);
+  } else if (config.max_bytes == kSmallBlocksLimit && draft.Uses(Feature::kLargePayloads, 8)) {
+    count = 1;
+    size = draft.Between(32'000, 50'000);  // This is more than a block.
   } else {
     size = std::min(size, kBurstBytesMax / count);
   }
@@ -82,7 +85,7 @@ void StoreObject(Draft& draft, StreamState& stream) {
   put.data.resize(put.data.size() - draft.random.Below(put.chunk_size / 2));
   if (draft.Chance(30)) put.description = draft.Text("object description");
   stream.objects.insert(put.object);
-  stream.was_written = true;
+  stream.NoteWrite();
   draft.AddFor(stream, std::move(put));
 }
 
@@ -116,11 +119,60 @@ void Write(Draft& draft, StreamState& stream) {
   }
 }
 
+void CloseBlocks(Draft& draft, StreamState& stream) {
+  if (!stream.is_writable() || !stream.is_old() || stream.config.max_bytes != kSmallBlocksLimit)
+    return;
+  for (uint64_t left = draft.Between(3, 5); left > 0; --left) {
+    Publish publish = ToAnySubject(draft, stream);
+    const uint64_t count = draft.Between(3, 6);
+    publish.payloads = draft.Payloads(stream.prefix, count, draft.Between(3500, 6000));
+    Send(draft, stream, std::move(publish));
+  }
+}
+
+void PublishOnCondition(Draft& draft, StreamState& stream) {
+  const scenario::MakeStream& config = stream.config;
+  // A message that the server adds or removes by itself would decide the condition by its timing.
+  if (!stream.is_writable() || !stream.is_tracked || stream.is_approximate || config.transform ||
+      config.retention != scenario::MakeStream::Retention::kLimits || draft.IsOrigin(stream))
+    return;
+  const auto last_on = [&](const std::string& subject) {
+    uint64_t last = 0;
+    for (const auto& [sequence, message] : stream.messages)
+      last = message.subject == subject ? sequence : last;
+    return std::to_string(last);
+  };
+  Publish publish = ToAnySubject(draft, stream);
+  const uint64_t choice = draft.random.Below(100);
+  if (choice < 25) {
+    publish.headers["Nats-Expected-Last-Sequence"] = std::to_string(stream.last);
+  } else if (choice < 45 && draft.IsAtLeast(11)) {
+    const std::string other = ToAnySubject(draft, stream).channel;
+    publish.headers["Nats-Expected-Last-Subject-Sequence-Subject"] = other;
+    publish.headers["Nats-Expected-Last-Subject-Sequence"] = last_on(other);
+  } else if (choice < 80) {
+    publish.headers["Nats-Expected-Last-Subject-Sequence"] = last_on(publish.channel);
+  } else {
+    Publish first = publish;
+    first.headers["Nats-Msg-Id"] = draft.Text("message id");
+    first.payloads = draft.Payloads(stream.prefix, 1, 0);
+    if (!stream.Accepts(first, first.payloads[0])) return;
+    publish.headers["Nats-Expected-Last-Msg-Id"] = first.headers["Nats-Msg-Id"];
+    Send(draft, stream, std::move(first));
+  }
+  if (draft.Chance(30)) publish.headers["Nats-Expected-Stream"] = config.stream;
+  publish.payloads = draft.Payloads(stream.prefix, 1, 0);
+  stream.has_conditions = true;
+  Send(draft, stream, std::move(publish));
+}
+
 void PublishDuplicate(Draft& draft, StreamState& stream) {
   if (!stream.is_writable() || !stream.is_tracked) return;
   Publish publish = ToAnySubject(draft, stream);
   publish.headers["Nats-Msg-Id"] = draft.Text("message id");
-  publish.payloads = draft.Payloads(stream.prefix, 2, 0);
+  // With a short window, the speed of the machine would decide whether a repetition is stored.
+  const bool is_repeated = stream.config.duplicate_window_ms != kOldStoreWindowMs;
+  publish.payloads = draft.Payloads(stream.prefix, is_repeated ? 2 : 1, 0);
   if (!stream.Accepts(publish, publish.payloads[0])) return;
   stream.Store(publish, publish.payloads[0]);
   draft.AddFor(stream, std::move(publish));
@@ -158,6 +210,13 @@ void PublishSchedule(Draft& draft, StreamState& stream) {
   publish.headers = {
       {"Nats-Schedule", is_due ? "@at 2020-01-01T00:00:00Z" : "@at 2200-01-01T00:00:00Z"},
       {"Nats-Schedule-Target", target.channel}};
+  if (draft.Has(Feature::kRareOptions)) {
+    if (stream.config.allow_ttl && draft.Chance(50)) publish.headers["Nats-Schedule-TTL"] = "2h";
+    if (!is_due && draft.IsAtLeast(14) && draft.Chance(50)) {
+      publish.headers["Nats-Schedule-Source"] = stream.prefix + ".template";
+      publish.headers["Nats-Schedule-Rollup"] = "sub";
+    }
+  }
   Send(draft, stream, publish);
   if (!is_due) return;
   stream.Store(target, publish.payloads[0]);

@@ -29,6 +29,11 @@ std::string AnyKeySource(Draft& draft) {
 void VarySettings(Draft& draft) {
   Settings& settings = draft.settings;
   settings.previous_key_spelling = settings.previous_key_source = std::nullopt;
+  if (draft.Has(Feature::kTuning)) {
+    // They are in the order of the releases that introduced them.
+    const uint64_t count = draft.IsAtLeast(14) ? 3 : draft.IsAtLeast(12) ? 2 : 1;
+    settings.tuning = scenario::kTunings[draft.random.Below(count)];
+  }
   if (!draft.Has(Feature::kSettings)) return;
   if (settings.key_option) {
     settings.key_spelling = draft.OneOf({"key", "ek", "encryption_key"});
@@ -83,10 +88,28 @@ void EndRun(Draft& draft, bool is_killed) {
   for (StreamState& stream : draft.streams) {
     if (!is_killed && stream.was_written) stream.has_index = true;
     if (is_killed && stream.config.async_persist) stream.Forget();
+    using PlainIndex = StreamState::PlainIndex;
+    if (stream.plain_index == PlainIndex::kUntilStop)
+      stream.plain_index = is_killed ? PlainIndex::kYes : PlainIndex::kNo;
     InterruptConsumers(stream, is_killed || draft.options.cluster);
     std::erase_if(stream.consumers, [](const auto& named) {
       return named.second.config.memory && named.second.config.ephemeral;
     });
+  }
+}
+
+void LetStreamsAge(Draft& draft) {
+  if (std::ranges::any_of(draft.streams, &StreamState::is_old))
+    draft.Add(scenario::Wait{kAgeingMs});
+}
+
+// Old streams are mostly left alone, so that later steps meet blocks that are not loaded.
+void ReadAfterStart(Draft& draft, StreamState& stream, bool is_newly_encrypted) {
+  if ((is_newly_encrypted && MustReadAfterEncryption(draft, stream)) ||
+      draft.Chance(stream.is_old() ? 10 : 35)) {
+    ReadWhole(draft, stream);
+  } else if (stream.is_old() && !stream.messages.empty() && draft.Chance(20)) {
+    ReadPart(draft, stream);
   }
 }
 
@@ -138,12 +161,11 @@ void StartFirst(Draft& draft) {
 void Restart(Draft& draft) {
   PrepareForRestart(draft);
   const Settings next = NextSettings(draft);
-  const bool is_killed =
-      MayKill(draft) && draft.Uses(Feature::kKills, draft.Has(Feature::kStops) ? 50 : 100);
+  const bool is_killed = MayKill(draft) && !(next.previous_key && MustStopBeforeKeyChange(draft)) &&
+                         draft.Uses(Feature::kKills, draft.Has(Feature::kStops) ? 50 : 100);
   const bool is_rolling = draft.options.cluster && draft.settings.server && !next.server;
-  // Before 2.12, the closed blocks of a stream stay in plaintext until they are read.
-  const bool reads_all = !draft.settings.key_option && next.key_option && !draft.IsAtLeast(12) &&
-                         !draft.options.known_leaks;
+  const bool encrypts = !draft.settings.key_option && next.key_option;
+  LetStreamsAge(draft);
   EndRun(draft, is_killed);
   draft.settings = next;
   VarySettings(draft);
@@ -157,7 +179,8 @@ void Restart(Draft& draft) {
     draft.Add(scenario::Start{draft.settings});
   }
   for (StreamState& stream : draft.streams) {
-    if (reads_all || draft.Chance(35)) ReadWhole(draft, stream);
+    if (encrypts) stream.plain_index = StreamState::PlainIndex::kYes;
+    ReadAfterStart(draft, stream, encrypts);
   }
 }
 
@@ -176,6 +199,7 @@ void ReloadOrMonitor(Draft& draft) {
 
 void RestartNode(Draft& draft) {
   PrepareForRestart(draft);
+  LetStreamsAge(draft);
   const std::string node = kNodeNames[draft.random.Below(draft.nodes())];
   AddEnd(draft, MayKill(draft) && draft.Uses(Feature::kKills, 50), node);
   // The node misses these messages and has to catch up.

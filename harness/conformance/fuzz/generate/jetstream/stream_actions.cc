@@ -15,8 +15,6 @@ namespace {
 using scenario::MakeStream;
 
 constexpr size_t kStreamsMax = 6;
-// Below 128,000 bytes, a limit makes the server use its smallest blocks.
-constexpr uint64_t kSmallBlocksLimit = 120'000;
 constexpr int64_t kShortAgeMs = 100;
 
 enum class StreamKind {
@@ -38,7 +36,8 @@ std::vector<const StreamState*> OriginsIn(const Draft& draft, const std::string&
     const MakeStream& config = stream.config;
     if (stream.account == account && stream.is_writable() && stream.is_tracked && !config.memory &&
         config.retention == MakeStream::Retention::kLimits && config.max_bytes != 0 &&
-        !config.async_persist && !config.allow_schedules && !config.allow_ttl)
+        !config.async_persist && !config.allow_schedules && !config.allow_ttl &&
+        !stream.has_conditions && !config.options.contains("consumer_limits"))
       origins.push_back(&stream);
   }
   return origins;
@@ -88,7 +87,7 @@ void ChoosePlainOptions(Draft& draft, MakeStream& made, const std::string& prefi
   if (draft.Uses(Feature::kLimits, 60)) ChooseLimits(draft, made);
   if (draft.Uses(Feature::kExpiry, 30)) made.max_age_ms = kHourMs;
   if (draft.IsAtLeast(10) && draft.Chance(10)) made.first_sequence = draft.Between(2, 100'000);
-  made.allow_direct = draft.Chance(20);
+  made.allow_direct = draft.Chance(draft.Has(Feature::kLookUps) ? 75 : 20);
   made.memory = draft.Uses(Feature::kMemory, 25);
   if (draft.Uses(Feature::kTransforms, 40))
     made.republish = {prefix + ".>", "republished." + prefix + ".>"};
@@ -118,8 +117,11 @@ void ChooseBucketOptions(Draft& draft, MakeStream& made) {
 scenario::StreamSource AnySource(Draft& draft, const StreamState& origin) {
   scenario::StreamSource source{origin.config.stream};
   if (draft.Chance(25)) source.filter = origin.Filter(draft.Between(1, kSubjectsPerStream));
-  if (!origin.messages.empty() && draft.Chance(20))
+  if (!origin.messages.empty() && draft.Chance(20)) {
     source.start_sequence = draft.AnyIn(origin.messages).first;
+  } else if (draft.Uses(Feature::kRareOptions, 30)) {
+    source.start_time = "2000-01-01T00:00:00Z";
+  }
   return source;
 }
 
@@ -133,6 +135,21 @@ void ChooseSources(Draft& draft, MakeStream& made, const std::vector<const Strea
     }
     made.sources.push_back(source);
   }
+}
+
+void ChooseCommonOptions(Draft& draft, MakeStream& made) {
+  // Before 2.12, a copy stalls at a rollup message unless it allows rollups itself.
+  if ((made.mirror || !made.sources.empty()) && !draft.IsAtLeast(12))
+    made.allow_rollup = draft.Has(Feature::kRollups);
+  // Without a second limit, such a stream is no obstacle to a kill (known_defects.h).
+  if ((made.bucket || made.max_messages_per_subject != 0) && draft.Uses(Feature::kKills, 60))
+    made.max_bytes = 0;
+  made.compressed = !made.memory && draft.Uses(Feature::kCompression, 60);
+  if (draft.Chance(25)) made.description = draft.Text("stream description");
+  if (draft.IsAtLeast(10) && draft.Chance(20)) made.metadata["owner"] = draft.Text("stream owner");
+  if (draft.Uses(Feature::kOldStores, 80)) made.duplicate_window_ms = kOldStoreWindowMs;
+  if (draft.Uses(Feature::kRareOptions, 50))
+    made.options = draft.SomeOf(scenario::NeutralOptionsFor(made));
 }
 
 MakeStream AnyStream(Draft& draft, const std::string& account) {
@@ -178,16 +195,27 @@ MakeStream AnyStream(Draft& draft, const std::string& account) {
   }
   if (!made.bucket && !made.object_store && !made.mirror && made.sources.empty())
     made.subjects = {prefix + ".>"};
-  // Before 2.12, a copy stalls at a rollup message unless it allows rollups itself.
-  if ((made.mirror || !made.sources.empty()) && !draft.IsAtLeast(12))
-    made.allow_rollup = draft.Has(Feature::kRollups);
-  // Without a second limit, such a stream is no obstacle to a kill (known_defects.h).
-  if ((made.bucket || made.max_messages_per_subject != 0) && draft.Uses(Feature::kKills, 60))
-    made.max_bytes = 0;
-  made.compressed = !made.memory && draft.Uses(Feature::kCompression, 60);
-  if (draft.Chance(25)) made.description = draft.Text("stream description");
-  if (draft.IsAtLeast(10) && draft.Chance(20)) made.metadata["owner"] = draft.Text("stream owner");
+  ChooseCommonOptions(draft, made);
   return made;
+}
+
+// Turns on what the store has not been set up for, or changes a limit that most updates keep.
+void ChangeRareOption(Draft& draft, StreamState& stream) {
+  MakeStream& config = stream.config;
+  const bool may_enable = draft.IsAtLeast(12) && !draft.IsOrigin(stream) &&
+                          config.retention == MakeStream::Retention::kLimits;
+  if (may_enable && !config.allow_ttl && draft.Uses(Feature::kMessageTtl, 40)) {
+    config.allow_ttl = true;
+  } else if (may_enable && !config.allow_schedules && !config.transform && !config.deny_purge &&
+             draft.Uses(Feature::kSchedules, 40)) {
+    config.allow_schedules = config.allow_rollup = stream.is_approximate = true;
+  } else if (draft.Uses(Feature::kExpiry, 40)) {
+    config.max_age_ms = config.max_age_ms == 0 ? kHourMs : 0;
+  } else if (config.max_bytes == kSmallBlocksLimit && draft.Uses(Feature::kLimits, 50)) {
+    config.max_bytes = draft.Between(kSmallBlocksLimit / 2, kSmallBlocksLimit - 1);
+  } else if (!draft.IsOrigin(stream)) {
+    config.allow_direct = !config.allow_direct;
+  }
 }
 
 // Changes one option that the server allows to be changed.
@@ -196,7 +224,9 @@ void ChangeOption(Draft& draft, StreamState& stream) {
   const bool is_plain = stream.is_writable() && stream.is_tracked && !config.bucket &&
                         config.discard == MakeStream::Discard::kOld;
   const uint64_t choice = draft.random.Below(100);
-  if (choice < 25 && is_plain && draft.Has(Feature::kLimits)) {
+  if (is_plain && draft.Uses(Feature::kRareOptions, 40)) {
+    ChangeRareOption(draft, stream);
+  } else if (choice < 25 && is_plain && draft.Has(Feature::kLimits)) {
     config.max_messages = draft.Between(1, stream.messages.size() + 10);
   } else if (choice < 40 && is_plain && draft.Has(Feature::kLimits) &&
              MayChangeLimitPerSubject(draft, stream)) {
@@ -216,6 +246,14 @@ void ChangeOption(Draft& draft, StreamState& stream) {
   }
 }
 
+scenario::ServerOptions AnyBackupOptions(Draft& draft) {
+  scenario::ServerOptions options;
+  if (draft.Chance(60)) options["jsck"] = "true";
+  if (draft.Chance(50)) options["chunk_size"] = draft.OneOf({"2048", "1000000"});
+  if (draft.IsAtLeast(14) && draft.Chance(40)) options["window_size"] = "65536";
+  return options;
+}
+
 }  // namespace
 
 void CreateStream(Draft& draft) {
@@ -228,6 +266,7 @@ void CreateStream(Draft& draft) {
   draft.AddFor(stream, made);
   if (made.retention != MakeStream::Retention::kLimits) CreateConsumer(draft, stream);
   if (draft.Chance(85)) Write(draft, stream);
+  if (stream.is_old() && draft.Chance(85)) CloseBlocks(draft, stream);
 }
 
 // A server compacts a block at once only if it has more than 2 MiB. Encrypted blocks get that large
@@ -240,6 +279,7 @@ void FillAndCompactBlock(Draft& draft) {
   if (draft.Find(account, made.stream) != nullptr) return;
   made.max_bytes = kMediumBlocksLimit;
   made.compressed = draft.Uses(Feature::kCompression, 60);
+  if (draft.Uses(Feature::kOldStores, 80)) made.duplicate_window_ms = kOldStoreWindowMs;
   StreamState& stream = draft.streams.emplace_back(account, made);
   draft.AddFor(stream, made);
   scenario::Publish publish{stream.Subject(1), {}};
@@ -286,9 +326,12 @@ void BackUp(Draft& draft, StreamState& stream) {
   const std::string name = "backup" + std::to_string(draft.backups.size() + 1);
   const bool with_consumers =
       config.retention != MakeStream::Retention::kLimits || draft.Chance(70);
-  draft.AddFor(stream, scenario::BackUpStream{config.stream, name, with_consumers});
+  scenario::BackUpStream backup{config.stream, name, with_consumers};
+  if (draft.Uses(Feature::kRareOptions, 80)) backup.options = AnyBackupOptions(draft);
+  draft.AddFor(stream, std::move(backup));
   StreamState& copy = draft.backups.emplace(name, stream).first->second;
   copy.has_index = false;
+  copy.plain_index = StreamState::PlainIndex::kYes;
   if (!with_consumers) copy.consumers.clear();
   for (auto& [consumer_name, consumer] : copy.consumers) {
     consumer.fetched.clear();

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/conformance/fuzz/generate/jetstream/features.h"
 #include "harness/scenario/jetstream/buckets.h"
 
 namespace atrest::generate::history {
@@ -47,7 +48,17 @@ std::string StreamState::Subject(uint64_t number) const {
 }
 
 std::string StreamState::Filter(uint64_t number) const {
-  return config.transform ? prefix + ".*." + std::to_string(number) : Subject(number);
+  return config.transform ? WildcardFilter(number) : Subject(number);
+}
+
+std::string StreamState::WildcardFilter(uint64_t number) const {
+  const std::string subject = Subject(number);
+  const size_t last_dot = subject.rfind('.');
+  return subject.substr(0, subject.rfind('.', last_dot - 1)) + ".*" + subject.substr(last_dot);
+}
+
+bool StreamState::is_old() const {
+  return config.duplicate_window_ms == kOldStoreWindowMs && !config.memory;
 }
 
 bool StreamState::expires_soon() const {
@@ -85,8 +96,13 @@ bool StreamState::Accepts(const scenario::Publish& publish, const std::string& p
          CountOf(publish.channel) < config.max_messages_per_subject;
 }
 
-void StreamState::Store(const scenario::Publish& publish, const std::string& payload) {
+void StreamState::NoteWrite() {
   was_written = true;
+  if (plain_index == PlainIndex::kYes) plain_index = PlainIndex::kUntilStop;
+}
+
+void StreamState::Store(const scenario::Publish& publish, const std::string& payload) {
+  NoteWrite();
   ++last;
   if (!is_tracked) return;
   if (const auto rollup = publish.headers.find("Nats-Rollup"); rollup != publish.headers.end())
