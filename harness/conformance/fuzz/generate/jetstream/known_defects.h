@@ -15,6 +15,8 @@ bool MayChangeLimitPerSubject(const Draft& draft, const StreamState& stream);
 bool MayRestore(const Draft& draft);
 bool MayUseMqtt(const HistoryOptions& options);
 bool MayRefuseMessage(const Draft& draft);
+bool MayFindLast(const Draft& draft, const StreamState& stream);
+bool MayMixFilters(const Draft& draft);
 bool MayExpectWrongId(const Draft& draft, const StreamState& stream);
 // Whether the run must end in order, if the next one changes the key.
 bool MustStopBeforeKeyChange(const Draft& draft);

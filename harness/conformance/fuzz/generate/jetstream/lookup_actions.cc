@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "harness/conformance/fuzz/generate/jetstream/actions.h"
+#include "harness/conformance/fuzz/generate/jetstream/known_defects.h"
 
 namespace atrest::generate::history {
 namespace {
@@ -18,8 +19,12 @@ std::vector<std::string> SomeFilters(Draft& draft, const StreamState& stream, ui
     numbers.insert(draft.Between(1, kSubjectsPerStream));
   std::vector<std::string> filters;
   filters.reserve(numbers.size());
-  for (const uint64_t number : numbers)
-    filters.push_back(draft.Chance(40) ? stream.WildcardFilter(number) : stream.Filter(number));
+  const bool are_mixed = MayMixFilters(draft) && draft.Chance(15);
+  bool is_wildcard = draft.Chance(40);
+  for (const uint64_t number : numbers) {
+    filters.push_back(is_wildcard ? stream.WildcardFilter(number) : stream.Filter(number));
+    is_wildcard = is_wildcard != are_mixed;
+  }
   return filters;
 }
 
@@ -42,7 +47,7 @@ void LookUpMessages(Draft& draft, StreamState& stream) {
   if (choice < 35 && may_find_several) {
     step.find = LookUp::Find::kLastPerSubject;
     if (draft.Chance(65)) step.before = AnyPosition(draft, stream) + 1;
-  } else if (choice >= 75) {
+  } else if (choice >= 75 && MayFindLast(draft, stream)) {
     step.find = LookUp::Find::kLast;
   } else {
     step.start_sequence = AnyPosition(draft, stream);
@@ -70,7 +75,7 @@ void Browse(Draft& draft, StreamState& stream) {
     return;
   scenario::MakeConsumer made{stream.config.stream, "browser", kAckWaitSeconds};
   made.filters = SomeFilters(draft, stream, draft.IsAtLeast(10) ? 4 : 1);
-  if (draft.Chance(65)) {
+  if (!MayFindLast(draft, stream) || draft.Chance(65)) {
     made.start_sequence = draft.AnyIn(stream.messages).first;
   } else {
     made.deliver =

@@ -64,6 +64,12 @@ TEST_F(JetstreamLookUpsTest, TheLastMessagesAreTheNewestBeforeTheBound) {
   EXPECT_EQ(Finds(step, {2, 5}), "found but not asked for");
 }
 
+TEST_F(JetstreamLookUpsTest, WithoutAFilterOnlyTheLastSequenceMustBeTried) {
+  Do(scenario::RemoveMessages{"S", {5}});
+  EXPECT_EQ(Finds(scenario::LookUp{"S", Find::kLast}, {}), "");
+  EXPECT_EQ(Finds(scenario::LookUp{"S", Find::kLast, {"s.*"}}, {}), "acked and lost");
+}
+
 TEST_F(JetstreamLookUpsTest, AMirrorThatIsBehindMayAnswerADirectLookUp) {
   scenario::MakeStream mirror{"M"};
   mirror.mirror = {"S"};

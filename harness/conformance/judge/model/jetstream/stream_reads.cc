@@ -261,6 +261,11 @@ std::vector<uint64_t> JetstreamStream::MissedBy(const scenario::LookUp& step,
   const bool is_at_rest = IsComplete() && log_.at_least().count == log_.at_most().count;
   if (step.find == Find::kLastPerSubject && (!is_at_rest || (step.by_time && has_equal_times)))
     return {};
+  // For the filter ">", a server tries only its last sequence, whose message may be gone.
+  const bool is_for_all = step.filters.empty() || step.filters.front() == ">";
+  if (step.find == Find::kLast && is_for_all &&
+      !(IsComplete() && is_last_exact_ && log_.IsPresent(last_)))
+    return {};
   const auto group_of = [&](const std::string& subject) {
     return step.find == Find::kLastPerSubject ? subject : std::string();
   };
