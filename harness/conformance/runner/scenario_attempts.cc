@@ -14,6 +14,7 @@
 #include "harness/conformance/runner/record_evidence.h"
 #include "harness/conformance/runner/refusal/refusal_check.h"
 #include "harness/conformance/runner/summary.h"
+#include "harness/conformance/suite/old_variants.h"
 #include "harness/drivers/process/interruption.h"
 #include "harness/scenario/needs.h"
 #include "harness/scenario/print.h"
@@ -133,7 +134,10 @@ Verdict JudgeOn(driver::Driver& driver, const Scenario& written, const RunContex
   const auto another = options.also ? options.also(scenario) : nullptr;
   std::optional<FailureRecorder> recorder;
   if (keeper && options.launcher) recorder.emplace(scenario, *options.launcher, context.suite);
-  RefusalCheck refusal(scenario, execute.checks, /*may_sweep=*/true);
+  // The damage of a variant on old stores is undone in its original.
+  RefusalCheck refusal(scenario,
+                       suite::IsOldVariant(scenario.id) ? verdict::Since::kSuite03 : execute.checks,
+                       /*may_sweep=*/true);
   EndsEarly observer({stopwatch, keeper ? &*keeper : nullptr, another.get(),
                       recorder ? &*recorder : nullptr, &refusal});
   execute.observer = &observer;

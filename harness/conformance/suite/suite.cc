@@ -25,6 +25,7 @@ constexpr const char* kOtherFiles[] = {"requirements.json", "schema.json", "disp
                                        "clauses.json",      "checks.json", "kill_matrix.json",
                                        "scorecard.json",    "defects.json"};
 constexpr char kVersions[] = "suites/";
+constexpr char kRefusals[] = "jetstream/refusal/";
 constexpr char kRegularVariants[] = "/scenarios/old_stores.txt";
 
 // Whether the file at PATH below scenarios/ is a scenario.
@@ -57,7 +58,7 @@ Result<std::set<std::string>> ReadIds(env::FileSystem& files, const std::string&
 bool IsVariantWanted(const std::string& id, bool is_regular,
                      const std::vector<std::string>& patterns) {
   const std::string variant = OldVariantOf(id);
-  if (variant.empty() || IsSlow(id)) return false;
+  if (variant.empty() || IsSlow(id) || IsCorpus(id) || id.starts_with(kRefusals)) return false;
   if (is_regular) return IsWanted(variant, patterns);
   return std::ranges::any_of(patterns, [&](const std::string& pattern) {
     return IsOldVariant(pattern) && MatchesPattern(pattern, variant);
