@@ -10,13 +10,14 @@
 namespace atrest::scenario {
 namespace {
 
-using enum Setting::Form;
-
 constexpr char kAll[] = "";
 constexpr char kProgram[] = "program";
 constexpr char kNodes[] = "nodes";
 constexpr char kOlderServer[] = "older_server";
 
+// The names of the forms would collide with those of the codecs in a unity build.
+namespace table {
+using enum Setting::Form;
 // name, form, need, has_option, of_encryption, member
 constexpr Setting kSettings[] = {
     {"encrypt", kSwitch, kAll, true, true, &Settings::encrypt},
@@ -67,6 +68,7 @@ constexpr Setting kSettings[] = {
     {"tuning", kWord, kNeedsJetstream, false, false, &Settings::tuning, kTunings},
     {"fips", kSwitch, kNeedsJetstream, false, false, &Settings::fips},
 };
+}  // namespace table
 
 constexpr Limit kLimits[] = {
     {"max_messages", "max_msgs", false},
@@ -104,7 +106,7 @@ void Assign(std::optional<Number>& target, const SettingValue& value) {
 
 }  // namespace
 
-std::span<const Setting> AllSettings() { return kSettings; }
+std::span<const Setting> AllSettings() { return table::kSettings; }
 
 std::span<const Limit> AllLimits() { return kLimits; }
 
@@ -129,9 +131,9 @@ std::string TextOf(const SettingValue& value) {
 }
 
 bool IsGiven(const Settings& settings, const Setting& setting) {
-  if (setting.form == kArguments) return !settings.arguments.empty();
-  if (setting.form == kAccounts) return !settings.accounts.empty();
-  if (setting.form == kChannels) return !settings.channels.empty();
+  if (setting.form == Setting::Form::kArguments) return !settings.arguments.empty();
+  if (setting.form == Setting::Form::kAccounts) return !settings.accounts.empty();
+  if (setting.form == Setting::Form::kChannels) return !settings.channels.empty();
   return ValueOf(settings, setting).has_value();
 }
 
