@@ -107,9 +107,9 @@ bool MayExpectWrongId(const Draft& draft, const StreamState& stream) {
   return draft.options.known_defects || stream.config.replicas == 1 || !draft.IsAtLeast(14);
 }
 
-// Release 2.9 finds no last message on a subject whose newest one was deleted.
+// Before 2.12, a server finds no last message on a subject whose newest one was deleted.
 bool MayFindLast(const Draft& draft, const StreamState& stream) {
-  return draft.options.known_defects || draft.IsAtLeast(10) || !stream.has_removals;
+  return draft.options.known_defects || draft.IsAtLeast(12) || !stream.has_removals;
 }
 
 // Older releases skip the messages of a literal filter that stands beside a wildcard.
