@@ -1,11 +1,11 @@
 // Generates long, mixed histories of a JetStream server: what applications do to streams, buckets,
 // object stores, consumers and MQTT sessions, interleaved with what operators do to the server.
 // A history is a valid scenario, and a function of the seed and the options on every machine. Apart
-// from the feature kRefusals, its steps are meant to succeed: it deletes messages that exist and acknowledges messages that were
-// fetched. Its payloads differ from each other and can be found by a search for plaintext, except
-// where the protocol requires an empty one. Most streams have blocks of 32,000 bytes, so that
-// blocks are closed, compacted, compressed and removed. A history ends by reading every stream and
-// stopping the server.
+// from the feature kRefusals, its steps are meant to succeed: it deletes messages that exist and
+// acknowledges messages that were fetched. Its payloads differ from each other and can be found by
+// a search for plaintext, except where the protocol requires an empty one. Most streams have blocks
+// of 32,000 bytes, so that blocks are closed, compacted, compressed and removed. A history ends by
+// reading every stream and stopping the server.
 // Threads: pure functions.
 #pragma once
 

@@ -41,7 +41,8 @@ Admission Admit(const StreamMessage& message, const AdmissionState& state);
 bool MayRefuseBatch(const scenario::Publish& publish, const scenario::MakeStream& config);
 
 // Whether the step sends `options` whose effect the model does not know. They may also affect other
-// streams. A stream's placement and the values in neutral_options.h change nothing that clients see.
+// streams. A stream's placement and the values in neutral_options.h change nothing that clients
+// see.
 bool HasUnknownOptions(const scenario::Action& action);
 
 }  // namespace atrest::oracle

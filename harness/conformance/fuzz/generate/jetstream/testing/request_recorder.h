@@ -151,7 +151,8 @@ class RequestRecorder {
   bool Serve(Client& client, const Message& message) {
     constexpr std::string_view kApi = "$JS.API.";
     constexpr char kAnswer[] =
-        R"({"seq": 1, "config": {"name": "S"}, "state": {"last_seq": 1}, "deliver_subject": "chunks",
+        R"({"seq": 1, "config": {"name": "S"}, "state": {"last_seq": 1},
+            "deliver_subject": "chunks",
             "message": {"seq": 1000000000, "time": "2020-01-01T00:00:00Z"}})";
     std::istringstream headers(message.headers);
     for (std::string line; std::getline(headers, line);) {
