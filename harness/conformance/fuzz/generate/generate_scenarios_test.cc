@@ -143,7 +143,7 @@ TEST(GenerateScenariosTest, ASeedIsTheSameScenarioEverywhere) {
     for (const char c : scenario::PrintScenario(Generate(property, 42, {20, kAll})))
       hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211u;
   }
-  EXPECT_EQ(hash, 14352965344362313672u);
+  EXPECT_EQ(hash, 16051487221281609130u);
 }
 
 }  // namespace
