@@ -90,7 +90,7 @@ class KnownDefectsTest(ProgramTest):
 
     def test_fuzz_counts_known_defects_and_fails_on_new_ones(self):
         # The first case creates a stream without the key, or under a wrong one.
-        seed = 99 if server_series() == (2, 9) else 7
+        seed = 696 if server_series() == (2, 9) else 7
         arguments = ("--property", "property/jetstream/mistakes", "--seed", seed, "--cases", 3,
                      "--steps", 10, "--strict", "--server")
         code, document = self.fuzz(*arguments, SERVER)
