@@ -68,7 +68,7 @@ def trouble_in(verdict: Json) -> str:
 def choose(candidates: list[Candidate], reached: set[Branch],
            budget_s: float) -> list[tuple[Candidate, set[Branch]]]:
     """Takes the most new statements per CPU second first, each with the branches it is for."""
-    chosen = []
+    chosen: list[tuple[Candidate, set[Branch]]] = []
     covered = set(reached)
     left = list(candidates)
     while True:
