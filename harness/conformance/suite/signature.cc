@@ -32,6 +32,7 @@ constexpr std::pair<std::string_view, const char*> kEffectMessages[] = {
     {"messages_undelivered", "not handed out: *"},
     {"sequence_reused", "the sequences of * do not continue: *"},
     {"consumer_lost", "the consumer * is lost: *"},
+    {"consumer_lost", "the consumer * cannot be *: consumer not found (10014)"},
     {"consumer_lost", "history (J-consumer-stored) *"},
     {"consumer_rewound", "acked and handed out again: *"},
 };

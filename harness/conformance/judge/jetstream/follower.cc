@@ -206,13 +206,18 @@ void JetstreamFollower::FollowConsumers(const scenario::JetstreamStep& step,
   knows_consumers_ = knows_consumers_ && !oracle::HasUnknownOptions(step);
   if (!knows_consumers_ || scenario::Is<scenario::RemovePeer, scenario::MoveStream>(step))
     consumers.clear();
+  const bool is_accepted = answered != nullptr && answered->error.empty();
   if (const auto* use = std::get_if<scenario::UseAccount>(&step)) {
     account_ = use->account;
+  } else if (const auto* created = std::get_if<scenario::MakeStream>(&step)) {
+    if (is_accepted) memory_streams_.erase({account_, created->stream});
+    if (is_accepted && created->memory) memory_streams_.emplace(account_, created->stream);
   } else if (const auto* make = std::get_if<scenario::MakeConsumer>(&step)) {
     const disktruth::ConsumerId id = {account_, make->stream, make->consumer};
-    if (make->memory || make->ephemeral || !knows_consumers_) {
+    const bool is_in_memory = make->memory || memory_streams_.contains({account_, make->stream});
+    if (is_in_memory || make->ephemeral || !knows_consumers_) {
       consumers.erase(id);
-    } else if (answered != nullptr && answered->error.empty()) {
+    } else if (is_accepted) {
       consumers.insert(id);
     }
   } else if (const auto* removal = std::get_if<scenario::RemoveConsumer>(&step)) {

@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/conformance/judge/disk/jetstream/truth.h"
@@ -47,6 +48,7 @@ class JetstreamFollower {
   DiskTree tree_;
   HistoryFollower history_follower_;
   std::string account_ = scenario::kGlobalAccount;
+  std::set<std::pair<std::string, std::string>> memory_streams_;  // By account and name.
   // While a cluster without a key is restarted node by node with one, the nodes that have it.
   std::optional<std::set<std::string>> nodes_with_key_;
   bool is_interrupted_ = false;  // An interrupt is armed, or has come in this run.

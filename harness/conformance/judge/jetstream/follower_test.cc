@@ -119,6 +119,17 @@ TEST_F(JetstreamFollowerTest, ExpectsTheFilesOfDurableConsumersUntilTheyAreRemov
   EXPECT_THAT(Stop(), ElementsAre("J-consumer-stored"));
 }
 
+TEST_F(JetstreamFollowerTest, AFileStreamDoesNotInheritTheConsumersOfAMemoryStream) {
+  const auto request = [&](const scenario::JetstreamStep& step) { Do(step, verdict::Answered()); };
+  Start("right");
+  request(scenario::MakeStream{.stream = "ORDERS", .memory = true});
+  request(scenario::MakeConsumer{"ORDERS", "IN_MEMORY"});
+  Stop();
+  Start("right");
+  Make("ORDERS");
+  EXPECT_THAT(Stop(), IsEmpty());
+}
+
 TEST_F(JetstreamFollowerTest, JudgesAStartWhoseKeyIsInItsOwnConfiguration) {
   scenario::Start start;
   start.settings.config = "jetstream { store_dir: {store}, EK = \"{key:wrong}\" }";
