@@ -71,7 +71,8 @@ std::string WhyAt(std::string_view text, size_t at, const nlohmann::json::parse_
 // The first byte that is part of no character; npos for none.
 size_t BadUtf8In(std::string_view text) {
   for (size_t at = 0; at < text.size();) {
-    const size_t length = Utf8Length(text.substr(at));
+    const bool is_ascii = static_cast<uint8_t>(text[at]) < 0x80;
+    const size_t length = is_ascii ? 1 : Utf8Length(text.substr(at));
     if (length == 0) return at;
     at += length;
   }

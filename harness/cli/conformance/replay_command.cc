@@ -90,11 +90,15 @@ ExitCode ReplayFile(const std::vector<TargetArguments>& targets, const ReplayArg
                     env::FileSystem& files) {
   const bool shows_steps =
       !arguments.reports.quiet && (targets.size() == 1 || arguments.reports.each);
-  const suite::ScorecardRules rules = DefectRulesOf(
-      ValueOr(suite::Suite::Open(files, FindRoot(arguments.file.root)), ExitCode::kHarnessFailed));
+  // Reading the register takes longer than a short scenario, so it is read only where it is used.
+  const auto read_rules = [&] {
+    return DefectRulesOf(ValueOr(suite::Suite::Open(files, FindRoot(arguments.file.root)),
+                                 ExitCode::kHarnessFailed));
+  };
   const auto run = [&](const TargetArguments& target, const runner::RunEvents& events) {
     verdict::RunSummary summary = ReplayFileOn(target, arguments, events);
-    NameDefectsInReports(summary, arguments.options.keep, rules, files);
+    if (!policy::CausesOf(summary).empty() || !arguments.options.keep.empty())
+      NameDefectsInReports(summary, arguments.options.keep, read_rules(), files);
     if (!shows_steps || arguments.wants_answer || summary.verdicts.empty()) return summary;
     ShowSteps(summary);
     const std::string before = shrink::StoreBeforeOf(arguments.file.file);
@@ -107,7 +111,7 @@ ExitCode ReplayFile(const std::vector<TargetArguments>& targets, const ReplayArg
   const auto runs = RunSideBySide(targets, reports, {}, run);
   if (arguments.wants_answer) {
     const std::string& name = arguments.state.empty() ? arguments.file.file : arguments.state;
-    PrintFileAnswers(name, runs, rules, arguments.reports, shows_steps);
+    PrintFileAnswers(name, runs, read_rules(), arguments.reports, shows_steps);
   }
   if (targets.size() > 1 && !reports.quiet) report::PrintComparison(runs, std::cout);
   return ExitCodeOrSignal(runs);
