@@ -458,12 +458,25 @@ std::vector<scenario::Step> Judge::SurveyReads() {
 }
 
 bool Judge::ObserveSurvey(const scenario::Step& step, const Observation& seen) {
-  if (EndingOf(seen.outcome) || !Fits(step.action, seen.outcome)) return false;
+  const auto ending = EndingOf(seen.outcome);
+  if ((ending && ending->kind != Kind::kCrashed) || !Fits(step.action, seen.outcome)) {
+    BreakOffSurvey(ending ? ending->message : "the driver gave an outcome of another kind of step");
+    return false;
+  }
   results_.resize(std::max(results_.size(), now_ + 1));
-  oracles_.survey()->Observe(results_.size(), step.action, seen, "");
+  Survey& survey = *oracles_.survey();
+  if (ending) {
+    survey.Add({.oracle = Oracle::kModel, .message = ending->message, .step = results_.size()});
+  } else {
+    survey.Observe(results_.size(), step.action, seen, "");
+  }
   NoteResult({seen});
   surveyed_.push_back(step);
-  return !scenario::Is<scenario::Start>(step.action) || !HasFailed(seen);
+  return !ending && (!scenario::Is<scenario::Start>(step.action) || !HasFailed(seen));
+}
+
+void Judge::BreakOffSurvey(const std::string& why) {
+  NoteUnchecked("What remains of the store after the failure was not checked: " + why + ".");
 }
 
 void Judge::AttachCircumstances() {

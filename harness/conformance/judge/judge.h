@@ -80,9 +80,11 @@ class Judge {
 
   // The reads that show what remains after a failure; none if there is nothing to survey.
   std::vector<scenario::Step> SurveyReads();
-  // Judges a step that follows the scenario. Only the member `survey` of the verdict is affected.
+  // Judges a step that follows the scenario. The kind of the verdict is not affected.
   // Returns false if no more can follow.
   bool ObserveSurvey(const scenario::Step& step, const verdict::Observation& seen);
+  // Reports that the survey could not be completed.
+  void BreakOffSurvey(const std::string& why);
   // Of the steps so far.
   verdict::History History() const { return scenario::FactsOf(scenario_, results_); }
 

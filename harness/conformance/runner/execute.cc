@@ -40,8 +40,8 @@ class Execution {
         driver_.StartRecording();
       for (size_t i = 0; i < scenario_.steps.size() && !EndsWith(i); ++i) {
       }
-      // A survey that cannot be completed leaves the verdict as the scenario has made it.
-      if (options_.surveys && adaptation_ == nullptr) (void)Survey();
+      const Status surveyed = options_.surveys && adaptation_ == nullptr ? Survey() : Status();
+      if (!surveyed.ok()) judge_.BreakOffSurvey(surveyed.message());
     }
     Executed executed = judge_.Conclude();
     cipher_switch_.Conclude(executed.verdict);

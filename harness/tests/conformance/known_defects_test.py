@@ -7,14 +7,14 @@ import unittest
 from support.jetstream_client import SERVER, server_series
 from support.program import ProgramTest, atrest
 
-# FAULT damages the store before the start with the number START, counted from 0.
+# FAULT strikes before each start whose number, counted from 0, matches the pattern START.
 WRAPPER = r"""#!/bin/bash
 for a; do [ "$before" = -c ] && conf=$a; before=$a; done
 [ -n "$conf" ] || exec SERVER "$@"
 store=$(printf %b "$(sed -n 's/^ *store_dir: "\(.*\)"/\1/p' "$conf")")
 starts=$(cat "$conf.starts" 2>/dev/null || echo 0)
 echo $((starts + 1)) >"$conf.starts"
-[ "$starts" != START ] || (cd "$store/jetstream/\$G/streams" && FAULT)
+[[ $starts != START ]] || (cd "$store/jetstream/\$G/streams" 2>/dev/null && { FAULT; })
 exec SERVER "$@"
 """
 # Each scenario has a known loss in Debian's releases. The fault leaves its message as it is, but
@@ -66,6 +66,30 @@ class KnownDefectsTest(ProgramTest):
                 self.assertEqual((code, scenario["message"]), (1, stock["scenarios"][0]["message"]))
                 self.assertRegex(json.dumps(scenario["findings"]),
                                  f'beyond the known defect {defect}: [^"]*{failure}')
+
+    def test_a_crash_after_the_last_step_is_beyond_the_defect(self):
+        if server_series() != (2, 10):
+            self.skipTest("the defect is that of Debian 13's release")
+        code, document = self.report("run", "--ci", "jetstream/damage/bad_block_key", "--server",
+                                     self.wrapper(2, "kill -SEGV $$"))
+        self.assertIn("beyond the known defect js-40: the target ended by itself",
+                      json.dumps(document["scenarios"][0]["findings"]))
+        self.assertEqual(code, 1)
+
+    def test_a_server_that_destroys_what_it_refuses_fails(self):
+        stream = "jetstream/$G/streams/MINE"
+        damage = {"tamper": [{"op": "remove", "file": f"{stream}/meta.sum"}]}
+        scenario = {**OWN_SCENARIO, "requirement": ["H-refusal"], "suite": "hardening",
+                    "level": "SHOULD", "expect": "ideal",
+                    "steps": [*OWN_SCENARIO["steps"][:4], damage, {"start": {"key_option": "A"}}]}
+        file = self.write("mine.json", json.dumps(scenario))
+        arguments = ("replay", file, "--strict", "--server")
+        self.ended(0, *arguments, SERVER)
+        destroyer = self.wrapper("*", "[ -f MINE/meta.sum ] || rm -f MINE/msgs/1.blk")
+        code, document = self.report(*arguments, destroyer)
+        self.assertNotEqual(code, 0)
+        self.assertRegex(document["scenarios"][0]["message"],
+                         "undoing the removal of MINE/meta.sum does not bring back .*1.blk")
 
     def test_a_saved_run_is_judged_alike_and_an_older_suite_is_not_bounded(self):
         server, kept = self.wrapper(2, "rm -r OTHER"), self.folder / "kept"
