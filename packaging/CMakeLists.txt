@@ -34,6 +34,13 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/ci/examples DESTINATION ${CMAKE_INSTALL_
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${CMAKE_INSTALL_DOCDIR} OPTIONAL)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/reference/spec
         DESTINATION ${CMAKE_INSTALL_DOCDIR}/reference)
+# The manual links to these folders by their paths in the checkout.
+file(RELATIVE_PATH scenarios ${CMAKE_INSTALL_FULL_DOCDIR}
+     ${CMAKE_INSTALL_FULL_DATADIR}/atrest/scenarios)
+file(CREATE_LINK ${scenarios} ${CMAKE_CURRENT_BINARY_DIR}/scenarios SYMBOLIC)
+file(CREATE_LINK examples ${CMAKE_CURRENT_BINARY_DIR}/adapters SYMBOLIC)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/scenarios ${CMAKE_CURRENT_BINARY_DIR}/adapters
+        DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright)
 
 # The programs say themselves what options they have; where they cannot run here there are no pages.

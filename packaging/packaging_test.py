@@ -18,6 +18,9 @@ CTEST = pathlib.Path(CMAKE).with_name("ctest")
 TIMEOUT_S = 500
 SOURCE = pathlib.Path(__file__).resolve().parent.parent
 
+sys.path.append(str(SOURCE / "ci/lint"))
+import citations  # noqa: E402
+
 PROJECT = """\
 cmake_minimum_required(VERSION 3.25)
 project(mine LANGUAGES NONE)
@@ -84,9 +87,18 @@ class Installed(unittest.TestCase):
     def test_the_manual_is_installed_with_the_pages_and_jobs_that_it_links_to(self):
         top = self.prefix / "share/doc/atrest"
         self.assertTrue((top / "docs/reference/formats.md").exists())
-        for page in [top / "README.md", *top.glob("docs/**/*.md")]:
-            for link in re.findall(r"\]\(([\w./-]+\.(?:md|png|yml))[#)]", page.read_text()):
-                self.assertTrue((page.parent / link).exists(), f"{page.name} links to {link}")
+        self.assertEqual(list(citations.dead_links(top)), [])
+
+    def test_reports_have_no_link_to_the_installed_manual(self):
+        reports = {option: self.folder / f"report{option}"
+                   for option in ("--markdown", "--html", "--junit", "--json-file")}
+        text = run("env", "-u", "ATREST_DOCS_URL", self.atrest, "run", "--target", "inproc",
+                   "crypto/ideal", *(word for pair in reports.items() for word in pair),
+                   cwd=self.folder)
+        self.assertIn("share/doc/atrest/docs/server-defects.md", text)
+        for option, report in reports.items():
+            self.assertRegex(report.read_text(), r"stan-\d", option)
+            self.assertNotRegex(report.read_text(), r"share/doc|file://|\]\(<", option)
 
     def page(self, program):
         with gzip.open(self.prefix / f"share/man/man1/{program}.1.gz", "rt") as file:

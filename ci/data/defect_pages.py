@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the tables of docs/server-defects.md and the entries of docs/reference/defects.md.
+"""Writes docs/server-defects.md, docs/reference/defects.md and the README's count of defects.
 
 To add a defect, add an entry to scenarios/defects.json and run this script. A list of known defects
 refers to the entry by citing its anchor in a reason, as in docs/server-defects.md#js-1.
@@ -46,6 +46,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 REGISTER = ROOT / "scenarios/defects.json"
 GUIDE = ROOT / "docs/server-defects.md"
 REFERENCE = ROOT / "docs/reference/defects.md"
+README = ROOT / "README.md"
+README_MARKS = re.compile(r"(?s)(?<=<!-- defects -->\n).*?(?=<!-- end of defects -->\n)")
 MARK = "<!-- ci/data/defect_pages.py writes the text below from scenarios/defects.json. -->\n"
 
 # Earlier releases link to these headings.
@@ -111,6 +113,23 @@ def entry(defect: Defect) -> str:
     return f"\n### {defect['id']}\n\n{text}\n\n" + "".join(f"- {fact}\n" for fact in facts)
 
 
+def headline(defects: list[Defect]) -> str:
+    """The README's figures. A range without an end includes the newest measured release."""
+    losses = [defect for defect in defects if defect["cost"] == "data-lost"]
+    unfixed = [defect for defect in losses if defect["id"].startswith("js-")
+               and any(text.endswith("..") for text in defect.get("releases", ()))]
+    return (f"**atrest has [{len(defects)} defects of the real servers](docs/server-defects.md) on "
+            f"record, and {len(losses)} of them lose data.**\n"
+            f"The newest nats-server that it has tested still has {len(unfixed)} that lose data.\n")
+
+
+def with_headline(readme: str, defects: list[Defect]) -> str:
+    text, count = README_MARKS.subn(headline(defects), readme)
+    if count != 1:
+        raise ValueError("README.md needs the marks around its count of defects once")
+    return text
+
+
 def pages(defects: list[Defect]) -> dict[pathlib.Path, str]:
     """The text that each page should have. What stands above the mark is kept."""
     sections: dict[str, list[Defect]] = {heading: [] for heading in SECTIONS.values()}
@@ -125,7 +144,7 @@ def pages(defects: list[Defect]) -> dict[pathlib.Path, str]:
     for heading, members in sections.items():
         texts[GUIDE] += f"\n## {heading}\n" + table(members)
         texts[REFERENCE] += f"\n## {heading}\n" + "".join(map(entry, members))
-    return texts
+    return texts | {README: with_headline(README.read_text(encoding="utf-8"), defects)}
 
 
 def main() -> None:

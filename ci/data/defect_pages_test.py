@@ -18,6 +18,17 @@ class DefectPagesTest(unittest.TestCase):
         for page, text in defect_pages.pages(DEFECTS).items():
             self.assertEqual(page.read_text(encoding="utf-8"), text, "run ci/data/defect_pages.py")
 
+    def test_the_readme_counts_the_defects_and_the_losses(self):
+        defects = [{"id": "js-1", "cost": "data-lost", "releases": ["2.9.10", "2.14.5.."]},
+                   {"id": "js-2", "cost": "data-lost", "releases": ["2.9.10..2.10.29"]},
+                   {"id": "js-3", "cost": "exposed", "releases": ["2.9.10.."]},
+                   {"id": "stan-1", "cost": "data-lost", "releases": ["0.25.6.."]}]
+        marked = "A\n<!-- defects -->\nstale\n<!-- end of defects -->\nZ\n"
+        text = defect_pages.with_headline(marked, defects)
+        self.assertRegex(text, r"(?s)^A\n.*\[4 defects .* 3 of them lose data.* has 1 that .*Z\n$")
+        self.assertNotIn("stale", text)
+        self.assertRaises(ValueError, defect_pages.with_headline, "No marks.\n", defects)
+
     def test_affects_is_derived_from_the_ranges(self):
         register = defect_pages.REGISTER.read_text(encoding="utf-8")
         self.assertEqual(register, defect_pages.with_affects(register),

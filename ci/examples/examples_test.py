@@ -122,6 +122,15 @@ class ExamplesTest(unittest.TestCase):
         self.assertIn("atrest.json", files)
         self.assertIn('"seed": "700000"', (self.home / "atrest.json").read_text())
 
+    def test_github_has_zstd_before_it_looks_for_the_cache(self):
+        # actions/cache makes its compression a part of the key, and building atrest installs zstd.
+        for file in ("github.yml", "github-nightly.yml"):
+            steps = yaml.safe_load((FOLDER / file).read_text())["jobs"]["atrest"]["steps"]
+            restore = [step.get("uses", "").partition("@")[0] for step in steps].index(
+                "actions/cache/restore")
+            before = "".join(step.get("run", "") for step in steps[:restore])
+            self.assertRegex(before, r"apt-get install .* zstd\b", file)
+
     def test_gitlab(self):
         self.check(*gitlab())
 

@@ -15,10 +15,11 @@ jobs:
       ATREST_DOCS_URL: https://example.org/atrest/docs # yours; without it, defects have no links
     steps:
       - uses: actions/checkout@v4
+      # The cache is found only if zstd is installed both when it is restored and when it is saved.
       - name: Install packages
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git python3
+          apt-get install -y --no-install-recommends ca-certificates git python3 zstd
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod

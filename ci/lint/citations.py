@@ -4,8 +4,10 @@
 A citation is the name of a Markdown file. It is valid if it is a path from the citing file's
 folder or from the root of the checkout, or the bare name of a page of the manual or specification.
 A page of reference/spec/ must also have the sections that are cited, as in "wire.md 2.7 and 2.9",
-and any page must have a heading for the anchor of a link.
+and any page must have a heading for the anchor of a link. A page that only says where it has moved
+exists for earlier releases, and must not be cited.
 """
+import functools
 import pathlib
 import posixpath
 import re
@@ -33,6 +35,8 @@ NUMBER = r"\d\d?(?:\.\d+|[a-z])?\b"
 GAP = r"(?: +|\n *(?:(?://|#) +)?)"
 SECTIONS = re.compile(
     rf",?{GAP}(?:(?:sections?|part){GAP}|§)?({NUMBER}(?:(?:,|,?{GAP}(?:and|to)){GAP}{NUMBER})*)")
+REDIRECT = re.compile(r"^This page has moved to \[.*\]\((.*)\)", re.MULTILINE)
+LINK = re.compile(r"\]\((?!\w+:)([^)#\s]*)(?:#([^)\s]+))?\)")
 HEADING = re.compile(rf"^#+ ({NUMBER})", re.MULTILINE)
 
 
@@ -75,12 +79,24 @@ def errors_in(tree: Mapping[str, str]) -> Iterator[tuple[str, int, str]]:
             if page is None:
                 if match[0] not in GENERATED:
                     yield name, line, f"{match[0]} is cited but is not in the repository"
+            elif redirect := REDIRECT.search(tree[page]):
+                yield name, line, f"{page} has moved: cite {resolve(tree, page, redirect[1])}"
             elif anchor := ANCHOR.match(text, match.end()):
                 if anchor[1] not in anchors_of(tree[page]):
                     yield name, line, f"{page} has no heading for {anchor[0]}"
             elif posixpath.dirname(page) == SPECIFICATION:
                 for number in missing_sections(tree[page], text, match.end()):
                     yield name, line, f"{page} has no section {number}"
+
+
+def dead_links(folder: pathlib.Path) -> Iterator[str]:
+    """The links of an installed manual that lead to no file or to no heading."""
+    anchors = functools.cache(lambda page: anchors_of(page.read_text(encoding="utf-8")))
+    for page in sorted(folder.rglob("*.md")):
+        for path, anchor in LINK.findall(page.read_text(encoding="utf-8")):
+            target = page.parent / path if path else page
+            if not target.exists() or (anchor and anchor not in anchors(target)):
+                yield f"{page.relative_to(folder)} links to {path}#{anchor}".removesuffix("#")
 
 
 def main() -> int:

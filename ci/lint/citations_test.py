@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """Tests of ci/lint/citations.py on small trees."""
+import pathlib
+import tempfile
 import unittest
 
 import citations
@@ -46,11 +48,31 @@ class PageTest(unittest.TestCase):
         self.assertEqual(errors("# Keys\n[a](#keys) [b](#log)", "README.md"),
                          [(2, "README.md has no heading for #log")])
 
+    def test_reports_a_page_that_has_moved(self):
+        tree = {"docs/old.md": "# Old\n\nThis page has moved to [the reference](reference/a.md).\n",
+                "docs/reference/a.md": "", "x.h": "// docs/old.md\n// old.md\n// a.md"}
+        self.assertEqual(list(citations.errors_in(tree)),
+                         [("x.h", line, "docs/old.md has moved: cite docs/reference/a.md")
+                          for line in (1, 2)])
+
     def test_ignores_urls_and_computed_paths(self):
         self.assertEqual(errors("https://host.example/a/gone.md {folder}/gone.md"), [])
 
     def test_ignores_the_records_of_a_release(self):
         self.assertEqual(errors("# See gone.md", "fixtures/promises/0.1.0/known.txt"), [])
+
+
+class InstalledTest(unittest.TestCase):
+    def test_a_link_needs_its_file_and_its_heading(self):
+        with tempfile.TemporaryDirectory() as name:
+            top = pathlib.Path(name)
+            (top / "docs").mkdir()
+            (top / "README.md").write_text("# Keys\n[a](#keys) [b](docs) [c](https://a.example/b)")
+            (top / "docs/a.md").write_text("[a](../README.md#keys) [b](../README.md#log) [c](#keys)"
+                                           " ![d](d.png) [e](../scenarios/e.json)")
+            self.assertEqual(list(citations.dead_links(top)),
+                             [f"docs/a.md links to {link}" for link in
+                              ("../README.md#log", "#keys", "d.png", "../scenarios/e.json")])
 
 
 class SectionTest(unittest.TestCase):

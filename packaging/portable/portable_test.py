@@ -19,7 +19,8 @@ CMAKE = sys.argv[-1]
 TIMEOUT_S = 300
 KEY = "correct horse battery staple"
 
-sys.path.append(str(SOURCE / "harness/tests"))
+sys.path += [str(SOURCE / "ci/lint"), str(SOURCE / "harness/tests")]
+import citations  # noqa: E402
 from support import jetstream_client  # noqa: E402
 
 
@@ -62,6 +63,11 @@ class PortableTest(unittest.TestCase):
         self.assertRegex(self.top.name, r"^atrest-\d+\.\d+\.\d+-\w+$")
         sources = (self.top / "share/doc/atrest/libraries/SOURCES.txt").read_text()
         self.assertRegex(sources, r"libc6: glibc \d")
+
+    def test_the_manual_has_no_dead_link(self):
+        manual = self.top / "share/doc/atrest"
+        self.assertTrue((manual / "README.md").exists())
+        self.assertEqual(list(citations.dead_links(manual)), [])
 
     def test_store_tools_work_in_an_empty_root(self):
         fixture = SOURCE / "fixtures/stores/aes"

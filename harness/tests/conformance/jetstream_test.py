@@ -30,8 +30,8 @@ class JetstreamTest(ProgramTest):
         self.assertEqual((done.stderr, document["departures"]), ("", []))
         self.assertGreaterEqual(document["counts"]["passed"], 5)
         if version == manual_examples.SHOWN_RELEASE:
-            shown = manual_examples.commands_in((ROOT / "README.md").read_text())[0]
-            self.assertEqual(shown.text, manual_examples.DEMO)
+            commands = manual_examples.commands_in((ROOT / "README.md").read_text())
+            shown, = (one for one in commands if one.text == manual_examples.DEMO)
             shown.output = list(map(without_defect_counts, shown.output))
             self.assertTrue(shown.shows(without_defect_counts(done.stdout)),
                             f"The scorecard in the README is out of date:\n{done.stdout}")

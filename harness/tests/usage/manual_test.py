@@ -20,6 +20,8 @@ SHOWN_ADDRESS = "127.0.0.1:4222"
 # Options that the text mentions, of the NATS Streaming servers and mysqldump.
 OTHER_OPTIONS = {"--clock", "--control", "--fault_trace", "--record-events", "--compact",
                  "--encrypt", "--hex-blob"}
+# The options on these pages are those of the project's own jobs.
+PAGES_FOR_CONTRIBUTORS = {"docs/reference/releases.md", "docs/reference/test-methods.md"}
 
 
 class NotationTest(unittest.TestCase):
@@ -58,9 +60,9 @@ class CallsTest(unittest.TestCase):
     def test_every_option_in_the_text_is_in_the_help(self):
         known = OTHER_OPTIONS | {name for verb in [self.table, *self.table["verbs"]]
                                  for option in verb["options"] for name in option["names"]}
-        for name, page in PAGES.items():
+        for name in sorted(PAGES.keys() - PAGES_FOR_CONTRIBUTORS):
             with self.subTest(name):
-                self.assertEqual(set(re.findall(r"`(--\w[\w-]*)", page)) - known, set())
+                self.assertEqual(set(re.findall(r"`(--\w[\w-]*)", PAGES[name])) - known, set())
 
 
 @unittest.skipUnless(jetstream_client.SERVER, "there is no nats-server")
@@ -79,6 +81,8 @@ class SessionsTest(program.ProgramTest):
         folder.mkdir(parents=True)
         for name in ("adapters", "fixtures", "harness", "scenarios"):
             (folder / name).symlink_to(program.ROOT / name)
+        (folder / "build/release").mkdir(parents=True)
+        (folder / "build/release/bin").symlink_to(pathlib.Path(program.ATREST).resolve().parent)
         release = self.shell("nats-server -v", folder).stdout.split()[-1].removeprefix("v")
         is_shown_release = release == manual_examples.SHOWN_RELEASE
         address = SHOWN_ADDRESS
