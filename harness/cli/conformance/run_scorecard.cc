@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 #include <filesystem>
+#include <string_view>
 
 #include "harness/cli/command.h"
 #include "harness/conformance/report/html_detail.h"
@@ -11,6 +12,9 @@
 namespace atrest::cli {
 namespace {
 
+constexpr std::string_view kCheckoutDocs = "docs";
+constexpr std::string_view kInstalledDocs = "../doc/atrest/docs";
+
 void LocateDefectPage(const std::filesystem::path& root, suite::ScorecardRules& rules) {
   const char* const name = suite::ScorecardRules::kPage;
   if (const char* const url = std::getenv("ATREST_DOCS_URL"); url != nullptr && *url != '\0') {
@@ -18,18 +22,17 @@ void LocateDefectPage(const std::filesystem::path& root, suite::ScorecardRules& 
     rules.page = rules.page_url = folder + (folder.ends_with('/') ? "" : "/") + name;
     return;
   }
-  // The reports of a GitHub job are read on another machine, where a local path leads nowhere.
-  if (const char* const job = std::getenv("GITHUB_ACTIONS"); job != nullptr && *job != '\0') {
-    rules.page_url.clear();
-    return;
-  }
-  for (const char* const folder : {"docs", "../doc/atrest/docs"}) {
+  // The reports of a GitHub job or of an installed program are read on other machines, where a
+  // local path leads nowhere. The console still names the installed page.
+  rules.page_url.clear();
+  if (const char* const job = std::getenv("GITHUB_ACTIONS"); job != nullptr && *job != '\0') return;
+  for (const std::string_view folder : {kCheckoutDocs, kInstalledDocs}) {
     std::error_code error;
     const auto page = std::filesystem::canonical(root / folder / name, error);
     if (error) continue;
     const std::string relative = std::filesystem::relative(page, error).string();
     rules.page = error || relative.starts_with("..") ? page.string() : relative;
-    rules.page_url = "file://" + report::PercentEncoded(page.string());
+    if (folder == kCheckoutDocs) rules.page_url = "file://" + report::PercentEncoded(page.string());
     return;
   }
 }

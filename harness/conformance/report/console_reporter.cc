@@ -31,7 +31,8 @@ constexpr size_t kReasonsMax = 5;      // for skipped scenarios
 constexpr size_t kDeparturesMax = 20;  // beside failures
 constexpr size_t kLabelWidth = 14;     // of the lines below a cause
 constexpr double kQuietSeconds = 60;   // between two lines of progress in a log
-constexpr double kGuessAfterSeconds = 2;
+constexpr double kEstimateAfterSeconds = 10;
+constexpr size_t kEstimateAfterScenarios = 10;
 
 // What is behind the id of a scenario in its line.
 std::string Aside(const Verdict& verdict) {
@@ -225,6 +226,7 @@ void PrintCauses(const RunSummary& summary, const ConsoleStyle& style, std::ostr
 
 void ConsoleReporter::RunStarting(const RunSummary& summary) {
   tells_each_ = style_.each || summary.planned <= kFew;
+  is_ci_ = summary.is_ci;
   const std::string circumstances = CircumstancesOfRun(summary);
   out_ << Paragraph(
       "",
@@ -244,7 +246,21 @@ void ConsoleReporter::ScenarioEnded(const Verdict& verdict) {
   out_.flush();
 }
 
+// The slowest scenarios start first, so the first ones say nothing about the rest. A CI job ends
+// with crash workloads, which take far longer than the scenarios before them.
+std::string ConsoleReporter::TimeLeft(const verdict::Progress& progress) const {
+  const size_t left = progress.planned - progress.done;
+  if (is_ci_ || progress.done < std::max(left, kEstimateAfterScenarios) ||
+      progress.seconds < kEstimateAfterSeconds)
+    return "";
+  const size_t recent = progress.done / 2;
+  const double pace =
+      (progress.seconds - done_at_[progress.done - recent]) / static_cast<double>(recent);
+  return ", about " + DurationText(pace * static_cast<double>(left)) + " left";
+}
+
 void ConsoleReporter::Progressed(const verdict::Progress& progress) {
+  done_at_.resize(progress.done + 1, progress.seconds);
   if (!progress.news.empty()) {
     ClearProgress();
     out_ << Paragraph("", Printable(progress.news), 0, style_.is_terminal ? style_.width : 0);
@@ -256,11 +272,7 @@ void ConsoleReporter::Progressed(const verdict::Progress& progress) {
   told_at_ = progress.seconds;
   std::string line = std::to_string(progress.done) + " of " + Counted(progress.planned, "scenario");
   if (progress.failed > 0) line += ", " + std::to_string(progress.failed) + " failed";
-  if (progress.seconds >= kGuessAfterSeconds) {
-    const auto done = static_cast<double>(progress.done);
-    const double left = static_cast<double>(progress.planned) - done;
-    line += ", about " + DurationText(progress.seconds / done * left) + " left";
-  }
+  line += TimeLeft(progress);
   if (style_.is_terminal) {
     out_ << "\r\x1b[K" << line.substr(0, style_.width - 1);
     has_progress_ = true;

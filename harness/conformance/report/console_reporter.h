@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <string>
+#include <vector>
 
 #include "harness/conformance/report/reporter.h"
 
@@ -32,12 +33,16 @@ class ConsoleReporter : public Reporter {
 
  private:
   void ClearProgress();
+  // ", about 4 min left", or nothing while an estimate would mislead.
+  std::string TimeLeft(const verdict::Progress& progress) const;
 
   std::ostream& out_;
   const ConsoleStyle style_;
   bool tells_each_ = false;
   bool has_progress_ = false;  // the line that the cursor is in is one of progress
   double told_at_ = 0;  // seconds of the run
+  bool is_ci_ = false;
+  std::vector<double> done_at_ = {0};  // When each number of finished scenarios was reached.
 };
 
 }  // namespace atrest::report

@@ -55,12 +55,15 @@ class ScorecardPrinter {
   void Table() const {
     if (cards_.size() == 1) {
       OneTarget(cards_[0]);
-    } else {
+    } else if (!cards_.empty()) {
       for (size_t i = 0; i < cards_.size(); ++i) Item(Mark(i) + " ", cards_[i].target);
-      const size_t room = std::max(style_.width, kTitleWidth + kColumnWidth) - kTitleWidth;
-      const size_t columns = style_.is_terminal ? room / kColumnWidth : cards_.size();
+      const size_t room = std::max(style_.width, kTitleWidth + kColumnWidthMin) - kTitleWidth;
+      const size_t columns =
+          style_.is_terminal ? std::min(room / kColumnWidthMin, cards_.size()) : cards_.size();
+      size_t width = LongestResult();
+      if (style_.is_terminal) width = std::min(width, room / columns - 2 - kCountWidth);
       for (size_t first = 0; first < cards_.size(); first += columns)
-        Columns(first, std::min(first + columns, cards_.size()));
+        Columns(first, std::min(first + columns, cards_.size()), width);
     }
     for (const std::string& note : RowNotes(cards_)) Item("", note);
   }
@@ -100,9 +103,9 @@ class ScorecardPrinter {
 
   static constexpr size_t kTitleWidth = 28;
   static constexpr size_t kResultWidth = 34;
-  static constexpr size_t kShortResultWidth = 16;
+  static constexpr size_t kResultWidthMin = 16;
   static constexpr size_t kCountWidth = 8;
-  static constexpr size_t kColumnWidth = 2 + kShortResultWidth + kCountWidth;
+  static constexpr size_t kColumnWidthMin = 2 + kResultWidthMin + kCountWidth;
   static constexpr size_t kSummaryMax = 200;
 
   static std::string Padding(const std::string& text, size_t width) {
@@ -126,7 +129,7 @@ class ScorecardPrinter {
                           : result == RowResult::kFails     ? Colour::kRed
                           : result == RowResult::kNotTested ? Colour::kFaint
                                                             : Colour::kYellow;
-    return "  " + Paint(text, colour) + Padding(text, width);
+    return "  " + (text.empty() ? text : Paint(text, colour)) + Padding(text, width);
   }
 
   void OneTarget(const Scorecard& card) const {
@@ -145,21 +148,45 @@ class ScorecardPrinter {
     }
   }
 
-  void Columns(size_t first, size_t end) const {
+  size_t LongestResult() const {
+    size_t longest = kResultWidthMin;
+    for (const Scorecard& card : cards_) {
+      for (const ScoredRow& row : card.rows) longest = std::max(longest, ColumnsOf(row.text));
+    }
+    return longest;
+  }
+
+  // A remark such as "(data loss)" gets a line of its own, so that it is not split.
+  static std::vector<std::string> WrappedResult(const std::string& text, size_t width) {
+    const size_t remark = ColumnsOf(text) > width ? text.find(" (") : std::string::npos;
+    std::string wrapped = Paragraph("", text.substr(0, remark), 0, width);
+    if (remark != std::string::npos) wrapped += Paragraph("", text.substr(remark + 1), 0, width);
+    std::vector<std::string> lines;
+    std::istringstream stream(wrapped);
+    for (std::string line; std::getline(stream, line);) lines.push_back(line);
+    return lines;
+  }
+
+  void Columns(size_t first, size_t end, size_t width) const {
     std::string head = Left("Scorecard", kTitleWidth);
-    for (size_t i = first; i < end; ++i)
-      head += "  " + Left(Mark(i), kShortResultWidth) + Right("passed");
+    for (size_t i = first; i < end; ++i) head += "  " + Left(Mark(i), width) + Right("passed");
     Heading(head);
     for (size_t row = 0; row < cards_[first].rows.size(); ++row) {
-      out_ << Left(Printable(cards_[first].rows[row].title), kTitleWidth);
+      std::vector<std::string> lines = {
+          Left(Printable(cards_[first].rows[row].title), kTitleWidth)};
       for (size_t i = first; i < end; ++i) {
         const ScoredRow& cell = cards_[i].rows[row];
-        const std::string text = cell.short_text.size() <= kShortResultWidth
-                                     ? cell.short_text
-                                     : std::to_string(cell.defects.size()) + " defects";
-        out_ << Cell(cell.result, text, kShortResultWidth) << Passed(cell.counts);
+        std::vector<std::string> parts = WrappedResult(cell.text, width);
+        const size_t height = std::max(lines.size(), parts.size());
+        lines.resize(height, Left("", kTitleWidth + (i - first) * (2 + width + kCountWidth)));
+        parts.resize(height);
+        for (size_t line = 0; line < height; ++line) {
+          lines[line] +=
+              Cell(cell.result, parts[line], width) + (line == 0 ? Passed(cell.counts) : Right(""));
+        }
       }
-      out_ << '\n';
+      for (const std::string& line : lines)
+        out_ << line.substr(0, line.find_last_not_of(' ') + 1) << '\n';
     }
   }
 

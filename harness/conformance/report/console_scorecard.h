@@ -1,4 +1,5 @@
-// The scorecard as text for a terminal or a log. That of one or two targets fits 80 columns.
+// The scorecard as text for a terminal or a log. That of one target fits 80 columns. With several
+// targets, a terminal wraps the results within their columns, and never shortens them.
 // Threads: pure functions.
 #pragma once
 

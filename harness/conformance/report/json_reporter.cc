@@ -81,14 +81,14 @@ Json ToJson(const Scorecard& card, const ScorecardRules& rules) {
                             {"counts", ToJson(row.counts)},
                             {"defects", row.defects}});
   }
+  const std::string page = rules.page_url.empty() ? ScorecardRules().page : rules.page;
   for (const ScoredDefect& scored : card.defects) {
     const suite::Defect& defect = scored.defect;
-    json["known_defects"].push_back(
-        {{"id", defect.id},
-         {"cost", suite::NameOf(defect.cost)},
-         {"summary", defect.summary},
-         {"link", defect.id.empty() ? "" : rules.page + '#' + defect.id},
-         {"scenarios", scored.scenarios}});
+    json["known_defects"].push_back({{"id", defect.id},
+                                     {"cost", suite::NameOf(defect.cost)},
+                                     {"summary", defect.summary},
+                                     {"link", defect.id.empty() ? "" : page + '#' + defect.id},
+                                     {"scenarios", scored.scenarios}});
   }
   return json;
 }

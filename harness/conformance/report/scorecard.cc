@@ -78,16 +78,14 @@ std::string FailedRowText(const policy::Row& row, size_t index, const ScorecardR
 ScoredRow WordedRow(const policy::Row& score, size_t index, const ScorecardRules& rules,
                     bool is_complete) {
   ScoredRow row{score, rules.rows[index].id, rules.rows[index].title};
-  row.short_text = NameOf(row.result);
-  std::ranges::replace(row.short_text, '-', ' ');
-  if (row.result == RowResult::kHolds && !is_complete) row.short_text = "holds so far";
-  if (row.is_unsupported) row.short_text = kUnsupportedText;
-  row.text = row.short_text;
+  row.text = NameOf(row.result);
+  std::ranges::replace(row.text, '-', ' ');
+  if (row.result == RowResult::kHolds && !is_complete) row.text = "holds so far";
+  if (row.is_unsupported) row.text = kUnsupportedText;
   if (row.result == RowResult::kFails) {
-    row.short_text = "FAILS";
     row.text = FailedRowText(score, index, rules);
   } else if (row.result == RowResult::kKnownDefects) {
-    row.text = row.short_text = Counted(row.defect_count, "known defect");
+    row.text = Counted(row.defect_count, "known defect");
     if (row.holds_otherwise) {
       row.text = "holds, except for " + row.text;
     } else if (row.loses_data) {

@@ -21,8 +21,7 @@ using suite::ScorecardRules;
 struct ScoredRow : policy::Row {
   std::string id;
   std::string title;
-  std::string short_text = {};  // "3 known defects"
-  std::string text = {};        // "3 known defects (data loss)"
+  std::string text = {};  // "3 known defects (data loss)"
 };
 
 struct ScoredFailure {

@@ -268,6 +268,11 @@ TEST_F(ScorecardTest, DefectsHavePlainLabelsIfTheirPageHasNoUrl) {
   rules.page_url.clear();
   Add("a", "J-kept", Kind::kFail, "server-defects.md#js-1");
   EXPECT_THAT(Rendered("markdown"), HasSubstr("\n- js-1: "));
+  rules.page = "/usr/share/doc/atrest/docs/server-defects.md";
+  for (const char* format : {"html", "json", "junit", "markdown"})
+    EXPECT_THAT(Rendered(format), Not(HasSubstr("/usr/share"))) << format;
+  EXPECT_THAT(Rendered("json"), HasSubstr("\"docs/server-defects.md#js-1\""));
+  EXPECT_THAT(Rendered("console"), HasSubstr(rules.page));
 }
 
 TEST_F(ScorecardTest, TextStaysTextInMarkdown) {
@@ -276,6 +281,32 @@ TEST_F(ScorecardTest, TextStaysTextInMarkdown) {
   Add("b", "D-14", Kind::kFail, run.target);
   for (const char* markup : {"a|b", "\n# ", "<img>", "[x]"})
     EXPECT_THAT(Rendered("markdown"), Not(HasSubstr(markup)));
+}
+
+TEST_F(ScorecardTest, AComparisonKeepsItsResultsAtEveryWidth) {
+  Add("jetstream/disk/encrypted", "J-encrypted");
+  Add("restore", "J-encrypted", Kind::kFail, "server-defects.md#js-27");
+  Add("lost", "D-14", Kind::kFail, "server-defects.md#js-1");
+  const Scorecard card = ScorecardOf(run, rules);
+  const auto count = [](const std::string& text, const std::string& part) {
+    size_t found = 0;
+    for (size_t at = text.find(part); at != std::string::npos; at = text.find(part, at + 1))
+      ++found;
+    return found;
+  };
+  for (size_t targets = 2; targets <= 4; ++targets) {
+    for (size_t width = 40; width <= 220; ++width) {
+      SCOPED_TRACE(testing::Message() << targets << " targets in " << width << " columns");
+      std::stringstream out;
+      PrintScorecards(std::vector(targets, card), rules,
+                      {.is_terminal = width != 220, .width = width}, out);
+      ASSERT_EQ(count(out.str(), "(data loss)"), targets) << out.str();
+      ASSERT_EQ(count(out.str(), "holds, except"), targets) << out.str();
+      // One column needs a terminal of 54.
+      for (std::string line; std::getline(out, line);)
+        ASSERT_LE(line.size(), std::max<size_t>(width, 54)) << line;
+    }
+  }
 }
 
 TEST_F(ScorecardTest, AnyNumberOfTargetsFitsATerminal) {
