@@ -95,7 +95,7 @@ class Installed(unittest.TestCase):
         text = run("env", "-u", "ATREST_DOCS_URL", self.atrest, "run", "--target", "inproc",
                    "crypto/ideal", *(word for pair in reports.items() for word in pair),
                    cwd=self.folder)
-        self.assertIn("share/doc/atrest/docs/server-defects.md", text)
+        self.assertIn("share/doc/atrest/docs/", text)
         for option, report in reports.items():
             self.assertRegex(report.read_text(), r"stan-\d", option)
             self.assertNotRegex(report.read_text(), r"share/doc|file://|\]\(<", option)

@@ -1,6 +1,6 @@
 // Reads scenarios from their JSON. A file is one scenario; everything in it is checked before
 // anything is run: unknown or missing members, wrong types, step labels, key names, requirement
-// ids. Language: docs/scenarios.md.
+// ids. Language: docs/reference/scenarios.md.
 // Errors: kInvalid "FILE: JSON-POINTER: what is wrong", one for a file (the first).
 // Threads: pure functions.
 #pragma once

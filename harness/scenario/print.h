@@ -9,7 +9,7 @@
 
 namespace atrest::scenario {
 
-// Two spaces of indentation, members in the order of docs/scenarios.md, a newline at the end.
+// Two spaces of indentation, members in the order of docs/reference/scenarios.md, a final newline.
 std::string PrintScenario(const Scenario& scenario);
 
 }  // namespace atrest::scenario

@@ -1,6 +1,6 @@
 // A scenario: what is done to a target and what must be seen. The data of one file under
 // scenarios/, after it has been read and checked (loader.h); the language is described in
-// docs/scenarios.md.
+// docs/reference/scenarios.md.
 // Steps are in a client's terms, so that one scenario runs against a store in this process and
 // against a server. Keys are named in a scenario and used by name everywhere else: reports and
 // traces print names, never keys.

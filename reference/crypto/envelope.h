@@ -1,9 +1,9 @@
 // The record envelope: how one payload is sealed before it is written, and opened when it is read.
 //     u8 code (01 AES-256-GCM, 02 ChaCha20-Poly1305) | u8[12] nonce | ciphertext | u8[16] tag
-// with no associated data. Formats: docs/formats.md; specification, standalone.md 2.2 to 2.4. This
-// folder is the only code that sees Botan's ciphers and hashes; its exceptions stop here. For
-// payloads of one channel or one Raft log, which have one derived key (secret.h). Not for deciding
-// what is sealed at all: that empty payloads are stored as they are is a rule of the stores.
+// with no associated data. Formats: docs/reference/formats.md; specification, standalone.md 2.2 to
+// 2.4. This folder is the only code that sees Botan's ciphers and hashes; its exceptions stop here.
+// For payloads of one channel or one Raft log, which have one derived key (secret.h). Not for
+// deciding what is sealed at all: it is a rule of the stores that empty payloads stay as they are.
 // Threads: none shared; an Envelope keeps keyed cipher objects.
 #pragma once
 

@@ -1,6 +1,6 @@
 // Key material: bytes that are wiped when they go, and the two derivations of the real server. The
 // configured key is any non-empty byte string, used exactly as given (no trimming, no decoding).
-// Formats: docs/formats.md; specification, standalone.md 2.1 and cluster.md 1.6.
+// Formats: docs/reference/formats.md; specification, standalone.md 2.1 and cluster.md 1.6.
 // Never printed: there is no conversion to text, and nothing here logs.
 // Threads: a Secret may be read by many.
 #pragma once

@@ -1,6 +1,6 @@
 // A bolt database: named buckets of keys and values in one file, read as the last transaction left
 // them and changed by one transaction at a time. Buckets hold no buckets of their own here: one
-// level is what the server uses. Specification: cluster.md 1.1; docs/formats.md.
+// level is what the server uses. Specification: cluster.md 1.1; docs/reference/formats.md.
 // Ownership: owns the pager; a transaction refers to its database and must not outlive it.
 // Errors: those of bolt_pager.h; kNotFound "bucket not found". What is read is a copy.
 // Threads: one. A visitor must not write.

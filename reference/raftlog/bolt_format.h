@@ -1,6 +1,6 @@
 // Constants of a bolt database file, shared by what reads and what writes one. Specification:
-// cluster.md 1.1; grammar and a worked example: docs/formats.md. All integers of the file are
-// little-endian.
+// cluster.md 1.1; grammar and a worked example: docs/reference/formats.md. All integers of the file
+// are little-endian.
 // Persisted: do not change any of these values.
 #pragma once
 

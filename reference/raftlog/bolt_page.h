@@ -1,7 +1,7 @@
 // The pages of a bolt database file, decoded from bytes and encoded into them: metas, nodes (branch
 // and leaf pages), freelists, and the values of buckets. Specification: cluster.md 1.1; grammar:
-// docs/formats.md. Not for deciding which page is read or where one is written: bolt_pager.h.
-// Decoding looks at no byte outside what it is given, and copies.
+// docs/reference/formats.md. Not for deciding which page is read or where one is written:
+// bolt_pager.h. Decoding looks at no byte outside what it is given, and copies.
 // Errors: kCorrupt. Where the real server has a text of its own it is that one; texts that begin
 // with "panic: " are for what makes the real server panic or read outside its mapping (exit 2).
 // Threads: pure functions; the structs are values.

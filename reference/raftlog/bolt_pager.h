@@ -2,7 +2,7 @@
 // transaction that may be open. A transaction writes to free pages only, then makes itself valid by
 // one write of the older meta: a process that is killed at any byte of any write leaves a file that
 // opens as the last transaction left it (or as this one does). Pages that a transaction frees are
-// allocated by the next one at the earliest. Specification: cluster.md 1.1 and docs/formats.md.
+// allocated by the next one at the earliest. See cluster.md 1.1 and docs/reference/formats.md.
 // Not for what is in the pages: bolt_tree.h changes them, bolt_db.h knows buckets.
 // Ownership: the file system is borrowed. Nodes are shared and never change.
 // Errors: of opening "invalid database", "version mismatch", "checksum error", "file size too

@@ -1,7 +1,7 @@
 // The log of one cluster node, DIR/CLUSTER/raft.log: the entries that consensus replicates, what it
 // must remember of terms and votes, and the ids of channels. With encryption on, the data of
 // commands is sealed under the node's own key before it is stored and opened when it is read; all
-// else stays readable. Specification: cluster.md 1.2, 1.3 and 1.6; file format, docs/formats.md.
+// else stays readable. Specification: cluster.md 1.2, 1.3 and 1.6; docs/reference/formats.md.
 // Not for deciding what is stored: reference/raft; nor for what a command says: raft_operation.h.
 // Ownership: what the Env refers to and the logger are borrowed.
 // Errors: those of bolt_pager.h of the file, of raft_entry.h and crypto/envelope.h of an entry, and

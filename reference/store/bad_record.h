@@ -15,8 +15,8 @@
 namespace atrest::store {
 
 // READER has stopped, with neither kEnd nor kZeroPadding, in FILE at PATH (or, for one odd case, in
-// another file: docs/formats.md). Ok if FILE has been truncated to where the record starts and
-// recovery goes on; otherwise READER's status.
+// another file: docs/reference/formats.md). Ok if FILE has been truncated to where the record
+// starts and recovery goes on; otherwise READER's status.
 Status HandleBadRecord(const FileContext& context, env::File& file, const std::string& path,
                        Framing framing, const RecordReader& reader);
 

@@ -1,5 +1,5 @@
 // The file store: the real server's datastore directory, read and written byte for byte.
-// docs/formats.md says what is on disk; specification, standalone.md section 1.
+// docs/reference/formats.md says what is on disk; specification, standalone.md section 1.
 // For a standalone server, the in-process target of the harness, and the simulator (over an Env in
 // memory).
 // Nothing is decrypted here: payloads are bytes; crypto_store.h seals and opens them.

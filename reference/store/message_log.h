@@ -1,6 +1,6 @@
 // The messages of one channel in files: slices of a data file and an index each. Specification,
-// standalone.md 1.6, 1.7, 1.10; docs/formats.md. message_log.cc writes, message_log_read.cc reads,
-// message_log_limits.cc removes, message_log_recovery.cc opens.
+// standalone.md 1.6, 1.7, 1.10; docs/reference/formats.md. message_log.cc writes,
+// message_log_read.cc reads, message_log_limits.cc removes, message_log_recovery.cc opens.
 // Ownership: borrows its FileContext. Open files: those of the slice that is written, and of at
 // most one other.
 // Errors: see store.h. Failures while expiring or limiting are logged, since no caller waits for

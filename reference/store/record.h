@@ -1,6 +1,6 @@
 // Records, the unit of every file of the file store: framing, checksum, and the fixed-size records
-// of an index. Constants are in record_format.h, the grammar in docs/formats.md; specification,
-// standalone.md 1.2 and 1.6.
+// of an index. Constants are in record_format.h, the grammar in docs/reference/formats.md;
+// specification, standalone.md 1.2 and 1.6.
 // A read of a record ends in this order:
 //  1. no byte left: the end;
 //  2. 1 to 7 bytes left: torn ("unexpected EOF");

@@ -1,6 +1,6 @@
 // The numbers and names of the file store's format, shared by what reads it and what writes it.
-// docs/formats.md explains them; specification, standalone.md 1.1, 1.2 and 1.6. All of it is
-// persisted: do not change.
+// docs/reference/formats.md explains them; specification, standalone.md 1.1, 1.2 and 1.6. All of it
+// is persisted: do not change.
 #pragma once
 
 #include <cstddef>

@@ -1,7 +1,7 @@
 // What happens in a simulation, one event after the other: each goes into a hash, by which two runs
 // are compared, and on demand into a line of fixed width:
 //   number  seconds since the begin  who  what  three numbers  text
-// What the numbers mean stands where the event is noted; docs/clusters.md has the table.
+// What the numbers mean stands where the event is noted; `atrest simulate --help` has the table.
 // Ownership: OUT is borrowed, and null where nobody reads along.
 // Threads: one.
 #pragma once

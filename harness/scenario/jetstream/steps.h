@@ -1,5 +1,5 @@
 // The steps that only a JetStream server has; scenario.h has the steps of every target. All of them
-// need the capability "jetstream", and docs/jetstream-scenarios.md describes them.
+// need the capability "jetstream", and docs/reference/jetstream-scenarios.md describes them.
 // In a JetStream scenario `publish` publishes to a subject, and `read` reads a stream by its name
 // without leaving a consumer behind. Unless a comment says otherwise, the outcome of a step is
 // verdict::Answered, and a limit of 0 means no limit.

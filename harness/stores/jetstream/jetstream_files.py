@@ -1,6 +1,6 @@
 """The small files of a JetStream store: indexes, consumers, clear side files, Raft state. Each
-function takes a file's clear bytes and gives what docs/inspect-json.md describes. They are those of
-a whole store: what is wrong with one is an exception.
+function takes a file's clear bytes and gives what docs/reference/json.md describes. They are those
+of a whole store: what is wrong with one is an exception.
 """
 import json
 from operator import itemgetter

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Reads a whole JetStream store without a server: jetstream_store.py DIR [--key-file F]...
 
-Prints what `atrest inspect DIR --json --payloads` does (docs/inspect-json.md), written apart from
+Prints what `atrest inspect DIR --json --payloads` does (docs/reference/json.md), written apart from
 it, to keep it honest. For stores that are whole: damage is an exception.
 """
 import argparse

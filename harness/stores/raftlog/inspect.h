@@ -1,6 +1,6 @@
 // The inspector of a clustered node's Raft directory: reads raft.log and the snapshots without
-// changing or locking them and says what is in them and what is wrong. docs/inspect-json.md is the
-// contract.
+// changing or locking them and says what is in them and what is wrong. docs/reference/json.md is
+// the contract.
 // Errors: a raft.log or directory that cannot be read is a Status; damage is data.
 // Threads: none shared.
 #pragma once

@@ -1,5 +1,5 @@
 // What the inspector found in a clustered node's Raft directory: plain values, in the order that
-// docs/inspect-json.md fixes, which also says what each of them means. Names and strings are the
+// docs/reference/json.md fixes, which also says what each of them means. Names and strings are the
 // bytes of the files; the printers (raft_json.h, raft_text.h) make text of them.
 // Threads: values.
 #pragma once

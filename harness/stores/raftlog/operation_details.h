@@ -1,4 +1,4 @@
-// An operation of the Raft log with the fields that docs/inspect-json.md gives every operation,
+// An operation of the Raft log with the fields that docs/reference/json.md gives every operation,
 // whatever its type: those that a type does not use are empty. For reports; ReadOperation
 // (raft_records.h) gives the messages alone, as views.
 // Errors: nullopt for what is no operation.

@@ -1,7 +1,7 @@
 // The framing of a file store's files (standalone.md 1.2 and 1.6): a version, then records, each
 // behind its size and the checksum of its payload; and the names that files have. Where reading
 // goes on behind bytes that are no record is for who reads: RecordWalk (record_walk.h) as
-// docs/inspect-json.md has it, ReadRecords (store_files.h) for files that grow.
+// docs/reference/json.md has it, ReadRecords (store_files.h) for files that grow.
 // Threads: none shared.
 #pragma once
 

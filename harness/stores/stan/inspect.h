@@ -1,5 +1,5 @@
 // The store inspector: reads a file store without changing it and says what is in it and what is
-// wrong with it. docs/inspect-json.md is the contract; what another reader, written to it
+// wrong with it. docs/reference/json.md is the contract; what another reader, written to it
 // separately, said of many stores is in fixtures/inspect.
 // For `atrest inspect` and for scenario steps that look at bytes on disk. Not for opening a store
 // as a server does (reference/store): damage is reported here and reading goes on behind it. A

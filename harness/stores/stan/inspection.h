@@ -1,4 +1,4 @@
-// What the inspector found in a file store: plain values, in the order that docs/inspect-json.md
+// What the inspector found in a file store: plain values, in the order that docs/reference/json.md
 // fixes, which also says what each of them means. What a single file shows is harness/stores'.
 // Names and strings are the bytes of the store; the printers (inspect_json.h, inspect_text.h) make
 // text of them.

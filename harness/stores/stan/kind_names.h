@@ -1,4 +1,4 @@
-// The words of docs/inspect-json.md for what is an enum in inspection.h.
+// The words of docs/reference/json.md for what is an enum in inspection.h.
 // Threads: pure functions.
 #pragma once
 

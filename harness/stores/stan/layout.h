@@ -1,5 +1,5 @@
 // Which files of a directory belong to a file store (specification, standalone.md 1.1), and which
-// do not: docs/inspect-json.md, other_files.
+// do not: docs/reference/json.md, other_files.
 // Errors: the Status of a directory that cannot be listed.
 // Threads: pure but for the listing.
 #pragma once

@@ -1,5 +1,5 @@
 // Nonces that two or more messages of a channel share under one cipher and key:
-// docs/inspect-json.md, nonce_reuse; why it matters: specification, standalone.md 3.9.
+// docs/reference/json.md, nonce_reuse; why it matters: specification, standalone.md 3.9.
 // Threads: pure but for the reading.
 #pragma once
 

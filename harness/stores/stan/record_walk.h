@@ -1,5 +1,5 @@
 // The records of one file, one after the other, and the bytes between them: damage of the kinds
-// that docs/inspect-json.md lists, or padding. What a payload means is not looked at here.
+// that docs/reference/json.md lists, or padding. What a payload means is not looked at here.
 //
 // Behind a bad record of a message file the next one is expected after the size in its header, if
 // that fits the file; else at the smallest offset behind it that an index record with a right

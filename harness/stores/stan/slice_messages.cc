@@ -49,7 +49,7 @@ class IndexByOffset {
   size_t passed_ = 0;
 };
 
-// What of an index is damage and what is padding, as docs/inspect-json.md has it.
+// What of an index is damage and what is padding, as docs/reference/json.md has it.
 void Account(Source& file, const Checksum& checksum, const Strays& strays, Slice& slice,
              DamageList& damage) {
   for (const Stray& stray : strays) {

@@ -1,5 +1,5 @@
 // The messages of one slice: what its records say, whether the index agrees, which keys open them.
-// docs/inspect-json.md; specification, standalone.md 1.6 and 2.
+// docs/reference/json.md; specification, standalone.md 1.6 and 2.
 // Memory: one record, 56 bytes for each message, and some 250 more for each that is kept.
 // Threads: none shared; a ChannelKeys keeps keyed cipher objects.
 #pragma once
@@ -63,7 +63,7 @@ class ChannelKeys {
  public:
   ChannelKeys(const std::vector<Secret>& keys, const std::string& channel);
 
-  // Sets what docs/inspect-json.md says of DATA in MESSAGE: cipher to payload.
+  // Sets what docs/reference/json.md says of DATA in MESSAGE: cipher to payload.
   void Look(std::optional<ByteView> data, bool keep_payload, StoredMessage& message);
 
   // DATA opened by any key, whose place among the given ones is then in BY. The one that opened the

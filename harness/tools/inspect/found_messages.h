@@ -1,5 +1,5 @@
 // What `atrest inspect` lists of a JetStream store: its records as they lie in the files, and what
-// could not be read. docs/inspect-json.md describes the JSON.
+// could not be read. docs/reference/json.md describes the JSON.
 // Errors: those of the tree; a store that nobody can read is no error.
 // Memory: a block for each worker. Threads: one, and the store's workers.
 #pragma once

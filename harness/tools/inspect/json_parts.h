@@ -1,4 +1,4 @@
-// What the JSON of a store and that of a Raft directory have in common: docs/inspect-json.md.
+// What the JSON of a store and that of a Raft directory have in common: docs/reference/json.md.
 // Threads: pure functions.
 #pragma once
 

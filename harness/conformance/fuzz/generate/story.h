@@ -1,7 +1,7 @@
 // A scenario in the making: steps are told one after the other, each only where it may follow
 // (scenario/loader.h), and what the store then holds is remembered as far as the real server's
-// behaviour tells (docs/formats.md), so that a later tamper step fits the files. Whatever is
-// told, the result is a valid scenario that asks for nothing that the target lacks: a verb that
+// behaviour tells (docs/reference/formats.md), so that a later tamper step fits the files. Whatever
+// is told, the result is a valid scenario that asks for nothing that the target lacks: a verb that
 // cannot be done now, or by this target, does nothing.
 // For the generators of harness/conformance/fuzz/generate (focus.h), which choose what is told.
 // Ownership: the generator of random numbers is borrowed.

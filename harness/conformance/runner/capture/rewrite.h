@@ -2,7 +2,7 @@
 // the same sizes: records stay where they are, sealed data is sealed anew with the same cipher and
 // nonce, checksums that were right are right again and those that were not stay as they were. Bytes
 // that belong to no record are overwritten where they are not zero.
-// The format is docs/formats.md's.
+// The format is docs/reference/formats.md's.
 // Private to harness/conformance/runner/capture.
 // Threads: none shared.
 #pragma once

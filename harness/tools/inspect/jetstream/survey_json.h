@@ -1,4 +1,4 @@
-// What the files of a JetStream store hold besides messages, as JSON (docs/inspect-json.md).
+// What the files of a JetStream store hold besides messages, as JSON (docs/reference/json.md).
 // Errors: those of the tree. Memory: the metadata of one stream or Raft group. Threads: one.
 #pragma once
 

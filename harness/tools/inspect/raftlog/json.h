@@ -1,4 +1,4 @@
-// An inspection of a Raft directory as the JSON object that docs/inspect-json.md describes.
+// An inspection of a Raft directory as the JSON object that docs/reference/json.md describes.
 // Threads: one.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Every kind of damage of docs/inspect-json.md, and what is still read behind it.
+// Every kind of damage of docs/reference/json.md, and what is still read behind it.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -154,7 +154,7 @@ TEST_F(InspectTest, AnotherPolynomial) {
   EXPECT_THAT(LookForDamage(), ElementsAre("foo/msgs.1.dat crc 4+24"));
 }
 
-// The whole shape once, in the order of docs/inspect-json.md.
+// The whole shape once, in the order of docs/reference/json.md.
 TEST_F(InspectTest, TheJsonForm) {
   keys_ = {stores::Secret(AsBytes("a"))};
   options_.keep_payloads = true;

@@ -1,4 +1,4 @@
-// An inspection as the JSON object that docs/inspect-json.md describes.
+// An inspection as the JSON object that docs/reference/json.md describes.
 // Errors: those of the lister. Threads: one.
 #pragma once
 

@@ -1,5 +1,5 @@
-// The kinds of file that nats-server writes from 2.9 on, recognised by their paths (formats.md
-// describes them). A temporary or discarded file has the kind of the file that it replaces or was.
+// The kinds of file that nats-server writes from 2.9 on, recognised by their paths; see
+// docs/reference/formats.md. A temporary or discarded file has the kind of what it replaces or was.
 // Threads: values and pure functions.
 #pragma once
 
