@@ -34,10 +34,11 @@ PRINTED_AND_MOVED = """LANGUAGE.md RAFT.md bug-catalogue.md documentation.md
 
 
 def errors(text, folder=""):
-    """The broken citations of a file with this text."""
+    """The broken citations of a file with this text. A release may name a page that has moved."""
     name = folder + "citing.txt"
     pages = {path: page for path, page in TREE.items() if path.endswith(".md")}
-    return [why for path, _, why in citations.errors_in(pages | {name: text}) if path == name]
+    return [why for path, _, why in citations.errors_in(pages | {name: text})
+            if path == name and " has moved: " not in why]
 
 
 class PrintedLinksTest(unittest.TestCase):
