@@ -105,17 +105,19 @@ Result<std::vector<scenario::Scenario>> Suite::Load(
   std::vector<scenario::Scenario> variants;
   for (const std::string& id : ids) {
     if (IsOldVariant(id)) continue;
-    if (IsCorpus(id) && !IsWanted(id, patterns)) continue;  // Large, and not written by hand.
+    const bool is_wanted = IsWanted(id, patterns);
+    const bool is_variant_wanted = IsVariantWanted(id, regular.contains(id), patterns);
+    if (!is_wanted && !is_variant_wanted) continue;
     ATREST_ASSIGN(const auto json, TextOf(id));
     ATREST_ASSIGN(auto loaded,
                   scenario::LoadScenario("scenarios/" + id + kSuffix, id, json, requirements_));
-    if (!loaded.cluster && IsVariantWanted(id, regular.contains(id), patterns)) {
+    if (!loaded.cluster && is_variant_wanted) {
       if (std::optional<scenario::Scenario> variant = scenario::OnOldStores(loaded)) {
         variant->id = OldVariantOf(id);
         variants.push_back(*std::move(variant));
       }
     }
-    if (IsWanted(id, patterns)) scenarios.push_back(std::move(loaded));
+    if (is_wanted) scenarios.push_back(std::move(loaded));
   }
   const auto place = std::ranges::find_if(
       scenarios, [](const scenario::Scenario& scenario) { return scenario.id > kOldFolder; });
@@ -126,12 +128,13 @@ Result<std::vector<scenario::Scenario>> Suite::Load(
 
 Result<std::vector<scenario::Scenario>> Suite::LoadFrozen(
     const SuiteVersion& version, const std::vector<std::string>& patterns) const {
-  auto loaded = Load({});
-  if (!loaded.ok()) return loaded;
+  ATREST_ASSIGN(const auto ids, Ids());
+  ATREST_ASSIGN(auto loaded, Load(patterns));
   std::vector<scenario::Scenario> scenarios;
   for (const auto& [id, hash] : version.scenarios) {
-    const auto found = std::ranges::find(loaded.value(), id, &scenario::Scenario::id);
-    if (found == loaded.value().end())
+    const auto found = std::ranges::find(loaded, id, &scenario::Scenario::id);
+    const bool is_wanted = IsWanted(id, patterns);
+    if (is_wanted ? found == loaded.end() : std::ranges::find(ids, id) == ids.end())
       return Status(Code::kInvalid,
                     version.version + " has the scenario " + id + ", which is gone");
     ATREST_ASSIGN(const auto json, TextOf(id));
@@ -140,7 +143,7 @@ Result<std::vector<scenario::Scenario>> Suite::LoadFrozen(
       return Status(Code::kInvalid,
                     "scenarios/" + id + kSuffix + " is not as it was frozen in " + version.version);
     }
-    if (IsWanted(id, patterns)) scenarios.push_back(std::move(*found));
+    if (is_wanted) scenarios.push_back(std::move(*found));
   }
   return scenarios;
 }

@@ -27,8 +27,8 @@ class Suite {
   Result<std::vector<std::string>> Ids() const;
 
   // All scenarios whose id matches one of PATTERNS ('*' any characters, '?' one; a pattern that is
-  // a whole folder takes all below it; none: all), by id. Every file outside the corpus is
-  // loaded, so that a malformed one never goes unnoticed.
+  // a whole folder takes all below it; none: all), by id. Only their files are read, because
+  // loading all scenarios takes far longer than running a few.
   Result<std::vector<scenario::Scenario>> Load(const std::vector<std::string>& patterns) const;
 
   // Those of VERSION that match PATTERNS. kInvalid where one is not as it was frozen.
