@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstddef>
 
 #include "reference/base/random.h"
 
@@ -12,12 +13,15 @@ constexpr size_t kSeriesDigits = 6;
 
 void AppendNoise(uint64_t seed, uint64_t size, std::string& payload) {
   constexpr char kLetters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  constexpr int kLettersPerDraw = 10;
+  constexpr std::ptrdiff_t kLettersPerDraw = 10;
   Random random(seed);
-  while (payload.size() < size) {
+  const size_t begin = payload.size();
+  payload.resize(size);
+  char* const end = payload.data() + size;
+  for (char* at = payload.data() + begin; at != end;) {
     uint64_t bits = random.Next();
-    for (int i = 0; i < kLettersPerDraw && payload.size() < size; ++i, bits >>= 6)
-      payload += kLetters[bits & 63];
+    for (char* const next = at + std::min(kLettersPerDraw, end - at); at != next; bits >>= 6)
+      *at++ = kLetters[bits & 63];
   }
 }
 
