@@ -55,6 +55,21 @@ TEST_F(SuiteVersionTest, FormattingIsFreeAndContentIsNot) {
   EXPECT_EQ(Load().status().message(), "scenarios/a/one.json is not as it was frozen in v1");
 }
 
+TEST_F(SuiteVersionTest, ItsOtherScenariosAreVerifiedToo) {
+  Write("a/one.json", "{}");
+  EXPECT_EQ(Load({"b"}).status().message(), "scenarios/a/one.json is not as it was frozen in v1");
+  Freeze("a/none", ContentHash(kScenario).value());
+  EXPECT_EQ(Load({"b"}).status().message(), "v1 has the scenario a/none, which is gone");
+}
+
+TEST_F(SuiteVersionTest, AMalformedScenarioFailsOnlyWhatSelectsIt) {
+  Write("a/two.json", "{");
+  const auto suite = Suite::Open(files_, "/tree").value();
+  EXPECT_EQ(suite.Load({"a/one"}).value().size(), 1u);
+  EXPECT_FALSE(suite.Load({"a"}).ok());
+  EXPECT_FALSE(suite.Load({}).ok());
+}
+
 TEST_F(SuiteVersionTest, AScenarioThatIsGoneIsTold) {
   Freeze("a/none", ContentHash(kScenario).value());
   EXPECT_EQ(Load().status().message(), "v1 has the scenario a/none, which is gone");
