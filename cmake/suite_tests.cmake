@@ -1,9 +1,11 @@
 # Read by ctest itself, once for each test program: adds the CTest tests of what the program lists.
-# Given are test_program, test_prefix, test_folder, test_timeout_s and test_labels.
+# Given are test_program, test_prefix, test_folder, test_timeout_s, test_labels and
+# ATREST_TEST_PATH.
 #
 # A suite is one test: to start a program for each of its cases takes longer than most cases do. A
 # suite called ...Ladder computes long and MisbehavingTest waits long, for adapters that do not
-# answer: each of their cases is a test, so that they run side by side.
+# answer: each of their cases is a test, so that they run side by side. A parameterised suite that
+# is instantiated as "Long" gets the label "long", so ./ci/test leaves it out.
 set(suites_of_long_cases "Ladder$|^MisbehavingTest$")
 set(suites_that_start_nats_server "^(Jetstream(Clients|Cluster|Driver|Start)|SlowServer)Test\\.")
 
@@ -18,6 +20,9 @@ function(atrest_add_suite_test name filter)
     SKIP_REGULAR_EXPRESSION "^[^[]*\\[=+\\][^[]*\\[  PASSED  \\] 0 tests\\.\n\\[  SKIPPED \\] ")
   if(filter MATCHES ${suites_that_start_nats_server})
     list(APPEND test_labels nats-server)
+  endif()
+  if(filter MATCHES "^Long/")
+    list(APPEND test_labels long)
   endif()
   atrest_label_test(${name} ${test_labels})
 endfunction()

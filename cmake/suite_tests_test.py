@@ -31,6 +31,9 @@ case "$*" in
   *) exec nats-server ;;
 esac
 """
+HAS_A_LONG_SUITE = """#!/bin/sh
+printf 'Quick/Sweep.\\n  One/0\\nLong/Sweep.\\n  One/0\\nLongName.\\n  One\\n'
+"""
 SCRIPT = """import unittest
 class Runs(unittest.TestCase):
     def test_passes(self): pass
@@ -61,7 +64,7 @@ class SuiteTestsTest(unittest.TestCase):
                                   env=os.environ | {"PATH": f"{folder}:{os.environ['PATH']}"},
                                   capture_output=True, text=True, check=False, timeout=300)
         self.output = done.stdout + done.stderr
-        return dict(re.findall(r"Test +#\d+: it\.(\w+) \.*(?:\*+)? *(Passed|Skipped|Failed)",
+        return dict(re.findall(r"Test +#\d+: it\.([\w/]+) \.*(?:\*+)? *(Passed|Skipped|Failed)",
                                done.stdout))
 
     def test_a_failure_counts_though_the_others_are_skipped(self):
@@ -74,6 +77,10 @@ class SuiteTestsTest(unittest.TestCase):
         self.assertEqual(self.results(STARTS_A_SERVER, "-LE", "^nats-server$"),
                          {"Unlisted": "Failed"}, self.output)
         self.assertIn('CTest label "nats-server"', self.output)
+
+    def test_a_suite_that_is_instantiated_as_long_has_that_label(self):
+        self.assertEqual(set(self.results(HAS_A_LONG_SUITE, "-LE", "^long$")),
+                         {"Quick/Sweep", "LongName"}, self.output)
 
     def test_a_script_is_skipped_only_if_all_of_its_tests_are(self):
         cases = {"Runs.test_skips": "Skipped", "Absent": "Skipped",

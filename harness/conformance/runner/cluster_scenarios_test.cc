@@ -14,8 +14,6 @@ namespace {
 using testing::HasSubstr;
 using verdict::Kind;
 
-constexpr uint64_t kSeeds = 8;
-
 class ClusterScenariosTest : public testing::Test {
  protected:
   std::vector<scenario::Scenario> All() {
@@ -23,13 +21,7 @@ class ClusterScenariosTest : public testing::Test {
     EXPECT_TRUE(all.ok()) << all.status().message();
     return all.ok() ? std::move(all).value() : std::vector<scenario::Scenario>();
   }
-  scenario::Scenario One(const std::string& id) {
-    for (scenario::Scenario& scenario : All()) {
-      if (scenario.id == id) return std::move(scenario);
-    }
-    ADD_FAILURE() << "no scenario " << id;
-    return {};
-  }
+  scenario::Scenario One(const std::string& id) { return suite_.Load({id}).value().at(0); }
   verdict::Verdict On(const std::string& target, const scenario::Scenario& scenario,
                       uint64_t seed = 1) {
     driver::DriverOptions options;
@@ -97,12 +89,23 @@ class Turned {
   const scenario::Expectation& holds_;
 };
 
-TEST_F(ClusterScenariosTest, EachPassesOnTheSimulator) {
+struct SweepExtent {
+  uint64_t seeds;
+  size_t turned_every;  // Of the turned expectations, every n-th one is tried.
+};
+
+class ClusterSweepTest : public ClusterScenariosTest,
+                         public testing::WithParamInterface<SweepExtent> {};
+
+INSTANTIATE_TEST_SUITE_P(Quick, ClusterSweepTest, testing::Values(SweepExtent{2, 7}));
+INSTANTIATE_TEST_SUITE_P(Long, ClusterSweepTest, testing::Values(SweepExtent{8, 1}));
+
+TEST_P(ClusterSweepTest, EachPassesOnTheSimulator) {
   const auto all = All();
   EXPECT_GE(all.size(), 90u);
   // What is expected does not depend on who is elected first, nor on when snapshots are taken.
   for (const scenario::Scenario& scenario : all) {
-    for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
+    for (uint64_t seed = 1; seed <= GetParam().seeds; ++seed) {
       const verdict::Verdict verdict = On("sim", scenario, seed);
       EXPECT_EQ(verdict.kind, Kind::kPass)
           << scenario.id << " " << seed << ": " << verdict.primary.message;
@@ -110,12 +113,14 @@ TEST_F(ClusterScenariosTest, EachPassesOnTheSimulator) {
   }
 }
 
-TEST_F(ClusterScenariosTest, NoExpectationHoldsWhenItIsTurned) {
+TEST_P(ClusterSweepTest, NoExpectationHoldsWhenItIsTurned) {
+  size_t count = 0;
   for (const scenario::Scenario& scenario : All()) {
     for (size_t i = 0; i < scenario.expectations.size(); ++i) {
       const Turned turned(scenario.expectations[i]);
       EXPECT_FALSE(turned.all.empty()) << scenario.id << " " << i;
       for (const scenario::Expectation& wrong : turned.all) {
+        if (count++ % GetParam().turned_every != 0) continue;
         scenario::Scenario other = scenario;
         other.expectations[i] = wrong;
         const verdict::Verdict verdict = On("sim", other);

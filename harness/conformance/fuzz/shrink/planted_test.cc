@@ -3,6 +3,7 @@
 
 #include <map>
 #include <nlohmann/json.hpp>
+#include <tuple>
 
 #include "harness/conformance/fuzz/generate/properties.h"
 #include "harness/conformance/fuzz/shrink/reproduce.h"
@@ -13,7 +14,8 @@
 namespace atrest::shrink {
 namespace {
 
-constexpr size_t kSeeds = 20;
+constexpr size_t kQuickSeeds = 4;
+constexpr size_t kLongSeeds = 20;
 constexpr uint64_t kSeedMax = 3000;
 constexpr size_t kExecutionsMax = 150;
 
@@ -29,29 +31,30 @@ struct Planted {
 
 void PrintTo(const Planted& planted, std::ostream* out) { *out << planted.target; }
 
-class PlantedTest : public testing::TestWithParam<Planted> {
+// The second parameter is the number of failing scenarios that are minimised.
+class PlantedTest : public testing::TestWithParam<std::tuple<Planted, size_t>> {
  protected:
   PlantedTest() : suite_(suite::Suite::Open(files_, ".").value()) {}
 
+  static const Planted& planted() { return std::get<Planted>(GetParam()); }
   static driver::DriverFactory Make(const char* target) {
     return [target](const driver::DriverOptions& options) {
       return driver::MakeDriver(target, options);
     };
   }
-  Bench bench() const { return {suite_, files_, Make(GetParam().target), Make("inproc")}; }
+  Bench bench() const { return {suite_, files_, Make(planted().target), Make("inproc")}; }
 
   static scenario::Scenario Generated(uint64_t seed) {
-    scenario::Scenario scenario = generate::Generate(
-        generate::PairProperty(), seed,
-        {GetParam().generated, {"file", "memory", "kill", "format:stan-file-1"}});
+    scenario::Scenario scenario =
+        generate::Generate(generate::PairProperty(), seed,
+                           {planted().generated, {"file", "memory", "kill", "format:stan-file-1"}});
     scenario.id = "planted";
     scenario.title = "Generated";
     return scenario;
   }
 
   Fingerprint failure() const {
-    const Planted& planted = GetParam();
-    return {planted.suite, "fail", planted.oracle, planted.requirement, planted.about};
+    return {planted().suite, "fail", planted().oracle, planted().requirement, planted().about};
   }
 
   mutable env::PosixFileSystem files_;
@@ -68,8 +71,9 @@ std::string StepsIn(const std::string& printed) {
 
 TEST_P(PlantedTest, IsTheSameFromEverySeed) {
   std::map<std::string, std::string> minima;  // printed -> the seeds that it came from
+  const size_t wanted = std::get<size_t>(GetParam());
   size_t minimised = 0;
-  for (uint64_t seed = 1; seed <= kSeedMax && minimised < kSeeds; ++seed) {
+  for (uint64_t seed = 1; seed <= kSeedMax && minimised < wanted; ++seed) {
     const scenario::Scenario generated = Generated(seed);
     const shrink::Run run = RunFor(bench(), failure(), generated);
     if (!run(generated)) continue;
@@ -80,9 +84,9 @@ TEST_P(PlantedTest, IsTheSameFromEverySeed) {
     EXPECT_EQ(minimum.step + 1, minimum.scenario.steps.size());
     minima[scenario::PrintScenario(minimum.scenario)] += " " + std::to_string(seed);
   }
-  EXPECT_EQ(minimised, kSeeds);
+  EXPECT_EQ(minimised, wanted);
   for (const auto& [printed, seeds] : minima)
-    EXPECT_EQ(StepsIn(printed), GetParam().left) << "of seeds" << seeds;
+    EXPECT_EQ(StepsIn(printed), planted().left) << "of seeds" << seeds;
   EXPECT_EQ(minima.size(), 1u);
 }
 
@@ -139,28 +143,25 @@ constexpr char kMixedKeys[] = R"({"start":{"encrypt":true,"key":"K"}}
 {"start":{"encrypt":true,"key":"other"}}
 {"publish":{"channel":"foo","payloads":["message no. 2"]}}
 )";
-INSTANTIATE_TEST_SUITE_P(Reference, PlantedTest,
-                         testing::Values(Planted{kHardening, "inproc", verdict::Oracle::kIdeal,
-                                                 "H-off-noticed", "", 20, kOff},
-                                         Planted{kHardening, "inproc", verdict::Oracle::kIdeal,
-                                                 "H-downgrade", "", 20, kDowngrade},
-                                         Planted{kHardening, "inproc", verdict::Oracle::kIdeal,
-                                                 "H-mixed-keys", "", 20, kMixedKeys},
-                                         Planted{kHardening, "inproc", verdict::Oracle::kIdeal,
-                                                 "H-wrong-key-noticed", "", 20, kMixedKeys}));
 
-INSTANTIATE_TEST_SUITE_P(
-    Canaries, PlantedTest,
-    testing::Values(Planted{kConformance, "canary:lazy-key", verdict::Oracle::kDisk, "D-01", "", 20,
-                            kLazyKey},
-                    Planted{kConformance, "canary:cipher-switch", verdict::Oracle::kDisk, "D-08",
-                            "", 20, kCipherSwitch},
-                    Planted{kConformance, "canary:kill-clear", verdict::Oracle::kDisk, "D-01", "",
-                            20, kKillClear},
-                    Planted{kConformance, "canary:read-leak", verdict::Oracle::kDisk, "D-01", "",
-                            20, kReadLeak},
-                    Planted{kConformance, "canary:wrong-key-loss", verdict::Oracle::kModel, "",
-                            "must be delivered", 40, kWrongKeyLoss}));
+constexpr Planted kPlanted[] = {
+    {kHardening, "inproc", verdict::Oracle::kIdeal, "H-off-noticed", "", 20, kOff},
+    {kHardening, "inproc", verdict::Oracle::kIdeal, "H-downgrade", "", 20, kDowngrade},
+    {kHardening, "inproc", verdict::Oracle::kIdeal, "H-mixed-keys", "", 20, kMixedKeys},
+    {kHardening, "inproc", verdict::Oracle::kIdeal, "H-wrong-key-noticed", "", 20, kMixedKeys},
+    {kConformance, "canary:lazy-key", verdict::Oracle::kDisk, "D-01", "", 20, kLazyKey},
+    {kConformance, "canary:cipher-switch", verdict::Oracle::kDisk, "D-08", "", 20, kCipherSwitch},
+    {kConformance, "canary:kill-clear", verdict::Oracle::kDisk, "D-01", "", 20, kKillClear},
+    {kConformance, "canary:read-leak", verdict::Oracle::kDisk, "D-01", "", 20, kReadLeak},
+    {kConformance, "canary:wrong-key-loss", verdict::Oracle::kModel, "", "must be delivered", 40,
+     kWrongKeyLoss}};
+
+INSTANTIATE_TEST_SUITE_P(Quick, PlantedTest,
+                         testing::Combine(testing::ValuesIn(kPlanted),
+                                          testing::Values(kQuickSeeds)));
+INSTANTIATE_TEST_SUITE_P(Long, PlantedTest,
+                         testing::Combine(testing::ValuesIn(kPlanted),
+                                          testing::Values(kLongSeeds)));
 
 }  // namespace
 }  // namespace atrest::shrink
