@@ -82,6 +82,12 @@ endforeach()
 if(NOT ATREST_PYTHON)
   message(FATAL_ERROR "No python3 here can import ${needed}: run ci/install.sh")
 endif()
+# Tests also start it as "python3", because the shim of a version manager takes far longer to start.
+if(ATREST_TESTS AND IS_ABSOLUTE ${ATREST_PYTHON})
+  set(ATREST_TEST_PATH ${CMAKE_BINARY_DIR}/python)
+  file(MAKE_DIRECTORY ${ATREST_TEST_PATH})
+  file(CREATE_LINK ${ATREST_PYTHON} ${ATREST_TEST_PATH}/python3 SYMBOLIC)
+endif()
 
 # A hundred programs are linked: mold takes a third of the time for each. Version 1.10 aborts on
 # position-independent code that is instrumented for libFuzzer.
