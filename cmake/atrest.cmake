@@ -6,9 +6,10 @@
 #     One static library per folder (an interface library where SOURCES is empty) and one test
 #     program NAME_test of all TESTS. Each suite is a CTest test called NAME.Suite, run in the root
 #     of the checkout; of long suites each case is one (suite_tests.cmake).
-#     With ATREST_UNITY the folders of a tree that have the same labels share a test program, such
-#     as harness_test or reference_codec_test, unless TESTS_APART is given: the frameworks of tests
-#     cost the compiler more than most folders' tests do. Their fixtures need different names.
+#     With ATREST_UNITY the folders of a tree share a test program, such as harness_test, unless
+#     TESTS_APART is given: the frameworks of tests cost the compiler more than most folders' tests
+#     do. Their fixtures need different names. Only with sanitizers do these programs keep their
+#     labels, and each label has its own, such as reference_codec_test.
 #     The variable ATREST_TEST_PROGRAM, where it is set, stands for the name of the tree.
 #   atrest_shared_test_programs()
 #     Makes those programs; called behind the last folder.
@@ -68,6 +69,10 @@ function(atrest_unity target)
     return()
   endif()
   list(FILTER ARGN INCLUDE REGEX "\\.cc$")
+  # Half of what the compiler generates for a group of tests is the same in every group.
+  if(target MATCHES "_test$" AND NOT ATREST_SANITIZE)
+    list(PREPEND ARGN --large)
+  endif()
   execute_process(
     COMMAND ${ATREST_PYTHON} ${PROJECT_SOURCE_DIR}/cmake/unity_groups.py
             --base=${ATREST_UNITY_BASE} ${ARGN}
@@ -122,6 +127,7 @@ set(test_prefix ${name})
 set(test_folder \"${PROJECT_SOURCE_DIR}\")
 set(test_timeout_s ${ATREST_TEST_TIMEOUT_S})
 set(test_labels \"${ARGN}\")
+set(ATREST_TEST_PATH \"${ATREST_TEST_PATH}\")
 include(\"${PROJECT_SOURCE_DIR}/cmake/suite_tests.cmake\")
 ")
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${suites})
@@ -146,6 +152,9 @@ function(atrest_share_test_program name)
   string(REGEX MATCH "^[a-z]+" tree ${name})
   if(ATREST_TEST_PROGRAM)
     set(tree ${ATREST_TEST_PROGRAM})
+  endif()
+  if(NOT ATREST_SANITIZE)
+    set(ARG_LABELS "")
   endif()
   string(JOIN _ program ${tree} ${ARG_LABELS})
   list(TRANSFORM ARG_SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)

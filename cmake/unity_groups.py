@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Deals sources into groups that can be compiled as one: unity_groups.py [--base=COMMIT] FILE...
+"""Deals sources into groups that can be compiled as one: unity_groups.py [OPTION...] FILE...
 
 Much of a compiler's time goes into headers and templates that files share, so twenty of them
 compiled as one take about as long as six. What stands in the way are names that two files of a
@@ -26,6 +26,8 @@ import sys
 
 # A compiler takes two gigabytes for a group of this size, and 70 seconds; 20 for a small one.
 GROUP_BYTES = 500_000
+# With --large, which needs three gigabytes.
+LARGE_GROUP_BYTES = 900_000
 # A byte of a test costs more: its assertions are macros and templates.
 TEST_WEIGHT = 2
 # With more edited files than this, as after a change of branch, groups are faster.
@@ -177,23 +179,26 @@ def texts_in(commit: str, names: list[str]) -> dict[str, str] | None:
     return texts if texts.pop(".", None) is not None else None
 
 
-def deal_unedited(texts: dict[str, str], base: dict[str, str] | None) -> dict[str, int | None]:
+def deal_unedited(texts: dict[str, str], base: dict[str, str] | None,
+                  group_bytes: int = GROUP_BYTES) -> dict[str, int | None]:
     """Like deal, but the files of TEXTS that are new or differ from BASE get no group."""
     edited = {name for name in texts if base is None or base.get(name) != texts[name]}
     if base is None or len(edited) > EDITED_MAX:
-        return deal(texts)
-    groups = deal(base)
+        return deal(texts, group_bytes)
+    groups = deal(base, group_bytes)
     return {name: None if name in edited else groups[name] for name in texts}
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n", maxsplit=1)[0])
     parser.add_argument("--base", metavar="COMMIT")
+    parser.add_argument("--large", action="store_true")
     parser.add_argument("files", nargs="*", metavar="FILE")
     options = parser.parse_args()
     files = {name: pathlib.Path(name).read_bytes().decode() for name in options.files}
     base = texts_in(options.base, options.files) if options.base else None
-    for name, group in deal_unedited(files, base).items():
+    group_bytes = LARGE_GROUP_BYTES if options.large else GROUP_BYTES
+    for name, group in deal_unedited(files, base, group_bytes).items():
         print("-" if group is None else group, name)
     return 0
 

@@ -112,6 +112,11 @@ class EditedFilesTest(unittest.TestCase):
         self.assertEqual(unity_groups.deal_unedited(self.base | grown, self.base),
                          unity_groups.deal(self.base) | dict.fromkeys(grown))
 
+    def test_large_groups_are_fewer(self):
+        for base in (self.base, None):
+            dealt = unity_groups.deal_unedited(self.base, base, unity_groups.LARGE_GROUP_BYTES)
+            self.assertEqual(set(dealt.values()), {0, 1})
+
     def test_many_edited_files_stay_in_groups(self):
         edited = {name: text + "\n" for name, text in self.base.items()}
         self.assertEqual(unity_groups.deal_unedited(edited, self.base), unity_groups.deal(edited))

@@ -175,7 +175,7 @@ TEST(SnapshotMetaTest, ReadsWhatGoWouldRead) {
             "a\xC3\xA9\xF0\x9F\x98\x80\xEF\xBF\xBD\n");
 }
 
-TEST(RaftSnapshotTest, ComesBack) {
+TEST(RaftSnapshotFormatTest, ComesBack) {
   RaftSnapshot snapshot;
   snapshot.clients = {{"me", "inbox", ToBytes("conn"), 1, 5, 3}};
   ChannelSnapshot channel{"foo", 3, 300, {}, 7, 4};
@@ -189,7 +189,7 @@ TEST(RaftSnapshotTest, ComesBack) {
   EXPECT_EQ(DecodeSnapshot({}).value(), RaftSnapshot());
 }
 
-TEST(RaftSnapshotTest, PaddingEndsAtTheLeastSize) {
+TEST(RaftSnapshotFormatTest, PaddingEndsAtTheLeastSize) {
   RaftSnapshot snapshot;
   for (const size_t name :
        std::initializer_list<size_t>{1700, 1792, 1793, 1794, 1795, 1796, 1797, 1798, 3000}) {
@@ -201,7 +201,7 @@ TEST(RaftSnapshotTest, PaddingEndsAtTheLeastSize) {
   }
 }
 
-TEST(RaftSnapshotTest, RefusesWhatIsCut) {
+TEST(RaftSnapshotFormatTest, RefusesWhatIsCut) {
   EXPECT_EQ(DecodeSnapshot(Bytes(3)).status().message(), "unexpected EOF");
   EXPECT_EQ(DecodeSnapshot(*FromHex("01000000")).status().message(), "EOF");
   EXPECT_EQ(DecodeSnapshot(*FromHex("0200000008")).status().message(), "unexpected EOF");

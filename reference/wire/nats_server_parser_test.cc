@@ -9,15 +9,15 @@
 namespace atrest::wire {
 namespace {
 
-struct Read {
+struct Parsed {
   std::vector<NatsServerEvent> events;
   std::optional<std::string> error;
-  friend bool operator==(const Read&, const Read&) = default;
+  friend bool operator==(const Parsed&, const Parsed&) = default;
 };
 
-Read ReadAll(std::string_view text, size_t piece) {
+Parsed ReadAll(std::string_view text, size_t piece) {
   NatsServerParser parser;
-  Read read;
+  Parsed read;
   for (size_t at = 0; at < text.size(); at += piece) {
     ByteView input = AsBytes(text.substr(at, piece));
     while (auto event = parser.Next(&input)) read.events.push_back(std::move(*event));
@@ -69,7 +69,7 @@ TEST(NatsServerParserTest, Events) {
   };
   for (const auto& [text, events] : cases) {
     for (const size_t piece : {size_t{1}, size_t{3}, size_t{1000}}) {
-      EXPECT_EQ(ReadAll(text, piece), (Read{events, std::nullopt})) << text << " by " << piece;
+      EXPECT_EQ(ReadAll(text, piece), (Parsed{events, std::nullopt})) << text << " by " << piece;
     }
   }
 }
@@ -90,7 +90,7 @@ TEST(NatsServerParserTest, Errors) {
       "MSG a 1 1\r\nx\n\nPING\r\n",
   };
   for (const char* text : cases) {
-    const Read read = ReadAll(text, 1000);
+    const Parsed read = ReadAll(text, 1000);
     EXPECT_TRUE(read.events.empty()) << text;
     ASSERT_TRUE(read.error) << text;
     EXPECT_TRUE(read.error->starts_with("nats: Parse Error: '")) << *read.error;

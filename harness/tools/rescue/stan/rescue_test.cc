@@ -18,7 +18,7 @@ using testing::IsEmpty;
 
 using Payloads = std::map<std::string, std::map<uint64_t, std::string>>;
 
-stores::NamedKeys KeysOf(const Json& test) {
+stores::NamedKeys KeysOfCase(const Json& test) {
   if (!test.contains("env")) return {};
   const std::string key = test["env"];
   return {{"key 1", stores::Secret(AsBytes(key)), true}};
@@ -64,7 +64,7 @@ TEST(StanRescue, GivesWhatTheServerStillReadOfDamagedStores) {
   tamper::ForEachDamage([&](const Json& test, const std::string& name, env::FileSystem& files) {
     if (!test.contains("base")) return;
     SCOPED_TRACE(name);
-    const RescuedStore rescued = Rescue(files, {"store"}, KeysOf(test));
+    const RescuedStore rescued = Rescue(files, {"store"}, KeysOfCase(test));
     EXPECT_THAT(rescued.found.damage, IsEmpty());
     const Payloads payloads = PayloadsIn(rescued.found);
     if (!test.contains("read")) return;
@@ -96,7 +96,7 @@ TEST(StanRescue, GivesWhatNoServerOpensAnyMore) {
     if (wanted == left.end()) return;
     SCOPED_TRACE(name);
     ++seen;
-    const RescuedStore rescued = Rescue(files, {"store"}, KeysOf(test));
+    const RescuedStore rescued = Rescue(files, {"store"}, KeysOfCase(test));
     EXPECT_EQ(rescued.report.messages(), wanted->second);
     EXPECT_THAT(rescued.found.damage, IsEmpty());
   });
