@@ -7,7 +7,7 @@ import subprocess
 import time
 from collections.abc import Callable, Container
 
-from jobs.machine import compilers, cores
+from jobs.machine import GB_PER_COMPILER_OF_TESTS, compilers, cores
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 REPORTS = ROOT / "build" / "reports"
@@ -81,7 +81,9 @@ class Run:
     def build(self, preset: str, *targets: str) -> None:
         self.step("cmake", "--preset", preset)
         of = ["--target", *targets] if targets else []
-        self.step("cmake", "--build", "--preset", preset, "-j", compilers(), *of)
+        has_tests = not targets or "tests_plain" in targets
+        jobs = compilers(GB_PER_COMPILER_OF_TESTS) if has_tests else compilers()
+        self.step("cmake", "--build", "--preset", preset, "-j", jobs, *of)
 
     def test(self, preset: str, *selection: str, server: pathlib.Path | None = None) -> None:
         """Runs the tests that the ctest options `selection` choose.
