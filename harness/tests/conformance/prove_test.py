@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """`atrest prove` as its users meet it, and the gate: in its quick form, on all targets.
 Usage: prove_test.py ATREST ATREST-SERVER [TEST...]"""
+import functools
 import json
 import os
 import pathlib
@@ -35,6 +36,13 @@ def prove(*arguments):
         return done, json.loads(path.read_text()) if path.exists() else None
 
 
+@functools.cache
+def one_proof():
+    """A proof that several tests examine. It names its target twice."""
+    return prove("--faults", "key/without-channel", "--target", "inproc", "--target", "inproc",
+                 "--cases", "40", "--seed", "7")
+
+
 class GateTest(unittest.TestCase):
     def test_no_fault_survives_and_no_variant_is_blamed(self):
         # A server mostly waits.
@@ -59,8 +67,7 @@ class GateTest(unittest.TestCase):
 
 class ProveTest(unittest.TestCase):
     def test_a_fault_is_told_with_the_check_that_killed_it(self):
-        done, report = prove("--faults", "key/without-channel", "--target", "inproc", "--cases",
-                             "40")
+        done, report = one_proof()
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn("key/without-channel", done.stdout)
         self.assertIn("1 of 1 faults killed for the stated reason", done.stdout)
@@ -71,8 +78,7 @@ class ProveTest(unittest.TestCase):
         self.assertGreater(len(report["toothless"]), 10)
 
     def test_a_kill_names_the_command_that_shows_it_again(self):
-        _, report = prove("--faults", "key/without-channel", "--target", "inproc", "--cases", "40",
-                          "--seed", "7")
+        _, report = one_proof()
         [fault] = report["faults"]
         kills = [kill for kill in fault["kills"] if kill["suite"] == "conformance"]
         for is_property in (False, True):
@@ -105,8 +111,7 @@ class ProveTest(unittest.TestCase):
         self.assertIn("--target reference --backend postgres --fault sql/", kill["replay"])
 
     def test_a_target_that_is_named_twice_is_tried_on_once(self):
-        done, report = prove("--faults", "key/without-channel", "--target", "inproc", "--target",
-                             "inproc", "--cases", "1")
+        done, report = one_proof()
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(report["figures"]["faults"], 1)
         self.assertEqual(report["options"]["target"], "inproc")

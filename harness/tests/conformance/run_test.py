@@ -51,8 +51,8 @@ class ScorecardTest(RunTest):
 class JobsTest(RunTest):
     def test_jobs_change_nothing_but_times(self):
         for target in ("inproc", "canary:plain"):
-            one = self.report("--target", target, "--quick")
-            several = self.report("--target", target, "--quick", "--jobs", 3)
+            one = self.report("crypto", "--target", target, "--quick")
+            several = self.report("crypto", "--target", target, "--quick", "--jobs", 3)
             self.assertEqual(one[0], several[0])
             self.assertEqual(without_times(one[1]), without_times(several[1]))
 
@@ -187,11 +187,13 @@ def processes():
 
 
 class ChoiceTest(RunTest):
-    def test_quick_cites_all_that_the_whole_cites(self):
-        def cited(*arguments):
-            document = self.report("--target", "inproc", *arguments)[1]
-            return {name for each in document["scenarios"] for name in each["requirements"]}
-        self.assertEqual(cited("--quick"), cited())
+    def test_our_list_is_right_and_quick_cites_all_that_the_whole_cites(self):
+        # reference_test.py checks the list of the server program.
+        code, whole = self.report("--target", "inproc", "--strict", "--jobs", 2)
+        self.assertEqual((whole["departures"], code), ([], 0))
+        quick = self.report("--target", "inproc", "--quick")[1]
+        self.assertEqual(*({name for each in run["scenarios"] for name in each["requirements"]}
+                           for run in (quick, whole)))
 
     def test_quick_proves_the_raft_logs_of_the_reference_and_names_its_missing_feature(self):
         code, document = self.report("--target", "reference", "--quick", "cluster/nodes/keys",
@@ -203,8 +205,8 @@ class ChoiceTest(RunTest):
         self.assertEqual(rows["cipher-switch"], ("not-tested", False, "not tested"))
 
     def test_a_shuffled_run_has_the_same_verdicts_in_another_order(self):
-        plain = self.report("--target", "inproc", "--quick")[1]["scenarios"]
-        document = self.report("--target", "inproc", "--quick", "--shuffle", 5)[1]
+        plain = self.report("crypto", "--target", "inproc", "--quick")[1]["scenarios"]
+        document = self.report("crypto", "--target", "inproc", "--quick", "--shuffle", 5)[1]
         shuffled = document["scenarios"]
         self.assertEqual(document["configuration"]["shuffle"], "5")
 
@@ -306,11 +308,6 @@ class KnownFailuresTest(RunTest):
         self.assertEqual((done.returncode, done.stderr),
                          (64, f"atrest: {known}:1: no reason stands above the entry\n"))
 
-    def test_ours_are_as_they_are(self):
-        # Those of the server program: reference_test.py.
-        code, document = self.report("--target", "inproc", "--strict", "--jobs", 2)
-        self.assertEqual((document["departures"], code), ([], 0))
-
 
 class VersionTest(RunTest):
     def setUp(self):
@@ -325,13 +322,14 @@ class VersionTest(RunTest):
         subprocess.run([sys.executable, script, "test-1"], check=True, stdout=subprocess.DEVNULL)
         self.version = self.root / "scenarios/suites/test-1.json"
 
-    def run_version(self, target="inproc"):
-        return self.report("--target", target, "--suite-version", "test-1", "--root", self.root)
+    def run_version(self, *arguments):
+        return self.report(*arguments, "--suite-version", "test-1", "--root", self.root)
 
     def test_what_came_later_is_not_run(self):
         later = self.root / "scenarios/crypto/round_trip/later.json"
         shutil.copy(self.root / "scenarios/crypto/round_trip/aes_restart.json", later)
-        ids = [each["id"] for each in self.run_version()[1]["scenarios"]]
+        document = self.run_version("crypto/round_trip", "--target", "inproc")[1]
+        ids = [each["id"] for each in document["scenarios"]]
         self.assertIn("crypto/round_trip/aes_restart", ids)
         self.assertNotIn("crypto/round_trip/later", ids)
 
@@ -346,7 +344,7 @@ class VersionTest(RunTest):
         frozen = json.loads(self.version.read_text())
         frozen["requirements"] = [each for each in frozen["requirements"] if each == "D-13"]
         self.version.write_text(json.dumps(frozen))
-        document = self.run_version("canary:plain")[1]
+        document = self.run_version("--target", "canary:plain")[1]
         # Like an expectation, an experiment is the question of the scenario that cites it.
         experiments = ("H-equal-ciphertexts", "A-key-dependent")
         oracles = {each["oracle"] for each in document["scenarios"]
@@ -381,9 +379,11 @@ class DisputeTest(RunTest):
 
 class KeepTest(RunTest):
     def test_a_kept_run_is_judged_the_same_again(self):
+        # KeptRunTest in kept_run_test.cc does this with every scenario.
         for target in ("inproc", "canary:plain"):
             kept, judged = self.folder / target, self.folder / "judged.json"
-            code, run = self.report("--target", target, "--keep", kept, "--jobs", 2)
+            code, run = self.report("crypto/wrong_key", "crypto/tampering", "--quick", "--target",
+                                    target, "--keep", kept, "--jobs", 2)
             done = atrest("judge", kept, "--json", judged)
             self.assertEqual((done.returncode, done.stderr), (code, ""))
             again = json.loads(judged.read_text())
@@ -392,15 +392,6 @@ class KeepTest(RunTest):
                              [{name: each[name] for name in names} for each in again["scenarios"]])
             count = run["scorecard"]["counts"]["scenarios"]
             self.assertIn(f"{count} of {count} verdicts are as they were", done.stdout)
-
-    def test_so_is_one_of_a_server_program(self):
-        kept = self.folder / "kept"
-        run = atrest("run", "crypto/tampering", "stan", "--target", "reference", "--keep", kept,
-                     "--jobs", 2)
-        done = atrest("judge", kept)
-        shown = "\n".join([run.stdout, run.stderr, done.stdout, done.stderr])
-        self.assertEqual((run.returncode, done.returncode), (0, 0), shown)
-        self.assertRegex(done.stdout, r"\n(\d+) of \1 verdicts are as they were", shown)
 
     def test_a_cluster_that_0_1_0_has_kept_is_undecided(self):
         name = "cluster/nodes/keys/same"

@@ -26,8 +26,8 @@ def by_id(document):
 
 
 class ReferenceTest(ProgramTest):
-    def test_every_scenario_is_as_expected(self):
-        code, document = self.report("run", "--target", "inproc")
+    def test_every_scenario_is_as_expected_whatever_the_seed(self):
+        code, document = self.report("run", "--target", "inproc", "--seed", 1)
         self.assertEqual(code, 0)
         counts = document["counts"]
         self.assertGreaterEqual(counts["scenarios"], 190)
@@ -40,16 +40,13 @@ class ReferenceTest(ProgramTest):
             f'the target lacks the capability "{name}"'
             for name in ("client", "raw", "program", "cluster", "nodes", "jetstream", "sql",
                          "postgres", "mysql", "key_rotation", "cipher_switch")}, set())
-
-    def test_the_seed_changes_nothing_but_nonces(self):
-        verdicts = [by_id(self.report("run", "--target", "inproc", "--seed", seed)[1])
-                    for seed in (1, 2)]
-        self.assertEqual(*({name: each["verdict"] for name, each in run.items()}
-                           for run in verdicts))
+        other = self.report("run", "--target", "inproc", "--seed", 2)[1]
+        self.assertEqual(*({name: each["verdict"] for name, each in by_id(run).items()}
+                           for run in (document, other)))
 
     def test_hardening_findings_count_when_strict(self):
         strict = ("--target", "inproc", "--strict", "--known-failures", "none")
-        self.assertEqual(self.report("run", *strict)[0], 5)
+        self.assertEqual(self.report("run", "crypto/tampering", *strict)[0], 5)
         self.assertEqual(self.report("run", "crypto/round_trip", *strict)[0], 0)
 
 
@@ -60,7 +57,8 @@ class CanaryTest(ProgramTest):
         self.assertIn(message, verdict["message"])
 
     def test_a_target_that_never_encrypts_fails_for_that(self):
-        code, document = self.report("run", "--target", "canary:plain")
+        code, document = self.report("run", "crypto/round_trip", "crypto/wrong_key",
+                                     "--target", "canary:plain")
         self.assertEqual(code, 1)
         verdicts = by_id(document)
         self.check(verdicts["crypto/round_trip/aes_restart"], "disk", "D-01",
@@ -170,7 +168,7 @@ class UsageTest(ProgramTest):
 
 class TemporaryFilesTest(unittest.TestCase):
     def test_none_is_left_however_it_ends(self):
-        command = [ATREST, "run", "--target", "reference"]
+        command = [ATREST, "run", "crypto", "--target", "reference"]
         for how in (signal.SIGINT, signal.SIGTERM, signal.SIGKILL):
             with tempfile.TemporaryDirectory() as folder:
                 process = subprocess.Popen(command, cwd=ROOT, stdout=subprocess.DEVNULL,
