@@ -193,18 +193,23 @@ atrest_python_test(jetstream_over_the_wire SCRIPT harness/tests/conformance/jets
 atrest_python_test(crosscheck SCRIPT harness/tests/tools/crosscheck_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:atrest-crosscheck>" "$<TARGET_FILE:atrest-server>"
   LABELS nats-server)
-atrest_python_test(reference_over_the_wire SCRIPT harness/tests/conformance/reference_test.py
-  ARGS "$<TARGET_FILE:atrest>")
+set(reference_test SCRIPT harness/tests/conformance/reference_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(reference_over_the_wire ${reference_test}
+  ReferenceTest TargetFileTest NothingIsLeftTest)
+atrest_python_test(reference_over_the_wire_long ${reference_test} LongTest LABELS long)
 set(adapters_test SCRIPT adapters/adapters_test.py
   ARGS "$<TARGET_FILE:atrest>" "$<TARGET_FILE:example-adapter>" "$<TARGET_FILE:atrest-server>")
 atrest_python_test(adapters ${adapters_test} Session Smoke Quick Interrupted Attached Comparison)
 atrest_python_test(adapters_suites ${adapters_test} Suites LABELS long)
 atrest_python_test(adapter_kit SCRIPT adapters/kit/atrest_adapter_test.py)
-atrest_python_test(sqlcipher SCRIPT adapters/testing/sqlcipher_test.py ARGS "$<TARGET_FILE:atrest>")
+set(sqlcipher_test SCRIPT adapters/testing/sqlcipher_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(sqlcipher ${sqlcipher_test} Sample Commands Faulty)
+atrest_python_test(sqlcipher_suite ${sqlcipher_test} WholeSuite LABELS long)
 atrest_python_test(planted_store SCRIPT adapters/testing/planted_store_test.py
   ARGS "$<TARGET_FILE:atrest>")
-atrest_python_test(replicated_log SCRIPT adapters/testing/replicated_log_test.py
-  ARGS "$<TARGET_FILE:atrest>")
+set(replicated_log_test SCRIPT adapters/testing/replicated_log_test.py ARGS "$<TARGET_FILE:atrest>")
+atrest_python_test(replicated_log ${replicated_log_test} ReplicatedLog Comparison)
+atrest_python_test(replicated_log_long ${replicated_log_test} LongComparison LABELS long)
 atrest_python_test(faulty_log SCRIPT adapters/testing/faulty_log_test.py
   ARGS "$<TARGET_FILE:atrest>")
 set(guide_test SCRIPT adapters/testing/guide_test.py ARGS "$<TARGET_FILE:atrest>")
@@ -255,11 +260,11 @@ atrest_python_test(prove_program ${prove_test} ProveTest FaultTest FigureTest)
 atrest_python_test(prove_gate ${prove_test} GateTest LABELS long)
 math(EXPR timeout_s "${ATREST_TEST_TIMEOUT_S} * 12")
 set_tests_properties(all_stores_of_server suite_on_postgres suite_on_mysql adapters_suites
-  prove_gate PROPERTIES TIMEOUT ${timeout_s})
+  prove_gate reference_over_the_wire_long PROPERTIES TIMEOUT ${timeout_s})
 # Each of these runs enough servers to fill the machine. Together, and under a sanitizer, their
 # clusters would miss their heartbeats.
 set_tests_properties(all_stores_of_server suite_on_postgres suite_on_mysql prove_gate
-  PROPERTIES RESOURCE_LOCK many_servers)
+  reference_over_the_wire_long PROPERTIES RESOURCE_LOCK many_servers)
 atrest_python_test(soak_test SCRIPT ci/bench/soak_test.py)
 atrest_python_test(flake_test SCRIPT ci/bench/flake_test.py)
 atrest_python_test(load_program SCRIPT harness/conformance/bench/load/load_program_test.py

@@ -53,23 +53,33 @@ class ReplicatedLog(unittest.TestCase):
         self.assertEqual([one["verdict"] for one in done.scenarios.values()],
                          ["pass", "skipped", "pass"], done.output)
 
-    def test_compare_accepts_what_may_differ(self):
-        for pair in (["reference", TARGET], [TARGET + "only-chacha", "inproc"]):
-            done = runs.call(ATREST, "compare", *pair, "--cases", "20", "--jobs", "2")
-            self.assertEqual(done.stdout.splitlines()[1:],
-                             ["20 equal, 0 different, 0 unsteady, 0 inconclusive"])
-
-    def test_compare_shows_a_fault(self):
-        for fault in ("forgets-chacha", "ignores-key"):
-            with self.subTest(fault):
-                done = runs.call(ATREST, "compare", "inproc", TARGET + fault, "--cases", "20",
-                                 "--jobs", "2", "--shrink-runs", "0")
-                self.assertEqual(done.returncode, 1, done.stdout)
-
     def test_smoke_accepts_it(self):
         done = runs.call(ATREST, "smoke", "--target", TARGET, "--answer-ms", "30000")
         self.assertEqual(done.returncode, 0, done.stdout)
         self.assertIn("ok     three nodes agree on a leader", done.stdout)
+
+
+class Comparison(unittest.TestCase):
+    cases = "4"
+    faults = ["forgets-chacha"]
+
+    def test_compare_accepts_what_may_differ(self):
+        for pair in (["reference", TARGET], [TARGET + "only-chacha", "inproc"]):
+            done = runs.call(ATREST, "compare", *pair, "--cases", self.cases, "--jobs", "2")
+            self.assertEqual(done.stdout.splitlines()[1:],
+                             [f"{self.cases} equal, 0 different, 0 unsteady, 0 inconclusive"])
+
+    def test_compare_shows_a_fault(self):
+        for fault in self.faults:
+            with self.subTest(fault):
+                done = runs.call(ATREST, "compare", "inproc", TARGET + fault, "--cases", self.cases,
+                                 "--jobs", "2", "--shrink-runs", "0")
+                self.assertEqual(done.returncode, 1, done.stdout)
+
+
+class LongComparison(Comparison):
+    cases = "20"
+    faults = ["forgets-chacha", "ignores-key"]
 
 
 if __name__ == "__main__":

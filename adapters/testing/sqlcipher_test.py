@@ -32,27 +32,34 @@ def run(target, *arguments):
     return runs.reported(ATREST, "run", "--target", target, "--jobs", "2", *arguments)
 
 
-class Correct(unittest.TestCase):
+class Sample(unittest.TestCase):
+    """The scenarios that show the faults, and those that the tests below name."""
+    patterns = (*(fault[1] for fault in FAULTS.values()), "crypto/round_trip/aes_restart",
+                "crypto/clear_on_disk/sealed_is_bigger", "crypto/disputed/switched_off",
+                "crypto/cipher_switch/aes_to_chacha", "crypto/options/no_key")
+    cases = "5"
+    holds = "holds so far"
+
     @classmethod
     def setUpClass(cls):
-        cls.whole = run(CORRECT)
+        cls.done = run(CORRECT, *cls.patterns)
 
     def test_every_row_that_it_supports_holds(self):
-        self.assertEqual((self.whole.code, self.whole.broken), (0, set()), self.whole.output)
-        holding = {row for row, result in self.whole.rows.items() if result == "holds"}
+        self.assertEqual((self.done.code, self.done.broken), (0, set()), self.done.output)
+        holding = {row for row, result in self.done.rows.items() if result == "holds"}
         self.assertEqual(holding, {fault[0] for fault in FAULTS.values()})
 
     def test_no_row_claims_more_than_was_tested(self):
-        texts = {row["id"]: row["text"] for row in self.whole.report["scorecard"]["rows"]}
-        self.assertEqual(texts["tampering"], "holds (damage only)")
+        texts = {row["id"]: row["text"] for row in self.done.report["scorecard"]["rows"]}
+        self.assertEqual(texts["tampering"], f"{self.holds} (damage only)")
         self.assertEqual((texts["cipher-switch"], texts["cluster"]), ("not supported",) * 2)
 
     def test_differences_from_nats_streaming_are_listed_apart(self):
-        self.assertTrue(self.whole.report["scorecard"]["differences"])
-        self.assertIn("Differences from NATS Streaming", self.whole.output)
+        self.assertTrue(self.done.report["scorecard"]["differences"])
+        self.assertIn("Differences from NATS Streaming", self.done.output)
 
     def test_what_needs_the_format_is_not_checked(self):
-        scenarios = self.whole.scenarios
+        scenarios = self.done.scenarios
         self.assertEqual(scenarios["crypto/round_trip/aes_restart"]["verdict"], "pass")
         self.assertIn("not parsed", scenarios["crypto/round_trip/aes_restart"]["unchecked"][0])
         for name in ("crypto/clear_on_disk/sealed_is_bigger", "crypto/disputed/switched_off"):
@@ -60,10 +67,23 @@ class Correct(unittest.TestCase):
             self.assertRegex(scenarios[name]["message"], "^not checked")
 
     def test_a_missing_cipher_skips_only_what_is_about_ciphers(self):
-        scenarios = self.whole.scenarios
+        scenarios = self.done.scenarios
         self.assertEqual(scenarios["crypto/any_format/payloads_are_sealed"]["verdict"], "pass")
         self.assertEqual(scenarios["crypto/cipher_switch/aes_to_chacha"]["verdict"], "skipped")
 
+    def test_compare_accepts_what_may_differ(self):
+        done = runs.call(ATREST, "compare", "inproc", CORRECT, "--cases", self.cases,
+                         "--jobs", "2")
+        self.assertEqual(done.returncode, 0, done.stdout)
+
+
+class WholeSuite(Sample):
+    patterns = ()
+    cases = "20"
+    holds = "holds"
+
+
+class Commands(unittest.TestCase):
     def test_an_older_suite_keeps_its_verdicts(self):
         pinned = run(CORRECT, "crypto/round_trip/aes_restart", "--suite-version", "0.4")
         self.assertEqual(pinned.code, 3, pinned.output)
@@ -74,10 +94,6 @@ class Correct(unittest.TestCase):
                          "--keep", "none"]):
             done = runs.call(ATREST, *command, "--target", CORRECT, "--answer-ms", "30000")
             self.assertEqual(done.returncode, 0, done.stdout)
-
-    def test_compare_accepts_what_may_differ(self):
-        done = runs.call(ATREST, "compare", "inproc", CORRECT, "--cases", "20", "--jobs", "2")
-        self.assertEqual(done.returncode, 0, done.stdout)
 
 
 class Faulty(unittest.TestCase):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Server programs as targets, over the wire: reference_test.py PATH-TO-ATREST.
+"""Server programs as targets, over the wire: reference_test.py PATH-TO-ATREST [CLASS...].
 
 The reference server, which stands beside atrest, in every scenario and everything that was measured
 of the real server; and that no server outlives atrest, however that ends.
@@ -24,7 +24,7 @@ wait
 """
 
 
-class ReferenceTest(ProgramTest):
+class Case(ProgramTest):
     def check(self, code, document, at_least):
         unexpected = [(each["id"], each["message"]) for each in document["scenarios"]
                       if each["verdict"] not in ("pass", "rejected-as-expected", "finding",
@@ -40,11 +40,31 @@ class ReferenceTest(ProgramTest):
         self.check(code, document, at_least)
         self.assertEqual(document["departures"], [])
 
+    def keep_and_judge(self, *options):
+        kept = self.folder / "kept"
+        self.ended(0, "run", "crypto/tampering", "stan", "--target", "reference", "--keep", kept,
+                   "--jobs", 2, *options)
+        self.assertRegex(self.ended(0, "judge", kept).stdout,
+                         r"\n(\d+) of \1 verdicts are as they were")
+
+
+class LongTest(Case):
+    def test_every_scenario_of_nodes_is_as_expected(self):
+        self.run_all_of("cluster/nodes", "cluster/faults", at_least=98)
+
+    def test_a_kept_run_is_judged_the_same_again(self):
+        self.keep_and_judge()
+
+
+class ReferenceTest(Case):
     def test_every_scenario_of_a_server_is_as_expected(self):
         self.run_all_of("crypto", "nats", "stan", "store", at_least=263)
 
-    def test_every_scenario_of_nodes_is_as_expected(self):
-        self.run_all_of("cluster/nodes", "cluster/faults", at_least=98)
+    def test_each_folder_of_scenarios_of_nodes_has_one_that_is_as_expected(self):
+        self.run_all_of("cluster/nodes", "cluster/faults", "--quick", at_least=10)
+
+    def test_a_kept_sample_is_judged_the_same_again(self):
+        self.keep_and_judge("--quick")
 
     def test_everything_measured_comes_out_as_measured(self):
         self.check(*self.report("measured", "--target", "reference"), at_least=160)
