@@ -36,7 +36,8 @@ class Sample(unittest.TestCase):
     """The scenarios that show the faults, and those that the tests below name."""
     patterns = (*(fault[1] for fault in FAULTS.values()), "crypto/round_trip/aes_restart",
                 "crypto/clear_on_disk/sealed_is_bigger", "crypto/disputed/switched_off",
-                "crypto/cipher_switch/aes_to_chacha", "crypto/options/no_key")
+                "crypto/cipher_switch/aes_to_chacha", "crypto/options/no_key",
+                "cluster/nodes/keys/restarted_node")
     cases = "5"
     holds = "holds so far"
 
