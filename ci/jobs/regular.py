@@ -31,8 +31,8 @@ def job_test(run: Run) -> None:
 def job_long(run: Run) -> None:
     """Run the tests that take too long for ./ci/test.
 
-    These are the fault gate, all scenarios on the adapters, the server and both databases, and 100
-    kills under load.
+    These are the fault gate, all scenarios on the adapters, the server and both databases, 100
+    kills under load, and the full form of the sweeps that regular tests only sample.
     """
     run.install()
     run.build("release")
