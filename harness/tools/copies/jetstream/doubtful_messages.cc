@@ -119,6 +119,11 @@ SettledDoubts SettleDoubts(const MergedStream& merged, DoubtPolicy policy) {
     (is_kept ? settled.kept : settled.set_aside)[doubt] = messages;
   }
   for (StreamCopy* copy : merged.copies) SetAside(settled.set_aside, copy->contents);
+  // The repair of a copy may have set messages aside already.
+  for (const StreamCopy* copy : merged.copies) {
+    for (const auto& [doubt, messages] : copy->contents.set_aside)
+      AddDoubt(doubt, messages, settled.set_aside);
+  }
   for (StreamCopy* copy : merged.earlier)
     SetAside({{Doubt::kOtherStream, copy->contents.held}}, copy->contents);
   for (StreamCopy* copy : merged.deleted) copy->contents.Discard(Sequences(copy->contents.held));

@@ -64,6 +64,22 @@ std::vector<std::string> RepairFlippedBits(const StreamCopy& copy, const NamedKe
   return repaired;
 }
 
+// A server that cannot read a block misses its tombstones, and has more room under its limits. It
+// then serves messages from DAMAGED that are gone from REPAIRED. No new store gets them back, but
+// they are saved beside it.
+void SetAsideRevived(const StreamCopy& damaged, StreamCopy& repaired) {
+  if (damaged.files.meta.json.empty()) return;  // No server loads such a stream.
+  const stores::jetstream::Sequences revived =
+      damaged.contents.held.Without(damaged.contents.expiring).SharedWith(repaired.contents.gone);
+  const auto set_aside = [&](StreamContents& contents) {
+    AddDoubt(stores::jetstream::Doubt::kRemoved, revived.SharedWith(contents.gone),
+             contents.set_aside);
+    contents.gone = contents.gone.Without(revived);
+  };
+  set_aside(repaired.contents);
+  if (repaired.replayed) set_aside(*repaired.replayed);
+}
+
 std::string FileList(const std::vector<std::string>& paths) {
   const size_t shown = std::min(paths.size(), kFilesShownMax);
   return Join(std::span(paths).first(shown)) +
@@ -83,15 +99,22 @@ Result<ExaminedStore> JetstreamRescue::ReadStore(size_t number) {
       stores_.emplace_back(StoreToRead{tree, given.files, given.place, given.keys, given.workers});
   ATREST_ASSIGN(ExaminedStore examined,
                 ExamineStore(store, request_.names[number], request_.question));
+  // The input keeps its flipped bits, so the answer about it must not rely on their repair.
+  if (number == 0) report_.judgement.input = examined.analysis;
   const NamedKeys proven = ProvenKeys(examined.copies);
-  std::map<std::string, std::vector<std::string>> repaired;
-  for (const StreamCopy& copy : examined.copies) {
-    if (auto paths = RepairFlippedBits(copy, proven, tree); !paths.empty())
-      repaired[copy.folder.path] = std::move(paths);
+  std::map<std::string, StreamCopy> damaged;
+  for (StreamCopy& copy : examined.copies) {
+    copy.repaired = RepairFlippedBits(copy, proven, tree);
+    if (!copy.repaired.empty()) damaged[copy.folder.path] = copy;
   }
-  if (repaired.empty()) return examined;
+  if (damaged.empty()) return examined;
   ATREST_ASSIGN(examined, ExamineStore(store, request_.names[number], request_.question));
-  for (StreamCopy& copy : examined.copies) copy.repaired = repaired[copy.folder.path];
+  for (StreamCopy& copy : examined.copies) {
+    const auto before = damaged.find(copy.folder.path);
+    if (before == damaged.end()) continue;
+    copy.repaired = before->second.repaired;
+    SetAsideRevived(before->second, copy);
+  }
   return examined;
 }
 
@@ -414,7 +437,6 @@ void JetstreamRescue::ReportFindingsOfInput() {
       }
     }
   }
-  report_.judgement.input = std::move(analyses_.front());
 }
 
 // Some releases delete a consumer that they cannot decrypt after a rotation, and leave no trace of

@@ -8,6 +8,7 @@
 #include <functional>
 
 #include "harness/stores/jetstream/testing/golden_jetstream.h"
+#include "harness/stores/jetstream/testing/made_stream.h"
 #include "harness/tools/analysis/jetstream/analyze.h"
 #include "harness/tools/copies/jetstream/stream_writer.h"
 #include "reference/env/posix_env.h"
@@ -25,6 +26,7 @@ using stores::jetstream::KeyOf;
 using stores::jetstream::KeysOf;
 using stores::jetstream::kFirstKey;
 using stores::jetstream::kGolden;
+using stores::jetstream::MadeStream;
 using testing::Contains;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -82,6 +84,23 @@ class JetstreamRescueTest : public testing::Test {
     }
     change(*tree);
     trees_.push_back(std::move(tree));
+  }
+
+  // A store with STREAM, which must have no index and no consumers, encrypted with KEY.
+  void Give(MadeStream stream, const stores::NamedKey& key) {
+    JetstreamSealer sealer(key.key, entropy_);
+    const auto meta = sealer.NewSeed(stores::Cipher::kAes);
+    stream.PutMeta("", "S", std::string(AsText(sealer.Seal(meta, stream.files["meta.inf"]))));
+    stream.files["meta.key"] = sealer.KeyFile(meta, "$G", "S");
+    for (uint64_t block = 1; stream.files.contains(MadeStream::BlockName(block)); ++block) {
+      const std::string number = std::to_string(block);
+      const auto seed = sealer.NewSeed(stores::Cipher::kAes);
+      stream.files["msgs/" + number + ".key"] = sealer.KeyFile(seed, "$G", "S:" + number);
+      stores::jetstream::Decrypt(seed, 0, stream.Block(block));
+    }
+    MemoryTree& tree = *trees_.emplace_back(std::make_unique<MemoryTree>());
+    for (const auto& [path, bytes] : stream.files)
+      tree.Put("jetstream/$G/streams/S/" + path, bytes);
   }
 
   Report Rescue(const NamedKeys& keys) {
@@ -242,8 +261,28 @@ TEST_F(JetstreamRescueTest, TurnsBackASingleWrongBitOfWhatIsSealed) {
       EXPECT_THAT(report.streams.at(0).mended, Contains(HasSubstr("corrected a flipped bit")));
       EXPECT_EQ(sequences_, Truth(store));
       EXPECT_THAT(positions_, Contains("$G/ORDERS PEND 1 6 3 "));
+      EXPECT_NE(report.judgement.input.value().answer(), analysis::Answer::kSafe) << file;
     }
   }
+}
+
+TEST_F(JetstreamRescueTest, SetsAsideWhatAServerServesOnlyBecauseOfAWrongBit) {
+  // The second block evicts message 1 and deletes message 4.
+  MadeStream stream(R"("subjects":["a"],"storage":"file","max_msgs":4,)");
+  stream.Publish(1, 1, 4);
+  stream.Delete(2, 4);
+  stream.Publish(2, 5, 6);
+  Give(stream, KeyOf(kFirstKey));
+  const std::string file = "jetstream/$G/streams/S/msgs/2.key";
+  Bytes bytes = trees_.back()->At(file);
+  bytes.at(33) ^= 0x10;
+  trees_.back()->Put(file, bytes);
+  const Report report = Rescue({KeyOf(kFirstKey)});
+  EXPECT_THAT(sequences_["$G/S"], ElementsAre(2, 3, 5, 6));
+  EXPECT_EQ(report.records().value().removed, 0U);
+  EXPECT_EQ(report.records().value().set_aside, 2U);
+  EXPECT_THAT(report.streams.at(0).mended,
+              Contains(HasSubstr("set aside 2 messages, sequence 1, 4.")));
 }
 
 TEST_F(JetstreamRescueTest, CorrectsOrNamesAPlaintextConfigurationWithAWrongChecksum) {
