@@ -223,10 +223,33 @@ class ConsumerMerge {
            (copy.assignment != nullptr || newest_->deleted.contains(stream_ + "/" + name));
   }
 
+  // No current copy of a deleted consumer is left to show whether COPY had skipped messages. What a
+  // queue has removed on its account therefore counts only if the current replicas agree.
+  void LeaveOut(const std::string& name, const ConsumerCopy& copy) {
+    outdated_.emplace_back(copy.stream, name);
+    const StreamCopy& own = *copy.stream;
+    const auto retention = stores::jetstream::RulesOf(own.files.meta.json).retention;
+    if (retention == stores::jetstream::Retention::kLimits) return;
+    const bool is_disputed = std::ranges::any_of(streams_, [&](const StreamCopy* other) {
+      if (!AreOfOneGroup(own, *other) || !IsCurrentReplica(*other, streams_)) return false;
+      bool has_removed = false;
+      other->contents.held.Within({0, copy.position()}).ForEach([&](uint64_t sequence) {
+        has_removed = has_removed || own.contents.WasRemoved(sequence);
+      });
+      return has_removed;
+    });
+    if (!is_disputed) return;
+    misplaced_.insert(&own);
+    remarks_.to_check.push_back("the deleted consumer " + name + " had reached sequence " +
+                                std::to_string(copy.position()) + " in " + own.store_name +
+                                ", but a current replica still has messages up to there. They may "
+                                "have been processed already");
+  }
+
   void SetAsideDeleted(const std::string& name, CopiesOfConsumer& copies) {
     std::erase_if(copies, [&](const ConsumerCopy& copy) {
       if (!IsDeleted(name, copy)) return false;
-      outdated_.emplace_back(copy.stream, name);
+      LeaveOut(name, copy);
       remarks_.notes.push_back("left out the consumer " + name + " in " + copy.stream->store_name +
                                ", which the cluster had deleted");
       return true;
@@ -239,7 +262,7 @@ class ConsumerMerge {
     RemoveLosers(copies, IsEarlierConsumer);
     for (const ConsumerCopy& copy : all) {
       if (std::ranges::count(copies, copy.files, &ConsumerCopy::files) > 0) continue;
-      outdated_.emplace_back(copy.stream, name);
+      LeaveOut(name, copy);
       if (std::ranges::any_of(copies, [&](const ConsumerCopy& it) { return !IsFurther(copy, it); }))
         continue;
       remarks_.to_check.push_back(

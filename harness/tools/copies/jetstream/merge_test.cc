@@ -135,6 +135,21 @@ RC_GTEST_PROP(MergeOfCopies, NoConsumerPassesAnUndeliveredMessage, ()) {
   }
 }
 
+TEST(MergeOfCopies, KeepsTheJobsThatADeletedConsumerHasSkippedOnOneNode) {
+  StreamMoment now({.is_cluster = true, .has_logs = true, .is_work_queue = true});
+  now.Apply(StreamEvent::kPublish, 0);
+  now.Apply(StreamEvent::kPublish, 0);
+  StreamMoment stale = now;
+  stale.SkipToEnd();
+  now.Apply(StreamEvent::kRecreate, 0);
+  now.Apply(StreamEvent::kDeliver, 0);
+  for (const Moments& copies : {Moments{stale, now, now, now}, Moments{now, stale}}) {
+    const MergeOutcome merged = MergeMoments(copies);
+    EXPECT_EQ(merged.messages, (StreamMoment::Numbers{1, 2}));
+    EXPECT_TRUE(merged.IsDue(1) && merged.IsDue(2));
+  }
+}
+
 RC_GTEST_PROP(MergeOfCopies, TheOrderOfCopiesDoesNotMatter, ()) {
   const GeneratedHistory history;
   Moments copies;
