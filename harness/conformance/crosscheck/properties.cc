@@ -292,7 +292,8 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
     const std::string where = place(line.stream, line.sequence);
     if (line.has_doubt) {
       if (message != nullptr && message->expires_s == 0 && message->IsSameAs(line.message) &&
-          !certain.contains({line.stream, line.sequence}))
+          !certain.contains({line.stream, line.sequence}) &&
+          !(exported.is_release_unknown && message->is_unneeded))
         judgement.AddAlarm(where + " is served, but marked with doubt");
     } else if (message != nullptr) {
       if (!message->IsSameAs(line.message))

@@ -86,6 +86,8 @@ struct Exported : Answer {
   // The store does not record the server's limits, so the tool cannot apply them.
   bool has_outside_limits = false;
   bool is_of_cluster = false;  // The lines are those of all nodes.
+  // The tool was not told the release. Later ones remove what no consumer needs at their start.
+  bool is_release_unknown = false;
 };
 Disagreements JudgeExport(const Truth& truth, const Exported& exported);
 
@@ -96,7 +98,7 @@ struct Rewritten : Answer {
   std::set<std::string> named_streams = {};  // It has a loss or a warning for these.
   // The ranges of sequences that it names as lost or set aside, by stream.
   std::map<std::string, std::vector<std::pair<uint64_t, uint64_t>>> named_sequences = {};
-  // The messages in the lost-and-found folder of `rescue`, the only command that may leave any out.
+  // The messages in the lost-and-found folder of `rescue`, or of `backup` for a damaged store.
   std::vector<Exported::Line> saved = {};
   // Its only objection is that sources will repeat. The starts of a trial do not wait for sources,
   // so they cannot refute that.

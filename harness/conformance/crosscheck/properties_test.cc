@@ -213,6 +213,18 @@ TEST(CrosscheckTest, ExportMustEqualWhatIsServed) {
   EXPECT_THAT(KindsOf(JudgeExport(truth, wrong[3])), ElementsAre("false_alarm"));
 }
 
+TEST(CrosscheckTest, AnExportForAnUnknownReleaseMayDoubtOnlyWhatNoConsumerNeeds) {
+  Truth truth = HealthyStore();
+  truth.source.first.streams[kOrders].messages[1].is_unneeded = true;
+  Exported exported = ExportOf(ThreeOrders());
+  exported.lines[0].has_doubt = true;
+  EXPECT_THAT(KindsOf(JudgeExport(truth, exported)), ElementsAre("false_alarm"));
+  exported.is_release_unknown = true;
+  EXPECT_THAT(JudgeExport(truth, exported), IsEmpty());
+  exported.lines[1].has_doubt = true;
+  EXPECT_THAT(KindsOf(JudgeExport(truth, exported)), ElementsAre("false_alarm"));
+}
+
 TEST(CrosscheckTest, ExportMustNotCallACutStoreComplete) {
   const Truth truth = StoreWithoutOrder(3);
   EXPECT_THAT(KindsOf(JudgeExport(truth, ExportOf(WithoutOrder(3)))), ElementsAre("false_safe"));

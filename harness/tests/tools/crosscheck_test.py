@@ -11,7 +11,7 @@ import subprocess
 import sys
 import unittest
 
-from support.jetstream_client import SERVER, server_series
+from support.jetstream_client import SERVER
 from support.program import ATREST, ROOT, TIMEOUT_S, ProgramTest
 
 CROSSCHECK = os.path.abspath(sys.argv.pop(1))
@@ -30,9 +30,7 @@ class CrosscheckTest(ProgramTest):
         return json.loads(report.read_text())
 
     def test_the_tools_agree_with_the_server(self):
-        # On 2.9, seed 4 raises a false alarm: export doubts a message that the server serves.
-        seed = 5 if server_series() == (2, 9) else 3
-        report = self.crosscheck(0, ATREST, "--single", 7, "--seed", seed, "--steps", 40,
+        report = self.crosscheck(0, ATREST, "--single", 7, "--seed", 3, "--steps", 40,
                                  "--shrink", 0)
         self.assertEqual(report["commands"].keys(),
                          {"inspect", "export", "reseal", "rescue", "rehearse", "restore",

@@ -127,6 +127,8 @@ Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, co
     ATREST_TRY(AddRewrite(printed, report));
     return AddAccountFolders(printed, folders);
   }));
+  // A backup keeps every message of an intact store.
+  if (truth.is_damaged) ATREST_TRY(AddSavedMessages(out + ".lost+found", report));
   report.is_written = !folders.empty();
   if (!report.is_written) return JudgeRewrite(truth, report, {});
   ATREST_ASSIGN(const auto servers, StartedOn(target, scratch + "/target"));
@@ -179,6 +181,7 @@ Result<Disagreements> CheckExportOfServerBackup(const Truth& truth, const Setup&
   if (own.before.streams.empty()) return Disagreements();
   // A backup does not name its account, so each account is exported by itself.
   Exported exported;
+  exported.is_release_unknown = true;
   for (const auto& account : std::filesystem::directory_iterator(out)) {
     if (std::filesystem::is_empty(account)) continue;
     const size_t first = exported.lines.size();
