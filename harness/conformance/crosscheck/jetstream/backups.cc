@@ -190,6 +190,13 @@ Result<Disagreements> CheckExportOfServerBackup(const Truth& truth, const Setup&
     for (Exported::Line& line : std::span(exported.lines).subspan(first))
       line.stream = account.path().filename().string() + line.stream.substr(line.stream.find('/'));
   }
+  // A removed message that returned before the backup deserves its doubt.
+  for (Exported::Line& line : exported.lines) {
+    const bool has_returned = truth.before.Find(line.stream, line.sequence) == nullptr &&
+                              truth.source.first.Find(line.stream, line.sequence) != nullptr &&
+                              own.before.Find(line.stream, line.sequence) != nullptr;
+    if (has_returned) line.has_doubt = false;
+  }
   // A server may fail to back up a damaged stream. The export must then say that it is incomplete.
   if (own.is_damaged && exported.exit_code != 0) own.before.streams.clear();
   own.source.first.read_at_s = NextSecond();
