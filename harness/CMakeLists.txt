@@ -5,6 +5,11 @@
 # sanitizers, the libraries whose tests are labelled "codec" share no union with the others, so that
 # those tests can be built alone.
 
+# g++ spends far longer optimising this much instrumented code than the tests would gain from it.
+if(ATREST_SANITIZE)
+  add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Og>)
+endif()
+
 macro(atrest_add_folders)
   foreach(folder IN ITEMS ${ARGN})
     add_subdirectory(${folder})
