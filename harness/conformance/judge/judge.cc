@@ -476,7 +476,7 @@ bool Judge::ObserveSurvey(const scenario::Step& step, const Observation& seen) {
 }
 
 void Judge::BreakOffSurvey(const std::string& why) {
-  NoteUnchecked("What remains of the store after the failure was not checked: " + why + ".");
+  NoteUnchecked("The store could not be read after the failure: " + why + ".");
 }
 
 void Judge::AttachCircumstances() {
