@@ -459,14 +459,17 @@ std::vector<scenario::Step> Judge::SurveyReads() {
 
 bool Judge::ObserveSurvey(const scenario::Step& step, const Observation& seen) {
   const auto ending = EndingOf(seen.outcome);
+  const bool is_late = ending && ending->kind == Kind::kTimeout;
   if ((ending && ending->kind != Kind::kCrashed) || !Fits(step.action, seen.outcome)) {
     BreakOffSurvey(ending ? ending->message : "the driver gave an outcome of another kind of step");
-    return false;
+    if (!is_late) return false;
   }
   results_.resize(std::max(results_.size(), now_ + 1));
   Survey& survey = *oracles_.survey();
   if (ending) {
-    survey.Add({.oracle = Oracle::kModel, .message = ending->message, .step = results_.size()});
+    survey.Add({.oracle = is_late ? Oracle::kUnchecked : Oracle::kModel,
+                .message = ending->message,
+                .step = results_.size()});
   } else {
     survey.Observe(results_.size(), step.action, seen, "");
   }

@@ -184,6 +184,38 @@ TEST_F(DefectMatchTest, OnlyInTheCorpusDoesAMatchAcceptAFailure) {
   EXPECT_EQ(new_failures("jetstream/keys/one", "2.10.27", true), 2U);
 }
 
+TEST_F(DefectMatchTest, AnAcceptedDefectIsUndecidedIfTheSurveyTimesOut) {
+  Start("L", "K");
+  See("acked and lost: A:1", {"A", "", verdict::LostMessages{}});
+  Add(scenario::Read{"B"});
+  const auto classified = [&](const std::string& id) {
+    verdict::Verdict verdict;
+    verdict.scenario = id;
+    verdict.kind = verdict::Kind::kFail;
+    verdict.primary = findings_[0];
+    verdict.survey = {findings_[0],
+                      {.oracle = verdict::Oracle::kUnchecked,
+                       .message = "no answer",
+                       .step = results_.size() - 1}};
+    verdict.history = std::make_shared<const verdict::History>(FactsOf(scenario_, results_));
+    Lists lists{.record = DefectRecord(rules_, {}, "2.10.27")};
+    lists.known.emplace();
+    Classify(lists, verdict);
+    return verdict;
+  };
+  const verdict::Verdict accepted = classified("jetstream/corpus/1");
+  EXPECT_EQ(accepted.kind, verdict::Kind::kTimeout);
+  EXPECT_EQ(accepted.primary.message,
+            "after the known defect js-23, the store could not be read: no answer");
+  ASSERT_EQ(accepted.findings.size(), 1U);
+  EXPECT_EQ(accepted.findings[0].defect, "js-23");
+  EXPECT_EQ(NewFailuresOf(accepted).size(), 1U);
+
+  const verdict::Verdict unlisted = classified("jetstream/keys/one");
+  EXPECT_EQ(unlisted.kind, verdict::Kind::kFail);
+  EXPECT_TRUE(unlisted.findings.empty());
+}
+
 TEST(SignatureTest, AMisspeltWordIsRefused) {
   const std::pair<std::string, std::string> forms[] = {
       {R"("findings": ["stream_gone"])", "no effect \"stream_gone\""},

@@ -1,8 +1,10 @@
 #include "harness/conformance/policy/defect_record.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "harness/scenario/verdict/crash.h"
+#include "harness/scenario/verdict/known_race.h"
 
 namespace atrest::policy {
 namespace {
@@ -12,6 +14,9 @@ using verdict::Verdict;
 
 // The comparison with an unencrypted store only restates another finding.
 bool IsComparison(const Finding& finding) { return finding.crash && finding.crash->is_comparison; }
+
+// The survey has such a finding if one of its steps has timed out.
+bool IsTimeout(const Finding& seen) { return seen.oracle == verdict::Oracle::kUnchecked; }
 
 // The primary finding comes first, if it is a failure.
 std::vector<Finding*> ReportedBy(Verdict& verdict) {
@@ -53,7 +58,7 @@ class Assessment {
     for (size_t i = 0; i < verdict_.survey.size(); ++i) {
       const Finding& seen = verdict_.survey[i];
       const DefectMatch& match = SurveyMatch(i);
-      if (match.defect != nullptr || IsComparison(seen)) continue;
+      if (match.defect != nullptr || IsComparison(seen) || IsTimeout(seen)) continue;
       const auto same = std::ranges::find_if(
           reported_, [&](const Finding* finding) { return finding->message == seen.message; });
       if (same == reported_.end()) {
@@ -63,6 +68,20 @@ class Assessment {
       }
     }
     return excess;
+  }
+
+  // The message for a verdict whose accepted defect may hide more, because the survey timed out.
+  std::optional<std::string> Timeout(const DefectRecord& record) const {
+    const auto late = std::ranges::find_if(verdict_.survey, IsTimeout);
+    const auto accepted = std::ranges::find_if(reported_, [&](const Finding* finding) {
+      return !finding->known.empty() && IsBounded(*finding, record);
+    });
+    const bool is_open = verdict::IsPass(verdict_) ||
+                         (verdict_.kind == verdict::Kind::kFail && !verdict_.primary.known.empty());
+    if (!is_open || late == verdict_.survey.end() || accepted == reported_.end())
+      return std::nullopt;
+    return "after the known defect " + (*accepted)->defect +
+           ", the store could not be read: " + late->message;
   }
 
  private:
@@ -111,6 +130,16 @@ class Assessment {
   std::vector<DefectMatch> matches_;
 };
 
+// The accepted failure becomes an additional finding.
+void TurnIntoTimeout(const std::string& message, Verdict& verdict) {
+  if (verdict::IsFailure(verdict)) {
+    verdict.primary.suite = verdict.suite;
+    verdict.findings.push_back(std::move(verdict.primary));
+  }
+  verdict.kind = verdict::Kind::kTimeout;
+  verdict.primary = {.message = message};
+}
+
 }  // namespace
 
 std::string DefectRecord::IdOf(const std::string& reason) const {
@@ -124,10 +153,12 @@ void DefectRecord::Name(Verdict& verdict) const {
   if (!verdict.history) return;
   Assessment assessment({rules_.defects, releases_}, verdict);
   assessment.NameReported();
+  const std::optional<std::string> timeout = assessment.Timeout(*this);
   for (Finding& excess : assessment.Excess(*this)) {
     if (std::ranges::count(verdict.findings, excess.message, &Finding::message) == 0)
       verdict.findings.push_back(std::move(excess));
   }
+  if (timeout) TurnIntoTimeout(*timeout, verdict);
 }
 
 void DefectRecord::Accept(Verdict& verdict) const {

@@ -41,8 +41,9 @@ void Classify(const Lists& lists, verdict::Verdict& verdict) {
   MarkListed(lists, verdict);
   if (lists.known && suite::IsCorpus(verdict.scenario)) lists.record.Accept(verdict);
   const size_t reported = verdict.findings.size();
+  const verdict::Kind kind = verdict.kind;
   lists.record.Name(verdict);
-  if (verdict.findings.size() == reported) return;
+  if (verdict.findings.size() == reported && verdict.kind == kind) return;
   // A list may accept harm beyond a known defect, but not as a mere consequence of that defect.
   MarkListed(lists, verdict);
   for (size_t i = reported; i < verdict.findings.size(); ++i)

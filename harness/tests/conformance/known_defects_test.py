@@ -76,6 +76,20 @@ class KnownDefectsTest(ProgramTest):
                       json.dumps(document["scenarios"][0]["findings"]))
         self.assertEqual(code, 1)
 
+    def test_a_timeout_after_the_last_step_is_not_accepted_with_the_defect(self):
+        # A server that really hangs would take minutes, so the timeout is put into a saved run.
+        name, kept = "jetstream/bystanders/update", self.folder / "kept"
+        self.ended(0, "run", "--ci", name, "--server", SERVER, "--keep", kept)
+        self.ended(0, "judge", kept)
+        saved = json.loads((kept / name / "kept.json").read_text())
+        saved["steps"][-1]["observation"]["outcome"] = {"kind": "timed-out", "why": "no answer"}
+        (kept / name / "kept.json").write_text(json.dumps(saved))
+        code, document = self.report("judge", kept)
+        [scenario] = document["scenarios"]
+        self.assertEqual((code, scenario["verdict"], scenario["message"]),
+                         (1, "timeout", "after the known defect js-3, the store could not be read: "
+                                        "no answer"))
+
     def test_a_server_that_destroys_what_it_refuses_fails(self):
         stream = "jetstream/$G/streams/MINE"
         damage = {"tamper": [{"op": "remove", "file": f"{stream}/meta.sum"}]}
