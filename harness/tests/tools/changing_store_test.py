@@ -5,6 +5,7 @@ import json
 import os
 import shutil
 import subprocess
+import tarfile
 import threading
 import time
 import unittest
@@ -107,6 +108,22 @@ class ChangeAtOneMomentTest(program.ProgramTest):
         self.assertIn("store-in-use", findings(self.inspect(touch, 1)))
         touch = self.block.with_name("index.db").touch
         self.assertIn("changed-while-read", findings(self.inspect(touch, 2)))
+
+
+class OpenStoreTest(program.ProgramTest):
+    def test_a_doubt_about_messages_is_unknown_while_a_server_writes_their_stream(self):
+        with tarfile.open(GOLDEN.parent / "used/2.14.5-removed-return.tar.xz") as archive:
+            archive.extractall(self.folder)
+        store = self.folder / "store"
+        backup = ("backup", store, "--key", "returns", "--stream", "RAISED", "--out")
+        set_age(store, True)
+        self.assertIn("NEEDS CHECKING", self.ended(1, *backup, self.folder / "stopped").stdout)
+        # A process is named after the link through which it was started.
+        server = self.folder / "nats-server"
+        server.symlink_to(shutil.which("cat"))
+        with open(store / STREAMS / "RAISED/msgs/1.blk", "ab") as block, \
+                subprocess.Popen(["cat"], executable=server, stdin=subprocess.PIPE, stdout=block):
+            self.assertIn("UNKNOWN", self.ended(2, *backup, self.folder / "running").stdout)
 
 
 class RemovedSliceTest(program.ProgramTest):

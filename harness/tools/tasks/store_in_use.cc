@@ -33,13 +33,14 @@ void NoteUseOfSource(const source::Request& request, rescue::Report& report) {
   source::WithholdVerdicts(view, judgement.carried_over);
   source::AddUseFindings(view, judgement.carried_over);
   for (rescue::Rescued& stream : report.streams) {
+    if ((stream.lost.empty() && stream.to_check.empty()) || !view.IsChanging(stream.name)) continue;
     // Without the key, the data is missing whatever the server does.
-    if (stream.lost.empty() || !view.IsChanging(stream.name)) continue;
     if (report.locked > 0 && !stream.is_written) continue;
+    const std::string problem = stream.lost.empty() ? "needs checking" : "seems to be missing";
     for (std::string& loss : std::exchange(stream.lost, {}))
       stream.to_check.push_back(std::move(loss));
     analysis::Finding& doubt = judgement.carried_over.emplace_back(source::ChangedWhileRead(
-        "The store is in use, so what seems to be missing may only be a write in progress."));
+        "The store is in use, so what " + problem + " may only be a write in progress."));
     doubt.stream = stream.name;
   }
 }
