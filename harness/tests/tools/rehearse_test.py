@@ -96,7 +96,12 @@ class JetstreamTest(RehearsalTest):
 
     def test_an_older_server(self):
         self.only_on("2.9.10")
-        report = self.planned(1, "../2.10.27/aes", f"key: {KEY}, cipher: aes")
+        store = shutil.copytree(JETSTREAM / "2.10.27/aes/store", self.folder / "store")
+        # For a consumer, the server would scan 2^62 sequences until the rehearsal gives up.
+        for consumer in list(store.glob("jetstream/*/streams/*/obs/*")):
+            shutil.rmtree(consumer)
+        report = self.rehearsed(1, store, NATS_SERVER, "--config",
+                                self.configured(f"jetstream {{ key: {KEY}, cipher: aes }}"))
         self.assertEqual([2, 2], [stream["invented"] for stream in report["streams"]])
         self.assertEqual("", report["cause"]["setting"])
 

@@ -240,18 +240,23 @@ class ArchiveTest(Case):
                       self.atrest("inspect", dump, code=64).stderr)
 
     def test_a_huge_file_of_zeros_is_not_held_in_memory(self):
-        archive = self.scratch / "a.tar"
-        for number, name in enumerate(("o.dat", "1.blk", "index.db")):
-            store = shutil.copytree(JETSTREAM[0], self.scratch / str(number))
-            with next((store / "jetstream/$G/streams/ORDERS").rglob(name)).open("wb") as file:
-                file.truncate(900 << 20)
+        def inspect(store):
+            """Returns the exit code, and the peak memory in KB."""
+            archive = self.scratch / "a.tar"
             subprocess.run(["tar", "-cSf", archive, "-C", store, "."], check=True)
             process = subprocess.Popen([ATREST, "inspect", archive, *JETSTREAM[1:], "--check"],
                                        stdout=subprocess.DEVNULL)
             _, status, usage = os.wait4(process.pid, 0)
             process.returncode = os.waitstatus_to_exitcode(status)
-            self.assertIn(process.returncode, (0, 1) if name == "index.db" else (1,))
-            self.assertLess(usage.ru_maxrss, 600 << 10, name)
+            return process.returncode, usage.ru_maxrss
+        _, usual_kb = inspect(JETSTREAM[0])
+        for number, name in enumerate(("o.dat", "1.blk", "index.db")):
+            store = shutil.copytree(JETSTREAM[0], self.scratch / str(number))
+            with next((store / "jetstream/$G/streams/ORDERS").rglob(name)).open("wb") as file:
+                file.truncate(250 << 20)
+            code, peak_kb = inspect(store)
+            self.assertIn(code, (0, 1) if name == "index.db" else (1,))
+            self.assertLess(peak_kb - usual_kb, 150 << 10, name)
 
     def test_a_key_file_may_have_a_comment(self):
         file = self.scratch / "nats.env"
