@@ -3,6 +3,9 @@
 A report need not fail its test. A sanitizer exits with 1, which is also a verdict of atrest, and
 nobody reads the exit code or the output of a server that a scenario stops. No test may
 therefore provoke a report. The test presets set handle_sigbus=0 because one test raises SIGBUS.
+The preset asan sets intercept_tls_get_addr=0, because the runtime of g++ 12 misreads the
+thread-local data of a loaded library, such as a database client, if it begins 16 bytes into a page.
+Its leak check then crashes.
 """
 import contextlib
 import os

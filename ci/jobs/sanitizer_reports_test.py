@@ -23,6 +23,21 @@ FAULTS = {
     "undefined": ("number = 2147483647; number = number + 1;", "signed integer overflow"),
     "thread": ("std::thread other([] { number = 1; }); number = 2; other.join();", "data race"),
 }
+LIBRARY = 'thread_local char text[8];\nextern "C" char* Text() { return text; }\n'
+# It makes the loader allocate the library's thread-local data 16 bytes into a page.
+LOADING_PROGRAM = """#include <dlfcn.h>
+#include <cstdint>
+#include <cstdlib>
+int main(int, char** arguments) {
+  auto* text = reinterpret_cast<char* (*)()>(dlsym(dlopen(arguments[1], RTLD_NOW), "Text"));
+  static void* volatile blocks[4096];
+  for (auto& block : blocks) {
+    block = malloc(8);
+    if (reinterpret_cast<uintptr_t>(block) % 4096 == 4080) break;
+  }
+  return *text();
+}
+"""
 
 
 class SanitizerReportsTest(unittest.TestCase):
@@ -62,6 +77,16 @@ class SanitizerReportsTest(unittest.TestCase):
                 failure, output = self.job(program)
                 self.assertIsNotNone(failure)
                 self.assertIn(report, output)
+
+    @unittest.skipUnless("address" in SANITIZERS, "this build has no leak check")
+    def test_a_library_with_thread_local_data_causes_no_report(self):
+        def compiled(name, text, *flags):
+            subprocess.run([COMPILER, *flags, "-x", "c++", "-", "-o", self.root / name], input=text,
+                           text=True, check=True, timeout=300)
+            return self.root / name
+        library = compiled("library.so", LIBRARY, "-shared", "-fPIC")
+        failure, output = self.job(compiled("program", LOADING_PROGRAM, *FLAGS), library)
+        self.assertIsNone(failure, output)
 
 
 if __name__ == "__main__":
