@@ -111,19 +111,25 @@ class ChangeAtOneMomentTest(program.ProgramTest):
 
 
 class OpenStoreTest(program.ProgramTest):
-    def test_a_doubt_about_messages_is_unknown_while_a_server_writes_their_stream(self):
+    def check_doubt_is_unknown_while_a_server_writes(self, verb, *options):
         with tarfile.open(GOLDEN.parent / "used/2.14.5-removed-return.tar.xz") as archive:
             archive.extractall(self.folder)
         store = self.folder / "store"
-        backup = ("backup", store, "--key", "returns", "--stream", "RAISED", "--out")
+        call = (verb, store, "--key", "returns", *options, "--out")
         set_age(store, True)
-        self.assertIn("NEEDS CHECKING", self.ended(1, *backup, self.folder / "stopped").stdout)
+        self.assertIn("NEEDS CHECKING", self.ended(1, *call, self.folder / "stopped").stdout)
         # A process is named after the link through which it was started.
         server = self.folder / "nats-server"
         server.symlink_to(shutil.which("cat"))
         with open(store / STREAMS / "RAISED/msgs/1.blk", "ab") as block, \
                 subprocess.Popen(["cat"], executable=server, stdin=subprocess.PIPE, stdout=block):
-            self.assertIn("UNKNOWN", self.ended(2, *backup, self.folder / "running").stdout)
+            self.assertIn("UNKNOWN", self.ended(2, *call, self.folder / "running").stdout)
+
+    def test_backup(self):
+        self.check_doubt_is_unknown_while_a_server_writes("backup", "--stream", "RAISED")
+
+    def test_rescue(self):
+        self.check_doubt_is_unknown_while_a_server_writes("rescue")
 
 
 class RemovedSliceTest(program.ProgramTest):
