@@ -18,6 +18,7 @@ namespace atrest::policy {
 namespace {
 
 constexpr char kStreamLost[] = "the stream A is lost (messages: 1): stream not found (10059)";
+constexpr char kOtherStreamLost[] = "the stream B is lost (messages: 1): stream not found (10059)";
 
 class DefectMatchTest : public testing::Test {
  protected:
@@ -74,6 +75,20 @@ class DefectMatchTest : public testing::Test {
     return ids;
   }
 
+  // A failure with the first finding. Its survey has all findings, and times out in the last step.
+  verdict::Verdict WithLateSurvey(const std::string& id) const {
+    verdict::Verdict verdict;
+    verdict.scenario = id;
+    verdict.kind = verdict::Kind::kFail;
+    verdict.primary = findings_[0];
+    verdict.survey = findings_;
+    verdict.survey.push_back({.oracle = verdict::Oracle::kUnchecked,
+                              .message = "no answer",
+                              .step = results_.size() - 1});
+    verdict.history = std::make_shared<const verdict::History>(FactsOf(scenario_, results_));
+    return verdict;
+  }
+
   suite::ScorecardRules rules_;
   scenario::Scenario scenario_;
   std::vector<scenario::StepResult> results_;
@@ -96,7 +111,7 @@ TEST_F(DefectMatchTest, OnlyTheReleasesThatHaveADefectMatch) {
 TEST_F(DefectMatchTest, ATriggerInOneStreamExplainsNothingInAnother) {
   CreateUnderWrongKey();
   See(kStreamLost, {"A"});
-  See("the stream B is lost (messages: 1): stream not found (10059)", {"B"});
+  See(kOtherStreamLost, {"B"});
   EXPECT_EQ(Matched("2.14.5"), "js-19 new");
 }
 
@@ -189,15 +204,7 @@ TEST_F(DefectMatchTest, AnAcceptedDefectIsUndecidedIfTheSurveyTimesOut) {
   See("acked and lost: A:1", {"A", "", verdict::LostMessages{}});
   Add(scenario::Read{"B"});
   const auto classified = [&](const std::string& id) {
-    verdict::Verdict verdict;
-    verdict.scenario = id;
-    verdict.kind = verdict::Kind::kFail;
-    verdict.primary = findings_[0];
-    verdict.survey = {findings_[0],
-                      {.oracle = verdict::Oracle::kUnchecked,
-                       .message = "no answer",
-                       .step = results_.size() - 1}};
-    verdict.history = std::make_shared<const verdict::History>(FactsOf(scenario_, results_));
+    verdict::Verdict verdict = WithLateSurvey(id);
     Lists lists{.record = DefectRecord(rules_, {}, "2.10.27")};
     lists.known.emplace();
     Classify(lists, verdict);
@@ -214,6 +221,34 @@ TEST_F(DefectMatchTest, AnAcceptedDefectIsUndecidedIfTheSurveyTimesOut) {
   const verdict::Verdict unlisted = classified("jetstream/keys/one");
   EXPECT_EQ(unlisted.kind, verdict::Kind::kFail);
   EXPECT_TRUE(unlisted.findings.empty());
+}
+
+// A timeout is repeated, and the repetition need not show the larger loss again.
+TEST_F(DefectMatchTest, ATimeoutOfTheSurveyDoesNotReplaceALargerLoss) {
+  Start("L", "K");
+  See("acked and lost: A:1", {"A", "", verdict::LostMessages{}});
+  See(kOtherStreamLost, {"B"});
+  Add(scenario::Read{"B"});
+  findings_[1].requirement = "J-kept";
+  const auto classified = [&](const std::string& list) {
+    verdict::Verdict verdict = WithLateSurvey("jetstream/corpus/1");
+    Lists lists{.record = DefectRecord(rules_, {}, "2.10.27")};
+    lists.known = KnownFailures::Parse("list", list, [](const auto&) { return true; }).value();
+    Classify(lists, verdict);
+    return verdict;
+  };
+  const verdict::Verdict unlisted = classified("");
+  EXPECT_EQ(unlisted.kind, verdict::Kind::kFail);
+  const std::vector<Failure> failures = NewFailuresOf(unlisted);
+  ASSERT_EQ(failures.size(), 1U);
+  EXPECT_EQ(failures[0].finding().message,
+            std::string("beyond the known defect js-23: ") + kOtherStreamLost);
+
+  const verdict::Verdict listed =
+      classified("# docs/reference/defects.md\njetstream/corpus/1 J-kept # beyond the known *\n");
+  EXPECT_EQ(listed.kind, verdict::Kind::kTimeout);
+  EXPECT_EQ(listed.findings.size(), 2U);
+  EXPECT_EQ(NewFailuresOf(listed).size(), 1U);
 }
 
 TEST(SignatureTest, AMisspeltWordIsRefused) {

@@ -130,6 +130,13 @@ class Assessment {
   std::vector<DefectMatch> matches_;
 };
 
+// Such a finding decides the run, and the repetition after a timeout would discard it.
+bool HasNewFailure(const Verdict& verdict) {
+  return std::ranges::any_of(verdict.findings, [](const Finding& finding) {
+    return finding.known.empty() && !finding.needs_strict;
+  });
+}
+
 // The accepted failure becomes an additional finding.
 void TurnIntoTimeout(const std::string& message, Verdict& verdict) {
   if (verdict::IsFailure(verdict)) {
@@ -158,7 +165,7 @@ void DefectRecord::Name(Verdict& verdict) const {
     if (std::ranges::count(verdict.findings, excess.message, &Finding::message) == 0)
       verdict.findings.push_back(std::move(excess));
   }
-  if (timeout) TurnIntoTimeout(*timeout, verdict);
+  if (timeout && !HasNewFailure(verdict)) TurnIntoTimeout(*timeout, verdict);
 }
 
 void DefectRecord::Accept(Verdict& verdict) const {

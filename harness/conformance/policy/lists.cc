@@ -34,12 +34,7 @@ void MarkListed(const Lists& lists, verdict::Verdict& verdict) {
   if (lists.of_workloads && suite::IsWorkload(verdict.scenario)) lists.of_workloads->Mark(verdict);
 }
 
-}  // namespace
-
-void Classify(const Lists& lists, verdict::Verdict& verdict) {
-  lists.disputes.Settle(verdict);
-  MarkListed(lists, verdict);
-  if (lists.known && suite::IsCorpus(verdict.scenario)) lists.record.Accept(verdict);
+void NameDefects(const Lists& lists, verdict::Verdict& verdict) {
   const size_t reported = verdict.findings.size();
   const verdict::Kind kind = verdict.kind;
   lists.record.Name(verdict);
@@ -48,6 +43,19 @@ void Classify(const Lists& lists, verdict::Verdict& verdict) {
   MarkListed(lists, verdict);
   for (size_t i = reported; i < verdict.findings.size(); ++i)
     verdict.findings[i].needs_strict = false;
+}
+
+}  // namespace
+
+void Classify(const Lists& lists, verdict::Verdict& verdict) {
+  lists.disputes.Settle(verdict);
+  MarkListed(lists, verdict);
+  if (lists.known && suite::IsCorpus(verdict.scenario)) lists.record.Accept(verdict);
+  NameDefects(lists, verdict);
+  // If a list has accepted all that the survey found before it timed out, the timeout now counts.
+  const bool is_survey_late = std::ranges::count(verdict.survey, verdict::Oracle::kUnchecked,
+                                                 &verdict::Finding::oracle) > 0;
+  if (is_survey_late && verdict.kind != verdict::Kind::kTimeout) NameDefects(lists, verdict);
 }
 
 void CompareWithLists(const Lists& lists, verdict::RunSummary& summary) {
