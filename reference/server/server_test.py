@@ -424,7 +424,13 @@ class OutsideNatsTest(Case):
         process.kill()
         self.nats(port=port)
         server.wait_for("reconnected to NATS Server")
-        client = self.stan(port, "b")
+        # The line is logged before the subscriptions have reached the NATS server. Until they have,
+        # a request to connect gets the empty answer "no responders".
+        deadline = time.monotonic() + WAIT_S
+        while not (client := self.stan(port, "b")).subjects:
+            self.assertLess(time.monotonic(), deadline, "the server has not subscribed again")
+            client.close()
+            time.sleep(0.01)
         sid, _ = client.subscribe("foo")
         self.assertEqual(client.receive(sid)[4], b"x")
 
