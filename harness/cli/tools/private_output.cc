@@ -13,6 +13,10 @@ namespace atrest::cli {
 namespace {
 
 std::atomic<const PrivateOutput*> guarded_output = nullptr;
+std::atomic<bool> is_interrupted = false;
+
+// After this time, a second signal ends the process even if the standard error is blocked.
+constexpr unsigned kNoticeWaitMaxS = 5;
 
 }  // namespace
 
@@ -45,7 +49,7 @@ void PrivateOutput::AddNotice(Notice notice) {
   guarded_output = this;
   struct sigaction action = {};
   action.sa_handler = Interrupted;
-  action.sa_flags = static_cast<int>(SA_RESETHAND);
+  for (const int signal : kSignals) ::sigaddset(&action.sa_mask, signal);
   for (size_t i = 0; i < kSignals.size(); ++i) {
     // A signal that the caller ignores, as nohup does, stays ignored.
     if (previous_actions_[i].sa_handler != SIG_IGN) ::sigaction(kSignals[i], &action, nullptr);
@@ -55,7 +59,10 @@ void PrivateOutput::AddNotice(Notice notice) {
 // Other threads are still writing, so a signal handler cannot remove the output reliably.
 void PrivateOutput::Interrupted(int signal) {
   const PrivateOutput* output = guarded_output;
-  for (size_t i = 0; output != nullptr && i < output->notice_count_; ++i) {
+  // Several threads can get a signal at once. The first writes the notices and ends the process.
+  const bool is_first = !is_interrupted.exchange(true);
+  if (!is_first) ::sleep(kNoticeWaitMaxS);
+  for (size_t i = 0; is_first && output != nullptr && i < output->notice_count_; ++i) {
     const Notice& notice = output->notices_[i];
     if (!notice.path.empty() && ::access(notice.path.c_str(), F_OK) != 0) continue;
     [[maybe_unused]] const ssize_t written =

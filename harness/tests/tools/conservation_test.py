@@ -1,12 +1,16 @@
 """The copying commands keep what the installed nats-server serves from a killed store, and drop
 nothing in a conflict between copies."""
 import base64
+import fcntl
 import importlib
 import json
+import os
 import resource
 import shutil
 import signal
+import subprocess
 import sys
+import time
 import unittest
 
 from support import program, stan_store
@@ -175,9 +179,26 @@ class ConservationTest(program.ProgramTest):
             signal.signal(signal.SIGXFSZ, signal.SIG_DFL)
             resource.setrlimit(resource.RLIMIT_FSIZE, (100, 100))
             resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-        done = self.ended(-signal.SIGXFSZ, "backup", "fixtures/jetstream/2.10.27/aes/store",
-                          "--key", "golden-key-1", "--out", self.folder / "out", before=limit_files)
-        self.assertIn(f"rm -r -- {self.folder}/out.unfinished", done.stderr)
+        # A full pipe holds back the notice, so that a second signal arrives before it is written.
+        reader, writer = os.pipe()
+        errors = self.enterContext(open(reader))
+        filler = os.write(writer, bytes(fcntl.fcntl(writer, fcntl.F_GETPIPE_SZ)))
+        backup = self.enterContext(subprocess.Popen(
+            [program.ATREST, "backup", "fixtures/jetstream/2.10.27/aes/store", "--key",
+             "golden-key-1", "--out", self.folder / "out"], stderr=writer, preexec_fn=limit_files))
+        self.addCleanup(backup.kill)
+        os.close(writer)
+        deadline = time.monotonic() + program.TIMEOUT_S
+        while not subprocess.run(["find", self.folder, "-type", "f", "-size", "100c"],
+                                 capture_output=True, check=False).stdout:
+            self.assertLess(time.monotonic(), deadline, "no file has reached the limit")
+            time.sleep(0.01)
+        backup.send_signal(signal.SIGXFSZ)
+        os.read(reader, filler)
+        backup.wait(program.TIMEOUT_S)
+        notice = errors.read()
+        self.assertEqual(backup.returncode, -signal.SIGXFSZ, notice)
+        self.assertEqual(notice.count(f"rm -r -- {self.folder}/out.unfinished"), 1, notice)
 
 
 if __name__ == "__main__":
