@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <functional>
 #include <utility>
 
 #include "harness/drivers/client/access.h"
 #include "harness/drivers/client/library_route.h"
+#include "harness/drivers/client/library_socket.h"
 #include "harness/drivers/client/login_check.h"
 #include "harness/drivers/client/server_url.h"
 #include "reference/base/assign.h"
@@ -153,8 +155,10 @@ class LibraryConnection : public Connection {
     natsOptions_SetAllowReconnect(made, false);
     natsOptions_SetFailRequestsOnDisconnect(made, true);
     natsOptions_SetIgnoreDiscoveredServers(made, true);
-    const natsStatus connected = natsConnection_Connect(&connection_, made);
+    const natsStatus connected = ConnectWithin(
+        route_.port(), {answer_max_}, [&] { return natsConnection_Connect(&connection_, made); });
     if (login.user.empty()) ATREST_TRY(route_.Diagnose(connected));
+    if (connected == NATS_OK) LimitStalledWrites(connection_, route_.port(), answer_max_);
     return StatusOf(connected);
   }
 
@@ -169,8 +173,9 @@ class LibraryConnection : public Connection {
                           std::span<const Header> headers) override {
     ATREST_ASSIGN(const Message request, MakeMessage(subject, "", headers, AsBytes(payload)));
     natsMsg* came = nullptr;
-    ATREST_TRY(StatusOf(
-        natsConnection_RequestMsg(&came, connection_, request.get(), answer_max_.count())));
+    ATREST_TRY(StatusOfWrite([&] {
+      return natsConnection_RequestMsg(&came, connection_, request.get(), answer_max_.count());
+    }));
     const Message answer(came);
     return PayloadOf(came);
   }
@@ -202,7 +207,7 @@ class LibraryConnection : public Connection {
   Status Send(const std::string& subject, const std::string& reply_to,
               std::span<const Header> headers, ByteView payload) override {
     ATREST_ASSIGN(const Message message, MakeMessage(subject, reply_to, headers, payload));
-    return StatusOf(natsConnection_PublishMsg(connection_, message.get()));
+    return StatusOfWrite([&] { return natsConnection_PublishMsg(connection_, message.get()); });
   }
 
   Status Flush() override {
@@ -211,6 +216,14 @@ class LibraryConnection : public Connection {
 
  private:
   Status StatusOf(natsStatus status) const { return FailureOn(connection_, status, is_users_); }
+
+  // The library reports the end of a stalled write like any other broken connection.
+  Status StatusOfWrite(const std::function<natsStatus()>& write) const {
+    const auto until = std::chrono::steady_clock::now() + answer_max_;
+    const natsStatus status = write();
+    const bool has_stalled = status == NATS_IO_ERROR && std::chrono::steady_clock::now() >= until;
+    return StatusOf(has_stalled ? NATS_TIMEOUT : status);
+  }
 
   Result<Message> MakeMessage(const std::string& subject, const std::string& reply_to,
                               std::span<const Header> headers, ByteView payload) const {

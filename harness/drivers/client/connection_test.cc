@@ -5,6 +5,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <future>
+
 #include "harness/drivers/client/testing/fake_nats.h"
 
 namespace atrest::client {
@@ -13,6 +15,21 @@ namespace {
 using driver::FakeNats;
 
 constexpr Duration kLongWait(30'000);
+
+Result<std::unique_ptr<Connection>> OpenTo(const FakeNats& server, bool is_users, Duration limit) {
+  if (!is_users) return Connection::OpenLocal({server.port()}, limit);
+  ServerAddress address;
+  address.url = "nats://127.0.0.1:" + std::to_string(server.port());
+  return Connection::Open(address, "test", limit);
+}
+
+// The limit also applies to the handshake, which can miss it on a busy machine.
+std::unique_ptr<Connection> OpenWithShortLimit(const FakeNats& server, bool is_users) {
+  auto opened = OpenTo(server, is_users, Duration(50));
+  for (Duration limit(100); !opened.ok() && limit < kLongWait; limit *= 2)
+    opened = OpenTo(server, is_users, limit);
+  return std::move(opened).value();
+}
 
 TEST(ClientConnectionTest, AskAllReturnsTheAnswersInTheOrderOfTheRequests) {
   std::vector<FakeNats::Message> requests;
@@ -40,26 +57,47 @@ TEST(ClientConnectionTest, ASubjectWithoutAListenerIsNotFound) {
 
 TEST(ClientConnectionTest, ASilentServerCausesATimeout) {
   const FakeNats server([](FakeNats::Client&, const FakeNats::Message&) { return true; });
-  // The limit also applies to the handshake, which can miss it on a busy machine.
-  auto opened = Connection::OpenLocal({server.port()}, Duration(50));
-  for (Duration limit(100); !opened.ok() && limit < kLongWait; limit *= 2)
-    opened = Connection::OpenLocal({server.port()}, limit);
-  ASSERT_TRUE(opened.ok()) << opened.status().message();
-  Connection& connection = *opened.value();
+  const auto connection = OpenWithShortLimit(server, /*is_users=*/false);
   for (const Status& status :
-       {connection.Ask("silent", "").status(), connection.AskAll("silent", {""}).status(),
-        connection.Listen().value()->Require(Duration(1)).status()}) {
+       {connection->Ask("silent", "").status(), connection->AskAll("silent", {""}).status(),
+        connection->Listen().value()->Require(Duration(1)).status()}) {
     EXPECT_EQ(status.code(), Code::kTimeout);
     EXPECT_EQ(status.message(), "Timeout");
   }
 }
 
+TEST(ClientConnectionTest, AServerThatFreezesAfterItsGreetingCausesATimeout) {
+  for (const bool is_users : {false, true}) {
+    FakeNats server;
+    const auto earlier = OpenTo(server, is_users, kLongWait).value();
+    server.IgnorePings();
+    EXPECT_EQ(OpenTo(server, is_users, Duration(200)).status().code(), Code::kTimeout);
+    EXPECT_EQ(earlier->Ask("nobody", "").status().code(), Code::kNotFound);
+  }
+}
+
+TEST(ClientConnectionTest, AServerThatStopsReadingCausesATimeout) {
+  const std::string large(size_t{48} << 20, 'x');  // The socket buffers hold less than this.
+  for (const bool is_users : {false, true}) {
+    std::promise<void> end;
+    const FakeNats server([ended = end.get_future().share()](auto&, const auto&) {
+      ended.wait();
+      return true;
+    });
+    const auto asking = OpenWithShortLimit(server, is_users);
+    const auto sending = OpenWithShortLimit(server, is_users);
+    for (Connection* connection : {asking.get(), sending.get()})
+      EXPECT_EQ(connection->Ask("freeze", "").status().code(), Code::kTimeout);
+    EXPECT_EQ(asking->Ask("large", large).status().code(), Code::kTimeout);
+    EXPECT_EQ(sending->Send("large", "", {}, AsBytes(large)).code(), Code::kTimeout);
+    end.set_value();
+  }
+}
+
 TEST(ClientConnectionTest, OnlyAConnectionToTheUsersServerReportsInvalidInput) {
   const FakeNats server;
-  ServerAddress address;
-  address.url = "nats://127.0.0.1:" + std::to_string(server.port());
   const std::vector<Header> nameless = {{"", "value"}};
-  const auto remote = Connection::Open(address, "test", kLongWait).value();
+  const auto remote = OpenTo(server, /*is_users=*/true, kLongWait).value();
   EXPECT_EQ(remote->Send("subject", "", nameless, {}).code(), Code::kInvalid);
   const auto local = Connection::OpenLocal({server.port()}, kLongWait).value();
   EXPECT_EQ(local->Send("subject", "", nameless, {}).code(), Code::kIo);

@@ -1,13 +1,10 @@
 #include "harness/drivers/client/stan/client.h"
 
-#include <arpa/inet.h>
 #include <nats/nats.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
 
+#include <algorithm>
 #include <chrono>
 #include <condition_variable>
-#include <cstdlib>
 #include <mutex>
 #include <optional>
 #include <thread>
@@ -16,7 +13,7 @@
 #include "harness/drivers/client/callees.h"
 #include "harness/drivers/client/delivery_tap.h"
 #include "harness/drivers/client/library_route.h"
-#include "harness/drivers/process/open_descriptors.h"
+#include "harness/drivers/client/library_socket.h"
 
 namespace atrest::driver {
 namespace {
@@ -25,6 +22,7 @@ constexpr int64_t kNeverMs = 24 * 3600 * 1000;
 // The library's own words, which stand in lists of known failures.
 constexpr char kSilence[] = "publish ack timeout";
 constexpr int kNoticeMs = 2'000;
+constexpr std::chrono::milliseconds kHandshakeMin(2'000);  // This is the library's default.
 // The library packs an acknowledgement by hand into 1,024 bytes, however many it has: the name, a
 // sequence and what goes before them.
 constexpr size_t kAckedNameMax = 1'024 - 16;
@@ -179,23 +177,6 @@ extern "C" {
 static int64_t NeverAgain(natsConnection*, int, void*) { return kNeverMs; }
 }
 
-// The port of one end of FD's connection, 0 if it has none.
-int PortOf(int fd, int (*name)(int, sockaddr*, socklen_t*)) {
-  sockaddr_in address{};
-  socklen_t size = sizeof address;
-  const bool named = name(fd, reinterpret_cast<sockaddr*>(&address), &size) == 0;
-  return named && address.sin_family == AF_INET ? ntohs(address.sin_port) : 0;
-}
-
-// Cuts the connection between two ports. The library offers no way to its socket, nor to an end
-// without a close request.
-void Cut(int local_port, int server_port) {
-  for (const int fd : OpenDescriptors()) {
-    if (PortOf(fd, ::getsockname) == local_port && PortOf(fd, ::getpeername) == server_port)
-      ::shutdown(fd, SHUT_RDWR);
-  }
-}
-
 class LibraryClient : public StanClient {
  public:
   ~LibraryClient() override { Vanish(); }
@@ -222,14 +203,19 @@ class LibraryClient : public StanClient {
     natsOptions_UseGlobalMessageDelivery(nats.get(), true);
     natsOptions_SetCustomInboxPrefix(nats.get(), inboxes_.c_str());
     natsOptions_SetFailRequestsOnDisconnect(nats.get(), true);
+    const auto handshake_max = std::max(address.answer_max, kHandshakeMin);
+    natsOptions_SetTimeout(nats.get(), handshake_max.count());
     natsOptions_SetWriteDeadline(nats.get(), answer_ms_);
     natsOptions_SetCustomReconnectDelay(nats.get(), NeverAgain, nullptr);
     stanConnOptions_SetNATSOptions(stan.get(), nats.get());
     stanConnOptions_SetURL(stan.get(), route_.url().c_str());
     stanConnOptions_SetConnectionWait(stan.get(), answer_ms_);
     stanConnOptions_SetPubAckWait(stan.get(), kNeverMs);
-    const natsStatus connected = stanConnection_Connect(&connection_, address.cluster_id.c_str(),
-                                                        client_id.c_str(), stan.get());
+    const natsStatus connected =
+        client::ConnectWithin(route_.port(), {handshake_max, address.answer_max}, [&] {
+          return stanConnection_Connect(&connection_, address.cluster_id.c_str(), client_id.c_str(),
+                                        stan.get());
+        });
     const Status failure = Failure(connected);
     ATREST_TRY(route_.Diagnose(connected));
     ATREST_TRY(failure);
@@ -312,11 +298,8 @@ class LibraryClient : public StanClient {
   }
   void Vanish() override {
     if (connection_ == nullptr) return;
-    char* ip = nullptr;
-    int port = 0;
-    if (natsConnection_GetLocalIPAndPort(nats_, &ip, &port) == NATS_OK) {
-      free(ip);
-      Cut(port, route_.port());
+    // The library offers no end without a close request.
+    if (client::CutConnection(nats_, route_.port())) {
       // Until it has noticed, it would send a close request and wait for the answer.
       for (int i = 0; i < kNoticeMs && natsConnection_Status(nats_) == NATS_CONN_STATUS_CONNECTED;
            ++i) {

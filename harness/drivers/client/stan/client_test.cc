@@ -142,6 +142,14 @@ TEST(StanClientTest, AnEndOfTheConnectionIsNoRefusal) {
   EXPECT_EQ(client->Publish("foo", "x").code(), Code::kIo);
 }
 
+TEST(StanClientTest, AServerThatFreezesAfterItsGreetingCausesATimeout) {
+  FakeNats server;
+  server.IgnorePings();
+  const auto client =
+      StanClient::Connect({"test-cluster", {server.port()}, milliseconds(200)}, "me");
+  EXPECT_EQ(client.status().code(), Code::kTimeout);
+}
+
 TEST(StanClientTest, AServerThatDoesNotReadIsWaitedForNoLongerThanForAnAnswer) {
   std::atomic<bool> is_over = false;
   const Streaming server([&](Client&, const Message& message) {

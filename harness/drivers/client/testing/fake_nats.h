@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <list>
@@ -110,6 +111,8 @@ class FakeNats {
   FakeNats& operator=(const FakeNats&) = delete;
 
   uint16_t port() const { return port_; }
+  // New clients are then greeted, but their handshake never ends.
+  void IgnorePings() { ignores_pings_ = true; }
   // Ends all connections and takes no more.
   void Stop() {
     const std::lock_guard lock(mutex_);
@@ -163,7 +166,7 @@ class FakeNats {
       client.subscriptions_[words.back()] = words[0];
     } else if (what == "UNSUB" && words.size() == 1) {
       client.subscriptions_.erase(words[0]);
-    } else if (what == "PING") {
+    } else if (what == "PING" && !ignores_pings_) {
       client.Send("PONG\r\n");
     }
     unread.erase(0, taken);
@@ -180,6 +183,7 @@ class FakeNats {
   const std::string version_;
   int listener_ = -1;
   uint16_t port_ = 0;
+  std::atomic<bool> ignores_pings_ = false;
   std::mutex mutex_;  // of what follows, while the accepter runs
   bool is_stopped_ = false;
   std::list<Client> clients_;
