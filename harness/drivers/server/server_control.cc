@@ -79,7 +79,14 @@ std::optional<ProcessEnd> ServerControl::EndOfFailedWrapper() {
   return is_over_ && end->code != kEngineFailed ? std::nullopt : end;
 }
 
-std::optional<HookFailure> ServerControl::Run(const char* name, const std::string& hook) const {
+std::optional<HookFailure> ServerControl::Run(const char* name, const std::string& hook,
+                                              bool ends_server) {
+  const bool is_starting = !hooks_.start.empty() && !child_.WaitFor({});
+  auto failure = TryHook(name, hook, environment_, SecurityOf(target_).secrets);
+  const bool can_see_effect = ends_server && has_port_;
+  if (!is_starting || (!failure && !can_see_effect)) return failure;
+  const auto end = child_.WaitFor(kWrapperEndMax * patience_);
+  if (!end || !IsHandOver(*end) || (can_see_effect && AwaitClosed({}))) return failure;
   return TryHook(name, hook, environment_, SecurityOf(target_).secrets);
 }
 
@@ -118,7 +125,8 @@ std::optional<ProcessEnd> ServerControl::End(ChildProcess::Duration limit) {
 }
 
 ChildProcess::Duration ServerControl::RequestStop() {
-  const auto failure = hooks_.stop.empty() ? std::nullopt : Run("stop", hooks_.stop);
+  const auto failure =
+      hooks_.stop.empty() ? std::nullopt : Run("stop", hooks_.stop, /*ends_server=*/true);
   const bool has_failed = HasFailedToEnd(failure);
   // A wrapper may pass the signal on, so that the store is closed and no server is left behind.
   if (hooks_.stop.empty() || has_failed) child_.Signal(SIGTERM);
@@ -144,7 +152,7 @@ void ServerControl::Kill() {
   const bool has_refused = !is_ready_ && end && hooks_.start.empty();
   const bool uses_hook = !hooks_.kill.empty() && !has_refused;
   if (uses_hook) {
-    has_survived_ = HasFailedToEnd(Run("kill", hooks_.kill)) ||
+    has_survived_ = HasFailedToEnd(Run("kill", hooks_.kill, /*ends_server=*/true)) ||
                     (is_ready_ && !AwaitClosed(kKillEffectMax * patience_));
   }
   // A wrapper can pass on any signal but SIGKILL. Before a server is ready, any child may be one.
@@ -167,7 +175,7 @@ void ServerControl::Kill() {
 
 Status ServerControl::Reload() {
   if (!hooks_.reload.empty()) {
-    const auto failure = Run("reload", hooks_.reload);
+    const auto failure = Run("reload", hooks_.reload, /*ends_server=*/false);
     if (!failure) return {};
     hook_failure_ = failure->why;
     return {Code::kIo, hook_failure_};

@@ -46,7 +46,9 @@ class ServerControl {
  private:
   const Listener& FoundListener();
   bool IsOutside();
-  std::optional<HookFailure> Run(const char* name, const std::string& hook) const;
+  // A server can be ready before its start hook has recorded what the other hooks need, such as a
+  // process ID. A hook that had no effect at that time is repeated after the start hook's return.
+  std::optional<HookFailure> Run(const char* name, const std::string& hook, bool ends_server);
   // Returns whether a hook has left the server running, and notes that as the hook's failure.
   bool HasFailedToEnd(const std::optional<HookFailure>& failure);
   // Asks the server to stop, and returns how long that is worth waiting for.

@@ -18,6 +18,10 @@ STAN_KILL = "crypto/round_trip/after_kill"
 ENCRYPTED = "jetstream/disk/encrypted"
 RELOAD = "jetstream/config/reload_new_account"
 LISTEN = ["-a", "127.0.0.1", "-p", "{port}"]
+# The process ID is on disk before the server can be ready.
+BACKGROUND = (f"""sh -c 'echo $$ >"$ATREST_SCRATCH/pid"; exec "$0" "$@"' {SERVER} "$@" """
+              '>>"$ATREST_LOG" 2>&1 &')
+SIGNAL = 'kill -%s "$(cat "$ATREST_SCRATCH/pid")"'
 
 
 def recipe():
@@ -99,12 +103,21 @@ class WrapperTest(program.ProgramTest):
         self.assertEqual(self.engine.running(), [])
 
     def test_a_start_hook_may_leave_the_server_in_the_background(self):
-        end = 'kill -%s "$(cat "$ATREST_SCRATCH/pid")"'
-        start = f'{SERVER} "$@" >>"$ATREST_LOG" 2>&1 & echo $! >"$ATREST_SCRATCH/pid"'
-        hooks = {"start": start, "stop": end % "TERM", "kill": end % "KILL"}
+        hooks = {"start": BACKGROUND, "stop": SIGNAL % "TERM", "kill": SIGNAL % "KILL"}
         self.assert_verdicts({"extends": "nats-server", "hooks": hooks}, {
             KILL: "pass", RELOAD: "skipped",
             "jetstream/config/unknown_cipher": "rejected-as-expected"})
+
+    def test_a_hook_that_overtakes_the_start_hook_is_repeated(self):
+        # The start hook returns only after another hook has given up because it still runs.
+        start = (f'cd "$ATREST_SCRATCH"; rm -f early; echo $$ >starter\n{BACKGROUND}\n'
+                 "until [ -e early ]; do sleep 0.01; done")
+        hook = ('cd "$ATREST_SCRATCH"; if kill -0 "$(cat starter)"; then : >early; exit %d; fi; '
+                + SIGNAL)
+        hooks = {"start": start, "stop": hook % (0, "TERM"), "kill": hook % (1, "KILL"),
+                 "reload": hook % (1, "HUP")}
+        self.assert_verdicts({"extends": "nats-server", "hooks": hooks},
+                             {KILL: "pass", RELOAD: "pass"})
 
     def test_signals_reach_a_server_that_a_shell_has_put_in_a_session_of_its_own(self):
         pids = self.folder / "pids"
