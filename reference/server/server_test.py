@@ -406,6 +406,16 @@ class OutsideNatsTest(Case):
         self.addCleanup(client.close)
         return client
 
+    def stan_once_served(self, port, name):
+        # A line in the log does not show that the subscriptions have reached the NATS server. Until
+        # they have, a request to connect gets the empty answer "no responders".
+        deadline = time.monotonic() + WAIT_S
+        while not (client := self.stan(port, name)).subjects:
+            self.assertLess(time.monotonic(), deadline, "the server has not subscribed")
+            client.close()
+            time.sleep(0.01)
+        return client
+
     def test_clients_are_served_through_it(self):
         _, port = self.nats()
         server = self.outside(f"nats://127.0.0.1:{port}")
@@ -424,13 +434,7 @@ class OutsideNatsTest(Case):
         process.kill()
         self.nats(port=port)
         server.wait_for("reconnected to NATS Server")
-        # The line is logged before the subscriptions have reached the NATS server. Until they have,
-        # a request to connect gets the empty answer "no responders".
-        deadline = time.monotonic() + WAIT_S
-        while not (client := self.stan(port, "b")).subjects:
-            self.assertLess(time.monotonic(), deadline, "the server has not subscribed again")
-            client.close()
-            time.sleep(0.01)
+        client = self.stan_once_served(port, "b")
         sid, _ = client.subscribe("foo")
         self.assertEqual(client.receive(sid)[4], b"x")
 
@@ -438,6 +442,7 @@ class OutsideNatsTest(Case):
         _, port = self.nats()
         url = f"nats://127.0.0.1:{port}"
         self.outside(url)
+        self.stan_once_served(port, "a")
         self.assert_refused(run("-ns", url), "[FTL] STREAM: Failed to start: discovered another "
                                              'streaming server with cluster ID "test-cluster"')
         self.outside(url, "-cid", "another")
