@@ -15,7 +15,7 @@ namespace {
 std::atomic<const PrivateOutput*> guarded_output = nullptr;
 std::atomic<bool> is_interrupted = false;
 
-// After this time, a second signal ends the process even if the standard error is blocked.
+// A thread that gets a second signal waits this long for the notices, and then ends the process.
 constexpr unsigned kNoticeWaitMaxS = 5;
 
 }  // namespace
