@@ -93,11 +93,22 @@ class ConservationTest(program.ProgramTest):
         self.assertLessEqual(wanted, self.served(client))
 
     def test_an_acknowledgement_is_no_delete(self):
+        position = self.store("source") / "jetstream/$G/streams/S/obs/fast/o.dat"
+        saved = bytearray()
+
+        def save_position():
+            saved[:] = position.read_bytes() if position.exists() else b""
+            return saved
+
         def work(client):
             self.ask(client, "CONSUMER.DURABLE.CREATE.S.fast", stream_name="S", config={
                 "durable_name": "fast", "ack_policy": "explicit", "filter_subject": "s.fast"})
             self.assertEqual(len(client.pull("S", "fast", 300)), 300)
+            program.wait_until(save_position, "the consumer's position is never written")
         self.limit_after_a_flood("workqueue", work)
+        # The server truncates this file before each write, and `reseal` refuses an empty one.
+        if not position.read_bytes():
+            position.write_bytes(saved)
         self.assert_all_commands_keep_what_is_served()
 
     def test_a_first_limit_is_no_lowered_one(self):
