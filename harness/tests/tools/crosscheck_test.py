@@ -7,16 +7,22 @@ This is a small part with fixed seeds. `ci/run.py crosscheck` runs many historie
 """
 import json
 import os
+import shutil
 import subprocess
 import sys
 import unittest
 
 from support.jetstream_client import SERVER
 from support.program import ATREST, ROOT, TIMEOUT_S, ProgramTest
+from support.server_process import FAST_FOLDER
 
 CROSSCHECK = os.path.abspath(sys.argv.pop(1))
 REFERENCE = os.path.abspath(sys.argv.pop(1))
 AUDIT_ONLY = ("--verbs", "audit", "--steps", 16, "--shrink", 0)
+# If a write takes more than 100 ms, even an orderly stop of nats-server 2.9 can leave a consumer's
+# file empty, and the next start panics. A container's /dev/shm may be too small for the stores.
+IN_MEMORY = os.access(FAST_FOLDER, os.W_OK) and shutil.disk_usage(FAST_FOLDER).free >= 1 << 30
+ENVIRONMENT = {**os.environ, "TMPDIR": str(FAST_FOLDER)} if IN_MEMORY else None
 
 
 class CrosscheckTest(ProgramTest):
@@ -25,7 +31,7 @@ class CrosscheckTest(ProgramTest):
         command = [CROSSCHECK, "--atrest", tool, "--server", SERVER, "--json", report, "--jobs", 3,
                    "--out", self.folder / "saved", *arguments]
         done = subprocess.run(list(map(str, command)), cwd=ROOT, capture_output=True, text=True,
-                              timeout=TIMEOUT_S, check=False)
+                              env=ENVIRONMENT, timeout=TIMEOUT_S, check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return json.loads(report.read_text())
 
