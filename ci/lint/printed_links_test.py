@@ -25,6 +25,10 @@ PRINTED = {
     "0.5": """docs/reference/adapter-protocol.md docs/reference/runs.md docs/reference/scenarios.md
               docs/reference/targets.md docs/reproduce-a-bug.md """
            + " ".join(f"docs/server-defects.md#js-{number}" for number in range(56, 78)),
+    "0.6": """docs/reference/adapter-kit.md docs/reference/jetstream-scenarios.md#old-stores
+              docs/reference/known-defects.md docs/reference/own-formats.md
+              docs/reference/refusals.md docs/reference/releases.md docs/server-defects.md#stan-17
+           """ + " ".join(f"docs/server-defects.md#js-{number}" for number in range(78, 93)),
 }
 # Release 0.1 also prints these, which no later release has had.
 PRINTED_AND_MOVED = """LANGUAGE.md RAFT.md bug-catalogue.md documentation.md
