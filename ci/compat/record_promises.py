@@ -280,7 +280,9 @@ class Recorder:
         with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
             subjects = [one for one in promises.subjects() if "sample " not in one.name]
             texts = pool.map(lambda one: promises.inspected(self.programs.atrest, one), subjects)
-            found = {subject.name: text for subject, text in zip(subjects, texts)}
+            # A suggested command names the checkout, and is not promised.
+            found = {subject.name: text.replace(f"{ROOT}/", "")
+                     for subject, text in zip(subjects, texts)}
         empty = [name for name, text in found.items() if not text]
         if empty or len(found) != len(subjects):
             raise RuntimeError(f"nothing was printed, or two have one name: {empty}")
