@@ -5,7 +5,7 @@ atrest_library(harness_drivers_client
           stan/bytes.cc stan/client.cc certificate_files.cc same_server.cc library_socket.cc
   TESTS connection_test.cc credentials_test.cc raw_nats_test.cc server_url_test.cc
         jetstream/api_test.cc stan/bytes_test.cc stan/client_test.cc same_server_test.cc
-        transport_test.cc
+        transport_test.cc library_socket_test.cc
   DEPS harness_base harness_drivers_process harness_nats harness_scenario harness_scenario_verdict
        harness_stores reference_base reference_env atrest::nats
        nlohmann_json::nlohmann_json OpenSSL::SSL Threads::Threads

@@ -155,10 +155,17 @@ class LibraryConnection : public Connection {
     natsOptions_SetAllowReconnect(made, false);
     natsOptions_SetFailRequestsOnDisconnect(made, true);
     natsOptions_SetIgnoreDiscoveredServers(made, true);
-    const natsStatus connected = ConnectWithin(
-        route_.port(), {answer_max_}, [&] { return natsConnection_Connect(&connection_, made); });
+    const auto connect = [&] { return natsConnection_Connect(&connection_, made); };
+    natsStatus connected = ConnectWithin(route_.port(), {answer_max_}, connect);
+    if (connected == NATS_OK && !LimitStalledWrites(connection_, route_.port(), answer_max_)) {
+      // The library's own limit on a whole write is the second best, and needs a new connection.
+      natsConnection_Destroy(std::exchange(connection_, nullptr));
+      natsOptions_SetWriteDeadline(made, answer_max_.count());
+      ATREST_TRY(route_.Open(server, answer_max_, made));
+      ATREST_TRY(StatusOf(natsOptions_SetURL(made, route_.url().c_str())));
+      connected = ConnectWithin(route_.port(), {answer_max_}, connect);
+    }
     if (login.user.empty()) ATREST_TRY(route_.Diagnose(connected));
-    if (connected == NATS_OK) LimitStalledWrites(connection_, route_.port(), answer_max_);
     return StatusOf(connected);
   }
 

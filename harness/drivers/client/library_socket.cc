@@ -9,6 +9,7 @@
 #include <cstdlib>
 #include <future>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <thread>
 
@@ -51,24 +52,47 @@ std::optional<int> SocketOfConnection(natsConnection* connection, uint16_t serve
   return found == sockets.end() ? std::nullopt : std::optional(found->second);
 }
 
+std::mutex& TurnToConnect(uint16_t server_port) {
+  static std::mutex guard;
+  static std::map<uint16_t, std::mutex> turns;
+  const std::lock_guard lock(guard);
+  return turns[server_port];
+}
+
+// Shuts down the socket that appears after `has_turn`, unless `returned` is ready within `limit`.
+// The library itself limits the time until it has a socket.
+void WatchHandshake(uint16_t server_port, std::chrono::milliseconds limit,
+                    std::promise<void> has_turn, const std::future<void>& returned) {
+  constexpr std::chrono::milliseconds kSearchInterval(20);
+  std::unique_lock turn(TurnToConnect(server_port));
+  const auto earlier = SocketsConnectedTo(server_port);
+  has_turn.set_value();
+  std::map<int, int> own;
+  while (own.empty()) {
+    if (returned.wait_for(kSearchInterval) == std::future_status::ready) return;
+    own = SocketsConnectedTo(server_port);
+    std::erase_if(own, [&](const auto& socket) { return earlier.contains(socket.first); });
+  }
+  turn.unlock();
+  if (returned.wait_for(limit) == std::future_status::ready) return;
+  for (const auto& [local_port, fd] : SocketsConnectedTo(server_port)) {
+    if (own.contains(local_port)) ::shutdown(fd, SHUT_RDWR);
+  }
+}
+
 }  // namespace
 
 natsStatus ConnectWithin(uint16_t server_port, const ConnectLimits& limits,
                          const std::function<natsStatus()>& connect) {
   if (nats_GetVersionNumber() >= kFirstLibraryWithBoundedHandshake) return connect();
-  const auto earlier = SocketsConnectedTo(server_port);
-  const auto began = std::chrono::steady_clock::now();
+  std::promise<void> has_turn;
   std::promise<void> returned;
-  std::thread watchdog([&, has_returned = returned.get_future()] {
-    const auto until = began + limits.handshake + limits.after_handshake + kConnectGrace;
-    // On a busy machine, the library may open its socket only after the limits.
-    for (auto next = until; has_returned.wait_until(next) != std::future_status::ready;
-         next += limits.handshake + kConnectGrace) {
-      for (const auto& [local_port, fd] : SocketsConnectedTo(server_port)) {
-        if (!earlier.contains(local_port)) ::shutdown(fd, SHUT_RDWR);
-      }
-    }
-  });
+  const std::future<void> turn = has_turn.get_future();
+  std::thread watchdog(WatchHandshake, server_port,
+                       limits.handshake + limits.after_handshake + kConnectGrace,
+                       std::move(has_turn), returned.get_future());
+  turn.wait();
+  const auto began = std::chrono::steady_clock::now();
   const natsStatus status = connect();
   returned.set_value();
   watchdog.join();
@@ -77,11 +101,12 @@ natsStatus ConnectWithin(uint16_t server_port, const ConnectLimits& limits,
   return status == NATS_PROTOCOL_ERROR && spent >= limits.handshake ? NATS_TIMEOUT : status;
 }
 
-void LimitStalledWrites(natsConnection* connection, uint16_t server_port,
+bool LimitStalledWrites(natsConnection* connection, uint16_t server_port,
                         std::chrono::milliseconds limit) {
   const int limit_ms = static_cast<int>(std::min<int64_t>(limit.count(), INT_MAX));
-  if (const auto fd = SocketOfConnection(connection, server_port))
-    ::setsockopt(*fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &limit_ms, sizeof limit_ms);
+  const auto fd = SocketOfConnection(connection, server_port);
+  // A connection without a socket has ended already.
+  return !fd || ::setsockopt(*fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &limit_ms, sizeof limit_ms) == 0;
 }
 
 bool CutConnection(natsConnection* connection, uint16_t server_port) {

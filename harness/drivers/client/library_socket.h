@@ -19,14 +19,15 @@ struct ConnectLimits {
 // Calls `connect`, which opens a connection to `server_port`, and returns NATS_TIMEOUT if the
 // server greets the client but does not answer its first PING in time. Before release 3.8, libnats
 // spins and allocates memory until the socket ends, so the socket is shut down after the limits.
-// That also ends a connection to the same port that another thread has opened in the meantime.
+// To tell their sockets apart, the calls for one port take turns until each has opened its own.
 natsStatus ConnectWithin(uint16_t server_port, const ConnectLimits& limits,
                          const std::function<natsStatus()>& connect);
 
 // Makes the connection break if the server accepts no bytes for `limit`. The library's own write
 // deadline covers a whole message, so it would also end a large one on a slow link.
-void LimitStalledWrites(natsConnection* connection, uint16_t server_port,
-                        std::chrono::milliseconds limit);
+// Returns false if the system refuses the limit.
+[[nodiscard]] bool LimitStalledWrites(natsConnection* connection, uint16_t server_port,
+                                      std::chrono::milliseconds limit);
 
 // Ends the connection without a word to the server. Returns false if it had already ended.
 bool CutConnection(natsConnection* connection, uint16_t server_port);
