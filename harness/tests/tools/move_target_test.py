@@ -186,7 +186,9 @@ class MoveTargetTest(program.ProgramTest):
         self.serve()
         client = self.client()
         client.ask("STREAM.CREATE.c", name="c", subjects=["c"], deny_delete=True)
-        self.assertIn("sequences 41 to 44", self.move(64))
+        report = self.move(64)
+        self.assertIn("sequences 41 to 44", report)
+        self.assertRegex(report, r" new\n +c +c +1 +45 +41 +40\n")
         self.assertEqual(40, client.ask("STREAM.INFO.c")["state"]["last_seq"])
 
     def proxy_that_drops_a_message(self):

@@ -60,13 +60,14 @@ Status ChannelMove::Bring(Connection& connection, Brought& brought) {
     is_stopped = !message.why.empty() && !channel_.skips_unreadable;
     return Take(message, brought);
   });
-  if (!read.ok() && !is_stopped) return read;
-  return window.Flush();
+  if (read.ok() || is_stopped) read = window.Flush();
+  confirmed_ = std::max(confirmed_, window.Close());
+  return read;
 }
 
 // What an attempt before this one left at the end of the stream.
 Status ChannelMove::Begin(const StreamState& state) {
-  begun_behind_ = state.last;
+  confirmed_ = state.last;
   next_ = state.last + 1;
   begins_at_ = state.messages == 0 ? next_ : state.first;
   if (state.messages == 0) return Status();

@@ -48,8 +48,8 @@ class ChannelMove {
 
   // To be called again with a new connection where one broke.
   Status Bring(Connection& connection, Brought& brought);
-  // Where the stream ended when the last attempt began.
-  uint64_t begun_behind() const { return begun_behind_; }
+  // The highest sequence that the server has confirmed.
+  uint64_t confirmed() const { return confirmed_; }
 
  private:
   Status Begin(const StreamState& state);
@@ -69,7 +69,7 @@ class ChannelMove {
   // Of one attempt.
   Connection* connection_ = nullptr;
   MessageWindow* window_ = nullptr;
-  uint64_t begun_behind_ = 0;
+  uint64_t confirmed_ = 0;
   uint64_t next_ = 1;       // the sequence that the stream gives next
   uint64_t hole_from_ = 0;  // the first placeholder at its end; 0 where there is none
   uint64_t begins_at_ = 0;  // its first sequence

@@ -38,18 +38,23 @@ Status MessageWindow::Explained(const Status& failure) const {
 }
 
 // The reply subject of a message ends with its sequence.
-Status MessageWindow::TakeAnswer() {
-  const auto received = answers_->Require(kAcknowledgementMax);
+Status MessageWindow::TakeAnswer(Duration wait_max) {
+  const auto received = answers_->Require(wait_max);
   if (!received.ok()) return Explained(received.status());
-  return CheckAcknowledgement(received.value().payload,
-                              received.value().subject.substr(answers_->subject().size() + 1));
+  --batch_messages_;
+  const std::string sequence = received.value().subject.substr(answers_->subject().size() + 1);
+  ATREST_TRY(CheckAcknowledgement(received.value().payload, sequence));
+  confirmed_ = std::max<uint64_t>(confirmed_, std::stoull(sequence));
+  return Status();
 }
 
 Status MessageWindow::Send(uint64_t sequence, std::vector<Header> headers, ByteView payload) {
   if (pacing_ == Pacing::kOneByOne) {
     const auto answer = connection_->Ask(subject_, std::string(AsText(payload)), headers);
     if (!answer.ok()) return Explained(answer.status());
-    return CheckAcknowledgement(answer.value(), std::to_string(sequence));
+    ATREST_TRY(CheckAcknowledgement(answer.value(), std::to_string(sequence)));
+    confirmed_ = sequence;
+    return Status();
   }
   if (pacing_ == Pacing::kGuardedBatches)
     headers.push_back({"Nats-Expected-Last-Sequence", std::to_string(sequence - 1)});
@@ -65,10 +70,18 @@ Status MessageWindow::Flush() {
   if (batch_messages_ == 0) return Status();
   // The library would otherwise wait for more data before it writes.
   ATREST_TRY(connection_->Flush());
-  for (; batch_messages_ > 0; --batch_messages_) ATREST_TRY(TakeAnswer());
+  while (batch_messages_ > 0) ATREST_TRY(TakeAnswer(kAcknowledgementMax));
   batch_bytes_ = 0;
   batch_messages_max_ = std::min(batch_messages_max_ * 4, kBatchMessagesMax);
   return Status();
+}
+
+uint64_t MessageWindow::Close() {
+  constexpr Duration kLateAnswerMax{500};
+  while (batch_messages_ > 0) {
+    if (!TakeAnswer(kLateAnswerMax).ok()) break;
+  }
+  return confirmed_;
 }
 
 }  // namespace atrest::moving

@@ -35,6 +35,9 @@ class MessageWindow {
   Status Send(uint64_t sequence, std::vector<Header> headers, ByteView payload);
   // Waits until everything that was sent is stored.
   Status Flush();
+  // Takes the acknowledgements that still arrive after a failure, and returns the highest sequence
+  // that the server has confirmed.
+  uint64_t Close();
 
  private:
   MessageWindow(Connection& connection, std::string subject, Pacing pacing,
@@ -43,13 +46,14 @@ class MessageWindow {
         subject_(std::move(subject)),
         pacing_(pacing),
         answers_(std::move(answers)) {}
-  Status TakeAnswer();
+  Status TakeAnswer(Duration wait_max);
   Status Explained(const Status& failure) const;
 
   Connection* connection_;
   std::string subject_;
   Pacing pacing_;
   std::unique_ptr<Answers> answers_;
+  uint64_t confirmed_ = 0;
   size_t batch_messages_ = 0;
   size_t batch_bytes_ = 0;
   // The first batch has one message, so that a refusal of all messages costs only one.

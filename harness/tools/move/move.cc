@@ -211,7 +211,7 @@ Status Mover::BringMessages(const std::string& name, const Plan& plan, MovedChan
     return move.Bring(connection, brought);
   });
   brought_ = brought_before + plan.to_bring;
-  moved.brought = sequences.CountWithin(plan.stream.last + 1, move.begun_behind());
+  moved.brought = sequences.CountWithin(plan.stream.last + 1, move.confirmed());
   moved.skipped = brought.skipped.size();
   moved.stopped_at = brought.stopped_at;
   moved.stopped_why = brought.stopped_why;

@@ -5,6 +5,7 @@
 #include "harness/base/text.h"
 #include "harness/nats/json_members.h"
 #include "harness/nats/settings.h"
+#include "harness/tools/common/deletion_advice.h"
 #include "harness/tools/move/durables.h"
 #include "reference/base/assign.h"
 
@@ -80,10 +81,12 @@ Result<TargetStream> FindStream(Connection& connection, const std::string& chann
   stream.is_in_use = last != 0 && moved.is_there && OriginOf(moved, channel) == Origin::kMoved;
   if (stream.is_in_use) return stream;
   if (OriginOf(newest, channel) == Origin::kMisplaced) {
-    return Status(Code::kInvalid,
-                  "stream " + name + " holds messages of channel " + channel +
-                      " under the wrong sequences, because the server dropped a message or another "
-                      "client published during a move. Delete that stream");
+    return Status(
+        Code::kInvalid,
+        "stream " + name + " holds messages of channel " + channel +
+            " under the wrong sequences, because the server dropped a message or another "
+            "client published during a move. The move must begin again without that stream, so " +
+            advice::SaveAndDelete(name));
   }
   return Status(Code::kInvalid, "stream " + name +
                                     " contains messages that did not come from channel " + channel +
