@@ -221,7 +221,7 @@ Status ConfigScanner::Number(ConfigToken& token) {
 Status ConfigScanner::SuffixedNumber(size_t start, ConfigToken& token) {
   Next();
   while (IsOneOf(Peek(), "bBiI")) Next();
-  if (!AtNumberEnd() && !IsDigit(Peek())) return Bare(start, token);
+  if (!AtNumberEnd() && (unit_and_digit_is_text_ || !IsDigit(Peek()))) return Bare(start, token);
   token.kind = Kind::kInteger;
   token.text = Since(start);
   return Status();

@@ -30,7 +30,8 @@ struct ConfigToken {
 class ConfigScanner {
  public:
   // TEXT outlives the scanner.
-  explicit ConfigScanner(std::string_view text) : text_(text) {}
+  ConfigScanner(std::string_view text, bool unit_and_digit_is_text)
+      : text_(text), unit_and_digit_is_text_(unit_and_digit_is_text) {}
 
   bool AtEnd() const { return at_ >= text_.size(); }
   char Peek(size_t ahead = 0) const {
@@ -74,6 +75,7 @@ class ConfigScanner {
   Status Time(size_t start, ConfigToken& token);
 
   std::string_view text_;
+  bool unit_and_digit_is_text_;
   size_t at_ = 0;
   size_t line_start_ = 0;
   int line_ = 1;

@@ -41,7 +41,10 @@ void Set(ConfigMap& map, ConfigMember member) {
 class Parser {
  public:
   Parser(std::string_view text, const ConfigSource& source, Budget& budget, int level)
-      : scanner_(text), source_(source), budget_(budget), level_(level) {}
+      : scanner_(text, source.unit_and_digit_is_text),
+        source_(source),
+        budget_(budget),
+        level_(level) {}
 
   Result<ConfigMap> Parse();
   void HideIntegers() { hide_integers_ = true; }
@@ -393,7 +396,8 @@ Status Parser::Include() {
 }
 
 Status Parser::Merge(const std::string& path, const std::string& text) {
-  const ConfigSource source{path, source_.environment, source_.read_file};
+  ConfigSource source = source_;
+  source.file = path;
   const auto included = Parser(text, source, budget_, level_ + 1).Parse();
   if (!included.ok()) return included.status();
   for (const auto& member : included.value()) {

@@ -56,6 +56,9 @@ struct ConfigSource {
   std::function<std::optional<std::string>(const std::string& name)> environment;
   // The text of an included file, or a failure such as "open x: no such file or directory".
   std::function<Result<std::string>(const std::string& path)> read_file;
+  // From nats-server 2.15 on, a number with a unit and then a digit, such as 3e7f, begins a string.
+  // For earlier releases and NATS Streaming it is an error.
+  bool unit_and_digit_is_text = false;
 };
 
 // A missing function means that there is no environment, or are no files.

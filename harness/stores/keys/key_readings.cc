@@ -125,7 +125,9 @@ void AddSettings(std::string_view text, Readings& readings) {
 
 // The key that a server would take from TEXT as its configuration.
 void AddConfiguration(const std::string& text, Readings& readings) {
-  const auto config = server::ParseConfig(text, server::ConfigSource());
+  server::ConfigSource source;
+  source.unit_and_digit_is_text = true;
+  const auto config = server::ParseConfig(text, source);
   if (!config.ok()) return;
   server::Options options;
   // Whatever else in it is wrong or unknown here.

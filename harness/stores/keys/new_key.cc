@@ -96,8 +96,10 @@ Result<stores::Secret> WithOnlyOneKey(const stores::Secret& file) {
   return settings == 1 && has_comment ? stores::Secret(AsBytes(active)) : file;
 }
 
-std::optional<std::string> StringInVariable(const std::string& value) {
-  const auto parsed = server::ParseConfig("pk=" + value, server::ConfigSource());
+std::optional<std::string> StringInVariable(const std::string& value, bool is_recent) {
+  server::ConfigSource source;
+  source.unit_and_digit_is_text = is_recent;
+  const auto parsed = server::ParseConfig("pk=" + value, source);
   if (!parsed.ok() || parsed.value().empty()) return std::nullopt;
   const auto* text = std::get_if<std::string>(&parsed.value().front().value.data);
   return text == nullptr ? std::nullopt : std::optional(*text);
@@ -118,9 +120,10 @@ std::optional<std::string> WarningAboutNewKey(const stores::Secret& key) {
   // Nobody puts a binary key into a variable.
   const auto is_control = [](unsigned char c) { return std::iscntrl(c) != 0; };
   if (std::ranges::any_of(text, is_control) || StringInVariable(text) == text) return std::nullopt;
-  return "Warning: if the server's configuration takes the new key from an environment variable, "
-         "the server cannot parse it as it is. " +
-         QuotingAdvice("JS_KEY");
+  return "Warning: if the server's configuration takes the new key from an environment variable, " +
+         std::string(StringInVariable(text, true) == text ? "a server before nats-server 2.15"
+                                                          : "the server") +
+         " cannot parse it as it is. " + QuotingAdvice("JS_KEY");
 }
 
 }  // namespace atrest::keys

@@ -27,7 +27,8 @@ Result<stores::Secret> WithOnlyOneKey(const stores::Secret& file);
 
 // Returns the string that a server takes from an environment variable with this VALUE. A server
 // parses the value like a part of its configuration, and does not start unless it finds a string.
-std::optional<std::string> StringInVariable(const std::string& value);
+// IS_RECENT selects the syntax of nats-server 2.15.
+std::optional<std::string> StringInVariable(const std::string& value, bool is_recent = false);
 // Says how to quote a key so that a server takes it unchanged from the variable NAME.
 std::string QuotingAdvice(const std::string& name);
 
