@@ -96,6 +96,10 @@ atrest_python_test(move_program SCRIPT harness/tests/tools/move_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(restore_program SCRIPT harness/tests/tools/restore_test.py
   ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(recovery_advice SCRIPT harness/tests/tools/recovery_advice_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
+atrest_python_test(key_syntax SCRIPT harness/tests/tools/key_syntax_test.py
+  ARGS "$<TARGET_FILE:atrest>" LABELS nats-server)
 atrest_python_test(returned_messages SCRIPT harness/tests/tools/returned_messages_test.py
   ARGS "$<TARGET_FILE:atrest>")
 atrest_python_test(miswritten_blocks SCRIPT harness/tests/tools/miswritten_blocks_test.py

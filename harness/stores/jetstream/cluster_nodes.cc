@@ -106,6 +106,28 @@ ClusterNodes::ClusterNodes(const StoreToRead& store, const std::vector<StreamFol
   }
 }
 
+uint64_t ClusterNode::Metadata::ClusterSize() const {
+  constexpr uint64_t kPeersBytesMax = 1 << 16;
+  std::optional<Peers> peers;
+  const TreeEntry* entry = files->folder.Find("peers.idx");
+  if (entry != nullptr && entry->size <= kPeersBytesMax) {
+    const Result<Bytes> bytes = files->tree->Read(*entry, 0);
+    if (bytes.ok()) peers = ReadPeers(bytes.value());
+  }
+  if (!peers) peers = group.peers;
+  return peers ? peers->cluster_size : 0;
+}
+
+const ClusterNode::Metadata* ClusterNodes::NewestMetadata() const {
+  const ClusterNode::Metadata* newest = nullptr;
+  for (const auto& [directory, node] : nodes_) {
+    if (node.metadata.empty()) continue;
+    if (newest == nullptr || node.metadata.front().group.log.IsAheadOf(newest->group.log))
+      newest = &node.metadata.front();
+  }
+  return newest;
+}
+
 const ClusterNode* ClusterNodes::NodeOf(const StreamFolder& folder) const {
   const auto directory = NodeDirectoryOf(folder);
   const auto node = directory ? nodes_.find(*directory) : nodes_.end();

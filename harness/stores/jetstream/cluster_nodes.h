@@ -23,6 +23,9 @@ struct ClusterNode {
     std::string path = {};  // Of the directory "_meta_", without a final slash.
     MetaGroup group = {};
     Group files = {};
+
+    // The number of nodes of which a leader needs the majority; 0 if no file records it.
+    uint64_t ClusterSize() const;
   };
 
   // Several if the system account was renamed. The one that is furthest comes first.
@@ -52,6 +55,8 @@ class ClusterNodes {
 
   // By NodeDirectoryOf. A server without Raft groups is not listed.
   const std::map<std::string, ClusterNode>& nodes() const { return nodes_; }
+  // The metadata that the cluster goes on with; null if no node has any.
+  const ClusterNode::Metadata* NewestMetadata() const;
   // Null if the server of FOLDER has no Raft groups.
   const ClusterNode* NodeOf(const StreamFolder& folder) const;
   // Null if the metadata of its node does not list STREAM.

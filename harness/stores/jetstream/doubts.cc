@@ -9,7 +9,8 @@ bool IsProven(Doubt doubt) {
 }
 
 bool IsWeak(Doubt doubt) {
-  return doubt == Doubt::kPossiblyEvicted || doubt == Doubt::kPossiblyAcknowledged;
+  return doubt == Doubt::kPossiblyEvicted || doubt == Doubt::kPossiblyAcknowledged ||
+         doubt == Doubt::kPossiblyCut;
 }
 
 const char* Explain(Doubt doubt) {
@@ -35,6 +36,9 @@ const char* Explain(Doubt doubt) {
     case Doubt::kPossiblyAcknowledged:
       return "its consumers are past it, so they have acknowledged it, skipped it or given up on "
              "it";
+    case Doubt::kPossiblyCut:
+      return "another copy of the stream lacks it, but records no removal. Either a server has cut "
+             "off a damaged block, or a client has purged it";
   }
   return "";
 }

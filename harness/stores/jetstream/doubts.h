@@ -27,6 +27,7 @@ enum class Doubt : uint8_t {
   // The consumers of a queue are done with it, but no tombstone or index shows its removal.
   kAcknowledged,
   kPossiblyAcknowledged,  // A consumer may instead have skipped it, or given up on it.
+  kPossiblyCut,           // Another copy lacks it, where a server may have cut off a damaged block.
 };
 
 // No set is empty.

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/stores/jetstream/named_hash.h"
 #include "reference/base/utf8.h"
 
 namespace atrest::stores::jetstream {
@@ -67,12 +68,20 @@ void ReadSubject(Cursor& from, StreamIndex& index) {
   index.most_per_subject = std::max(index.most_per_subject, subject.messages);
   index.subject_messages += subject.messages;
   index.has_invalid_subject = index.has_invalid_subject || !IsValidInIndex(name);
+  const bool has_gaps = index.messages <= index.last.sequence - index.first.sequence;
+  if (has_gaps && subject.first_block > 1 && index.subject_starts.size() < kSubjectStartsMax)
+    index.subject_starts.push_back({HashOfSubject(name), subject.first_block});
   if (index.subjects.size() == kSubjectsMax) return;
   subject.subject = name;
   index.subjects.push_back(std::move(subject));
 }
 
 }  // namespace
+
+uint64_t HashOfSubject(std::string_view subject) {
+  static const NamedHash kHash("subject");
+  return kHash(AsBytes(subject));
+}
 
 bool BlockIndex::IsRemoved(uint64_t sequence) const {
   return sequence < first.sequence || deleted.Contains(sequence);
@@ -108,6 +117,7 @@ bool StreamIndexReader::Add(ByteView piece) {
 std::optional<StreamIndex> StreamIndexReader::Finish() {
   ReadSubjects(0);
   if (has_failed_) return std::nullopt;
+  std::ranges::sort(index_.subject_starts, {}, &SubjectStart::subject_hash);
   Cursor from(unread_);
   StreamIndex index = std::move(index_);
   const uint64_t blocks = from.Uvarint();

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/stores/jetstream/sequence_set.h"
@@ -45,6 +46,16 @@ struct SubjectIndex {
 // A stream can have millions.
 constexpr size_t kSubjectsMax = 10'000;
 
+// The first block in which a server looks for a subject.
+struct SubjectStart {
+  uint64_t subject_hash = 0;
+  uint64_t block = 0;
+};
+constexpr size_t kSubjectStartsMax = 1 << 18;
+
+// Returns the value that stands for SUBJECT in tables of many subjects.
+uint64_t HashOfSubject(std::string_view subject);
+
 struct StreamIndex {
   uint8_t version = 0;
   uint64_t messages = 0;
@@ -53,6 +64,9 @@ struct StreamIndex {
   Place last;
   uint64_t subject_count = 0;
   std::vector<SubjectIndex> subjects;  // the first kSubjectsMax
+  // The first kSubjectStartsMax subjects that begin after block 1, by hash. It is empty unless a
+  // message after the stream's first one was removed, because only that makes a start wrong.
+  std::vector<SubjectStart> subject_starts;
   uint64_t most_per_subject = 0;
   uint64_t subject_messages = 0;     // The sum over all subjects, which should equal `messages`.
   bool has_invalid_subject = false;  // A server stores such subjects, but rejects their index.

@@ -128,6 +128,10 @@ inline constexpr Release kLoadsConsumersOverLimit = Since(12, 8);
 // It deletes a stream of which it cannot recover a block, and resets consumers that are ahead.
 inline constexpr Release kStrictRecovery = Since(14, 0);
 inline constexpr Release kSeries15 = Since(15, 0);
+// With `sync_interval: always`, it cuts a replica back to its snapshot, and replays the Raft log.
+inline constexpr Release kRebuildsFromLog = Since(15, 0);
+inline constexpr Release kStartsGroupsOverLimit = Since(15, 0);    // Regardless of max_ha_assets.
+inline constexpr Release kReadsUnitAndDigitAsText = Since(15, 0);  // Such as the key 3e7f0a.
 inline constexpr Release kWritesMessageArchives = Since(15, 0);
 // It keeps their positions in sources.db, and recognises an origin by its creation time.
 inline constexpr Release kTracksSources = Since(15, 0);

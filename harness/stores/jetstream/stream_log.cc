@@ -338,6 +338,7 @@ LogTail ReadLogTail(std::shared_ptr<const RaftFolder> group, ProposalRules rules
   for (LogReplay replay(tail); replay.Next(); tail.last.sequence = replay.last_sequence()) {
     const StreamOperation& operation = replay.operation();
     LoggedRemovals& removals = replay.is_committed() ? tail.removals : tail.uncommitted_removals;
+    tail.logged_last = replay.position();
     tail.has_wrong_last_id = replay.has_wrong_last_id();
     if (operation.kind != StreamOperation::Kind::kOther)
       tail.last_change = std::max(tail.last_change, replay.index());

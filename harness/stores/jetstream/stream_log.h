@@ -70,6 +70,7 @@ struct LogTail {
 
   Place last = {};              // The highest sequence after the log is applied.
   uint64_t committed_last = 0;  // The same for the entries that are known to be committed.
+  uint64_t logged_last = 0;     // The same for the snapshot and the log alone, without the blocks.
   uint64_t messages = 0;        // That only the log has, including those that it removes again.
   uint64_t first = 0;           // The sequence of the first of them.
   uint64_t uncommitted = 0;     // Those among them with LogDoubt::kUncommitted,

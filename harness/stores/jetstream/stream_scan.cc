@@ -31,7 +31,25 @@ struct ScanContext {
   int64_t now_ns = 0;
   int64_t configured_ns = 0;  // When meta.inf was last written, or 0 if that is unknown.
   std::optional<Acknowledgements> acknowledgements = {};
+  uint64_t last_subject_start =
+      0;  // Only the blocks before this one can precede a subject's start.
 };
+
+// With one message for each subject, the removal of the newest one leaves none to be hidden.
+uint64_t LastSubjectStart(const StreamFiles& files, const StreamRules& rules) {
+  if (!files.is_index_intact || files.index->subject_starts.empty() ||
+      rules.max_messages_per_subject == 1) {
+    return 0;
+  }
+  return std::ranges::max(files.index->subject_starts, {}, &SubjectStart::block).block;
+}
+
+bool BeginsAfter(const StreamIndex& index, std::string_view subject, uint64_t block) {
+  const uint64_t hash = HashOfSubject(subject);
+  const auto start =
+      std::ranges::lower_bound(index.subject_starts, hash, {}, &SubjectStart::subject_hash);
+  return start != index.subject_starts.end() && start->subject_hash == hash && start->block > block;
+}
 
 MessageMarks MarksOf(const ScanContext& context, const FoundMessage& message) {
   const StreamRules& rules = context.rules;
@@ -173,6 +191,10 @@ class BlockScanner {
     } else {
       block_.last = place;
       AddMessage(context_, message, size, block_);
+      if (block_.number < context_.last_subject_start &&
+          BeginsAfter(*context_.files.index, message.subject, block_.number)) {
+        block_.before_subject_start.Add(message.sequence);
+      }
     }
   }
 
@@ -224,11 +246,6 @@ void JoinBlocks(StreamScan& scan) {
 
 }  // namespace
 
-uint64_t HashOfSubject(std::string_view subject) {
-  static const NamedHash kHash("subject");
-  return kHash(AsBytes(subject));
-}
-
 uint64_t StreamScan::MissingCount() const {
   uint64_t count = 0;
   for (const MissingMessages& messages : missing) count += messages.sequences.size();
@@ -248,11 +265,19 @@ Sequences StreamScan::Repeated() const {
   return Sequences::UnionOf(repeated);
 }
 
+Sequences StreamScan::Misindexed() const {
+  std::vector<const Sequences*> early;
+  early.reserve(blocks.size());
+  for (const BlockScan& block : blocks) early.push_back(&block.before_subject_start);
+  return Sequences::UnionOf(early).SharedWith(indexed);
+}
+
 StreamScan ScanStream(const StoreToRead& store, const StreamFolder& folder,
                       const StreamFiles& files, int64_t now_ns, const ClusterNodes* nodes) {
   StreamScan scan{RulesOf(files.meta.json), now_ns};
   ScanContext context{store, folder, files, scan.rules, now_ns};
   if (const TreeEntry* meta = folder.Find("meta.inf")) context.configured_ns = meta->modified_ns;
+  context.last_subject_start = LastSubjectStart(files, scan.rules);
   scan.rules.is_in_cluster = nodes != nullptr && nodes->NodeOf(folder) != nullptr;
   scan.rules.is_replica = scan.rules.is_in_cluster && IsReplicated(files.meta.json);
   if (scan.rules.retention != Retention::kLimits) context.acknowledgements.emplace(files.consumers);

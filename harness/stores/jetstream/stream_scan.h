@@ -72,7 +72,8 @@ struct BlockScan {
   Bytes last_hash = {};         // The last 8 bytes of the decrypted file; zeros if it is shorter.
   std::optional<BlockDamage> damage = {};
 
-  Sequences messages = {};  // The intact ones, whether or not they were removed later.
+  Sequences messages = {};              // The intact ones, whether or not they were removed later.
+  Sequences before_subject_start = {};  // Those whose subject begins in a later block by index.db.
   Sequences erased = {};
   Sequences tombstones = {};
   Place last = {};     // The highest sequence of a message, erased or not.
@@ -155,6 +156,8 @@ struct StreamScan {
   uint64_t OutOfOrderCount() const;
   // The sequences of the records that follow a higher or equal sequence.
   Sequences Repeated() const;
+  // The messages that index.db lists, but hides from a search by subject.
+  Sequences Misindexed() const;
 };
 
 // As the time of a scan, this lets no message expire, and excuses missing blocks that may have.
@@ -167,9 +170,6 @@ class ClusterNodes;
 StreamScan ScanStream(const StoreToRead& store, const StreamFolder& folder,
                       const StreamFiles& files, int64_t now_ns,
                       const ClusterNodes* nodes = nullptr);
-
-// Returns the value that stands for SUBJECT in BlockScan::subject_hashes.
-uint64_t HashOfSubject(std::string_view subject);
 
 // Describes MISSING as damage of its block file.
 Unread AsUnread(const StreamFolder& folder, const MissingMessages& missing);

@@ -144,9 +144,11 @@ class JetstreamTest(ResealTest):
                 for path, data in contents(sealed).items():
                     self.assertFalse(path.suffix == ".blk" and b"canary" in data, path)
                 self.reseal(0, sealed, "--key", NEW_KEY, "--decrypt")
-                if store.parent.parent.name != "2.9.10" and "cluster" not in store.parent.name:
+                release, kind = store.parts[-3:-1]
+                hides_subject = release == "2.10.27" and kind in ("blocks-plain", "s2-plain")
+                if release != "2.9.10" and "cluster" not in kind and not hides_subject:
                     self.assertEqual(contents(store), contents(self.out))
-                else:  # Streams of 2.9 and of killed nodes get a new index.db.
+                else:  # Streams of 2.9, of killed nodes and with js-90 get a new index.db.
                     self.assertEqual(self.messages(store), self.messages(self.out))
 
     def test_the_old_key_files_open_nothing_in_the_copy(self):

@@ -21,6 +21,8 @@ struct Question {
   std::optional<Releases> releases = {};
   int64_t now_ns = 0;  // The time of the server's start, which decides what has expired.
   Commands commands = {};
+  // Whether nats-server has `sync_interval: always`, for a tool that applies no other setting.
+  std::optional<bool> syncs_always = {};
 };
 
 struct StreamOutcome {

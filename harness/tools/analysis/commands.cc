@@ -78,7 +78,8 @@ std::string Commands::Of(std::string_view verb, std::string_view more) const {
 
 std::string Commands::OfOneNode(std::string_view verb, std::string_view more) const {
   return CommandText(verb, is_of_node() ? store_ + "/" + node_ : store_, key_sources_of_node_,
-                     more);
+                     more) +
+         target_;
 }
 
 std::string Commands::Rescue(std::string_view more) const {
@@ -91,7 +92,7 @@ std::string Commands::Rescue(std::string_view more) const {
 std::string Commands::Reseal(std::string_view more) const { return OfOneNode("reseal", more); }
 
 std::string Commands::RescueForSingleServer() const {
-  return Of("rescue", "--out " + Beside(".rescued") + " --single-server");
+  return Of("rescue", "--out " + Beside(".rescued") + " --single-server") + target_;
 }
 
 std::string WithRescueForReseal(std::string command) {

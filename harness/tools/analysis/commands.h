@@ -29,6 +29,8 @@ class Commands {
   // the whole store. Rescue keeps the key of its CONFIG file, or else the one with KEY_NAME.
   Commands OfNode(const std::string& directory, const std::string& key_name,
                   const std::string& config) const;
+  // Makes Rescue and Reseal write their store for RELEASE instead of the one that wrote the input.
+  void SetTargetRelease(const std::string& release) { target_ = " --server-version " + release; }
   bool is_of_node() const { return !node_.empty(); }
   // The quoted path of FILE, which is relative to the store.
   std::string Path(const std::string& file) const;
@@ -40,6 +42,7 @@ class Commands {
   std::string store_ = "STORE";
   std::vector<std::string> key_sources_;
   std::string node_;
+  std::string target_;
   std::vector<std::string> key_sources_of_node_;
 };
 

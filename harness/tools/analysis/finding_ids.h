@@ -27,6 +27,7 @@ inline constexpr char kOverlappingSubjects[] = "overlapping-subjects";
 inline constexpr char kReusedSequences[] = "reused-sequences";
 inline constexpr char kStartRefused[] = "start-refused";
 inline constexpr char kStoreInUse[] = "store-in-use";
+inline constexpr char kStreamAheadOfLog[] = "stream-ahead-of-log";
 inline constexpr char kStreamMissingOnNode[] = "stream-missing-on-node";
 inline constexpr char kTruncatedBlock[] = "truncated-block";
 inline constexpr char kUndeliverableMessages[] = "undeliverable-messages";

@@ -1,5 +1,6 @@
 #include "harness/tools/analysis/judgement.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -40,6 +41,12 @@ void Judgement::NoteKeptMessages(const Finding& finding) {
 }
 
 bool Judgement::is_safe() const { return AnswerOf(RemainingFindings(*this)) == Answer::kSafe; }
+
+const Finding* Judgement::FindInOutput(const char* id) const {
+  if (!output) return nullptr;
+  const auto found = std::ranges::find(output->findings, id, &Finding::id);
+  return found == output->findings.end() ? nullptr : &*found;
+}
 
 std::string Judgement::Text() const {
   diagnosis::Paragraphs head;

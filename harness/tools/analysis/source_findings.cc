@@ -137,7 +137,7 @@ void AddEmptyBackupFinding(const stores::jetstream::BackupNote& backup, Findings
             "account backup` leaves such a folder for each stream in memory storage, which it "
             "skips. A backup that fails at its beginning does the same.";
   finding.advice =
-      "If the stream was kept in memory, remove its folder from the backup and let its application "
+      "If the stream was kept in memory, move its folder out of the backup and let its application "
       "create it again. Otherwise back it up again.";
 }
 

@@ -114,7 +114,8 @@ Result<MessageTotals> WriteArchive(const StreamImage& image, const stores::Worke
   ArchiveWriter archive(output, workers);
   ATREST_TRY(WriteConfigurationFiles(image, archive));
   // The writer gets no workers, which would put its blocks into the archive in any order.
-  rescue::WriterTuning tuning = rescue::TuningFor(image.source->copies, image.releases, {});
+  rescue::WriterTuning tuning =
+      rescue::TuningFor(image.source->copies, JsonText(image.config), image.releases, {});
   tuning.avoids_empty_block = image.first_block == StreamImage::FirstBlock::kErasedRecord;
   rescue::StreamWriter writer(archive, {"", image.source->account, image.name}, nullptr,
                               stores::Cipher::kAes, rescue::IndexVersionFor(JsonText(image.config)),

@@ -159,7 +159,8 @@ void LostAndFound::Finish(Status saved, Report& report) {
       "Saved " + Join(parts, " and ") + " that could not be placed in the output to " + directory_ +
       "; its index.jsonl says where they come from." +
       (omitted_ > 0 ? " That leaves out " + Counted(omitted_, "more place") + "." : "") +
-      (has_decrypted_ ? " They were DECRYPTED, so delete the folder when you have looked at it."
+      (has_decrypted_ ? " They were DECRYPTED, so protect the folder. The output lacks them, so "
+                        "copy what you need before you delete it."
                       : ""));
 }
 

@@ -110,10 +110,12 @@ Result<MessageDifferences> MessageComparison::Finish(const Sequences& deleted) {
   differences.identical = found_.identical.Without(deleted);
   differences.foreign = found_.foreign.Without(deleted);
   differences.newer = newer_.Without(deleted).size();
-  if (differences.identical.size() + differences.foreign.size() + differences.newer >
-      state_.messages) {
+  const uint64_t seen =
+      differences.identical.size() + differences.foreign.size() + differences.newer;
+  if (seen > state_.messages) {
     return Status(Code::kInvalid, "the server counts fewer messages than its snapshot holds");
   }
+  differences.unseen = state_.messages - seen;
   const Sequences absent =
       image_.source->contents.messages.Without(differences.identical).Without(differences.foreign);
   differences.expired = absent.SharedWith(found_.expired);

@@ -26,6 +26,7 @@ struct MessageDifferences {
   Sequences missing = {};  // The other messages that only the source has.
   Sequences foreign = {};  // The server has these, and the source has none or another message.
   uint64_t newer = 0;      // The server's messages after the source's last sequence.
+  uint64_t unseen = 0;     // The server counts so many more messages than were compared.
 };
 
 // A checksum of a series of messages, which covers all that a MessageComparison compares.

@@ -104,7 +104,7 @@ Result<ConsumerCheck> CheckConsumer(client::Connection& connection, const std::s
   if (info.error == kConsumerNotFound) {
     if (nats::ConsumerSettings(consumer.config).is_temporary())
       return ConsumerCheck{Verdict::kGone, "was deleted because nobody used it"};
-    return ConsumerCheck{Verdict::kDiffers, "is missing"};
+    return ConsumerCheck{Verdict::kDiffers, "is missing", true};
   }
   if (!info.ok()) return info.refusal("consumer " + consumer.name);
   const std::vector<std::string> settings =

@@ -19,6 +19,7 @@ struct ConsumerCheck {
   };
   Result result = Result::kSame;
   std::string difference = {};  // A phrase that follows the consumer's name.
+  bool is_missing = false;
 };
 
 // MESSAGES are those of the source that the server has.

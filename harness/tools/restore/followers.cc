@@ -9,6 +9,7 @@
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/nats/settings.h"
 #include "harness/tools/analysis/finding_ids.h"
+#include "harness/tools/common/deletion_advice.h"
 #include "harness/tools/common/message_selection.h"
 #include "harness/tools/restore/transfer.h"
 #include "reference/base/assign.h"
@@ -261,8 +262,9 @@ Result<std::string> CheckOrigin(client::Connection& connection, const Follower& 
   if (last >= origin.position || settings.is_mirror() || settings.is_sealed()) return std::string();
   return "it has copied its origin " + origin.stream + " up to sequence " +
          std::to_string(origin.position) + ", but on the server that stream ends at " +
-         std::to_string(last) + ", so it can skip new messages. Back up " + origin.stream +
-         ", delete it and restore it with `atrest restore`, which raises its last sequence";
+         std::to_string(last) + ", so it can skip new messages. `atrest restore` of a backup of " +
+         origin.stream + " raises its last sequence. For that, stop its publishers, " +
+         advice::SaveAndDelete(origin.stream);
 }
 
 }  // namespace atrest::restore

@@ -4,12 +4,13 @@
 #include <iterator>
 #include <utility>
 
-#include "harness/base/shell_word.h"
 #include "harness/base/text.h"
 #include "harness/nats/settings.h"
+#include "harness/tools/common/deletion_advice.h"
 #include "harness/tools/common/message_selection.h"
 #include "harness/tools/rescue/jetstream/losses.h"
 #include "harness/tools/restore/consumer_check.h"
+#include "harness/tools/restore/server_messages.h"
 #include "harness/tools/restore/snapshot_reader.h"
 #include "harness/tools/restore/transfer.h"
 #include "reference/base/assign.h"
@@ -48,14 +49,11 @@ std::string AdviceFor(const Answered& refusal) {
   }
 }
 
-std::string HowToGoOn(const std::string& name) {
-  return "Restore under another name with --as, or delete that stream with `nats stream rm " +
-         report::ShellWord(name) + "` and run the command again";
-}
-
-Status OtherStreamExists(const std::string& name, const std::string& how) {
+Status OtherStreamExists(const std::string& name, const std::string& how,
+                         const std::string& alternative = std::string("Or ") + kHowToMerge) {
   return {Code::kUnsupported, "the server already has a stream " + name + ", which " + how +
-                                  ". It was not changed. " + HowToGoOn(name)};
+                                  ". It was not changed. Restore under another name with --as. " +
+                                  alternative};
 }
 
 // What the server's clock is ahead of NOW_NS, if INFO says so.
@@ -85,8 +83,8 @@ void Describe(const MessageDifferences& found, StreamOutcome& outcome) {
   if (!found.expired.empty()) {
     outcome.notes.push_back(
         Counted(found.expired.size(), "message") +
-        " had expired, so the server removed them. To keep them, delete the stream and restore it "
-        "with --set max_age=0, or read them with `atrest export`");
+        " had expired, so the server removed them. To keep them, restore the stream again under "
+        "another name with --as and --set max_age=0, or read them with `atrest export`");
   }
   if (!found.acknowledged.empty()) {
     outcome.notes.push_back("the server removed " + Counted(found.acknowledged.size(), "message") +
@@ -291,8 +289,10 @@ Status Restorer::Send(Connection& connection, Job& job) {
       return {job.was_sent ? Code::kIo : Code::kInvalid,
               "the name " + name +
                   " is taken by a stream that the server does not show. Either a restore of it is "
-                  "still running or was interrupted, or a node could not load it. " +
-                  HowToGoOn(name)};
+                  "still running or was interrupted, or a node could not load it. Restore under "
+                  "another name with --as. To free the name instead, run `atrest inspect` on the "
+                  "store of each node. If one has that stream, " +
+                  advice::SaveAndDelete(name)};
     }
     if (!request.ok()) {
       const Status refusal = request.refusal(kRefusedStream);
@@ -410,24 +410,12 @@ Result<MessageDifferences> Restorer::CompareMessages(Connection& connection, Job
   }
   const int64_t offset_ns = ClockOffset(info, clock_.NowNs());
   const stores::Workers workers = WorkersFor("blocks of " + name + " compared");
-  MessageComparison comparison(job.image, workers, [&] { return clock_.NowNs() + offset_ns; });
-  SnapshotReader reader(name, [&](const stores::FoundMessage& record) {
-    comparison.Take(record);
-    return comparison.has_conflict() && !job.was_sent
-               ? OtherStreamExists(name, "has other messages")
-               : Status();
-  });
-  ATREST_TRY(ReceiveSnapshot(
-      connection, name, [&](const client::StreamState& state) { comparison.Begin(state); },
-      [&](ByteView piece) { return reader.Add(piece); }));
-  ATREST_TRY(reader.Finish());
-  job.block_starts = reader.block_starts();
-  if (!comparison.has_deleted_records()) return comparison.Finish({});
-  ATREST_ASSIGN(client::StreamState state, client::StateOf(connection, name, true));
-  const Sequences gaps = Sequences::Of(std::move(state.deleted));
-  const Sequences before =
-      job.image.source->contents.messages.Within({0, std::max<uint64_t>(state.first, 1) - 1});
-  return comparison.Finish(Sequences::UnionOf({&gaps, &before}));
+  const auto now_ns = [&] { return clock_.NowNs() + offset_ns; };
+  ATREST_ASSIGN(ServerMessages found,
+                CompareWithServer(connection, job.image, workers, now_ns, !job.was_sent));
+  if (found.has_conflict && !job.was_sent) return OtherStreamExists(name, "has other messages");
+  job.block_starts = std::move(found.block_starts);
+  return std::move(found.differences);
 }
 
 Status Restorer::CheckConsumers(Connection& connection, const Job& job, const Sequences& messages,
@@ -448,6 +436,7 @@ Status Restorer::CheckConsumers(Connection& connection, const Job& job, const Se
     const std::string line = "consumer " + consumer.name + " " + check.difference;
     if (check.result == ConsumerCheck::Result::kDiffers) {
       outcome.problems.push_back(line);
+      outcome.needs_merge |= !job.was_sent && check.is_missing;
       continue;
     }
     until_ns = clock_.NowNs() + settling.count() * kNsPerMs;
@@ -499,6 +488,8 @@ Status Restorer::Verify(Connection& connection, Job& job) {
         last == 0 ? "is empty, as if a client or an interrupted restore had created it"
                   : "ends at sequence " + std::to_string(last) + " instead of " +
                         std::to_string(source_last);
+    if (!job.was_sent && last == 0)
+      return OtherStreamExists(name, how, "To replace it instead, " + advice::SaveAndDelete(name));
     if (!job.was_sent) return OtherStreamExists(name, how);
     outcome.problems.push_back("the stream " + how);
   }
@@ -507,6 +498,7 @@ Status Restorer::Verify(Connection& connection, Job& job) {
     return OtherStreamExists(name, "has none of the source's messages");
   ATREST_TRY(TouchBlocks(connection, job));
   Describe(found, outcome);
+  outcome.needs_merge = !job.was_sent && !found.missing.empty();
   const nlohmann::json& config = PartOf(info.body, "config");
   if (const auto settings = SettingsNotKept(job.image.config, config); !settings.empty())
     outcome.problems.push_back("the stream has other settings than the source: " + Join(settings));
@@ -520,6 +512,8 @@ Status Restorer::Verify(Connection& connection, Job& job) {
   if (const std::string behind = ReplicasBehind(info.body); !behind.empty())
     outcome.problems.push_back("the stream " + behind + ". Run the command again to check later");
   ATREST_TRY(CheckConsumers(connection, job, found.identical, outcome));
+  if (std::string risk = RiskAtNextStart(job.image, server_); !risk.empty())
+    outcome.problems.push_back(std::move(risk));
   ATREST_TRY(CheckOrigins(connection, job, outcome));
   for (const Follower& follower : job.followers) {
     std::string problem = CheckFollower(follower, job.image, info.body);

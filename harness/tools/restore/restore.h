@@ -26,6 +26,11 @@
 
 namespace atrest::restore {
 
+// How to complete a stream that a server already has, as a clause.
+inline constexpr char kHowToMerge[] =
+    "stop the server, and merge its store with the source by `atrest rescue STORE_DIR SOURCE --out "
+    "NEW_DIR`, which changes neither of them";
+
 struct RestoreOptions {
   client::ServerAddress server = {};
   client::Duration patience{
@@ -63,6 +68,7 @@ struct StreamOutcome {
   uint64_t verified_messages = 0;
   uint64_t expired_messages = 0;
   uint64_t verified_consumers = 0;
+  bool needs_merge = false;  // It was there before this run, without some messages or consumers.
   std::vector<std::string> problems = {};  // Sentences without their full stop, like the notes.
   std::vector<std::string> notes = {};
 

@@ -123,6 +123,11 @@ std::string RestoreReportText(const RestoreReport& report) {
              "The source is unchanged. Fix what CHECK names and run the command again; it skips "
              "finished streams.");
   }
+  if (std::ranges::any_of(report.streams, &StreamOutcome::needs_merge)) {
+    next.Add("Next", std::string("This command never changes a stream that exists. To get back "
+                                 "what is missing from one, ") +
+                         kHowToMerge + ".");
+  }
   const bool was_encrypted =
       std::ranges::any_of(report.source.keys, [](const auto& key) { return key.opened > 0; });
   if (was_encrypted && std::ranges::any_of(report.streams, &StreamOutcome::is_verified)) {

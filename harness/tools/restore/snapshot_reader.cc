@@ -7,6 +7,7 @@
 
 #include "harness/stores/jetstream/block.h"
 #include "harness/stores/jetstream/cursor.h"
+#include "harness/stores/jetstream/index.h"
 #include "harness/stores/jetstream/s2.h"
 #include "reference/base/assign.h"
 
@@ -83,6 +84,10 @@ Result<size_t> SnapshotReader::TakeFile(ByteView bytes) {
   if (!size || header.substr(257, 5) != "ustar") return BadSnapshot("its format is unknown");
   if (name == "errors.txt") return BadSnapshot("the server failed while it read the stream");
   const uint64_t padding = (kHeaderBytes - *size % kHeaderBytes) % kHeaderBytes;
+  if (name == "msgs/index.db" && !is_all_read() && *size <= kSnapshotEntryMax) {
+    if (bytes.size() - kHeaderBytes < *size) return size_t{0};
+    TakeIndex(bytes.subspan(kHeaderBytes, *size));
+  }
   if (header[156] != '0' || !name.starts_with(kBlockFolder) || !name.ends_with(".blk")) {
     skipped_ = *size + padding;
     return kHeaderBytes;
@@ -101,11 +106,36 @@ Status SnapshotReader::VisitBlock(ByteView records, uint64_t number) {
   std::optional<stores::FoundMessage> message;
   std::optional<stores::Unread> unread;
   for (bool is_first = true; walk.Next(message, unread);) {
+    if (!message || !message->is_right) unread_blocks_.try_emplace(number);
     if (!message || !message->is_right || message->kind != stores::FoundKind::kMessage) continue;
     if (std::exchange(is_first, false)) block_starts_.push_back(message->sequence);
     ATREST_TRY(visit_(*message));
   }
   return {};
+}
+
+// The index follows the blocks. A server never loads a block that has only removed messages.
+void SnapshotReader::TakeIndex(ByteView file) {
+  constexpr size_t kChecksumBytes = 8;
+  if (file.size() < kChecksumBytes) return;
+  const auto index = stores::jetstream::ReadStreamIndex(file.first(file.size() - kChecksumBytes));
+  if (!index) return;
+  for (const stores::jetstream::BlockIndex& block : index->blocks) {
+    if (block.bytes == 0) unread_blocks_.erase(block.number);
+    if (!unread_blocks_.contains(block.number)) continue;
+    // Limits remove the oldest messages, so the last one is the most likely to be still there.
+    uint64_t last = block.last.sequence;
+    while (last > block.first.sequence && block.deleted.Contains(last)) --last;
+    unread_blocks_[block.number] = last;
+  }
+}
+
+std::vector<uint64_t> SnapshotReader::SequencesInUnreadBlocks() const {
+  std::vector<uint64_t> sequences;
+  for (const auto& [number, sequence] : unread_blocks_) {
+    if (sequence != 0) sequences.push_back(sequence);
+  }
+  return sequences;
 }
 
 Result<size_t> SnapshotReader::TakeMessage(ByteView bytes) {

@@ -1,11 +1,12 @@
 // Decodes the snapshot of a stream while a server sends it, in either format.
-// Unlike the reader of stored backups it cannot seek, and any damage ends it.
+// Unlike the reader of stored backups it cannot seek, and damage outside a block ends it.
 // Errors: kIo for a snapshot that is not valid, since the next one may be; those of the visitor.
-// Memory: one message block. Threads: one.
+// Memory: one message block, or the index. Threads: one.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,6 +29,10 @@ class SnapshotReader {
   Status Finish() const;
   // The sequence of the first message record in each block. The newer format has no blocks.
   const std::vector<uint64_t>& block_starts() const { return block_starts_; }
+  // False if a block that may hold messages has bytes that are no intact record.
+  bool is_all_read() const { return unread_blocks_.empty(); }
+  // The last sequence of a message in each such block, as far as the snapshot's index tells.
+  std::vector<uint64_t> SequencesInUnreadBlocks() const;
 
  private:
   enum class Format { kUnknown, kFiles, kMessages };
@@ -37,6 +42,7 @@ class SnapshotReader {
   Result<size_t> TakeFile(ByteView bytes);
   Result<size_t> TakeMessage(ByteView bytes);
   Status VisitBlock(ByteView records, uint64_t number);
+  void TakeIndex(ByteView file);
 
   const std::string stream_;
   const Visitor visit_;
@@ -47,6 +53,7 @@ class SnapshotReader {
   bool has_ended_ = false;
   stores::FoundMessage message_;
   std::vector<uint64_t> block_starts_;
+  std::map<uint64_t, uint64_t> unread_blocks_;  // By number, a sequence in the block or 0.
 };
 
 }  // namespace atrest::restore

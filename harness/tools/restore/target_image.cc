@@ -254,6 +254,26 @@ TargetServer TargetServerOf(const nlohmann::json& account_info) {
           !account_info.contains("reserved_storage")};
 }
 
+std::string RiskAtNextStart(const StreamImage& image, const TargetServer& server) {
+  const auto& messages = image.source->contents.messages;
+  if (!server.may_be_2_9 || messages.empty() ||
+      nats::StreamSettings(image.config).retention() != nats::Retention::kInterest)
+    return "";
+  bool has_idle_consumer = false;
+  uint64_t highest_floor = 0;
+  for (const ConsumerImage& consumer : image.consumers) {
+    const auto state = stores::jetstream::ReadConsumerState(consumer.state);
+    const uint64_t floor = state ? state->acknowledged.stream : 0;
+    has_idle_consumer = has_idle_consumer || floor == 0;
+    highest_floor = std::max(highest_floor, floor);
+  }
+  if (!has_idle_consumer || highest_floor <= messages.first()) return "";
+  return "one consumer has acknowledged nothing, so any start of nats-server 2.9.7 to 2.9.15 can "
+         "delete its messages up to sequence " +
+         std::to_string(highest_floor) +
+         " (js-45). Keep the source until the server has a later release";
+}
+
 void SetReplicas(int replicas, StreamImage& image) {
   if (std::max<uint64_t>(nats::StreamSettings(image.config).replicas(), 1) ==
       static_cast<uint64_t>(replicas)) {
@@ -267,7 +287,8 @@ void SetReplicas(int replicas, StreamImage& image) {
 Result<StreamImage> ImageFor(const rescue::RecoveredStream& stream, const Changes& changes,
                              const TargetServer& server, std::vector<std::string>& notes) {
   StreamImage image = backup::ImageOf(stream);
-  image.releases = {{2, server.may_be_2_9 ? 9 : 10, 0}};
+  image.releases =
+      server.may_be_2_9 ? release::Series(9) : release::Releases{release::kHasStreamIndex};
   image.first_block =
       server.api_level >= 2 ? StreamImage::FirstBlock::kNone : StreamImage::FirstBlock::kEmpty;
   image.forces_update = server.notices_replaced_origins();

@@ -39,6 +39,9 @@ TargetServer TargetServerOf(const nlohmann::json& account_info);
 Result<backup::StreamImage> ImageFor(const rescue::RecoveredStream& stream, const Changes& changes,
                                      const TargetServer& server, std::vector<std::string>& notes);
 
+// Returns a sentence without its full stop if a start of SERVER can delete messages of IMAGE.
+std::string RiskAtNextStart(const backup::StreamImage& image, const TargetServer& server);
+
 void SetReplicas(int replicas, backup::StreamImage& image);
 
 // Returns the members of the configuration WANTED that ACTUAL lacks or has with other values.

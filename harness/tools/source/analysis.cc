@@ -113,7 +113,9 @@ Result<Analyzed> AnalyzeByKind(const Source& source, const Request& request, Pur
 }
 
 void AdviseQuotes(const std::string& config, Analysis& result) {
-  const auto key = analysis::UnparsableKeyOf(config);
+  const bool is_recent = result.releases.first >= release::kReadsUnitAndDigitAsText;
+  const auto key = analysis::UnparsableKeyOf(
+      config, is_recent ? analysis::ConfigSyntax::kNewest : analysis::ConfigSyntax::kOldest);
   if (!key) return;
   for (Finding& finding : result.findings) {
     if (finding.id != analysis::ids::kConfigurationRefused &&
@@ -160,7 +162,8 @@ analysis::Question QuestionAbout(const Source& source, const Request& request) {
   if (keys.empty() && options.size() >= 2 && options[0] == "-c")
     keys.push_back({stores::Secret(), "--config " + options[1]});
   return {request.releases, env::SystemClock().NowNs(),
-          analysis::Commands(source.is_live() ? "DATA_SOURCE" : source.name, keys)};
+          analysis::Commands(source.is_live() ? "DATA_SOURCE" : source.name, keys),
+          request.syncs_always};
 }
 
 Result<Analyzed> Analyze(const Source& source, const Request& request, Purpose purpose) {

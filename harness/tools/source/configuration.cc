@@ -37,6 +37,7 @@ Status ApplyJetStreamFile(const analysis::ServerConfig& config, Request& request
     return RefusedConfiguration({config.file}, config.refusal);
   const std::string unset = UnsetKeyVariables(config);
   if (!has_own_keys && !unset.empty()) return KeyVariableIsUnset(unset);
+  if (!request.syncs_always.value_or(false)) request.syncs_always = config.syncs_always;
   const analysis::EncryptionConfig& it = config.encryption;
   if (it.key || it.cipher)
     request.jetstream_cipher = it.cipher == "aes" ? stores::Cipher::kAes : stores::Cipher::kChaCha;
@@ -86,7 +87,7 @@ std::vector<std::string> ConfigFilesOf(const Request& request) {
 
 Status RefusedConfiguration(const std::vector<std::string>& files, const std::string& refusal) {
   for (const std::string& file : files) {
-    if (const auto key = analysis::UnparsableKeyOf(file))
+    if (const auto key = analysis::UnparsableKeyOf(file, analysis::ConfigSyntax::kOldest))
       return {Code::kInvalid, key->refusal + ". " + key->advice};
   }
   return {Code::kInvalid, refusal};

@@ -238,8 +238,9 @@ analysis::Finding KnownKeyFinding(const stores::Secret& key, const std::string& 
                                 " and no secret. No data was found under it.";
   finding.advice = is_used ? "Stop the server, and write a store under a secret key as shown "
                              "below. Start the server on that store, with the secret key."
-                           : "Replace that setting with the key that was meant, or remove a "
-                             "prev_key that is no longer needed.";
+                           : "Replace that setting with the key that was meant. Remove a prev_key "
+                             "only once `atrest audit` passes on every node without it, because a "
+                             "server loses what is still under that key.";
   if (kind == keys::KnownKey::kPlaceholder) return finding;
   finding.cause +=
       " A server does not expand a variable in quotes, or any template, and uses the text itself "

@@ -42,6 +42,7 @@ struct Request {
   // The last of KEYS is the server's configured key. No other form of it may encrypt a new store.
   bool has_configured_key = false;
   std::optional<stores::Cipher> jetstream_cipher = {};  // From the server's configuration.
+  std::optional<bool> syncs_always = {};                // Likewise.
   std::optional<analysis::Releases> releases = {};
   bool has_same_limits = false;           // The server has already run with its planned limits.
   forecast::LimitsByChannel limits = {};  // If set, they replace the limits in an SQL store.

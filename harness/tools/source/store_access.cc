@@ -35,7 +35,7 @@ std::string LinkProblem(const fs::path& link) {
   std::error_code error;
   if (!fs::exists(link, error)) {
     return link.string() + " is a symbolic link whose target cannot be reached; mount the volume " +
-           "that it leads to, or remove the link";
+           "that it leads to or, to go on without its data, move the link out of the store";
   }
   return link.string() + " is a symbolic link, and links are not followed; copy the store with " +
          "`cp -rL` and use the copy";

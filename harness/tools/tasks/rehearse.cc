@@ -142,8 +142,13 @@ std::string PlannedKeyOf(const RehearseTask& task, size_t node, bool is_jetstrea
 void AddKeyNotes(const RehearseTask& task, bool is_jetstream, Result<rehearse::Rehearsal>& done) {
   if (!done.ok()) return;
   std::set<std::string> notes;
+  const std::string& server = done.value().server;
+  const auto planned = nats::ParseRelease(server.substr(server.rfind(' ') + 1), 1);
+  const bool is_recent =
+      is_jetstream && (done.value().Starts() || planned >= release::kReadsUnitAndDigitAsText);
+  const auto syntax = is_recent ? analysis::ConfigSyntax::kNewest : analysis::ConfigSyntax::kOldest;
   for (size_t node = 0; node < task.source.paths.size(); ++node) {
-    if (const auto key = analysis::UnparsableKeyOf(ConfigOfNode(task, node))) {
+    if (const auto key = analysis::UnparsableKeyOf(ConfigOfNode(task, node), syntax)) {
       notes.insert("The server does not start, because " + key->refusal + ". " + key->advice);
     } else if (const auto kind = keys::WhyKnown(
                    stores::Secret(AsBytes(PlannedKeyOf(task, node, is_jetstream))))) {

@@ -1,7 +1,8 @@
 atrest_library(harness_tools_analysis_jetstream
   SOURCES analyze.cc assumptions.cc
           block_findings.cc consumer_findings.cc key_use.cc known_releases.cc
-          metafile_findings.cc plaintext_findings.cc recovery_findings.cc release_findings.cc
+          metafile_findings.cc plaintext_findings.cc quorum_findings.cc
+          recovery_findings.cc release_findings.cc
           store_findings.cc stored_settings.cc stream_case.cc stream_outcome.cc
           cluster_findings.cc replica_comparison.cc replica_findings.cc
           account_findings.cc node_servers.cc

@@ -18,6 +18,7 @@
 #include "harness/tools/analysis/jetstream/node_servers.h"
 #include "harness/tools/analysis/jetstream/origin_comparison.h"
 #include "harness/tools/analysis/jetstream/plaintext_findings.h"
+#include "harness/tools/analysis/jetstream/quorum_findings.h"
 #include "harness/tools/analysis/jetstream/release_findings.h"
 #include "harness/tools/analysis/jetstream/replica_comparison.h"
 #include "harness/tools/analysis/jetstream/store_findings.h"
@@ -162,6 +163,29 @@ std::vector<const ServerConfig*> ConfigsOf(const Request& request) {
   return configs;
 }
 
+// Unless a release is named, a configuration that only recent releases can parse is one of theirs.
+// If none of them has written the store, either they or its WRITERS may be meant.
+Releases ReleasesAskedAbout(const Request& request, const Releases& writers) {
+  if (request.question.releases) return *request.question.releases;
+  if (std::ranges::none_of(ConfigsOf(request), &ServerConfig::has_recent_syntax)) return writers;
+  const Releases readers = {release::kReadsUnitAndDigitAsText, release::kKnownReleases.last};
+  return writers.Overlaps(readers) ? writers.Intersection(readers)
+                                   : Releases{writers.first, readers.last};
+}
+
+// A copy for 2.9 has other files than one for a later release. The suggested commands therefore
+// name the release, unless it is of the same kind as the WRITERS.
+Request WithTargetRelease(Request request, const Releases& writers) {
+  if (!request.question.releases) return request;
+  const Releases& target = *request.question.releases;
+  const bool differs = target.last < release::kHasStreamIndex
+                           ? writers.last >= release::kHasStreamIndex
+                           : writers.first < release::kHasStreamIndex;
+  if (differs && target.first.minor == target.last.minor)
+    request.question.commands.SetTargetRelease(ToText(target));
+  return request;
+}
+
 void AddConfigurationFindings(const Request& request, const std::vector<Releases>& ranges,
                               Analysis& analysis) {
   for (const ServerConfig* config : ConfigsOf(request)) {
@@ -229,11 +253,12 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   const Overview overview = ReadOverview(store, layout.folders);
   const Releases writers = WritersOf(overview, js::NotesOf(store.tree));
 
-  Analysis analysis{"nats-server", request.question.releases.value_or(writers)};
+  Analysis analysis{"nats-server", ReleasesAskedAbout(request, writers)};
   analysis.remarks.push_back({"Store", "It was written by nats-server " + ToText(writers) + "."});
   js::Keyring keys(store.keys);
   const js::ClusterNodes nodes(store, layout.folders, keys);
-  const NodeServers servers(request, store.keys, overview.keys, nodes.nodes().size(),
+  const Request targeted = WithTargetRelease(request, writers);
+  const NodeServers servers(targeted, store.keys, overview.keys, nodes.nodes().size(),
                             analysis.findings);
   KeyUse use;
   for (const auto& [name, of_node] : overview.keys) use.AddNode(of_node);
@@ -269,6 +294,11 @@ Result<Analysis> Analyze(const stores::StoreToRead& given, const js::StoreLayout
   replicas.Report(analysis.findings);
   origins.Report(request.question, ranges, analysis);
   AddNodeFindings(nodes, layout.folders, servers, analysis.findings);
+  Append(QuorumFindings(nodes, layout.folders, request.question.commands), analysis.findings);
+  FindingsByRelease of_limits(ranges);
+  for (const Releases& range : ranges)
+    of_limits.Add(GroupLimitFindings(nodes, layout.folders, servers, range.first));
+  Append(std::move(of_limits).Combined(), analysis.findings);
   AddOtherFileFindings(layout, analysis.findings);
   AddSourceFindings(js::NotesOf(store.tree), layout.folders, request.question.commands, analysis);
   ApplyFailedStart(analysis);

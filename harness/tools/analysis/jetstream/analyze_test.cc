@@ -325,8 +325,8 @@ TEST_F(JetStreamAnalysisTest, TheKeysOfTheServer) {
 TEST_F(JetStreamAnalysisTest, ConversionsThatDestroyBlocks) {
   Load("2.10.27/s2-plain");
   Config().encryption.key = "a key";
-  EXPECT_EQ(Problems("2.11.6"), FindingIds{"compressed-conversion"});
-  EXPECT_THAT(Problems("2.11.7"), IsEmpty());
+  EXPECT_EQ(Problems("2.11.6"), (FindingIds{"compressed-conversion", "subject-misindexed"}));
+  EXPECT_EQ(Problems("2.11.7"), FindingIds{"subject-misindexed"});
   // A stream that never had a message has an empty block.
   for (const char* store : {"2.15.1/plain", "2.15.1/aes"}) {
     Load(store);

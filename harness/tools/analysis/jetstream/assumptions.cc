@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/base/text.h"
+#include "harness/tools/analysis/jetstream/quorum_findings.h"
 #include "harness/tools/analysis/next_step.h"
 
 namespace atrest::analysis::jetstream {
@@ -43,14 +44,18 @@ std::string KeyAssumption(const NodeServer& node, const stores::NamedKeys& given
 std::string NodesAssumption(const stores::jetstream::ClusterNodes& nodes) {
   constexpr size_t kNodesShownMax = 9;
   if (nodes.nodes().empty()) return "The store belongs to a single server.";
-  if (nodes.nodes().size() == 1)
-    return "Only one node of the cluster was seen, and no other node is ahead of it.";
+  const std::string quorum = QuorumText(nodes);
+  if (nodes.nodes().size() == 1) {
+    return "Only one node of the cluster was seen, and no other node is ahead of it." +
+           (quorum.empty() ? "" : " " + quorum);
+  }
   std::vector<std::string> names;
   for (const auto& [directory, node] : nodes.nodes()) {
     if (names.size() < kNodesShownMax) names.push_back(directory.empty() ? "." : directory);
   }
-  return "The cluster consists of the " + Counted(nodes.nodes().size(), "node") + " in " +
-         Join(names) + (names.size() < nodes.nodes().size() ? " and more." : ".");
+  return (quorum.empty() ? "The cluster consists of the " : quorum + " It runs with the ") +
+         Counted(nodes.nodes().size(), "node") + " in " + Join(names) +
+         (names.size() < nodes.nodes().size() ? " and more." : ".");
 }
 
 std::string SettingsAssumption(const NodeServer& node) {
@@ -104,12 +109,16 @@ std::optional<NextStep> StepForMissingKeys(const NodeServers& servers) {
 void StateAssumptions(const Premises& premises, Analysis& analysis) {
   const Question& question = premises.request.question;
   const NodeServers& servers = premises.servers;
+  const bool has_recent_syntax = std::ranges::any_of(servers.all(), [](const auto& node) {
+    return node.second.given_config != nullptr && node.second.given_config->has_recent_syntax;
+  });
+  const std::string by_syntax = has_recent_syntax ? ", or that can parse its configuration" : "";
   analysis.assumptions = {
       OfEachNode(servers,
                  [&](const auto& node) { return KeyAssumption(node, premises.given_keys); }),
       question.releases ? "The server is nats-server " + ToText(analysis.releases) + "."
-                        : "The server is a release that can have written the store: " +
-                              ToText(analysis.releases) + ".",
+                        : "The server is a release that can have written the store" + by_syntax +
+                              ": " + ToText(analysis.releases) + ".",
       NodesAssumption(premises.nodes), OfEachNode(servers, SettingsAssumption)};
   analysis.next = StepForMissingKeys(servers);
   std::set<const stores::NamedKey*> keys;

@@ -199,6 +199,16 @@ bool IsBackupOfUnusedStream(const StreamFacts& facts) {
   });
 }
 
+// A server creates its MQTT streams before it needs them, and each start after a kill gives an
+// unused stream a new block. Only their own consumers remember sequences of these streams, so
+// unless one has a position, it makes no difference whether they have had messages.
+bool IsUnusedMqttQueue(const StreamFacts& facts) {
+  return facts.folder.stream.starts_with("$MQTT_") && !facts.folder.has_interrupted_purge &&
+         std::ranges::none_of(facts.files.consumers, [](const js::ConsumerFiles& consumer) {
+           return consumer.state && consumer.state->delivered.stream > 0;
+         });
+}
+
 void ReportSequences(StreamCase& stream) {
   const StreamFacts& facts = stream.facts;
   const js::StreamScan& scan = facts.scan;
@@ -210,7 +220,8 @@ void ReportSequences(StreamCase& stream) {
                Step::kRescueWithOlderCopy);
   }
   if (scan.blocks.size() == 1 && scan.blocks[0].number > 1 && scan.blocks[0].file_bytes == 0 &&
-      scan.last.sequence == 0 && !facts.files.is_index_intact && !scan.rules.is_replica) {
+      scan.last.sequence == 0 && !facts.files.is_index_intact && !scan.rules.is_replica &&
+      !IsUnusedMqttQueue(facts)) {
     stream.Add("lost-last-sequence", Effect::kNotUnderstood, FileOfBlock(scan.blocks[0].number),
                "The stream's only block is empty, and no index has its last sequence, as after a "
                "crash during a purge. If the stream has ever had messages, a server uses their "

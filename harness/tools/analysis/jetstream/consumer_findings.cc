@@ -11,6 +11,11 @@ namespace {
 
 namespace js = stores::jetstream;
 
+constexpr char kLaterConsumerAdvice[] =
+    "Use a later release. To downgrade nevertheless, save the stream with `atrest backup`, and "
+    "then replace the consumer on the later release. That loses its position and its record of "
+    "unacknowledged messages, and an interest stream removes what only this consumer still needs.";
+
 class ConsumerCheck {
  public:
   // DIRECTORY is the name of the directory of the consumer at POSITION.
@@ -279,12 +284,12 @@ class ConsumerCheck {
              "The consumer has an ack or priority policy that only later releases know. A server "
              "logs \"Error unmarshalling consumer metafile\" and starts without it.",
              Step::kNone);
-      stream_.findings.back().advice = "Use a later release, or replace the consumer first.";
+      stream_.findings.back().advice = kLaterConsumerAdvice;
     } else if (!offline.empty()) {
       Report("needs-newer-release", Effect::kNotServed, nullptr,
              "The consumer " + offline + ". A server keeps it offline, and its stream too.",
              Step::kNone);
-      stream_.findings.back().advice = "Use a later release, or delete the consumer first.";
+      stream_.findings.back().advice = kLaterConsumerAdvice;
       stream_.Lose(UINT64_MAX, 1);
     } else if (const std::string violation = Violation(); !violation.empty()) {
       Report("refused-consumer", Effect::kNotServed, nullptr,

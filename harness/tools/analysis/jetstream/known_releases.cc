@@ -60,11 +60,15 @@ void WriterEvidence::Add(const stores::jetstream::StreamFolder& folder,
   const auto raise = [&](bool applies, const Release& release) {
     if (applies) at_least = std::max(at_least, release);
   };
-  if (files.is_index_intact) index_version = std::max<int>(index_version, files.index->version);
-  has_block_indexes |= !folder.indexed_blocks.empty();
-  was_downgraded |= !folder.indexed_blocks.empty() && files.has_index_file;
+  // No server writes an index without blocks. The store tools add one to a stream of 2.9.
+  const bool is_placeholder = files.is_index_intact && files.index->blocks.empty();
+  const bool has_index = files.has_index_file && !is_placeholder;
+  if (files.is_index_intact && has_index)
+    index_version = std::max<int>(index_version, files.index->version);
+  has_block_indexes |= !folder.indexed_blocks.empty() || is_placeholder;
+  was_downgraded |= !folder.indexed_blocks.empty() && has_index;
   lacks_index |= !files.is_index_intact && !folder.is_raft;
-  raise(files.has_index_file, release::kHasStreamIndex);
+  raise(has_index, release::kHasStreamIndex);
   raise(folder.Find("msgs/thw.db") != nullptr || settings.has_api_level, release::kApiLevels[1]);
   raise(folder.Find("msgs/sched.db") != nullptr, release::kSeries12);
   raise(folder.Find("sources.db") != nullptr || folder.Find("commit.idx") != nullptr,

@@ -67,6 +67,8 @@ NodeServers::NodeServers(const Request& request, const stores::NamedKeys& keys,
     const bool is_applied = node.request.config && given->refusal.empty();
     node.server = AssumeServer(node.use, keys, is_applied ? given : nullptr);
     node.server.opens_anything = opens_anything;
+    node.server.syncs_always =
+        given != nullptr ? given->syncs_always : request.question.syncs_always;
     const auto key = std::ranges::find(keys, node.server.key, &stores::NamedKey::key);
     if (!node.server.key.empty() && key != keys.end()) node.key = &*key;
     // With two keys on a lone node, the order of the user says which one it is to keep.

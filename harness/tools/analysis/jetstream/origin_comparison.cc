@@ -127,9 +127,8 @@ class OriginJudge {
              " of a sourcing stream was restored from a backup, or converted to another key or "
              "cipher. From 2.15 on, a server takes it for a new stream and copies its messages "
              "again, so they can appear twice.",
-         .advice =
-             "If consumers must not get these messages twice, pause them, and delete the repeated "
-             "messages from the sourcing stream after the start."});
+         .advice = "If consumers must not get these messages twice, pause them. After the start, " +
+                   std::string(kHowToDeleteRepeats)});
   }
 
   // A conversion writes a new creation time, which a server uses from its next start on.
@@ -321,22 +320,24 @@ class OriginJudge {
     const std::string last = std::to_string(behind.last);
     finding.cause = (origin.is_mirrored ? "The mirror " : "The sourcing stream ") +
                     copy.folder->shown + " has copied its origin up to sequence " + position;
+    const std::string recreate =
+        "save it with `" + commands_.Of("backup", "--out DIR") +
+        "`, and only then delete the mirror or sourcing stream and create it again. That destroys "
+        "its consumers and the messages that its origin no longer has.";
     if (is_certain) {
       finding.cause += ", but the origin ends at " + last +
                        ". It is ahead of its origin, so it can skip the origin's new messages up "
                        "to that sequence.";
       finding.advice =
           "`atrest restore` raises the origin's last sequence, so that nothing is skipped. To keep "
-          "this store instead, delete the mirror or sourcing stream and create it again, after "
-          "saving the messages that only it has.";
+          "this store instead, " +
+          recreate;
       finding.command = commands_.Of("restore", "--to URL");
     } else {
       finding.cause += ". That origin is external, and a stream of its name ends at " + last +
                        ". If that stream is the origin, the copy is ahead of it and can skip its "
                        "new messages.";
-      finding.advice =
-          "Check whether the origin was created again or restored. If so, delete the mirror or "
-          "sourcing stream and create it again, after saving the messages that only it has.";
+      finding.advice = "Check whether the origin was created again or restored. If so, " + recreate;
     }
     findings_.push_back(std::move(finding));
   }

@@ -26,8 +26,9 @@ Findings PlaintextFindings(stores::Tree& tree, const js::StoreLayout& layout,
     finding.file = file;
     finding.cause = cause;
     finding.advice =
-        "Write a copy in which everything is encrypted, start the server on it, and delete this "
-        "store. You may keep the same key.";
+        "Write a copy in which everything is encrypted, and start the server on it. You may keep "
+        "the same key. Delete this store only if the command exits with 0 and the server works "
+        "with the copy.";
     finding.command = commands.Reseal(kOptions);
     return finding;
   };

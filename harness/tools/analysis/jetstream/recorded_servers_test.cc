@@ -23,7 +23,12 @@ TEST_F(RecordedServersTest, AStoreIsSafeIfAndOnlyIfItsOwnServerGaveAll) {
     const std::string version = name.substr(0, name.find('/'));
     const auto expect = GoldenJson(name, "expect.json");
     Load(name);
-    const FindingIds problems = Problems(version);
+    FindingIds problems = Problems(version);
+    // The recordings read by sequence. In these stores, 2.10.27 does not find message 7 by subject.
+    const bool hides_subject =
+        name.starts_with("2.10.27/blocks-") || name.starts_with("2.10.27/s2-");
+    const auto is_misindexed = [](const std::string& id) { return id == "subject-misindexed"; };
+    EXPECT_EQ(std::erase_if(problems, is_misindexed) > 0, hides_subject) << name;
     for (const auto& visit : expect.at("opening")) {
       if (visit.at("by") != "nats-server " + version || visit.at("as") != "same") continue;
       ++visits;

@@ -13,8 +13,9 @@ namespace {
 namespace js = stores::jetstream;
 
 constexpr char kMarkedByExport[] =
-    "No message is at risk. An export marks these ones with \"doubt\"; delete them after the start "
-    "if they are unwanted.";
+    "No message is at risk. The export below saves all messages, and marks these ones with "
+    "\"doubt\". They may be live, so delete one after the start only if you know it to be "
+    "unwanted.";
 
 std::string BlockFileName(const js::BlockScan& block) {
   return "msgs/" + std::to_string(block.number) + ".blk";
@@ -265,6 +266,39 @@ void CheckSubjectTotals(StreamCase& stream) {
   }
 }
 
+void CheckSubjectStarts(StreamCase& stream) {
+  if (RebuildsIndex(stream)) return;
+  const uint64_t count = stream.facts.scan.Misindexed().SharedWith(stream.recovery.served).size();
+  if (count == 0) return;
+  // Either command repairs the index.
+  const bool is_encrypting = stream.server.has_key && !stream.facts.files.meta.key;
+  stream
+      .Add("subject-misindexed", Effect::kServedWrongly, "msgs/index.db",
+           "The index places a subject in a later block than its oldest message, as releases up to "
+           "2.12 do when the newer of two messages is deleted (js-90). With this index, no release "
+           "finds that message by its subject, and a consumer with a filter can skip it.",
+           is_encrypting ? Step::kReseal : Step::kRescue)
+      .messages = count;
+}
+
+// Without its own index, 2.9 gives a block that has only erased records the first sequence 0.
+void CheckEndMarker(StreamCase& stream) {
+  const StreamFacts& facts = stream.facts;
+  if (stream.release >= release::kHasStreamIndex || !facts.files.has_index_file ||
+      facts.scan.blocks.empty()) {
+    return;
+  }
+  const js::BlockScan& block = facts.scan.blocks.back();
+  const auto own = facts.files.block_indexes.find(block.number);
+  const bool has_first = own != facts.files.block_indexes.end() && own->second.first.sequence > 0;
+  if (block.erased.empty() || !block.messages.empty() || has_first) return;
+  stream.Add("empty-stream-not-indexed", Effect::kUnpredictable, BlockFileName(block),
+             "The last block has no message and lacks the index that nats-server 2.9 needs, as in "
+             "a copy by atrest 0.6 or earlier. That release can then use sequences a second time, "
+             "so that consumers SKIP new messages.",
+             Step::kRescue);
+}
+
 // Whether the table of subjects of BLOCK begins a subject after a message that its index lists.
 bool HasStaleSubjectTable(const js::StreamFiles& files, const js::BlockScan& block) {
   const auto table = files.side_files.find("msgs/" + std::to_string(block.number) + ".fss");
@@ -340,7 +374,9 @@ void CheckTemporaryBlocks(StreamCase& stream) {
              "without a current index.db. They can then count messages twice, fail to serve some, "
              "or fail to load the stream.",
              Step::kRescue)
-        .advice = "Remove the file, or write a repaired copy.";
+        .advice =
+        "Write a repaired copy, and start the server on it. Keep this store, because the file may "
+        "hold the only copy of some messages.";
     if (is_read) stream.served_first = stream.served_second = std::nullopt;
   }
 }
@@ -492,9 +528,9 @@ void AddRecoveryFindings(StreamCase& stream) {
   for (const js::BlockScan& block : stream.facts.scan.blocks) {
     if (stream.is_loaded) CheckBlock(stream, block);
   }
-  for (const auto check :
-       {CheckLastBlock, CheckEmptiedBlock, CheckSubjectTotals, CheckSubjectTables, CheckStreamKey,
-        CheckTemporaryBlocks, ReportReturns, ReportAcknowledged, WarnOfChanges}) {
+  for (const auto check : {CheckLastBlock, CheckEmptiedBlock, CheckSubjectTotals, CheckEndMarker,
+                           CheckSubjectTables, CheckStreamKey, CheckTemporaryBlocks, ReportReturns,
+                           ReportAcknowledged, WarnOfChanges, CheckSubjectStarts}) {
     if (stream.is_loaded) check(stream);
   }
 }

@@ -171,10 +171,9 @@ void RepeatedCopies::Add(const js::StreamFolder& folder, const ForgetfulSource& 
                   " of that origin, and copies those that the origin still has a second time, so "
                   "that finished jobs can return.";
   finding.advice =
-      "Keep the consumers disconnected during the start, and then delete the repeated messages, "
-      "which follow sequence " +
-      std::to_string(source.last) +
-      ". From 2.15 on, a server remembers what it has copied through a clean stop.";
+      "Keep the consumers disconnected during the start. The repeated messages follow sequence " +
+      std::to_string(source.last) + ". To be rid of them, " + kHowToDeleteRepeats +
+      " From 2.15 on, a server remembers what it has copied through a clean stop.";
   findings.push_back(std::move(finding));
 }
 

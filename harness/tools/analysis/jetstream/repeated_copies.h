@@ -17,6 +17,12 @@
 
 namespace atrest::analysis::jetstream {
 
+// The end of a sentence of advice.
+inline constexpr char kHowToDeleteRepeats[] =
+    "save the sourcing stream with `atrest export`, and delete only those messages whose "
+    "Nats-Stream-Source header shows that they were copied before. New messages lie among them, "
+    "and a deleted one is not copied again.";
+
 // A source whose last copied messages the stream has, or may have, removed.
 struct ForgetfulSource {
   stores::jetstream::Origin origin = {};  // Its position is that at which 2.15 resumes.

@@ -29,7 +29,8 @@ class ReplicaCheck {
     // A backup is restored through a server, which makes the metadata and the Raft groups anew.
     if (!js::NotesOf(facts_.tree).backups.empty()) return;
     const bool is_of_node = node_ != nullptr || is_replicated_ || facts_.surroundings.is_in_cluster;
-    if (config != nullptr && config->ClusteredBy().empty()) {
+    const bool is_single = config != nullptr && config->ClusteredBy().empty();
+    if (is_single) {
       CheckOnSingleServer();
     } else if (js::NodeDirectoryOf(facts_.folder) && (is_of_node || config != nullptr)) {
       CheckMetadata(is_of_node);
@@ -37,8 +38,9 @@ class ReplicaCheck {
     if (tail_.group != nullptr) {
       WarnOfGap();
       CheckLog();
+      if (!is_single) CheckEndOfLog();
       CheckPositions();
-    } else if (is_replicated_) {
+    } else if (is_replicated_ && !(is_single && MayBeOfSingleServer())) {
       ReportAbsentLog();
     }
     for (const auto& [consumer, log] : facts_.consumer_logs) CheckConsumerLog(consumer, log);
@@ -51,11 +53,30 @@ class ReplicaCheck {
     return finding;
   }
 
+  bool MayBeOfSingleServer() const {
+    return node_ == nullptr && !facts_.surroundings.is_in_cluster &&
+           js::NodeDirectoryOf(facts_.folder);
+  }
+
+  // Adds to the last finding that there may never have been a cluster.
+  void MentionSingleServer() {
+    if (!MayBeOfSingleServer()) return;
+    Finding& finding = stream_.findings.back();
+    finding.cause +=
+        " The store has no files of a cluster. A single server leaves it so if it has accepted an "
+        "update to several replicas (js-95).";
+    finding.advice =
+        "If this is the store of a single server, write a copy with one replica, and start the "
+        "server on that copy. If it is that of a cluster node, add the stores of the other nodes "
+        "to the command, or start those nodes first if most of them are intact.";
+  }
+
   void CheckOnSingleServer() {
     if (!is_replicated_) return;
     Add("replica-on-single-server", Effect::kNotServed,
         "The stream is replicated, and the configuration has no cluster. A server logs \"replicas "
         "> 1 not supported in non-clustered mode\" and starts without the stream.");
+    MentionSingleServer();
     stream_.Lose(UINT64_MAX, 1);
   }
 
@@ -73,9 +94,10 @@ class ReplicaCheck {
     }
     if (node_ == nullptr || node_->metadata.empty()) {
       Add("cluster-metadata-missing", Effect::kUnpredictable,
-          "The stream belongs to a cluster node, but the cluster metadata (_js_/_meta_) is "
+          "The stream seems to belong to a cluster node, but the cluster metadata (_js_/_meta_) is "
           "missing. Unless the other nodes have it, the cluster DELETES the stream about 30 "
           "seconds after the start (\"Detected orphaned stream\").");
+      MentionSingleServer();
       stream_.served_first = stream_.served_second = std::nullopt;
       return;
     }
@@ -163,6 +185,7 @@ class ReplicaCheck {
                                                        : Effect::kNotUnderstood,
           "The stream is replicated, but this node has no Raft log for it. The newest "
           "acknowledged messages may have been only in that log.");
+      MentionSingleServer();
     } else if (stream_.release >= release::kWritesBlocksLate) {
       Finding& finding =
           Add("raft-log-not-given", Effect::kNotUnderstood,
@@ -234,6 +257,32 @@ class ReplicaCheck {
           "2.9.17 DELETE every message that is older than that purge.");
       stream_.served_first = stream_.served_second = std::nullopt;
     }
+  }
+
+  // A server does not cut a stream whose log is empty, or ends with its snapshot.
+  void CheckEndOfLog() {
+    const js::RaftLogState& log = tail_.log;
+    const std::optional<bool> syncs_always = stream_.server.syncs_always;
+    if (stream_.release < release::kRebuildsFromLog || !syncs_always.value_or(true)) return;
+    if (!is_replicated_ || log.is_locked || !log.unknown.empty()) return;
+    if (log.last_index == js::SnapshotIndexOf(log.snapshot).value_or(0)) return;
+    const uint64_t count =
+        stream_.recovery.served.Within({tail_.logged_last + 1, UINT64_MAX}).size();
+    if (count == 0) return;
+    Finding& finding = Add(
+        ids::kStreamAheadOfLog, syncs_always ? Effect::kDeleted : Effect::kUnpredictable,
+        "The Raft log ends before the stream, as in a copy of a running node. With "
+        "`sync_interval: always`, a node of 2.15 or later cuts the stream back to its log, which "
+        "DELETES the later messages unless another node's log has them (js-94).");
+    finding.messages = count;
+    finding.advice =
+        "Do not start the node with `sync_interval: always`. Write a store for a single server "
+        "from the "
+        "directories of all nodes, or pass them to `atrest restore` for a new cluster.";
+    stream_.Lose(count, 1);
+    if (syncs_always) return;
+    finding.cause += " Add --config to have the setting checked.";
+    stream_.served_first = stream_.served_second = std::nullopt;
   }
 
   void CheckPositions() {

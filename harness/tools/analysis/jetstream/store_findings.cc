@@ -300,7 +300,9 @@ void AddOtherFileFindings(const js::StoreLayout& layout, Findings& findings) {
       add(file, "unread-link", Effect::kNotUnderstood,
           "This is a symbolic link whose target cannot be reached, a link that forms a loop, or "
           "another file that is not a regular one.")
-          .advice = "Mount the volume that the link leads to, or remove the link.";
+          .advice =
+          "Mount the volume that the link leads to. If that is gone for good, move the link out of "
+          "the store, which gives up whatever it led to.";
     } else if (is_among_streams && !is_beside && !IsLitter(file.entry)) {
       add(file, "unknown-file", Effect::kNotUnderstood,
           "atrest does not know this file, which lies among those of the streams and may hold "

@@ -34,9 +34,10 @@ struct AssumedServer {
   stores::Secret key = {};
   stores::Secret previous_key = {};
   stores::Cipher cipher = stores::Cipher::kChaCha;
-  bool knows_keys = false;      // Whether any key was given or configured.
-  bool opens_anything = false;  // Whether one of them decrypts a key file of the store.
-  bool opens_own_node = false;  // The same for the files of this server's node.
+  bool knows_keys = false;                // Whether any key was given or configured.
+  bool opens_anything = false;            // Whether one of them decrypts a key file of the store.
+  bool opens_own_node = false;            // The same for the files of this server's node.
+  std::optional<bool> syncs_always = {};  // Empty if its sync_interval is unknown.
 
   KeyFit FitOf(const stores::jetstream::KeyFile& file) const;
 };

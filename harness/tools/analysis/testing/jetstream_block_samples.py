@@ -64,6 +64,27 @@ def power_loss_after_a_purge_has_begun_its_block(bench: Bench) -> Arguments:
     return inspect(store)
 
 
+def with_one_empty_block(bench: Bench, name: str) -> Arguments:
+    store, orders = golden(bench, "2.15.1/plain")
+    stream = orders.rename(orders.with_name(name))
+    for folder in ("obs", "msgs"):
+        shutil.rmtree(stream / folder)
+        (stream / folder).mkdir()
+    (stream / "msgs/4.blk").touch()
+    update(stream, name=name)
+    return inspect(store)
+
+
+@sample("lost-last-sequence:not_understood")
+def stream_that_may_have_had_messages(bench: Bench) -> Arguments:
+    return with_one_empty_block(bench, "EVENTS")
+
+
+@sample(without=("lost-last-sequence",))
+def unused_mqtt_stream_after_several_kills(bench: Bench) -> Arguments:
+    return with_one_empty_block(bench, "$MQTT_out")
+
+
 @sample("unexplained-gap:not_understood")
 def missing_block_without_an_index(bench: Bench) -> Arguments:
     store, stream = golden(bench, "2.10.27/blocks-aes", "BLK")

@@ -157,3 +157,17 @@ def restart_with_an_empty_encrypted_stream(bench: Bench) -> Arguments:
 def rescue_of_displaced_messages(bench: Bench) -> Arguments:
     _, *options = overwritten_messages_that_count_against_a_limit(bench)
     return ["rescue", *options, "--out", bench.folder / "rescued"]
+
+
+@sample("subject-misindexed:served_wrongly")
+def index_that_hides_the_oldest_message_of_a_subject(bench: Bench) -> Arguments:
+    store = bench.copy("jetstream/used/2.12.15-subject-misindexed.tar.xz") / "store"
+    return inspect(store, release="2.15.1")
+
+
+@sample("empty-stream-not-indexed:unpredictable")
+def emptied_stream_as_release_0_6_copied_it(bench: Bench) -> Arguments:
+    store, stream = golden(bench, "2.10.27/plain")
+    (stream / "msgs/1.blk").write_bytes(b"")
+    append_record(stream / "msgs/1.blk", 1 << 63 | 20, "", b"")
+    return inspect(store, release="2.9.10")

@@ -27,10 +27,7 @@ void NoteNode(const Directory& directory, const std::string& path,
               const js::ClusterNode::Metadata& metadata, Coverage& coverage) {
   const std::string key_file = BeginningOf(directory.tree, metadata.files->folder, "meta.key");
   coverage.nodes[path] = key_file.empty() ? path : key_file;
-  const std::string file = BeginningOf(directory.tree, metadata.files->folder, "peers.idx");
-  std::optional<js::Peers> peers = js::ReadPeers(AsBytes(file));
-  if (!peers) peers = metadata.group.peers;
-  if (peers) coverage.cluster_size = std::max(coverage.cluster_size, peers->cluster_size);
+  coverage.cluster_size = std::max(coverage.cluster_size, metadata.ClusterSize());
   for (const auto& [stream, assigned] : metadata.group.assignments) {
     coverage.replicated[assigned.stream.group] = stream;
     for (const auto& [name, consumer] : assigned.consumers)

@@ -206,10 +206,12 @@ std::vector<Step> StepsOf(const Report& report, const Keys& keys, const Ledger& 
   }
   if (Needs(report, Remedy::kRemove))
     steps.push_back(
-        {"Examine the files that no stream uses, and remove those that you do not need."});
+        {"Move the files that no stream uses to encrypted storage with `mv`, and examine them "
+         "there. They may be the only copy of what they hold, so do not delete them unread."});
   if (Needs(report, Remedy::kDestroyLog)) {
     steps.push_back(
-        {"Examine the logs that are named above, and destroy them. Run the server without tracing, "
+        {"Move the logs that are named above to encrypted storage with `mv`, and destroy them once "
+         "you no longer need their record of events. Run the server without tracing, "
          "and replace any key that a log has revealed."});
   }
   std::set<std::string> commands;

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "harness/base/text.h"
+#include "harness/tools/copies/jetstream/cut_messages.h"
 #include "harness/tools/copies/jetstream/merge_logs.h"
 
 namespace atrest::rescue {
@@ -23,14 +24,19 @@ class CopyConflict {
         remover_(remover),
         is_remover_current_(IsCurrentReplica(remover, copies)),
         retention_(stores::jetstream::RulesOf(remover.files.meta.json).retention),
-        acknowledgements_(remover.files.consumers) {}
+        acknowledgements_(remover.files.consumers) {
+    // Between the nodes of a cluster, the Raft logs decide.
+    if (!holder.replayed || !remover.replayed) unexplained_ = UnexplainedAbsences(holder, remover);
+  }
 
   // Returns nothing if no server would go on serving the message.
   std::optional<Doubt> DoubtAbout(uint64_t sequence) const {
     const bool is_removed_by_holder =
         holder_.contents.expiring.Contains(sequence) ||
         (holder_.replayed && !holder_.replayed->held.Contains(sequence));
-    if (is_removed_by_holder || IsHolderBehind()) return std::nullopt;
+    if (is_removed_by_holder) return std::nullopt;
+    if (const auto doubt = stores::jetstream::DoubtAbout(sequence, unexplained_)) return doubt;
+    if (IsHolderBehind()) return std::nullopt;
     if (AreOfOneGroup(holder_, remover_)) {
       const bool agrees =
           is_remover_current_ && stores::jetstream::DoubtAbout(sequence, holder_.contents.doubts);
@@ -69,6 +75,7 @@ class CopyConflict {
   const bool is_remover_current_;
   const Retention retention_;
   const stores::jetstream::Acknowledgements acknowledgements_;
+  Doubts unexplained_;
 };
 
 // Adds to DOUBTS the messages of HOLDER that another copy has removed, unless they are stale.

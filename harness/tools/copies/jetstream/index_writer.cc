@@ -53,6 +53,14 @@ void DeletedSequences::AppendTo(Bytes& index) const {
   AppendTree(0, nodes_.size(), index);
 }
 
+void DeletedSequences::AppendOffsetsTo(Bytes& index, uint64_t first) const {
+  for (const Node& node : nodes_) {
+    for (uint64_t bit = 0; bit < kNodeBits; ++bit) {
+      if ((node.bits[bit / 8] >> bit % 8 & 1) != 0) AppendVarint(index, node.base + bit - first);
+    }
+  }
+}
+
 void AppendLe(Bytes& to, uint64_t value, size_t size) {
   for (size_t i = 0; i < size; ++i) to.push_back(static_cast<uint8_t>(value >> 8 * i));
 }
@@ -89,6 +97,34 @@ Bytes EncodeIndex(const IndexOfStream& index) {
   AppendVarint(to, index.blocks.empty() ? 0 : index.blocks.back().number);
   Append(to, index.last_hash);
   return to;
+}
+
+Bytes PlaceholderIndex() {
+  IndexOfStream placeholder;
+  placeholder.last_hash.resize(sizeof(uint64_t));
+  return EncodeIndex(placeholder);
+}
+
+Bytes EncodeBlockIndex(const IndexedBlock& block, ByteView last_hash) {
+  constexpr uint8_t kBlockIndexMagic = 22;
+  constexpr uint8_t kBlockIndexVersion = 1;
+  Bytes to = {kBlockIndexMagic, kBlockIndexVersion};
+  AppendVarint(to, block.last.sequence + 1 - block.first.sequence - block.deleted.size());
+  AppendVarint(to, block.bytes);
+  for (const stores::jetstream::Place& place : {block.first, block.last}) {
+    AppendVarint(to, place.sequence);
+    AppendSigned(to, place.timestamp_ns);
+  }
+  AppendVarint(to, block.deleted.size());
+  Append(to, last_hash);
+  block.deleted.AppendOffsetsTo(to, block.first.sequence);
+  return to;
+}
+
+Bytes EncryptBlockIndex(const stores::jetstream::Seed& block, ByteView index) {
+  Bytes file = stores::jetstream::SealWithNonce(block.cipher, block.key, block.nonce, index);
+  file.erase(file.begin(), file.begin() + std::ssize(block.nonce));
+  return file;
 }
 
 }  // namespace atrest::rescue

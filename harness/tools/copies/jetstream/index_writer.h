@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/stores/jetstream/index.h"
+#include "harness/stores/jetstream/sealed_file.h"
 
 namespace atrest::rescue {
 
@@ -19,6 +20,8 @@ class DeletedSequences {
   void Add(uint64_t sequence);
   uint64_t size() const { return size_; }
   void AppendTo(Bytes& index) const;
+  // Appends the distance of each sequence from FIRST, as the index of a block has them.
+  void AppendOffsetsTo(Bytes& index, uint64_t first) const;
 
  private:
   struct Node {
@@ -63,5 +66,12 @@ void AppendLe(Bytes& to, uint64_t value, size_t size);
 
 // In clear, without the checksum behind it.
 Bytes EncodeIndex(const IndexOfStream& index);
+// An index without blocks, for an encrypted stream of 2.9. It keeps a later release from replacing
+// the stream's key, and makes it read the indexes of the blocks.
+Bytes PlaceholderIndex();
+// Returns the plaintext of msgs/N.idx, the only index that 2.9 reads.
+Bytes EncodeBlockIndex(const IndexedBlock& block, ByteView last_hash);
+// Such an index is encrypted with the key and the nonce of its block.
+Bytes EncryptBlockIndex(const stores::jetstream::Seed& block, ByteView index);
 
 }  // namespace atrest::rescue

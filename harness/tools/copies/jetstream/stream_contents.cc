@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "harness/tools/copies/jetstream/cut_messages.h"
+
 namespace atrest::rescue {
 namespace {
 
@@ -177,6 +179,7 @@ StreamContents ContentsOf(const stores::jetstream::StreamFolder& folder, const S
     contents.indexed_up_to = files.block_indexes.rbegin()->second.last.sequence;
   contents.last = scan.last;
   contents.unexplained = scan.unexplained_gaps;
+  contents.open_gaps = OpenGapsOf(scan, contents.removed);
   contents.ends_with_empty_block = !scan.blocks.empty() && scan.blocks.back().file_bytes == 0;
 
   bool is_indexed =
@@ -184,7 +187,8 @@ StreamContents ContentsOf(const stores::jetstream::StreamFolder& folder, const S
   if (is_indexed && releases && !is_of_2_9) {
     is_indexed = Recover(files, scan, {releases->first}).index == IndexUse::kAccepted;
   }
-  contents.is_settled = is_indexed && AreBlocksIntact(scan) && !folder.has_interrupted_purge;
+  contents.is_settled = is_indexed && AreBlocksIntact(scan) && !folder.has_interrupted_purge &&
+                        scan.Misindexed().empty();
   return contents;
 }
 

@@ -17,6 +17,12 @@ struct StreamContents {
   using Sequences = stores::jetstream::Sequences;
   using Range = stores::jetstream::SequenceRange;
 
+  // Sequences without a record, which a server may have cut off (cut_messages.h).
+  struct OpenGap {
+    Range range = {};
+    bool looks_purged = false;  // A purge is the more likely cause.
+  };
+
   // The intact messages that a server would serve or would lose only at its start.
   Sequences held = {};
   stores::jetstream::Doubts doubts = {};  // About some of those.
@@ -29,6 +35,7 @@ struct StreamContents {
   // The sequences that damaged or locked blocks may have held. An unknown start is 0.
   std::vector<Range> unreadable = {};
   std::vector<Range> unexplained = {};  // Gaps that a purge or a lost block can have left.
+  std::vector<OpenGap> open_gaps = {};
   Sequences indexed = {};
   uint64_t indexed_up_to = 0;  // Up to here, a message that is not in `indexed` was removed.
   stores::jetstream::Place last = {};

@@ -28,6 +28,7 @@ constexpr size_t kBlocksAheadMax = 4;
 
 StreamFiles WithoutLargeTables(StreamFiles files) {
   if (files.index) files.index->subjects = decltype(files.index->subjects)();
+  if (files.index) files.index->subject_starts = decltype(files.index->subject_starts)();
   for (auto& [path, entries] : files.side_files) entries = decltype(entries)();
   return files;
 }

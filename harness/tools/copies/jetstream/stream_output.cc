@@ -42,9 +42,18 @@ uint8_t IndexVersionFor(const std::string& configuration) {
 }
 
 WriterTuning TuningFor(const std::vector<const StreamCopy*>& copies,
-                       const analysis::Releases& releases, const stores::Workers& workers) {
+                       const std::string& configuration, const analysis::Releases& releases,
+                       const stores::Workers& workers) {
   WriterTuning tuning{workers};
   tuning.fills_gaps = releases.first < release::kHasStreamIndex || !IsSparse(copies);
+  if (releases.last < release::kHasStreamIndex) {
+    const nats::StreamSettings stream(configuration);
+    tuning.indexes = IndexForm::kBlocks;
+    tuning.marks_end = stream.retention() != nats::Retention::kInterest && !stream.is_mirror() &&
+                       !stream.is_replicated();
+  } else if (releases.first < release::kHasStreamIndex) {
+    tuning.indexes = IndexForm::kEither;
+  }
   return tuning;
 }
 
@@ -152,14 +161,10 @@ Status StreamOutput::CopyBlock(const StreamCopy& copy, uint64_t number) const {
   if (to && !is_kept) jetstream::Decrypt(*to, 0, block);
   ATREST_TRY(settings_.out->Put(place_.folder + name + ".blk", block));
 
-  // The index of 2.9 is encrypted with the key and the nonce of its block.
   if (!copy.files.block_indexes.contains(number)) return {};
   ATREST_ASSIGN(const Bytes stored, copy.store->tree.Read(*copy.folder.Find(name + ".idx"), 0));
   Bytes index = from != nullptr ? jetstream::OpenWithout(*from, stored).value_or(stored) : stored;
-  if (to) {
-    index = jetstream::SealWithNonce(to->cipher, to->key, to->nonce, index);
-    index.erase(index.begin(), index.begin() + std::ssize(to->nonce));
-  }
+  if (to) index = EncryptBlockIndex(*to, index);
   return settings_.out->Put(place_.folder + name + ".idx", index);
 }
 
@@ -174,12 +179,7 @@ Status StreamOutput::CopyIndex(const StreamCopy& copy) const {
       index = std::move(*opened);
     }
   } else if (seed_ && !copy.folder.is_raft) {
-    // This is a stream of 2.9. After an upgrade, some releases replace the key of an encrypted
-    // stream that has no index.db, and lose the stream. An index without blocks prevents that, and
-    // makes them read the indexes of 2.9.
-    IndexOfStream placeholder;
-    placeholder.last_hash.resize(kIndexHashBytes);
-    index = EncodeIndex(placeholder);
+    index = PlaceholderIndex();
   } else {
     return {};
   }
@@ -225,9 +225,10 @@ Status StreamOutput::RewriteMessages(const std::vector<const StreamCopy*>& copie
                                      const Visitor& visit) {
   std::optional<StreamWriter> writer;
   if (settings_.out != nullptr) {
-    WriterTuning tuning = TuningFor(copies, settings_.releases, workers_);
-    tuning.avoids_empty_block =
-        settings_.sealer != nullptr && settings_.releases.first < release::kLoadsKeyBeforeWriting;
+    WriterTuning tuning = TuningFor(copies, configuration, settings_.releases, workers_);
+    tuning.avoids_empty_block = settings_.sealer != nullptr &&
+                                tuning.indexes == IndexForm::kStream &&
+                                settings_.releases.first < release::kLoadsKeyBeforeWriting;
     writer.emplace(*settings_.out, place_, settings_.sealer, settings_.cipher,
                    IndexVersionFor(configuration), tuning);
   }

@@ -37,7 +37,8 @@ bool CanCopyFiles(const StreamContents& contents, bool is_encrypting,
 uint8_t IndexVersionFor(const std::string& configuration);
 // Returns how the messages of COPIES are best written for these RELEASES.
 WriterTuning TuningFor(const std::vector<const StreamCopy*>& copies,
-                       const analysis::Releases& releases, const stores::Workers& workers);
+                       const std::string& configuration, const analysis::Releases& releases,
+                       const stores::Workers& workers);
 // Returns the side files that a stream still needs after its messages were rewritten: their paths,
 // and the copy to take them from.
 std::pair<std::vector<std::string>, const StreamCopy*> LastingSideFiles(

@@ -167,6 +167,14 @@ Status StreamWriter::WriteBlock(FullBlock& block) const {
                  sealer_->KeyFile(*block.seed, place_.account, place_.stream + ":" + number)));
     stores::jetstream::Decrypt(*block.seed, 0, block.records);
   }
+  const IndexedBlock& indexed = index_.blocks.at(block.number - 1);
+  const bool needs_index = tuning_.indexes == IndexForm::kBlocks ||
+                           (tuning_.indexes == IndexForm::kEither && indexed.bytes == 0);
+  if (needs_index && indexed.last.sequence > 0) {
+    const Bytes index = EncodeBlockIndex(indexed, block.last_hash);
+    ATREST_TRY(out_.Put(place_.folder + "msgs/" + number + ".idx",
+                        block.seed ? EncryptBlockIndex(*block.seed, index) : index));
+  }
   return out_.Put(place_.folder + "msgs/" + number + ".blk", block.records);
 }
 
@@ -187,7 +195,7 @@ Status StreamWriter::Finish(const stores::jetstream::Place& last,
     const bool is_alone = block_.empty();
     const stores::jetstream::Place at = {last.sequence,
                                          std::max(last.timestamp_ns, index_.last.timestamp_ns)};
-    AppendErased(at);
+    if (tuning_.marks_end || !is_alone) AppendErased(at);
     IndexedBlock& block = index_.blocks.back();
     block.last = index_.last = at;
     if (is_alone) {
@@ -209,7 +217,9 @@ Status StreamWriter::Finish(const stores::jetstream::Place& last,
   ATREST_TRY(WriteFullBlocks());
   // A server rebuilds an index that does not end with the checksum of the last record.
   if (is_key_at_risk || subject_bytes_ > tuning_.subject_bytes_max) index_.last_hash.front() ^= 1;
-  Bytes file = EncodeIndex(index_);
+  const bool has_block_indexes = tuning_.indexes == IndexForm::kBlocks;
+  if (has_block_indexes && !meta) return {};
+  Bytes file = has_block_indexes ? PlaceholderIndex() : EncodeIndex(index_);
   if (meta) file = sealer_->Seal(*meta, file);
   const uint64_t hash = NamedHash(place_.stream)(file);
   AppendLe(file, hash, kHashBytes);

@@ -1,6 +1,5 @@
-// Writes a stream's messages into new blocks, with an index that every server since 2.10 reads and
-// 2.9 does not need. The blocks alone give the same messages, because removed messages are not
-// written and the last sequence always has a record. No block is compressed.
+// Writes a stream's messages into new blocks, with the indexes that its server reads. The blocks
+// alone give the same messages, because removed messages are not written. No block is compressed.
 // Memory: one block for each thread, and the index, whose table of subjects is bounded.
 // Errors: a Status of the folder. Ownership: folder and sealer are borrowed.
 // Threads: one caller; the workers checksum, encrypt and write full blocks.
@@ -19,6 +18,14 @@
 
 namespace atrest::rescue {
 
+enum class IndexForm {
+  kStream,  // index.db, for releases from 2.10 on.
+  // N.idx for each block, for 2.9. That release would leave an index.db as it is, and a later one
+  // would then take it for current.
+  kBlocks,
+  kEither,  // index.db, and N.idx for a block without messages, which 2.9 cannot index by itself.
+};
+
 struct WriterTuning {
   stores::Workers workers = {};
   // Whether each sequence that is missing within a block gets an erased record. nats-server 2.9
@@ -30,6 +37,10 @@ struct WriterTuning {
   // Above this size, the index gets no table of subjects and is marked as outdated, so that the
   // server builds its own from the blocks.
   uint64_t subject_bytes_max = 96 << 20;
+  IndexForm indexes = IndexForm::kStream;
+  // Whether a last block without messages gets an erased record for the last sequence. If 2.9 skips
+  // a sequence after such a record, it cannot find the messages that follow.
+  bool marks_end = true;
 };
 
 class StreamWriter {

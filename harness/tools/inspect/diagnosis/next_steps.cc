@@ -20,7 +20,7 @@ using analysis::NextStep;
 std::string RemedyText(const Remedy& remedy, uint64_t stored_before) {
   const uint64_t stored = std::max(stored_before, remedy.given);
   std::string text =
-      "Work on a copy of the store, because a server modifies the files that it repairs.";
+      "Work on a copy of the store (`cp -a`), because a server modifies the files that it repairs.";
   std::vector<std::string> files;
   files.reserve(remedy.removed.size());
   for (const std::string& file : remedy.removed)

@@ -167,7 +167,10 @@ Status JetstreamPlan::CheckFile(analysis::ServerConfig& planned) {
   ATREST_ASSIGN(const std::string refusal, RefusalOf(planned_.setup.program, checked, unset));
   // Syntax that only the server understands cannot be rehearsed.
   if (refusal.empty()) return analysis::ReadConfigFile(planned.file, unset).status();
-  if (unset.empty()) refused_config_ = refusal;
+  // The message of a release that cannot parse the key may quote it.
+  const auto key = analysis::UnparsableKeyOf(planned.file, analysis::ConfigSyntax::kOldest);
+  const bool is_about_key = key && refusal.find("could not be parsed") != std::string::npos;
+  if (unset.empty()) refused_config_ = is_about_key ? key->refusal : refusal;
   // The program may object only to a placeholder, so its check needs the real values.
   for (analysis::UnsetVariable& variable : unset)
     variable.reach = analysis::UnsetVariable::Reach::kSettings;
@@ -179,7 +182,8 @@ Status JetstreamPlan::Configure(const Node& node) {
   JetstreamConfig& config = configs_.emplace_back(std::move(read));
   analysis::ServerConfig& planned = config.planned;
   // The program's own message may quote such a key.
-  if (refused_config_.empty() && analysis::UnparsableKeyOf(planned.file))
+  if (refused_config_.empty() &&
+      analysis::UnparsableKeyOf(planned.file, analysis::ConfigSyntax::kNewest))
     refused_config_ = planned.refusal;
   if (!planned.file.empty() && refused_config_.empty()) ATREST_TRY(CheckFile(planned));
   if (refused_config_.empty()) refused_config_ = planned.refusal;

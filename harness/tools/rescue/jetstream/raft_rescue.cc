@@ -170,7 +170,9 @@ Status RaftRescue::RewriteLog(const StreamCopy& group, const RaftFolder& folder,
     ATREST_TRY(out_.Put(target + "meta.key", sealer->NewKeyFile(*seed, name, name)));
   }
   ATREST_TRY(PutMetafile(out_, target, name, configuration));
-  StreamWriter writer(out_, {target, name, name}, sealer, kCipher, 1);
+  WriterTuning tuning;
+  if (!group.folder.indexed_blocks.empty()) tuning.indexes = IndexForm::kEither;
+  StreamWriter writer(out_, {target, name, name}, sealer, kCipher, 1, tuning);
   for (RaftLog log(folder); log.Next() && !log.entry().follows_gap;) {
     const stores::jetstream::RaftEntry& entry = log.entry();
     stores::FoundMessage record;

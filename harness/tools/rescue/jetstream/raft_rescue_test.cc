@@ -175,7 +175,7 @@ TEST_P(RescuedNode, WarnsIfAllRaftGroupsAreMissing) {
 TEST_P(RescuedNode, PrintsTheWarningAboutMissingMetadataOnce) {
   RemoveAll("/_meta_");
   const std::string text = PrintDetails(Rescue());
-  const std::string warning = "The stream belongs to a cluster node";
+  const std::string warning = "The stream seems to belong to a cluster node";
   EXPECT_THAT(text, HasSubstr(warning));
   EXPECT_EQ(text.find(warning), text.rfind(warning)) << text;
 }

@@ -489,8 +489,11 @@ void JetstreamRescue::SayNext() {
   SayUnused();
   if (is_metadata_unsafe_) report_.next.emplace_back(kUnsafeMetadataAdvice);
   const bool is_incomplete = !is_single_server_ && WarnOfIncompleteReplicas();
-  std::string start =
-      is_metadata_unsafe_ || is_incomplete ? "When it is safe to start, run" : "Start";
+  const analysis::Finding* cut = report_.judgement.FindInOutput(analysis::ids::kStreamAheadOfLog);
+  if (cut != nullptr) report_.next.push_back(cut->advice);
+  std::string start = is_metadata_unsafe_ || is_incomplete || cut != nullptr
+                          ? "When it is safe to start, run"
+                          : "Start";
   start += " the server with the new directory as its store_dir";
   const bool is_encrypted = settings_->sealer != nullptr;
   if (is_encrypted) {
@@ -507,7 +510,7 @@ void JetstreamRescue::SayNext() {
         "That key is new: it decrypted nothing in the input. If the server is configured with a "
         "different key, run the command again and pass that key with --new-key-file.");
   }
-  if (is_metadata_unsafe_) return;
+  if (is_metadata_unsafe_ || cut != nullptr) return;
   if (is_single_server_) {
     report_.next.emplace_back(
         "This store is for a single server. Do not add a cluster configuration: a cluster would "
@@ -520,7 +523,8 @@ void JetstreamRescue::SayNext() {
     } else if (is_merged_ && copies_.front().is_of_node) {
       report_.next.emplace_back(
           "It can replace the store of a single node only while the other nodes are running and "
-          "list its streams.");
+          "list its streams. Move the node's old store aside with `mv`, because the new one has no "
+          "Raft logs.");
     }
   } else {
     report_.next.emplace_back(
@@ -546,12 +550,15 @@ Status JetstreamRescue::Recover() {
 
 Result<Report> JetstreamRescue::Plan(std::vector<RecoveredStream>& streams) {
   ATREST_TRY(Recover());
+  // A backup is often restored into a later release than the one that wrote the store.
+  const analysis::Releases releases =
+      request_.question.releases.value_or(analysis::Releases{settings_->releases.first});
   auto joined = streams_.begin();
   for (StreamRescue& stream : rescues_) {
     const std::vector<const StreamCopy*>& copies = (joined++)->second.copies;
     if (!stream.outcome().is_written) continue;
-    streams.push_back({stream.place().account, stream.place().stream, copies, stream.written(),
-                       settings_->releases});
+    streams.push_back(
+        {stream.place().account, stream.place().stream, copies, stream.written(), releases});
   }
   WarnOfDeletedConsumers();
   ReportFindingsOfInput();

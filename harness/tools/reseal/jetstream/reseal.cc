@@ -10,6 +10,7 @@
 
 #include "harness/base/text.h"
 #include "harness/stores/jetstream/streams.h"
+#include "harness/tools/analysis/finding_ids.h"
 #include "harness/tools/copies/jetstream/accounting.h"
 #include "harness/tools/copies/jetstream/doubtful_messages.h"
 #include "harness/tools/copies/jetstream/stream_output.h"
@@ -87,6 +88,8 @@ class JetstreamReseal {
     WarnOfClusterProblems();
     summary_.judgement.SetInput(std::move(store_.analysis));
     summary_.judgement.output = std::move(copy.analysis);
+    summary_.is_unsafe_to_start |=
+        summary_.judgement.FindInOutput(analysis::ids::kStreamAheadOfLog) != nullptr;
     return {};
   }
 

@@ -192,10 +192,12 @@ class SqlCopier {
   WrittenCopy written_;
 };
 
-std::string NextStep(const WrittenCopy& written, const CopyRequest& request) {
+std::string NextStep(const WrittenCopy& written, const CopyRequest& request, bool is_complete) {
   return written.install + " Start the server with " + written.start +
          (request.new_key ? " -encrypt and " + request.new_key->name : "") +
-         ". The original store is unchanged; delete it once the server works with the copy.";
+         ". The original store is unchanged; " +
+         (is_complete ? "delete it once the server works with the copy."
+                      : "keep it, because the copy may lack some of its data.");
 }
 
 bool HasFinding(const analysis::Analysis& found, const char* id) {
@@ -289,8 +291,8 @@ Ending RescueSql(const source::Source& input, const source::Request& given, cons
       report.causes.push_back(finding.cause);
   }
   report.notes = SqlCopyNotes(input);
-  report.next = {NextStep(written, request)};
   report.judgement = analysis::sql::JudgeCopy(std::move(source), std::move(written.analysis));
+  report.next = {NextStep(written, request, report.is_all())};
   return PrintRescue(report, output, console);
 }
 
@@ -342,8 +344,8 @@ Ending ResealSql(const source::Source& input, const source::Request& given, cons
   summary.notes.emplace_back(
       "The old database's files, logs and backups still hold the messages as they were stored, so "
       "use a new database instance.");
-  summary.next = NextStep(written, request);
   summary.judgement = analysis::sql::JudgeCopy(std::move(source), std::move(written.analysis));
+  summary.next = NextStep(written, request, summary.is_complete());
   stores::MemoryTree no_files;
   reseal::Request shown{{no_files, {}}};
   shown.key = request.new_key;

@@ -81,16 +81,18 @@ server::ConfigSource OutsideOf(const std::string& file) {
 
 Result<ConfigMap> ReadConfigFile(const std::string& file) {
   std::vector<UnsetVariable> unset;
-  auto members = ReadConfigFile(file, unset);
+  auto members = ReadConfigFile(file, unset, ConfigSyntax::kOldest);
   if (unset.empty()) return members;
   return Status(Code::kInvalid, file + " uses the environment variable " + unset.front().name +
                                     ", which is not set here; set it as for the server");
 }
 
-Result<ConfigMap> ReadConfigFile(const std::string& file, std::vector<UnsetVariable>& unset) {
+Result<ConfigMap> ReadConfigFile(const std::string& file, std::vector<UnsetVariable>& unset,
+                                 ConfigSyntax syntax) {
   constexpr size_t kUnsetMax = 10'000;
   ATREST_ASSIGN(const std::string text, TextOfFile(file));
   server::ConfigSource source = OutsideOf(file);
+  source.unit_and_digit_is_text = syntax == ConfigSyntax::kNewest;
   source.environment = [&unset, real = source.environment](const std::string& name) {
     std::optional<std::string> value = real(name);
     if (value || !IsVariableName(name) || unset.size() == kUnsetMax) return value;

@@ -17,12 +17,14 @@ inline constexpr uint64_t kConfigFileMax = 16u << 20;
 // The placeholder of an unset variable begins with this.
 inline constexpr char kUnsetPrefix[] = "atrest-unset-";
 
-// Of FILE, with what it includes and the variables that it names.
+enum class ConfigSyntax { kOldest, kNewest };
+
+// Of FILE, with what it includes and the variables that it names, as NATS Streaming reads it.
 Result<server::ConfigMap> ReadConfigFile(const std::string& file);
 // The same, but an environment variable that is not set is added to UNSET and is no error. Its
 // placeholder takes the place of its value.
-Result<server::ConfigMap> ReadConfigFile(const std::string& file,
-                                         std::vector<UnsetVariable>& unset);
+Result<server::ConfigMap> ReadConfigFile(const std::string& file, std::vector<UnsetVariable>& unset,
+                                         ConfigSyntax syntax = ConfigSyntax::kNewest);
 
 // Of the system, as a server that is started here sees them.
 server::ConfigSource OutsideOf(const std::string& file);

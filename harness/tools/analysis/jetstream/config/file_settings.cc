@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/tools/analysis/jetstream/config/config_lookup.h"
+#include "harness/tools/analysis/jetstream/config/config_text.h"
 #include "harness/tools/analysis/jetstream/config/value_forms.h"
 #include "reference/base/utf8.h"
 #include "reference/options/go_values.h"
@@ -174,6 +175,10 @@ class SettingsReader {
     } else if (IsSetting(member, "max_memory_store max_mem_store max_mem")) {
       const int64_t size = Size(member);
       if (size >= 0) config_.max_memory_store = size;
+    } else if (IsSetting(member, "sync sync_interval")) {
+      const auto* text = std::get_if<std::string>(&member.value.data);
+      config_.syncs_always = text != nullptr && ToLower(*text) == "always";
+      if (text != nullptr && text->starts_with(kUnsetPrefix)) config_.syncs_always.reset();
     } else if (IsSetting(member, "tpm")) {
       ReadTpm(member);
     } else if (IsSetting(member, "domain")) {
@@ -254,6 +259,8 @@ class SettingsReader {
       config_.max_ack_pending = Number(member);
     } else if (IsSetting(member, "max_request_batch")) {
       config_.max_request_batch = Number(member);
+    } else if (IsSetting(member, "max_ha_assets")) {
+      config_.max_ha_assets = Number(member);
     } else if (IsSetting(member, "duplicate_window")) {
       config_.max_duplicate_window_ns = DurationNs(member);
     }

@@ -14,6 +14,7 @@ namespace {
 // Each environment variable in the result has a placeholder as its value, whether it is set or not.
 server::ConfigValue WithPlaceholders(const std::string& file) {
   server::ConfigSource source = OutsideOf(file);
+  source.unit_and_digit_is_text = true;
   source.environment = [](const std::string& name) { return "'" + (kUnsetPrefix + name) + "'"; };
   const Result<std::string> text = source.read_file(file);
   if (!text.ok()) return {};
@@ -44,10 +45,11 @@ std::vector<std::string> KeyVariablesOf(const std::string& file) {
   return names;
 }
 
-std::optional<UnparsableKey> UnparsableKeyOf(const std::string& file) {
+std::optional<UnparsableKey> UnparsableKeyOf(const std::string& file, ConfigSyntax syntax) {
   for (const std::string& name : EnvironmentKeysIn(WithPlaceholders(file))) {
     const char* const value = std::getenv(name.c_str());
-    if (value == nullptr || keys::StringInVariable(value)) continue;
+    if (value == nullptr || keys::StringInVariable(value, syntax == ConfigSyntax::kNewest))
+      continue;
     // The value may refer to another variable.
     if (*value == '$' &&
         (std::getenv(value + 1) != nullptr || keys::WhyKnown(stores::Secret(AsBytes(value)))))

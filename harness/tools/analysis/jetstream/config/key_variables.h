@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/tools/analysis/jetstream/config/config_text.h"
+
 namespace atrest::analysis {
 
 // Returns the names of the environment variables that hold keys, and of the file's own variables.
@@ -17,6 +19,6 @@ struct UnparsableKey {
   std::string advice;   // In whole sentences.
 };
 // Returns nothing unless a key's variable has a value here that a server cannot parse as a string.
-std::optional<UnparsableKey> UnparsableKeyOf(const std::string& file);
+std::optional<UnparsableKey> UnparsableKeyOf(const std::string& file, ConfigSyntax syntax);
 
 }  // namespace atrest::analysis

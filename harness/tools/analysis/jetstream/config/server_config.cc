@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "harness/base/input_file.h"
+#include "harness/stores/jetstream/releases.h"
 #include "harness/tools/analysis/jetstream/config/config_text.h"
 #include "harness/tools/analysis/jetstream/config/file_settings.h"
 #include "harness/tools/analysis/jetstream/config/key_variables.h"
@@ -159,6 +160,12 @@ std::optional<AccountConfig> ServerConfig::AccountNamed(const std::string& accou
 
 std::string ServerConfig::RefusalBy(int minor) const {
   if (!refusal.empty()) return refusal;
+  if (has_recent_syntax && minor < release::kReadsUnitAndDigitAsText.minor) {
+    const auto key = UnparsableKeyOf(file, ConfigSyntax::kOldest);
+    return (key ? key->refusal
+                : "an unquoted value that begins like 3e7 or 10k2 cannot be parsed") +
+           " before nats-server 2.15";
+  }
   for (const RecentSetting& setting : recent_settings) {
     if (minor < setting.since_minor) {
       return "the setting \"" + setting.name + "\" needs nats-server 2." +
@@ -181,12 +188,14 @@ Result<ServerConfig> ReadServerConfig(const std::vector<std::string>& options,
   if (!path.empty()) {
     ATREST_TRY(input::ReadFile(path, kConfigFileMax).status());
     const auto members = ReadConfigFile(path, config.unset_variables);
+    config.has_recent_syntax =
+        members.ok() && !ReadConfigFile(path, config.unset_variables, ConfigSyntax::kOldest).ok();
     if (members.ok()) settings.data = members.value();
     if (members.ok()) operator_settings = ApplyFileSettings(members.value(), config);
     if (members.ok()) config.security = CheckSecuritySettings(members.value());
     if (config.refusal.empty()) config.refusal = members.status().message();
     // The parser's own message may quote the key.
-    if (const auto key = UnparsableKeyOf(path)) {
+    if (const auto key = UnparsableKeyOf(path, ConfigSyntax::kNewest)) {
       config.refusal = key->refusal;
       config.unset_variables.clear();
     }

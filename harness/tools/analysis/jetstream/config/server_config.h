@@ -73,6 +73,8 @@ struct ServerConfig {
   // The names of unknown settings, and of known ones whose effect on the store atrest cannot tell.
   std::vector<std::string> not_understood = {};
   std::vector<RecentSetting> recent_settings = {};
+  // Whether only releases from 2.15 on can parse it; see ConfigSource::unit_and_digit_is_text.
+  bool has_recent_syntax = false;
   std::vector<UnsetVariable> unset_variables = {};
 
   bool has_jetstream = false;
@@ -83,9 +85,11 @@ struct ServerConfig {
   std::optional<int64_t> max_file_store = {};  // The default is 3/4 of the disk's free space.
   std::optional<int64_t> max_payload = {};
   std::optional<int64_t> max_pending = {};
+  std::optional<bool> syncs_always = false;  // Empty if sync_interval is an unset variable.
   // From `jetstream { limits }`. Zero means that there is no limit.
   int64_t max_ack_pending = 0;
   int64_t max_request_batch = 0;
+  int64_t max_ha_assets = 0;
   int64_t max_duplicate_window_ns = 0;
 
   std::map<std::string, AccountConfig> accounts = {};
