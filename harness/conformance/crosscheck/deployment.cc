@@ -55,26 +55,31 @@ Result<std::unique_ptr<Deployment>> Deployment::Make(const Setup& setup,
 
 Result<Starts> StartThreeTimes(const Setup& setup, const std::string& directory) {
   ATREST_ASSIGN(const auto deployment, Deployment::Make(setup, directory));
-  Starts starts;
-  ATREST_ASSIGN(starts.first,
+  ATREST_ASSIGN(Served first,
                 StartAndRead(*deployment, setup, setup.nodes == 0 ? 0 : kOrphanCheck.count()));
+  return RestartTwice(*deployment, setup, std::move(first));
+}
+
+Result<Starts> RestartTwice(Deployment& deployment, const Setup& setup, Served first) {
+  Starts starts{std::move(first)};
   if (!starts.first.refusal.empty()) return starts;
-  ATREST_TRY(deployment->driver().Stop().status());
-  ATREST_ASSIGN(const Served second, StartAndRead(*deployment, setup, 0));
+  ATREST_TRY(deployment.driver().Stop().status());
+  ATREST_ASSIGN(const Served second, StartAndRead(deployment, setup, 0));
   starts.at_second = ChangesBetween(starts.first, second);
   if (!second.refusal.empty()) return starts;
 
-  const Status published = deployment->PublishToEach(second);
+  const Status published = deployment.PublishToEach(second);
   ATREST_ASSIGN(const Served extended,
-                OrCrash(*deployment, published.ok() ? deployment->Read(setup.settings)
-                                                    : Result<Served>(published)));
+                OrCrash(deployment, published.ok() ? deployment.Read(setup.settings)
+                                                   : Result<Served>(published)));
   if (!extended.refusal.empty()) {
     starts.at_third = ChangesBetween(second, extended);
     return starts;
   }
-  ATREST_TRY(deployment->driver().Stop().status());
-  ATREST_ASSIGN(const Served third, StartAndRead(*deployment, setup, 0));
+  ATREST_TRY(deployment.driver().Stop().status());
+  ATREST_ASSIGN(const Served third, StartAndRead(deployment, setup, 0));
   starts.at_third = ChangesBetween(extended, third);
+  ATREST_ASSIGN(starts.uses, deployment.UseEach(third));
   return starts;
 }
 

@@ -46,12 +46,20 @@ class Deployment {
   // Like Read, but it leaves the consumers alone and omits their positions. With `is_killed`, the
   // next step must be a kill.
   virtual Result<Served> ReadBeforeEnd(const scenario::Settings& settings, bool is_killed) = 0;
+  // Notes which sequences are removed now, for Stream::has_returned. It loads no message.
+  virtual Status NoteRemovals(const scenario::Settings& /*settings*/) { return {}; }
   virtual Status PublishToEach(const Served& served) = 0;
+  // Publishes to each stream, and fetches with each consumer. NATS Streaming has no need for this,
+  // because Read already receives from each durable subscription.
+  virtual Result<Uses> UseEach(const Served& /*served*/) { return Uses(); }
 };
 
 // Starts servers three times on the store in `directory`, which they change. A cluster's first run
 // lasts until the servers have removed the streams that their metadata does not list.
 Result<Starts> StartThreeTimes(const Setup& setup, const std::string& directory);
+
+// Does the same from the first reading on, for servers that are running and have served `first`.
+Result<Starts> RestartTwice(Deployment& deployment, const Setup& setup, Served first);
 
 // Starts a cluster on the stores in `directory`, which it changes, and returns what it serves under
 // each node as the leader. A node that does not get elected in time is left out.

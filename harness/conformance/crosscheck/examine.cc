@@ -166,6 +166,7 @@ class Examiner {
     ATREST_TRY(tamper::Apply(damage, copy, files_));
     ATREST_ASSIGN(Starts starts, StartThreeTimes(setup_, copy));
     truth_.undamaged = std::move(starts.first);
+    truth_.undamaged_uses = std::move(starts.uses);
     return {};
   }
 

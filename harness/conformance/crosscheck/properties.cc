@@ -156,6 +156,34 @@ Changes Revived(const Truth& truth, const Served& output) {
   return changes;
 }
 
+// Returns how the streams of `output` behave differently from those of the source in later use. A
+// stream is left out if it differs from the beginning, which is judged elsewhere, if the server
+// changes it by itself, or if the source does not survive its own restarts.
+Changes ChangesInUse(const Truth& truth, const Starts& output) {
+  const Starts& source = truth.source;
+  const Changes at_first = ChangesBetween(source.first, output.first);
+  const auto is_steady = [](const Stream* it) {
+    return it != nullptr && !it->appends && !it->is_moving && !it->expires_soon;
+  };
+  Changes changes;
+  for (const auto& [name, use] : source.uses) {
+    const Stream* const original = source.first.Find(name);
+    const Stream* const copy = output.first.Find(name);
+    if (!is_steady(original) || !is_steady(copy) || !output.uses.contains(name)) continue;
+    if (original->last != copy->last || original->hides_subject || Concerns(at_first, name) ||
+        Concerns(source.at_second, name) || Concerns(source.at_third, name))
+      continue;
+    const Use& of_copy = output.uses.at(name);
+    const auto repaired = truth.undamaged_uses.find(name);
+    if (repaired != truth.undamaged_uses.end() &&
+        DifferenceInUse(repaired->second, of_copy).empty())
+      continue;
+    const std::string difference = DifferenceInUse(use, of_copy);
+    if (!difference.empty()) changes.push_back({Effect::kMoved, name, 0, difference});
+  }
+  return changes;
+}
+
 std::string PositionsOf(const Stream& stream) {
   std::multiset<std::string> positions;
   for (const auto& [name, position] : stream.consumers) positions.insert("[" + position + "]");
@@ -222,6 +250,16 @@ std::string Truth::Loss() const {
   return "";
 }
 
+MessageIds Truth::Returned() const {
+  MessageIds returned;
+  for (const auto& [name, stream] : source.first.streams) {
+    for (const auto& [sequence, message] : stream.messages) {
+      if (before.Find(name, sequence) == nullptr) returned.emplace(name, sequence);
+    }
+  }
+  return returned;
+}
+
 Changes Truth::ProvenReturns(const Served& served) const {
   Changes changes = ChangesBetween(before, served);
   std::erase_if(changes, [&](const Change& change) {
@@ -240,7 +278,8 @@ std::string Truth::ProvenFault(const Served& served) const {
 
 bool Truth::IsServedInFull() const {
   const auto is_sound = [](const auto& named) {
-    return named.second.undelivered == 0 && !named.second.has_consumer_ahead;
+    return named.second.undelivered == 0 && !named.second.has_consumer_ahead &&
+           !named.second.hides_subject && !named.second.has_returned;
   };
   return divided.empty() && Since(source.first).empty() && unserved.empty() &&
          source.at_second.empty() && source.at_third.empty() &&
@@ -290,7 +329,10 @@ Disagreements JudgeExport(const Truth& truth, const Exported& exported) {
     if (HasGrown(truth, line.stream)) continue;
     const Message* const message = served.Find(line.stream, line.sequence);
     const std::string where = place(line.stream, line.sequence);
-    if (line.has_doubt) {
+    // A removed message that has returned deserves its doubt, but must still be the served one.
+    const bool has_returned =
+        message != nullptr && truth.returned_earlier.contains({line.stream, line.sequence});
+    if (line.has_doubt && !has_returned) {
       if (message != nullptr && message->expires_s == 0 && message->IsSameAs(line.message) &&
           !certain.contains({line.stream, line.sequence}) &&
           !(exported.is_release_unknown && message->is_unneeded))
@@ -376,6 +418,8 @@ Disagreements JudgeRewrite(const Truth& truth, const Rewritten& report, const St
   check_restart(output.at_second, {}, "at the second start on the output, ");
   // Some releases lose what is published to any store of this kind.
   check_restart(output.at_third, truth.source.at_third, "at the third start on the output, ");
+  for (const Change& change : ChangesInUse(truth, output))
+    require_named(change, Kind::kFalseSafe, "after two restarts on the output, ");
   // A mirror that catches up displaces messages, which a report may name.
   for (const std::string& name : report.named_streams) {
     const Stream* const before = truth.before.Find(name);

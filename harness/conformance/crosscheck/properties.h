@@ -31,6 +31,8 @@ inline constexpr const char* kKindNames[] = {"false_safe", "wrong_message", "too
                                              "false_alarm", "caution"};
 inline const char* NameOf(Disagreement::Kind kind) { return kKindNames[static_cast<int>(kind)]; }
 
+using MessageIds = std::set<std::pair<std::string, uint64_t>>;  // Streams and sequences.
+
 // What is known of a store without the tools.
 struct Truth {
   Served before = {};     // What the server that wrote it served just before it ended.
@@ -43,9 +45,12 @@ struct Truth {
   std::map<std::string, bool> divided = {};
   // What the server serves once a flipped bit in a consumer's files is corrected; otherwise empty.
   Served undamaged = {};
+  Uses undamaged_uses = {};
   // The stream whose files prove it if a removed message returns. Elsewhere they may not.
   std::string proving = {};
   bool has_stale_node = false;  // Its store has what the cluster has deleted since.
+  // For a backup of a restarted server: the removed messages that had returned at that start.
+  MessageIds returned_earlier = {};
 
   // Sets `divided` from what the cluster serves under different leaders.
   void CompareReplicas(const std::vector<Served>& replicas);
@@ -55,6 +60,8 @@ struct Truth {
   Changes Since(const Served& served) const;
   // Describes something that the server loses within two starts; empty if there is nothing.
   std::string Loss() const;
+  // The messages that the first start serves although they had been removed.
+  MessageIds Returned() const;
   // The removed messages of `proving` that have returned in `served`.
   Changes ProvenReturns(const Served& served) const;
   // Describes something besides a loss that is wrong in `served` and that the files prove; empty if

@@ -347,5 +347,29 @@ TEST(CrosscheckTest, ARunToleratesFalseAlarmsOnOnePercentAndNothingElse) {
   EXPECT_THAT(FailuresOf({healthy}), ElementsAre("no complete result for 1 of 1 trial"));
 }
 
+TEST(CrosscheckUseTest, ACopyMustAssignAndDeliverTheSequencesOfItsOriginal) {
+  Truth truth = HealthyStore();
+  truth.source.uses[kOrders] = {{4}, {{"C", {3, 4}}}};
+  Starts output = truth.source;
+  EXPECT_THAT(JudgeRewrite(truth, WrittenWith(0), output), IsEmpty());
+  for (const Use& use : {Use{{3}, {{"C", {3, 4}}}}, Use{{4}, {{"C", {3}}}}, Use{{4}, {}}}) {
+    output.uses[kOrders] = use;
+    EXPECT_THAT(KindsOf(JudgeRewrite(truth, WrittenWith(0), output)), ElementsAre("false_safe"));
+  }
+}
+
+TEST(CrosscheckBackupTest, OnlyAMessageThatHadReturnedMayBeMarkedWithDoubt) {
+  Truth truth = HealthyStore();
+  truth.returned_earlier = Truth{WithoutOrder(2), {ThreeOrders()}}.Returned();
+  Exported exported = ExportOf(ThreeOrders());
+  exported.lines[1].has_doubt = true;
+  EXPECT_THAT(JudgeExport(truth, exported), IsEmpty());
+  exported.lines[2].has_doubt = true;
+  EXPECT_THAT(KindsOf(JudgeExport(truth, exported)), ElementsAre("false_alarm"));
+  exported.lines[2].has_doubt = false;
+  exported.lines[1].message.payload = Digest("another order");
+  EXPECT_THAT(KindsOf(JudgeExport(truth, exported)), ElementsAre("wrong_message"));
+}
+
 }  // namespace
 }  // namespace atrest::crosscheck

@@ -54,6 +54,14 @@ bool CompareMessages(const std::string& name, const Served& from, const Served& 
   return has_expired;
 }
 
+std::string FromFirstDifference(const std::vector<uint64_t>& seen,
+                                const std::vector<uint64_t>& expected) {
+  const auto [in_seen, in_expected] = std::ranges::mismatch(seen, expected);
+  return (in_seen == seen.end() ? "nothing" : "sequence " + std::to_string(*in_seen)) +
+         " instead of " +
+         (in_expected == expected.end() ? "nothing" : std::to_string(*in_expected));
+}
+
 }  // namespace
 
 std::string Digest(std::string_view bytes) {
@@ -112,6 +120,19 @@ std::vector<std::string> Served::AheadOfOrigin() const {
     if (is_ahead) ahead.push_back(name);
   }
   return ahead;
+}
+
+std::string DifferenceInUse(const Use& original, const Use& copy) {
+  if (copy.published != original.published)
+    return "new messages get " + FromFirstDifference(copy.published, original.published);
+  for (const auto& [consumer, sequences] : original.delivered) {
+    const auto found = copy.delivered.find(consumer);
+    if (found == copy.delivered.end()) return "the consumer " + consumer + " is gone";
+    if (found->second != sequences)
+      return "the consumer " + consumer + " delivers " +
+             FromFirstDifference(found->second, sequences);
+  }
+  return "";
 }
 
 Changes ChangesBetween(const Served& from, const Served& to) {

@@ -43,6 +43,9 @@ struct Stream {
   bool is_queue = false;     // Messages are removed when consumers no longer need them.
   bool is_moving = false;    // It changed while it was being read.
   bool has_consumer_ahead = false;  // A consumer has delivered sequences beyond the last one.
+  bool has_returned = false;   // It has a message that had been removed before an earlier kill.
+  bool hides_subject = false;  // A search by subject misses a message that can be read.
+  bool expires_soon = false;   // Old or new messages can expire during a trial.
   // For a mirror or a sourcing stream: the sequence that its newest message from each origin had
   // there. An origin is named as in Served::streams.
   std::map<std::string, uint64_t> copied = {};
@@ -81,11 +84,22 @@ using Changes = std::vector<Change>;
 // Returns how `to` differs from `from`. Expiry is not a difference.
 Changes ChangesBetween(const Served& from, const Served& to);
 
+// What happens when clients publish to a stream, and then fetch with each of its consumers.
+struct Use {
+  std::vector<uint64_t> published = {};  // The sequence of each new message; 0 if it was refused.
+  std::map<std::string, std::vector<uint64_t>> delivered = {};  // Without redeliveries.
+};
+using Uses = std::map<std::string, Use>;  // By the names of Served::streams.
+
+// Describes the first difference of `copy` from `original`; empty if there is none.
+std::string DifferenceInUse(const Use& original, const Use& copy);
+
 // What a server serves through three starts, with a publish to each stream before the third.
 struct Starts {
   Served first = {};
   Changes at_second = {};
   Changes at_third = {};
+  Uses uses = {};  // After the third start.
 };
 
 }  // namespace atrest::crosscheck

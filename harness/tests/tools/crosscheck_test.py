@@ -12,7 +12,7 @@ import subprocess
 import sys
 import unittest
 
-from support.jetstream_client import SERVER
+from support.jetstream_client import SERVER, server_series
 from support.program import ATREST, ROOT, TIMEOUT_S, ProgramTest
 from support.server_process import FAST_FOLDER
 
@@ -77,6 +77,16 @@ class CrosscheckTest(ProgramTest):
         careless = self.write("calls-all-safe", f'#!/bin/sh\n"{ATREST}" "$@"\nexit 0\n', True)
         self.assertEqual(self.crosscheck(1, careless, *trial)["failures"],
                          ["false_safe on 1 store"])
+
+    def test_a_copy_of_emptied_streams_goes_on_working(self):
+        trial = ("--single", 1, "--seed", 1, "--steps", 8, "--ending", "emptied-streams",
+                 "--shrink", 0, "--verbs")
+        self.crosscheck(0, ATREST, *trial, "reseal", "rescue", "restore")
+        if server_series() == (2, 9):
+            script = f'#!/bin/bash\nexec "{ATREST}" "${{@/#2.9.*/2.10}}"\n'
+            report = self.crosscheck(1, self.write("for-2.10", script, True), *trial, "reseal")
+            (found,) = report["trials"][0]["examination"]["disagreements"]
+            self.assertEqual(found["kind"], "false_safe")
 
     def test_a_planted_fault_is_found_shrunk_and_replayed(self):
         faulty = self.write("drops-a-message", f'#!/bin/sh\n"{ATREST}" "$@" | sed 1d\n', True)

@@ -141,14 +141,10 @@ Result<Disagreements> CheckBackupAndRestore(const Truth& truth, Words backup, co
       return AddRestore(printed, folder.first, report);
     }));
   }
-  Starts output;
-  ATREST_ASSIGN(output.first, servers->Read(target.settings));
-  ATREST_TRY(servers->driver().Stop().status());
-  ATREST_TRY(servers->driver().Start(target.settings, target.keys).status());
-  ATREST_ASSIGN(const Served second, servers->Read(target.settings));
+  ATREST_ASSIGN(Served first, servers->Read(target.settings));
   // The replicas differ, and so does each release's description. The rules are still compared.
-  for (auto& [name, stream] : output.first.streams) stream.config.clear();
-  output.at_second = ChangesBetween(output.first, second);
+  for (auto& [name, stream] : first.streams) stream.config.clear();
+  ATREST_ASSIGN(const Starts output, RestartTwice(*servers, target, std::move(first)));
   return JudgeRewrite(truth, report, output);
 }
 
@@ -190,13 +186,7 @@ Result<Disagreements> CheckExportOfServerBackup(const Truth& truth, const Setup&
     for (Exported::Line& line : std::span(exported.lines).subspan(first))
       line.stream = account.path().filename().string() + line.stream.substr(line.stream.find('/'));
   }
-  // A removed message that returned before the backup deserves its doubt.
-  for (Exported::Line& line : exported.lines) {
-    const bool has_returned = truth.before.Find(line.stream, line.sequence) == nullptr &&
-                              truth.source.first.Find(line.stream, line.sequence) != nullptr &&
-                              own.before.Find(line.stream, line.sequence) != nullptr;
-    if (has_returned) line.has_doubt = false;
-  }
+  own.returned_earlier = truth.Returned();
   // A server may fail to back up a damaged stream. The export must then say that it is incomplete.
   if (own.is_damaged && exported.exit_code != 0) own.before.streams.clear();
   own.source.first.read_at_s = NextSecond();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -12,6 +13,7 @@
 
 #include "harness/base/print_json.h"
 #include "harness/base/text.h"
+#include "harness/conformance/crosscheck/jetstream/stream_use.h"
 #include "harness/drivers/client/jetstream/api.h"
 #include "harness/drivers/jetstream/cluster_driver.h"
 #include "harness/drivers/jetstream/configuration.h"
@@ -20,6 +22,7 @@
 #include "harness/scenario/subject_match.h"
 #include "harness/stores/base64.h"
 #include "reference/base/assign.h"
+#include "reference/env/posix_env.h"
 
 namespace atrest::crosscheck {
 namespace {
@@ -35,6 +38,7 @@ constexpr uint64_t kNsPerSecond = 1'000'000'000;
 constexpr uint64_t kSequencesMax = 20'000;
 constexpr uint64_t kRequestsInFlight = 32;
 constexpr uint64_t kLastingConsumerNs = 60 * kNsPerSecond;
+constexpr int kTrialMaxS = 1'800;
 constexpr int kClusterReadsMax = 3;
 constexpr client::Duration kClusterReadPause(4'000);
 constexpr char kTailStream[] = "TAIL";
@@ -220,7 +224,15 @@ Result<Stream> ReadStream(Connection& connection, const json& info) {
   stream.is_async = TextOf(config, "persist_mode") == "async";
   stream.is_queue = TextOf(config, "retention") != "limits";
   ATREST_TRY(ReadMessages(connection, info, stream));
+  if (NumberOf(PartOf(info, "state"), "num_deleted") > 0) {
+    ATREST_ASSIGN(stream.hides_subject, HidesSubject(connection, TextOf(config, "name"), stream));
+  }
   MarkBeyondSubjectLimit(NumberOf(config, "max_msgs_per_subject"), stream);
+  const uint64_t age_s = NumberOf(config, "max_age") / kNsPerSecond;
+  stream.expires_soon =
+      (age_s > 0 && age_s < kTrialMaxS) || std::ranges::any_of(stream.messages, [](const auto& it) {
+        return it.second.expires_s != 0 && it.second.expires_s < NextSecond() + kTrialMaxS;
+      });
   ATREST_TRY(ReadConsumers(connection, config, stream));
   stream.rules = RulesIn(config);
   stream.config = Digest(JsonText(config));
@@ -255,6 +267,19 @@ Status ReadAccount(Connection& connection, const std::string& account, Served& s
   }
   return {};
 }
+
+// The sequences that a stream had removed at some time.
+struct Removals {
+  int64_t time_ns = 0;
+  client::StreamState state = {};
+
+  bool AreUndoneIn(const Stream& stream) const {
+    return std::ranges::any_of(stream.messages, [&](const auto& it) {
+      return it.second.time_ns < time_ns &&
+             (it.first < state.first || std::ranges::count(state.deleted, it.first) > 0);
+    });
+  }
+};
 
 class JetstreamServers : public JetstreamDeployment {
  public:
@@ -291,13 +316,50 @@ class JetstreamServers : public JetstreamDeployment {
       for (auto& [consumer, position] : stream.consumers) position.clear();
       stream.config.clear();
       stream.rules.clear();
+      for (const Removals& removals : removals_[name])
+        stream.has_returned |= removals.AreUndoneIn(stream);
     }
     const auto tail = served.streams.find(account + "/" + kTailStream);
     if (has_tail && tail != served.streams.end()) ATREST_TRY(PublishTail(account, tail->second));
     return served;
   }
 
+  Status NoteRemovals(const scenario::Settings& settings) override {
+    for (const std::string& account : driver::JetstreamAccountsOf(settings)) {
+      ATREST_ASSIGN(const auto connection, Connect(account));
+      ATREST_ASSIGN(const json names, List(*connection, "STREAM.NAMES", "streams"));
+      for (const json& listed : names) {
+        const auto name = listed.get<std::string>();
+        ATREST_ASSIGN(client::StreamState state, client::StateOf(*connection, name, true));
+        removals_[account + "/" + name].push_back({env::SystemClock().NowNs(), std::move(state)});
+      }
+    }
+    return {};
+  }
+
   Status PublishToEach(const Served& served) override {
+    return ForEachWritable(served, [](Connection& connection, const auto&, const Stream& stream) {
+      return PublishMatching(connection, stream.subject).status();
+    });
+  }
+
+  Result<Uses> UseEach(const Served& served) override {
+    Uses uses;
+    const auto use = [&](Connection& connection, const std::string& name,
+                         const Stream& stream) -> Status {
+      const std::string own = name.substr(name.find('/') + 1);
+      ATREST_ASSIGN(const json consumers, List(connection, "CONSUMER.LIST." + own, "consumers"));
+      ATREST_ASSIGN(uses[name], UseStream(connection, own, stream, consumers));
+      return {};
+    };
+    ATREST_TRY(ForEachWritable(served, use));
+    return uses;
+  }
+
+ private:
+  Status ForEachWritable(
+      const Served& served,
+      const std::function<Status(Connection&, const std::string&, const Stream&)>& visit) {
     std::map<std::string, std::unique_ptr<Connection>> connections;
     for (const auto& [name, stream] : served.streams) {
       if (stream.subject.empty() || stream.subject.starts_with("$MQTT")) continue;
@@ -305,17 +367,11 @@ class JetstreamServers : public JetstreamDeployment {
       if (!connections.contains(account)) {
         ATREST_ASSIGN(connections[account], Connect(account));
       }
-      std::string subject = stream.subject;
-      std::ranges::replace(subject, '*', 'x');
-      std::ranges::replace(subject, '>', 'x');
-      // Some streams refuse it, for example those that are sealed or full.
-      const auto answer = connections[account]->Ask(subject, kPayloadBetweenStarts);
-      if (answer.status().is_io_error()) return answer.status();
+      ATREST_TRY(visit(*connections[account], name, stream));
     }
     return {};
   }
 
- private:
   Result<std::unique_ptr<Connection>> Connect(const std::string& account) {
     if (port() == 0) return Status(Code::kIo, "no server runs");
     return Connection::OpenLocal({port()}, kApiAnswerMax, driver::LoginOf(account));
@@ -348,6 +404,7 @@ class JetstreamServers : public JetstreamDeployment {
 
   const std::unique_ptr<driver::Driver> driver_;
   const uint64_t nodes_;
+  std::map<std::string, std::vector<Removals>> removals_;
 };
 
 std::vector<std::filesystem::path> EntriesOf(const std::filesystem::path& folder) {

@@ -56,6 +56,9 @@ class EndingWriter {
       case Ending::kStaleNode:
         LeaveNodeBehind();
         break;
+      case Ending::kEmptiedStreams:
+        EmptyStreams();
+        break;
     }
     return std::move(steps_);
   }
@@ -153,6 +156,39 @@ class EndingWriter {
     scenario::AckFetched ack{stream, consumer, {}};
     for (uint64_t number = 0; number < count; ++number) ack.sequences.push_back(first + number);
     Add(std::move(ack));
+  }
+
+  // The filtered consumer stays behind the last sequence. With two filters, an interest
+  // stream also skips the sequences of other subjects.
+  void EmptyStream(const std::string& name, scenario::MakeStream::Retention retention,
+                   bool filters_both) {
+    scenario::MakeStream made{name, {name + ".*"}};
+    made.retention = retention;
+    Add(made);
+    scenario::MakeConsumer early{name, "early"};
+    early.filters = {name + ".early"};
+    Add(early);
+    scenario::MakeConsumer reader{name, kEndingConsumer};
+    if (filters_both) reader.filters = {name + ".late"};
+    Add(reader);
+    const uint64_t count = 2 + random_.Below(6);
+    PublishTo(name + ".early", count);
+    PublishTo(name + ".late", count);
+    Consume(name, early.consumer, 1, count);
+    Consume(name, kEndingConsumer, filters_both ? count + 1 : 1, filters_both ? count : 2 * count);
+  }
+
+  void EmptyStreams() {
+    using enum scenario::MakeStream::Retention;
+    EmptyStream("ENDING_INTEREST", kInterest, false);
+    EmptyStream("ENDING_FILTERED", kInterest, true);
+    EmptyStream("ENDING_QUEUE", kWorkQueue, true);
+    EmptyStream("ENDING_PURGED", kLimits, false);
+    Add(scenario::Purge{"ENDING_PURGED"});
+    Add(scenario::MakeStream{"ENDING_UNUSED"});
+    Add(scenario::MakeConsumer{"ENDING_UNUSED", kEndingConsumer});
+    Add(scenario::Wait{kEndingFlushMs});
+    Add(scenario::Stop{});
   }
 
   void LeaveNodeBehind() {

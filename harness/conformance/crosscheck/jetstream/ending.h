@@ -21,10 +21,11 @@ enum class Ending {
   kReturnedMessage,  // A message that a limit has removed returns after a kill. It needs 2.10.
   kOpenBatch,        // It needs 2.12.
   kStaleNode,        // A node is down while the others delete and remove. It needs a cluster.
+  kEmptiedStreams,   // Streams without messages have consumers with and without a filter.
 };
 inline constexpr const char* kEndingNames[] = {"expiry",     "lost-messages",    "lost-block",
                                                "copy-ahead", "returned-message", "open-batch",
-                                               "stale-node"};
+                                               "stale-node", "emptied-streams"};
 
 // The stream that an ending fills. If a removed message of it returns, its files prove that.
 inline constexpr char kEndingStream[] = "ENDING";
