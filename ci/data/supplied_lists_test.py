@@ -5,6 +5,7 @@ import itertools
 import pathlib
 import unittest
 
+import analysis_releases
 import defect_pages
 import release_ranges
 import supplied_lists
@@ -106,6 +107,14 @@ class RangesTest(unittest.TestCase):
                 (release_ranges.including, ["2.10.0..2.12.15"], "2.12.16", ["2.10.0..2.12.16"]),
                 (release_ranges.including, ["2.12.15", "2.15.1.."], "2.14.0", ["2.12.15.."])):
             self.assertEqual(change(ranges, release, self.MEASURED), expected)
+
+
+class AnalysisTest(unittest.TestCase):
+    def test_the_analysis_has_the_releases_of_the_register(self):
+        defects = defect_pages.load()
+        self.assertEqual(list(analysis_releases.disagreements(defects)), [])
+        understated = [*defects, {"id": "js-23", "releases": ["2.10.27..2.10.29"]}]
+        self.assertIn("js-23 on 2.11.6", analysis_releases.disagreements(understated))
 
 
 if __name__ == "__main__":

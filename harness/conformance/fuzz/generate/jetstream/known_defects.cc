@@ -4,25 +4,31 @@
 #include <iterator>
 
 #include "harness/conformance/fuzz/generate/jetstream/actions.h"
+#include "reference/base/check.h"
 
 namespace atrest::generate::history {
 namespace {
 
+constexpr Release kNotFixed = {3, 0, 0};
+constexpr AvoidedDefect kAvoidedDefects[] = {
+    {"js-22", {2, 10, 0}, {2, 11, 12}}, {"js-22", {2, 12, 0}, {2, 12, 4}},
+    {"js-23", {2, 10, 0}, {2, 11, 7}},  {"js-27", {2, 9, 0}, {2, 15, 0}},
+    {"js-29", {2, 10, 0}, {2, 11, 6}},  {"js-43", {2, 10, 0}, {2, 11, 17}},
+    {"js-51", {2, 14, 0}, kNotFixed},   {"js-52", {2, 9, 0}, {2, 10, 0}},
+    {"js-54", {2, 9, 0}, {2, 12, 0}},   {"js-90", {2, 9, 0}, {2, 14, 0}},
+};
+
 // On a single server, these releases lose an encrypted stream that they open without an index.
 bool NeedsIndex(const Draft& draft) {
-  const Release release = draft.options.server;
-  const bool is_affected = (release >= Release{2, 10, 0} && release <= Release{2, 11, 11}) ||
-                           (release >= Release{2, 12, 0} && release <= Release{2, 12, 3});
-  return is_affected && !draft.options.cluster && !draft.options.known_defects;
+  return HasDefect(draft.options.server, "js-22") && !draft.options.cluster &&
+         !draft.options.known_defects;
 }
 
 // These releases write plaintext into a stream that was empty at a restart, and then lose it.
 bool MishandlesEmptyStreams(const HistoryOptions& options) {
-  const auto is_affected = [](Release release) {
-    return release >= Release{2, 10, 0} && release < Release{2, 11, 6};
-  };
-  return !options.known_defects && (is_affected(options.server) ||
-                                    is_affected(options.older_server.value_or(kOldestRelease)));
+  return !options.known_defects &&
+         (HasDefect(options.server, "js-29") ||
+          HasDefect(options.older_server.value_or(kOldestRelease), "js-29"));
 }
 
 void FillEmptyStreams(Draft& draft) {
@@ -41,7 +47,7 @@ bool HasPlainIndex(const StreamState& stream) {
 
 bool IsHarmedByConversion(const Draft& draft, const StreamState& stream) {
   if (stream.config.memory) return false;
-  const bool loses_blocks = stream.was_compressed && draft.release() < Release{2, 11, 7};
+  const bool loses_blocks = stream.was_compressed && HasDefect(draft.release(), "js-23");
   // A conversion rebuilds the index, which is the only record of what the limits have removed.
   const bool restores_messages =
       stream.has_regained_room || (stream.has_removals && draft.release() < Release{2, 11, 0});
@@ -60,22 +66,32 @@ bool OverflowsAfterKill(const StreamState& stream) {
 
 }  // namespace
 
+std::span<const AvoidedDefect> AvoidedDefects() { return kAvoidedDefects; }
+
+bool HasDefect(Release release, std::string_view id) {
+  ATREST_CHECK(std::ranges::count(kAvoidedDefects, id, &AvoidedDefect::id) > 0);
+  return std::ranges::any_of(kAvoidedDefects, [&](const AvoidedDefect& defect) {
+    return defect.id == id && defect.first <= release && release < defect.fixed;
+  });
+}
+
 // An encrypted store does not overwrite erased messages. Older servers corrupt a compressed block.
 bool MayErase(const Draft& draft, const StreamState& stream) {
-  if (stream.was_compressed && draft.release() < Release{2, 11, 17} && !draft.options.known_defects)
+  if (stream.was_compressed && HasDefect(draft.release(), "js-43") && !draft.options.known_defects)
     return false;
   return draft.options.known_leaks || !draft.settings.key_option;
 }
 
 // Before 2.12, a limit that an update adds does not apply to the stored messages.
 bool MayChangeLimitPerSubject(const Draft& draft, const StreamState& stream) {
-  return draft.options.known_defects || draft.IsAtLeast(12) ||
+  return draft.options.known_defects || !HasDefect(draft.release(), "js-54") ||
          stream.config.max_messages_per_subject != 0;
 }
 
 // Before 2.15, a server unpacks a backup in plaintext and encrypts it afterwards.
 bool MayRestore(const Draft& draft) {
-  return draft.options.known_leaks || !draft.settings.key_option || draft.IsAtLeast(15);
+  return draft.options.known_leaks || !draft.settings.key_option ||
+         !HasDefect(draft.release(), "js-27");
 }
 
 bool MayKill(const Draft& draft) {
@@ -99,17 +115,20 @@ bool MayUseMqtt(const HistoryOptions& options) { return !MishandlesEmptyStreams(
 
 // Release 2.9 stores other messages twice when it replays a rejected one from its Raft log.
 bool MayRefuseMessage(const Draft& draft) {
-  return draft.options.known_defects || !draft.options.cluster || draft.IsAtLeast(10);
+  return draft.options.known_defects || !draft.options.cluster ||
+         !HasDefect(draft.release(), "js-52");
 }
 
 // From 2.14 on, this refusal stops a replicated stream.
 bool MayExpectWrongId(const Draft& draft, const StreamState& stream) {
-  return draft.options.known_defects || stream.config.replicas == 1 || !draft.IsAtLeast(14);
+  return draft.options.known_defects || stream.config.replicas == 1 ||
+         !HasDefect(draft.release(), "js-51");
 }
 
-// Before 2.12, a server finds no last message on a subject whose newest one was deleted.
+// Before 2.14, a server finds no last message on a subject whose newest one was deleted.
 bool MayFindLast(const Draft& draft, const StreamState& stream) {
-  return draft.options.known_defects || draft.IsAtLeast(12) || !stream.has_removals;
+  return draft.options.known_defects || !HasDefect(draft.release(), "js-90") ||
+         !stream.has_removals;
 }
 
 // Older releases skip the messages of a literal filter that stands beside a wildcard.

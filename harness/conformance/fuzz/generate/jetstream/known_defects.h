@@ -4,9 +4,22 @@
 // Threads: none shared.
 #pragma once
 
+#include <span>
+#include <string_view>
+
 #include "harness/conformance/fuzz/generate/jetstream/draft.h"
 
 namespace atrest::generate::history {
+
+// A history depends on its seed and options alone, so the generator cannot read the register of
+// defects. A test holds this extract to it.
+struct AvoidedDefect {
+  std::string_view id;
+  Release first;
+  Release fixed;
+};
+std::span<const AvoidedDefect> AvoidedDefects();
+bool HasDefect(Release release, std::string_view id);
 
 bool MayKill(const Draft& draft);
 bool MayUpgrade(const Draft& draft);
